@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use caucus::{NationalDelegates, Roster, Rules, Unit};
-use ledger::{Deed, Fault, LeafChange, Tables, UnitChange, View};
+use ledger::{Fault, LeafChange, Tables, UnitChange, UnitEvent, View};
 use merkle::LeafIndex;
 use receipt::ElectionKind;
 use receipt::leaf::{LeafKind, Scope};
@@ -111,8 +111,8 @@ pub fn logged(changes: &[LeafChange], roster: &Roster) -> Vec<LoggedChange> {
 
 /// The changes of one unit by a leaf, as the feed names them.
 pub fn change_kinds(change: &UnitChange) -> BTreeSet<ChangeKind> {
-    let deeds = change.deeds.iter().filter_map(|deed| kind_of(*deed));
-    deeds
+    let events = change.deeds.iter().filter_map(|event| kind_of(*event));
+    events
         .chain(moved(change.before.standing, change.after.standing))
         .collect()
 }
@@ -172,32 +172,34 @@ fn moved(before: caucus::Standing, after: caucus::Standing) -> Option<ChangeKind
     }
 }
 
-/// The kind of a deed in the feed. `None` for deeds about keys and for questions of headquarters, which the
+/// The kind of an event in the feed. `None` for events about keys and for questions of headquarters, which the
 /// feed does not show.
-fn kind_of(deed: Deed) -> Option<ChangeKind> {
-    match deed {
-        Deed::Reported | Deed::Promoted => Some(ChangeKind::Report),
-        Deed::Corrected => Some(ChangeKind::Correction),
-        Deed::Rival => Some(ChangeKind::Rival),
-        Deed::Taken => Some(ChangeKind::Take),
-        Deed::Voided => Some(ChangeKind::Void),
-        Deed::Disputed => Some(ChangeKind::Disputed),
-        Deed::Answered => Some(ChangeKind::Answered),
-        Deed::Recanvassed => Some(ChangeKind::Recanvassed),
-        Deed::Recounted => Some(ChangeKind::Recounted),
-        Deed::Adopted => Some(ChangeKind::Adopt),
-        Deed::Released => Some(ChangeKind::Released),
-        Deed::Withheld => Some(ChangeKind::Withheld),
-        Deed::Added | Deed::Closed | Deed::Merged | Deed::Joined => Some(ChangeKind::Roster),
-        Deed::Superseded
-        | Deed::Stray
-        | Deed::Attested
-        | Deed::Accepted
-        | Deed::Asked
-        | Deed::HeldByReview
-        | Deed::Enrolled
-        | Deed::Revoked
-        | Deed::Doubted
-        | Deed::Compared => None,
+fn kind_of(event: UnitEvent) -> Option<ChangeKind> {
+    match event {
+        UnitEvent::Reported | UnitEvent::Promoted => Some(ChangeKind::Report),
+        UnitEvent::Corrected => Some(ChangeKind::Correction),
+        UnitEvent::Rival => Some(ChangeKind::Rival),
+        UnitEvent::Taken => Some(ChangeKind::Take),
+        UnitEvent::Voided => Some(ChangeKind::Void),
+        UnitEvent::Disputed => Some(ChangeKind::Disputed),
+        UnitEvent::Answered => Some(ChangeKind::Answered),
+        UnitEvent::Recanvassed => Some(ChangeKind::Recanvassed),
+        UnitEvent::Recounted => Some(ChangeKind::Recounted),
+        UnitEvent::Adopted => Some(ChangeKind::Adopt),
+        UnitEvent::Released => Some(ChangeKind::Released),
+        UnitEvent::Withheld => Some(ChangeKind::Withheld),
+        UnitEvent::Added | UnitEvent::Closed | UnitEvent::Merged | UnitEvent::Joined => {
+            Some(ChangeKind::Roster)
+        }
+        UnitEvent::Superseded
+        | UnitEvent::Stray
+        | UnitEvent::Attested
+        | UnitEvent::Accepted
+        | UnitEvent::Asked
+        | UnitEvent::HeldByReview
+        | UnitEvent::Enrolled
+        | UnitEvent::Revoked
+        | UnitEvent::Doubted
+        | UnitEvent::Compared => None,
     }
 }

@@ -18,10 +18,10 @@ use merkle::{Hash, LeafIndex};
 use receipt::Leaf;
 
 use crate::draft::Draft;
-use crate::hands;
 use crate::prints::{self, Hashed};
-use crate::rows::history::{Deed, UnitState};
+use crate::rows::history::{UnitEvent, UnitState};
 use crate::rows::{self, Beside, Counts, HeadRow, RivalStanding, SheetRow, Signer};
+use crate::second_entry;
 use crate::stop::Stop;
 use crate::tables::{Fault, Table, Tables};
 use sums::Counted;
@@ -157,7 +157,7 @@ fn settle_partners<T: Tables>(
             continue;
         }
         if let Some(unit) = rows::UNITS.get(draft, &partner)? {
-            draft.did(&partner, Deed::Compared);
+            draft.did(&partner, UnitEvent::Compared);
             // Its head stays the same, so this does not recurse further.
             settle(draft, &unit, rules, sheet, None)?;
         }
@@ -198,7 +198,7 @@ fn judged<T: Tables>(
             .raised
             .raise(FindingCode::DuplicateRow, at.max(*partner));
     }
-    if let Some(by) = hands::doubted_by(draft, hands::keys(&head.signers))? {
+    if let Some(by) = second_entry::doubted_by(draft, second_entry::keys(&head.signers))? {
         compared.raised.raise(FindingCode::KeyDoubted, by);
     }
     if let Some(by) = sheet.asked {
@@ -220,7 +220,7 @@ fn judged<T: Tables>(
     let mut settled = BTreeMap::new();
     for (code, by) in &sheet.settled {
         // A settlement signed with a stolen key does not count, and a reviewer must look at it.
-        match hands::doubted_by(draft, &hands::signers_of_leaf(draft, *by)?)? {
+        match second_entry::doubted_by(draft, &second_entry::signers_of_leaf(draft, *by)?)? {
             Some(doubted) => raised.raise(FindingCode::KeyDoubted, doubted),
             None => {
                 settled.insert(*code, *by);
@@ -266,7 +266,7 @@ impl Comparison<'_> {
     fn compare_rivals<T: Tables>(&mut self, draft: &mut Draft<'_, T>) -> Result<(), Fault> {
         for (index, mut rival) in rows::rivals(draft, &self.unit.id)? {
             if rival.standing == RivalStanding::Agrees
-                && !hands::same_cells(&rows::worksheet_of(draft, index)?, self.worksheet)
+                && !second_entry::same_cells(&rows::worksheet_of(draft, index)?, self.worksheet)
             {
                 rival.standing = RivalStanding::Differs;
                 let key = (Beside::Rivals(self.unit.id.clone()), index);
@@ -291,9 +291,9 @@ impl Comparison<'_> {
                 });
             };
             let figures = &attest.figures;
-            if hands::differs_from(figures, self.worksheet) {
+            if second_entry::differs_from(figures, self.worksheet) {
                 self.raised.raise(FindingCode::AttestDiffers, index);
-            } else if hands::states_enough(figures, self.unit) {
+            } else if second_entry::states_enough(figures, self.unit) {
                 self.add_witness(draft, index, &[signer])?;
             }
         }
@@ -308,9 +308,9 @@ impl Comparison<'_> {
         index: LeafIndex,
         signers: &[Signer],
     ) -> Result<(), Fault> {
-        if let Some(by) = hands::doubted_by(draft, hands::keys(signers))? {
+        if let Some(by) = second_entry::doubted_by(draft, second_entry::keys(signers))? {
             self.raised.raise(FindingCode::KeyDoubted, by);
-        } else if hands::are_others(&self.head.signers, signers) {
+        } else if second_entry::are_others(&self.head.signers, signers) {
             self.witnesses.push(index);
         }
         Ok(())

@@ -8,7 +8,7 @@ use crate::assess;
 use crate::draft::Draft;
 use crate::intake::Authentic;
 use crate::outcome::Outcome;
-use crate::rows::history::Deed;
+use crate::rows::history::UnitEvent;
 use crate::rows::{self, AttestRow};
 use crate::stop::Stop;
 use crate::stray;
@@ -40,7 +40,7 @@ pub(crate) fn record<T: Tables>(
         };
         draft.put(rows::ATTESTS, &(unit.id.clone(), signer.key.clone()), row);
     }
-    draft.did(&unit.id, Deed::Attested);
+    draft.did(&unit.id, UnitEvent::Attested);
     let sheet = rows::sheet(draft, &unit.id)?;
     assess::settle(draft, &unit, &rules, sheet, None)?;
     draft.seal_leaf(leaf.index)?;

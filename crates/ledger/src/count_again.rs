@@ -8,7 +8,7 @@ use crate::draft::Draft;
 use crate::head::{Change, LookedAt};
 use crate::intake::Authentic;
 use crate::outcome::{Head, Outcome};
-use crate::rows::history::Deed;
+use crate::rows::history::UnitEvent;
 use crate::rows::{self, CountAgainRow, CountKind, HeadOrigin, HeadRow};
 use crate::stop::Stop;
 use crate::stray;
@@ -45,13 +45,13 @@ pub(crate) fn record<T: Tables>(
     draft.did(
         &unit.id,
         match kind {
-            CountKind::Recanvass => Deed::Recanvassed,
-            CountKind::Recount => Deed::Recounted,
+            CountKind::Recanvass => UnitEvent::Recanvassed,
+            CountKind::Recount => UnitEvent::Recounted,
         },
     );
     if count.adopt == Answered::Yes {
         let seq = before.head().map_or(0, |head| head.seq).saturating_add(1);
-        draft.did(&unit.id, Deed::Adopted);
+        draft.did(&unit.id, UnitEvent::Adopted);
         let change = Change {
             unit: &unit,
             rules: &rules,

@@ -8,7 +8,7 @@ use crate::assess;
 use crate::draft::Draft;
 use crate::intake::Authentic;
 use crate::outcome::{Effect, Outcome};
-use crate::rows::history::Deed;
+use crate::rows::history::UnitEvent;
 use crate::rows::{self, DisputeRow};
 use crate::stop::Stop;
 use crate::tables::Tables;
@@ -51,7 +51,7 @@ pub(crate) fn dispute<T: Tables>(
     if open.iter().all(|(_, row)| row.answer.is_some()) {
         assess::count_disputed(draft, |count| count.checked_add(1))?;
     }
-    draft.did(unit, Deed::Disputed);
+    draft.did(unit, UnitEvent::Disputed);
     draft.seal_leaf(leaf.index)?;
     Ok(draft.applied(authentic, leaf)?)
 }
@@ -84,7 +84,7 @@ pub(crate) fn answer<T: Tables>(
     if disputes.iter().all(|(_, row)| row.answer.is_some()) {
         assess::count_disputed(draft, |count| count.checked_sub(1))?;
     }
-    draft.did(unit, Deed::Answered);
+    draft.did(unit, UnitEvent::Answered);
     draft.seal_leaf(leaf.index)?;
     let head = rows::head_of(draft, Some(unit))?;
     let effect = Effect::Applied;

@@ -12,7 +12,7 @@ use crate::codec::Bytes;
 use crate::intake::{self, Authentic};
 use crate::outcome::{Effect, LeafRef, Outcome};
 use crate::overlay::Overlay;
-use crate::rows::history::{Deed, UnitState};
+use crate::rows::history::{UnitEvent, UnitState};
 use crate::rows::{self, NamedRow, RowKey, TypedTable};
 use crate::tables::{Fault, Table, Tables};
 use crate::value::{Keepable, Value};
@@ -82,8 +82,8 @@ impl<T: Tables> Draft<'_, T> {
     }
 
     /// Records what the current leaf does to a unit.
-    pub(crate) fn did(&mut self, unit: &UnitId, deed: Deed) {
-        self.moves.did(unit, deed);
+    pub(crate) fn did(&mut self, unit: &UnitId, event: UnitEvent) {
+        self.moves.did(unit, event);
     }
 
     /// Records a unit's state before and after the current leaf.

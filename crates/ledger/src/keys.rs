@@ -12,7 +12,7 @@ use crate::draft::Draft;
 use crate::intake::Authentic;
 use crate::outcome::Outcome;
 use crate::person;
-use crate::rows::history::Deed;
+use crate::rows::history::UnitEvent;
 use crate::rows::{self, KeyRow, Revocation, Signer, Tenure, Use};
 use crate::stop::Stop;
 use crate::tables::{Fault, Tables};
@@ -51,7 +51,7 @@ pub(crate) fn enrol<T: Tables>(
 
     let leaf = draft.append_note(authentic)?;
     if let Place::Slot { unit, .. } = &place {
-        draft.did(unit, Deed::Enrolled);
+        draft.did(unit, UnitEvent::Enrolled);
     }
     if let Some((replaced, mut row)) = replaced {
         row.end(&place);
@@ -95,14 +95,14 @@ pub(crate) fn revoke<T: Tables>(
     draft.put(rows::KEYS, key, row.clone());
     for grant in &row.grants {
         if let Place::Slot { unit, .. } = &grant.place {
-            draft.did(unit, Deed::Revoked);
+            draft.did(unit, UnitEvent::Revoked);
         }
     }
     if revoke.earlier == Earlier::Doubt {
         let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
         for id in units_signed_by(draft, key)? {
             if let Some(unit) = rows::UNITS.get(draft, &id)? {
-                draft.did(&id, Deed::Doubted);
+                draft.did(&id, UnitEvent::Doubted);
                 let sheet = rows::sheet(draft, &id)?;
                 assess::settle(draft, &unit, &rules, sheet, None)?;
             }

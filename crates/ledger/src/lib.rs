@@ -47,11 +47,9 @@ mod count_again;
 mod dispute;
 mod draft;
 mod examined;
-mod hands;
 mod head;
 mod intake;
 mod invariant;
-mod kept;
 mod keys;
 mod manifest;
 mod memory;
@@ -63,10 +61,12 @@ mod prints;
 mod publish;
 mod release;
 mod replay;
+mod replay_cache;
 mod review;
 mod roster;
 mod rows;
 mod rule_level;
+mod second_entry;
 mod side;
 mod signers;
 mod stop;
@@ -89,7 +89,7 @@ pub use outcome::{Effect, Head, LeafRef, Outcome};
 pub use overlay::Overlay;
 pub use release::as_if_decided;
 pub use replay::{Absorb, Replay, ReplayError, replay};
-pub use rows::history::{Deed, UnitState};
+pub use rows::history::{UnitEvent, UnitState};
 pub use rows::{
     CountKind, Counts, HeadOrigin, MAX_RIVALS, Release, RivalStanding, Signer, UnitChange,
 };
@@ -107,3 +107,7 @@ pub use view::{
 /// The earlier name of [`Signer`].
 #[deprecated = "use `Signer`"]
 pub type SignerView = Signer;
+
+/// The earlier name of [`UnitEvent`].
+#[deprecated = "use `UnitEvent`"]
+pub type Deed = UnitEvent;

@@ -9,7 +9,7 @@ use crate::draft::Draft;
 use crate::intake::Authentic;
 use crate::outcome::Outcome;
 use crate::release;
-use crate::rows::history::Deed;
+use crate::rows::history::UnitEvent;
 use crate::rows::{self, GateRow, Release};
 use crate::stop::Stop;
 use crate::tables::Tables;
@@ -53,8 +53,8 @@ pub(crate) fn set<T: Tables>(
         Scope::Unit(unit) => draft.did(
             unit,
             match release {
-                Release::Released => Deed::Released,
-                Release::Withheld => Deed::Withheld,
+                Release::Released => UnitEvent::Released,
+                Release::Withheld => UnitEvent::Withheld,
             },
         ),
         Scope::All | Scope::County(_) => draft.about(scope.clone()),

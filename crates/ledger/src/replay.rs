@@ -16,9 +16,9 @@ use crate::apply::apply_examined;
 use crate::changes::Changes;
 use crate::command::UnixMillis;
 use crate::examined::{Examined, KnownKeys};
-use crate::kept::{Kept, Remembering};
 use crate::memory::Memory;
 use crate::outcome::{Effect, Outcome};
+use crate::replay_cache::{CachedTables, ReplayCache};
 use crate::tables::{Fault, Table, Tables, Visit};
 use crate::value::Value;
 use crate::view::View;
@@ -88,7 +88,7 @@ impl Absorb for Memory {
 pub struct Replay<'f, S> {
     files: &'f BTreeMap<Hash, Vec<u8>>,
     state: S,
-    kept: RefCell<Kept>,
+    kept: RefCell<ReplayCache>,
     given: u64,
 }
 
@@ -123,7 +123,7 @@ impl<'f, S: Absorb> Replay<'f, S> {
             let said = Arc::clone(&read.leaf);
             self.kept.get_mut().put(*leaf.leaf_hash().as_hash(), said);
         }
-        let tables = Remembering {
+        let tables = CachedTables {
             tables: &self.state,
             kept: &self.kept,
         };
@@ -158,7 +158,7 @@ impl<'f, S: Absorb> Replay<'f, S> {
 /// The changes of the leaf at `index`. `None` if the leaf was derived from the one before it. This function is not
 /// generic, so that the rules are compiled only once.
 fn changes_of(
-    tables: &Remembering<'_>,
+    tables: &CachedTables<'_>,
     files: &BTreeMap<Hash, Vec<u8>>,
     index: u64,
     leaf: Examined,

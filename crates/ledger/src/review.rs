@@ -12,12 +12,12 @@ use receipt::leaf::{Decision, Leaf, Review, Void};
 
 use crate::assess;
 use crate::draft::Draft;
-use crate::hands;
 use crate::head::{Change, LookedAt};
 use crate::intake::Authentic;
 use crate::outcome::{Head, LeafRef, Outcome};
-use crate::rows::history::Deed;
+use crate::rows::history::UnitEvent;
 use crate::rows::{self, Beside, HeadOrigin, HeadRow, RivalRow, RivalStanding, SheetRow, Signer};
+use crate::second_entry;
 use crate::stop::Stop;
 use crate::submit;
 use crate::tables::{Fault, Table, Tables};
@@ -37,10 +37,10 @@ pub(crate) fn review<T: Tables>(
             let mut sheet = sheet;
             if review.decision == Decision::Ask {
                 sheet.asked = Some(leaf.index);
-                draft.did(&unit.id, Deed::Asked);
+                draft.did(&unit.id, UnitEvent::Asked);
             } else {
                 sheet.kept = Some(leaf.index);
-                draft.did(&unit.id, Deed::HeldByReview);
+                draft.did(&unit.id, UnitEvent::HeldByReview);
             }
             settle(draft, authentic, leaf, &unit, sheet)
         }
@@ -66,7 +66,7 @@ fn accept<T: Tables>(
     for code in codes {
         sheet.settle(code, leaf.index);
     }
-    draft.did(&unit.id, Deed::Accepted);
+    draft.did(&unit.id, UnitEvent::Accepted);
     settle(draft, authentic, leaf, unit, sheet)
 }
 
@@ -116,7 +116,7 @@ fn take<T: Tables>(
         by: leaf.index,
         looked_at: LookedAt::All,
     };
-    draft.did(&unit.id, Deed::Taken);
+    draft.did(&unit.id, UnitEvent::Taken);
     change.apply(draft)?;
     draft.seal_leaf(leaf.index)?;
     Ok(draft.applied(authentic, leaf)?)
@@ -173,7 +173,7 @@ pub(crate) fn void<T: Tables>(
     let (unit, before, old) = standing_head(draft, &void.unit, void.of)?;
     let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
     let mut beside = rows::rivals(draft, &unit.id)?.into_iter();
-    let next = beside.find(|(_, rival)| hands::are_others(&old.signers, &rival.signers));
+    let next = beside.find(|(_, rival)| second_entry::are_others(&old.signers, &rival.signers));
 
     let leaf = draft.append_note(authentic)?;
     let row = RivalRow {
@@ -183,13 +183,13 @@ pub(crate) fn void<T: Tables>(
     };
     let key = (Beside::SetAside(unit.id.clone()), old.head.index);
     draft.put(rows::RIVALS, &key, row);
-    draft.did(&unit.id, Deed::Voided);
+    draft.did(&unit.id, UnitEvent::Voided);
     let head = match next {
         None => None,
         Some((index, rival)) => {
             let key = (Beside::Rivals(unit.id.clone()), index);
             draft.delete(rows::RIVALS, &key);
-            draft.did(&unit.id, Deed::Promoted);
+            draft.did(&unit.id, UnitEvent::Promoted);
             Some(promoted(draft, &unit.id, index, rival)?)
         }
     };

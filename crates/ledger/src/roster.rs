@@ -14,7 +14,7 @@ use crate::assess;
 use crate::draft::Draft;
 use crate::intake::Authentic;
 use crate::outcome::Outcome;
-use crate::rows::history::Deed;
+use crate::rows::history::UnitEvent;
 use crate::rows::{self, Area, GoneRow};
 use crate::stop::Stop;
 use crate::tables::{Fault, Table, Tables};
@@ -78,7 +78,7 @@ fn add<T: Tables>(
     let leaf = draft.append_note(authentic)?;
     draft.put(rows::UNITS, &unit.id, unit.clone());
     count_units(draft, unit, |count| count.checked_add(1))?;
-    draft.did(&unit.id, Deed::Added);
+    draft.did(&unit.id, UnitEvent::Added);
     draft.seal_leaf(leaf.index)?;
     Ok(draft.applied(authentic, leaf)?)
 }
@@ -93,7 +93,7 @@ fn close<T: Tables>(
 
     let leaf = draft.append_note(authentic)?;
     remove(draft, &unit, leaf.index, None)?;
-    draft.did(id, Deed::Closed);
+    draft.did(id, UnitEvent::Closed);
     draft.seal_leaf(leaf.index)?;
     Ok(draft.applied(authentic, leaf)?)
 }
@@ -130,8 +130,8 @@ fn merge<T: Tables>(
         ..into.clone()
     };
     draft.put(rows::UNITS, &now.id, now.clone());
-    draft.did(&from.id, Deed::Merged);
-    draft.did(&into.id, Deed::Joined);
+    draft.did(&from.id, UnitEvent::Merged);
+    draft.did(&into.id, UnitEvent::Joined);
     let sheet = rows::sheet(draft, &into.id)?;
     if sheet.head.is_some() {
         assess::settle_as(draft, into, &now, rules, sheet, None)?;

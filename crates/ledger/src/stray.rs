@@ -5,7 +5,7 @@ use caucus::{Refusal, UnitId};
 use crate::draft::Draft;
 use crate::intake::Authentic;
 use crate::outcome::{Effect, Outcome};
-use crate::rows::history::Deed;
+use crate::rows::history::UnitEvent;
 use crate::rows::{self, Beside, MAX_RIVALS, RivalRow, RivalStanding};
 use crate::stop::Stop;
 use crate::tables::Tables;
@@ -43,7 +43,7 @@ pub(crate) fn record<T: Tables>(
     };
     let key = (Beside::SetAside(unit.clone()), leaf.index);
     draft.put(rows::RIVALS, &key, row);
-    draft.did(unit, Deed::Stray);
+    draft.did(unit, UnitEvent::Stray);
     draft.seal_leaf(leaf.index)?;
     Ok(Outcome::Recorded {
         effect: Effect::Stray,

@@ -14,7 +14,7 @@ use crate::intake::Authentic;
 use crate::keys;
 use crate::outcome::{Effect, Head, LeafRef, Outcome};
 use crate::release;
-use crate::rows::history::Deed;
+use crate::rows::history::UnitEvent;
 use crate::rows::{
     self, Beside, HeadOrigin, HeadRow, MAX_RIVALS, Release, RivalRow, RivalStanding, SheetRow,
     VoucherRow,
@@ -187,12 +187,12 @@ impl Report<'_> {
             name_predecessor(draft, &self.unit.id, predecessor)?;
         }
         let leaf = self.leaf;
-        let (deed, effect) = if is_first {
-            (Deed::Reported, Effect::Recorded)
+        let (event, effect) = if is_first {
+            (UnitEvent::Reported, Effect::Recorded)
         } else {
-            (Deed::Corrected, Effect::Corrected)
+            (UnitEvent::Corrected, Effect::Corrected)
         };
-        draft.did(&self.unit.id, deed);
+        draft.did(&self.unit.id, event);
         let change = Change {
             unit: self.unit,
             rules: self.rules,
@@ -217,7 +217,7 @@ impl Report<'_> {
         let awaited = (self.unit.id.clone(), self.leaf.hash);
         draft.delete(rows::AWAITED, &awaited);
         self.put_beside(draft, RivalStanding::Superseded);
-        draft.did(&self.unit.id, Deed::Superseded);
+        draft.did(&self.unit.id, UnitEvent::Superseded);
         if let Some(predecessor) = self.submission.supersedes {
             name_predecessor(draft, &self.unit.id, predecessor)?;
         }
@@ -226,7 +226,7 @@ impl Report<'_> {
 
     fn stand_beside<T: Tables>(&self, draft: &mut Draft<'_, T>) -> Result<Outcome, Stop> {
         self.put_beside(draft, RivalStanding::Agrees);
-        draft.did(&self.unit.id, Deed::Rival);
+        draft.did(&self.unit.id, UnitEvent::Rival);
         self.settle(draft, Effect::Rival)
     }
 

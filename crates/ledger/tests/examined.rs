@@ -69,7 +69,7 @@ mod tests {
     /// Two signers, of whom both, one or none are known. Every byte of the note is changed in turn. A signature must
     /// never count if it was not made for these bytes.
     #[test]
-    fn no_byte_of_a_note_can_change_whoever_is_known() {
+    fn no_byte_of_a_note_can_change_whichever_keys_are_known() {
         let (election, night) = night();
         let signers = ["publisher1", "publisher2"];
         let note = close(&election, &signers);

@@ -16,7 +16,7 @@ mod tests {
     use proptest::prelude::*;
     use receipt::{Leaf, ShortCode};
 
-    use crate::common::cast::{Cast, Deed, deeds};
+    use crate::common::cast::{Action, Cast, actions};
     use crate::common::election::Election;
     use crate::common::{Night, leaf_rows};
 
@@ -59,8 +59,8 @@ mod tests {
 
         /// After every command all invariants hold, time does not go back, and every leaf stays the same.
         #[test]
-        fn invariants_hold_after_every_command(deeds in deeds()) {
-            let (_, commands) = Cast::new().play(&deeds);
+        fn invariants_hold_after_every_command(actions in actions()) {
+            let (_, commands) = Cast::new().play(&actions);
             let mut night = Night::empty();
             for command in commands {
                 let before = leaves(&night.state);
@@ -74,8 +74,8 @@ mod tests {
 
         /// Commands applied in batches on an overlay write the same rows as the same commands one by one.
         #[test]
-        fn a_batch_is_its_commands_one_by_one(deeds in deeds(), split in 1_usize..8) {
-            let (_, commands) = Cast::new().play(&deeds);
+        fn a_batch_is_its_commands_one_by_one(actions in actions(), split in 1_usize..8) {
+            let (_, commands) = Cast::new().play(&actions);
             let mut one_by_one = Memory::new();
             let mut told = Vec::new();
             for command in &commands {
@@ -102,8 +102,8 @@ mod tests {
 
         /// The leaves and the manifest's files alone give the same rows, digests and totals.
         #[test]
-        fn replay_gives_the_same_state(deeds in deeds()) {
-            let (election, commands) = Cast::new().play(&deeds);
+        fn replay_gives_the_same_state(actions in actions()) {
+            let (election, commands) = Cast::new().play(&actions);
             let mut night = Night::empty();
             for command in &commands {
                 night.apply_unchecked(command);
@@ -123,10 +123,10 @@ mod tests {
         /// with a changed signature is refused in the same way.
         #[test]
         fn what_is_known_beforehand_changes_nothing(
-            deeds in deeds(),
+            actions in actions(),
             place in any::<prop::sample::Index>(),
         ) {
-            let (election, commands) = Cast::new().play(&deeds);
+            let (election, commands) = Cast::new().play(&actions);
             let mut night = Night::empty();
             for command in &commands {
                 night.apply_unchecked(command);
@@ -145,8 +145,8 @@ mod tests {
         /// Every leaf is found by its short code, and every complete subtree by its level and index. Beyond the tree
         /// nothing is found.
         #[test]
-        fn leaves_and_subtrees_are_found(deeds in deeds()) {
-            let (_, commands) = Cast::new().play(&deeds);
+        fn leaves_and_subtrees_are_found(actions in actions()) {
+            let (_, commands) = Cast::new().play(&actions);
             let mut night = Night::empty();
             for command in &commands {
                 night.apply_unchecked(command);
@@ -174,8 +174,8 @@ mod tests {
 
         /// If a leaf is missing, replay fails or gives another root.
         #[test]
-        fn replay_notices_another_history(deeds in deeds(), place in any::<prop::sample::Index>()) {
-            let (election, commands) = Cast::new().play(&deeds);
+        fn replay_notices_another_history(actions in actions(), place in any::<prop::sample::Index>()) {
+            let (election, commands) = Cast::new().play(&actions);
             let mut night = Night::empty();
             for command in &commands {
                 night.apply_unchecked(command);
@@ -192,10 +192,10 @@ mod tests {
 
         /// Reports of different units are independent: in any order they give the same heads, standings and totals.
         #[test]
-        fn order_of_units_is_irrelevant(deeds in deeds(), seed in any::<u64>()) {
-            let only_reports: Vec<Deed> = deeds
+        fn order_of_units_is_irrelevant(actions in actions(), seed in any::<u64>()) {
+            let only_reports: Vec<Action> = actions
                 .into_iter()
-                .filter(|deed| matches!(deed, Deed::Report { .. } | Deed::Attest { .. }))
+                .filter(|action| matches!(action, Action::Report { .. } | Action::Attest { .. }))
                 .collect();
             let (election, commands) = Cast::new().play(&only_reports);
             let unit_of = |command: &Command| {
@@ -233,8 +233,8 @@ mod tests {
 
         /// Every leaf has a valid proof in every later tree, and every tree extends every earlier one.
         #[test]
-        fn proofs_hold_at_every_size(deeds in deeds()) {
-            let (_, commands) = Cast::new().play(&deeds);
+        fn proofs_hold_at_every_size(actions in actions()) {
+            let (_, commands) = Cast::new().play(&actions);
             let mut night = Night::empty();
             for command in &commands {
                 night.apply_unchecked(command);
@@ -257,12 +257,12 @@ mod tests {
         /// If any row is changed or removed, an invariant is violated.
         #[test]
         fn no_row_can_be_touched_unnoticed(
-            deeds in deeds(),
+            actions in actions(),
             table in any::<prop::sample::Index>(),
             place in any::<prop::sample::Index>(),
             byte in any::<prop::sample::Index>(),
         ) {
-            let (_, commands) = Cast::new().play(&deeds);
+            let (_, commands) = Cast::new().play(&actions);
             let mut night = Night::empty();
             for command in &commands {
                 night.apply_unchecked(command);

@@ -153,9 +153,9 @@ mod tests {
         assert_eq!(code(&mut night, forge(&note).bytes()), "wrong_election");
     }
 
-    /// The same text with another signature is answered with the existing leaf, whoever signed it.
+    /// The same text with another signature is answered with the existing leaf, for any signer.
     #[test]
-    fn a_known_text_is_its_leaf_whoever_signs_it() {
+    fn a_known_text_is_its_leaf_with_any_signature() {
         let (election, mut night) = night();
         let note = election.report("a", "P-1", &[50, 30, 20]);
         let recorded = night.apply(&command(&note));

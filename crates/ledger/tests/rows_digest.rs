@@ -3,7 +3,7 @@
 mod common;
 #[cfg(test)]
 mod tests {
-    use crate::common::cast::{Cast, deeds};
+    use crate::common::cast::{Cast, actions};
     use ledger::{Memory, Table, apply};
     use proptest::strategy::{Strategy, ValueTree};
     use proptest::test_runner::TestRunner;
@@ -14,8 +14,8 @@ mod tests {
         let mut all = Vec::new();
         let mut counts = std::collections::BTreeMap::new();
         for _ in 0..400 {
-            let deeds = deeds().new_tree(&mut runner).unwrap().current();
-            let (_, commands) = Cast::new().play(&deeds);
+            let actions = actions().new_tree(&mut runner).unwrap().current();
+            let (_, commands) = Cast::new().play(&actions);
             let mut state = Memory::new();
             let mut bytes = Vec::new();
             for command in &commands {

@@ -202,8 +202,8 @@ fn counted_again(count: &CountAgainView, recorded: &UnitView, worth: &Worth) -> 
 }
 
 fn entry<T: Tables>(view: &View<'_, T>, change: &LeafChange) -> Result<v1::TrailEntry, Fault> {
-    let deeds = change.units.iter().flat_map(|unit| &unit.deeds);
-    let mut effects: Vec<String> = deeds.map(|deed| deed.as_str().to_owned()).collect();
+    let events = change.units.iter().flat_map(|unit| &unit.deeds);
+    let mut effects: Vec<String> = events.map(|event| event.as_str().to_owned()).collect();
     if let (Some(scope), true) = (&change.scope, effects.is_empty()) {
         effects.push(format!("{} {scope}", change.kind));
     }

@@ -28,7 +28,7 @@ pub(crate) struct Standing {
     /// The unit's other reports and records: each leaf, and its relation to the current report.
     pub(crate) beside: Vec<(u64, String)>,
     /// The effects that each leaf of the unit had when it was recorded.
-    deeds: BTreeMap<u64, Vec<String>>,
+    events: BTreeMap<u64, Vec<String>>,
     /// The figures that count.
     pub(crate) worksheet: Worksheet,
 }
@@ -94,7 +94,7 @@ pub(crate) async fn find(connections: &Connections, unit: &UnitId) -> Outcome<Op
             .iter()
             .map(|beside| (beside.leaf_index, beside.standing.clone()))
             .collect(),
-        deeds: trace
+        events: trace
             .trail
             .iter()
             .map(|entry| (entry.leaf_index, entry.effects.clone()))
@@ -144,8 +144,8 @@ pub(crate) async fn entry(connections: &Connections, index: u64) -> Outcome<Vec<
 impl Standing {
     /// Whether a leaf had one of these effects on the unit when it was recorded.
     pub(crate) fn did(&self, leaf: u64, any_of: &[&str]) -> bool {
-        let mut deeds = self.deeds.get(&leaf).into_iter().flatten();
-        deeds.any(|deed| any_of.contains(&deed.as_str()))
+        let mut events = self.events.get(&leaf).into_iter().flatten();
+        events.any(|event| any_of.contains(&event.as_str()))
     }
 
     /// The current report in words, to read before a decision about it.

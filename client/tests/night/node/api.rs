@@ -120,7 +120,7 @@ impl v1::trace_server::Trace for Api {
             leaf_hash: change.leaf.hash.as_bytes().to_vec().into(),
             note: view.leaf(change.leaf.index).unwrap().unwrap().into(),
             effects: (change.units.iter().flat_map(|unit| &unit.deeds))
-                .map(|deed| deed.as_str().to_owned())
+                .map(|event| event.as_str().to_owned())
                 .collect(),
             ..v1::TrailEntry::default()
         };

@@ -67,7 +67,7 @@ proptest! {
 
     /// This must be true however the pages are cut, and even if the log grows while a page is made.
     #[test]
-    fn whoever_applies_the_pages_has_the_figures_of_the_snapshot(
+    fn a_client_that_applies_the_pages_has_the_figures_of_the_snapshot(
         acts in proptest::collection::vec((any::<proptest::sample::Index>(), any::<u8>(), 0..4_u8), 1..60),
     ) {
         // Enough units for a pool with more than one site.

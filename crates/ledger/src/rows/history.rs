@@ -10,32 +10,32 @@ use super::SheetRow;
 use crate::codec::{Coded, Reader, What, Writer, coded};
 use crate::outcome::Head;
 
-/// Declares the deeds with their stable number and name.
-macro_rules! deeds {
-    ($($(#[$doc:meta])* $deed:ident = $id:literal, $name:literal;)*) => {
+/// Declares the events with their stable number and name.
+macro_rules! unit_events {
+    ($($(#[$doc:meta])* $event:ident = $id:literal, $name:literal;)*) => {
         /// What a leaf did to a unit. The numbers and names never change.
         #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-        pub enum Deed {
-            $($(#[$doc])* $deed,)*
+        pub enum UnitEvent {
+            $($(#[$doc])* $event,)*
         }
 
-        impl Deed {
+        impl UnitEvent {
             /// All of them.
-            pub const ALL: &'static [Self] = &[$(Self::$deed,)*];
+            pub const ALL: &'static [Self] = &[$(Self::$event,)*];
 
             const fn number(self) -> u8 {
-                match self { $(Self::$deed => $id,)* }
+                match self { $(Self::$event => $id,)* }
             }
 
             /// Its name, from a closed set.
             pub const fn as_str(self) -> &'static str {
-                match self { $(Self::$deed => $name,)* }
+                match self { $(Self::$event => $name,)* }
             }
         }
     };
 }
 
-deeds! {
+unit_events! {
     /// It got its first head.
     Reported = 1, "reported";
     /// A report replaced its head.
@@ -92,10 +92,10 @@ deeds! {
     Compared = 27, "compared";
 }
 
-impl Deed {
+impl UnitEvent {
     fn of_number(number: u8) -> Option<Self> {
         let mut all = Self::ALL.iter().copied();
-        all.find(|deed| deed.number() == number)
+        all.find(|event| event.number() == number)
     }
 }
 
@@ -113,8 +113,8 @@ pub struct UnitState {
 pub struct UnitChange {
     /// The unit.
     pub unit: UnitId,
-    /// What was done, in the order it was done.
-    pub deeds: Vec<Deed>,
+    /// The events, in the order in which they happened.
+    pub deeds: Vec<UnitEvent>,
     /// The unit's state before the leaf.
     pub before: UnitState,
     /// Its state after the leaf.
@@ -130,16 +130,16 @@ pub(crate) struct Moves {
 
 #[derive(Debug, Default)]
 struct Move {
-    deeds: Vec<Deed>,
+    events: Vec<UnitEvent>,
     states: Option<(UnitState, UnitState)>,
 }
 
 impl Moves {
     /// Records what the leaf does to a unit.
-    pub(crate) fn did(&mut self, unit: &UnitId, deed: Deed) {
+    pub(crate) fn did(&mut self, unit: &UnitId, event: UnitEvent) {
         let entry = self.units.entry(unit.clone()).or_default();
-        if !entry.deeds.contains(&deed) {
-            entry.deeds.push(deed);
+        if !entry.events.contains(&event) {
+            entry.events.push(event);
         }
     }
 
@@ -171,7 +171,7 @@ impl Moves {
         mut now: impl FnMut(&UnitId) -> Result<UnitState, E>,
     ) -> Result<Vec<UnitChange>, E> {
         let mut changes = Vec::with_capacity(self.units.len());
-        for (unit, Move { deeds, states }) in self.units {
+        for (unit, Move { events, states }) in self.units {
             let (before, after) = if let Some(states) = states {
                 states
             } else {
@@ -180,7 +180,7 @@ impl Moves {
             };
             changes.push(UnitChange {
                 unit,
-                deeds,
+                deeds: events,
                 before,
                 after,
             });
@@ -192,13 +192,13 @@ impl Moves {
 coded!(struct UnitChange { unit, deeds, before, after });
 coded!(struct UnitState { head, standing });
 
-impl Coded for Deed {
+impl Coded for UnitEvent {
     fn write(&self, writer: &mut Writer) {
         writer.small(self.number());
     }
 
     fn read(reader: &mut Reader<'_>) -> Result<Self, What> {
-        Self::of_number(reader.small()?).ok_or("an unknown deed")
+        Self::of_number(reader.small()?).ok_or("an unknown event")
     }
 }
 
@@ -217,12 +217,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_deed_has_a_number_and_a_name_of_its_own() {
-        for deed in Deed::ALL {
-            assert_eq!(Deed::of_number(deed.number()), Some(*deed));
+    fn every_event_has_a_number_and_a_name_of_its_own() {
+        for event in UnitEvent::ALL {
+            assert_eq!(UnitEvent::of_number(event.number()), Some(*event));
         }
         let names: alloc::collections::BTreeSet<_> =
-            Deed::ALL.iter().map(|deed| deed.as_str()).collect();
-        assert_eq!(names.len(), Deed::ALL.len());
+            UnitEvent::ALL.iter().map(|event| event.as_str()).collect();
+        assert_eq!(names.len(), UnitEvent::ALL.len());
     }
 }

@@ -15,9 +15,9 @@ use receipt::leaf::KeyReference;
 
 use super::View;
 use super::membership::Membership;
-use crate::hands;
 use crate::prints::{self, Hashed};
 use crate::rows::{self, Area, HeadOrigin, HeadRow, Revocation, RivalStanding, SheetRow};
+use crate::second_entry;
 use crate::tables::{Fault, Tables};
 
 /// A finding and its state.
@@ -177,7 +177,7 @@ impl<T: Tables> View<'_, T> {
             let Leaf::Attest(attest) = &*content else {
                 continue;
             };
-            if hands::differs_from(&attest.figures, head) {
+            if second_entry::differs_from(&attest.figures, head) {
                 let differences = caucus::differences(rules, head, &attest.figures.worksheet);
                 found.push(Finding::attest_differs(differences));
             }
@@ -192,10 +192,10 @@ impl<T: Tables> View<'_, T> {
         sheet: &SheetRow,
         head: &HeadRow,
     ) -> Result<BTreeSet<KeyReference>, Fault> {
-        let mut keys: BTreeSet<KeyReference> = hands::keys(&head.signers).cloned().collect();
+        let mut keys: BTreeSet<KeyReference> = second_entry::keys(&head.signers).cloned().collect();
         for (_, rival) in rows::rivals(self.tables, &unit.id)? {
             if rival.standing == RivalStanding::Agrees {
-                keys.extend(hands::keys(&rival.signers).cloned());
+                keys.extend(second_entry::keys(&rival.signers).cloned());
             }
         }
         keys.extend(
@@ -204,7 +204,7 @@ impl<T: Tables> View<'_, T> {
                 .map(|(signer, _)| signer.key),
         );
         for (_, review) in &sheet.settled {
-            keys.extend(hands::signers_of_leaf(self.tables, *review)?);
+            keys.extend(second_entry::signers_of_leaf(self.tables, *review)?);
         }
         let mut doubted = BTreeSet::new();
         for key in keys {

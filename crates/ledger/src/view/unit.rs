@@ -11,13 +11,13 @@ use receipt::leaf::{Answered, KeyReference};
 use super::View;
 use super::findings::UnitFinding;
 use super::membership::Membership;
-use crate::hands;
 use crate::outcome::{Head, LeafRef};
 use crate::release;
 use crate::rows::{
     self, Beside, CountKind, GoneRow, HeadOrigin, Release, RivalRow, RivalStanding, SheetRow,
     Signer,
 };
+use crate::second_entry;
 use crate::tables::{Fault, Tables};
 
 /// Everything recorded about one unit.
@@ -294,8 +294,8 @@ impl<T: Tables> View<'_, T> {
             let figures = &attest.figures;
             let standing = match head {
                 None => AttestStanding::Waits,
-                Some(head) if hands::differs_from(figures, head) => AttestStanding::Differs,
-                Some(_) if hands::states_enough(figures, unit) => AttestStanding::Agrees,
+                Some(head) if second_entry::differs_from(figures, head) => AttestStanding::Differs,
+                Some(_) if second_entry::states_enough(figures, unit) => AttestStanding::Agrees,
                 Some(_) => AttestStanding::Incomplete,
             };
             views.push(AttestView {

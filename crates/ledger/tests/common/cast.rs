@@ -16,7 +16,7 @@ use super::election::{Election, photograph, voucher};
 
 /// One act. There are few variants of each, so that acts often concern the same unit or sheet.
 #[derive(Debug, Clone)]
-pub(crate) enum Deed {
+pub(crate) enum Action {
     /// A report: its unit, one of a few sheets, and how it follows earlier reports of the unit.
     Report {
         unit: usize,
@@ -115,7 +115,7 @@ pub(crate) enum Follows {
 
 const UNITS: [&str; 5] = ["P-1", "P-2", "P-4", "S-1", "S-2"];
 
-pub(crate) fn deeds() -> impl Strategy<Value = Vec<Deed>> {
+pub(crate) fn actions() -> impl Strategy<Value = Vec<Action>> {
     let unit = 0..UNITS.len();
     let follows = prop_oneof![
         2 => Just(Follows::Nothing),
@@ -124,32 +124,32 @@ pub(crate) fn deeds() -> impl Strategy<Value = Vec<Deed>> {
         1 => Just(Follows::Unsent),
     ];
     let arrives = prop_oneof![4 => Just(Arrives::AtOnce), 1 => Just(Arrives::AtTheEnd)];
-    let deed = prop_oneof![
-        8 => (unit.clone(), 0_u64..4, follows, prop::bool::weighted(0.2), arrives).prop_map(|(unit, sheet, follows, spare, arrives)| Deed::Report { unit, sheet, follows, spare, arrives }
+    let action = prop_oneof![
+        8 => (unit.clone(), 0_u64..4, follows, prop::bool::weighted(0.2), arrives).prop_map(|(unit, sheet, follows, spare, arrives)| Action::Report { unit, sheet, follows, spare, arrives }
         ),
         2 => (unit.clone(), 0_u64..4, 0_usize..3, 1_u8..4).prop_map(
-            |(unit, sheet, operators, voucher)| Deed::Desk { unit, sheet, operators, voucher }
+            |(unit, sheet, operators, voucher)| Action::Desk { unit, sheet, operators, voucher }
         ),
         3 => (unit.clone(), 0_u64..4, 1_usize..4).prop_map(|(unit, sheet, operator)| {
-            Deed::Attest { unit, sheet, operator }
+            Action::Attest { unit, sheet, operator }
         }),
-        2 => (0_usize..64).prop_map(|which| Deed::Again { which }),
-        1 => (unit.clone(), 0_usize..900).prop_map(|(unit, place)| Deed::Spoilt { unit, place }),
-        1 => (unit.clone(), any::<bool>()).prop_map(|(unit, doubt)| Deed::Revoke { unit, doubt }),
-        1 => (unit.clone(), 0_u8..2).prop_map(|(unit, generation)| Deed::Enrol { unit, generation }),
-        1 => Just(Deed::Close),
+        2 => (0_usize..64).prop_map(|which| Action::Again { which }),
+        1 => (unit.clone(), 0_usize..900).prop_map(|(unit, place)| Action::Spoilt { unit, place }),
+        1 => (unit.clone(), any::<bool>()).prop_map(|(unit, doubt)| Action::Revoke { unit, doubt }),
+        1 => (unit.clone(), 0_u8..2).prop_map(|(unit, generation)| Action::Enrol { unit, generation }),
+        1 => Just(Action::Close),
         4 => (unit.clone(), says(), any::<bool>())
-            .prop_map(|(unit, says, together)| Deed::Review { unit, says, together }),
-        2 => unit.clone().prop_map(|unit| Deed::Void { unit }),
-        1 => unit.clone().prop_map(|unit| Deed::Dispute { unit }),
-        1 => unit.clone().prop_map(|unit| Deed::Answer { unit }),
+            .prop_map(|(unit, says, together)| Action::Review { unit, says, together }),
+        2 => unit.clone().prop_map(|unit| Action::Void { unit }),
+        1 => unit.clone().prop_map(|unit| Action::Dispute { unit }),
+        1 => unit.clone().prop_map(|unit| Action::Answer { unit }),
         2 => (unit, 0_u64..4, any::<bool>(), any::<bool>()).prop_map(
-            |(unit, sheet, cards, adopt)| Deed::CountAgain { unit, sheet, cards, adopt }
+            |(unit, sheet, cards, adopt)| Action::CountAgain { unit, sheet, cards, adopt }
         ),
-        2 => (0_usize..5, any::<bool>()).prop_map(|(scope, open)| Deed::Gate { scope, open }),
-        2 => (0_usize..6).prop_map(|which| Deed::Amend { which }),
+        2 => (0_usize..5, any::<bool>()).prop_map(|(scope, open)| Action::Gate { scope, open }),
+        2 => (0_usize..6).prop_map(|which| Action::Amend { which }),
     ];
-    prop::collection::vec(deed, 1..24)
+    prop::collection::vec(action, 1..24)
 }
 
 fn says() -> impl Strategy<Value = Says> {
@@ -189,17 +189,17 @@ impl Cast {
         }
     }
 
-    pub(crate) fn play(mut self, deeds: &[Deed]) -> (Election, Vec<Command>) {
+    pub(crate) fn play(mut self, actions: &[Action]) -> (Election, Vec<Command>) {
         let mut at_the_end = Vec::new();
-        for (number, deed) in deeds.iter().enumerate() {
+        for (number, action) in actions.iter().enumerate() {
             let at = UnixMillis::new(u64::try_from(number).unwrap() * 7 % 40);
-            let bytes = match deed {
-                Deed::Again { which } => {
+            let bytes = match action {
+                Action::Again { which } => {
                     let again = self.commands[which % self.commands.len()].clone();
                     self.push(again);
                     continue;
                 }
-                Deed::Spoilt { unit, place } => {
+                Action::Spoilt { unit, place } => {
                     let id = format!("spoilt {number}");
                     let note = self.election.report(&id, UNITS[*unit], &[9, 9]);
                     let mut bytes = note.bytes().to_vec();
@@ -207,23 +207,23 @@ impl Cast {
                     bytes[place % length] ^= 1;
                     bytes
                 }
-                Deed::Report { .. }
-                | Deed::Desk { .. }
-                | Deed::Attest { .. }
-                | Deed::Revoke { .. }
-                | Deed::Enrol { .. }
-                | Deed::Review { .. }
-                | Deed::Void { .. }
-                | Deed::Dispute { .. }
-                | Deed::Answer { .. }
-                | Deed::CountAgain { .. }
-                | Deed::Gate { .. }
-                | Deed::Amend { .. }
-                | Deed::Close => self.note(number, deed),
+                Action::Report { .. }
+                | Action::Desk { .. }
+                | Action::Attest { .. }
+                | Action::Revoke { .. }
+                | Action::Enrol { .. }
+                | Action::Review { .. }
+                | Action::Void { .. }
+                | Action::Dispute { .. }
+                | Action::Answer { .. }
+                | Action::CountAgain { .. }
+                | Action::Gate { .. }
+                | Action::Amend { .. }
+                | Action::Close => self.note(number, action),
             };
             let command = Command::note(at, bytes);
             let late = Arrives::AtTheEnd;
-            if matches!(deed, Deed::Report { arrives, .. } if *arrives == late) {
+            if matches!(action, Action::Report { arrives, .. } if *arrives == late) {
                 at_the_end.push(command);
             } else {
                 self.push(command);
@@ -240,10 +240,10 @@ impl Cast {
     }
 
     /// The note of an act, signed by the people who do it.
-    fn note(&mut self, number: usize, deed: &Deed) -> Vec<u8> {
+    fn note(&mut self, number: usize, action: &Action) -> Vec<u8> {
         let id = format!("deed {number}");
-        let (leaf, signers) = match *deed {
-            Deed::Report {
+        let (leaf, signers) = match *action {
+            Action::Report {
                 unit,
                 sheet,
                 follows,
@@ -256,7 +256,7 @@ impl Cast {
                 self.keys[unit].push(key.clone());
                 (leaf, vec![key])
             }
-            Deed::Desk {
+            Action::Desk {
                 unit,
                 sheet,
                 operators,
@@ -266,7 +266,7 @@ impl Cast {
                 let signers = pairs[operators].map(|number| format!("operator{number}"));
                 (self.desk(&id, unit, sheet, voucher), signers.to_vec())
             }
-            Deed::Attest {
+            Action::Attest {
                 unit,
                 sheet,
                 operator,
@@ -274,34 +274,34 @@ impl Cast {
                 self.attest(&id, unit, sheet),
                 vec![format!("operator{operator}")],
             ),
-            Deed::Revoke { unit, doubt } => (self.revoke(&id, unit, doubt), two("registrar")),
-            Deed::Enrol { unit, generation } => {
+            Action::Revoke { unit, doubt } => (self.revoke(&id, unit, doubt), two("registrar")),
+            Action::Enrol { unit, generation } => {
                 (self.enrol(&id, unit, generation), two("registrar"))
             }
-            Deed::Close => {
+            Action::Close => {
                 let close = Close {
                     header: self.election.header(&id),
                     reason: reason(),
                 };
                 (Leaf::Close(close), two("publisher"))
             }
-            Deed::Review { .. }
-            | Deed::Void { .. }
-            | Deed::Dispute { .. }
-            | Deed::Answer { .. }
-            | Deed::CountAgain { .. }
-            | Deed::Gate { .. }
-            | Deed::Amend { .. } => self.decision(&id, deed),
-            Deed::Again { .. } | Deed::Spoilt { .. } => panic!("no note of its own"),
+            Action::Review { .. }
+            | Action::Void { .. }
+            | Action::Dispute { .. }
+            | Action::Answer { .. }
+            | Action::CountAgain { .. }
+            | Action::Gate { .. }
+            | Action::Amend { .. } => self.decision(&id, action),
+            Action::Again { .. } | Action::Spoilt { .. } => panic!("no note of its own"),
         };
         let signers: Vec<&str> = signers.iter().map(String::as_str).collect();
         self.election.sign(&leaf, &signers).bytes().to_vec()
     }
 
     /// Decisions about reports, and their signers.
-    fn decision(&self, id: &str, deed: &Deed) -> (Leaf, Vec<String>) {
-        match *deed {
-            Deed::Review {
+    fn decision(&self, id: &str, action: &Action) -> (Leaf, Vec<String>) {
+        match *action {
+            Action::Review {
                 unit,
                 says,
                 together,
@@ -313,7 +313,7 @@ impl Cast {
                 };
                 (self.review(id, unit, says), signers)
             }
-            Deed::Void { unit } => {
+            Action::Void { unit } => {
                 let void = Void {
                     header: self.election.header(id),
                     unit: unit_id(unit),
@@ -322,9 +322,9 @@ impl Cast {
                 };
                 (Leaf::Void(void), two("registrar"))
             }
-            Deed::Dispute { unit } => (self.dispute(id, unit), vec!["observer1".to_string()]),
-            Deed::Answer { unit } => (self.answer(id, unit), vec!["reviewer2".to_string()]),
-            Deed::CountAgain {
+            Action::Dispute { unit } => (self.dispute(id, unit), vec!["observer1".to_string()]),
+            Action::Answer { unit } => (self.answer(id, unit), vec!["reviewer2".to_string()]),
+            Action::CountAgain {
                 unit,
                 sheet,
                 cards,
@@ -333,16 +333,16 @@ impl Cast {
                 self.count_again(id, unit, sheet, cards, adopt),
                 two("reviewer"),
             ),
-            Deed::Gate { scope, open } => (self.gate(id, scope, open), two("publisher")),
-            Deed::Amend { which } => (self.amend(id, which), two("registrar")),
-            Deed::Report { .. }
-            | Deed::Desk { .. }
-            | Deed::Attest { .. }
-            | Deed::Again { .. }
-            | Deed::Spoilt { .. }
-            | Deed::Revoke { .. }
-            | Deed::Enrol { .. }
-            | Deed::Close => panic!("no decision"),
+            Action::Gate { scope, open } => (self.gate(id, scope, open), two("publisher")),
+            Action::Amend { which } => (self.amend(id, which), two("registrar")),
+            Action::Report { .. }
+            | Action::Desk { .. }
+            | Action::Attest { .. }
+            | Action::Again { .. }
+            | Action::Spoilt { .. }
+            | Action::Revoke { .. }
+            | Action::Enrol { .. }
+            | Action::Close => panic!("no decision"),
         }
     }
 

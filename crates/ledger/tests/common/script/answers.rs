@@ -98,14 +98,14 @@ impl Stage {
         let unit = UnitId::parse(unit).unwrap();
         let trail = View::new(&self.night.state).trail(&unit).unwrap();
         let step = |change: &LeafChange| {
-            let deeds = change.units.iter().flat_map(|change| &change.deeds);
-            let deeds: Vec<_> = deeds.map(|deed| deed.as_str()).collect();
-            let deeds = if deeds.is_empty() {
+            let events = change.units.iter().flat_map(|change| &change.deeds);
+            let events: Vec<_> = events.map(|event| event.as_str()).collect();
+            let events = if events.is_empty() {
                 change.kind.to_string()
             } else {
-                deeds.join("+")
+                events.join("+")
             };
-            format!("{}:{deeds}", change.leaf.index.get())
+            format!("{}:{events}", change.leaf.index.get())
         };
         trail.iter().map(step).collect::<Vec<_>>().join(" ")
     }

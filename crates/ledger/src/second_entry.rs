@@ -15,7 +15,7 @@ use crate::tables::{Fault, Tables};
 pub(crate) fn are_others(head: &[Signer], other: &[Signer]) -> bool {
     head.iter().all(|one| {
         other.iter().all(|two| {
-            let same_hand = match (one.slot, two.slot) {
+            let same_signer = match (one.slot, two.slot) {
                 (Some(Slot::A), Some(Slot::A | Slot::B))
                 | (Some(Slot::B), Some(Slot::A | Slot::B | Slot::S))
                 | (Some(Slot::S), Some(Slot::B | Slot::S)) => true,
@@ -24,7 +24,7 @@ pub(crate) fn are_others(head: &[Signer], other: &[Signer]) -> bool {
                 | (Some(Slot::B), None)
                 | (None, _) => false,
             };
-            !same_hand && !person::is_one_witness(&one.key, &two.key)
+            !same_signer && !person::is_one_witness(&one.key, &two.key)
         })
     })
 }

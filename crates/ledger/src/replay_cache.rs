@@ -16,12 +16,12 @@ const GENERATION: usize = 2_048;
 
 /// Recently parsed content, by the hash of its bytes.
 #[derive(Debug, Default)]
-pub(crate) struct Kept {
+pub(crate) struct ReplayCache {
     young: BTreeMap<Hash, Shared>,
     old: BTreeMap<Hash, Shared>,
 }
 
-impl Kept {
+impl ReplayCache {
     pub(crate) fn put(&mut self, hash: Hash, said: Shared) {
         if self.young.len() >= GENERATION {
             self.old = core::mem::take(&mut self.young);
@@ -36,12 +36,12 @@ impl Kept {
 }
 
 /// Tables with the cache of a replay.
-pub(crate) struct Remembering<'k> {
+pub(crate) struct CachedTables<'k> {
     pub(crate) tables: &'k dyn Tables,
-    pub(crate) kept: &'k RefCell<Kept>,
+    pub(crate) kept: &'k RefCell<ReplayCache>,
 }
 
-impl Tables for Remembering<'_> {
+impl Tables for CachedTables<'_> {
     fn read(&self, table: Table, key: &[u8]) -> Result<Option<Value>, Fault> {
         self.tables.read(table, key)
     }
