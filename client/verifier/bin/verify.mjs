@@ -94,7 +94,7 @@ try {
   election = tally.openBundle(readBundle(given.bundle), pinned);
 } catch (error) {
   if (!(error instanceof tally.BadBundle)) throw error;
-  process.stderr.write(`error: the bundle in \`${given.bundle}\` does not hold\n  why: ${printable(error.message)}\n`);
+  process.stderr.write(`error: the bundle in \`${given.bundle}\` is not valid\n  why: ${printable(error.message)}\n`);
   process.exit(INVALID);
 }
 const code = tally.fingerprintOf(election.genesis);

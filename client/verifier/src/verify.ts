@@ -188,14 +188,14 @@ function examineLines({ signed }: Receipt, election: Election, version: Version,
   ignored.push(...signed.uncounted.map(() => say.strangeLine));
   const ids = new Set([...nodes, ...witnesses]);
   const need = receiptQuorum(manifest);
-  const stand = say.cosigned(nodes, manifest.nodes.length, need, witnesses);
+  const cosigned = say.cosigned(nodes, manifest.nodes.length, need, witnesses);
   return {
     log: badLog !== null ? failed("log signature", "bad_line", say.logSignedBadly(badLog))
       : logs.length === 0 ? failed("log signature", "no_log_signature", say.logNotSigned)
         : passed("log signature", say.logSigned(ofLog ? [] : logs)),
     cosignatures: badCosigner !== null ? failed("cosignatures", "bad_line", say.cosignedBadly(badCosigner))
-      : quorumMet(version.receiptPolicy, ids) ? passed("cosignatures", stand)
-        : failed("cosignatures", "too_few_nodes", stand),
+      : quorumMet(version.receiptPolicy, ids) ? passed("cosignatures", cosigned)
+        : failed("cosignatures", "too_few_nodes", cosigned),
     nodes, witnesses, need, ignored, otherNodes,
     level: version.finalPolicy !== null && quorumMet(version.finalPolicy, ids) ? "final" : "receipt",
   };

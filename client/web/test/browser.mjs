@@ -149,7 +149,7 @@ export async function wire(address) {
   return {
     address: `http://127.0.0.1:${server.address().port}`,
     cut() { isCut = true; for (const end of ends) end.destroy(); },
-    mend() { isCut = false; },
+    repair() { isCut = false; },
     close() { this.cut(); server.close(); },
   };
 }

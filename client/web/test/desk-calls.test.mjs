@@ -137,7 +137,7 @@ test("a difference is settled before anything is recorded, by showing both figur
   await ana.getByText(/ is reported\. Read this code/).waitFor({ timeout: 20_000 });
 });
 
-test("whoever is free listens, and both sign at once", async () => {
+test("a free volunteer listens, and both sign at once", async () => {
   const [, , unit] = await units();
   const figures = await correctedOf(unit);
   await ring(ana, unit);

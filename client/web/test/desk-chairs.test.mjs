@@ -140,7 +140,7 @@ test("a supervisor writes to all chairs, whose pages verify the signature and sa
   await chair.getByText("Start at 7 <b>sharp</b>.").waitFor();
 });
 
-test("a chair's question is answered on her page by whoever has it in hand", async () => {
+test("a chair's question is answered on her page by the volunteer who took it", async () => {
   await chair.getByText(en.report.help, { exact: true }).click();
   await chair.getByLabel(hers.question).fill("May we begin late?");
   await chair.getByRole("button", { name: hers.askQuestion }).click();

@@ -195,7 +195,7 @@ test("nothing is called recorded by a receipt that is none", async () => {
   await page.context().close();
 });
 
-test("a mail that names no precinct is placed by whoever reads it", async () => {
+test("a mail that names no precinct is placed by its reader", async () => {
   const page = await signIn(desks.operators[1], "desk 8");
   const field = page.getByLabel(say.precinct, { exact: true });
   const sam = await signIn(desks.supervisor, "desk 5");

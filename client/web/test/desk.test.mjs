@@ -50,7 +50,7 @@ test("a card of the release before signs in as well, and signs when the registra
   await page.context().close();
 });
 
-test("whoever has added a security key signs in by touching it", async () => {
+test("a person with a security key signs in by touching it", async () => {
   const address = new URL(desks.reviewers[1]);
   address.hostname = "localhost";
   const page = await open(browser, address.href, { size: DESK });
@@ -212,7 +212,7 @@ test("everybody at headquarters finds a sheet, its history and what was said of 
   await rita.context().close();
 });
 
-test("whoever leaves a desk finds it locked, with everything that was typed", async () => {
+test("a person who leaves a desk finds it locked, with everything that was typed", async () => {
   const page = await signIn(desks.operators[0], "desk 1", { clock: new Date() });
   await next(page, "photos");
   await page.getByRole("img").waitFor();

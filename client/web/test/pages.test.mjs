@@ -180,7 +180,7 @@ test("a wall says how old its figures are while the network is cut, and goes on 
   for (let cuts = 0; cuts < 2; cuts++) {
     way.cut();
     await old.waitFor({ timeout: 30_000 });
-    way.mend();
+    way.repair();
     await old.waitFor({ state: "detached", timeout: 30_000 });
   }
   way.close();

@@ -2,7 +2,7 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { Says } from "../frame.tsx";
-import type { Does } from "./hands.ts";
+import type { Does } from "./current-item.ts";
 import type { Act } from "./session.ts";
 
 export function ActButton({ does, act, kind = "second", label, children }: { does: Does; act: Act; kind?: "second" | "plain" | ""; label?: string; children: ComponentChildren }) {

@@ -13,7 +13,7 @@ import { Differences } from "./differences.tsx";
 import { type Entry, useEntry } from "./entry.ts";
 import { useNext } from "./focus.ts";
 import { type Cells, Grid, figuresOn, numberIn, titleOf, unfinished } from "./grid.tsx";
-import { type Hands, useElsewhere, useUnit } from "./hands.ts";
+import { type CurrentItem, useElsewhere, useUnit } from "./current-item.ts";
 import { signed } from "./keys.ts";
 import { figuresOf, reportText } from "./notes.ts";
 import { FindPlace } from "./place.tsx";
@@ -27,19 +27,19 @@ import { say } from "./words.ts";
 type Step = "code" | "figures" | "back" | "done";
 const STEPS: readonly Step[] = ["code", "figures", "back", "done"];
 
-export function Call({ hands }: { hands: Hands }) {
-  const { item } = hands;
+export function Call({ current }: { current: CurrentItem }) {
+  const { item } = current;
   const unit = useUnit(item);
-  const { isElsewhere, change, choose } = useElsewhere(hands);
-  const about = <Caller hands={hands} unit={unit} change={change}><ChairOf item={item} /></Caller>;
+  const { isElsewhere, change, choose } = useElsewhere(current);
+  const about = <Caller current={current} unit={unit} change={change}><ChairOf item={item} /></Caller>;
   const asked = askedIn(item);
-  if (asked !== undefined && unit !== null && !isElsewhere) return <Question key={asked.question.about} hands={hands} asked={asked} unit={unit} about={about} />;
-  if (unit !== null && !isElsewhere) return <Sheet key={unit.unit} hands={hands} unit={unit} about={about} />;
+  if (asked !== undefined && unit !== null && !isElsewhere) return <Question key={asked.question.about} current={current} asked={asked} unit={unit} about={about} />;
+  if (unit !== null && !isElsewhere) return <Sheet key={unit.unit} current={current} unit={unit} about={about} />;
   if (item.unit !== null && !isElsewhere) return <Station about={about} sheet={null} />;
   return (
     <Station about={about} sheet={<>
       <Steps at="code" />
-      {isElsewhere ? <FindPlace choose={choose} /> : <AskCode hands={hands} name={null} later={change} />}
+      {isElsewhere ? <FindPlace choose={choose} /> : <AskCode current={current} name={null} later={change} />}
     </>} />
   );
 }
@@ -55,9 +55,9 @@ const Steps = ({ name, at, go }: { name?: string; at: Step; go?: (step: Step) =>
   </ol>
 );
 
-function Sheet({ hands, unit, about }: { hands: Hands; unit: SheetOfUnit; about: preact.ComponentChildren }) {
-  const { item, own, does, ended } = hands;
-  const entry = useEntry(hands, unit, (leaf) => ended(leaf, unit.name));
+function Sheet({ current, unit, about }: { current: CurrentItem; unit: SheetOfUnit; about: preact.ComponentChildren }) {
+  const { item, own, does, ended } = current;
+  const entry = useEntry(current, unit, (leaf) => ended(leaf, unit.name));
   const { rules, cells, change, tell } = entry;
   const reported = useReported(unit);
   const isListening = item.matter.listen !== undefined;
@@ -79,7 +79,7 @@ function Sheet({ hands, unit, about }: { hands: Hands; unit: SheetOfUnit; about:
     setWaitsForKey(own === null);
     if (own === null) return;
     const text = reportText(unit, rules, entry.sheet(), { channel: "phone", voucher: isListening ? null : item.voucher, evidence: [] });
-    if (!isListening) hands.wrote(text);
+    if (!isListening) current.wrote(text);
     await does({ read: { item: item.id, figures: figuresOf(text), note: isListening ? null : await signed(text, own) } }, tell);
   };
   useEffect(() => { if (waitsForKey && own !== null) void save(); }, [waitsForKey, own]);
@@ -98,8 +98,8 @@ function Sheet({ hands, unit, about }: { hands: Hands; unit: SheetOfUnit; about:
   };
   const changes = reported === null ? null : changesOf(rules, reported.sheet, entry.sheet());
 
-  const talk = step === "code" ? <AskCode hands={hands} name={unit.name} later={() => { setCodeLater(true); setBack(false); }} />
-    : step === "figures" ? <Asking hands={hands} entry={entry} at={at} warning={warning} finish={finish} isSecond={isSecond} />
+  const talk = step === "code" ? <AskCode current={current} name={unit.name} later={() => { setCodeLater(true); setBack(false); }} />
+    : step === "figures" ? <Asking current={current} entry={entry} at={at} warning={warning} finish={finish} isSecond={isSecond} />
     : step === "back" ? (
       <ReadBack rules={rules} cells={cells} warning={warning}>
         {item.listener !== null && <p role="status">{say.listens(item.listener)}</p>}
@@ -115,7 +115,7 @@ function Sheet({ hands, unit, about }: { hands: Hands; unit: SheetOfUnit; about:
     )
     : item.to_sign !== null ? <p role="status">{say.agreed}</p>
     : isSettling && !isDecided ? <Differences item={item} entry={entry} settled={() => { setDecided(true); }} />
-    : <Done hands={hands} isListening={isListening} isSettling={isSettling} next={() => void next()} />;
+    : <Done current={current} isListening={isListening} isSettling={isSettling} next={() => void next()} />;
   useNext([step, item.matter.call?.phone, step === "back" && changes === null]);
   // The chosen figures are in the entry only after the next render, so saving waits for it.
   useEffect(() => { if (isDecided) void save(); }, [isDecided]);
@@ -124,7 +124,7 @@ function Sheet({ hands, unit, about }: { hands: Hands; unit: SheetOfUnit; about:
     <Station about={about}
       source={<>
         <Steps name={unit.name} at={isSettling && !isDecided ? "back" : step} go={() => setBack(false)} />
-        <Questions hands={hands} />
+        <Questions current={current} />
         {talk}
         {isSecond && !isListening && <SentPhotographs unit={unit.unit} />}
         {waitsForKey && <Says what="again">{say.sentWithKey}</Says>}
@@ -139,7 +139,7 @@ function Sheet({ hands, unit, about }: { hands: Hands; unit: SheetOfUnit; about:
 }
 
 /** The question that the operator asks now, and any warning. */
-function Asking({ hands: { item }, entry: { rules }, at, warning, finish, isSecond }: { hands: Hands; entry: Entry; at: string | null; warning: Warning | null; finish: () => void; isSecond: boolean }) {
+function Asking({ current: { item }, entry: { rules }, at, warning, finish, isSecond }: { current: CurrentItem; entry: Entry; at: string | null; warning: Warning | null; finish: () => void; isSecond: boolean }) {
   const { listen } = item.matter;
   const figures = figuresOn(rules);
   const figure = figures.find(({ name }) => name === at) ?? figures[0];
@@ -182,7 +182,7 @@ function ReadBack({ rules, cells, warning, children }: { rules: Rules; cells: Ce
 }
 
 /** Shown after the figures are signed. Another person must enter them too, but the operator does not wait for that. */
-function Done({ hands: { item, does }, isListening, isSettling, next }: { hands: Hands; isListening: boolean; isSettling: boolean; next: () => void }) {
+function Done({ current: { item, does }, isListening, isSettling, next }: { current: CurrentItem; isListening: boolean; isSettling: boolean; next: () => void }) {
   const { call } = item.matter;
   const [phone, setPhone] = useState("");
   const [problem, setProblem] = useState<string | null>(null);

@@ -5,15 +5,15 @@ import type { SheetOfUnit } from "../api.ts";
 import { Says } from "../frame.tsx";
 import { time } from "../words/index.ts";
 import { Ends } from "./ends.tsx";
-import type { Hands } from "./hands.ts";
+import type { CurrentItem } from "./current-item.ts";
 import { Pictures, useAlbum } from "./pictures.tsx";
 import { AlreadyReported } from "./reported.tsx";
 import { type ItemOfUnit, historyOf } from "./session.ts";
 import { say } from "./words.ts";
 
 /** `children` show what is known about the precinct's chair. */
-export function Caller({ hands, unit, change, children }: { hands: Hands; unit: SheetOfUnit | null; change: () => void; children?: ComponentChildren }) {
-  const { item } = hands;
+export function Caller({ current, unit, change, children }: { current: CurrentItem; unit: SheetOfUnit | null; change: () => void; children?: ComponentChildren }) {
+  const { item } = current;
   const { call, listen } = item.matter;
   const who = [call?.caller ?? "", call?.phone ?? ""].filter((part) => part !== "").join(" · ");
   return (
@@ -24,8 +24,8 @@ export function Caller({ hands, unit, change, children }: { hands: Hands; unit: 
       {call !== undefined && unit !== null && <p><button class="plain" type="button" onClick={change}>{say.elsewhere}</button></p>}
       {unit !== null && <AlreadyReported unit={unit} />}
       {unit !== null && <Tonight unit={unit.unit} own={item.id} />}
-      {listen === undefined && <Notes hands={hands} />}
-      <Ends hands={hands} />
+      {listen === undefined && <Notes current={current} />}
+      <Ends current={current} />
     </>
   );
 }
@@ -58,7 +58,7 @@ function Tonight({ unit, own }: { unit: string; own: number }) {
   );
 }
 
-function Notes({ hands: { item, does } }: { hands: Hands }) {
+function Notes({ current: { item, does } }: { current: CurrentItem }) {
   const [text, setText] = useState("");
   const [problem, setProblem] = useState<string | null>(null);
   const add = async (): Promise<void> => {

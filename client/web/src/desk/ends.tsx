@@ -1,10 +1,10 @@
 /** Buttons that close an item without a report. */
 import { ActButton } from "./button.tsx";
-import type { Hands } from "./hands.ts";
+import type { CurrentItem } from "./current-item.ts";
 import type { Act, Ending } from "./session.ts";
 import { say } from "./words.ts";
 
-export function Ends({ hands: { item, does } }: { hands: Hands }) {
+export function Ends({ current: { item, does } }: { current: CurrentItem }) {
   const end = (ending: Ending): Act => ({ end: { item: item.id, ending } });
   const isCall = item.matter.call !== undefined;
   const ends: [string, Act][] = [
@@ -23,4 +23,4 @@ export function Ends({ hands: { item, does } }: { hands: Hands }) {
 }
 
 /** People's remarks about an item. */
-export const Remarks = ({ item: { remarks } }: Pick<Hands, "item">) => <>{remarks.map(({ by, text }) => <p key={text}>{by === "" ? "" : `${by}: `}{text}</p>)}</>;
+export const Remarks = ({ item: { remarks } }: Pick<CurrentItem, "item">) => <>{remarks.map(({ by, text }) => <p key={text}>{by === "" ? "" : `${by}: `}{text}</p>)}</>;

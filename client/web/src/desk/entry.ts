@@ -9,7 +9,7 @@ import { type Cells, sheetOf } from "./grid.tsx";
 import { alsoSigned } from "./keys.ts";
 import { agree, reportText } from "./notes.ts";
 import { endRecorded, useRecorder } from "./recorder.ts";
-import type { Hands } from "./hands.ts";
+import type { CurrentItem } from "./current-item.ts";
 
 /** Keystrokes are sent to the nodes after this pause in typing. */
 const KEPT_AFTER_MS = 600;
@@ -30,7 +30,7 @@ export interface Entry {
 }
 
 /** `recorded` receives the leaf of a note that is on record. */
-export function useEntry({ item, own, does }: Hands, unit: SheetOfUnit, recorded: (leaf: string) => void): Entry {
+export function useEntry({ item, own, does }: CurrentItem, unit: SheetOfUnit, recorded: (leaf: string) => void): Entry {
   const rules = parseRules(unit.rules);
   const [cells, setCells] = useState<Cells>(item.typed?.cells ?? {});
   const [isKept, setKept] = useState(true);

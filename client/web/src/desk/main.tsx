@@ -16,7 +16,7 @@ import { Call } from "./call.tsx";
 import { Chairs } from "./chairs/board.tsx";
 import { Confirm, type Question } from "./confirm.tsx";
 import { Enter } from "./enter.tsx";
-import type { Does, Hands } from "./hands.ts";
+import type { Does, CurrentItem } from "./current-item.ts";
 import { type SigningKey, ownKey } from "./keys.ts";
 import { Photo } from "./photo.tsx";
 import { Publish } from "./publish/publish.tsx";
@@ -25,7 +25,7 @@ import { pause, provenLeaf } from "./recorder.ts";
 import { inTab } from "./remembered.ts";
 import { Review } from "./review.tsx";
 import { Room } from "./room/room.tsx";
-import { Told } from "./room/told.tsx";
+import { SupervisorRequest } from "./room/supervisor-request.tsx";
 import { SecurityKeys } from "./security-keys.tsx";
 import { type Act, type Desk, type Me, act, isSignedIn, lock, look, signOut, takeCard } from "./session.ts";
 import { isAsked, open } from "./sheets/filter.ts";
@@ -161,7 +161,7 @@ function App() {
   if (me === null) return <Frame place={place}>{enter}</Frame>;
   const leave = (): void => void signOut().then(look).then((seen) => { owner.current = null; setLocked(false); choose(null); take(seen); });
   const counting = me.keys.some(({ vkey, in_force: counts }) => counts && vkey === own?.vkey) ? own : null;
-  const hands: Hands | null = item === null ? null : {
+  const current: CurrentItem | null = item === null ? null : {
     desk, item, own: counting, does, ended: (leaf, place) => setCode({ code: leaf === null ? "" : codeOfHex(leaf), place: place ?? null }), wrote: (text) => inTab.write(WRITTEN, text),
     told: (sentence) => { setClosed(null); setOutcome(sentence); },
   };
@@ -173,7 +173,7 @@ function App() {
       {question !== null && !isLocked && <Confirm me={me} question={question} close={() => setQuestion(null)} />}
       <div hidden={isLocked}>
         <Bar desk={desk} me={me} view={view} choose={choose} leave={leave} />
-        <Told desk={desk} does={does} />
+        <SupervisorRequest desk={desk} does={does} />
         {silence !== null && <Says what="wrong">{silence}</Says>}
         {refusal !== null && <Says what="wrong">{refusal}</Says>}
         {(desk.mailbox_silent_seconds ?? 0) > UNREAD_SECONDS && <Says what="again">{say.mailboxUnread(desk.mailbox_silent_seconds ?? 0)}</Says>}
@@ -182,21 +182,21 @@ function App() {
         {outcome !== null && item === null && <Says what="done">{outcome}</Says>}
         {closed !== null && item === null && <p class="undo" role="status">{closed.says} <button class="plain" type="button" onClick={() => void does({ reopen: { item: closed.item } })}>{say.reopen}</button></p>}
         {/* The current item keeps its state while another view is open. */}
-        {hands !== null && <div hidden={hands.item.queue !== view}><InHand key={hands.item.id} hands={hands} /></div>}
+        {current !== null && <div hidden={current.item.queue !== view}><ItemView key={current.item.id} current={current} /></div>}
         {view === "publish" ? <div class="view"><Publish desk={desk} own={counting} does={does} /></div>
           : view === "room" ? <Room desk={desk} does={does} confirm={setQuestion} show={(unit) => { open(unit); choose("sheets"); }} />
           : view === "chairs" ? <div class="view"><Chairs desk={desk} me={me} own={counting} does={does} /></div>
           : view === "sheets" ? <Sheets desk={desk} does={does} />
-          : hands?.item.queue !== view && <Waiting desk={desk} queue={view} does={does} />}
+          : current?.item.queue !== view && <Waiting desk={desk} queue={view} does={does} />}
         {item === null && hasKeys() && <div class="view"><SecurityKeys me={me} does={does} confirm={setQuestion} /></div>}
       </div>
     </Frame>
   );
 }
 
-function InHand({ hands }: { hands: Hands }) {
-  const { photo, review } = hands.item.matter;
-  return review !== undefined ? <Review hands={hands} /> : photo !== undefined ? <Photo hands={hands} /> : <Call hands={hands} />;
+function ItemView({ current }: { current: CurrentItem }) {
+  const { photo, review } = current.item.matter;
+  return review !== undefined ? <Review current={current} /> : photo !== undefined ? <Photo current={current} /> : <Call current={current} />;
 }
 
 document.title = say.title;

@@ -9,7 +9,7 @@ import { ChairOf } from "./chairs/contacts.tsx";
 import { Ends, Remarks } from "./ends.tsx";
 import { useEntry } from "./entry.ts";
 import { Grid, UNREAD, figuresOn, numberIn, unfinished } from "./grid.tsx";
-import { type Hands, useElsewhere, useUnit } from "./hands.ts";
+import { type CurrentItem, useElsewhere, useUnit } from "./current-item.ts";
 import { signed } from "./keys.ts";
 import { Letter } from "./letter.tsx";
 import { evidence, figuresOf, recordText, reportText } from "./notes.ts";
@@ -25,12 +25,12 @@ import { say } from "./words.ts";
 /** If more figures differ, they are not mistyped: the sheet belongs to another precinct. */
 const MOST_MISTYPED = 6;
 
-export function Photo({ hands }: { hands: Hands }) {
-  const { item, does } = hands;
+export function Photo({ current }: { current: CurrentItem }) {
+  const { item, does } = current;
   const unit = useUnit(item);
   const reported = useReported(unit);
   const album = useAlbumOf(item, does);
-  const { isElsewhere, change, choose } = useElsewhere(hands);
+  const { isElsewhere, change, choose } = useElsewhere(current);
   const [at, see] = useState<string | null>(null);
   const rules = unit === null ? null : parseRules(unit.rules);
   const isPlaced = item.unit !== null && !isElsewhere;
@@ -44,18 +44,18 @@ export function Photo({ hands }: { hands: Hands }) {
         {item.matter.photo?.mail != null && <Letter mail={item.matter.photo.mail} />}
         <ChairOf item={item} />
         <Remarks item={item} />
-        <Ends hands={hands} />
+        <Ends current={current} />
       </>}
-      source={<Pictures album={album} row={rules === null ? undefined : rowOf(rules, at)}><Sheets hands={hands} /></Pictures>}
+      source={<Pictures album={album} row={rules === null ? undefined : rowOf(rules, at)}><Sheets current={current} /></Pictures>}
       sheet={<>
         {!isPlaced && <><OtherSheets item={item} /><FindPlace choose={choose} /></>}
-        {isPlaced && unit !== null && (unit.head === null || reported !== null) && <Read key={unit.unit} hands={hands} unit={unit} reported={reported} album={album} see={see} />}
+        {isPlaced && unit !== null && (unit.head === null || reported !== null) && <Read key={unit.unit} current={current} unit={unit} reported={reported} album={album} see={see} />}
       </>} />
   );
 }
 
 /** The number of sheets in the picture. Each sheet has its own item. */
-function Sheets({ hands: { item, does } }: { hands: Hands }) {
+function Sheets({ current: { item, does } }: { current: CurrentItem }) {
   const at = item.sheets.findIndex(({ id }) => id === item.id);
   return (
     <>
@@ -70,9 +70,9 @@ function OtherSheets({ item }: { item: Item }) {
   return units.length === 0 ? null : <Says what="again">{say.otherSheets(units.join(", "))}</Says>;
 }
 
-function Read({ hands, unit, reported, album, see }: { hands: Hands; unit: SheetOfUnit; reported: Reported | null; album: Album; see: (name: string) => void }) {
-  const { item, own, does, told } = hands;
-  const entry = useEntry(hands, unit, () => told(reported === null ? say.photoReported(unit.name) : say.photoCompared(unit.name)));
+function Read({ current, unit, reported, album, see }: { current: CurrentItem; unit: SheetOfUnit; reported: Reported | null; album: Album; see: (name: string) => void }) {
+  const { item, own, does, told } = current;
+  const entry = useEntry(current, unit, () => told(reported === null ? say.photoReported(unit.name) : say.photoCompared(unit.name)));
   const { rules, cells, change, tell } = entry;
   const [waitsForKey, setWaitsForKey] = useState(false);
   /** Figures that differ from the precinct's report. The reader checks them first, before another person does. */

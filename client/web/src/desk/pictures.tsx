@@ -3,7 +3,7 @@ import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { reasonOf } from "../api.ts";
 import { Says } from "../frame.tsx";
-import type { Does } from "./hands.ts";
+import type { Does } from "./current-item.ts";
 import type { Row } from "./rows.ts";
 import { type Image, type Item, type Shown, picture } from "./session.ts";
 import { say } from "./words.ts";

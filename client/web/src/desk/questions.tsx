@@ -6,7 +6,7 @@ import { parseRules } from "../caucus/rules.ts";
 import { Says } from "../frame.tsx";
 import { readCount } from "../report/count.ts";
 import { figuresOn } from "./grid.tsx";
-import type { Hands } from "./hands.ts";
+import type { CurrentItem } from "./current-item.ts";
 import { Pictures, useAlbum } from "./pictures.tsx";
 import { rowOf } from "./rows.ts";
 import type { Item } from "./session.ts";
@@ -18,7 +18,7 @@ export type Asked = Item["remarks"][number] & { question: NonNullable<Item["rema
 /** The first question of a call that has no answer yet. */
 export const askedIn = ({ remarks }: Item): Asked | undefined => remarks.find((remark): remark is Asked => remark.question !== null);
 
-export function Question({ hands: { item, does, told }, asked: { by, text, question }, unit, about }: { hands: Hands; asked: Asked; unit: SheetOfUnit; about: ComponentChildren }) {
+export function Question({ current: { item, does, told }, asked: { by, text, question }, unit, about }: { current: CurrentItem; asked: Asked; unit: SheetOfUnit; about: ComponentChildren }) {
   const { about: waiting, cells, images } = question;
   const album = useAlbum(images);
   const [answers, setAnswers] = useState<Record<string, string>>({});

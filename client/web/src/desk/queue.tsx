@@ -1,7 +1,7 @@
 /** A queue while this person has none of its items: the button for the next item, and the one for an incoming call. */
 import { useState } from "preact/hooks";
 import { ActButton } from "./button.tsx";
-import type { Does } from "./hands.ts";
+import type { Does } from "./current-item.ts";
 import { Held } from "./review.tsx";
 import type { Desk, Queue } from "./session.ts";
 import { say } from "./words.ts";

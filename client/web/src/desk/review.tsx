@@ -8,7 +8,7 @@ import { sentenceOf, words } from "../words/index.ts";
 import { ActButton } from "./button.tsx";
 import { Remarks } from "./ends.tsx";
 import { type Cells, Grid, figuresOn, sheetOf } from "./grid.tsx";
-import { type Hands, useUnit } from "./hands.ts";
+import { type CurrentItem, useUnit } from "./current-item.ts";
 import { alsoSigned, signed } from "./keys.ts";
 import { type Decision, evidence, figuresOf, recanvassText, reviewText } from "./notes.ts";
 import { Pictures, useAlbumOf } from "./pictures.tsx";
@@ -37,8 +37,8 @@ export function Held({ choose }: { choose: (unit: string) => void }) {
 /** The unit under review, once nodes have sent its data. */
 interface Reviewed { unit: Unit; sheet: SheetOfUnit; rules: Rules; records: readonly Record[] }
 
-export function Review({ hands }: { hands: Hands }) {
-  const { item, does, desk, told } = hands;
+export function Review({ current }: { current: CurrentItem }) {
+  const { item, does, desk, told } = current;
   const sheet = useUnit(item);
   const [unit, setUnit] = useState<Unit | null>(null);
   const [problem, setProblem] = useState<string | null>(null);
@@ -70,7 +70,7 @@ export function Review({ hands }: { hands: Hands }) {
       </>}
       {...(album.images.length === 0 ? {} : { source: <Pictures album={album} row={rowOf(rules, at)} /> })}
       sheet={<>
-        {note === null ? <Decide hands={hands} reviewed={reviewed} settle={settle} see={see} /> : <Second hands={hands} reviewed={reviewed} note={note} settle={settle} see={see} />}
+        {note === null ? <Decide current={current} reviewed={reviewed} settle={settle} see={see} /> : <Second current={current} reviewed={reviewed} note={note} settle={settle} see={see} />}
         {problem !== null && <Says what="wrong">{problem}</Says>}
       </>} />
   );
@@ -80,13 +80,13 @@ export function Review({ hands }: { hands: Hands }) {
 const openIn = ({ findings }: Unit): string[] =>
   [...new Set(findings.filter(({ state }) => state === "open").map(({ code, cells, for_headquarters: sentence }) => [sentenceOf(code, cells), sentence].filter((part) => part !== undefined).join(" ")))];
 
-interface Deciding { hands: Hands; reviewed: Reviewed; settle: (note: string) => Promise<void>; see: (name: string) => void }
+interface Deciding { current: CurrentItem; reviewed: Reviewed; settle: (note: string) => Promise<void>; see: (name: string) => void }
 
-function Decide({ hands: { item, own, does, desk, told }, reviewed: { unit, sheet, rules, records }, settle, see }: Deciding) {
+function Decide({ current: { item, own, does, desk, told }, reviewed: { unit, sheet, rules, records }, settle, see }: Deciding) {
   const [reason, setReason] = useState("");
   const [problem, setProblem] = useState<string | null>(null);
   const [isAsking, setAsking] = useState(false);
-  const current = records.find(({ isCurrent }) => isCurrent);
+  const report = records.find(({ isCurrent }) => isCurrent);
   /** The figures that the reviewer is correcting; null if there are none. */
   const [corrected, setCorrected] = useState<Cells | null>(null);
   const open = openIn(unit);
@@ -108,7 +108,7 @@ function Decide({ hands: { item, own, does, desk, told }, reviewed: { unit, shee
     void sign(reviewText(unit, desk.genesis, decision, codes, reason));
   };
   const propose = (cells: Cells): void => {
-    const figures = { ...sheetOf(rules, cells, sheet), ties: tiesIn(current?.note ?? "") };
+    const figures = { ...sheetOf(rules, cells, sheet), ties: tiesIn(report?.note ?? "") };
     void sign(recanvassText(sheet, rules, figures, evidence(item.matter.review?.images ?? []), reason), true);
   };
   const ask = async (): Promise<void> => {
@@ -125,7 +125,7 @@ function Decide({ hands: { item, own, does, desk, told }, reviewed: { unit, shee
     return (
       <>
         <p>{say.correctHint}</p>
-        <Grid rules={rules} cells={corrected} marked={figuresOn(rules).filter(({ name }) => (corrected[name] ?? "0") !== (current?.figures[name] ?? "0")).map(({ name }) => name)} change={setCorrected} sheet={sheetOf(rules, corrected, sheet)} see={see} />
+        <Grid rules={rules} cells={corrected} marked={figuresOn(rules).filter(({ name }) => (corrected[name] ?? "0") !== (report?.figures[name] ?? "0")).map(({ name }) => name)} change={setCorrected} sheet={sheetOf(rules, corrected, sheet)} see={see} />
         {field}
         <div class="row"><button type="button" onClick={() => propose(corrected)}>{say.propose}</button><button class="plain" type="button" onClick={() => setCorrected(null)}>{say.cancel}</button></div>
         {refused}
@@ -138,7 +138,7 @@ function Decide({ hands: { item, own, does, desk, told }, reviewed: { unit, shee
       {field}
       {unit.result.released && <p>{say.twoNeeded}</p>}
       <div class="row">
-        <button class="second" type="button" onClick={() => setCorrected({ ...current?.figures })}>{say.correct}</button>
+        <button class="second" type="button" onClick={() => setCorrected({ ...report?.figures })}>{say.correct}</button>
         <button class="second" type="button" onClick={() => { setAsking(true); setReason(differencesIn(rules, records)[0] ?? ""); }}>{say.ask}</button>
         <button class="second" type="button" onClick={() => decide("hold")}>{say.hold}</button>
       </div>
@@ -149,13 +149,13 @@ function Decide({ hands: { item, own, does, desk, told }, reviewed: { unit, shee
 }
 
 /** Another reviewer's decision, to be signed or to be rejected with a reason. */
-function Second({ hands: { item, own, does, told }, reviewed: { unit, rules, records }, note, settle, see }: Deciding & { note: string }) {
+function Second({ current: { item, own, does, told }, reviewed: { unit, rules, records }, note, settle, see }: Deciding & { note: string }) {
   const [why, setWhy] = useState("");
   const [problem, setProblem] = useState<string | null>(null);
   const valueOf = (name: string): string | undefined => new RegExp(`^${name} (.*)$`, "m").exec(note)?.[1];
-  const current = records.find(({ isCurrent }) => isCurrent)?.figures ?? {};
+  const figures = records.find(({ isCurrent }) => isCurrent)?.figures ?? {};
   const proposed = figuresOf(note);
-  const changed = figuresOn(rules).filter(({ name }) => proposed[name] !== undefined && proposed[name] !== (current[name] ?? "0"));
+  const changed = figuresOn(rules).filter(({ name }) => proposed[name] !== undefined && proposed[name] !== (figures[name] ?? "0"));
   const taken = records.find(({ leaf }) => leaf === hexOf(valueOf("takes") ?? ""));
   const decision = valueOf("decision") ?? "correct";
   const disagree = async (): Promise<void> => {
@@ -169,7 +169,7 @@ function Second({ hands: { item, own, does, told }, reviewed: { unit, rules, rec
       <div class="say">
         <p><b>{say.decisions[decision] ?? decision}</b>{taken !== undefined && ` ${say.records[taken.kind] ?? taken.kind}`}</p>
         {decision === "accept" && <p>{say.accepts} {openIn(unit).join("; ")}</p>}
-        {changed.map(({ name, label }) => <p key={name}>{say.changed(label, Number(current[name] ?? 0), Number(proposed[name]))}</p>)}
+        {changed.map(({ name, label }) => <p key={name}>{say.changed(label, Number(figures[name] ?? 0), Number(proposed[name]))}</p>)}
         <p>“{valueOf("reason")}”</p>
       </div>
       <Records rules={rules} records={records} take={null} see={see} />

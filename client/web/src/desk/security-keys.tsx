@@ -2,7 +2,7 @@
 import { useState } from "preact/hooks";
 import { time } from "../words/index.ts";
 import type { Question } from "./confirm.tsx";
-import type { Does } from "./hands.ts";
+import type { Does } from "./current-item.ts";
 import type { Me } from "./session.ts";
 import { addKey } from "./touch.ts";
 import { say } from "./words.ts";

@@ -4,7 +4,7 @@ import { nearCodes, plain } from "../../../verifier/src/code.ts";
 import { reasonOf } from "../api.ts";
 import { Says } from "../frame.tsx";
 import { isCardKey } from "../report/card.ts";
-import type { Hands } from "./hands.ts";
+import type { CurrentItem } from "./current-item.ts";
 import { type FoundCode, findCode } from "./session.ts";
 import { say } from "./words.ts";
 
@@ -34,7 +34,7 @@ async function check(typed: string, unit: string | null): Promise<Checked> {
 }
 
 /** `name` is the name of the precinct, if it is known. */
-export function AskCode({ hands: { item, does }, name, later }: { hands: Hands; name: string | null; later: () => void }) {
+export function AskCode({ current: { item, does }, name, later }: { current: CurrentItem; name: string | null; later: () => void }) {
   const [typed, setTyped] = useState("");
   const [checked, setChecked] = useState<Checked>("more");
   const [problem, setProblem] = useState<string | null>(null);

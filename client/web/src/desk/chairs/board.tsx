@@ -5,7 +5,7 @@ import { useRepeated } from "../../repeated.ts";
 import type { components } from "../../schema.d.ts";
 import { count } from "../../words/index.ts";
 import { ActButton } from "../button.tsx";
-import type { Does } from "../hands.ts";
+import type { Does } from "../current-item.ts";
 import type { SigningKey } from "../keys.ts";
 import { type Desk, type Me, read } from "../session.ts";
 import { People } from "./contacts.tsx";

@@ -2,7 +2,7 @@
 import { useId, useState } from "preact/hooks";
 import { Says } from "../../frame.tsx";
 import { textOf } from "../../report/note.ts";
-import type { Does } from "../hands.ts";
+import type { Does } from "../current-item.ts";
 import { type SigningKey, signed } from "../keys.ts";
 import type { Desk } from "../session.ts";
 import { say } from "./words.ts";

@@ -1,7 +1,7 @@
 /** The chair of an item's precinct: her number, her progress, and the questions from her page. */
 import { useState } from "preact/hooks";
 import { Says } from "../../frame.tsx";
-import type { Hands } from "../hands.ts";
+import type { CurrentItem } from "../current-item.ts";
 import type { Item } from "../session.ts";
 import { Compose } from "./compose.tsx";
 import { stateOf } from "./state.ts";
@@ -26,7 +26,7 @@ export const People = ({ people }: { people: readonly { name: string; phone: str
   );
 
 /** The chair's questions, with a field for an answer that appears on her page. */
-export function Questions({ hands: { desk, item, own, does } }: { hands: Hands }) {
+export function Questions({ current: { desk, item, own, does } }: { current: CurrentItem }) {
   const [isAnswered, setAnswered] = useState(false);
   const asked = item.asked ?? [];
   if (asked.length === 0) return isAnswered ? <Says what="done">{say.answered}</Says> : null;

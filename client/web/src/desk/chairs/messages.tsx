@@ -1,7 +1,7 @@
 /** Messages to many chairs. A supervisor writes them, and sees how many chairs have read the earlier ones. */
 import { useState } from "preact/hooks";
 import type { components } from "../../schema.d.ts";
-import type { Does } from "../hands.ts";
+import type { Does } from "../current-item.ts";
 import type { SigningKey } from "../keys.ts";
 import type { Desk } from "../session.ts";
 import { type Addressees, Compose } from "./compose.tsx";

@@ -7,7 +7,7 @@ import { type Area, Refused, type Results, type SheetOfUnit, get, reasonOf } fro
 import { Says } from "../../frame.tsx";
 import type { components } from "../../schema.d.ts";
 import { time } from "../../words/index.ts";
-import type { Does } from "../hands.ts";
+import type { Does } from "../current-item.ts";
 import { type SigningKey, alsoSigned, signed } from "../keys.ts";
 import { FindPlace } from "../place.tsx";
 import { useRecorder } from "../recorder.ts";

@@ -3,7 +3,7 @@
  * them first.
  */
 import { useState } from "preact/hooks";
-import type { Does } from "../hands.ts";
+import type { Does } from "../current-item.ts";
 import type { Desk, Role } from "../session.ts";
 import { say } from "../words.ts";
 import type { RoomProps } from "./room.tsx";

@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import { type Outlook, get } from "../../api.ts";
 import { useRepeated } from "../../repeated.ts";
 import { ActButton } from "../button.tsx";
-import type { Does } from "../hands.ts";
+import type { Does } from "../current-item.ts";
 import type { Desk, OpenItem } from "../session.ts";
 import { type Column, type Sort, Sorted } from "../sorted.tsx";
 import { say } from "../words.ts";

@@ -2,7 +2,7 @@
 import { useState } from "preact/hooks";
 import { count, time } from "../../words/index.ts";
 import { ActButton } from "../button.tsx";
-import type { Does } from "../hands.ts";
+import type { Does } from "../current-item.ts";
 import type { Desk, OpenItem, Queue } from "../session.ts";
 import { type Column, type Sort, Sorted } from "../sorted.tsx";
 import { say } from "../words.ts";

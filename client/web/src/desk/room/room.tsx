@@ -4,7 +4,7 @@ import { reasonOf } from "../../api.ts";
 import { Says } from "../../frame.tsx";
 import { count, words } from "../../words/index.ts";
 import type { Question } from "../confirm.tsx";
-import type { Does } from "../hands.ts";
+import type { Does } from "../current-item.ts";
 import { type Desk, type RoomState, shownHere } from "../session.ts";
 import { say } from "../words.ts";
 import { Doors } from "./doors.tsx";

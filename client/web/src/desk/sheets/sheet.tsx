@@ -4,7 +4,7 @@ import { type Unit, get, reasonOf } from "../../api.ts";
 import { Says } from "../../frame.tsx";
 import { sentenceOf, time, words } from "../../words/index.ts";
 import { ActButton } from "../button.tsx";
-import type { Does } from "../hands.ts";
+import type { Does } from "../current-item.ts";
 import { type Desk, type OpenItem, type SheetNotes, shownHere } from "../session.ts";
 import { say } from "../words.ts";
 

@@ -4,7 +4,7 @@ import { reasonOf } from "../../api.ts";
 import { Says } from "../../frame.tsx";
 import { useRepeated } from "../../repeated.ts";
 import { count, words } from "../../words/index.ts";
-import type { Does } from "../hands.ts";
+import type { Does } from "../current-item.ts";
 import { type Desk, type SheetRow, shownHere } from "../session.ts";
 import { type Column, Sorted } from "../sorted.tsx";
 import { say } from "../words.ts";

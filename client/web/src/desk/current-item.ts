@@ -7,7 +7,7 @@ import type { Act, Desk, Item } from "./session.ts";
 /** Sends an act. Null if it was refused. `tell` receives the reason; without it, the reason appears below the bar. */
 export type Does = (act: Act, tell?: (why: string) => void) => Promise<Desk | null>;
 
-export interface Hands {
+export interface CurrentItem {
   desk: Desk;
   item: Item;
   /** The person's key, if its signatures count. */
@@ -32,7 +32,7 @@ interface Elsewhere {
 }
 
 /** The choice of another precinct for an item. It ends when the item has another precinct, whichever answer says so first. */
-export function useElsewhere({ item, does }: Hands): Elsewhere {
+export function useElsewhere({ item, does }: CurrentItem): Elsewhere {
   const [wrong, setWrong] = useState<string | null | undefined>(undefined);
   return {
     isElsewhere: wrong === item.unit,

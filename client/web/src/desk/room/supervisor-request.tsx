@@ -1,11 +1,11 @@
 /** A supervisor's request to the signed-in person: to work on another queue, or to take a certain item next. */
-import type { Does } from "../hands.ts";
+import type { Does } from "../current-item.ts";
 import { ActButton } from "../button.tsx";
 import type { Desk } from "../session.ts";
 import { say } from "../words.ts";
 import { placeOf } from "./place.ts";
 
-export function Told({ desk: { me, item, given }, does }: { desk: Desk; does: Does }) {
+export function SupervisorRequest({ desk: { me, item, given }, does }: { desk: Desk; does: Does }) {
   const sent = me?.queue === null ? null : me?.sent;
   return (
     <>
