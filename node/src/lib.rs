@@ -55,7 +55,7 @@ use crate::front::Admission;
 use crate::front::request_id::RequestIds;
 use crate::identity::whoami::Whoami;
 use crate::operations::observed::Observed;
-use crate::orders::seen::SeenOrders;
+use crate::orders::seen_orders::SeenOrders;
 use crate::process::clock::Clock;
 use crate::process::fatal_error::FatalError;
 use crate::process::start_error::in_full;

@@ -87,10 +87,10 @@ async fn a_new_api_certificate_is_shown_and_a_broken_one_is_not() {
         return;
     }
     put(&folder, "api", &pair);
-    let mended = stage
+    let repaired = stage
         .cluster
         .wait("the reload", PATIENCE, async || counted(0).await);
-    mended.await.unwrap();
+    repaired.await.unwrap();
     stage.report(1).await.unwrap();
 }
 

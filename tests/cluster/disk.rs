@@ -323,7 +323,7 @@ async fn a_node_whose_file_system_turns_read_only_ends_and_the_others_go_on() {
     let took = own.ends_while(3..8).await;
     agree(&stage.cluster, &[1, 2], 9).await;
     nothing_is_lost(stage, &[1, 2], 8).await;
-    own.volume.mend().unwrap();
+    own.volume.repair().unwrap();
     own.start();
     agree(&stage.cluster, &[0, 1, 2], 9).await;
     nothing_is_lost(stage, &[0, 1, 2], 8).await;

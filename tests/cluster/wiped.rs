@@ -163,7 +163,7 @@ async fn says_that_it_must_be_replaced(stage: &Stage, wiped: u64) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_wiped_node_gets_no_place_whoever_lets_it_in() {
+async fn a_wiped_node_gets_no_place_by_any_order() {
     let stage = Stage::open(4).await.unwrap();
     stage.report(0).await.unwrap();
     stage.cluster.settled(2).await.unwrap();
@@ -235,7 +235,7 @@ async fn a_wiped_node_gets_no_place_whoever_lets_it_in() {
 }
 
 /// Two of three nodes have lost their data directories. Although they are a majority, they cannot found a new cluster,
-/// whoever orders it and whether the third node is running or not.
+/// regardless of who orders it and whether the third node is running or not.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn wiped_nodes_found_no_second_cluster() {
     let stage = Stage::open(2).await.unwrap();

@@ -60,7 +60,7 @@ async fn a_mailbox_that_cannot_be_read_is_not_called_read() {
 
     server.fail("UID SEARCH", Trouble::Refuses("Server Unavailable. 15"));
     let mut refused = bring(&["--once"]);
-    assert!(!ended(&mut refused).await, "it says that all is well");
+    assert!(!ended(&mut refused).await, "it reports no error");
     let said = refused.printed().unwrap();
     assert!(said.contains("Server Unavailable. 15"), "{said}");
     // The alert uses this value. It increases until a mailbox has been read.

@@ -121,7 +121,7 @@ impl Volume {
 
     /// Repairs the file system and mounts it again, as an operator does after replacing the disk. No process may be
     /// using it.
-    pub fn mend(&self) -> anyhow::Result<()> {
+    pub fn repair(&self) -> anyhow::Result<()> {
         self.inside(&["umount"], &self.folder)?;
         let examined = self.command(&["e2fsck", "-fy"]).arg(&self.image).output()?;
         // Exit code 1 means that errors were corrected.

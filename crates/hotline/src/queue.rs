@@ -280,7 +280,7 @@ mod tests {
     }
 
     #[test]
-    fn whoever_is_called_back_keeps_the_place() {
+    fn a_caller_who_is_called_back_keeps_the_place() {
         let mut queue = queue((0..4).map(|number| (number, Lane::Chair)));
         let first = queue.take(at(10)).unwrap();
         queue.call_back(first, at(60));
@@ -356,7 +356,7 @@ mod tests {
     }
 
     #[test]
-    fn whoever_hangs_up_is_not_called() {
+    fn a_caller_who_hangs_up_is_not_called() {
         let mut queue = queue([(0, Lane::Chair), (1, Lane::Chair)]);
         assert_eq!(queue.leave(CallId(0)), Some(at(0)));
         assert_eq!(queue.take(at(5)), Some(CallId(1)));

@@ -83,7 +83,7 @@ impl Exposed {
         let remedy = if read_only {
             "it is mounted read-only: give it the mode 0400 where it is mounted".to_owned()
         } else {
-            mend(&path.display().to_string(), metadata.uid(), own)
+            remedy(&path.display().to_string(), metadata.uid(), own)
         };
         Some(Self { remedy, read_only })
     }
@@ -97,7 +97,7 @@ impl Exposed {
 
 /// The command that fixes the permissions, for the process's own user or for root. The process that reads the
 /// file must still be able to read it afterwards.
-fn mend(path: &str, owner: u32, own: u32) -> String {
+fn remedy(path: &str, owner: u32, own: u32) -> String {
     let path = shell_word(path);
     if own == 0 || own == owner {
         format!("`chmod 600 {path}` fixes that")
@@ -173,10 +173,10 @@ mod tests {
 
     #[test]
     fn who_does_not_own_the_file_is_given_it() {
-        assert_eq!(mend("a.key", 7, 7), "`chmod 600 a.key` fixes that");
-        assert_eq!(mend("-a b", 7, 0), "`chmod 600 ./'-a b'` fixes that");
+        assert_eq!(remedy("a.key", 7, 7), "`chmod 600 a.key` fixes that");
+        assert_eq!(remedy("-a b", 7, 0), "`chmod 600 ./'-a b'` fixes that");
         assert_eq!(
-            mend("a.key", 0, 7),
+            remedy("a.key", 0, 7),
             "`chown 7 a.key && chmod 600 a.key` fixes that, as root"
         );
     }

@@ -460,7 +460,7 @@ async fn rejoin<L: Log, S: State, T: Transport>(
         tracing::warn!(
             "a power cut tore the log; the operator has accepted the loss, so this node votes at once"
         );
-        return log.mended().await.map_err(Error::fatal);
+        return log.repaired().await.map_err(Error::fatal);
     }
     torn_log::note_newest_vote(config, log, state, transport).await
 }

@@ -93,8 +93,8 @@ impl<L: Log> Log for BegunAnywhere<L> {
         self.0.torn()
     }
 
-    async fn mended(&self) -> io::Result<()> {
-        self.0.mended().await
+    async fn repaired(&self) -> io::Result<()> {
+        self.0.repaired().await
     }
 }
 

@@ -73,7 +73,7 @@ impl TornLogRecovery {
     }
 
     /// Records that the log is complete.
-    fn mended(&self) {
+    fn repaired(&self) {
         self.torn.store(false, Ordering::Release);
     }
 }
@@ -91,11 +91,11 @@ pub(crate) async fn recover<S: State, L: Log, T: Transport>(
         return;
     };
     torn_log.until_flushed(last).await;
-    if let Err(error) = log.mended().await {
+    if let Err(error) = log.repaired().await {
         tracing::error!(%error, "cannot save that the log is recovered; this node still does not vote");
         return;
     }
-    torn_log.mended();
+    torn_log.repaired();
     raft.runtime_config().elect(true);
     tracing::info!("the log has caught up with the leader; this node votes again");
 }

@@ -230,7 +230,7 @@ mod tests {
 
     /// Entries 3 to 5 were flushed, then truncated. Their replacements are not on disk yet.
     #[test]
-    fn whoever_waits_for_the_disk_is_told_when_all_is_there() {
+    fn a_waiting_task_wakes_when_all_entries_are_on_disk() {
         let watermark = DurableWatermark::new(
             Progress {
                 log_index: Some(2),

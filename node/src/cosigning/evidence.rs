@@ -176,7 +176,7 @@ mod tests {
     /// A node that signs two histories at every size cannot prevent it either, nor can contradictions without a named
     /// node.
     #[test]
-    fn whoever_is_named_first_is_named_by_a_file() {
+    fn the_first_accused_node_is_named_by_a_file() {
         let (_folder, _metrics, evidence) = open();
         for size in 0..300 {
             evidence.keep("split-view", &size.to_string(), "one side lies");

@@ -19,11 +19,11 @@ use tonic::{Code, Status};
 use tracing::{Instrument as _, trace_span};
 
 use super::connections::Connection;
-use super::held::Held;
 use super::origin::is_own_page;
 use super::policy::{ARRIVES, Carrier, Class, OPERATIONS, Policies, Policy, RequestBody, UNKNOWN};
 use super::problem::Problem;
 use super::request_id::REQUEST_ID;
+use super::response_body::ResponseBody;
 use super::source::Source;
 use super::{Claim, Permit, TurnedAway, claim, elsewhere};
 use crate::Core;
@@ -77,7 +77,7 @@ async fn answer(door: &Door, id: HeaderValue, request: Request, next: Next) -> R
                 Some(within) => timeout(within, answer).await,
             };
             let answer = answer.map_err(|_elapsed| TurnedAway::Late);
-            answer.map(|answer| answer.map(|body| Body::new(Held::new(body, call, permit))))
+            answer.map(|answer| answer.map(|body| Body::new(ResponseBody::new(body, call, permit))))
         }
         Err(turned_away) => Err(turned_away),
     };

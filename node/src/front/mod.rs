@@ -18,7 +18,6 @@ pub(crate) mod connections;
 mod elsewhere;
 mod enter;
 mod guarded;
-mod held;
 pub(crate) mod listeners;
 mod origin;
 pub(crate) mod peers;
@@ -29,6 +28,7 @@ pub(crate) mod proxy;
 mod rate;
 mod reputation;
 pub(crate) mod request_id;
+mod response_body;
 pub(crate) mod source;
 
 use std::sync::Arc;

@@ -162,7 +162,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn whoever_is_turned_away_is_told_when_to_come_back_and_who_leads() {
+    fn a_rejected_caller_is_told_when_to_come_back_and_who_leads() {
         let answer = Problem::from(RejectReason::InFlight).into_response();
         assert_eq!(answer.status(), StatusCode::TOO_MANY_REQUESTS);
         assert_eq!(answer.headers().get(header::RETRY_AFTER).unwrap(), "1");

@@ -153,7 +153,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn whoever_is_turned_away_is_told_when_to_come_back_and_who_leads() {
+    fn a_rejected_caller_is_told_when_to_come_back_and_who_leads() {
         let status = rejected(RejectReason::InFlight);
         assert_eq!(status.code(), tonic::Code::ResourceExhausted);
         assert_eq!(status.metadata().get(PUSHBACK).unwrap(), "250");

@@ -76,7 +76,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn whoever_has_it_gets_nothing_and_others_get_what_they_can_read() {
+    fn a_client_with_the_file_gets_no_body_and_others_get_an_encoding_they_accept() {
         let packed = Packed::json(&vec!["a"; 100]).unwrap();
         let with = |name, value: &str| {
             let mut headers = HeaderMap::new();

@@ -16,7 +16,7 @@ pub(crate) mod freeze;
 pub(crate) mod members;
 pub(crate) mod rule_level;
 pub(crate) mod rules;
-pub(crate) mod seen;
+pub(crate) mod seen_orders;
 
 use proto::v1;
 use tonic::Status;

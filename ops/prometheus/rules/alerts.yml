@@ -299,6 +299,6 @@ groups:
           severity: none
         annotations:
           summary: "Alerts are being delivered."
-          description: "This one always fires. Whoever receives it raises the alarm when it stops coming."
+          description: "This alert always fires. Its receiver must raise an alarm when it stops arriving."
           runbook: ops/runbooks/Watchdog.md
           runbook_url: "{{ $externalURL }}/user/runbooks/Watchdog.md"

@@ -1036,7 +1036,7 @@ tests:
         alertname: TallyCertificateExpiring
         exp_alerts: []
 
-  - name: new files of a certificate cannot be used until they are mended
+  - name: new files of a certificate cannot be used until they are repaired
     interval: 5s
     input_series:
       - series: tally_certificate_reload_failed{job="tally", instance="n1", use="api"}
@@ -1070,7 +1070,7 @@ tests:
           - exp_labels: { severity: none }
             exp_annotations:
               summary: "Alerts are being delivered."
-              description: "This one always fires. Whoever receives it raises the alarm when it stops coming."
+              description: "This alert always fires. Its receiver must raise an alarm when it stops arriving."
               runbook: ops/runbooks/Watchdog.md
               runbook_url: "/user/runbooks/Watchdog.md"
       - eval_time: 10m
@@ -1079,6 +1079,6 @@ tests:
           - exp_labels: { severity: none }
             exp_annotations:
               summary: "Alerts are being delivered."
-              description: "This one always fires. Whoever receives it raises the alarm when it stops coming."
+              description: "This alert always fires. Its receiver must raise an alarm when it stops arriving."
               runbook: ops/runbooks/Watchdog.md
               runbook_url: "/user/runbooks/Watchdog.md"

@@ -1,6 +1,6 @@
 //! `tally headquarters mailbox`: puts photographs from a mailbox into headquarters' queue.
 
-mod look;
+mod poll;
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -17,7 +17,7 @@ use crate::cli::shared::args::{Network, Trust};
 use crate::cli::shared::{Exit, Failure, Outcome, Output, causes, secrets, warn};
 use crate::headquarters::NotDone;
 use crate::headquarters::mailbox::{Address, Mailbox, Marks, SignIn, TokenFile};
-use look::{Looks, Stopped};
+use poll::{Poller, Stopped};
 
 /// The pause between two checks of the mailbox.
 const LOOKS: Duration = Duration::from_secs(10);
@@ -102,7 +102,7 @@ impl Mail {
 
     async fn bring(&self, delivery: &Delivery, secret: &Secret, output: Output) -> Outcome {
         let tls = Arc::new(tls()?);
-        let mut looks = Looks::default();
+        let mut poller = Poller::default();
         loop {
             let looked = async {
                 let sign_in = secret.show().await?;
@@ -110,7 +110,7 @@ impl Mail {
                 let tls = Arc::clone(&tls);
                 let mut mailbox = Mailbox::open_for(marks, &self.mailbox, &sign_in, tls).await?;
                 loop {
-                    looks.look(&mut mailbox, delivery).await?;
+                    poller.poll(&mut mailbox, delivery).await?;
                     if self.once {
                         return Ok(());
                     }
@@ -119,7 +119,7 @@ impl Mail {
             };
             match looked.await {
                 Ok(()) => {
-                    let brought = &looks.brought;
+                    let brought = &poller.brought;
                     output.result("tally.mailbox/v1", brought, || {
                         format!(
                             "{} messages with {} photographs are at headquarters",

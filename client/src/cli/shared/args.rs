@@ -76,7 +76,7 @@ pub(crate) struct Trust {
 }
 
 impl Trust {
-    /// Warns if the fingerprint is the short code of earlier elections. The client accepts it, but whoever made the
+    /// Warns if the fingerprint is the short code of earlier elections. The client accepts it, but the author of the
     /// election could have made a second one with the same code.
     pub(crate) fn remark(&self, output: Output) {
         remark_on(self.fingerprint, output);

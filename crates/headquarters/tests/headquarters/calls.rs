@@ -52,7 +52,7 @@ fn what_a_silent_desk_held_goes_back_with_every_keystroke_that_was_kept() {
 }
 
 #[test]
-fn whoever_speaks_for_a_precinct_shows_it_and_others_wait_apart() {
+fn a_caller_proves_the_precinct_and_other_callers_wait_apart() {
     let mut room = Room::with(&[(1, Role::Operator)]);
     room.sign_in(1);
     let request = room.request(0, Wish::NoCall);
@@ -162,7 +162,7 @@ fn a_call_that_broke_off_begins_anew() {
 
 /// A single key marks a call as a prank, and it is next to other keys.
 #[test]
-fn whoever_ends_an_item_by_mistake_opens_it_again() {
+fn an_item_that_was_ended_by_mistake_can_be_reopened() {
     let mut room = Room::with(&[(1, Role::Operator), (2, Role::Operator)]);
     room.sign_in(1);
     room.sign_in(2);

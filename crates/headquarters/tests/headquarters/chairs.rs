@@ -288,7 +288,7 @@ fn a_supervisor_writes_to_chairs_with_a_key_that_registrars_have_let_in() {
 }
 
 #[test]
-fn a_chairs_question_is_answered_on_her_page_by_whoever_has_it_in_hand() {
+fn a_chairs_question_is_answered_on_her_page_by_the_volunteer_who_took_it() {
     let mut room = room();
     let ana = enrol(&mut room, 2);
     let question = "May we begin late?".to_owned();

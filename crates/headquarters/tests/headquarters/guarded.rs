@@ -138,7 +138,7 @@ fn a_session_ends_when_nobody_is_there_and_its_item_goes_to_the_next() {
 }
 
 #[test]
-fn whoever_decides_about_people_and_keys_has_just_entered_the_pin() {
+fn decisions_about_people_and_keys_need_a_recent_pin() {
     let mut room = Room::guarded(&[(1, Role::Supervisor), (2, Role::Operator)]);
     room.sign_in(1);
     room.apply(&knock(3, "Zoë", "192.0.2.7"));

@@ -178,7 +178,7 @@ fn a_dismissed_person_is_out_everywhere_and_what_was_held_goes_back() {
 }
 
 #[test]
-fn a_signing_key_bears_the_number_of_whoever_offers_it() {
+fn a_signing_key_has_the_number_of_the_person_who_offers_it() {
     let mut room = Room::with(&[(7, Role::Operator)]);
     room.sign_in(7);
     let key = |name: &str| {

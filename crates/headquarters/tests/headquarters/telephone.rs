@@ -313,7 +313,7 @@ fn nothing_changes_before_every_node_follows_the_new_rules() {
 }
 
 #[test]
-fn whoever_speaks_with_a_chair_sees_what_came_of_her_precinct() {
+fn an_operator_sees_the_earlier_reports_of_the_callers_precinct() {
     let mut room = operators(1);
     let call = answers(&mut room, 1, 0).id;
     room.act(

@@ -152,7 +152,7 @@ fn limits_hold_to_the_byte_the_line_and_the_signature() {
 }
 
 #[test]
-fn the_notes_of_several_signers_stand_in_order_whoever_signed_first() {
+fn signatures_are_sorted_regardless_of_who_signed_first() {
     let lines: Vec<_> = ["c", "a", "b"].map(|name| signer(name).sign(TEXT)).to_vec();
     let note = SignedNote::assemble(TEXT, lines.clone()).unwrap();
     let names: Vec<_> = note

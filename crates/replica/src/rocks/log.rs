@@ -128,7 +128,7 @@ impl Log for RocksLog {
         self.database.recovery() == Recovery::TornTail
     }
 
-    async fn mended(&self) -> io::Result<()> {
+    async fn repaired(&self) -> io::Result<()> {
         self.written(LogDb::caught_up).await
     }
 }

@@ -172,7 +172,7 @@ impl Log for SimLog {
         self.shared.disk.is_torn()
     }
 
-    async fn mended(&self) -> io::Result<()> {
+    async fn repaired(&self) -> io::Result<()> {
         self.shared.disk.lock().torn = false;
         Ok(())
     }

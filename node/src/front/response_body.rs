@@ -21,7 +21,7 @@ const PATIENCE: Duration = Duration::from_secs(10);
 /// responses need this speed anyway to arrive within their limit of one minute.
 const EARNED: Duration = Duration::from_secs(1);
 
-pub(crate) struct Held {
+pub(crate) struct ResponseBody {
     body: Body,
     /// Data from the body that has not been sent yet.
     rest: Bytes,
@@ -31,7 +31,7 @@ pub(crate) struct Held {
     _permit: Permit,
 }
 
-impl Held {
+impl ResponseBody {
     pub(crate) fn new(body: Body, call: Option<Call>, permit: Permit) -> Self {
         Self {
             body,
@@ -77,7 +77,7 @@ fn next_due(due: Option<Instant>, now: Instant) -> Option<Instant> {
     Some(earned.map_or(latest, |earned| earned.min(latest)))
 }
 
-impl HttpBody for Held {
+impl HttpBody for ResponseBody {
     type Data = Bytes;
     type Error = axum::Error;
 
@@ -128,7 +128,7 @@ mod tests {
         let permits = Permits::new(1, 1);
         let whole: Vec<u8> = (0..100_000_u32).map(|n| n.to_le_bytes()[0]).collect();
         let permit = permits.take(source(1)).unwrap();
-        let mut body = Body::new(Held::new(Body::from(whole.clone()), None, permit));
+        let mut body = Body::new(ResponseBody::new(Body::from(whole.clone()), None, permit));
         assert_eq!(body.size_hint().exact(), Some(100_000));
         let mut got = Vec::new();
         while let Some(frame) =
@@ -159,7 +159,7 @@ mod tests {
         let open = connections.admit(from, now).unwrap();
         let call = open.connection().call(None);
         let permit = Permits::new(1, 1).take(source(1)).unwrap();
-        let mut held = Held::new(body, Some(call), permit);
+        let mut held = ResponseBody::new(body, Some(call), permit);
         for _ in 0..times {
             let _polled = futures::poll!(std::future::poll_fn(|context| {
                 Pin::new(&mut held).poll_frame(context)

@@ -35,7 +35,7 @@ type MessageKey = (u32, u32);
 
 /// Checks one mailbox, over several connections.
 #[derive(Debug, Default)]
-pub(super) struct Looks {
+pub(super) struct Poller {
     pub(super) brought: Brought,
     /// Messages that headquarters has but the server could not mark.
     unmarked: BTreeSet<MessageKey>,
@@ -43,10 +43,10 @@ pub(super) struct Looks {
     failed: BTreeMap<MessageKey, u32>,
 }
 
-impl Looks {
+impl Poller {
     /// Brings every message that is not marked. The nodes are told that the mailbox was read only if there was no
     /// error, because their alert for an unread mailbox depends on it.
-    pub(super) async fn look(
+    pub(super) async fn poll(
         &mut self,
         mailbox: &mut Mailbox,
         delivery: &Delivery,
