@@ -256,17 +256,18 @@ test("a desk forgets everybody who has worked there", async () => {
 test("the desks hold on every screen in Spanish, too", async () => {
   const page = await signIn(desks.operators[0], "mesa 1", { words: es, language: "es-US" });
   await hold(page, "desk-free-es");
-  let held = 0;
-  for (const queue of ["photos", "calls"]) {
-    await next(page, queue, es);
+  const checkAndClose = async (name) => {
     const ending = page.getByRole("button", { name: es.settled });
-    // Earlier tests may have emptied this queue.
-    if (!(await ending.waitFor({ timeout: 4_000 }).then(() => true, () => false))) continue;
-    held += 1;
-    await hold(page, `desk-${queue}-es`);
+    await ending.waitFor();
+    await hold(page, name);
     await ending.click();
     await page.getByText(es.closed).waitFor();
-  }
-  assert.ok(held > 0, "no queue has an item");
+  };
+  await next(page, "photos", es);
+  await checkAndClose("desk-photos-es");
+  // Earlier tests have emptied the queue of calls, so this call comes in by telephone.
+  await page.locator(".bar button", { hasText: es.queues.calls }).click();
+  await page.getByRole("button", { name: es.takeCall, exact: true }).click();
+  await checkAndClose("desk-calls-es");
   await page.context().close();
 });
