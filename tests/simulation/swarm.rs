@@ -71,14 +71,14 @@ pub fn plan(seed: u64) -> Plan {
     config.heartbeat = Duration::from_millis(heartbeat);
     config.election_min = Duration::from_millis(min);
     config.election_max = Duration::from_millis(max);
-    config.quorum_loss_probe = config.election_max * 3;
+    config.quorum_loss_probe = Some(config.election_max * 3);
     config.apply_entries = [1, 4, 128][luck.below(3) as usize];
     config.append_entries = [1, 64, 1_024][luck.below(3) as usize];
     config.snapshot_every = [15, 60, 5_000][luck.below(3) as usize];
     config.tell_after = Duration::from_micros([0, 600, 2_000][luck.below(3) as usize]);
     config.proposal_deadline = Duration::from_secs(1);
     if mutant("no-probe") {
-        config.quorum_loss_probe = NEVER;
+        config.quorum_loss_probe = None;
     }
     if mutant("append-without-deadline") {
         config.append_progress = NEVER;

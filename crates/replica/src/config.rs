@@ -43,8 +43,9 @@ pub struct ReplicaConfig {
     pub election_max: Duration,
     /// A leader without a majority alternates between silence and probing, this long each.
     /// Otherwise a follower that it still reaches would never stand for election, although it may
-    /// reach a majority. At least twice `election_max`.
-    pub quorum_loss_probe: Duration,
+    /// reach a majority. At least twice `election_max`. With `None` the leader is never silent; the
+    /// simulation uses that to show that the silence is needed.
+    pub quorum_loss_probe: Option<Duration>,
     /// An append stream with pending requests must make progress within this time.
     pub append_progress: Duration,
     /// A proposal without an outcome after this time is reported as unavailable. It may still be
@@ -93,7 +94,7 @@ impl ReplicaConfig {
             heartbeat: Duration::from_millis(40),
             election_min: Duration::from_millis(120),
             election_max: Duration::from_millis(160),
-            quorum_loss_probe: Duration::from_millis(480),
+            quorum_loss_probe: Some(Duration::from_millis(480)),
             append_progress: Duration::from_millis(320),
             proposal_deadline: Duration::from_secs(5),
             snapshot_deadline: Duration::from_mins(2),
@@ -122,7 +123,7 @@ impl ReplicaConfig {
             heartbeat_interval: milliseconds(self.heartbeat),
             election_timeout_min: milliseconds(self.election_min),
             election_timeout_max: milliseconds(self.election_max),
-            quorum_loss_probe_interval: Some(milliseconds(self.quorum_loss_probe)),
+            quorum_loss_probe_interval: self.quorum_loss_probe.map(milliseconds),
             install_snapshot_timeout: milliseconds(self.snapshot_deadline),
             max_payload_entries: self.append_entries,
             max_append_entries: Some(4096),

@@ -93,7 +93,7 @@ fn settings(ordinal: u64) -> ReplicaConfig {
     config.heartbeat = Duration::from_millis(60);
     config.election_min = Duration::from_millis(240);
     config.election_max = Duration::from_millis(320);
-    config.quorum_loss_probe = Duration::from_millis(700);
+    config.quorum_loss_probe = Some(Duration::from_millis(700));
     config.append_progress = Duration::from_millis(640);
     config.snapshot_every = 20;
     config.keep_entries = 20;

@@ -494,7 +494,7 @@ fn settings(
     settings.election_min = Duration::from_millis(config.raft.election_min_ms);
     settings.election_max = Duration::from_millis(config.raft.election_max_ms);
     // The other settings are derived from these, in the same proportions as the defaults.
-    settings.quorum_loss_probe = settings.election_max.saturating_mul(3);
+    settings.quorum_loss_probe = Some(settings.election_max.saturating_mul(3));
     settings.append_progress = settings.heartbeat.saturating_mul(8);
     settings.snapshot_every = config.raft.keep_entries;
     settings.keep_entries = config.raft.keep_entries;
