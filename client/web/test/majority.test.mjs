@@ -147,11 +147,13 @@ test("of two phones that send other figures the second is told that another repo
   await title(other, "rival").waitFor({ timeout: 60_000 });
   for (const node of nodes) node.honest();
   await hold(other, "report-rival");
-  // Her correction replaces the report that counts. Whether headquarters checks it depends on photographs of earlier tests.
+  // Her correction replaces the report that counts, although the page has not yet learnt which one that is. Whether
+  // headquarters checks it depends on photographs of earlier tests.
   await other.getByRole("button", { name: say.corrected }).click();
   await fill(other, { first: "53" });
   await sign(other);
   await received(other);
+  await title(other, "counts").or(title(other, "review")).waitFor(PATIENCE);
   await hold(other, "report-review");
   assert.equal(await title(other, "rival").count(), 0);
   await one.context().close();

@@ -16,7 +16,7 @@ import { headFor } from "./order.ts";
 import { Outcome } from "./outcome.tsx";
 import { useReports, useSheet } from "./phone.ts";
 import { Questions, firstOf, stepAt, useAwarding } from "./questions.tsx";
-import { loadSending } from "./send.ts";
+import { headBeside, loadSending } from "./send.ts";
 import { type Room, sheetOf } from "./steps.tsx";
 import type { Held } from "./storage.ts";
 
@@ -47,7 +47,7 @@ export function Night({ held, unit, leave }: { held: Held; unit: SheetOfUnit; le
   const head = headFor(reports, unit.head);
   const send = async (): Promise<void> => {
     if (headFor(await latest(), unit.head)?.leaf_hash !== head?.leaf_hash) return setOvertaken(true);
-    const content = { election: unit.election, genesis: unit.genesis, unit: unit.unit, rules, sheet: sheetOf(room), head };
+    const content = { election: unit.election, genesis: unit.genesis, unit: unit.unit, rules, sheet: sheetOf(room), head: (await headBeside(newest)) ?? head };
     const report = await sign(content, held, crypto.getRandomValues(new Uint8Array(16)), new Date());
     add({ ...report, sent: { state: "waiting", isUntried: !navigator.onLine } });
     location.hash = "";

@@ -3,6 +3,7 @@
  * counts.
  */
 import { learnNodes, members } from "../submission/nodes.ts";
+import type { Head } from "./note.ts";
 import { indexIn, lastLeaf, newestFirst } from "./order.ts";
 import { type Held, type Report, type Sent, type Waiting, reports } from "./storage.ts";
 
@@ -63,6 +64,16 @@ async function look({ unit, leaf, sent }: Report): Promise<Sent> {
   const said = await standingOf({ unit, leaf, index: indexIn(sent.receipt) }, sent.quorum ?? 0);
   // The last majority's answer stays until another majority gives a different one.
   return said === null ? sent : { ...sent, state: "received", ...said };
+}
+
+/**
+ * The report that counts in place of this rival, if the page does not know it yet; otherwise null. A correction has to
+ * name that report, or it becomes another rival.
+ */
+export async function headBeside(report: Report | undefined): Promise<Head | null> {
+  if (report?.sent.state !== "received" || report.sent.standing !== "rival" || report.sent.head !== undefined) return null;
+  const sent = await look(report).catch(() => report.sent);
+  return sent.state === "received" ? (sent.head ?? null) : null;
 }
 
 /**
