@@ -31,6 +31,10 @@ test("the next review is one of those that are counted, and an acceptance names 
   const unit = await unitOf(rita);
   await button(rita, say.accept).waitFor();
   await rita.getByText(say.accepts).waitFor();
+  assert.doesNotMatch(await rita.locator(".station").innerText(), /\b[EWI]_[a-z]/, "a finding is shown by its code");
+  await rita.setViewportSize({ width: 1366, height: 768 });
+  const { y, height } = await button(rita, say.accept).boundingBox();
+  assert.ok(y + height <= 768, `the last decision ends at ${y + height} px, below a laptop's screen`);
   await hold(rita, "desk-review");
   await button(rita, say.accept).click();
   await rita.getByText(say.reasonMissing).waitFor();

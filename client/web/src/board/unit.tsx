@@ -2,7 +2,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { type Area, type GroupResult, type Unit, get, hexOf, reasonOf } from "../api.ts";
 import { Says } from "../frame.tsx";
-import { findings as meanings } from "../words/findings.ts";
+import { sentencesOf } from "../findings.ts";
 import { words } from "../words/index.ts";
 import { Checked } from "./checked.tsx";
 import { addressOf } from "./counties.tsx";
@@ -111,28 +111,6 @@ function photographsIn(notes: readonly string[]): string[] {
 function Cell({ number, byRules }: { number: number; byRules: number | undefined }) {
   const differs = byRules !== undefined && byRules !== number;
   return <td class={differs ? "differs" : ""}>{count(number)}{differs && <small>{words.byRules(count(byRules))}</small>}</td>;
-}
-
-interface Sentence {
-  state: string;
-  groups: string;
-  sentence: string;
-}
-
-/** What was found. Findings about several numbers of the same groups have one sentence. */
-function sentencesOf(unit: Unit): Sentence[] {
-  const all = new Map<string, Sentence>();
-  for (const { code, cells, for_chair: fallback, state } of unit.findings) {
-    const groups = groupsOf(cells, unit);
-    all.set(`${code} ${state} ${groups}`, { state, groups, sentence: meanings[code] ?? fallback });
-  }
-  return [...all.values()];
-}
-
-/** The names of the groups to which a finding refers. */
-function groupsOf(cells: readonly string[], { result }: Unit): string {
-  const named = result.groups.filter(({ group }) => cells.some((cell) => cell.startsWith(`${group} `)));
-  return named.map(({ name }) => name).join(", ");
 }
 
 function Award({ unit }: { unit: Unit }) {

@@ -2,9 +2,10 @@
 import { useEffect, useState } from "preact/hooks";
 import { type Outlook, type SheetOfUnit, type Unit, get } from "../api.ts";
 import { type Rules, parseRules, tiesIn } from "../caucus/rules.ts";
+import { openFindingsOf } from "../findings.ts";
 import { Says } from "../frame.tsx";
 import { useRepeated } from "../repeated.ts";
-import { sentenceOf, words } from "../words/index.ts";
+import { words } from "../words/index.ts";
 import { ActButton } from "./button.tsx";
 import { Remarks } from "./ends.tsx";
 import { type Cells, Grid, figuresOn, sheetOf } from "./grid.tsx";
@@ -63,7 +64,7 @@ export function Review({ current }: { current: CurrentItem }) {
     <Station
       about={<>
         <h1 tabIndex={-1} class="place"><strong>{sheet.name} · {sheet.county} {sheet.unit}</strong></h1>
-        {openIn(unit).map((sentence) => <Says key={sentence} what="again">{sentence}</Says>)}
+        {openFindingsOf(unit).map((sentence) => <Says key={sentence} what="again">{sentence}</Says>)}
         {differencesIn(rules, reviewed.records).map((sentence) => <p key={sentence}>{sentence}</p>)}
         <Remarks item={item} />
         <ActButton does={does} act={{ later: { item: item.id, minutes: 0 } }} kind="plain">{say.laterPhoto}</ActButton>
@@ -76,10 +77,6 @@ export function Review({ current }: { current: CurrentItem }) {
   );
 }
 
-/** The open findings of a sheet, with its numbers. */
-const openIn = ({ findings }: Unit): string[] =>
-  [...new Set(findings.filter(({ state }) => state === "open").map(({ code, cells, for_headquarters: sentence }) => [sentenceOf(code, cells), sentence].filter((part) => part !== undefined).join(" ")))];
-
 interface Deciding { current: CurrentItem; reviewed: Reviewed; settle: (note: string) => Promise<void>; see: (name: string) => void }
 
 function Decide({ current: { item, own, does, desk, told }, reviewed: { unit, sheet, rules, records }, settle, see }: Deciding) {
@@ -89,7 +86,7 @@ function Decide({ current: { item, own, does, desk, told }, reviewed: { unit, sh
   const report = records.find(({ isCurrent }) => isCurrent);
   /** The figures that the reviewer is correcting; null if there are none. */
   const [corrected, setCorrected] = useState<Cells | null>(null);
-  const open = openIn(unit);
+  const open = openFindingsOf(unit);
 
   /** Signs a decision. `isAlways` is set if it needs two reviewers even before the figures are published. */
   const sign = async (text: string, isAlways = false): Promise<void> => {
@@ -133,18 +130,21 @@ function Decide({ current: { item, own, does, desk, told }, reviewed: { unit, sh
     );
   }
   return (
-    <>
+    <div class="review">
       <Records rules={rules} records={records} take={(leaf) => decide({ take: leaf })} see={see} />
-      {field}
-      {unit.result.released && <p>{say.twoNeeded}</p>}
-      <div class="row">
-        <button class="second" type="button" onClick={() => setCorrected({ ...report?.figures })}>{say.correct}</button>
-        <button class="second" type="button" onClick={() => { setAsking(true); setReason(differencesIn(rules, records)[0] ?? ""); }}>{say.ask}</button>
-        <button class="second" type="button" onClick={() => decide("hold")}>{say.hold}</button>
+      <div>
+        {field}
+        {unit.result.released && <p>{say.twoNeeded}</p>}
+        <div class="row">
+          <button class="second" type="button" onClick={() => setCorrected({ ...report?.figures })}>{say.correct}</button>
+          <button class="second" type="button" onClick={() => { setAsking(true); setReason(differencesIn(rules, records)[0] ?? ""); }}>{say.ask}</button>
+          <button class="second" type="button" onClick={() => decide("hold")}>{say.hold}</button>
+          {open.length > 0 && <button class="second" type="button" aria-describedby="accepted" onClick={() => decide("accept")}>{say.accept}</button>}
+        </div>
+        {refused}
+        {open.length > 0 && <Accepted findings={open} />}
       </div>
-      {open.length > 0 && <><p>{say.accepts} {open.join("; ")}</p><button class="second" type="button" onClick={() => decide("accept")}>{say.accept}</button></>}
-      {refused}
-    </>
+    </div>
   );
 }
 
@@ -164,22 +164,29 @@ function Second({ current: { item, own, does, told }, reviewed: { unit, rules, r
     if ((await does({ disagree: { item: item.id, why } }, setProblem)) !== null) told(say.disagreed);
   };
   return (
-    <>
-      <p>{say.countersign}</p>
-      <div class="say">
-        <p><b>{say.decisions[decision] ?? decision}</b>{taken !== undefined && ` ${say.records[taken.kind] ?? taken.kind}`}</p>
-        {decision === "accept" && <p>{say.accepts} {openIn(unit).join("; ")}</p>}
-        {changed.map(({ name, label }) => <p key={name}>{say.changed(label, Number(figures[name] ?? 0), Number(proposed[name]))}</p>)}
-        <p>“{valueOf("reason")}”</p>
-      </div>
+    <div class="review">
       <Records rules={rules} records={records} take={null} see={see} />
-      <button type="button" disabled={own === null} onClick={() => { if (own !== null) void alsoSigned(note, own).then(settle); }}>{say.agree}</button>
-      <p><label for="why">{say.whyNot}</label><input id="why" autocomplete="off" maxLength={200} value={why} onInput={({ currentTarget }) => setWhy(currentTarget.value)} /></p>
-      <button class="second" type="button" onClick={() => void disagree()}>{say.disagree}</button>
-      {problem !== null && <Says what="wrong">{problem}</Says>}
-    </>
+      <div>
+        <p>{say.countersign}</p>
+        <div class="say">
+          <p><b>{say.decisions[decision] ?? decision}</b>{taken !== undefined && ` ${say.records[taken.kind] ?? taken.kind}`}</p>
+          {changed.map(({ name, label }) => <p key={name}>{say.changed(label, Number(figures[name] ?? 0), Number(proposed[name]))}</p>)}
+          <p>“{valueOf("reason")}”</p>
+        </div>
+        {decision === "accept" && <Accepted findings={openFindingsOf(unit)} />}
+        <p><button type="button" disabled={own === null} onClick={() => { if (own !== null) void alsoSigned(note, own).then(settle); }}>{say.agree}</button></p>
+        <p><label for="why">{say.whyNot}</label><input id="why" autocomplete="off" maxLength={200} value={why} onInput={({ currentTarget }) => setWhy(currentTarget.value)} /></p>
+        <button class="second" type="button" onClick={() => void disagree()}>{say.disagree}</button>
+        {problem !== null && <Says what="wrong">{problem}</Says>}
+      </div>
+    </div>
   );
 }
+
+/** The findings that a reviewer accepts by leaving the figures as they are. */
+const Accepted = ({ findings }: { findings: readonly string[] }) => (
+  <div id="accepted"><p>{say.accepts}</p><ul>{findings.map((finding) => <li key={finding}>{finding}</li>)}</ul></div>
+);
 
 /** Converts a hash from base64, which signed notes use, to hexadecimal digits, which nodes use for leaves. */
 const hexOf = (hash: string): string => Array.from(atob(hash), (one) => one.charCodeAt(0).toString(16).padStart(2, "0")).join("");

@@ -1,8 +1,9 @@
 /** One sheet: its open findings, headquarters' notes about it, and its history. */
 import { useEffect, useState } from "preact/hooks";
 import { type Unit, get, reasonOf } from "../../api.ts";
+import { openFindingsOf } from "../../findings.ts";
 import { Says } from "../../frame.tsx";
-import { sentenceOf, time, words } from "../../words/index.ts";
+import { time, words } from "../../words/index.ts";
 import { ActButton } from "../button.tsx";
 import type { Does } from "../current-item.ts";
 import { type Desk, type OpenItem, type SheetNotes, shownHere } from "../session.ts";
@@ -19,7 +20,7 @@ export function Sheet({ unit: id, desk, does, close }: { unit: string; desk: Des
     void shownHere<SheetNotes>(`/v1/headquarters/sheets/${path}`).then(setNotes, fail);
   }, [desk]);
   if (unit === null || notes === null) return <section class="sheet"><p role="status">{problem ?? words.waitingForNode}</p></section>;
-  const open = unit.findings.filter(({ state }) => state === "open");
+  const open = openFindingsOf(unit);
   const isHeld = unit.result.standing === "held";
   const reviews = desk.me?.role === "reviewer" || desk.me?.role === "supervisor";
   const nameOf = (key: string): string => notes.people[key.split("/").at(-1) ?? ""] ?? key.split("/").slice(1).join("/");
@@ -27,7 +28,7 @@ export function Sheet({ unit: id, desk, does, close }: { unit: string; desk: Des
     <section class="sheet" aria-label={unit.result.name}>
       <h2>{unit.result.name} <small>{id}</small> <button class="plain" type="button" onClick={close}>{say.sheets.close}</button></h2>
       <p><strong>{words.standing[unit.result.standing] ?? unit.result.standing}</strong></p>
-      {open.map(({ code, cells, for_headquarters: sentence }) => <Says key={`${code} ${cells.join()}`} what="again">{sentenceOf(code, cells)} <small>{sentence}</small></Says>)}
+      {open.map((sentence) => <Says key={sentence} what="again">{sentence}</Says>)}
       {isHeld && reviews && <ActButton does={does} act={{ review: { unit: id } }}>{say.sheets.review}</ActButton>}
       {notes.items.map((item) => <p key={item.id}><Open item={item} desk={desk} people={notes.people} does={does} /></p>)}
       {open.length === 0 && !isHeld && notes.items.length === 0 && <p>{say.sheets.nothingOpen}</p>}

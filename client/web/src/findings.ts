@@ -1,0 +1,29 @@
+/** The findings of a unit as sentences, with the names of their groups. */
+import type { Unit } from "./api.ts";
+import { findings as meanings } from "./words/findings.ts";
+
+interface Sentence {
+  state: string;
+  groups: string;
+  sentence: string;
+}
+
+/** Findings about several numbers of the same groups have one sentence. */
+export function sentencesOf(unit: Unit): Sentence[] {
+  const all = new Map<string, Sentence>();
+  for (const { code, cells, for_chair: fallback, state } of unit.findings) {
+    const groups = groupsOf(cells, unit);
+    all.set(`${code} ${state} ${groups}`, { state, groups, sentence: meanings[code] ?? fallback });
+  }
+  return [...all.values()];
+}
+
+/** The names of the groups to which a finding refers. */
+function groupsOf(cells: readonly string[], { result }: Unit): string {
+  const named = result.groups.filter(({ group }) => cells.some((cell) => cell.startsWith(`${group} `)));
+  return named.map(({ name }) => name).join(", ");
+}
+
+/** The findings that keep the unit under review. */
+export const openFindingsOf = (unit: Unit): string[] =>
+  sentencesOf(unit).filter(({ state }) => state === "open").map(({ groups, sentence }) => (groups === "" ? sentence : `${groups}: ${sentence}`));
