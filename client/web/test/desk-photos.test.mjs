@@ -220,7 +220,7 @@ test("a mail that names no precinct is placed by its reader", async () => {
   const right = await choose(other);
   assert.notEqual(right, wrong);
   await hold(page, "desk-mail-placed");
-  await page.getByRole("button", { name: say.junk }).click();
+  await page.getByRole("button", { name: say.junkPhoto }).click();
   await page.getByRole("button", { name: say.reopen }).click();
   assert.equal(await unitOf(page), right);
 

@@ -118,6 +118,6 @@ fn mail(image: &[u8]) -> Mail {
         text: String::new(),
         unit: None,
         images: vec![MailedImage::of("image/jpeg", image)],
-        remarks: vec!["“scan.pdf” is a PDF, not a photograph; open it in the mailbox".to_owned()],
+        remarks: Vec::new(),
     }
 }

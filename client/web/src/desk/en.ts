@@ -86,7 +86,7 @@ export const en = {
   cardKey: "This is the secret key of her card. Do not write it down, and ask her to stop reading. Tell her: “Please read the telephone code, on the other sheet. Type the long key yourself, and never say it.”",
   codeLater: "Ask for the code later",
   placeFirst: "Find the precinct first",
-  came: (seconds: number) => `waits for ${minutes(seconds)} min`,
+  came: (seconds: number) => `came in ${minutes(seconds)} min ago`,
   noNumber: "No telephone number yet",
   elsewhere: "It is another precinct",
   steps: "Steps of a call",
@@ -150,7 +150,7 @@ export const en = {
   closed: "It is closed.", left: "It is left for later.", handedOver: "A supervisor gets it.", reopen: "Undo",
   later: "Call back later", laterPhoto: "Leave it for someone else",
   otherEnds: "Other actions",
-  supervisor: "Ask a supervisor", press: "Close: journalist or campaign", junk: "Close: not a real call", settled: "Close: nothing to report",
+  supervisor: "Ask a supervisor", press: "Close: journalist or campaign", junk: "Close: not a real call", junkPhoto: "Close: not a sheet", settled: "Close: nothing to report",
   /** Warnings about one group's row, with its numbers. */
   warns: {
     E_viable_lost_votes: (group: string, first: number, final: number) => `${group} had ${first} people, then ${final === 0 ? "none" : final}. Nobody may leave a group that was large enough. Ask again.`,
@@ -202,7 +202,7 @@ export const en = {
   } as Partial<Record<string, (figure: string) => string>>,
   otherSays: (figure: string) => `another record says ${figure}`,
   accept: "Leave the figures as they are", take: "Take these", ask: "Ask the chair", hold: "Not decided yet",
-  accepts: "You accept:",
+  accepts: "If the figures stay as they are, you accept this:",
   correct: "Correct the figures", correctHint: "Type what the sheet says. A second reviewer compares it.", propose: "Propose these figures",
   question: "What do you want to ask her?", questionMissing: "Type the question first.", reasonMissing: "Type a reason first.",
   decisionRecorded: "Your decision is recorded.", waitsForReviewer: "Saved. A second reviewer looks at it.",

@@ -12,7 +12,7 @@ export function Ends({ current: { item, does } }: { current: CurrentItem }) {
     [say.supervisor, { hand_over: { item: item.id, why: "" } }],
     [say.settled, end("settled")],
     ...(isCall ? [[say.press, end("press")] satisfies [string, Act]] : []),
-    [say.junk, end("junk")],
+    [isCall ? say.junk : say.junkPhoto, end("junk")],
   ];
   return (
     <section>
@@ -23,4 +23,4 @@ export function Ends({ current: { item, does } }: { current: CurrentItem }) {
 }
 
 /** People's remarks about an item. */
-export const Remarks = ({ item: { remarks } }: Pick<CurrentItem, "item">) => <>{remarks.map(({ by, text }) => <p key={text}>{by === "" ? "" : `${by}: `}{text}</p>)}</>;
+export const Remarks = ({ item: { remarks } }: Pick<CurrentItem, "item">) => <>{remarks.filter(({ text }) => text !== "").map(({ by, text }) => <p key={text}>{by === "" ? "" : `${by}: `}{text}</p>)}</>;

@@ -84,7 +84,7 @@ export const en = {
   notReleased: "The publishers have not released this precinct's figures yet: they are not in the results.",
   withheldBecause: "The publishers withhold these results. Their reason:",
   showUnreleased: "Show what the precinct has reported",
-  signedInAndElects: (people: string, delegates: string) => `${people} people signed in, and the precinct elects ${delegates} delegates.`,
+  signedInAndElects: (people: string, delegates: string) => `${people} people signed in, and the precinct elects ${delegates} ${delegates === "1" ? "delegate" : "delegates"}.`,
   delegates: "Delegates",
   byRules: (delegates: string) => `by the rules ${delegates}`,
   worth: "State delegates",

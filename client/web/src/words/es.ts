@@ -85,7 +85,7 @@ export const es: Words = {
   notReleased: "Los editores aún no han publicado las cifras de este precinto: no están en los resultados.",
   withheldBecause: "Los editores retienen estos resultados. Su motivo:",
   showUnreleased: "Mostrar lo que el precinto ha reportado",
-  signedInAndElects: (people, delegates) => `Se registraron ${people} personas, y el precinto elige ${delegates} delegados.`,
+  signedInAndElects: (people, delegates) => `Se registraron ${people} personas, y el precinto elige ${delegates} ${delegates === "1" ? "delegado" : "delegados"}.`,
   delegates: "Delegados",
   byRules: (delegates) => `según las reglas ${delegates}`,
   worth: "Delegados estatales",

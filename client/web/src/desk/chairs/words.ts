@@ -6,7 +6,7 @@ const clock = (at: number): string => time(new Date(at)).replace(/^(\d+:\d+):\d+
 const en = {
   title: "Chairs",
   show: "Show",
-  ready: (practised: number, opened: number, all: number) => `${count(practised)} of ${count(all)} chairs have practised, and ${count(opened)} have opened their card.`,
+  ready: (practised: number, opened: number, all: number) => `Chairs who have practised: ${count(practised)} of ${count(all)}. Cards opened: ${count(opened)}.`,
   lists: { late: "Call now", unopened: "Card never opened", unpractised: "Not practised", missing: "No chair", all: "All precincts" },
   hints: {
     late: "Their caucuses should have ended 45 minutes ago or earlier, and no report has come.",
@@ -52,7 +52,7 @@ const en = {
 const es: typeof en = {
   title: "Presidentes",
   show: "Mostrar",
-  ready: (practised, opened, all) => `${count(practised)} de ${count(all)} presidentes han practicado, y ${count(opened)} han abierto su tarjeta.`,
+  ready: (practised, opened, all) => `Presidentes que han practicado: ${count(practised)} de ${count(all)}. Tarjetas abiertas: ${count(opened)}.`,
   lists: { late: "Llamar ahora", unopened: "Tarjeta sin abrir", unpractised: "Sin practicar", missing: "Sin presidente", all: "Todos los precintos" },
   hints: {
     late: "Su caucus debió terminar hace 45 minutos o más, y no ha llegado ningún reporte.",

@@ -62,7 +62,7 @@ function Now({ person: { station, item: held, for_seconds: seconds, locked_secon
   const since = say.minutes(seconds ?? 0);
   if (locked !== null) return <strong>{say.pinLocked(locked)}</strong>;
   if (station === null) return <span class="soft">{say.away}</span>;
-  if (held === null) return <strong>{say.room.freeFor(since)}</strong>;
+  if (held === null) return <strong class="free">{say.room.freeFor(since)}</strong>;
   if (item === undefined) return <>{since}</>;
   const { unit } = item;
   const what = `${say.room.busy[item.kind]}: ${placeOf(item)}, ${since}`;
