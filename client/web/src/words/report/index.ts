@@ -13,7 +13,7 @@ export const words = language === "es" ? es : en;
  * The text for a finding. `columns` are the columns that it concerns. `W_totals_differ` has its own text if the final
  * count is higher.
  */
-function sentenceOf(code: string, columns: readonly string[]): string | undefined {
+export function sentenceOf(code: string, columns: readonly string[]): string | undefined {
   return words.finding[code === "W_totals_differ" && columns.includes("first") ? "W_totals_differ more" : code];
 }
 
