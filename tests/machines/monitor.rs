@@ -28,7 +28,7 @@ read -r _ path _
 while IFS= read -r line && [ "${line%$'\r'}" ]; do
     case ${line,,} in content-length:*) length=${line//[^0-9]/} ;; esac
 done
-printf '%s %s\n' "$path" "$(head --bytes "$length")" >>/root/heard
+printf '%s %s\n' "$path" "$(head --bytes "$length")" >>~root/heard
 printf 'HTTP/1.1 200 OK\r\nContent-Length: 0\r\nConnection: close\r\n\r\n'
 "#;
 
