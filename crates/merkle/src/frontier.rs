@@ -72,7 +72,8 @@ impl Frontier {
 
     /// The stored form.
     pub fn to_bytes(&self) -> Vec<u8> {
-        let mut bytes = self.size.to_be_bytes().to_vec();
+        let mut bytes = Vec::with_capacity((self.peaks.len() + 1) * Hash::LEN);
+        bytes.extend_from_slice(&self.size.to_be_bytes());
         for peak in self.peaks.iter().flatten() {
             bytes.extend_from_slice(peak.as_bytes());
         }

@@ -3,6 +3,8 @@
 use alloc::string::String;
 use core::fmt::{self, Write as _};
 
+#[cfg(feature = "aws-lc")]
+use aws_lc_rs::digest::{SHA256, digest};
 use sha2::{Digest as _, Sha256};
 
 /// The root of a tree without leaves: SHA-256 of nothing (RFC 6962 section 2.1).
@@ -12,8 +14,8 @@ pub const EMPTY_ROOT: Hash = Hash([
 ]);
 
 /// Domain separation of RFC 6962: a leaf is never accepted as a node, nor a node as a leaf.
-const LEAF_PREFIX: [u8; 1] = [0x00];
-const NODE_PREFIX: [u8; 1] = [0x01];
+const LEAF_PREFIX: u8 = 0x00;
+const NODE_PREFIX: u8 = 0x01;
 
 /// A SHA-256 hash: of a file, a text, a node of a tree or its root.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -104,30 +106,26 @@ impl LeafHash {
 
 /// SHA-256 of some bytes, without any prefix.
 pub fn sha256(bytes: &[u8]) -> Hash {
+    #[cfg(feature = "aws-lc")]
+    if let Some(hash) = Hash::from_slice(digest(&SHA256, bytes).as_ref()) {
+        return hash;
+    }
     Hash(Sha256::digest(bytes).into())
 }
 
 /// The leaf hash of an entry's exact bytes.
 pub fn leaf_hash(entry: &[u8]) -> LeafHash {
-    LeafHash(Hash(
-        Sha256::new()
-            .chain_update(LEAF_PREFIX)
-            .chain_update(entry)
-            .finalize()
-            .into(),
-    ))
+    LeafHash(sha256(&[&[LEAF_PREFIX], entry].concat()))
 }
 
 /// The hash of the node above two others.
 pub fn node_hash(left: &Hash, right: &Hash) -> Hash {
-    Hash(
-        Sha256::new()
-            .chain_update(NODE_PREFIX)
-            .chain_update(left.0)
-            .chain_update(right.0)
-            .finalize()
-            .into(),
-    )
+    let mut bytes = [NODE_PREFIX; 1 + 2 * Hash::LEN];
+    let [_prefix, children @ ..] = &mut bytes;
+    let (first, second) = children.split_at_mut(Hash::LEN);
+    first.copy_from_slice(&left.0);
+    second.copy_from_slice(&right.0);
+    sha256(&bytes)
 }
 
 fn hex_digit(digit: u8) -> Option<u8> {
@@ -145,6 +143,16 @@ mod tests {
     #[test]
     fn the_empty_root_is_the_hash_of_nothing() {
         assert_eq!(EMPTY_ROOT, sha256(b""));
+    }
+
+    #[cfg(feature = "aws-lc")]
+    #[test]
+    fn both_libraries_give_the_same_hash_around_every_block_boundary() {
+        let bytes: Vec<u8> = (0..=u8::MAX).cycle().take(1_100).collect();
+        for length in 0..bytes.len() {
+            let part = &bytes[..length];
+            assert_eq!(sha256(part).0[..], Sha256::digest(part)[..], "{length}");
+        }
     }
 
     #[test]
