@@ -55,16 +55,25 @@ impl Basis {
         let form = rules.form();
         let mut rows = Vec::with_capacity(rules.groups().len());
         let mut results = Vec::with_capacity(rules.groups().len());
+        let numbers_of = |column| (column, worksheet.numbers(column, rules));
+        let mut columns: Vec<_> = form
+            .columns()
+            .iter()
+            .map(|column| numbers_of(column.id))
+            .collect();
+        let mut terms: Vec<_> = form.result().columns().map(numbers_of).collect();
         for group in rules.groups() {
             let given = by_rules.as_ref().map(|by| by.get(&group.id));
-            let result = given.map_or_else(
-                || worksheet.of_group(form.result(), &group.id),
-                Delegates::get,
-            );
-            let numbers = form.columns().iter().map(|column| match given {
-                // An award's result is one column.
-                Some(given) if form.result().columns().eq([column.id]) => given.get(),
-                Some(_) | None => worksheet.number(column.id, Some(&group.id)),
+            let written = terms.iter_mut().filter_map(|(_, numbers)| numbers.next());
+            let written = written.fold(0, u64::saturating_add);
+            let result = given.map_or(written, Delegates::get);
+            let numbers = columns.iter_mut().map(|(column, numbers)| {
+                let written = numbers.next().unwrap_or(0);
+                match given {
+                    // An award's result is one column.
+                    Some(given) if form.result().columns().eq([*column]) => given.get(),
+                    Some(_) | None => written,
+                }
             });
             push_rows(&mut rows, numbers);
             results.push(Delegates::of_sum(result));

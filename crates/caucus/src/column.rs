@@ -5,6 +5,7 @@
 //! ```
 
 use alloc::string::String;
+use core::cmp::Ordering;
 use core::fmt;
 
 use crate::id::GroupId;
@@ -13,7 +14,7 @@ use crate::id::GroupId;
 const ID_MAX: usize = 16;
 
 /// A column's name in files and notes.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct ColumnId(
     // INVARIANT: the id, then zeros. A zero is below every character of an id, so these bytes order as the texts do.
     [u8; ID_MAX],
@@ -74,6 +75,19 @@ impl ColumnId {
         let text = self.0.split(|byte| *byte == 0).next().unwrap_or_default();
         // An id is always ASCII, so the conversion never fails.
         core::str::from_utf8(text).unwrap_or_default()
+    }
+}
+
+/// By bytes. They are compared as one number, which saves a call of `memcmp` in every step of a search.
+impl Ord for ColumnId {
+    fn cmp(&self, other: &Self) -> Ordering {
+        u128::from_be_bytes(self.0).cmp(&u128::from_be_bytes(other.0))
+    }
+}
+
+impl PartialOrd for ColumnId {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
     }
 }
 

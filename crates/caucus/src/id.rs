@@ -8,6 +8,7 @@
 //! A token can only be made by parsing. All ids sort by their bytes.
 
 use alloc::string::String;
+use core::cmp::Ordering;
 use core::fmt;
 use core::str::FromStr;
 
@@ -32,7 +33,7 @@ impl BadToken {
 }
 
 /// A token stored in place, without an allocation, because a sheet names every group three times.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
 struct Token {
     // INVARIANT: the token, then zeros. A zero is below every character of a token, so these bytes
     // order as the texts do.
@@ -60,6 +61,27 @@ impl Token {
         // A token is always ASCII, so the conversion never fails.
         text.and_then(|text| core::str::from_utf8(text).ok())
             .unwrap_or_default()
+    }
+}
+
+/// By bytes. They are compared as two numbers, which saves a call of `memcmp` in every step of a search.
+impl Ord for Token {
+    fn cmp(&self, other: &Self) -> Ordering {
+        let halves = |token: &Self| {
+            let number = |half: Option<&_>| half.copied().map_or(0, u128::from_be_bytes);
+            (
+                number(token.bytes.first_chunk()),
+                number(token.bytes.last_chunk()),
+            )
+        };
+        const { assert!(TOKEN_MAX == 2 * size_of::<u128>()) };
+        halves(self).cmp(&halves(other))
+    }
+}
+
+impl PartialOrd for Token {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
     }
 }
 
@@ -204,6 +226,10 @@ mod tests {
             "a_1",
             "aa",
             &"a".repeat(32),
+            &"a".repeat(16),
+            &"a".repeat(17),
+            &format!("{}b", "a".repeat(16)),
+            &format!("{}b", "a".repeat(15)),
         ];
         let mut ids = texts.map(|text| UnitId::parse(text).unwrap());
         texts.sort_unstable();

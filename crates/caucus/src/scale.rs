@@ -5,6 +5,7 @@
 //! is an integer, so one more report only adds integers to the sums of its district and the state. The counties of a
 //! night are fixed, and so is the scale.
 
+use alloc::borrow::Cow;
 use alloc::vec::Vec;
 
 use num_bigint::{BigInt, BigUint};
@@ -64,7 +65,7 @@ impl Scale {
     /// The exact value of a numerator over this scale.
     pub fn sde(&self, scaled: &Scaled) -> Sde {
         Sde::of_ratio(BigRational::new(
-            BigInt::from(scaled.0.to_big()),
+            BigInt::from(scaled.0.to_big().into_owned()),
             BigInt::from(self.denominator.clone()),
         ))
     }
@@ -117,13 +118,17 @@ impl Scaled {
 
     /// The numerator, big-endian without leading zeros. Zero has no bytes.
     pub fn to_bytes(&self) -> Vec<u8> {
-        match &self.0 {
-            Natural::Small(number) => {
-                let bytes = number.to_be_bytes().into_iter();
-                bytes.skip_while(|byte| *byte == 0).collect()
+        let mut bytes = match &self.0 {
+            Natural::Small(number) => number.to_be_bytes().to_vec(),
+            // Several times faster than `to_bytes_be`.
+            Natural::Large(number) => {
+                let digits = number.iter_u64_digits().rev().map(u64::to_be_bytes);
+                digits.collect::<Vec<_>>().into_flattened()
             }
-            Natural::Large(number) => number.to_bytes_be(),
-        }
+        };
+        let zeros = bytes.iter().take_while(|byte| **byte == 0).count();
+        bytes.drain(..zeros);
+        bytes
     }
 
     /// Reads [`Scaled::to_bytes`]; none for leading zeros.
@@ -159,10 +164,10 @@ impl Natural {
         large(&self.to_big(), &other.to_big()).map(Self::from)
     }
 
-    fn to_big(&self) -> BigUint {
+    fn to_big(&self) -> Cow<'_, BigUint> {
         match self {
-            Self::Small(number) => BigUint::from(*number),
-            Self::Large(number) => number.clone(),
+            Self::Small(number) => Cow::Owned(BigUint::from(*number)),
+            Self::Large(number) => Cow::Borrowed(number),
         }
     }
 }

@@ -109,11 +109,19 @@ impl<N> Worksheet<N> {
 
     /// Whether it has exactly the cells of the form.
     pub fn lists_cells_of(&self, rules: &Rules) -> bool {
-        let mut count = 0_usize;
-        rules.cells().all(|cell| {
-            count = count.saturating_add(1);
-            self.get(&cell).is_some()
-        }) && count == self.cells.len()
+        let form = rules.form();
+        let groups = || rules.groups().iter().map(|group| Some(&group.id));
+        let listed = |column: &Column| {
+            let cells = self.column(column.id).iter();
+            cells.map(|(cell, _)| cell.group.as_ref())
+        };
+        // The groups of the rules ascend, as those of a column do.
+        form.room().iter().all(|column| listed(column).eq([None]))
+            && form
+                .columns()
+                .iter()
+                .all(|column| listed(column).eq(groups()))
+            && self.cells.len() == rules.cells().count()
     }
 }
 
@@ -124,6 +132,21 @@ impl Worksheet {
         let place = in_column.binary_search_by(|(cell, _)| cell.group.as_ref().cmp(&group));
         let cell = place.ok().and_then(|place| in_column.get(place));
         cell.map_or(0, |(_, number)| *number)
+    }
+
+    /// One column's numbers for the groups of the rules, in their order. 0 for a cell that the sheet does not list.
+    pub(crate) fn numbers(&self, column: ColumnId, rules: &Rules) -> impl Iterator<Item = u64> {
+        // Groups and cells both ascend, so one pass is enough.
+        let mut cells = self.column(column).iter().peekable();
+        rules.groups().iter().map(move |group| {
+            let group = Some(&group.id);
+            while cells
+                .next_if(|(cell, _)| cell.group.as_ref() < group)
+                .is_some()
+            {}
+            let cell = cells.next_if(|(cell, _)| cell.group.as_ref() == group);
+            cell.map_or(0, |(_, number)| *number)
+        })
     }
 
     /// The sum of these columns in one group's row.
@@ -342,5 +365,46 @@ mod tests {
                 "tie 1: a tie is between at least two groups",
             ]
         );
+    }
+
+    #[test]
+    fn a_missing_surplus_or_misplaced_cell_is_not_the_form() {
+        let rules = Rules::iowa_2020();
+        let all: Vec<Cell> = rules.cells().collect();
+        let fits = |cells: Vec<&Cell>| {
+            let cells = cells.into_iter().map(|cell| (cell.clone(), 0_u64));
+            Worksheet::new(cells, Vec::new()).lists_cells_of(&rules)
+        };
+        assert!(fits(all.iter().collect()));
+        let unknown = GroupId::parse("nobody").unwrap();
+        let others = [
+            Cell::total(ColumnId::FIRST),
+            Cell::total(ColumnId::SDE),
+            Cell::of(ColumnId::FIRST, &unknown),
+            Cell::of(ColumnId::ATTENDEES, &rules.groups()[0].id),
+        ];
+        for missing in &all {
+            let rest = || all.iter().filter(|cell| *cell != missing);
+            assert!(!fits(rest().collect()), "{missing}");
+            for other in &others {
+                assert!(!fits(rest().chain([other]).collect()), "{missing} {other}");
+                assert!(!fits(all.iter().chain([other]).collect()), "{other}");
+            }
+        }
+    }
+
+    #[test]
+    fn one_pass_over_a_column_finds_what_a_search_finds() {
+        let rules = Rules::iowa_2020();
+        let unknown = ["a", "nobody", "zz"].map(|id| GroupId::parse(id).unwrap());
+        let surplus = unknown.iter().map(|id| Cell::of(ColumnId::FIRST, id));
+        let cells = rules.cells().step_by(2).chain(surplus);
+        let cells = cells.chain([Cell::total(ColumnId::FIRST)]);
+        let sheet = Worksheet::new(cells.zip(1..), Vec::new());
+        for column in [ColumnId::FIRST, ColumnId::FINAL, ColumnId::SDE] {
+            let groups = rules.groups().iter();
+            let searched = groups.map(|group| sheet.number(column, Some(&group.id)));
+            assert!(sheet.numbers(column, &rules).eq(searched), "{column}");
+        }
     }
 }
