@@ -1,6 +1,5 @@
 //! A signed note as exact bytes: a text, a blank line, signature lines.
 
-use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -123,11 +122,10 @@ impl<'n> Cut<'n> {
         }
         // The first blank line ends the text. Other parsers split at the last one. Only one blank line is
         // allowed, so that all parsers agree on what was signed.
-        let (text, signatures) = note
-            .split_once("\n\n")
+        let (text, signatures) = split_at_blank_line(note)
             .ok_or_else(|| malformed(lines, "a blank line ends the text"))?;
-        let text = format!("{text}\n");
-        check_text(&text)?;
+        check_text(text)?;
+        let text = text.into();
         Ok(Self { text, signatures })
     }
 
@@ -148,11 +146,19 @@ impl<'n> Cut<'n> {
     }
 }
 
+/// The text with its last LF, and everything after the first blank line.
+fn split_at_blank_line(note: &str) -> Option<(&str, &str)> {
+    let mut pairs = note.as_bytes().array_windows();
+    let end = pairs.position(|pair| pair == b"\n\n")?;
+    let (text, rest) = note.split_at_checked(end.checked_add(1)?)?;
+    Some((text, rest.get(1..)?))
+}
+
 /// Checks that the text is printable ASCII. It has no blank line, because it ends at the first one.
 fn check_text(text: &str) -> Result<(), NoteError> {
     let allowed = |byte: u8| matches!(byte, b' '..=b'~' | b'\n');
-    // Without the position of an error, this checks many bytes at a time.
-    if text.bytes().all(allowed) {
+    // Without an early exit, this checks many bytes at a time.
+    if text.bytes().fold(true, |all, byte| all & allowed(byte)) {
         return Ok(());
     }
     let before = text.bytes().take_while(|byte| allowed(*byte));
@@ -177,7 +183,12 @@ fn parse_signatures(cut: &Cut<'_>) -> Result<Vec<SignatureLine>, NoteError> {
 
 /// The number of complete lines.
 fn lines_in(text: &str) -> usize {
-    text.bytes().filter(|byte| *byte == b'\n').count()
+    // A count in eight bits takes many bytes at a time.
+    let count = |chunk: &[u8]| {
+        let ends = chunk.iter().map(|byte| u8::from(*byte == b'\n'));
+        usize::from(ends.fold(0, u8::wrapping_add))
+    };
+    text.as_bytes().chunks(128).map(count).sum()
 }
 
 /// An error in the line after `lines_before` complete lines.

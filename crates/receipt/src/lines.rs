@@ -48,18 +48,18 @@ impl<'t> Lines<'t> {
     /// Refuses a text with a byte outside printable ASCII and line feeds, with an empty line,
     /// or without a final line feed.
     pub(crate) fn new(text: &'t str) -> Result<Self, Malformed> {
-        let mut number = 0_u32;
-        let Some(body) = text.strip_suffix('\n') else {
+        if !text.ends_with('\n') {
             return Err(Malformed::new(1, "the text does not end with a line feed"));
-        };
-        for line in body.split('\n') {
-            number = number.saturating_add(1);
-            if line.is_empty() {
-                return Err(Malformed::new(number, "the line is empty"));
+        }
+        let (mut number, mut before) = (1_u32, b'\n');
+        for byte in text.bytes() {
+            match byte {
+                0x20..=0x7e => {}
+                b'\n' if before != b'\n' => number = number.saturating_add(1),
+                b'\n' => return Err(Malformed::new(number, "the line is empty")),
+                _ => return Err(Malformed::new(number, "a byte outside printable ASCII")),
             }
-            if !line.bytes().all(|byte| matches!(byte, 0x20..=0x7e)) {
-                return Err(Malformed::new(number, "a byte outside printable ASCII"));
-            }
+            before = byte;
         }
         let mut lines = Self {
             next: None,
@@ -81,7 +81,7 @@ impl<'t> Lines<'t> {
     }
 
     fn advance(&mut self) {
-        let next = self.rest.split_once('\n');
+        let next = cut(self.rest, b'\n');
         self.next = next.map(|(line, _)| line);
         self.rest = next.map_or("", |(_, rest)| rest);
         self.number = self.number.saturating_add(1);
@@ -199,12 +199,20 @@ impl<'t> Lines<'t> {
 
 /// Exactly `N` fields between single spaces.
 pub(crate) fn fields<const N: usize>(line: &str) -> Option<[&str; N]> {
-    let mut parts = line.split(' ');
+    let mut rest = Some(line);
     let mut out = [""; N];
     for slot in &mut out {
-        *slot = parts.next().filter(|part| !part.is_empty())?;
+        let text = rest?;
+        (*slot, rest) = cut(text, b' ').map_or((text, None), |(field, rest)| (field, Some(rest)));
     }
-    parts.next().is_none().then_some(out)
+    (rest.is_none() && !out.contains(&"")).then_some(out)
+}
+
+/// Splits at the first `separator`. For parts of a few bytes this is faster than `split_once`.
+fn cut(text: &str, separator: u8) -> Option<(&str, &str)> {
+    let at = text.bytes().position(|byte| byte == separator)?;
+    let (before, after) = text.split_at_checked(at)?;
+    Some((before, after.get(1..)?))
 }
 
 /// A number that is not zero.

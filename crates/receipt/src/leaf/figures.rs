@@ -101,6 +101,11 @@ pub trait Count: Copy {
 
     /// Its text.
     fn text(self) -> String;
+
+    /// Writes its text.
+    fn write(self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.text())
+    }
 }
 
 impl Count for u64 {
@@ -110,6 +115,10 @@ impl Count for u64 {
 
     fn text(self) -> String {
         self.to_string()
+    }
+
+    fn write(self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{self}")
     }
 }
 
@@ -240,13 +249,18 @@ impl<N: Count> fmt::Display for Figures<N> {
             Some(attendees) => {
                 writeln!(f, "attendees {}", attendees.text())?;
                 for (words, column) in [
-                    ("votes 1", ColumnId::FIRST),
-                    ("votes 2", ColumnId::FINAL),
-                    ("delegates", ColumnId::DELEGATES),
+                    ("votes 1 ", ColumnId::FIRST),
+                    ("votes 2 ", ColumnId::FINAL),
+                    ("delegates ", ColumnId::DELEGATES),
                 ] {
                     for (cell, number) in sheet.column(column) {
                         let group = cell.group.as_ref().map_or("-", GroupId::as_str);
-                        writeln!(f, "{words} {group} {}", number.text())?;
+                        // Every report is written out to check its form, and `writeln!` takes twice as long.
+                        [words, group, " "]
+                            .into_iter()
+                            .try_for_each(|part| f.write_str(part))?;
+                        number.write(f)?;
+                        f.write_str("\n")?;
                     }
                 }
             }
