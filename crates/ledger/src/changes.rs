@@ -53,7 +53,8 @@ pub(crate) fn leaf_digest<'a>(
     index: LeafIndex,
     rows: impl Iterator<Item = (Table, &'a [u8], Option<&'a [u8]>)>,
 ) -> Hash {
-    let mut bytes = Vec::with_capacity(1024);
+    // The rows of a report take about six kilobytes.
+    let mut bytes = Vec::with_capacity(8192);
     bytes.extend_from_slice(b"tally/leaf-digest/v1\0");
     bytes.extend_from_slice(before.as_bytes());
     bytes.extend_from_slice(&index.get().to_be_bytes());

@@ -106,6 +106,8 @@ impl<V: Coded> Coded for Option<V> {
 impl<V: Coded> Coded for Vec<V> {
     fn write(&self, writer: &mut Writer) {
         writer.length(self.len());
+        // An item's encoding is about as large as the item.
+        writer.bytes.reserve(size_of_val(self.as_slice()));
         for item in self {
             item.write(writer);
         }
