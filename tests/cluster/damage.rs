@@ -507,9 +507,7 @@ async fn a_wrong_row_below_the_checksums_stops_its_node() {
         let (key, mut value) = found.unwrap();
         let last = value.len() - 10;
         value[last] ^= 1;
-        let mut batch = store::Batch::new();
-        batch.put(leaf, key, value);
-        state.write(&batch).unwrap();
+        state.write([(leaf, &key[..], Some(&value[..]))]).unwrap();
         state.sync_wal().unwrap();
     };
     bench.row(&kept, "another leaf", rewrite, Refuses(78)).await;

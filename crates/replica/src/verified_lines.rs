@@ -4,19 +4,18 @@
 //!
 //! Only exactly the same key, text and line match. Invalid lines are not remembered.
 
-use sha2::{Digest, Sha256};
-
+use merkle::Hash;
 use note::{Checkpoint, SignatureLine, VerifierKey};
 
 use crate::recent::Recent;
 
 /// Lines in each of the two generations. A note is applied within seconds of its arrival; 2 × 4,096
-/// lines are more than a burst of them, and take half a megabyte.
+/// lines are more than a burst of them, and take a megabyte.
 const GENERATION: usize = 4096;
 
-/// The valid lines, by their digests.
+/// The digests of valid lines, by their signatures.
 #[derive(Debug)]
-pub struct VerifiedLines(Recent<[u8; 32], ()>);
+pub struct VerifiedLines(Recent<Vec<u8>, Hash>);
 
 impl Default for VerifiedLines {
     fn default() -> Self {
@@ -28,6 +27,11 @@ impl VerifiedLines {
     /// Whether `line` is `key`'s signature of `text`, from memory or by verifying it.
     pub fn signs(&self, key: &VerifierKey, text: &str, line: &SignatureLine) -> bool {
         self.holds_or(key, text, line, || key.verifies(text, line))
+    }
+
+    /// Like [`Self::signs`], for a line that will not be checked again. It is not remembered.
+    pub(crate) fn signs_once(&self, key: &VerifierKey, text: &str, line: &SignatureLine) -> bool {
+        self.holds(key, text, line) || key.verifies(text, line)
     }
 
     /// Whether `line` is `key`'s signature of `checkpoint`, as a log or as a cosigner.
@@ -43,7 +47,7 @@ impl VerifiedLines {
 
     /// Remembers a line that this node has made itself.
     pub fn made(&self, key: &VerifierKey, checkpoint: &Checkpoint, line: &SignatureLine) {
-        self.0.put(digest(key, &checkpoint.text(), line), ());
+        self.remember(key, &checkpoint.text(), line);
     }
 
     fn holds_or(
@@ -53,33 +57,38 @@ impl VerifiedLines {
         line: &SignatureLine,
         verify: impl FnOnce() -> bool,
     ) -> bool {
-        if !key.claims(line) {
-            return false;
-        }
-        let digest = digest(key, text, line);
-        if self.0.get(&digest).is_some() {
+        if self.holds(key, text, line) {
             return true;
         }
         // Verified without the lock: this is the expensive part.
         let good = verify();
         if good {
-            self.0.put(digest, ());
+            self.remember(key, text, line);
         }
         good
+    }
+
+    fn holds(&self, key: &VerifierKey, text: &str, line: &SignatureLine) -> bool {
+        let known = self.0.get(&line.body);
+        key.claims(line) && known.is_some_and(|known| known == digest(key, text, line))
+    }
+
+    fn remember(&self, key: &VerifierKey, text: &str, line: &SignatureLine) {
+        self.0.put(line.body.clone(), digest(key, text, line));
     }
 }
 
 /// The digest of a line whose name and id are those of the key. Each part is preceded by its
 /// length, so that different parts cannot give the same bytes.
-fn digest(key: &VerifierKey, text: &str, line: &SignatureLine) -> [u8; 32] {
-    let mut hash = Sha256::new();
-    hash.update([key.algorithm().byte()]);
-    hash.update(key.public_bytes());
+fn digest(key: &VerifierKey, text: &str, line: &SignatureLine) -> Hash {
+    let mut bytes = Vec::with_capacity(text.len().saturating_add(256));
+    bytes.push(key.algorithm().byte());
+    bytes.extend_from_slice(key.public_bytes());
     for part in [key.name().as_str().as_bytes(), text.as_bytes(), &line.body] {
-        hash.update(u64::try_from(part.len()).unwrap_or(u64::MAX).to_be_bytes());
-        hash.update(part);
+        bytes.extend_from_slice(&part.len().to_be_bytes());
+        bytes.extend_from_slice(part);
     }
-    hash.finalize().into()
+    merkle::sha256(&bytes)
 }
 
 #[cfg(test)]
@@ -98,7 +107,8 @@ mod tests {
             assert!(verified.signs(key.verifier(), "a text\n", &line));
             assert!(!verified.signs(key.verifier(), "another text\n", &line));
         }
-        let other = digest(key.verifier(), "another text\n", &line);
-        assert_eq!(verified.0.get(&other), None);
+        assert!(verified.holds(key.verifier(), "a text\n", &line));
+        assert!(!verified.holds(key.verifier(), "another text\n", &line));
+        assert!(!verified.signs_once(key.verifier(), "another text\n", &line));
     }
 }

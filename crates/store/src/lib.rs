@@ -45,5 +45,5 @@ pub use identity::{Identity, Incarnation};
 pub use log::{
     BootId, Bounds, Done, Entry, Group, LogDb, LogObserver, LogOptions, Position, Purged, Recovery,
 };
-pub use state::{Batch, CheckpointFile, StateDb, StateSnapshot, StateStore, Visit};
+pub use state::{Change, CheckpointFile, StateDb, StateSnapshot, StateStore, Visit};
 pub use stats::DatabaseStats;

@@ -85,8 +85,7 @@ mod tests {
     use bytes::Bytes;
 
     use crate::{
-        Batch, BootId, DataDir, Entry, Identity, Incarnation, LogDb, LogOptions, Position,
-        StateStore,
+        BootId, DataDir, Entry, Identity, Incarnation, LogDb, LogOptions, Position, StateStore,
     };
 
     use super::*;
@@ -112,13 +111,9 @@ mod tests {
         let directory = DataDir::lock(folder.path()).unwrap();
         let open = || StateStore::open(&directory, &["side", "unit"]).unwrap();
         let change = |state: &StateStore, value: Option<&str>| {
-            let mut batch = Batch::new();
-            match value {
-                Some(value) => batch.put("side", "work/open/1", value),
-                None => batch.delete("side", "work/open/1"),
-            }
-            batch.put("unit", "P-1", "reported");
-            state.current().write(&batch).unwrap();
+            let work = ("side", &b"work/open/1"[..], value.map(str::as_bytes));
+            let report = ("unit", &b"P-1"[..], Some(&b"reported"[..]));
+            state.current().write([work, report]).unwrap();
         };
         let store = open();
         change(&store, Some(SECRET));

@@ -5,7 +5,7 @@ use std::fs;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use store::{Batch, BootId, DataDir, Entry, Identity, Incarnation, LogDb, LogOptions, StateStore};
+use store::{BootId, DataDir, Entry, Identity, Incarnation, LogDb, LogOptions, StateStore};
 
 const TABLES: [&str; 18] = [
     "t01", "t02", "t03", "t04", "t05", "t06", "t07", "t08", "t09", "t10", "t11", "t12", "t13",
@@ -40,12 +40,10 @@ fn a_night_takes_less_than_72_mib_for_both_databases() {
             payload: payload.clone(),
         };
         log.append(vec![entry], Box::new(|result| result.unwrap()));
-        let mut batch = Batch::new();
-        for table in TABLES {
-            batch.put(table, index.to_be_bytes(), payload.slice(..60));
-        }
-        batch.put("t01", index.to_be_bytes(), payload.as_ref());
-        state.write(&batch).unwrap();
+        let key = &index.to_be_bytes()[..];
+        let small = TABLES.map(|table| (table, key, Some(&payload[..60])));
+        let large = ("t01", key, Some(&payload[..]));
+        state.write(small.into_iter().chain([large])).unwrap();
     }
     log.close().unwrap();
     let taken = resident_kib().saturating_sub(before);

@@ -18,7 +18,7 @@ use headquarters::Headquarters;
 use ledger::{Changes, Fault, Shared, Table, Tables, Value};
 use merkle::Hash;
 use note::{SignatureLine, VerifierKey};
-use store::{Batch, CheckpointFile, DataDir, StateDb, StateSnapshot, StateStore};
+use store::{CheckpointFile, DataDir, StateDb, StateSnapshot, StateStore};
 
 use super::cache::{Commits, NotCached, TableCache};
 use super::roster::KeptRoster;
@@ -161,7 +161,8 @@ impl Tables for RocksState {
     }
 
     fn accepts(&self, key: &VerifierKey, text: &str, line: &SignatureLine) -> bool {
-        self.verified.signs(key, text, line)
+        // Applying is the last check of a note.
+        self.verified.signs_once(key, text, line)
     }
 
     fn recall(&self, hash: &Hash) -> Option<Shared> {
@@ -219,7 +220,7 @@ impl Tables for FrozenTables<'_> {
     }
 
     fn accepts(&self, key: &VerifierKey, text: &str, line: &SignatureLine) -> bool {
-        self.state.accepts(key, text, line)
+        self.state.verified.signs(key, text, line)
     }
 
     fn recall(&self, hash: &Hash) -> Option<Shared> {
@@ -254,15 +255,10 @@ impl State for RocksState {
 
     fn commit(&self, changes: Changes, applied: Bytes) -> io::Result<()> {
         let written = self.cache.commit(changes, |changes| {
-            let mut batch = Batch::new();
-            for row in changes.rows {
-                match row.value {
-                    Some(value) => batch.put(row.table.name(), row.key, &*value),
-                    None => batch.delete(row.table.name(), row.key),
-                }
-            }
-            batch.put(REPLICA, APPLIED, applied);
-            self.store.current().write(&batch)
+            let rows = changes.rows.iter();
+            let rows = rows.map(|row| (row.table.name(), &*row.key, row.value.as_deref()));
+            let position = (REPLICA, APPLIED, Some(&*applied));
+            self.store.current().write(rows.chain([position]))
         });
         Ok(written?)
     }

@@ -25,54 +25,11 @@ const VETTED: &str = ".vetted";
 /// Records what was erased from every file of this state. A snapshot never brings this file either.
 const ERASED: &str = ".erased";
 
-/// Changes to any number of tables that take place together or not at all.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Batch {
-    changes: Vec<Change>,
-}
+/// The first capacity of a batch: the rows of some reports. A larger batch grows.
+const BATCH_BYTES: usize = 64 << 10;
 
-#[derive(Debug, Clone, PartialEq, Eq)]
-struct Change {
-    table: &'static str,
-    key: Vec<u8>,
-    /// `None` deletes the row.
-    value: Option<Vec<u8>>,
-}
-
-impl Batch {
-    /// An empty batch.
-    pub fn new() -> Self {
-        Self::default()
-    }
-
-    /// Sets the row of `key` in `table`. The last change of a key in a batch is the one that counts.
-    pub fn put(&mut self, table: &'static str, key: impl Into<Vec<u8>>, value: impl Into<Vec<u8>>) {
-        self.changes.push(Change {
-            table,
-            key: key.into(),
-            value: Some(value.into()),
-        });
-    }
-
-    /// Deletes the row of `key` from `table`, if it exists.
-    pub fn delete(&mut self, table: &'static str, key: impl Into<Vec<u8>>) {
-        self.changes.push(Change {
-            table,
-            key: key.into(),
-            value: None,
-        });
-    }
-
-    /// How many changes it makes.
-    pub fn len(&self) -> usize {
-        self.changes.len()
-    }
-
-    /// Whether it makes none.
-    pub fn is_empty(&self) -> bool {
-        self.changes.is_empty()
-    }
-}
+/// A table, a key, and the row's new value. `None` deletes the row.
+pub type Change<'a> = (&'a str, &'a [u8], Option<&'a [u8]>);
 
 /// Gets the key and value of each row in a scan, and may stop the scan.
 pub type Visit<'a> = dyn FnMut(&[u8], &[u8]) -> ControlFlow<()> + 'a;
@@ -187,10 +144,10 @@ impl StateDb {
 
     /// Writes a batch, completely or, after a crash, not at all. It survives the end of the process
     /// at once, but a power cut only after [`StateDb::sync_wal`]. Lost batches are applied again
-    /// from the log.
-    pub fn write(&self, batch: &Batch) -> Result<(), Error> {
-        let mut changes = WriteBatch::default();
-        for Change { table, key, value } in &batch.changes {
+    /// from the log. If a batch changes a key twice, the last change counts.
+    pub fn write<'a>(&self, batch: impl IntoIterator<Item = Change<'a>>) -> Result<(), Error> {
+        let mut changes = WriteBatch::with_capacity_bytes(BATCH_BYTES);
+        for (table, key, value) in batch {
             let family = self.family(table)?;
             match value {
                 Some(value) => changes.put_cf(family, key, value),

@@ -22,7 +22,7 @@ use crate::error::Error;
 use crate::files::{self, DurableFile};
 use crate::identity::number;
 use crate::options::Memory;
-pub use database::{Batch, CheckpointFile, StateDb, StateSnapshot, Visit};
+pub use database::{Change, CheckpointFile, StateDb, StateSnapshot, Visit};
 
 const HEAD: &str = "tally/current-state/v1";
 /// How the name of a folder for a snapshot that is being received begins and ends.

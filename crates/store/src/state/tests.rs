@@ -19,9 +19,11 @@ fn opened(folder: &TempDir) -> StateStore {
 }
 
 fn put(state: &StateDb, key: &str, value: &str) {
-    let mut batch = Batch::new();
-    batch.put("unit", key, value);
-    state.write(&batch).unwrap();
+    state.write([row("unit", key, value)]).unwrap();
+}
+
+fn row<'a>(table: &'a str, key: &'a str, value: &'a str) -> Change<'a> {
+    (table, key.as_bytes(), Some(value.as_bytes()))
 }
 
 fn get(state: &StateDb, key: &str) -> Option<String> {
@@ -68,14 +70,14 @@ fn a_batch_changes_all_its_tables_and_the_last_change_of_a_key_counts() {
     let folder = tempfile::tempdir().unwrap();
     let store = opened(&folder);
     let state = store.current();
-    let mut batch = Batch::new();
-    batch.put("leaf", [1], "first");
-    batch.put("unit", "P-1", "draft");
-    batch.put("unit", "P-1", "head 1");
-    batch.put("unit", "P-2", "gone");
-    batch.delete("unit", "P-2");
-    assert_eq!(batch.len(), 5);
-    state.write(&batch).unwrap();
+    let batch = [
+        row("leaf", "\x01", "first"),
+        row("unit", "P-1", "draft"),
+        row("unit", "P-1", "head 1"),
+        row("unit", "P-2", "gone"),
+        ("unit", b"P-2", None),
+    ];
+    state.write(batch).unwrap();
     assert_eq!(
         state.get("leaf", &[1]).unwrap().as_deref(),
         Some(&b"first"[..])
@@ -88,10 +90,8 @@ fn a_batch_changes_all_its_tables_and_the_last_change_of_a_key_counts() {
 fn a_batch_with_an_unknown_table_changes_nothing() {
     let folder = tempfile::tempdir().unwrap();
     let state = opened(&folder).current();
-    let mut batch = Batch::new();
-    batch.put("unit", "P-1", "head 1");
-    batch.put("units", "P-1", "head 1");
-    assert!(matches!(state.write(&batch), Err(Error::Misuse { .. })));
+    let batch = [row("unit", "P-1", "head 1"), row("units", "P-1", "head 1")];
+    assert!(matches!(state.write(batch), Err(Error::Misuse { .. })));
     assert_eq!(get(&state, "P-1"), None);
 }
 
