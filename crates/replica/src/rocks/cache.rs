@@ -6,7 +6,7 @@
 //! commits that this moment certainly includes. If a table has changed since, the reader has to use the database.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
-use std::ops::{Bound, ControlFlow};
+use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 
@@ -51,10 +51,27 @@ pub(super) struct TableCache {
 struct CachedTable {
     rows: HashMap<Arc<[u8]>, Value>,
     /// The same keys in their order, for scans.
-    keys: BTreeSet<Arc<[u8]>>,
+    keys: BTreeSet<SortedKey>,
     bytes: usize,
     /// The last commit that changed it.
     changed: u64,
+}
+
+/// A key with its first bytes as a number. That number decides most comparisons, so a search need not load the keys
+/// themselves.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct SortedKey {
+    // INVARIANT: the key's first eight bytes, filled with zeros. So the derived order is that of the keys.
+    start: u64,
+    key: Arc<[u8]>,
+}
+
+impl SortedKey {
+    fn new(key: Arc<[u8]>) -> Self {
+        let start = std::array::from_fn(|place| key.get(place).copied().unwrap_or(0));
+        let start = u64::from_be_bytes(start);
+        Self { start, key }
+    }
 }
 
 /// Whether applying a report reads rows of this table. The other tables grow with every leaf, or are large and read
@@ -101,9 +118,9 @@ impl TableCache {
     ) -> Result<(), NotCached> {
         let tables = self.shared();
         let cached = unchanged_since(&tables, after, table)?;
-        let from = (Bound::Included(prefix), Bound::Unbounded);
         let mut found = Vec::new();
-        let keys = cached.keys.range::<[u8], _>(from);
+        let keys = cached.keys.range(SortedKey::new(prefix.into())..);
+        let keys = keys.map(|sorted| &sorted.key);
         for key in keys.take_while(|key| key.starts_with(prefix)) {
             if found.len() >= MOST_SCANNED {
                 return Err(NotCached);
@@ -203,12 +220,14 @@ impl CachedTable {
                 Some(std::mem::replace(row, value))
             } else {
                 let key: Arc<[u8]> = key.into();
-                self.keys.insert(Arc::clone(&key));
+                self.keys.insert(SortedKey::new(Arc::clone(&key)));
                 self.rows.insert(key, value)
             }
         } else {
-            self.keys.remove(key);
-            self.rows.remove(key)
+            self.rows.remove_entry(key).map(|(key, before)| {
+                self.keys.remove(&SortedKey::new(key));
+                before
+            })
         };
         if let Some(before) = before {
             self.bytes = self.bytes.saturating_sub(size(&before));
@@ -252,5 +271,29 @@ fn keep_within(tables: &mut Tables, most: usize) {
             return;
         };
         tables.remove(&largest);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::SortedKey;
+
+    #[test]
+    fn sorted_keys_have_the_order_of_their_bytes() {
+        let starts: [&[u8]; 5] = [b"", b"\0", b"a", b"abcdefg", b"abcdefgh"];
+        let ends: [&[u8]; 5] = [b"", b"\0", b"\0\0", b"\x01", b"\xff"];
+        let keys = starts.map(|start| ends.map(|end| [start, end].concat()));
+        let keys = keys.as_flattened();
+        let sorted = |key: &[u8]| SortedKey::new(key.into());
+        for (one, other) in keys
+            .iter()
+            .flat_map(|one| keys.iter().map(move |other| (one, other)))
+        {
+            assert_eq!(
+                sorted(one).cmp(&sorted(other)),
+                one.cmp(other),
+                "{one:?} {other:?}"
+            );
+        }
     }
 }
