@@ -5,7 +5,8 @@
 //! ordinal that it claims. The refusal names both sides. A call is also refused if the data
 //! directories of sender and receiver are not those that the members list (`incarnations.rs`).
 
-use std::sync::Arc;
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
 
 use tonic::metadata::MetadataMap;
 use tonic::service::Interceptor;
@@ -119,6 +120,8 @@ fn ordinal(metadata: &MetadataMap, name: &'static str) -> Result<u64, Status> {
 /// `tally://<election>/node/<ordinal>` as a URI among its alternative names.
 pub fn certificate_names(election: &str) -> CertificateCheck {
     let prefix = format!("tally://{election}/node/");
+    // The last accepted certificate of each node, so that it is not parsed for every call.
+    let accepted = Mutex::new(BTreeMap::new());
     Arc::new(move |extensions, from| {
         let certificates = extensions
             .get::<TlsConnectInfo<TcpConnectInfo>>()
@@ -127,7 +130,11 @@ pub fn certificate_names(election: &str) -> CertificateCheck {
         let leaf = certificates
             .first()
             .ok_or("the caller has shown no certificate")?;
-        if names(leaf, &format!("{prefix}{from}")) {
+        let mut accepted = accepted.lock().unwrap_or_else(PoisonError::into_inner);
+        if accepted.get(&from) == Some(leaf) {
+            Ok(())
+        } else if names(leaf, &format!("{prefix}{from}")) {
+            accepted.insert(from, leaf.clone());
             Ok(())
         } else {
             Err(format!(
