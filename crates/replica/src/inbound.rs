@@ -25,6 +25,7 @@ use crate::machine::Raft;
 use crate::membership;
 use crate::seams::State;
 use crate::seeds::Seeds;
+use crate::timer::LeaderContact;
 use crate::torn_log::TornLogRecovery;
 use crate::types::{AppendEntries, LogId, Payload, Vote};
 use crate::watermark::DurableWatermark;
@@ -40,6 +41,7 @@ pub struct Inbound<S: State> {
     seeds: Arc<Seeds>,
     torn_log: Arc<TornLogRecovery>,
     watermark: Arc<DurableWatermark>,
+    contact: Arc<LeaderContact>,
     ordinal: u64,
     blocking: BlockingExecutor,
     snapshot_deadline: Duration,
@@ -54,6 +56,7 @@ impl<S: State> Clone for Inbound<S> {
             seeds: Arc::clone(&self.seeds),
             torn_log: Arc::clone(&self.torn_log),
             watermark: Arc::clone(&self.watermark),
+            contact: Arc::clone(&self.contact),
             ordinal: self.ordinal,
             blocking: self.blocking,
             snapshot_deadline: self.snapshot_deadline,
@@ -69,6 +72,7 @@ impl<S: State> Inbound<S> {
         seeds: &Arc<Seeds>,
         torn_log: Arc<TornLogRecovery>,
         watermark: &Arc<DurableWatermark>,
+        contact: Arc<LeaderContact>,
         config: &ReplicaConfig,
     ) -> Self {
         Self {
@@ -77,6 +81,7 @@ impl<S: State> Inbound<S> {
             seeds: Arc::clone(seeds),
             torn_log,
             watermark: Arc::clone(watermark),
+            contact,
             ordinal: config.ordinal,
             blocking: config.blocking,
             snapshot_deadline: config.snapshot_deadline,
@@ -179,11 +184,14 @@ impl<S: State> Inbound<S> {
         &self,
         requests: impl Stream<Item = AppendEntries> + Send + 'static,
     ) -> impl Stream<Item = Result<raft::AppendResponse, Refused>> + Send + 'static {
-        let raft = self.raft.clone();
+        let (raft, contact) = (self.raft.clone(), Arc::clone(&self.contact));
         let (mut sender, receiver) = mpsc::channel(0);
         let driving = self.seeds.scope(async move {
             let mut answers = pin!(raft.stream_append(requests));
             while let Some(answer) = answers.next().await {
+                if matches!(answer, Ok(Ok(_))) {
+                    contact.renew();
+                }
                 let answer = answer
                     .map(|answer| wire::appended_out(&answer))
                     .map_err(|_| Refused::Stopped);

@@ -40,6 +40,7 @@ mod snapshot;
 mod status;
 #[cfg(test)]
 mod suite;
+mod timer;
 mod torn_log;
 mod types;
 mod verified_lines;
@@ -72,6 +73,7 @@ use openraft::ReadPolicy;
 use openraft::async_runtime::WatchReceiver;
 use openraft::errors::{Fatal, ForwardToLeader, LinearizableReadError, RaftError};
 use openraft::storage::RaftLogStorage as _;
+use tokio::runtime::Handle;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio::time::timeout;
@@ -98,6 +100,7 @@ pub struct Replica<S: State> {
 
 struct Inner<S: State> {
     raft: Raft<S>,
+    runtime: Handle,
     state: Arc<S>,
     watermark: Arc<DurableWatermark>,
     digests: Arc<RecentDigests>,
@@ -106,8 +109,8 @@ struct Inner<S: State> {
     inbound: Inbound<S>,
     status: watch::Receiver<ReplicaStatus>,
     barriers: CoalescedReadIndex<Result<(), Error>>,
-    /// Background tasks that end with consensus: the status reporter, the task that saves the
-    /// members in the log and, while the log is torn, its recovery.
+    /// Background tasks that end with consensus: the status reporter, the timer, the task that saves
+    /// the members in the log and, while the log is torn, its recovery.
     tasks: Mutex<Vec<JoinHandle<()>>>,
     /// Set by [`Replica::shutdown`], so that the end of consensus does not count as a failure.
     leaving: AtomicBool,
@@ -140,16 +143,7 @@ impl<S: State> Replica<S> {
         if log.torn() {
             rejoin(&config, &*log, &*state, &*transport).await?;
         }
-        let durable = durable_progress(config.blocking, &state).await?;
-        let bounds = log.bounds().map_err(Error::fatal)?;
-        config.observer.happened(&Event::Started {
-            applied: durable.log_index,
-            last: bounds.last.map(|last| last.index),
-        });
-        let watermark = Arc::new(DurableWatermark::new(
-            durable,
-            bounds.last.map(|last| last.index),
-        ));
+        let watermark = Arc::new(watermark_at_start(&config, &*log, &state).await?);
         let torn_log = Arc::new(TornLogRecovery::new(log.torn()));
         raft_config.enable_elect = !log.torn();
         let seeds = Arc::new(Seeds::new(config.seed));
@@ -171,7 +165,8 @@ impl<S: State> Replica<S> {
         let raft = raft.map_err(Error::fatal)?;
         let (status, reporter) = status::report(&raft, Arc::clone(&config.observer));
         let remembering = fetch::remember_members(raft.clone(), Arc::clone(&log));
-        let mut tasks = vec![reporter, tokio::spawn(remembering)];
+        let (contact, timing) = timer::start(&raft, &seeds, &config);
+        let mut tasks = vec![reporter, tokio::spawn(remembering), timing];
         if torn_log.is_torn() {
             let (raft, config, torn_log) = (raft.clone(), config.clone(), Arc::clone(&torn_log));
             let recovering = torn_log::recover(raft, log, transport, config, torn_log);
@@ -179,8 +174,11 @@ impl<S: State> Replica<S> {
         }
         Ok(Self {
             inner: Arc::new(Inner {
-                inbound: Inbound::new(&raft, &state, &seeds, torn_log, &watermark, &config),
+                inbound: Inbound::new(
+                    &raft, &state, &seeds, torn_log, &watermark, contact, &config,
+                ),
                 raft,
+                runtime: Handle::current(),
                 state,
                 watermark,
                 digests,
@@ -260,6 +258,16 @@ impl<S: State> Replica<S> {
     /// The replica's current status.
     pub fn status(&self) -> ReplicaStatus {
         ReplicaStatus::from(&*self.inner.raft.metrics().borrow_watched())
+    }
+
+    /// The index of the last entry in this node's log. It costs much less than the whole status.
+    pub fn last_log_index(&self) -> Option<u64> {
+        self.inner.raft.metrics().borrow_watched().last_log_index
+    }
+
+    /// The runtime that consensus runs on.
+    pub fn runtime(&self) -> &Handle {
+        &self.inner.runtime
     }
 
     /// Reads the last status without copying it. A status update waits until `read` returns, and
@@ -465,18 +473,23 @@ async fn rejoin<L: Log, S: State, T: Transport>(
     torn_log::note_newest_vote(config, log, state, transport).await
 }
 
-/// Puts the applied state on disk and returns how far it goes. The durable watermark and openraft
-/// both rely on applied positions being on this node's disk.
-async fn durable_progress<S: State>(
-    blocking: BlockingExecutor,
+/// Puts the applied state on disk and returns how far it and the log go. The durable watermark and
+/// openraft both rely on applied positions being on this node's disk.
+async fn watermark_at_start<L: Log, S: State>(
+    config: &ReplicaConfig,
+    log: &L,
     state: &Arc<S>,
-) -> Result<Progress, Error> {
+) -> Result<DurableWatermark, Error> {
     let state = Arc::clone(state);
-    let syncing = blocking.run(move || {
+    let syncing = config.blocking.run(move || {
         state.sync()?;
         machine::progress(&*state)
     });
-    syncing.await.map_err(Error::fatal)
+    let durable = syncing.await.map_err(Error::fatal)?;
+    let bounds = log.bounds().map_err(Error::fatal)?;
+    let (applied, last) = (durable.log_index, bounds.last.map(|last| last.index));
+    config.observer.happened(&Event::Started { applied, last });
+    Ok(DurableWatermark::new(durable, last))
 }
 
 /// The voter that leadership is transferred to: the one with the longest log among those that

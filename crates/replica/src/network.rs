@@ -6,6 +6,8 @@
 
 mod acknowledged;
 mod backoff;
+mod follower;
+mod heartbeats;
 mod progress;
 mod reachability;
 
@@ -17,7 +19,7 @@ use std::sync::{Arc, PoisonError};
 use std::time::Duration;
 
 use futures::future::{self, Either};
-use futures::stream::{self, Stream, StreamExt};
+use futures::stream::{Stream, StreamExt};
 use openraft::base::{BoxFuture, BoxStream};
 use openraft::errors::{NetworkError, ReplicationClosed, StreamingError, Timeout, Unreachable};
 use openraft::network::{
@@ -28,13 +30,13 @@ use openraft::raft::{
     SnapshotResponse, TransferLeaderRequest, TransferLeaderResponse, VoteRequest, VoteResponse,
 };
 use openraft::{ErrorSubject, ErrorVerb, StorageError};
-use prost::Message;
 use tokio::time::{Instant, timeout};
 
 use self::acknowledged::Acknowledged;
 use self::backoff::SnapshotBackoff;
-use self::progress::{AppendProgress, watched};
-use self::reachability::{Attempt, Reachability};
+use self::follower::Follower;
+use self::heartbeats::Heartbeats;
+use self::reachability::Reachability;
 use crate::config::{BlockingExecutor, ReplicaConfig};
 use crate::peer_node::PeerNode;
 use crate::seams::{Lane, Lost, Peer, State, Transport};
@@ -83,12 +85,16 @@ impl<T: Transport, S: State> Network<T, S> {
         PeerLink {
             control: self.transport.peer(to, node, Lane::Control),
             stream: self.transport.peer(to, node, lane),
-            to,
+            follower: Follower {
+                ordinal: to,
+                address: node.peer_address.as_str().into(),
+                patience: self.terms.append_progress,
+                acknowledged: Arc::clone(&self.acknowledged),
+                reachability: Arc::clone(&self.reachability),
+            },
+            heartbeats: (lane == Lane::Control).then(Heartbeats::default),
             backoff: (lane == Lane::Bulk).then(SnapshotBackoff::default),
             terms: self.terms,
-            acknowledged: Arc::clone(&self.acknowledged),
-            reachability: Arc::clone(&self.reachability),
-            address: node.peer_address.as_str().into(),
             state: PhantomData,
         }
     }
@@ -116,13 +122,12 @@ impl<T: Transport, S: State> RaftNetworkFactory<TypeConfig> for Network<T, S> {
 pub(crate) struct PeerLink<P, S> {
     control: P,
     stream: P,
-    to: u64,
-    address: Arc<str>,
+    follower: Follower,
+    /// Only on the link for heartbeats.
+    heartbeats: Option<Heartbeats>,
     /// The pauses before a snapshot is sent again. Only on the link for snapshots.
     backoff: Option<SnapshotBackoff>,
     terms: Terms,
-    acknowledged: Arc<Acknowledged>,
-    reachability: Arc<Reachability>,
     state: PhantomData<fn() -> S>,
 }
 
@@ -144,7 +149,7 @@ impl<P, S> PeerLink<P, S> {
         RpcError::Timeout(Timeout {
             action,
             id: self.terms.from,
-            target: self.to,
+            target: self.follower.ordinal,
             timeout: limit,
         })
     }
@@ -218,51 +223,19 @@ impl<P: Peer, S: State> NetBackoff<TypeConfig> for PeerLink<P, S> {
 impl<P: Peer, S: State> NetStreamAppend<TypeConfig> for PeerLink<P, S> {
     fn stream_append<I>(
         &mut self,
-        mut input: I,
+        input: I,
         _option: RPCOption,
     ) -> BoxFuture<'_, Result<BoxStream<'_, Result<Appended, RpcError>>, RpcError>>
     where
         I: Stream<Item = AppendEntries> + Send + Unpin + 'static,
     {
+        let link = &*self;
         let opening = async move {
-            // openraft waits for its backoff when the first request is taken. Taking it before
-            // connecting prevents a tight loop of calls to a node that refuses connections.
-            let Some(first) = input.next().await else {
-                return Ok(stream::empty().boxed());
+            let Some(heartbeats) = &link.heartbeats else {
+                return link.follower.append(&link.stream, input).await;
             };
-            let mut attempt = Attempt::new(&self.reachability, self.to, &self.address);
-            let leader = first.vote.leader_id;
-            let input = stream::iter([first]).chain(input);
-            let progress = Arc::new(AppendProgress::new(self.terms.append_progress));
-            let sending = Arc::clone(&progress);
-            let ending = Arc::clone(&progress);
-            let requests = input.map(move |request| {
-                let request = wire::append_out(request);
-                sending.sent(request.encoded_len());
-                request
-            });
-            let end = stream::once(async move { ending.ended() });
-            let requests = requests.chain(end.filter_map(|()| future::ready(None)));
-            let opened = self.stream.append(requests.boxed());
-            let answers = match timeout(self.terms.append_progress, opened).await {
-                Ok(Ok(answers)) => answers,
-                Ok(Err(lost)) => {
-                    attempt.failed(lost.why().to_owned());
-                    return Err(rpc_error(lost));
-                }
-                Err(_) => return Err(unreachable("the append stream did not open in time")),
-            };
-            let answers = watched(answers, progress);
-            let (to, acknowledged) = (self.to, Arc::clone(&self.acknowledged));
-            Ok(answers
-                .map(move |answer| {
-                    match &answer {
-                        Ok(_) => attempt.answered(),
-                        Err(error) => attempt.failed(error.to_string()),
-                    }
-                    acknowledged.check_regression(to, leader, answer?)
-                })
-                .boxed())
+            let send = |heartbeat| heartbeats.send(&link.follower, &link.stream, heartbeat);
+            Ok(input.then(send).boxed())
         };
         Box::pin(opening)
     }
@@ -314,7 +287,10 @@ impl<P: Peer, S: State> NetSnapshot<TypeConfig> for PeerLink<P, S> {
             })
             .map_err(|lost| self.not_sent(&lost, begun.elapsed()))?;
         if let (Some(last), true) = (last, answer == vote) {
-            self.acknowledged.raise(self.to, vote.leader_id, last);
+            let follower = &self.follower;
+            follower
+                .acknowledged
+                .raise(follower.ordinal, vote.leader_id, last);
         }
         Ok(SnapshotResponse::new(answer))
     }
@@ -328,7 +304,7 @@ impl<P, S> PeerLink<P, S> {
             (Lost::Broken(why), Some(backoff)) => {
                 let pause = backoff.not_taken(took);
                 tracing::warn!(
-                    peer = self.to,
+                    peer = self.follower.ordinal,
                     why,
                     ?pause,
                     "a node did not accept its snapshot"

@@ -78,6 +78,12 @@ impl ReplicaStatus {
             && (self.leader, self.term) == (metrics.current_leader, metrics.current_term)
             && self.membership_index == index(metrics.membership_config.log_id().as_ref())
     }
+
+    /// Whether entries were appended or applied since this status.
+    fn lags(&self, metrics: &Metrics) -> bool {
+        (self.last_log, self.applied)
+            != (metrics.last_log_index, index(metrics.last_applied.as_ref()))
+    }
 }
 
 fn index(log_id: Option<&LogId>) -> Option<u64> {
@@ -155,9 +161,11 @@ pub(crate) fn report<S: State>(
         let (mut led, mut next) = (None, tokio::time::Instant::now());
         while metrics.changed().await.is_ok() {
             let moved = |metrics: &Metrics| !sender.borrow().is_ruled_as(metrics);
-            while !moved(&metrics.borrow_watched()) {
+            let can_wait = |metrics: &Metrics| !moved(metrics) && sender.borrow().lags(metrics);
+            while can_wait(&metrics.borrow_watched()) {
                 // The next report includes position changes until then. A change of leader or
-                // members is reported at once.
+                // members is reported at once. So is a heartbeat, because on an idle node a timer
+                // costs more than a report.
                 match timeout_at(next, metrics.changed()).await {
                     Ok(Ok(())) => {}
                     Ok(Err(_)) | Err(_) => break,

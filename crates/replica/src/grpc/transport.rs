@@ -248,7 +248,8 @@ impl Channels {
                     .connect_timeout(self.config.connect_timeout)
                     .http2_keep_alive_interval(self.config.keep_alive_interval)
                     .keep_alive_timeout(self.config.keep_alive_timeout)
-                    .keep_alive_while_idle(true)
+                    // Nodes call each other every second on that lane, and a call is tested too.
+                    .keep_alive_while_idle(lane != Lane::Aside)
                     .http2_adaptive_window(false)
                     .initial_stream_window_size(window)
                     .initial_connection_window_size(window.saturating_mul(2))

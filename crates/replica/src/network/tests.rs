@@ -90,3 +90,21 @@ async fn a_leader_says_once_that_a_member_is_not_reached_and_once_that_it_is_aga
         "{back}"
     );
 }
+
+#[tokio::test(start_paused = true)]
+async fn heartbeats_share_one_stream_and_open_another_after_a_failure() {
+    let joined = Joined::default();
+    let [leader, _second, _third] = joined.start_all().await;
+    let answers_lately = || leader.status().answered_ms_ago[&3] < Some(100);
+    let before = joined.append_streams();
+    sleep(Duration::from_secs(10)).await;
+    assert_eq!(joined.append_streams(), before);
+    assert!(answers_lately());
+
+    let inbound = joined.cut(3).unwrap();
+    sleep(Duration::from_secs(1)).await;
+    assert!(!answers_lately());
+    joined.heal(inbound);
+    sleep(Duration::from_millis(100)).await;
+    assert!(answers_lately());
+}

@@ -1,7 +1,9 @@
 //! Replicas in one process that call each other directly, without a network in between.
 
 use std::collections::BTreeMap;
+use std::future::ready;
 use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
 
 use futures::stream::{BoxStream, StreamExt};
 
@@ -24,6 +26,8 @@ struct Wires {
     full: bool,
     /// How many snapshots have been sent.
     snapshots: usize,
+    /// How many append streams have been opened.
+    append_streams: usize,
 }
 
 impl Joined {
@@ -54,6 +58,22 @@ impl Joined {
                 .unwrap();
         }
         replica
+    }
+
+    /// Starts three nodes, and lets them become idle.
+    pub(crate) async fn start_all(&self) -> [Replica<SimState>; 3] {
+        let nodes = [
+            self.start(1).await,
+            self.start(2).await,
+            self.start(3).await,
+        ];
+        tokio::time::sleep(Duration::from_secs(2)).await;
+        nodes
+    }
+
+    /// How many append streams were opened until now.
+    pub(crate) fn append_streams(&self) -> usize {
+        self.lock().append_streams
     }
 
     /// Cuts a node off. [`heal`](Self::heal) takes the returned value.
@@ -122,6 +142,9 @@ impl Peer for Called {
         &self,
         requests: BoxStream<'static, raft::AppendRequest>,
     ) -> Result<AppendResponses, Lost> {
+        self.joined.lock().append_streams += 1;
+        let (joined, to) = (self.joined.clone(), self.to);
+        let requests = requests.take_while(move |_| ready(joined.lock().up.contains_key(&to)));
         let answers = self
             .inbound()?
             .append(self.from, requests.map(Ok::<_, Refused>));

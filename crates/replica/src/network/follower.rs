@@ -1,0 +1,76 @@
+//! Opens streams of append requests to one follower, for entries and for heartbeats.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::future;
+use futures::stream::{self, BoxStream, Stream, StreamExt};
+use prost::Message;
+use tokio::time::timeout;
+
+use super::acknowledged::Acknowledged;
+use super::progress::{AppendProgress, watched};
+use super::reachability::{Attempt, Reachability};
+use super::{rpc_error, unreachable};
+use crate::seams::Peer;
+use crate::types::{AppendEntries, Appended, RpcError};
+use crate::wire;
+
+/// The answers to the requests of one stream, in their order.
+pub(super) type Answers = BoxStream<'static, Result<Appended, RpcError>>;
+
+/// The leader's record of one follower.
+#[derive(Debug)]
+pub(super) struct Follower {
+    pub(super) ordinal: u64,
+    pub(super) address: Arc<str>,
+    /// A stream with pending requests must make progress within this time.
+    pub(super) patience: Duration,
+    pub(super) acknowledged: Arc<Acknowledged>,
+    pub(super) reachability: Arc<Reachability>,
+}
+
+impl Follower {
+    /// Opens a stream that sends `input`.
+    pub(super) async fn append(
+        &self,
+        peer: &impl Peer,
+        mut input: impl Stream<Item = AppendEntries> + Send + Unpin + 'static,
+    ) -> Result<Answers, RpcError> {
+        // openraft waits for its backoff when the first request is taken. Taking it before
+        // connecting prevents a tight loop of calls to a node that refuses connections.
+        let Some(first) = input.next().await else {
+            return Ok(stream::empty().boxed());
+        };
+        let mut attempt = Attempt::new(&self.reachability, self.ordinal, &self.address);
+        let leader = first.vote.leader_id;
+        let input = stream::iter([first]).chain(input);
+        let progress = Arc::new(AppendProgress::new(self.patience));
+        let sending = Arc::clone(&progress);
+        let ending = Arc::clone(&progress);
+        let requests = input.map(move |request| {
+            let request = wire::append_out(request);
+            sending.sent(request.encoded_len());
+            request
+        });
+        let end = stream::once(async move { ending.ended() });
+        let requests = requests.chain(end.filter_map(|()| future::ready(None)));
+        let answers = match timeout(self.patience, peer.append(requests.boxed())).await {
+            Ok(Ok(answers)) => answers,
+            Ok(Err(lost)) => {
+                attempt.failed(lost.why().to_owned());
+                return Err(rpc_error(lost));
+            }
+            Err(_) => return Err(unreachable("the append stream did not open in time")),
+        };
+        let (to, acknowledged) = (self.ordinal, Arc::clone(&self.acknowledged));
+        let answers = watched(answers, progress).map(move |answer| {
+            match &answer {
+                Ok(_) => attempt.answered(),
+                Err(error) => attempt.failed(error.to_string()),
+            }
+            acknowledged.check_regression(to, leader, answer?)
+        });
+        Ok(answers.boxed())
+    }
+}

@@ -1,0 +1,60 @@
+//! Sends all heartbeats for one follower over one stream.
+//!
+//! openraft asks for a new stream for each heartbeat. Opening and closing it takes more messages
+//! than the heartbeat itself, and most of an idle node's processor time.
+
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use futures::StreamExt;
+use futures::channel::mpsc::{self, UnboundedSender};
+
+use super::follower::{Answers, Follower};
+use super::rpc_error;
+use crate::seams::{Lost, Peer};
+use crate::types::{AppendEntries, Appended, RpcError};
+
+/// The stream between two heartbeats.
+// INVARIANT: every request in the stream has been answered, so the next answer belongs to the next
+// request. A heartbeat takes the stream out. If openraft stops waiting, the stream is dropped.
+#[derive(Default, derive_more::Debug)]
+#[debug("Heartbeats")]
+pub(super) struct Heartbeats(Mutex<Option<OpenStream>>);
+
+struct OpenStream {
+    requests: UnboundedSender<AppendEntries>,
+    answers: Answers,
+}
+
+impl Heartbeats {
+    /// Sends one heartbeat and waits for its answer.
+    pub(super) async fn send(
+        &self,
+        follower: &Follower,
+        peer: &impl Peer,
+        heartbeat: AppendEntries,
+    ) -> Result<Appended, RpcError> {
+        let ended = || rpc_error(Lost::Broken("the heartbeat stream has ended".to_owned()));
+        let kept = self.lock().take();
+        let mut open = if let Some(open) = kept.filter(|open| !open.requests.is_closed()) {
+            open.requests
+                .unbounded_send(heartbeat)
+                .map_err(|_| ended())?;
+            open
+        } else {
+            let (requests, input) = mpsc::unbounded();
+            requests.unbounded_send(heartbeat).map_err(|_| ended())?;
+            let answers = follower.append(peer, input).await?;
+            OpenStream { requests, answers }
+        };
+        let answer = open.answers.next().await.ok_or_else(ended)??;
+        // A follower ends the stream after a request that it does not accept.
+        if answer.is_ok() {
+            *self.lock() = Some(open);
+        }
+        Ok(answer)
+    }
+
+    fn lock(&self) -> MutexGuard<'_, Option<OpenStream>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
