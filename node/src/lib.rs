@@ -29,7 +29,7 @@ pub mod start;
 mod submission;
 mod work;
 
-use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -47,6 +47,7 @@ use witness::gossip::{Gossip, Stand};
 use crate::config::{Config, Desks, Publisher};
 use crate::consensus::peer_calls::PeerCalls;
 use crate::cosigning::active_manifest::{ActiveManifest, ActiveManifests};
+use crate::cosigning::completions::Completions;
 use crate::cosigning::evidence::Evidence;
 use crate::cosigning::stop::{CosigningStop, StopKind};
 use crate::cosigning::vetting::Vetted;
@@ -60,7 +61,7 @@ use crate::process::clock::Clock;
 use crate::process::fatal_error::FatalError;
 use crate::process::start_error::in_full;
 use crate::process::throttle::Throttle;
-use crate::submission::AwaitedReceipts;
+use crate::submission::{AwaitedReceipts, NextBatch};
 
 pub use process::start_error::StartError;
 pub use start::{Addresses, Node, Parts, RunningNode, check};
@@ -120,6 +121,8 @@ pub(crate) struct Core {
     pub(crate) required_level: AtomicU32,
     /// Administrators' orders that this node has already seen.
     pub(crate) orders: SeenOrders,
+    /// Commands that wait to be proposed.
+    pub(crate) next_batch: NextBatch,
     /// Callers that wait for a receipt.
     pub(crate) awaited: AwaitedReceipts,
     /// Limits how often bundles are examined.
@@ -139,8 +142,8 @@ pub(crate) struct Core {
     observed: Mutex<Observed>,
     /// Whether a manifest of this node's own origin has been active. It never becomes false again.
     own_origin: AtomicBool,
-    /// The size of the newest tree for which the requests to other nodes contained this node's own signature line.
-    pub(crate) asked_with_line: AtomicU64,
+    /// Which nodes need not be sent the newest checkpoint at once.
+    pub(crate) completions: Completions,
 }
 
 /// Concurrent reads for each kind of caller: a quarter of the threads that may block (`READERS` in `main.rs`), and at
@@ -201,6 +204,7 @@ impl Core {
             way_back: Duration::from_secs(config.upgrade.way_back_seconds),
             required_level: AtomicU32::new(0),
             orders: SeenOrders::default(),
+            next_batch: NextBatch::default(),
             awaited: AwaitedReceipts::default(),
             bundles: Throttle::new(),
             draining: CancellationToken::new(),
@@ -213,7 +217,7 @@ impl Core {
             gossip: Mutex::new(gossip),
             observed: Mutex::default(),
             own_origin: AtomicBool::new(false),
-            asked_with_line: AtomicU64::new(0),
+            completions: Completions::default(),
             whoami,
         }
     }
@@ -324,6 +328,14 @@ impl Core {
     ) -> Result<Option<Arc<ActiveManifest>>, ReadError> {
         self.read(move |core, view| core.manifests.at(view, view.tree_size()?))
             .await
+    }
+
+    /// The same, read on the current thread. For checks that an idle node repeats all the time.
+    pub(crate) fn active_manifest_here(&self) -> Result<Option<Arc<ActiveManifest>>, Fault> {
+        self.read_here(|core, tables| {
+            let view = View::new(tables);
+            core.manifests.at(&view, view.tree_size()?)
+        })
     }
 
     /// Whether the leaves of a lost log are being imported. The active manifest then still has the origin of the lost

@@ -3,6 +3,7 @@
 //! which supply their own files.
 
 use std::sync::{Mutex, PoisonError};
+use std::time::{Duration, Instant};
 
 use ledger::Fault;
 use merkle::{Hash, TreeSize};
@@ -59,6 +60,8 @@ pub struct Cosigner<F = DurableFile> {
     key: CosignerKey,
     origin: Origin,
     memory: Mutex<Memory<F>>,
+    /// How long the last flush took. It has its own lock, because `memory` is locked during a flush.
+    last_flush: Mutex<Duration>,
 }
 
 #[derive(Debug)]
@@ -138,6 +141,7 @@ impl<F: Sealed> Cosigner<F> {
                 stop,
                 stopped,
             }),
+            last_flush: Mutex::default(),
         })
     }
 
@@ -179,7 +183,12 @@ impl<F: Sealed> Cosigner<F> {
                 // Without this flush, a power failure could erase the record of this signature. If the log or the
                 // directory was then replaced, the node could sign another root for the same size.
                 if memory.last != Some(state) {
+                    let began = Instant::now();
                     memory.state.overwrite_sealed(&state.to_text())?;
+                    *self
+                        .last_flush
+                        .lock()
+                        .unwrap_or_else(PoisonError::into_inner) = began.elapsed();
                     memory.last = Some(state);
                 }
                 // From here on, the disk records the signature. If the process crashes before the signature leaves it,
@@ -226,6 +235,14 @@ impl<F: Sealed> Cosigner<F> {
     pub fn stopped(&self) -> Option<CosigningStop> {
         let memory = self.memory.lock().unwrap_or_else(PoisonError::into_inner);
         memory.stopped.clone()
+    }
+
+    /// How long the disk took to store the last signature; zero before the first.
+    pub fn last_flush(&self) -> Duration {
+        *self
+            .last_flush
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
     }
 
     /// The size of the tree that was signed last; zero before the first signature.

@@ -10,6 +10,7 @@
 pub(crate) mod active_manifest;
 pub(crate) mod answer;
 pub(crate) mod checkpoints;
+pub(crate) mod completions;
 pub mod cosigner;
 pub(crate) mod evidence;
 pub(crate) mod gossip;

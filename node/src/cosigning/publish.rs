@@ -3,10 +3,10 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use note::{KeyName, SignedCheckpoint};
+use merkle::TreeSize;
+use note::SignedCheckpoint;
 use replica::Role;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until};
@@ -20,6 +20,9 @@ const RETRY: Duration = Duration::from_millis(200);
 /// The pause between two checkpoints for a node that has completed the newest one itself
 /// ([`gossip::complete`](crate::cosigning::gossip::complete)). Such a node lacks at most the lines of other nodes.
 const PAUSE: Duration = Duration::from_millis(200);
+
+/// How long a node that was asked to cosign gets to complete the checkpoint itself, before it is sent the leader's.
+const GRACE: Duration = Duration::from_millis(10);
 
 /// The cluster size at which two nodes are a majority.
 const SMALL: usize = 3;
@@ -65,6 +68,8 @@ pub(crate) async fn flush(core: Arc<Core>) {
 struct Board {
     sending: JoinSet<(u64, Option<Arc<SignedCheckpoint>>)>,
     nodes: BTreeMap<u64, Delivery>,
+    /// For each node: the oldest tree that it has not completed yet, and the end of its [`GRACE`].
+    awaited: BTreeMap<u64, (TreeSize, Instant)>,
 }
 
 enum Delivery {
@@ -82,19 +87,29 @@ impl Board {
         let others = core.others();
         let small = others.len() < SMALL;
         let now = Instant::now();
+        let size = checkpoint.checkpoint().size;
         for (peer, node) in others {
-            let pause = if small && completed_by(&node.name, core, checkpoint) {
-                PAUSE
-            } else {
-                Duration::ZERO
-            };
+            let completed = |size| small && core.completions.has_completed(&node.name, size);
+            if self
+                .awaited
+                .get(&peer)
+                .is_some_and(|(size, _)| completed(*size))
+            {
+                self.awaited.remove(&peer);
+            }
             match self.nodes.get(&peer) {
                 Some(Delivery::UnderWay) => continue,
                 Some(Delivery::Has { newest, since }) => {
                     if newest.as_ref() == Some(checkpoint) {
                         continue;
                     }
-                    let turn = *since + pause;
+                    let turn = if completed(size) {
+                        *since + PAUSE
+                    } else if small && core.completions.were_asked(size) {
+                        self.awaited.entry(peer).or_insert((size, now + GRACE)).1
+                    } else {
+                        now
+                    };
                     if newest.is_some() && now < turn {
                         due = Some(due.map_or(turn, |due| due.min(turn)));
                         continue;
@@ -122,15 +137,4 @@ impl Board {
             self.nodes.insert(peer, Delivery::Has { newest, since });
         }
     }
-}
-
-/// Whether this node's line and the other node's are a majority of three, and the request to the other node contained
-/// this node's line.
-fn completed_by(node: &str, core: &Core, signed: &SignedCheckpoint) -> bool {
-    if core.asked_with_line.load(Ordering::Relaxed) < signed.checkpoint().size.get() {
-        return false;
-    }
-    let bears = |name: &KeyName| signed.lines().iter().any(|line| line.name == *name);
-    let other = signed.checkpoint().origin.cosigner(node);
-    bears(core.disk.cosigner.verifier().name()) && other.is_ok_and(|name| bears(&name))
 }

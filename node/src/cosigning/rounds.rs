@@ -3,7 +3,6 @@
 //! signature costs the same for any number of submissions.
 
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use ledger::View;
@@ -30,9 +29,13 @@ const PAUSE: Duration = Duration::from_millis(25);
 /// to wait until they receive the published checkpoint.
 const OWN_FIRST: Duration = Duration::from_millis(50);
 
-/// For at most this many new leaves, a round asks all nodes at the same time. Chairs then wait for one disk flush
-/// instead of two. Sending the published checkpoint to the other nodes costs little while so few reports arrive.
+/// For at most this many new leaves, a leader with a slow disk asks all nodes at the same time. Chairs then wait for one
+/// disk flush instead of two. Sending the published checkpoint to the other nodes costs little while so few reports
+/// arrive.
 const FEW: u64 = 4;
+
+/// A disk is slow if its last flush took longer. Sending a published checkpoint takes about as long.
+const SLOW_FLUSH: Duration = Duration::from_millis(2);
 
 /// How long to wait before asking about the newest tree again if there is nothing new to sign.
 const COMPLETION: Duration = Duration::from_secs(2);
@@ -180,7 +183,15 @@ struct Round {
     began: Instant,
     active: Arc<ActiveManifest>,
     signed: SignedCheckpoint,
+    own_line: OwnLine,
     replies: JoinSet<Reply>,
+}
+
+/// Whether the requests to the other nodes contain this node's line.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum OwnLine {
+    InRequests,
+    NotInRequests,
 }
 
 impl Round {
@@ -222,12 +233,13 @@ impl Round {
             began: Instant::now(),
             active,
             signed: SignedCheckpoint::new(checkpoint, log_line),
+            own_line: OwnLine::NotInRequests,
             replies: JoinSet::new(),
         };
         let new = size
             .get()
             .saturating_sub(core.disk.checkpoints.newest_size().get());
-        let patience = if new <= FEW {
+        let patience = if new <= FEW && core.disk.cosigner.last_flush() > SLOW_FLUSH {
             Duration::ZERO
         } else {
             OWN_FIRST
@@ -250,8 +262,8 @@ impl Round {
             match timeout(patience, &mut answering).await {
                 Ok(Ok(said)) => {
                     if self.take(core, (name, key, Ok(said))) {
-                        core.asked_with_line
-                            .store(asked.size.get(), Ordering::Relaxed);
+                        self.own_line = OwnLine::InRequests;
+                        core.completions.ask(asked.size);
                     }
                 }
                 Ok(Err(_cut_short)) => {}
@@ -309,6 +321,9 @@ impl Round {
         core.metrics.cosignatures.increment_with(&name, result);
         match (result, said) {
             (CosignResult::Signed, Ok(Ok(line))) => {
+                if self.own_line == OwnLine::InRequests {
+                    core.completions.sign(&name, self.signed.checkpoint().size);
+                }
                 self.signed = self.signed.clone().with_line(line);
                 true
             }

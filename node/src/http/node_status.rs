@@ -45,7 +45,7 @@ struct NodeJson {
 
 /// `GET /readyz`: whether a proxy should send callers to this node. The operations port gives the details.
 pub(super) async fn readyz(State(core): State<Arc<Core>>) -> (StatusCode, &'static str) {
-    if readiness::passed(&readiness::checks(&core).await) {
+    if readiness::passed(&readiness::checks(&core)) {
         (StatusCode::OK, "ok\n")
     } else {
         (StatusCode::SERVICE_UNAVAILABLE, "not ready\n")

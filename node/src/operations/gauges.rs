@@ -44,7 +44,7 @@ pub(crate) async fn measure(core: &Arc<Core>) {
     core.metrics
         .cosigning_stopped
         .set(u64::from(core.disk.cosigner.stopped().is_some()));
-    for check in readiness::checks(core).await {
+    for check in readiness::checks(core) {
         let failed = check.verdict != Readiness::Passed;
         core.metrics.check_failed.set(check.name, u64::from(failed));
     }

@@ -78,13 +78,13 @@ pub(crate) async fn look(core: &Arc<Core>) -> Vec<ReadinessCheck> {
         passed.err().map(|error| error.to_string())
     };
     core.observed().note_look(unconfirmed);
-    checks(core).await
+    checks(core)
 }
 
 /// The checks for a caller that requests them. If the last [`look`] found a problem, this function looks again first:
 /// shortly after a change of leader, the problem may already be gone.
 pub(crate) async fn newest(core: &Arc<Core>) -> Vec<ReadinessCheck> {
-    let checks = checks(core).await;
+    let checks = checks(core);
     if passed(&checks) || !core.initialized() {
         return checks;
     }
@@ -92,7 +92,7 @@ pub(crate) async fn newest(core: &Arc<Core>) -> Vec<ReadinessCheck> {
 }
 
 /// Runs all checks, in a fixed order. Whether a leader confirms this node's state is the result of the last [`look`].
-pub(crate) async fn checks(core: &Arc<Core>) -> Vec<ReadinessCheck> {
+pub(crate) fn checks(core: &Core) -> Vec<ReadinessCheck> {
     let status = core.replica.status();
     let initialized = !status.members.nodes.is_empty();
     let check = |name, verdict| ReadinessCheck { name, verdict };
@@ -123,7 +123,7 @@ pub(crate) async fn checks(core: &Arc<Core>) -> Vec<ReadinessCheck> {
             initialized && !status.members.voters.contains(&status.ordinal),
             "no vote",
         ),
-        check(NodeCheck::Cosigning, cosigning(core).await),
+        check(NodeCheck::Cosigning, cosigning(core)),
         check(NodeCheck::Clock, clock(clock_lead(core))),
         check(NodeCheck::Address, address_of(core, &status)),
         check(NodeCheck::Receipts, receipts(core)),
@@ -199,12 +199,12 @@ fn behind(entries: u64, stuck: bool) -> Readiness {
 }
 
 /// Whether this node signs the trees that cosigning rounds send it.
-async fn cosigning(core: &Arc<Core>) -> Readiness {
+fn cosigning(core: &Core) -> Readiness {
     if let Some(stop) = core.disk.cosigner.stopped() {
         return Readiness::Failed(stop.reason);
     }
     // If the state cannot be read, the node ends anyway; this check does not report it.
-    if let Ok(Some(active)) = core.active_manifest_now().await
+    if let Ok(Some(active)) = core.active_manifest_here()
         && core.stand(active.nodes().len()) != Stand::Sound
     {
         return Readiness::Failed(

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use ledger::{Command, RuleLevel};
+use ledger::{Command, RuleLevel, View};
 
 use crate::{Core, ReadError};
 
@@ -42,7 +42,7 @@ pub(crate) fn next(core: &Core, current: RuleLevel) -> NextLevel {
 /// Raises the level if it is time and this node leads. It also marks the data directory, so that releases without
 /// support for the active level cannot use it. They would judge entries differently from the cluster.
 pub(crate) async fn raise_when_due(core: &Arc<Core>) -> Result<(), ReadError> {
-    let current = core.read(|_, view| view.rule_level()).await?;
+    let current = core.read_here(|_, tables| View::new(tables).rule_level())?;
     if core
         .required_level
         .fetch_max(current.get(), Ordering::AcqRel)

@@ -10,7 +10,7 @@ use crate::orders::members::role;
 pub(crate) async fn summary(core: &Arc<Core>) -> String {
     let status = core.replica.status();
     let members = status.members.nodes.values();
-    let checks = readiness::checks(core).await;
+    let checks = readiness::checks(core);
     let counted = core.read(|_, view| {
         let roster = view.shared_roster()?;
         Ok((

@@ -6,11 +6,13 @@
 //! | propose | [`propose`] | rejects invalid notes after one check; a majority stores authentic ones, and every node
 //! judges them |
 //! | route | [`leader`] | finds the leader, so that clients need not know it |
+//! | batch | [`batches`] | lets a busy leader propose many notes together |
 //! | receipt | [`receipt`] | waits for the first published checkpoint that covers the leaf |
 //!
 //! Each step happens once: the leader does not repeat the checks of the first node. `grpc` and `http` define the form
 //! of the response.
 
+mod batches;
 mod leader;
 mod lost_cards;
 mod propose;
@@ -27,6 +29,7 @@ use telemetry::SubmissionOutcome;
 use telemetry::traces::TARGET;
 use tracing::{Instrument as _, trace_span};
 
+pub(crate) use self::batches::NextBatch;
 pub(crate) use self::leader::{by_leader, leader_address, unavailable};
 pub(crate) use self::propose::{open_for_notes, record_first, record_forwarded};
 pub(crate) use self::receipt::{AwaitedReceipts, hand_out};

@@ -16,6 +16,7 @@ use telemetry::traces::TARGET;
 use tracing::{Instrument as _, trace_span};
 
 use super::NotRecorded;
+use super::batches;
 use super::leader::by_leader;
 use super::lost_cards;
 use crate::consensus::peer_calls::Forwarded;
@@ -69,7 +70,7 @@ pub(super) async fn carry(
     let here = || {
         let proposed = async move {
             if authentic {
-                core.replica.propose_raising(command.clone(), level).await
+                batches::propose(core, command.clone(), level).await
             } else {
                 // The leader can make sure that it has the newest state.
                 settle(core, command.clone(), level).await
@@ -111,7 +112,7 @@ pub(crate) fn record_forwarded(
                 None => {}
             }
         }
-        core.replica.propose_raising(command, level).await
+        batches::propose(core, command, level).await
     })
 }
 

@@ -1,0 +1,111 @@
+//! A busy leader proposes reports in batches.
+//!
+//! Writing the log, applying and cosigning cost almost as much for one report as for several. So while many reports
+//! have no receipt yet, new ones wait for those receipts and are then proposed together. This needs no timer, and the
+//! batches grow with the load. A leader that is not busy proposes each report at once.
+
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use futures::future::join_all;
+use ledger::{Command, Outcome, RuleLevel};
+use tokio::sync::oneshot;
+use tokio::time::timeout;
+
+use crate::Core;
+
+/// A leader is busy from this many entries without a receipt.
+const BUSY: u64 = 8;
+
+/// The longest wait for earlier receipts. Reports are recorded even while too few nodes cosign.
+const PATIENCE: Duration = Duration::from_millis(250);
+
+/// The commands that wait to be proposed together.
+#[derive(Debug, Default)]
+// INVARIANT: while it is not empty, one task of `propose_batch` is waiting to take it.
+pub(crate) struct NextBatch(Mutex<Vec<Proposal>>);
+
+#[derive(Debug)]
+struct Proposal {
+    command: Command,
+    level: RuleLevel,
+    outcome: oneshot::Sender<Result<Outcome, replica::Error>>,
+}
+
+impl NextBatch {
+    fn proposals(&self) -> MutexGuard<'_, Vec<Proposal>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// Proposes a command, at once or with the next batch.
+pub(super) async fn propose(
+    core: &Arc<Core>,
+    command: Command,
+    level: RuleLevel,
+) -> Result<Outcome, replica::Error> {
+    if without_receipt(core) < BUSY && core.next_batch.proposals().is_empty() {
+        return core.replica.propose_raising(command, level).await;
+    }
+    let (outcome, received) = oneshot::channel();
+    let is_first = {
+        let mut proposals = core.next_batch.proposals();
+        proposals.push(Proposal {
+            command,
+            level,
+            outcome,
+        });
+        proposals.len() == 1
+    };
+    if is_first {
+        // On its own thread, consensus cannot begin before it has the whole batch.
+        core.replica
+            .runtime()
+            .spawn(propose_batch(Arc::clone(core)));
+    }
+    received.await.unwrap_or(Err(replica::Error::Unavailable {
+        what: "the node is stopping",
+    }))
+}
+
+/// The entries that are not applied yet, and the leaves that no published checkpoint covers.
+fn without_receipt(core: &Core) -> u64 {
+    let applied = *core.replica.applied_watch().borrow();
+    let logged = core.replica.last_log_index().unwrap_or_default();
+    let unapplied = logged.saturating_sub(applied.log_index.unwrap_or_default());
+    let published = core.disk.checkpoints.newest_size().get();
+    unapplied.saturating_add(applied.tree_size.saturating_sub(published))
+}
+
+async fn propose_batch(core: Arc<Core>) {
+    // Whatever ends the wait, the batch is proposed. If this node no longer leads, its callers learn it that way.
+    let mut status = core.replica.watch();
+    status.mark_unchanged();
+    if core.leads() {
+        tokio::select! {
+            _ = timeout(PATIENCE, earlier_receipts(&core)) => {}
+            _ = status.changed() => {}
+        }
+    }
+    let batch = std::mem::take(&mut *core.next_batch.proposals());
+    let replica = &core.replica;
+    let proposing = batch.into_iter().map(|proposal| async move {
+        let outcome = replica.propose_raising(proposal.command, proposal.level);
+        // This fails if the caller has given up.
+        let _ = proposal.outcome.send(outcome.await);
+    });
+    join_all(proposing).await;
+}
+
+/// Returns when all entries that are in the log now have their receipts. `None` if the node stops before that.
+async fn earlier_receipts(core: &Core) -> Option<()> {
+    let logged = core.replica.last_log_index();
+    let mut applied = core.replica.applied_watch();
+    let applying = applied.wait_for(|applied| applied.log_index >= logged);
+    let size = applying.await.ok()?.tree_size;
+    let mut published = core.disk.checkpoints.watch();
+    while core.disk.checkpoints.newest_size().get() < size {
+        published.changed().await.ok()?;
+    }
+    Some(())
+}
