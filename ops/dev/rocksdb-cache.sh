@@ -4,6 +4,8 @@
 #   eval "$(ops/dev/rocksdb-cache.sh ensure)"   build the library if it is missing, and set the environment for it
 #   ops/dev/rocksdb-cache.sh path               print the path of the library, whether it exists or not
 #
+# With `release` as the second word, the library is one for shipped programs. It is optimised further, and compiles longer.
+#
 # The version and the dependencies of the crate are taken from Cargo.lock, and its features from Cargo.toml. The library
 # is in
 #   ${TALLY_CACHE_DIR:-${XDG_CACHE_HOME:-~/.cache}/tally}/rocksdb-<version>-<codecs>-<processor>-<compiler>/
@@ -176,7 +178,7 @@ build() {
 
     # With the environment that this script prints, the build would look for its own result.
     env -u ROCKSDB_LIB_DIR -u ROCKSDB_STATIC -u CARGO_TARGET_DIR -u CARGO_BUILD_TARGET_DIR \
-        CXXFLAGS="${CXXFLAGS:-} $(collect_garbage_later)" \
+        CXXFLAGS="${CXXFLAGS:-} $level $(collect_garbage_later)" \
         cargo build --manifest-path "$folder/Cargo.toml" --target-dir "$folder/target" --package librocksdb-sys \
         >"$log" 2>&1 &
     process=$!
@@ -217,7 +219,9 @@ if ((units < 4 && $(memory_gb) < units * 4)); then units=4; fi
 version=$(locked librocksdb-sys)
 [ -n "$version" ] || fail "Cargo.lock has no librocksdb-sys"
 cache=${TALLY_CACHE_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/tally}
-library=$cache/rocksdb-$version-$(codecs)-$(processor)-$(compiler)
+level=
+if [ "${2:-}" = release ]; then level=-O2; fi
+library=$cache/rocksdb-$version-$(codecs)-$(processor)-$(compiler)$level
 
 case ${1:-} in
 ensure) ensure "$library" "$version" ;;

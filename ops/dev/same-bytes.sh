@@ -9,7 +9,7 @@ root=$(cd "$(dirname "$0")/../.." && pwd)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 export CARGO_TARGET_DIR=${CARGO_TARGET_DIR:-$work/target}
-environment=$("$root/ops/dev/rocksdb-cache.sh" ensure)
+environment=$("$root/ops/dev/rocksdb-cache.sh" ensure release)
 eval "$environment"
 if [ ! -d "$root/client/web/dist" ]; then "$root/ops/pages" >&2; fi
 
