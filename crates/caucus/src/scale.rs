@@ -120,7 +120,7 @@ impl Scaled {
     pub fn to_bytes(&self) -> Vec<u8> {
         let mut bytes = match &self.0 {
             Natural::Small(number) => number.to_be_bytes().to_vec(),
-            // Several times faster than `to_bytes_be`.
+            // `to_bytes_be` would convert one byte at a time.
             Natural::Large(number) => {
                 let digits = number.iter_u64_digits().rev().map(u64::to_be_bytes);
                 digits.collect::<Vec<_>>().into_flattened()

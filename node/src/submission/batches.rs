@@ -1,7 +1,7 @@
 //! A busy leader proposes reports in batches.
 //!
 //! Writing the log, applying and cosigning cost almost as much for one report as for several. So while many reports
-//! have no receipt yet, new ones wait for those receipts and are then proposed together. This needs no timer, and the
+//! have no receipt yet, new ones wait for those receipts and are then proposed together. The
 //! batches grow with the load. A leader that is not busy proposes each report at once.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -78,7 +78,7 @@ fn without_receipt(core: &Core) -> u64 {
 }
 
 async fn propose_batch(core: Arc<Core>) {
-    // Whatever ends the wait, the batch is proposed. If this node no longer leads, its callers learn it that way.
+    // Propose the batch even after a timeout or a change of leader. A former leader answers with `NotLeader`.
     let mut status = core.replica.watch();
     status.mark_unchanged();
     if core.leads() {

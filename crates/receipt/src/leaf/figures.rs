@@ -255,7 +255,7 @@ impl<N: Count> fmt::Display for Figures<N> {
                 ] {
                     for (cell, number) in sheet.column(column) {
                         let group = cell.group.as_ref().map_or("-", GroupId::as_str);
-                        // Every report is written out to check its form, and `writeln!` takes twice as long.
+                        // Every report is written out to check its form, so this avoids a `String` for each number.
                         [words, group, " "]
                             .into_iter()
                             .try_for_each(|part| f.write_str(part))?;
