@@ -323,41 +323,33 @@ impl Core {
     }
 
     /// The manifest that is active now.
-    pub(crate) async fn active_manifest_now(
-        self: &Arc<Self>,
-    ) -> Result<Option<Arc<ActiveManifest>>, ReadError> {
-        self.read(move |core, view| core.manifests.at(view, view.tree_size()?))
-            .await
-    }
-
-    /// The same, read on the current thread. For checks that an idle node repeats all the time.
-    pub(crate) fn active_manifest_here(&self) -> Result<Option<Arc<ActiveManifest>>, Fault> {
-        self.read_here(|core, tables| {
+    pub(crate) fn active_manifest_now(&self) -> Result<Option<Arc<ActiveManifest>>, ReadError> {
+        Ok(self.read_here(|core, tables| {
             let view = View::new(tables);
             core.manifests.at(&view, view.tree_size()?)
-        })
+        })?)
     }
 
     /// Whether the leaves of a lost log are being imported. The active manifest then still has the origin of the lost
     /// log, not this node's.
-    pub(crate) async fn recovering(self: &Arc<Self>) -> Result<bool, ReadError> {
-        Ok(self.has_own_manifest().await? == Some(false))
+    pub(crate) fn recovering(&self) -> Result<bool, ReadError> {
+        Ok(self.has_own_manifest()? == Some(false))
     }
 
     /// Whether the active manifest has this node's own origin. `None` before there is a manifest.
-    async fn has_own_manifest(self: &Arc<Self>) -> Result<Option<bool>, ReadError> {
+    fn has_own_manifest(&self) -> Result<Option<bool>, ReadError> {
         if self.own_origin.load(Ordering::Acquire) {
             return Ok(Some(true));
         }
-        let active = self.active_manifest_now().await?;
+        let active = self.active_manifest_now()?;
         let own = active.map(|active| active.manifest.origin == self.whoami.origin);
         self.own_origin.store(own == Some(true), Ordering::Release);
         Ok(own)
     }
 
     /// Whether this cluster has begun: the active manifest has this node's own origin.
-    pub(crate) async fn has_begun(self: &Arc<Self>) -> Result<bool, ReadError> {
-        Ok(self.has_own_manifest().await? == Some(true))
+    pub(crate) fn has_begun(&self) -> Result<bool, ReadError> {
+        Ok(self.has_own_manifest()? == Some(true))
     }
 
     /// The number of leaves that this node has applied.

@@ -26,7 +26,7 @@ pub(crate) async fn run(core: Arc<Core>) {
 }
 
 async fn follow_manifest(core: &Arc<Core>) {
-    let Ok(Some(active)) = core.active_manifest_here() else {
+    let Ok(Some(active)) = core.active_manifest_now() else {
         return;
     };
     // While the leaves of a lost log are imported, the active manifest names that log's nodes.

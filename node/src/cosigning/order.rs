@@ -70,7 +70,7 @@ pub(crate) async fn resume(core: &Arc<Core>) -> Result<(), NotDone> {
 async fn compare_again(core: &Arc<Core>) -> Result<(), NotDone> {
     let deadline = Instant::now() + PATIENCE;
     loop {
-        let Some(active) = core.active_manifest_now().await? else {
+        let Some(active) = core.active_manifest_now()? else {
             return Err(TurnedAway::NoElection.into());
         };
         let nodes = active.nodes();

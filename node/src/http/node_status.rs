@@ -54,7 +54,7 @@ pub(super) async fn readyz(State(core): State<Arc<Core>>) -> (StatusCode, &'stat
 
 /// `GET /v1/status`
 pub(super) async fn status(State(core): State<Arc<Core>>) -> Result<Response, Problem> {
-    let active = core.active_manifest_now().await?;
+    let active = core.active_manifest_now()?;
     let checks = readiness::newest(&core).await;
     let node = NodeJson {
         election: core.whoami.election.clone(),

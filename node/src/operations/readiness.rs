@@ -204,7 +204,7 @@ fn cosigning(core: &Core) -> Readiness {
         return Readiness::Failed(stop.reason);
     }
     // If the state cannot be read, the node ends anyway; this check does not report it.
-    if let Ok(Some(active)) = core.active_manifest_here()
+    if let Ok(Some(active)) = core.active_manifest_now()
         && core.stand(active.nodes().len()) != Stand::Sound
     {
         return Readiness::Failed(

@@ -59,7 +59,7 @@ pub(crate) async fn raise_when_due(core: &Arc<Core>) -> Result<(), ReadError> {
         return Ok(());
     }
     let own = Some(core.whoami.ordinal);
-    if core.replica.read_status(|status| status.leader != own) || !core.has_begun().await? {
+    if core.replica.read_status(|status| status.leader != own) || !core.has_begun()? {
         return Ok(());
     }
     let nothing = Command::note(core.clock.millis(), Vec::new());

@@ -40,7 +40,7 @@ pub(super) async fn run(core: Arc<Core>, health: HealthReporter) {
             core.disk.freeze.note_ready();
         }
         grpc::tell_health(&health, ready).await;
-        known = known || know_thyself(&core).await;
+        known = known || check_against_manifest(&core);
     }
 }
 
@@ -91,8 +91,8 @@ fn is_the_member(core: &Core) -> Result<(), StartError> {
 }
 
 /// Checks this node against its line as soon as there is a manifest. Returns whether that has been done.
-async fn know_thyself(core: &Arc<Core>) -> bool {
-    let Ok(Some(active)) = core.active_manifest_now().await else {
+fn check_against_manifest(core: &Arc<Core>) -> bool {
+    let Ok(Some(active)) = core.active_manifest_now() else {
         return false;
     };
     if active.manifest.origin != core.whoami.origin {

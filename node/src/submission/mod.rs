@@ -110,7 +110,7 @@ pub(crate) fn record<'a>(
 ) -> BoxFuture<'a, Result<Outcome, NotRecorded>> {
     Box::pin(async move {
         let turn = core.admission.turn(caller).await;
-        open_for_notes(core).await?;
+        open_for_notes(core)?;
         let outcome = propose::carry(core, command, RuleLevel::FIRST).await?;
         drop(turn);
         if let Some(authentic) = propose::was_authentic(&outcome) {

@@ -101,7 +101,7 @@ pub(crate) fn record_forwarded(
     authentic: bool,
 ) -> BoxFuture<'_, Result<Outcome, replica::Error>> {
     Box::pin(async move {
-        let level = founding_level(core, logged.rule_level).await?;
+        let level = founding_level(core, logged.rule_level)?;
         let mut command = logged.command;
         if !authentic {
             let (looked_at, found) = look(core, command).await.map_err(fatal)?;
@@ -118,14 +118,11 @@ pub(crate) fn record_forwarded(
 
 /// The rule level that another node requests. This is only possible while the cluster has no manifest of its own. Later
 /// the leader decides ([`crate::orders::rule_level`]).
-async fn founding_level(
-    core: &Arc<Core>,
-    asked: Option<RuleLevel>,
-) -> Result<RuleLevel, replica::Error> {
+fn founding_level(core: &Arc<Core>, asked: Option<RuleLevel>) -> Result<RuleLevel, replica::Error> {
     let Some(asked) = asked else {
         return Ok(RuleLevel::FIRST);
     };
-    let begun = core.has_begun().await;
+    let begun = core.has_begun();
     let begun = begun.map_err(|error| fatal(NotRecorded::Stopped(error.to_string())))?;
     Ok(if begun {
         RuleLevel::FIRST
@@ -136,11 +133,11 @@ async fn founding_level(
 
 /// Refuses notes while this cluster does not accept them. A log that was replaced accepts no more notes. A log that is
 /// being recovered accepts none yet, because notes between the recovered leaves would change the log.
-pub(crate) async fn open_for_notes(core: &Arc<Core>) -> Result<(), NotRecorded> {
+pub(crate) fn open_for_notes(core: &Core) -> Result<(), NotRecorded> {
     if core.disk.retired.is() {
         return Err(NotRecorded::Retired);
     }
-    match core.recovering().await {
+    match core.recovering() {
         Ok(false) => Ok(()),
         Ok(true) => Err(NotRecorded::Unavailable {
             what: "the log is being recovered".to_owned(),

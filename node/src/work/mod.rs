@@ -65,7 +65,7 @@ pub(crate) fn carry<'a>(
 ) -> BoxFuture<'a, Result<Answer, NotRecorded>> {
     let command = Bytes::from(serde_json::to_vec(command).unwrap_or_default());
     Box::pin(async move {
-        open_for_notes(core).await?;
+        open_for_notes(core)?;
         let here = || propose(core, command.clone());
         let there = |peer| core.peers.work(peer, command.clone());
         by_leader(core, here, there).await
