@@ -2,7 +2,7 @@
 //!
 //! It has no rules of its own: the ledger judges commands, and headquarters handles its own. A step
 //! takes a chunk of committed entries and applies each on top of the changes of those before it. It
-//! writes all changes, together with the position, in one commit. Callers and watchers are told
+//! passes all changes, together with the position, to one commit. Callers and watchers are told
 //! only after that.
 
 use std::io;

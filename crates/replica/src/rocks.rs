@@ -8,6 +8,7 @@ mod cache;
 mod log;
 mod roster;
 mod state;
+mod unwritten;
 
 pub use log::RocksLog;
 pub use state::{FrozenTables, RocksImage, RocksIncoming, RocksState};

@@ -120,8 +120,8 @@ pub trait State: Tables + Send + Sync + 'static {
     /// The label of the last commit; `None` before the first commit.
     fn applied(&self) -> io::Result<Option<Bytes>>;
 
-    /// Writes `changes` and the label atomically. They need not be on disk when this returns: the
-    /// log is, and a start replays lost commits from it.
+    /// Writes `changes` and the label atomically. Readers see them at once, but the end of the
+    /// process may lose the last commits: a start replays them from the log.
     fn commit(&self, changes: Changes, applied: Bytes) -> io::Result<()>;
 
     /// Puts all commits on disk. Called before consensus starts, because consensus relies on

@@ -5,3 +5,4 @@ pub(crate) mod incarnations;
 pub(crate) mod peer_calls;
 pub(crate) mod step_down;
 pub(crate) mod threads;
+pub(crate) mod write_state;

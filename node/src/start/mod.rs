@@ -16,6 +16,7 @@ use futures::future::BoxFuture;
 use replica::ReplicaConfig;
 use replica::grpc::{GrpcTransport, Incarnations, PeerGuard, TransportConfig, certificate_names};
 use replica::rocks::RocksLog;
+use replica::seams::State as _;
 use telemetry::{Metrics, Names};
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
@@ -28,6 +29,7 @@ use crate::consensus::incarnations;
 use crate::consensus::peer_calls::PeerCalls;
 use crate::consensus::step_down;
 use crate::consensus::threads::Consensus;
+use crate::consensus::write_state;
 use crate::cosigning::gossip;
 use crate::cosigning::publish;
 use crate::cosigning::rounds;
@@ -407,7 +409,7 @@ impl Ports {
 async fn flush(core: &Arc<Core>) {
     let core = Arc::clone(core);
     let flushing = blocking::run(move || {
-        core.replica.state().database().sync_wal()?;
+        core.replica.state().sync()?;
         core.disk.checkpoints.flush()?;
         core.disk.log.close()?;
         Ok::<_, io::Error>(())
@@ -538,6 +540,7 @@ fn guard(core: &Core) -> PeerGuard {
 
 fn spawn_tasks(tasks: &Tasks, core: &Arc<Core>, health: &HealthReporter) {
     let core = || Arc::clone(core);
+    tasks.spawn("state", write_state::run(core()));
     tasks.spawn("cosign", rounds::run(core()));
     tasks.spawn("receipts", hand_out(core()));
     tasks.spawn("publish", publish::run(core()));

@@ -100,8 +100,9 @@ fn is_erased(state: &StateDb, times: u64) -> bool {
 }
 
 async fn erase(core: &Arc<Core>, state: &Arc<StateDb>, times: u64) -> Result<(), NotErased> {
-    let rewriting = Arc::clone(state);
-    rewritten(move || rewriting.rewrite()).await?;
+    // The deletions must be in the database before it is rewritten.
+    let (rows, rewriting) = (Arc::clone(core.replica.state()), Arc::clone(state));
+    rewritten(move || rows.write().and_then(|()| rewriting.rewrite())).await?;
     cut_log(core).await?;
     let log = Arc::clone(&core.disk.log);
     rewritten(move || log.rewrite()).await?;

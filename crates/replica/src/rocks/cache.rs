@@ -2,8 +2,8 @@
 //! report before, and looks for as many that do not exist.
 //!
 //! A table is cached completely or not at all, so a key that is missing in a cached table is missing in the state. A
-//! commit changes the cache first and the database next. A reader of the state at one moment passes the number of
-//! commits that this moment certainly includes. If a table has changed since, the reader has to use the database.
+//! commit changes the cache first and the rows behind it next. A reader of the state at one moment passes the number of
+//! commits that this moment certainly includes. If a table has changed since, the reader cannot use the cache.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::ops::ControlFlow;
@@ -39,7 +39,7 @@ type Tables = BTreeMap<Table, CachedTable>;
 #[derive(Debug, Default)]
 pub(super) struct TableCache {
     tables: RwLock<Tables>,
-    /// The number of commits that the database has.
+    /// The number of commits that the rows behind the cache have.
     written: AtomicU64,
 }
 
@@ -91,7 +91,7 @@ const fn is_cached(table: Table) -> bool {
 }
 
 impl TableCache {
-    /// The commits that every later read from the database includes.
+    /// The commits that every later read without the cache includes.
     pub(super) fn written(&self) -> Commits {
         Commits(self.written.load(Ordering::Acquire))
     }
@@ -148,21 +148,13 @@ impl TableCache {
         changed.map(|commits| Commits(commits.into_iter().max().unwrap_or_default()))
     }
 
-    /// Commits changes. `write` writes them to the database.
-    pub(super) fn commit<E>(
-        &self,
-        changes: Changes,
-        write: impl FnOnce(Changes) -> Result<(), E>,
-    ) -> Result<(), E> {
+    /// Commits changes. `add` makes them visible to readers that do not use the cache.
+    pub(super) fn commit<R>(&self, changes: Changes, add: impl FnOnce(Changes) -> R) -> R {
         let commit = self.next_commit();
         absorb(&mut self.exclusive(), &changes, commit);
-        let written = write(changes);
-        if written.is_err() {
-            // After a failed write, the content of the database is unknown.
-            self.clear();
-        }
+        let added = add(changes);
         self.written.store(commit, Ordering::Release);
-        written
+        added
     }
 
     /// Empties the cache, so that every read uses the database.

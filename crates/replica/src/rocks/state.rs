@@ -6,7 +6,6 @@
 
 use std::fs::{self, File};
 use std::io::{self, Read as _, Seek as _, SeekFrom, Write as _};
-use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -15,13 +14,14 @@ use bytes::Bytes;
 
 use caucus::Roster;
 use headquarters::Headquarters;
-use ledger::{Changes, Fault, Shared, Table, Tables, Value};
+use ledger::{Changes, Fault, Overlay, Shared, Table, Tables, Value, Visit};
 use merkle::Hash;
 use note::{SignatureLine, VerifierKey};
 use store::{CheckpointFile, DataDir, StateDb, StateSnapshot, StateStore};
 
 use super::cache::{Commits, NotCached, TableCache};
 use super::roster::KeptRoster;
+use super::unwritten::{Pending, Unwritten};
 use crate::machine::read_position;
 use crate::recent::Recent;
 use crate::seams::{Image, ImageFile, Incoming, State};
@@ -35,6 +35,9 @@ const APPLIED: &[u8] = b"applied";
 /// of 1,765 units, and those that replace them. Each is a few kilobytes.
 const READ_LATELY: usize = 2_048;
 
+/// With this many unwritten rows, a commit writes them itself. These are some hundred reports.
+const MOST_UNWRITTEN: usize = 8_192;
+
 /// The tables that a roster is read from.
 const ROSTER: [Table; 2] = [Table::County, Table::Unit];
 
@@ -42,6 +45,7 @@ const ROSTER: [Table; 2] = [Table::County, Table::Unit];
 #[derive(Debug)]
 pub struct RocksState {
     store: Arc<StateStore>,
+    unwritten: Unwritten,
     cache: TableCache,
     verified: VerifiedLines,
     roster: KeptRoster,
@@ -72,6 +76,7 @@ impl RocksState {
         cache.load(&store.current())?;
         Ok(Self {
             store: Arc::new(store),
+            unwritten: Unwritten::default(),
             cache,
             verified: VerifiedLines::default(),
             roster: KeptRoster::default(),
@@ -82,9 +87,19 @@ impl RocksState {
         })
     }
 
-    /// The database behind it, for statistics.
+    /// The database behind it. It lacks the commits since the last [`write`](Self::write).
     pub fn database(&self) -> Arc<StateDb> {
         self.store.current()
+    }
+
+    /// Writes all commits so far to the database, in one batch. They then survive the end of the process.
+    pub fn write(&self) -> Result<(), store::Error> {
+        self.unwritten.write(|rows, applied| {
+            let rows = rows.into_iter();
+            let rows = rows.map(|((table, key), value)| (table.name(), key, value));
+            let position = (REPLICA, APPLIED, Some(applied));
+            self.store.current().write(rows.chain([position]))
+        })
     }
 
     /// Whether commands of headquarters are missing, because a release that skips them ran on this
@@ -104,9 +119,11 @@ impl RocksState {
         // more.
         let commits = self.cache.written();
         let database = self.store.current();
+        let (pending, snapshot) = self.unwritten.beside(|| database.snapshot());
         let frozen = FrozenTables {
             state: self,
-            snapshot: database.snapshot(),
+            stored: Stored(snapshot),
+            pending,
             commits,
         };
         read(&frozen)
@@ -128,6 +145,13 @@ impl RocksState {
     }
 }
 
+impl Drop for RocksState {
+    fn drop(&mut self) {
+        // If this fails, the next start applies these commits again.
+        let _ = self.write();
+    }
+}
+
 fn storage(table: Table) -> impl FnOnce(store::Error) -> Fault {
     move |error| Fault::Storage {
         table,
@@ -138,26 +162,12 @@ fn storage(table: Table) -> impl FnOnce(store::Error) -> Fault {
 impl Tables for RocksState {
     fn read(&self, table: Table, key: &[u8]) -> Result<Option<Value>, Fault> {
         let cached = self.cache.read(Commits::ALL, table, key);
-        let stored = || {
-            Ok(self
-                .store
-                .current()
-                .get(table.name(), key)?
-                .map(Value::from))
-        };
-        cached.or_else(|NotCached| stored()).map_err(storage(table))
+        cached.or_else(|NotCached| self.read_at_once(|tables| tables.read(table, key)))
     }
 
-    fn scan(
-        &self,
-        table: Table,
-        prefix: &[u8],
-        visit: &mut dyn FnMut(&[u8], &[u8]) -> ControlFlow<()>,
-    ) -> Result<(), Fault> {
+    fn scan(&self, table: Table, prefix: &[u8], visit: Visit<'_>) -> Result<(), Fault> {
         let cached = self.cache.scan(Commits::ALL, table, prefix, visit);
-        let scanned =
-            cached.or_else(|NotCached| self.store.current().scan(table.name(), prefix, visit));
-        scanned.map_err(storage(table))
+        cached.or_else(|NotCached| self.read_at_once(|tables| tables.scan(table, prefix, visit)))
     }
 
     fn accepts(&self, key: &VerifierKey, text: &str, line: &SignatureLine) -> bool {
@@ -181,8 +191,24 @@ impl Tables for RocksState {
 )]
 pub struct FrozenTables<'a> {
     state: &'a RocksState,
-    snapshot: StateSnapshot<'a>,
+    stored: Stored<'a>,
+    pending: Pending,
     commits: Commits,
+}
+
+/// The rows that the database had at one moment.
+struct Stored<'a>(StateSnapshot<'a>);
+
+impl Tables for Stored<'_> {
+    fn read(&self, table: Table, key: &[u8]) -> Result<Option<Value>, Fault> {
+        let row = self.0.get(table.name(), key).map_err(storage(table))?;
+        Ok(row.map(Value::from))
+    }
+
+    fn scan(&self, table: Table, prefix: &[u8], visit: Visit<'_>) -> Result<(), Fault> {
+        let scanned = self.0.scan(table.name(), prefix, visit);
+        scanned.map_err(storage(table))
+    }
 }
 
 impl FrozenTables<'_> {
@@ -190,33 +216,39 @@ impl FrozenTables<'_> {
     /// first. [`Replica::applied_watch`](crate::Replica::applied_watch) is updated after the commit and must not be
     /// paired with data read here.
     pub fn applied_index(&self) -> Result<Option<u64>, Fault> {
-        let row = self.snapshot.get(REPLICA, APPLIED);
-        let applied = row.map_err(storage(Table::Side))?;
-        let position = read_position(applied.map(Bytes::from));
+        let position = read_position(self.applied().map_err(storage(Table::Side))?);
         let position = position.map_err(|error| Fault::Storage {
             table: Table::Side,
             what: error.to_string(),
         })?;
         Ok(position.last_log_id.map(|log_id| log_id.index))
     }
+
+    /// The label of the last commit.
+    fn applied(&self) -> Result<Option<Bytes>, store::Error> {
+        match self.pending.applied() {
+            Some(applied) => Ok(Some(applied.clone())),
+            None => Ok(self.stored.0.get(REPLICA, APPLIED)?.map(Bytes::from)),
+        }
+    }
 }
 
 impl Tables for FrozenTables<'_> {
     fn read(&self, table: Table, key: &[u8]) -> Result<Option<Value>, Fault> {
         let cached = self.state.cache.read(self.commits, table, key);
-        let stored = || Ok(self.snapshot.get(table.name(), key)?.map(Value::from));
-        cached.or_else(|NotCached| stored()).map_err(storage(table))
+        cached.or_else(|NotCached| match self.pending.change(table, key) {
+            Some(value) => Ok(value.clone()),
+            None => self.stored.read(table, key),
+        })
     }
 
-    fn scan(
-        &self,
-        table: Table,
-        prefix: &[u8],
-        visit: &mut dyn FnMut(&[u8], &[u8]) -> ControlFlow<()>,
-    ) -> Result<(), Fault> {
+    fn scan(&self, table: Table, prefix: &[u8], visit: Visit<'_>) -> Result<(), Fault> {
         let cached = self.state.cache.scan(self.commits, table, prefix, visit);
-        let scanned = cached.or_else(|NotCached| self.snapshot.scan(table.name(), prefix, visit));
-        scanned.map_err(storage(table))
+        cached.or_else(|NotCached| {
+            let mut overlay = Overlay::new(&self.stored);
+            overlay.absorb(self.pending.changes(table, prefix));
+            overlay.scan(table, prefix, visit)
+        })
     }
 
     fn accepts(&self, key: &VerifierKey, text: &str, line: &SignatureLine) -> bool {
@@ -249,25 +281,24 @@ impl State for RocksState {
     type Incoming = RocksIncoming;
 
     fn applied(&self) -> io::Result<Option<Bytes>> {
-        let row = self.store.current().get(REPLICA, APPLIED)?;
-        Ok(row.map(Bytes::from))
+        self.read_at_once(|tables| Ok(tables.applied()?))
     }
 
     fn commit(&self, changes: Changes, applied: Bytes) -> io::Result<()> {
-        let written = self.cache.commit(changes, |changes| {
-            let rows = changes.rows.iter();
-            let rows = rows.map(|row| (row.table.name(), &*row.key, row.value.as_deref()));
-            let position = (REPLICA, APPLIED, Some(&*applied));
-            self.store.current().write(rows.chain([position]))
-        });
-        Ok(written?)
+        let add = |changes| self.unwritten.add(changes, applied);
+        if self.cache.commit(changes, add) >= MOST_UNWRITTEN {
+            self.write()?;
+        }
+        Ok(())
     }
 
     fn sync(&self) -> io::Result<()> {
+        self.write()?;
         Ok(self.store.current().sync_wal()?)
     }
 
     fn freeze(&self) -> io::Result<RocksImage> {
+        self.write()?;
         let path = self.new_path();
         let files = self.store.checkpoint(&path)?;
         let folder = Folder::temporary(path);
@@ -297,6 +328,8 @@ impl State for RocksState {
     }
 
     fn install(&self, image: RocksImage) -> io::Result<()> {
+        // Commits of the old state must not be written to the new one.
+        self.write()?;
         self.cache.clear();
         let installed = self.store.install(&image.folder.path);
         // Loads the new state, or the old one if the installation failed.

@@ -1,0 +1,99 @@
+use std::ops::ControlFlow;
+
+use bytes::Bytes;
+use ledger::{Changes, Memory, Row, Table, Tables};
+use store::DataDir;
+
+use crate::rocks::RocksState;
+use crate::seams::{Image as _, State};
+
+/// One table that is cached, and one that is not.
+const TABLES: [Table; 2] = [Table::Leaf, Table::Rival];
+
+const KEYS: [&[u8]; 5] = [b"a", b"aa", b"ab", b"b", b"ba"];
+
+/// The commit with this number. Over 30 commits, each row is written, kept and deleted in turn.
+fn changes(number: u8) -> Changes {
+    let keys = TABLES.map(|table| KEYS.map(|key| (table, key)));
+    let rows = keys.into_iter().flatten().zip(2..);
+    let rows = rows.filter(|(_, every)| number.is_multiple_of(*every));
+    let rows = rows.map(|((table, key), every)| Row {
+        table,
+        key: key.to_vec(),
+        value: (number / every % 3 != 2).then(|| vec![number].into()),
+    });
+    Changes {
+        rows: rows.collect(),
+    }
+}
+
+fn commit(state: &RocksState, number: u8) {
+    let label = Bytes::from(vec![number]);
+    state.commit(changes(number), label).unwrap();
+}
+
+/// Everything that reads and scans show.
+fn shown(tables: &impl Tables) -> Vec<String> {
+    let mut shown = Vec::new();
+    for (table, key) in TABLES.map(|table| KEYS.map(|key| (table, key))).concat() {
+        shown.push(format!("{:?}", tables.read(table, key)));
+        let mut visit = |key: &[u8], value: &[u8]| {
+            shown.push(format!("{key:?} {value:?}"));
+            ControlFlow::Continue(())
+        };
+        tables.scan(table, key, &mut visit).unwrap();
+    }
+    shown
+}
+
+#[test]
+fn readers_see_the_same_rows_before_and_after_a_write() {
+    let folder = tempfile::tempdir().unwrap();
+    let state = RocksState::open(&DataDir::lock(folder.path()).unwrap()).unwrap();
+    let mut expected = Memory::new();
+    for number in 0..60 {
+        state.read_at_once(|earlier| {
+            commit(&state, number);
+            if number.is_multiple_of(7) {
+                state.write().unwrap();
+            }
+            assert_eq!(shown(earlier), shown(&expected), "before {number}");
+        });
+        expected.absorb(changes(number));
+        assert_eq!(shown(&state), shown(&expected), "after {number}");
+        assert_eq!(state.applied().unwrap().unwrap(), [number][..]);
+    }
+}
+
+#[test]
+fn a_commit_during_a_write_waits_for_the_next() {
+    let unwritten = super::Unwritten::default();
+    unwritten.add(changes(0), Bytes::from_static(b"first"));
+    let mut labels = Vec::new();
+    for _ in 0..3 {
+        let written = unwritten.write(|_rows, label| {
+            if labels.is_empty() {
+                unwritten.add(changes(2), Bytes::from_static(b"second"));
+            }
+            labels.push(label.to_vec());
+            Ok::<_, ()>(())
+        });
+        written.unwrap();
+    }
+    assert_eq!(labels, [&b"first"[..], b"second"]);
+}
+
+#[test]
+fn an_image_and_a_closed_state_have_every_commit() {
+    let folder = tempfile::tempdir().unwrap();
+    let directory = DataDir::lock(folder.path()).unwrap();
+    let state = RocksState::open(&directory).unwrap();
+    commit(&state, 0);
+    assert_eq!(state.database().get("replica", b"applied").unwrap(), None);
+    assert_eq!(state.freeze().unwrap().applied().unwrap(), [0][..]);
+
+    commit(&state, 6);
+    let before = shown(&state);
+    drop(state);
+    assert_eq!(shown(&RocksState::open(&directory).unwrap()), before);
+}

@@ -1,0 +1,28 @@
+//! Writes applied entries to the state's database, several together. No answer waits for this: an answer rests on the
+//! logs of a majority, and a start applies again what the state lacks.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::time::sleep;
+
+use crate::Core;
+use crate::process::blocking;
+
+/// The pause between two writes.
+const PAUSE: Duration = Duration::from_millis(200);
+
+/// Writes for as long as the node runs.
+pub(crate) async fn run(core: Arc<Core>) {
+    let mut applied = core.replica.applied_watch();
+    loop {
+        let state = Arc::clone(core.replica.state());
+        if let Ok(Err(error)) = blocking::run(move || state.write()).await {
+            return core.disk_failed(&error);
+        }
+        sleep(PAUSE).await;
+        if applied.changed().await.is_err() {
+            return;
+        }
+    }
+}
