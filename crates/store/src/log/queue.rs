@@ -167,13 +167,17 @@ impl Shared {
         }
         match state.accept(&operation) {
             Ok(removed) => {
+                // A note waits for the next write. It follows every append, so it would double the writer's wake-ups.
+                let is_urgent = !matches!(operation, Operation::NoteMeta { .. });
                 state.queued_bytes = state.queued_bytes.saturating_add(operation.bytes());
                 state.queue.push_back(Accepted { operation, removed });
                 // Lowered under the lock. Otherwise the writer could raise it in between.
                 self.flushed_end
                     .store(state.tail.flushed_end(), Ordering::Release);
                 drop(state);
-                self.work.notify_one();
+                if is_urgent {
+                    self.work.notify_one();
+                }
             }
             Err(error) => {
                 drop(state);
