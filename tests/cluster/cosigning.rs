@@ -5,6 +5,9 @@ use std::path::Path;
 use std::time::Duration;
 
 use ledger::{Command as LedgerCommand, UnixMillis, View};
+use proto::v1;
+use proto::v1::submissions_client::SubmissionsClient;
+use proto::v1::submit_response::Result as Answer;
 use replica::rocks::RocksState;
 use replica::seams::State as _;
 use serde_json::Value;
@@ -85,6 +88,50 @@ async fn a_stop_for_a_differing_state_is_lifted_after_a_comparison() {
     stage.cluster.caught_up(2).await.unwrap();
     assert_eq!(shown(&stage, 2).await.1["cosigns"], true);
     assert_eq!(resume(&stage, "n2").await.0, 4);
+}
+
+/// Sends the first report of unit `n` to one node, once.
+async fn submit(stage: &Stage, ordinal: u64, n: usize, wait_ms: u32) -> Answer {
+    let note = stage.note(n).unwrap().bytes().to_vec().into();
+    let request = v1::SubmitRequest { note, wait_ms };
+    let ask = |channel| {
+        let request = request.clone();
+        async move { SubmissionsClient::new(channel).submit(request).await }
+    };
+    let place = usize::try_from(ordinal).unwrap() - 1;
+    let answer = stage.cluster.connections.one(place, NOTICED, ask).await;
+    answer.unwrap().result.unwrap()
+}
+
+/// From eight reports without a receipt, a leader holds new ones back until those have theirs. That must not keep them
+/// out of the log.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn reports_are_recorded_while_too_few_nodes_cosign() {
+    let stage = Stage::open(12).await.unwrap();
+    for ordinal in [2, 3] {
+        start_stopped(&stage, ordinal, OTHER_STATE).await;
+    }
+    for n in 0..12 {
+        let answer = submit(&stage, 1, n, 1).await;
+        assert!(matches!(answer, Answer::Recorded(_)), "{n}: {answer:?}");
+    }
+    assert_eq!(resume(&stage, "n2").await.0, 0);
+    stage.cluster.settled(13).await.unwrap();
+}
+
+/// A node without callers does not keep every checkpoint. It must still give the receipt of a report that is sent again.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_that_took_no_report_gives_all_receipts() {
+    let stage = Stage::open(12).await.unwrap();
+    let leader = stage.cluster.leader().await.unwrap();
+    for ordinal in [leader, leader % 3 + 1] {
+        for n in 0..12 {
+            let answer = submit(&stage, ordinal, n, 10_000).await;
+            assert!(matches!(answer, Answer::Receipted(_)), "{n}: {answer:?}");
+        }
+    }
+    let statuses = stage.cluster.settled(13).await.unwrap();
+    assert!(statuses.iter().all(|status| status.tree_size == 13));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

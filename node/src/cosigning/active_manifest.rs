@@ -117,6 +117,14 @@ impl ActiveManifest {
         })
     }
 
+    /// Verifies the nodes' lines now, so that later checks find them remembered.
+    pub(crate) fn verify_ahead(&self, signed: &SignedCheckpoint) {
+        for node in self.nodes() {
+            self.bears(signed, &node.log);
+            self.bears(signed, &node.cosigner);
+        }
+    }
+
     fn satisfies(&self, policy: &Policy, signed: &SignedCheckpoint) -> bool {
         let checkpoint = signed.checkpoint();
         policy.satisfied_by(signed, |key, line| {

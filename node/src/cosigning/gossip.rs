@@ -14,6 +14,7 @@ use ledger::{Fault, RuleLevel, Tables, View};
 use note::{SignatureLine, SignedCheckpoint, UnixSeconds};
 use proto::raft::{GossipRequest, GossipResponse};
 use replica::rocks::FrozenTables;
+use tokio::sync::oneshot;
 use tokio::task::JoinSet;
 use witness::gossip::{Comparison, Stand, StateComparison};
 
@@ -213,13 +214,24 @@ pub(crate) fn learn_published<T: Tables>(
     Ok(())
 }
 
-/// Keeps a checkpoint that this node was asked to cosign, if `line`, its answer, completes it. The requesting node
-/// would publish the same checkpoint a moment later.
-pub(crate) async fn complete(core: Arc<Core>, asked: Bytes, line: SignatureLine) {
-    if let Ok(signed) = SignedCheckpoint::parse(&asked) {
-        let learning = core.read(|core, view| learn(core, view, signed.with_line(line)));
+/// Keeps a checkpoint that this node was asked to cosign, if its own line completes it. The requesting node would
+/// publish the same checkpoint a moment later.
+pub(crate) async fn complete(
+    core: Arc<Core>,
+    asked: Bytes,
+    own_line: oneshot::Receiver<SignatureLine>,
+) {
+    let Ok(signed) = SignedCheckpoint::parse(&asked) else {
+        return;
+    };
+    // The other lines are verified and remembered while this node's own line waits for the disk.
+    if let Ok(Some(active)) = core.active_manifest_now() {
+        active.verify_ahead(&signed);
+    }
+    if let Ok(line) = own_line.await {
+        let signed = signed.with_line(line);
         // If the state cannot be read, the read itself ends the node.
-        drop(learning.await);
+        drop(core.read_here(|core, tables| learn(core, &View::new(tables), signed)));
     }
 }
 

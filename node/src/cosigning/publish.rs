@@ -17,8 +17,8 @@ use crate::process::blocking;
 /// The pause before a checkpoint is sent again to a node that did not accept it.
 const RETRY: Duration = Duration::from_millis(200);
 
-/// The pause between two checkpoints for a node that has completed the newest one itself
-/// ([`gossip::complete`](crate::cosigning::gossip::complete)). Such a node lacks at most the lines of other nodes.
+/// The pause between two checkpoints for a node that could complete the newest one itself
+/// ([`gossip::complete`](crate::cosigning::gossip::complete)). It has done so if it has callers.
 const PAUSE: Duration = Duration::from_millis(200);
 
 /// How long a node that was asked to cosign gets to complete the checkpoint itself, before it is sent the leader's.

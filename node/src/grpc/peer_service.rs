@@ -17,6 +17,8 @@ use proto::raft::{
 };
 use replica::grpc::{MAX_MESSAGE_BYTES, PeerGuard, RaftService};
 use telemetry::traces;
+use tokio::runtime::Handle;
+use tokio::sync::oneshot;
 use tokio_util::sync::CancellationToken;
 use tonic::{Request, Response, Status};
 use tracing::{Instrument as _, trace_span};
@@ -39,10 +41,15 @@ pub(crate) async fn serve(
     identity: TlsIdentity,
     core: Arc<Core>,
     guard: PeerGuard,
+    clients: Handle,
     stopping: CancellationToken,
 ) -> Result<(), tonic::transport::Error> {
     let raft = RaftService::new(core.replica.inbound(), guard.clone());
-    let peer = PeerServer::new(Service { core, guard });
+    let peer = PeerServer::new(Service {
+        core,
+        guard,
+        clients,
+    });
     let incoming = match tokio::net::TcpListener::from_std(listener) {
         Ok(listener) => incoming(listener, identity, stopping.clone()),
         Err(error) => {
@@ -65,6 +72,8 @@ pub(crate) async fn serve(
 struct Service {
     core: Arc<Core>,
     guard: PeerGuard,
+    /// The runtime that serves clients. Work for them must not delay consensus.
+    clients: Handle,
 }
 
 #[tonic::async_trait]
@@ -104,14 +113,18 @@ impl Peer for Service {
         let request = request.into_inner();
         let asked =
             answer::asked(&request).ok_or_else(|| status::invalid("a root has 32 bytes"))?;
+        let (own_line, signed) = oneshot::channel();
+        // Without callers, it is enough to get one of the leader's checkpoints now and then.
+        if self.core.awaited.has_callers() {
+            let (core, checkpoint) = (Arc::clone(&self.core), request.checkpoint.clone());
+            self.clients
+                .spawn(gossip::complete(core, checkpoint, signed));
+        }
         let answer = answer::answer(&self.core, from, asked).await;
-        // This runs in the background, because the other nodes wait for the answer.
-        let core = Arc::clone(&self.core);
         match &answer {
-            Ok(line) => {
-                tokio::spawn(gossip::complete(core, request.checkpoint, line.clone()));
-            }
+            Ok(line) => drop(own_line.send(line.clone())),
             Err(Refusal::Mismatch) => {
+                let core = Arc::clone(&self.core);
                 tokio::spawn(gossip::hear_asked(core, from, request.checkpoint));
             }
             Err(_) => {}

@@ -390,6 +390,7 @@ impl Ports {
             credentials.peers_identity.clone(),
             Arc::clone(core),
             guard(core),
+            tokio::runtime::Handle::current(),
             stopping.clone(),
         );
         let mut others = vec![("peers", consensus.handle.spawn(report("peers", peers)))];

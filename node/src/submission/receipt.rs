@@ -26,9 +26,21 @@ type Waiting = BTreeMap<LeafIndex, Vec<oneshot::Sender<Bytes>>>;
 pub(crate) struct AwaitedReceipts {
     waiting: Mutex<Waiting>,
     added: Notify,
+    /// Each caller holds a clone from the arrival of its note to the answer.
+    callers: Arc<()>,
 }
 
 impl AwaitedReceipts {
+    /// Counts a caller until the result is dropped.
+    pub(super) fn count_caller(&self) -> Arc<()> {
+        Arc::clone(&self.callers)
+    }
+
+    /// Whether a caller waits for a receipt, or will when its note is recorded.
+    pub(crate) fn has_callers(&self) -> bool {
+        Arc::strong_count(&self.callers) > 1
+    }
+
     fn waiting(&self) -> MutexGuard<'_, Waiting> {
         self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
     }
