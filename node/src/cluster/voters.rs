@@ -11,14 +11,16 @@ use receipt::OrderVerb;
 use crate::Core;
 use crate::orders::members::{change, members_of};
 use crate::orders::rules::ManifestMembers;
+use crate::process::tasks::every;
 
 /// The interval between two checks.
 const PERIOD: Duration = Duration::from_secs(1);
 
 /// Checks the voters every second.
 pub(crate) async fn run(core: Arc<Core>) {
+    let mut tick = every(PERIOD);
     loop {
-        tokio::time::sleep(PERIOD).await;
+        tick.tick().await;
         if core.leads() {
             follow_manifest(&core).await;
         }

@@ -2,7 +2,7 @@
 //! published checkpoint, digests of the state, the freeze of the build, and the time. This detects a leader that shows
 //! different histories to two nodes.
 //!
-//! Everything from another node is compared with one state of this node, on a thread that may block.
+//! Everything from another node is compared with one state of this node.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -45,7 +45,7 @@ pub(crate) async fn run(core: Arc<Core>) {
 /// Exchanges information with all other nodes concurrently. Returns whether the states were equal, for each node.
 pub(crate) async fn round(core: &Arc<Core>) -> BTreeMap<u64, EqualAt> {
     let mut found = BTreeMap::new();
-    let Ok(news) = core.read_tables(ReadFor::Node, news).await else {
+    let Ok(news) = core.read_here(news) else {
         return found;
     };
     let newest = news.digests.unwrap_or_default();
@@ -71,11 +71,9 @@ pub(crate) async fn round(core: &Arc<Core>) -> BTreeMap<u64, EqualAt> {
                 Ok(told) => {
                     core.observed().answered(core.uptime());
                     hear_presence(&core, peer, &told);
-                    let comparing = core.read_tables(ReadFor::Node, move |core, tables| {
-                        compare(core, tables, peer, told)
-                    });
+                    let equal = core.read_here(|core, tables| compare(core, tables, peer, told));
                     // If the state cannot be read, the read itself ends the node.
-                    Some((peer, comparing.await.ok()?))
+                    Some((peer, equal.ok()?))
                 }
                 Err(error) => {
                     tracing::debug!(peer, error, "a peer did not answer the gossip request");
