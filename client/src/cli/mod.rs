@@ -17,7 +17,7 @@ use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
 
-use shared::{Exit, Failure, Outcome, Output, Signed};
+use shared::{Exit, Failure, OrFail, Outcome, Output, Signed};
 
 /// Send and verify reports, read results, and run the cluster of a caucus night.
 #[derive(Debug, Parser)]
@@ -234,7 +234,7 @@ fn on_network<T>(work: impl Future<Output = Outcome<T>>) -> Outcome<T> {
     tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()
-        .map_err(|error| Failure::new(Exit::Failed, "cannot start").because(&error))?
+        .or_fail(Exit::Failed, "cannot start")?
         .block_on(work)
 }
 

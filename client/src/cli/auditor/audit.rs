@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 
 use super::results::contest_totals;
 use crate::cli::shared::{
-    Exit, Failure, Outcome, Output, causes, files, table, warn, without_nulls,
+    Exit, Failure, OrFail, Outcome, Output, causes, files, table, warn, without_nulls,
 };
 use crate::disk::folder_of;
 
@@ -63,17 +63,14 @@ impl Audit {
             })?,
             None => Rules::iowa_2020_published(),
         };
-        let (places, series) = self.read(&rules).map_err(|error| {
-            Failure::new(Exit::Usage, "the release cannot be read").because(&error)
-        })?;
+        let (places, series) = self
+            .read(&rules)
+            .or_fail(Exit::Usage, "the release cannot be read")?;
         let audited = Audited::of(&rules, &places.roster, &series)
-            .map_err(|error| {
-                Failure::new(
-                    Exit::Usage,
-                    "the totals of the release cannot be calculated",
-                )
-                .because(&error)
-            })?
+            .or_fail(
+                Exit::Usage,
+                "the totals of the release cannot be calculated",
+            )?
             .ok_or_else(|| Failure::new(Exit::Usage, "there is no release to audit"))?;
         let report = self.report(&audited, &rules);
         output.result("tally.audit/v1", &report, || {

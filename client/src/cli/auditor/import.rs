@@ -13,7 +13,9 @@ use serde_json::{Value, json};
 use super::results::{contest_totals, row_json};
 use crate::cli::on_network;
 use crate::cli::shared::args::{Kept, Network, Patience, Trust};
-use crate::cli::shared::{Exit, Failure, Outcome, Output, send, table, trust, warn, without_nulls};
+use crate::cli::shared::{
+    Advise, Exit, Failure, OrFail, Outcome, Output, send, table, trust, warn, without_nulls,
+};
 use crate::client::Client;
 use crate::election::{self, NodePlan, Plan};
 use crate::log::fetch;
@@ -81,11 +83,9 @@ struct Sent {
 impl Import {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let rules = Rules::iowa_2020_published();
-        let unread = |error: release::ReleaseError| {
-            Failure::new(Exit::Usage, "the releases cannot be read").because(&error)
-        };
-        let places = Places::read(&self.folder, &rules).map_err(unread)?;
-        let series = Series::read(&self.folder, &places, &rules).map_err(unread)?;
+        let unread = "the releases cannot be read";
+        let places = Places::read(&self.folder, &rules).or_fail(Exit::Usage, unread)?;
+        let series = Series::read(&self.folder, &places, &rules).or_fail(Exit::Usage, unread)?;
         let read = series
             .steps
             .iter()
@@ -129,9 +129,7 @@ impl Import {
                 &mut SeededRandom::new(self.seed),
                 UnixSeconds::new(EVENING),
             );
-            let made = made.map_err(|error| {
-                Failure::new(Exit::Usage, "cannot create this election").because(&error)
-            })?;
+            let made = made.or_fail(Exit::Usage, "cannot create this election")?;
             let bundle = made.bundle.clone();
             return Ok((Keys::from(made), bundle));
         };
@@ -139,11 +137,9 @@ impl Import {
             bundle: Some(night.join("bundle")),
             fingerprint: None,
         })?;
-        let keys = Keys::read(night, &opened.election, &places.roster).map_err(|error| {
-            Failure::new(Exit::Usage, "the election's keys cannot be read")
-                .because(&error)
-                .now("make it with `tally election new --development NIGHT --releases DIR`")
-        })?;
+        let keys = Keys::read(night, &opened.election, &places.roster)
+            .or_fail(Exit::Usage, "the election's keys cannot be read")
+            .now("make it with `tally election new --development NIGHT --releases DIR`")?;
         Ok((keys, opened.bundle))
     }
 
@@ -221,9 +217,8 @@ impl Import {
         let entries = fetch::fetch_log(&connections, 0).await.map_err(|trouble| {
             Failure::new(Exit::NoAnswer, "cannot fetch the log").why(trouble.to_string())
         })?;
-        let state = fetch::recompute(&opened.bundle, &entries).map_err(|error| {
-            Failure::new(Exit::Invalid, "the cluster's log is not valid").because(&error)
-        })?;
+        let state = fetch::recompute(&opened.bundle, &entries)
+            .or_fail(Exit::Invalid, "the cluster's log is not valid")?;
         let there = ledger::View::new(&state).results(caucus::Basis::Reported);
         let here = desk.results().map_err(|error| ended(&error))?;
         Ok(Sent {

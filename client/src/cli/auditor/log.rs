@@ -10,7 +10,7 @@ use std::path::Path;
 use clap::Subcommand;
 
 use crate::cli::on_network;
-use crate::cli::shared::{Exit, Failure, Outcome, Output};
+use crate::cli::shared::{Advise, Exit, OrFail, Outcome, Output};
 use crate::log::folder::Folder;
 
 /// Archive the log, verify the whole night from its leaves, or monitor that the log only grows.
@@ -33,12 +33,11 @@ impl Verb {
 
 /// Reads the leaves of an archived log in order, without verifying them.
 pub(crate) fn read_leaves(folder: &Path) -> Outcome<Vec<Vec<u8>>> {
-    Folder::at(folder).leaves().map_err(|error| {
-        Failure::new(
+    Folder::at(folder)
+        .leaves()
+        .or_fail(
             Exit::Usage,
             format!("cannot read the log in `{}`", folder.display()),
         )
-        .because(&error)
         .now("give a folder that `tally log archive` wrote")
-    })
 }

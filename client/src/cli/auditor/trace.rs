@@ -10,7 +10,7 @@ use serde::Serialize;
 use super::results::stands;
 use crate::cli::shared::args::{Network, Trust};
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt};
-use crate::cli::shared::{Exit, Failure, Outcome, Output, files, table, trust};
+use crate::cli::shared::{Exit, OrFail, Outcome, Output, files, table, trust};
 use crate::connection::Connections;
 
 /// Show everything that is recorded for a unit: figures, findings, award, notes and the receipt.
@@ -160,13 +160,10 @@ fn check(found: &FoundReceipt, election: Option<&Election>, head: Option<&v1::He
 
 /// Writes every note and the receipt to new files.
 fn save(folder: &Path, wire: &v1::UnitTrace, found: &FoundReceipt) -> Outcome<()> {
-    std::fs::create_dir_all(folder).map_err(|error| {
-        Failure::new(
-            Exit::Failed,
-            format!("cannot create the folder `{}`", folder.display()),
-        )
-        .because(&error)
-    })?;
+    std::fs::create_dir_all(folder).or_fail(
+        Exit::Failed,
+        format!("cannot create the folder `{}`", folder.display()),
+    )?;
     for entry in &wire.trail {
         let name = format!("{:07}-{}.note", entry.leaf_index, entry.r#type);
         files::write_new(&folder.join(name), &entry.note)?;

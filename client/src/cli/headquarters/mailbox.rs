@@ -14,7 +14,7 @@ use super::delivery::Delivery;
 use super::not_done;
 use crate::cli::on_network;
 use crate::cli::shared::args::{Network, Trust};
-use crate::cli::shared::{Exit, Failure, Outcome, Output, causes, secrets, warn};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, causes, secrets, warn};
 use crate::headquarters::NotDone;
 use crate::headquarters::mailbox::{Address, Mailbox, Marks, SignIn, TokenFile};
 use poll::{Poller, Stopped};
@@ -92,12 +92,10 @@ impl Mail {
             let password = text.lines().next().unwrap_or_default();
             return Ok(Secret::Password(password.trim().to_owned()));
         }
-        TokenFile::parse(&text)
-            .map(Secret::Tokens)
-            .map_err(|error| {
-                let what = format!("cannot use `{}`", self.password_file.display());
-                Failure::new(Exit::Usage, what).because(&error)
-            })
+        TokenFile::parse(&text).map(Secret::Tokens).or_fail(
+            Exit::Usage,
+            format!("cannot use `{}`", self.password_file.display()),
+        )
     }
 
     async fn bring(&self, delivery: &Delivery, secret: &Secret, output: Output) -> Outcome {

@@ -14,7 +14,8 @@ use serde::Serialize;
 use super::repeat::{Record, gauge, repeat};
 use crate::cli::chair::report;
 use crate::cli::shared::{
-    Exit, Failure, Network, Outcome, Output, Passphrases, Patience, Trust, current_report, trust,
+    Exit, Failure, Network, OrFail, Outcome, Output, Passphrases, Patience, Trust, current_report,
+    trust,
 };
 use crate::client::Client;
 use crate::clock::{Clock as _, SystemClock};
@@ -126,9 +127,8 @@ impl Canary {
                 .now("set TALLY_FINGERPRINT to the published code, or give --bundle DIR")
         })?;
         let fetched = bundle::fetch(connections, pin).await;
-        let (_, election) = fetched.map_err(|error| {
-            Failure::new(Exit::NoAnswer, "no node sent the election's bundle").because(&error)
-        })?;
+        let (_, election) =
+            fetched.or_fail(Exit::NoAnswer, "no node sent the election's bundle")?;
         Ok(election)
     }
 }
@@ -159,9 +159,8 @@ impl Reporter<'_> {
             supersedes: standing.map(|head| head.hash),
             ..chair::Report::first(self.unit.id.clone(), empty(rules))
         };
-        let note = chair::report(header, report, self.key).map_err(|error| {
-            Failure::new(Exit::Failed, "the empty sheet cannot be signed").because(&error)
-        })?;
+        let note = chair::report(header, report, self.key)
+            .or_fail(Exit::Failed, "the empty sheet cannot be signed")?;
         let began = self.clock.monotonic();
         let delivery = self.client.submit_signed(&note).await;
         let took = self.clock.monotonic().saturating_sub(began);

@@ -7,7 +7,7 @@ use clap::{Args, Subcommand};
 use serde_json::json;
 
 use crate::certificate::{self, Authority, Description, NodeName, Pair};
-use crate::cli::shared::{Exit, Failure, Outcome, Output, files, secrets};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, secrets};
 use crate::clock::{Clock as _, SystemClock};
 use crate::disk::write_secret;
 
@@ -114,10 +114,8 @@ impl Issue {
 impl Show {
     fn run(self, output: Output) -> Outcome {
         let describe = |file: &PathBuf| {
-            certificate::describe(&files::read_text(file)?).map_err(|error| {
-                Failure::new(Exit::Usage, format!("cannot show `{}`", file.display()))
-                    .because(&error)
-            })
+            certificate::describe(&files::read_text(file)?)
+                .or_fail(Exit::Usage, format!("cannot show `{}`", file.display()))
         };
         let certificates = self
             .files

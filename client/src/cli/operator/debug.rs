@@ -14,7 +14,7 @@ use super::status::Cluster;
 use crate::backup::archive;
 use crate::cli::on_network;
 use crate::cli::shared::args::Network;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, files};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
 use crate::connection::NodeAddress;
 use crate::log::source::Web;
 use crate::members::View;
@@ -86,10 +86,8 @@ impl Bundle {
         }
         for (number, path) in (1_usize..).zip(&self.add) {
             let name = path.file_name().unwrap_or_default().to_string_lossy();
-            let text = end_of(path).map_err(|error| {
-                Failure::new(Exit::Usage, format!("cannot read `{}`", path.display()))
-                    .because(&error)
-            })?;
+            let text =
+                end_of(path).or_fail(Exit::Usage, format!("cannot read `{}`", path.display()))?;
             // A file such as `mailbox.secret` contains only the secret, which the redaction could
             // not recognise.
             let text = if is_secret_name(&name) {

@@ -15,7 +15,7 @@ use receipt::NodeId;
 use serde_json::json;
 
 use crate::cli::shared::secrets::{self, Passphrases};
-use crate::cli::shared::{Exit, Failure, Outcome, Output, files};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
 use crate::election::make_log_key;
 use crate::random::{Random as _, SystemRandom};
 
@@ -98,9 +98,10 @@ impl Keygen {
                 Failure::new(Exit::Usage, "the node's ordinal was not given")
                     .now("give --ordinal NUMBER; no node may have had it before")
             })?;
-        let name = self.origin.cosigner(self.id.as_str()).map_err(|error| {
-            Failure::new(Exit::Usage, "the node's key cannot be named").because(&error)
-        })?;
+        let name = self
+            .origin
+            .cosigner(self.id.as_str())
+            .or_fail(Exit::Usage, "the node's key cannot be named")?;
         let log = SecretKey::Signer(self.log_key(output)?);
         let cosigner = SecretKey::Cosigner(CosignerKey::from_seed(name, SystemRandom.seed()));
         let passphrase = if self.plain {

@@ -8,7 +8,7 @@ use std::os::unix::fs::{
 };
 use std::path::{Path, PathBuf};
 
-use crate::cli::shared::{Exit, Failure, Outcome};
+use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome};
 use crate::shell;
 
 const FOLDER_MODE: u32 = 0o750;
@@ -30,11 +30,9 @@ impl Etc {
     pub(crate) fn below(root: &Path) -> Outcome<Self> {
         let folder = root.join("etc/tally");
         let shown = folder.display();
-        let metadata = std::fs::metadata(&folder).map_err(|error| {
-            Failure::new(Exit::Usage, format!("cannot use `{shown}`"))
-                .because(&error)
-                .now("install the Debian package `tally` on this machine: it creates the folder")
-        })?;
+        let metadata = std::fs::metadata(&folder)
+            .or_fail(Exit::Usage, format!("cannot use `{shown}`"))
+            .now("install the Debian package `tally` on this machine: it creates the folder")?;
         let (user, group) = (metadata.uid(), metadata.gid());
         if root == Path::new("/") && group == 0 {
             let what = format!("`{shown}` belongs to the group root");

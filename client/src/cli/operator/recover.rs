@@ -29,7 +29,7 @@ use crate::cli::auditor::log;
 use crate::cli::on_network;
 use crate::cli::shared::args::{Network, Patience, Trust};
 use crate::cli::shared::trust::VerifiedElection;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, files, trust};
+use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, files, trust};
 use crate::clock::SystemClock;
 use crate::cluster;
 use crate::headquarters::images_of;
@@ -132,11 +132,10 @@ impl Start {
         };
         let clock = SystemClock::start();
         let starting = start.recover(&manifest, &leaves, &clock);
-        starting.await.map_err(|error| {
-            Failure::new(Exit::Unhealthy, "the log was not recovered")
-                .because(&error)
-                .now("fix the problem and run this command again; it continues where it stopped")
-        })?;
+        starting
+            .await
+            .or_fail(Exit::Unhealthy, "the log was not recovered")
+            .now("fix the problem and run this command again; it continues where it stopped")?;
         // The photographs that are named by reports in the log.
         let photographs = images_of(&leaves).len();
         let (origin, leaves, nodes) = (&manifest.origin, leaves.len(), manifest.nodes.len());
@@ -261,10 +260,8 @@ async fn again(client: &Client, note: &SignedNote, out: &Path) -> Outcome<Option
     match client.submit_signed(note).await {
         Delivery::Receipted(again) => {
             let file = out.join(format!("{}.receipt", again.receipt.code()));
-            std::fs::write(&file, again.receipt.to_bytes()).map_err(|error| {
-                Failure::new(Exit::Failed, format!("cannot write `{}`", file.display()))
-                    .because(&error)
-            })?;
+            std::fs::write(&file, again.receipt.to_bytes())
+                .or_fail(Exit::Failed, format!("cannot write `{}`", file.display()))?;
             Ok(None)
         }
         Delivery::Refused { refusal, .. } => Ok(Some(refusal.message)),
@@ -291,9 +288,8 @@ pub(crate) fn open_with(
     let Some(folder) = packed else {
         return Ok((opened, leaves));
     };
-    let beside = bundle::read_folder(&folder).map_err(|error| {
-        Failure::new(Exit::Usage, format!("cannot read `{}`", folder.display())).because(&error)
-    })?;
+    let beside = bundle::read_folder(&folder)
+        .or_fail(Exit::Usage, format!("cannot read `{}`", folder.display()))?;
     opened.bundle.files.extend(beside.files);
     for bundled in beside.manifests {
         let known = |other: &BundledManifest| other.note.bytes() == bundled.note.bytes();
@@ -310,11 +306,9 @@ pub(crate) fn open_with(
         }
     }
     let pin = Fingerprint::of(*opened.election.genesis());
-    let election = Election::open(&placed, pin).map_err(|error| {
-        Failure::new(Exit::Invalid, "the bundle does not fit the copy of the log")
-            .because(&error)
-            .now("check the copy with `tally log verify --from DIR`, and use the bundle in it")
-    })?;
+    let election = Election::open(&placed, pin)
+        .or_fail(Exit::Invalid, "the bundle does not fit the copy of the log")
+        .now("check the copy with `tally log verify --from DIR`, and use the bundle in it")?;
     opened.election = Arc::new(election);
     Ok((opened, leaves))
 }

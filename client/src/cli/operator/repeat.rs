@@ -11,7 +11,7 @@ use axum::routing::get;
 use note::UnixSeconds;
 use tokio::net::TcpListener;
 
-use crate::cli::shared::{Exit, Failure, Outcome, Output};
+use crate::cli::shared::{Exit, OrFail, Outcome, Output};
 use crate::clock::{Clock as _, SystemClock};
 
 /// The content type of Prometheus' text format.
@@ -87,9 +87,9 @@ async fn serve(
     record: Arc<Mutex<Record>>,
     exposed: fn(&Record) -> String,
 ) -> Outcome<()> {
-    let listener = TcpListener::bind(address).await.map_err(|error| {
-        Failure::new(Exit::Usage, format!("cannot listen at {address}")).because(&error)
-    })?;
+    let listener = TcpListener::bind(address)
+        .await
+        .or_fail(Exit::Usage, format!("cannot listen at {address}"))?;
     let metrics = async move || ([(header::CONTENT_TYPE, KIND)], exposed(&lock(&record)));
     let router = Router::new().route("/metrics", get(metrics));
     tokio::spawn(async move { axum::serve(listener, router).await });

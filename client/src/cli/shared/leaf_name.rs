@@ -117,9 +117,8 @@ pub(crate) async fn fetch_receipt(
     Ok(
         match answer.map_err(|error| trust::no_answer("fetch the receipt", &error))? {
             Answer::Receipt(bytes) => {
-                let receipt = UnverifiedReceipt::parse(&bytes).map_err(|error| {
-                    Failure::new(Exit::Invalid, "a node sent an invalid receipt").because(&error)
-                })?;
+                let receipt = UnverifiedReceipt::parse(&bytes)
+                    .or_fail(Exit::Invalid, "a node sent an invalid receipt")?;
                 FoundReceipt::Receipt(receipt)
             }
             Answer::Pending(pending) => FoundReceipt::Pending(pending.leaf_index),

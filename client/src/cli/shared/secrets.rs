@@ -153,7 +153,10 @@ pub(crate) fn read_text(path: &Path) -> Outcome<String> {
 }
 
 fn passphrase(path: &Path) -> Outcome<Passphrase> {
-    let passphrase = Passphrase::read(path).map_err(|error| no_passphrase(path, &error))?;
+    let passphrase = Passphrase::read(path).or_fail(
+        Exit::Usage,
+        format!("there is no passphrase in `{}`", path.display()),
+    )?;
     warn_of(path, passphrase.exposed());
     Ok(passphrase)
 }
@@ -225,14 +228,6 @@ pub(crate) fn failure(path: &Path, error: &keyfile::Error) -> Failure {
                 .now("a key is one line that begins with PRIVATE+KEY+, or a file that `tally key` encrypted")
         }
     }
-}
-
-fn no_passphrase(path: &Path, error: &keyfile::Error) -> Failure {
-    Failure::new(
-        Exit::Usage,
-        format!("there is no passphrase in `{}`", path.display()),
-    )
-    .because(error)
 }
 
 fn no_answer(error: &dialoguer::Error) -> Failure {

@@ -7,7 +7,7 @@ use serde_json::json;
 
 use super::place::{self, InForce};
 use crate::cli::shared::args::{Network, Trust};
-use crate::cli::shared::{Exit, Failure, Outcome, Output};
+use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output};
 use crate::log::archive::{Archive as Kept, Followed};
 use crate::log::folder::Folder;
 use crate::log::source::Source;
@@ -69,11 +69,9 @@ pub(in crate::cli) async fn fill(
 ) -> Outcome<(Kept, u64)> {
     let folder = Folder::at(path);
     let (bundle, election) = place::bundle(sources, pin, in_force).await?;
-    let mut kept = Kept::open(folder.clone()).map_err(|error| {
-        Failure::new(Exit::Invalid, format!("`{}` is damaged", path.display()))
-            .because(&error)
-            .now("archive into an empty folder")
-    })?;
+    let mut kept = Kept::open(folder.clone())
+        .or_fail(Exit::Invalid, format!("`{}` is damaged", path.display()))
+        .now("archive into an empty folder")?;
     let before = kept.tree().size().get();
     let mut failure = Failure::new(Exit::NoAnswer, "no source sent the log");
     for source in sources {

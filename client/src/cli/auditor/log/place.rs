@@ -7,7 +7,7 @@ use tempfile::TempDir;
 
 use crate::answer::Trouble;
 use crate::cli::shared::args::{Network, Trust};
-use crate::cli::shared::{Exit, Failure, Outcome, files, trust};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, files, trust};
 use crate::log::archive::{ArchiveError, write_evidence_of};
 use crate::log::folder::Folder;
 use crate::log::source::{Source, Web};
@@ -31,9 +31,8 @@ pub(in crate::cli) fn sources(addresses: &[String], network: &Network) -> Outcom
 pub(super) fn webs(addresses: &[String], network: &Network) -> Outcome<Vec<Web>> {
     let authority = network.ca.as_deref().map(files::read).transpose()?;
     let open = |address: &String| {
-        Web::open(address, authority.as_deref()).map_err(|error| {
-            Failure::new(Exit::Usage, "cannot set up the connection").because(&error)
-        })
+        Web::open(address, authority.as_deref())
+            .or_fail(Exit::Usage, "cannot set up the connection")
     };
     addresses.iter().map(open).collect()
 }
@@ -145,7 +144,5 @@ pub(super) fn failure(folder: &Folder, source: &str, error: &ArchiveError) -> Fa
 
 /// A new folder for temporary files, deleted when it is dropped.
 pub(in crate::cli) fn temporary_folder() -> Outcome<TempDir> {
-    tempfile::tempdir().map_err(|error| {
-        Failure::new(Exit::Failed, "cannot create a temporary folder").because(&error)
-    })
+    tempfile::tempdir().or_fail(Exit::Failed, "cannot create a temporary folder")
 }

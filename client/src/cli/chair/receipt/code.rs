@@ -6,7 +6,7 @@ use clap::Args;
 use receipt::ShortCode;
 use serde_json::json;
 
-use crate::cli::shared::{Exit, Failure, Outcome, Output, without_nulls};
+use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, without_nulls};
 
 /// Print the code of a receipt to read aloud, or compare it with a code that you heard.
 #[derive(Debug, Args)]
@@ -44,11 +44,9 @@ impl Code {
 
 /// Compares a code with the one that was heard; the failure names the group that differs.
 fn compare(code: &ShortCode, heard: &str) -> Outcome<()> {
-    let other = ShortCode::parse(heard).map_err(|error| {
-        Failure::new(Exit::Usage, "the code that you heard is not valid")
-            .because(&error)
-            .now("ask for it again, group by group")
-    })?;
+    let other = ShortCode::parse(heard)
+        .or_fail(Exit::Usage, "the code that you heard is not valid")
+        .now("ask for it again, group by group")?;
     if other == *code {
         return Ok(());
     }

@@ -6,7 +6,7 @@ use clap::{Args, ValueEnum};
 use receipt::UnverifiedReceipt;
 
 use crate::cli::shared::args::Trust;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, print, trust};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, print, trust};
 use crate::form::{self, Handed};
 
 /// Write a receipt in another form, with the same content.
@@ -80,10 +80,7 @@ impl Convert {
                 let opened = trust::open_folder(&self.trust)?;
                 compact
                     .expand(&opened.election, super::note_of(note)?)
-                    .map_err(|error| {
-                        Failure::new(Exit::Invalid, "cannot make a receipt from the QR code")
-                            .because(&error)
-                    })
+                    .or_fail(Exit::Invalid, "cannot make a receipt from the QR code")
             }
         }
     }

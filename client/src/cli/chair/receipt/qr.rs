@@ -9,7 +9,9 @@ use receipt::{CompactReceipt, Election, UnverifiedReceipt};
 use serde_json::json;
 
 use crate::cli::shared::args::Trust;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, files, trust, without_nulls};
+use crate::cli::shared::{
+    Advise, Exit, Failure, OrFail, Outcome, Output, files, trust, without_nulls,
+};
 
 /// Print a receipt as a QR code, on the terminal or as an SVG file.
 #[derive(Debug, Args)]
@@ -75,11 +77,8 @@ pub(crate) fn encode(
     election: &Election,
 ) -> Outcome<(String, QrCode)> {
     let text = CompactReceipt::of(receipt, election)
-        .map_err(|error| {
-            Failure::new(Exit::CannotVerify, "this receipt has no short form")
-                .because(&error)
-                .now("`tally election bundle DIR` fetches the newest bundle")
-        })?
+        .or_fail(Exit::CannotVerify, "this receipt has no short form")
+        .now("`tally election bundle DIR` fetches the newest bundle")?
         .to_text();
     let fits = |level| {
         let code = QrCode::with_error_correction_level(&text, level).ok()?;

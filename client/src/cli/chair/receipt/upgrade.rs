@@ -14,7 +14,7 @@ use serde_json::json;
 
 use crate::cli::shared::args::{Network, Trust};
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt, of_hash};
-use crate::cli::shared::{Exit, Failure, Outcome, Output, files, trust};
+use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, files, trust};
 use crate::connection::Connections;
 use crate::disk::{Directory, folder_of, write_durably};
 
@@ -269,9 +269,7 @@ fn named(text: &str) -> Outcome<v1::get_receipt_request::Leaf> {
     }
     ShortCode::parse(text)
         .map(|code| Leaf::Code(code.to_string()))
-        .map_err(|error| {
-            Failure::new(Exit::Usage, "give the leaf's code, hash or number").because(&error)
-        })
+        .or_fail(Exit::Usage, "give the leaf's code, hash or number")
 }
 
 fn is_of(leaf: &v1::get_receipt_request::Leaf, receipt: &Receipt) -> bool {
@@ -291,9 +289,7 @@ fn replace(file: &Path, bytes: &[u8]) -> Outcome<()> {
         let name = name.ok_or_else(|| io::Error::other("its name is not UTF-8"))?;
         write_durably(&Directory::open(folder_of(file))?, name, bytes)
     };
-    write().map_err(|error| {
-        Failure::new(Exit::Failed, format!("cannot write `{}`", file.display()))
-            .because(&error)
-            .now("the old receipt is unchanged and still valid")
-    })
+    write()
+        .or_fail(Exit::Failed, format!("cannot write `{}`", file.display()))
+        .now("the old receipt is unchanged and still valid")
 }

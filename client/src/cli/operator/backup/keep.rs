@@ -16,7 +16,7 @@ use super::save::save;
 use crate::backup::{Inventory, read_inventory};
 use crate::cli::operator::repeat::{Record, gauge, repeat};
 use crate::cli::shared::args::{Network, Trust};
-use crate::cli::shared::{Exit, Failure, Outcome, Output, warn};
+use crate::cli::shared::{Exit, OrFail, Outcome, Output, warn};
 use crate::clock::{Clock as _, SystemClock, timestamp};
 
 /// The beginning and end of a backup's name. The time of the backup is between them.
@@ -53,7 +53,10 @@ pub(crate) struct Keep {
 
 impl Keep {
     pub(super) async fn run(self, output: Output) -> Outcome {
-        fs::create_dir_all(&self.to).map_err(|error| self.unusable(&error))?;
+        fs::create_dir_all(&self.to).or_fail(
+            Exit::Usage,
+            format!("cannot write to `{}`", self.to.display()),
+        )?;
         let mut ours = Vec::new();
         let save = async || self.once(output, &mut ours).await;
         repeat(output, (self.every, None), (self.metrics, exposed), save).await
@@ -74,11 +77,6 @@ impl Keep {
             warn(&format!("an old backup could not be removed: {error}"));
         }
         Ok(inventory.size.get())
-    }
-
-    fn unusable(&self, error: &io::Error) -> Failure {
-        let folder = self.to.display();
-        Failure::new(Exit::Usage, format!("cannot write to `{folder}`")).because(error)
     }
 }
 

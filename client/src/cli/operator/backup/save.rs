@@ -12,7 +12,7 @@ use crate::backup::{Facts, Inventory, WriteError, write};
 use crate::cli::auditor::log::place::InForce;
 use crate::cli::auditor::log::{archive, place};
 use crate::cli::shared::args::{Network, Trust};
-use crate::cli::shared::{Exit, Failure, Outcome, Output};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output};
 use crate::clock::{Clock as _, SystemClock};
 use crate::log::source::Source;
 use crate::log::verify::{Level, judge};
@@ -69,13 +69,12 @@ pub(super) async fn save(out: &Path, network: &Network, trust: &Trust) -> Outcom
     let (kept, _) = archive::fill(passing.path(), &sources, pin, InForce::ByReceipt).await?;
     // The bundle was fetched again with the leaves, so it has every manifest version among them.
     let (_, election) = crate::log::packed::open(kept.folder(), Some(pin))
-        .map_err(|error| Failure::new(Exit::Invalid, "the log is not valid").because(&error))?;
+        .or_fail(Exit::Invalid, "the log is not valid")?;
     let signed = kept
         .checkpoint()
         .ok_or_else(|| Failure::new(Exit::CannotVerify, "there is no checkpoint yet"))?;
-    let endorsed = judge(signed, &election).map_err(|error| {
-        Failure::new(Exit::Invalid, "its checkpoint is not valid").because(&error)
-    })?;
+    let endorsed =
+        judge(signed, &election).or_fail(Exit::Invalid, "its checkpoint is not valid")?;
     let facts = Facts {
         election: &election,
         checkpoint: signed.checkpoint(),

@@ -14,7 +14,9 @@ use serde_json::json;
 use crate::cli::shared::args::{Network, Trust};
 use crate::cli::shared::secrets::Passphrases;
 use crate::cli::shared::signing_session::Why;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, trust, warn, without_nulls};
+use crate::cli::shared::{
+    Advise, Exit, Failure, OrFail, Outcome, Output, trust, warn, without_nulls,
+};
 use crate::clock::{Clock as _, SystemClock};
 use crate::connection::{Connections, NodeAddress};
 use crate::members::replace::{Replacement, Step, Successor};
@@ -206,16 +208,13 @@ pub(crate) struct Replace {
 impl Replace {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let open = self.options.open(output)?;
-        let successors = Successor::read_all(&self.successors).map_err(|error| {
-            Failure::new(
-                Exit::Usage,
-                format!(
-                    "cannot read the versions in `{}`",
-                    self.successors.display()
-                ),
-            )
-            .because(&error)
-        })?;
+        let successors = Successor::read_all(&self.successors).or_fail(
+            Exit::Usage,
+            format!(
+                "cannot read the versions in `{}`",
+                self.successors.display()
+            ),
+        )?;
         let replacement = Replacement {
             out: self.node,
             by: self.by,
@@ -281,14 +280,12 @@ pub(crate) struct Succeed {
 
 impl Succeed {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let version = Successor::read(&self.folder).map_err(|error| {
-            Failure::new(
+        let version = Successor::read(&self.folder)
+            .or_fail(
                 Exit::Usage,
                 format!("no signed version in `{}`", self.folder.display()),
             )
-            .because(&error)
-            .now("give the folder that `tally election next` and `tally election sign` wrote")
-        })?;
+            .now("give the folder that `tally election next` and `tally election sign` wrote")?;
         let connections = self.network.connect()?;
         let election = trust::open_folder(&self.trust)?.election;
         if !receipt::Leaf::Manifest(Box::new(version.manifest.clone()))

@@ -10,7 +10,7 @@ use crate::certificate::{self, Chain, NodeName, Unfit, peer_host, peer_uri};
 use crate::cli::operator::package_settings::NewFile;
 use crate::cli::shared::output::{self, Output};
 use crate::cli::shared::secrets::{self, Passphrases};
-use crate::cli::shared::{Exit, Failure, Outcome, files};
+use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, files};
 
 const KEYGEN: &str = "`tally node keygen` writes it, on this machine";
 const ISSUE: &str = "`tally cert issue` writes it";
@@ -126,13 +126,11 @@ impl Material {
         let text = passphrases.text(output, beside.filter(|path| path.exists()))?;
         for key in sealed {
             let opened = Passphrase::parse(&text).and_then(|it| key.open(Some(&it)));
-            opened.map_err(|error| {
-                Failure::new(Exit::Usage, "the passphrase does not open the node's keys")
-                    .because(&error)
-                    .now(
-                        "log.key and cosigner.key have the same passphrase, from `tally node keygen`",
-                    )
-            })?;
+            opened
+                .or_fail(Exit::Usage, "the passphrase does not open the node's keys")
+                .now(
+                    "log.key and cosigner.key have the same passphrase, from `tally node keygen`",
+                )?;
         }
         Ok(Some(text))
     }

@@ -8,7 +8,7 @@ use receipt::NodeId;
 use super::node_id;
 use crate::certificate::{Chain, Unfit, peer_host};
 use crate::cli::operator::package_settings::Etc;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, files, secrets};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, secrets};
 use crate::clock::{Clock as _, SystemClock};
 
 /// The names of certificate and key as programs write them, and the table of node.toml with their paths.
@@ -50,9 +50,9 @@ impl Node {
     fn read(etc: &Etc, id: &NodeId) -> Outcome<Self> {
         let folder = etc.path(id.as_str());
         let file = folder.join("node.toml");
-        let settings = files::read_text(&file)?.parse().map_err(|error| {
-            Failure::new(Exit::Usage, format!("cannot read `{}`", file.display())).because(&error)
-        })?;
+        let settings = files::read_text(&file)?
+            .parse()
+            .or_fail(Exit::Usage, format!("cannot read `{}`", file.display()))?;
         Ok(Self { folder, settings })
     }
 

@@ -16,7 +16,7 @@ use crate::cli::authority::{addresses, origin, plan};
 use crate::cli::shared::args::Trust;
 use crate::cli::shared::secrets::Passphrases;
 use crate::cli::shared::trust::VerifiedElection;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, files};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
 use crate::clock::{Clock as _, SystemClock};
 use crate::election::{
     Desk, NodeKeys, NodePlan, Recovering, make_log_key, make_node_of, recovering, write_node,
@@ -91,13 +91,10 @@ impl Manifest {
             &mut random,
             now,
         )
-        .map_err(|error| {
-            Failure::new(
-                Exit::Usage,
-                "cannot write a version that continues this log",
-            )
-            .because(&error)
-        })?;
+        .or_fail(
+            Exit::Usage,
+            "cannot write a version that continues this log",
+        )?;
         plan::warn_of_log_keys(&recovering.manifest);
         files::make_folder(&self.out)?;
         let text = recovering.manifest.text();
@@ -139,8 +136,8 @@ impl Manifest {
                 peers,
                 operations,
             };
-            let keys = make_node_of(&log, &plan, random)
-                .map_err(|error| Failure::new(Exit::Usage, "cannot make keys").because(&error))?;
+            let keys =
+                make_node_of(&log, &plan, random).or_fail(Exit::Usage, "cannot make keys")?;
             made.push((plan, keys));
         }
         Ok(made)
@@ -168,10 +165,8 @@ impl Manifest {
             whole.files.insert(sha256(&bytes), bytes);
         }
         let folder = self.out.join("bundle");
-        bundle::write_folder(&whole, &folder).map_err(|error| {
-            Failure::new(Exit::Failed, format!("cannot write `{}`", folder.display()))
-                .because(&error)
-        })?;
+        bundle::write_folder(&whole, &folder)
+            .or_fail(Exit::Failed, format!("cannot write `{}`", folder.display()))?;
         let (authority, now) = (authority(development)?, SystemClock::start().unix());
         let desk = Desk {
             election: opened.election.id(),
@@ -183,9 +178,7 @@ impl Manifest {
             let folder = self.out.join("nodes").join(plan.id.as_str());
             write_node(&folder, &desk, plan, keys, now)
                 .map(|config| config.display().to_string())
-                .map_err(|error| {
-                    Failure::new(Exit::Failed, "a node's folder was not written").because(&error)
-                })
+                .or_fail(Exit::Failed, "a node's folder was not written")
         };
         made.iter().map(write).collect()
     }
@@ -247,9 +240,7 @@ fn authority(development: &Path) -> Outcome<Authority> {
         certificate: files::read_text(&development.join("ca.crt"))?,
         key: files::read_text(&development.join("ca.key"))?,
     };
-    Authority::open(pair).map_err(|error| {
-        Failure::new(Exit::Usage, "the certificate authority cannot be used").because(&error)
-    })
+    Authority::open(pair).or_fail(Exit::Usage, "the certificate authority cannot be used")
 }
 
 /// Reads a node's line, as in a manifest.
