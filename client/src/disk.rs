@@ -124,6 +124,15 @@ pub(crate) fn folder_of(file: &Path) -> &Path {
     }
 }
 
+/// The files of a folder that have this extension, sorted by name.
+pub(crate) fn files_ending(folder: &Path, extension: &str) -> io::Result<Vec<PathBuf>> {
+    let entries = std::fs::read_dir(folder)?.map(|entry| Ok(entry?.path()));
+    let mut files = entries.collect::<io::Result<Vec<_>>>()?;
+    files.retain(|file| file.extension().is_some_and(|found| found == extension));
+    files.sort();
+    Ok(files)
+}
+
 /// Writes a file that only its owner may read: secret keys.
 pub fn write_secret(path: &Path, text: &str) -> io::Result<()> {
     OpenOptions::new()

@@ -3,15 +3,17 @@
 //! reads one message, and end with it or earlier.
 
 use std::ffi::OsStr;
-use std::fs::{self, DirBuilder};
+use std::fs;
 use std::io;
-use std::os::unix::fs::DirBuilderExt as _;
-use std::path::{Path, PathBuf};
+use std::os::unix::fs::PermissionsExt as _;
+use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
+use tempfile::TempDir;
+
 use super::photo::Unfit;
-use crate::random::{Random as _, SystemRandom};
+use crate::disk::files_ending;
 
 /// The exit code of `timeout` if there is no such program.
 const NO_PROGRAM: i32 = 127;
@@ -62,8 +64,8 @@ impl Foreign {
         pictures: usize,
         most: Duration,
     ) -> Result<Vec<Vec<u8>>, Unfit> {
-        let folder = Folder::make().map_err(|_| Unfit::Unread(self.name()))?;
-        let converted = self.convert(&folder.0, bytes, pictures, most);
+        let folder = private_folder().map_err(|_| Unfit::Unread(self.name()))?;
+        let converted = self.convert(folder.path(), bytes, pictures, most);
         match converted.map_err(|_| Unfit::Unread(self.name()))? {
             Some(files) if !files.is_empty() => Ok(files),
             Some(_) => Err(Unfit::Unread(self.name())),
@@ -99,11 +101,7 @@ impl Foreign {
         if !is_there {
             return Ok(None);
         }
-        let mut files: Vec<PathBuf> = fs::read_dir(folder)?
-            .filter_map(|entry| Some(entry.ok()?.path()))
-            .filter(|path| path.extension().is_some_and(|end| end == "jpg"))
-            .collect();
-        files.sort();
+        let files = files_ending(folder, "jpg")?;
         let files = files.iter().take(pictures).map(fs::read);
         files.collect::<io::Result<Vec<_>>>().map(Some)
     }
@@ -127,21 +125,9 @@ fn run(program: &str, words: &[&OsStr], most: Duration) -> io::Result<bool> {
 }
 
 /// A private folder of this process, which is removed when it is dropped.
-struct Folder(PathBuf);
-
-impl Folder {
-    fn make() -> io::Result<Self> {
-        let mut name = [0; 8];
-        SystemRandom.fill(&mut name);
-        let name = format!("tally-picture-{:016x}", u64::from_be_bytes(name));
-        let folder = std::env::temp_dir().join(name);
-        DirBuilder::new().mode(0o700).create(&folder)?;
-        Ok(Self(folder))
-    }
-}
-
-impl Drop for Folder {
-    fn drop(&mut self) {
-        let _ = fs::remove_dir_all(&self.0);
-    }
+fn private_folder() -> io::Result<TempDir> {
+    tempfile::Builder::new()
+        .prefix("tally-picture-")
+        .permissions(fs::Permissions::from_mode(0o700))
+        .tempdir()
 }

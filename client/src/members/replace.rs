@@ -29,6 +29,7 @@ use crate::chair;
 use crate::client::Client;
 use crate::clock::Clock;
 use crate::connection::Connections;
+use crate::disk::files_ending;
 use crate::random::SystemRandom;
 use crate::retry::Delivery;
 
@@ -105,13 +106,10 @@ impl Successor {
             return Err(io::Error::other("`manifest.note` is not a signed manifest"));
         };
         let mut files = Vec::new();
-        for entry in std::fs::read_dir(folder)? {
-            let path = entry?.path();
-            if path.extension().is_some_and(|end| end == "txt") {
-                let file = std::fs::read(&path)?;
-                if manifest.named_files().contains(&merkle::sha256(&file)) {
-                    files.push(file);
-                }
+        for path in files_ending(folder, "txt")? {
+            let file = std::fs::read(&path)?;
+            if manifest.named_files().contains(&merkle::sha256(&file)) {
+                files.push(file);
             }
         }
         Ok(Successor {

@@ -10,6 +10,7 @@ use receipt::leaf::Role;
 use receipt::{Election, VoucherCode};
 
 use super::Error;
+use crate::disk::files_ending;
 use crate::election::{Made, UnitKeys};
 
 /// Every secret key of an election, for use by one person at a desk.
@@ -89,13 +90,7 @@ impl Keys {
 
 /// The keys in a folder, in the order of their file names.
 fn people_of(folder: &Path) -> Result<Vec<SignerKey>, Error> {
-    let wrong = |error: std::io::Error| wrong(folder, &error);
-    let mut files = Vec::new();
-    for entry in std::fs::read_dir(folder).map_err(wrong)? {
-        files.push(entry.map_err(wrong)?.path());
-    }
-    files.retain(|file| file.extension().is_some_and(|ending| ending == "key"));
-    files.sort();
+    let files = files_ending(folder, "key").map_err(|error| wrong(folder, &error))?;
     files.iter().map(|file| signer(file)).collect()
 }
 

@@ -353,10 +353,7 @@ impl Bundle {
             let fetched = bundle::fetch_to_keep(&connections, self.fingerprint).await;
             fetched.map_err(|error| not_fetched(&error))?.0
         };
-        bundle::write_folder(&bundle, &self.folder).or_fail(
-            Exit::Failed,
-            format!("cannot write `{}`", self.folder.display()),
-        )?;
+        bundle::write_folder(&bundle, &self.folder).or_unwritable(&self.folder)?;
         let written = Trust {
             bundle: Some(self.folder),
             fingerprint: Some(self.fingerprint),

@@ -5,8 +5,6 @@ mod assemble;
 mod sign;
 mod version_files;
 
-use std::path::Path;
-
 use note::{SignatureLine, SignedNote};
 use receipt::Manifest;
 use receipt::leaf::Role;
@@ -46,11 +44,4 @@ fn names(note: &SignedNote) -> Vec<String> {
         .iter()
         .map(|line| line.name.to_string())
         .collect()
-}
-
-fn folder_of(file: &Path) -> &Path {
-    match file.parent() {
-        Some(folder) if folder != Path::new("") => folder,
-        Some(_) | None => Path::new("."),
-    }
 }

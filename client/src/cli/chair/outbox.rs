@@ -235,7 +235,6 @@ fn copy(from: &Path, to: &Path, name: &str) -> Outcome<String> {
     let target = to.join(name);
     let bytes = files::read(&from.join(name))?;
     // An earlier copy has the same or an older answer, so it may be overwritten.
-    std::fs::write(&target, bytes)
-        .or_fail(Exit::Failed, format!("cannot write `{}`", target.display()))?;
+    std::fs::write(&target, bytes).or_unwritable(&target)?;
     Ok(target.display().to_string())
 }

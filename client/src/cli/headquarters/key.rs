@@ -14,7 +14,9 @@ use note::{KeyName, SignerKey, VerifierKey};
 
 pub(crate) use self::cards::{Sheets, web_address};
 pub(crate) use self::paper::banner;
-use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, Passphrases, key_place, secrets};
+use crate::cli::shared::{
+    Exit, Facts, Failure, Outcome, Output, Passphrases, files, key_place, secrets,
+};
 use crate::random::{Random as _, SystemRandom};
 
 /// Make, show, encrypt, print and replace personal keys.
@@ -126,12 +128,7 @@ impl New {
             }
         };
         let name = key_name(&name)?;
-        if self.out.exists() {
-            return Err(
-                Failure::new(Exit::Usage, format!("`{}` exists", self.out.display()))
-                    .now("choose another file; keys are never overwritten"),
-            );
-        }
+        files::expect_absent(&self.out, "choose another file; keys are never overwritten")?;
         let key = SecretKey::Signer(SignerKey::from_seed(name, SystemRandom.card_seed()));
         self.passphrases
             .write_new(output, &self.out, &key, self.encrypt)?;

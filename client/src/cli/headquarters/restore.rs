@@ -13,7 +13,7 @@ use serde::Serialize;
 use super::delivery::Delivery;
 use super::{desks, not_done};
 use crate::cli::on_network;
-use crate::cli::shared::{Exit, Failure, Network, Outcome, Output, Trust, files, warn};
+use crate::cli::shared::{Exit, Failure, Network, OrFail, Outcome, Output, Trust, files, warn};
 use crate::headquarters::{Desks, NotDone};
 
 /// Restore cards and photographs after `tally recover start`.
@@ -85,10 +85,7 @@ impl Restore {
 pub(super) fn keep(lists: &[Asked], file: &Path) -> Outcome<()> {
     let lines = lists.iter().map(serde_json::to_string);
     let lines: Result<Vec<String>, _> = lines.collect();
-    let failed = |error: &dyn std::error::Error| {
-        Failure::new(Exit::Failed, format!("cannot write `{}`", file.display())).because(error)
-    };
-    let text = lines.map_err(|error| failed(&error))?.join("\n") + "\n";
+    let text = lines.or_unwritable(file)?.join("\n") + "\n";
     let opened = std::fs::OpenOptions::new()
         .create(true)
         .append(true)
@@ -98,7 +95,7 @@ pub(super) fn keep(lists: &[Asked], file: &Path) -> Outcome<()> {
         kept.write_all(text.as_bytes())?;
         kept.sync_all()
     });
-    written.map_err(|error| failed(&error))
+    written.or_unwritable(file)
 }
 
 /// Sends saved lists again. Returns how many the nodes accepted.
@@ -128,11 +125,8 @@ async fn list_again(desks: &Desks, kept: &[PathBuf]) -> Outcome<usize> {
 
 /// Puts every new photograph of a folder into the queue.
 async fn put_back(delivery: &Delivery, folder: &Path, restored: &mut Restored) -> Outcome<()> {
-    let unread = |error: std::io::Error| {
-        Failure::new(Exit::Usage, format!("cannot read `{}`", folder.display())).because(&error)
-    };
     let mut names: Vec<String> = std::fs::read_dir(folder)
-        .map_err(unread)?
+        .or_unreadable(folder)?
         .filter_map(|entry| entry.ok()?.file_name().into_string().ok())
         .collect();
     names.sort();
@@ -147,7 +141,7 @@ async fn put_back(delivery: &Delivery, folder: &Path, restored: &mut Restored) -
             restored.known = restored.known.saturating_add(1);
             continue;
         }
-        let bytes = std::fs::read(folder.join(&name)).map_err(unread)?;
+        let bytes = std::fs::read(folder.join(&name)).or_unreadable(folder)?;
         if sha256(&bytes) != hash {
             warn(&format!("`{name}` is damaged and was skipped"));
             continue;

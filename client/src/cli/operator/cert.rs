@@ -148,23 +148,14 @@ fn words(about: &Description) -> String {
 }
 
 fn write(folder: &Path, pairs: &[(&str, &Pair)]) -> Outcome<Vec<String>> {
-    let failed = |path: &Path| {
-        let what = format!("cannot write `{}`", path.display());
-        move |error: std::io::Error| Failure::new(Exit::Failed, what).because(&error)
-    };
-    std::fs::create_dir_all(folder).map_err(failed(folder))?;
+    std::fs::create_dir_all(folder).or_unwritable(folder)?;
     let mut written = Vec::new();
     for (name, pair) in pairs {
         let key = folder.join(format!("{name}.key"));
         let certificate = folder.join(format!("{name}.crt"));
-        if key.exists() {
-            return Err(
-                Failure::new(Exit::Usage, format!("`{}` exists", key.display()))
-                    .now("choose another folder; keys are never overwritten"),
-            );
-        }
-        write_secret(&key, &pair.key).map_err(failed(&key))?;
-        std::fs::write(&certificate, &pair.certificate).map_err(failed(&certificate))?;
+        files::expect_absent(&key, "choose another folder; keys are never overwritten")?;
+        write_secret(&key, &pair.key).or_unwritable(&key)?;
+        std::fs::write(&certificate, &pair.certificate).or_unwritable(&certificate)?;
         written.extend([certificate.display().to_string(), key.display().to_string()]);
     }
     Ok(written)

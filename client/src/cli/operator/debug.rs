@@ -86,8 +86,7 @@ impl Bundle {
         }
         for (number, path) in (1_usize..).zip(&self.add) {
             let name = path.file_name().unwrap_or_default().to_string_lossy();
-            let text =
-                end_of(path).or_fail(Exit::Usage, format!("cannot read `{}`", path.display()))?;
+            let text = end_of(path).or_unreadable(path)?;
             // A file such as `mailbox.secret` contains only the secret, which the redaction could
             // not recognise.
             let text = if is_secret_name(&name) {

@@ -115,11 +115,11 @@ impl Keygen {
         };
         let files = [("log.key", &log), ("cosigner.key", &cosigner)]
             .map(|(file, key)| (self.out.join(file), key));
-        if let Some((file, _)) = files.iter().find(|(file, _)| file.exists()) {
-            return Err(
-                Failure::new(Exit::Usage, format!("`{}` exists", file.display()))
-                    .now("keys are never overwritten; if a key was lost, add a new node"),
-            );
+        for (file, _) in &files {
+            files::expect_absent(
+                file,
+                "keys are never overwritten; if a key was lost, add a new node",
+            )?;
         }
         files::make_folder(&self.out)?;
         for (file, key) in &files {

@@ -260,8 +260,7 @@ async fn again(client: &Client, note: &SignedNote, out: &Path) -> Outcome<Option
     match client.submit_signed(note).await {
         Delivery::Receipted(again) => {
             let file = out.join(format!("{}.receipt", again.receipt.code()));
-            std::fs::write(&file, again.receipt.to_bytes())
-                .or_fail(Exit::Failed, format!("cannot write `{}`", file.display()))?;
+            std::fs::write(&file, again.receipt.to_bytes()).or_unwritable(&file)?;
             Ok(None)
         }
         Delivery::Refused { refusal, .. } => Ok(Some(refusal.message)),
@@ -288,8 +287,7 @@ pub(crate) fn open_with(
     let Some(folder) = packed else {
         return Ok((opened, leaves));
     };
-    let beside = bundle::read_folder(&folder)
-        .or_fail(Exit::Usage, format!("cannot read `{}`", folder.display()))?;
+    let beside = bundle::read_folder(&folder).or_unreadable(&folder)?;
     opened.bundle.files.extend(beside.files);
     for bundled in beside.manifests {
         let known = |other: &BundledManifest| other.note.bytes() == bundled.note.bytes();

@@ -2,6 +2,7 @@
 
 use std::error::Error;
 use std::fmt;
+use std::path::Path;
 
 use serde::Serialize;
 
@@ -69,9 +70,19 @@ impl Failure {
 }
 
 /// Turns an error into a [`Failure`] that says what the command could not do.
-pub(crate) trait OrFail<T> {
+pub(crate) trait OrFail<T>: Sized {
     /// The value, or a failure with the error as its cause.
     fn or_fail(self, exit: Exit, what: impl Into<String>) -> Outcome<T>;
+
+    /// The value, or the failure for a file or folder that cannot be read.
+    fn or_unreadable(self, path: &Path) -> Outcome<T> {
+        self.or_fail(Exit::Usage, format!("cannot read `{}`", path.display()))
+    }
+
+    /// The value, or the failure for a file or folder that cannot be written.
+    fn or_unwritable(self, path: &Path) -> Outcome<T> {
+        self.or_fail(Exit::Failed, format!("cannot write `{}`", path.display()))
+    }
 }
 
 impl<T, E: Error> OrFail<T> for Result<T, E> {

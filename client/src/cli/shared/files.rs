@@ -23,15 +23,13 @@ pub(crate) fn read(path: &Path) -> Outcome<Vec<u8>> {
     } else {
         std::fs::File::open(path).and_then(|file| file.take(LARGEST).read_to_end(&mut bytes))
     };
-    result
-        .map(|_| bytes)
-        .or_fail(Exit::Usage, format!("cannot read `{}`", path.display()))
+    result.map(|_| bytes).or_unreadable(path)
 }
 
 /// Reads a file that a person wrote as text; see [`text::decode`] for the encodings. Read signed or hashed files with
 /// [`read`] instead, because their bytes must not change.
 pub(crate) fn read_text(path: &Path) -> Outcome<String> {
-    text::decode(&read(path)?).or_fail(Exit::Usage, format!("cannot read `{}`", path.display()))
+    text::decode(&read(path)?).or_unreadable(path)
 }
 
 /// Reads a file whose grammar has lines, such as a roster. An error has the line number that an editor shows.
@@ -117,6 +115,14 @@ pub(crate) fn make_folder(path: &Path) -> Outcome<()> {
         .or_fail(Exit::Failed, format!("cannot create `{}`", path.display()))
 }
 
+/// Fails with this advice if the file exists.
+pub(crate) fn expect_absent(path: &Path, now: &str) -> Outcome<()> {
+    if path.exists() {
+        return Err(Failure::new(Exit::Usage, format!("`{}` exists", path.display())).now(now));
+    }
+    Ok(())
+}
+
 /// Writes a new file; fails if it exists.
 pub(crate) fn write_new(path: &Path, bytes: &[u8]) -> Outcome<()> {
     write(path, bytes, 0o666)
@@ -135,5 +141,5 @@ fn write(path: &Path, bytes: &[u8], mode: u32) -> Outcome<()> {
         .open(path);
     created
         .and_then(|mut file| file.write_all(bytes))
-        .or_fail(Exit::Failed, format!("cannot write `{}`", path.display()))
+        .or_unwritable(path)
 }

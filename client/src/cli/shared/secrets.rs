@@ -143,12 +143,9 @@ fn load(path: &Path) -> Outcome<KeyFile> {
 
 /// Reads another secret, such as a certificate authority's key or a voucher.
 pub(crate) fn read_text(path: &Path) -> Outcome<String> {
-    let unread = |error: &std::io::Error| {
-        Failure::new(Exit::Usage, format!("cannot read `{}`", path.display())).because(error)
-    };
-    let file = SecretFile::read(path).map_err(|error| unread(&error))?;
+    let file = SecretFile::read(path).or_unreadable(path)?;
     warn_of(path, file.exposed());
-    let text = file.text().map_err(|error| unread(&error))?;
+    let text = file.text().or_unreadable(path)?;
     Ok(text.to_owned())
 }
 
@@ -176,8 +173,7 @@ fn warn_of(path: &Path, exposed: Option<&Exposed>) {
 
 /// Writes a secret to a new file that only its owner can read, and syncs it to disk.
 pub(crate) fn write_new(path: &Path, text: &str) -> Outcome<()> {
-    keyfile::write_new(path, text)
-        .or_fail(Exit::Failed, format!("cannot write `{}`", path.display()))
+    keyfile::write_new(path, text).or_unwritable(path)
 }
 
 fn ask_and_open(output: Output, path: &Path, file: KeyFile) -> Outcome<SecretKey> {

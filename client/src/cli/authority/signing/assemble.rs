@@ -7,10 +7,11 @@ use note::b64;
 use receipt::{Fingerprint, Manifest};
 
 use super::version_files::Around;
-use super::{check_signed, folder_of, joined, names};
+use super::{check_signed, joined, names};
 use crate::bundle;
 use crate::cli::authority::manifest::{ReadManifest, manifest_of, read_manifest};
 use crate::cli::shared::{Exit, Facts, Failure, OrFail, Outcome, Output, files};
+use crate::disk::folder_of;
 
 /// Join separate signatures of a manifest; with enough of them, write the bundle.
 #[derive(Debug, Args)]
@@ -66,8 +67,7 @@ impl Assemble {
         }
         if let Some(folder) = self.out_bundle.as_ref().filter(|_| complete) {
             let whole = around.into_bundle()?;
-            bundle::write_folder(&whole, folder)
-                .or_fail(Exit::Failed, format!("cannot write `{}`", folder.display()))?;
+            bundle::write_folder(&whole, folder).or_unwritable(folder)?;
             output.say(&format!("the bundle is in {}", folder.display()));
         }
         Ok(Exit::Done)

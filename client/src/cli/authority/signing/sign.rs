@@ -8,10 +8,11 @@ use receipt::leaf::Role;
 use receipt::{ElectionKind, Fingerprint, Manifest};
 
 use super::version_files::Around;
-use super::{check_signed, folder_of, joined, names};
+use super::{check_signed, joined, names};
 use crate::cli::authority::facts_of;
 use crate::cli::authority::manifest::{ReadManifest, manifest_of, read_manifest};
 use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, Passphrases, files};
+use crate::disk::folder_of;
 
 /// Show a manifest and add one signature of the authority.
 #[derive(Debug, Args)]

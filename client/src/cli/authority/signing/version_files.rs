@@ -7,10 +7,10 @@ use merkle::Hash;
 use note::SignedNote;
 use receipt::{Bundle, BundledManifest, Election, Fingerprint, Leaf, Manifest};
 
-use super::folder_of;
 use crate::bundle;
 use crate::cli::authority::manifest::not_drafted;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome};
+use crate::disk::folder_of;
 use crate::election;
 
 /// The files that manifests name, and the versions before them.
@@ -29,8 +29,7 @@ impl Around {
             .map(|folder| (folder, false))
             .chain(bundles.map(|folder| (folder, true)))
         {
-            let read = bundle::read_folder(folder)
-                .or_fail(Exit::Usage, format!("cannot read `{}`", folder.display()))?;
+            let read = bundle::read_folder(folder).or_unreadable(folder)?;
             all.files.extend(read.files);
             if is_bundle {
                 all.manifests.extend(read.manifests);

@@ -290,6 +290,6 @@ fn replace(file: &Path, bytes: &[u8]) -> Outcome<()> {
         write_durably(&Directory::open(folder_of(file))?, name, bytes)
     };
     write()
-        .or_fail(Exit::Failed, format!("cannot write `{}`", file.display()))
+        .or_unwritable(file)
         .now("the old receipt is unchanged and still valid")
 }

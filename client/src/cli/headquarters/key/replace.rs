@@ -118,12 +118,11 @@ impl Replace {
             &self.made.print_card,
             &self.signers.options.sign_only,
         ];
-        let there = written.into_iter().flatten().find(|file| file.exists());
-        if let Some(file) = there {
-            return Err(
-                Failure::new(Exit::Usage, format!("`{}` exists", file.display()))
-                    .now("choose another file; keys and notes are never overwritten"),
-            );
+        for file in written.into_iter().flatten() {
+            files::expect_absent(
+                file,
+                "choose another file; keys and notes are never overwritten",
+            )?;
         }
         on_network(self.replace(output, place))
     }

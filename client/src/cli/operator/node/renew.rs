@@ -50,9 +50,7 @@ impl Node {
     fn read(etc: &Etc, id: &NodeId) -> Outcome<Self> {
         let folder = etc.path(id.as_str());
         let file = folder.join("node.toml");
-        let settings = files::read_text(&file)?
-            .parse()
-            .or_fail(Exit::Usage, format!("cannot read `{}`", file.display()))?;
+        let settings = files::read_text(&file)?.parse().or_unreadable(&file)?;
         Ok(Self { folder, settings })
     }
 

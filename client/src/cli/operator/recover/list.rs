@@ -13,7 +13,8 @@ use serde::Serialize;
 use crate::carried::as_written;
 use crate::cli::auditor::log;
 use crate::cli::shared::args::Trust;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, files};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
+use crate::disk::files_ending;
 use crate::log::folder::CHECKPOINT;
 
 /// Show the size of a copy of the log, and its known missing leaves.
@@ -300,7 +301,7 @@ fn waiting(paths: &[PathBuf], leaves: &[Vec<u8>]) -> Outcome<Vec<Missing>> {
 pub(super) fn waiting_notes(paths: &[PathBuf]) -> Outcome<Vec<(PathBuf, SignedNote)>> {
     let mut found = Vec::new();
     for path in paths.iter().filter(|path| path.is_dir()) {
-        for file in files_ending(path, "note")? {
+        for file in files_ending(path, "note").or_unreadable(path)? {
             let answered = ["receipt", "refused"]
                 .iter()
                 .any(|ending| file.with_extension(ending).is_file());
@@ -325,7 +326,7 @@ pub(super) fn handed_in(
     let mut receipts = BTreeMap::new();
     for path in paths {
         let listed = if path.is_dir() {
-            files_ending(path, "receipt")?
+            files_ending(path, "receipt").or_unreadable(path)?
         } else {
             vec![path.clone()]
         };
@@ -346,21 +347,6 @@ pub(super) fn handed_in(
         }
     }
     Ok(receipts)
-}
-
-fn files_ending(folder: &Path, ending: &str) -> Outcome<Vec<PathBuf>> {
-    let unreadable = |error: std::io::Error| {
-        Failure::new(Exit::Usage, format!("cannot read `{}`", folder.display())).because(&error)
-    };
-    let mut found = Vec::new();
-    for entry in std::fs::read_dir(folder).map_err(unreadable)? {
-        let file = entry.map_err(unreadable)?.path();
-        if file.extension().is_some_and(|found| found == ending) {
-            found.push(file);
-        }
-    }
-    found.sort();
-    Ok(found)
 }
 
 /// Checks that every receipt within the copy is for the leaf that the copy has there.

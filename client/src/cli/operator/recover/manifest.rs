@@ -165,8 +165,7 @@ impl Manifest {
             whole.files.insert(sha256(&bytes), bytes);
         }
         let folder = self.out.join("bundle");
-        bundle::write_folder(&whole, &folder)
-            .or_fail(Exit::Failed, format!("cannot write `{}`", folder.display()))?;
+        bundle::write_folder(&whole, &folder).or_unwritable(&folder)?;
         let (authority, now) = (authority(development)?, SystemClock::start().unix());
         let desk = Desk {
             election: opened.election.id(),

@@ -13,7 +13,7 @@ use serde_json::json;
 
 use super::list::handed_in;
 use crate::cli::shared::args::Trust;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, files, trust};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, trust};
 use crate::log::archive::Archive;
 use crate::log::folder::{CHECKPOINT, Folder};
 use crate::log::hashes::Hashes;
@@ -69,14 +69,10 @@ impl Rebuild {
                     ),
             );
         };
-        let write = |error: &dyn std::error::Error| {
-            let what = format!("cannot write `{}`", self.out.display());
-            Failure::new(Exit::Failed, what).because(error)
-        };
-        write_log(&self.out, &together, &tree, &signed).map_err(|error| write(&error))?;
-        let archive = Archive::open(Folder::at(&self.out)).map_err(|error| write(&error))?;
+        write_log(&self.out, &together, &tree, &signed).or_unwritable(&self.out)?;
+        let archive = Archive::open(Folder::at(&self.out)).or_unwritable(&self.out)?;
         let bundle = archive.write_bundle(&opened.bundle, &opened.election);
-        bundle.map_err(|error| write(&error))?;
+        bundle.or_unwritable(&self.out)?;
         let (folder, size) = (self.out.display().to_string(), tree.size().get());
         let checkpoint = signed.checkpoint();
         let (origin, root) = (&checkpoint.origin, checkpoint.root.to_hex());
