@@ -101,10 +101,9 @@ impl Import {
         }
         let (keys, bundle) = self.keys(&places, &rules)?;
         let time = time_of(&bundle);
-        let mut desk =
-            Desk::open(&keys, &bundle, self.seed, time).map_err(|error| ended(&error))?;
+        let mut desk = Desk::open(&keys, &bundle, self.seed, time)?;
         let played = self.play(output, &mut desk, &series, &places, &rules);
-        let (releases, reported, generated) = played.map_err(|error| ended(&error))?;
+        let (releases, reported, generated) = played?;
         let notes = desk.notes().split_at_checked(reported);
         let (reports, acts) = notes.unwrap_or_default();
         let sent = match &self.election {
@@ -220,7 +219,7 @@ impl Import {
         let state = fetch::recompute(&opened.bundle, &entries)
             .or_fail(Exit::Invalid, "the cluster's log is not valid")?;
         let there = ledger::View::new(&state).results(caucus::Basis::Reported);
-        let here = desk.results().map_err(|error| ended(&error))?;
+        let here = desk.results()?;
         Ok(Sent {
             receipts: desk.notes().len(),
             is_equal: there.is_ok_and(|there| there == here),
@@ -254,8 +253,10 @@ fn time_of(bundle: &Bundle) -> UnixSeconds {
         .unwrap_or(UnixSeconds::new(EVENING))
 }
 
-fn ended(error: &replay::Error) -> Failure {
-    Failure::new(Exit::Failed, "the replay failed").because(error)
+impl From<replay::Error> for Failure {
+    fn from(error: replay::Error) -> Failure {
+        Failure::new(Exit::Failed, "the replay failed").because(&error)
+    }
 }
 
 impl Replayed {

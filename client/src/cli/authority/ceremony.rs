@@ -8,7 +8,7 @@ use clap::Args;
 use note::b64;
 use receipt::Fingerprint;
 
-use super::manifest::{not_drafted, read_version};
+use super::manifest::read_version;
 use super::plan::{self, Grammar};
 use crate::cli::shared::{
     Exit, Facts, Failure, Outcome, Output, Trust, files, names, trust, wrong_file,
@@ -89,8 +89,7 @@ pub(super) fn first(output: Output, file: &Path, out: &Path) -> Outcome {
     };
     let parts = plan::read(output, file, grammar)?;
     let now = SystemClock::start().unix();
-    let draft = election::draft(&parts, None, SystemRandom.id(), now)
-        .map_err(|error| not_drafted(&error))?;
+    let draft = election::draft(&parts, None, SystemRandom.id(), now)?;
     plan::warn_of_log_keys(&draft.content);
     write(output, &draft, out, Vec::new())
 }
@@ -109,8 +108,7 @@ impl Next {
             hash: *before.hash(),
         };
         let now = SystemClock::start().unix();
-        let draft = election::draft(&parts, Some(before), SystemRandom.id(), now)
-            .map_err(|error| not_drafted(&error))?;
+        let draft = election::draft(&parts, Some(before), SystemRandom.id(), now)?;
         let differences = election::differences(before.manifest, &draft.content);
         if differences.is_empty() {
             return Err(Failure::new(
@@ -134,9 +132,9 @@ impl Chairs {
             )
             .now("give another folder; keys are never overwritten"));
         }
-        let units = election::make_units(&self.election, &roster, self.vouchers, &mut SystemRandom)
-            .map_err(|error| not_drafted(&error))?;
-        let roll = election::make_roll(&units).map_err(|error| not_drafted(&error))?;
+        let units =
+            election::make_units(&self.election, &roster, self.vouchers, &mut SystemRandom)?;
+        let roll = election::make_roll(&units)?;
         election::write_chairs(&units, &self.out).map_err(|error| not_written(&error))?;
         files::write_new(&roll_file, roll.to_string().as_bytes())?;
         let facts = Facts::default()
@@ -165,8 +163,7 @@ impl Successors {
             hash,
         };
         let now = SystemClock::start().unix();
-        let all = election::successors(before, self.deep, &mut SystemRandom, now)
-            .map_err(|error| not_drafted(&error))?;
+        let all = election::successors(before, self.deep, &mut SystemRandom, now)?;
         let folder = self.folder.join("successors");
         let mut versions = Vec::new();
         for successor in &all {

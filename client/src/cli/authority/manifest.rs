@@ -70,6 +70,8 @@ pub(super) fn read_version(folder: &Path) -> Outcome<(Manifest, Hash)> {
 }
 
 /// The failure when a plan, a roster or a version's files do not make a valid manifest.
-pub(super) fn not_drafted(error: &election::Error) -> Failure {
-    Failure::new(Exit::Usage, "cannot write a manifest from these files").because(error)
+impl From<election::Error> for Failure {
+    fn from(error: election::Error) -> Failure {
+        Failure::new(Exit::Usage, "cannot write a manifest from these files").because(&error)
+    }
 }

@@ -94,8 +94,7 @@ impl Promote {
         };
         let names = election::names_of(latest.manifest());
         let now = SystemClock::start().unix();
-        let made = election::make_for(plan, &names, &mut SystemRandom, now)
-            .map_err(|error| super::manifest::not_drafted(&error))?;
+        let made = election::make_for(plan, &names, &mut SystemRandom, now)?;
         let shared = election::carried_over(rehearsal.versions(), &made);
         if !shared.is_empty() {
             let refused = Failure::new(
@@ -103,7 +102,7 @@ impl Promote {
                 "the live election would share names or keys with the rehearsal; nothing was written",
             )
             .now("give other names with --election and --origin");
-            return Err(shared.into_iter().fold(refused, Failure::why));
+            return Err(refused.why_each(shared));
         }
         let written = election::write(&made, &self.out, now)
             .or_fail(Exit::Failed, "the election was not written")

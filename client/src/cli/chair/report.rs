@@ -245,11 +245,8 @@ impl Desk {
                 Exit::Usage,
                 "the sheet contradicts the rules; nothing was sent",
             );
-            return Err(findings
-                .iter()
-                .fold(failure, |failure, finding| {
-                    failure.why(remarks::finding_line(finding))
-                })
+            return Err(failure
+                .why_each(findings.iter().map(remarks::finding_line))
                 .now("correct the sheet; if the paper has the same figures, send it with --yes"));
         }
         // For operators the whole leaf has been shown already, and a dry run ends with it.

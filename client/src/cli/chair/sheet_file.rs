@@ -51,8 +51,5 @@ pub(crate) fn unreadable(file: &Path, error: &BadSheet) -> Failure {
 
 /// The failure for a sheet with invalid cells; it lists all of them.
 pub(crate) fn problems(problems: &[Problem]) -> Failure {
-    let failure = Failure::new(Exit::Usage, "this sheet cannot be sent as it is");
-    problems
-        .iter()
-        .fold(failure, |failure, problem| failure.why(problem.to_string()))
+    Failure::new(Exit::Usage, "this sheet cannot be sent as it is").why_each(problems)
 }

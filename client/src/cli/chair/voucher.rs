@@ -65,13 +65,9 @@ impl Voucher {
 /// Asks until the code is valid. The typed code is visible, because it must be compared with the chair's, and it can be
 /// used only once.
 fn ask() -> Outcome<VoucherCode> {
-    let stopped = |error: &dyn std::error::Error| {
-        Failure::new(Exit::Interrupted, "no answer to the question").because(error)
-    };
     let typed = dialoguer::Input::<String>::new()
         .with_prompt("the voucher that the chair reads out")
         .validate_with(|typed: &String| VoucherCode::parse(typed.trim()).map(drop))
-        .interact_text()
-        .map_err(|error| stopped(&error))?;
-    VoucherCode::parse(typed.trim()).map_err(|error| stopped(&error))
+        .interact_text()?;
+    VoucherCode::parse(typed.trim()).or_fail(Exit::Interrupted, "no answer to the question")
 }

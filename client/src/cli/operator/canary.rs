@@ -182,8 +182,7 @@ fn receipt_of(delivery: Delivery<Receipt>) -> Outcome<Receipt> {
         }
         Delivery::NotYet(known) => {
             let failure = Failure::new(Exit::NoAnswer, "no receipt came in time");
-            let troubles = known.troubles.values();
-            Err(troubles.fold(failure, |failure, trouble| failure.why(trouble.to_string())))
+            Err(failure.why_each(known.troubles.values()))
         }
     }
 }

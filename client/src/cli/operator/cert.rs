@@ -78,8 +78,7 @@ impl Verb {
 
 impl Init {
     fn run(self, output: Output) -> Outcome {
-        let authority = Authority::new(&self.election, SystemClock::start().unix())
-            .map_err(|error| cannot_make(&error))?;
+        let authority = Authority::new(&self.election, SystemClock::start().unix())?;
         output.files(&write(&self.folder, &[("ca", authority.pair())])?)
     }
 }
@@ -90,19 +89,15 @@ impl Issue {
             certificate: files::read_text(&self.ca.join("ca.crt"))?,
             key: secrets::read_text(&self.ca.join("ca.key"))?,
         };
-        let authority = Authority::open(pair).map_err(|error| cannot_make(&error))?;
+        let authority = Authority::open(pair)?;
         let node = NodeName {
             election: &self.election,
             id: &self.id,
             ordinal: self.ordinal,
         };
         let now = SystemClock::start().unix();
-        let api = authority
-            .api(&node, &self.hosts, now)
-            .map_err(|error| cannot_make(&error))?;
-        let peer = authority
-            .peer(&node, now)
-            .map_err(|error| cannot_make(&error))?;
+        let api = authority.api(&node, &self.hosts, now)?;
+        let peer = authority.peer(&node, now)?;
         let written = write(&self.folder, &[("api", &api), ("peer", &peer)])?;
         if let Ok(about) = certificate::describe(&api.certificate) {
             output.say(&format!("valid until {}", about.not_after));
@@ -161,6 +156,8 @@ fn write(folder: &Path, pairs: &[(&str, &Pair)]) -> Outcome<Vec<String>> {
     Ok(written)
 }
 
-fn cannot_make(error: &certificate::Error) -> Failure {
-    Failure::new(Exit::Failed, "cannot make the certificate").because(error)
+impl From<certificate::Error> for Failure {
+    fn from(error: certificate::Error) -> Failure {
+        Failure::new(Exit::Failed, "cannot make the certificate").because(&error)
+    }
 }

@@ -2,8 +2,11 @@
 
 use std::process::ExitCode;
 
+use serde::Serialize;
+
 /// How a command ended.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
+#[serde(into = "u8")]
 pub(crate) enum Exit {
     /// Done.
     #[default]
@@ -33,10 +36,11 @@ impl Exit {
     pub(crate) const fn unless(self, well: bool) -> Exit {
         if well { Exit::Done } else { self }
     }
+}
 
-    /// The code as a number.
-    pub(crate) const fn code(self) -> u8 {
-        match self {
+impl From<Exit> for u8 {
+    fn from(exit: Exit) -> u8 {
+        match exit {
             Exit::Done => 0,
             Exit::Failed => 1,
             Exit::Usage => 2,
@@ -53,6 +57,6 @@ impl Exit {
 
 impl From<Exit> for ExitCode {
     fn from(exit: Exit) -> ExitCode {
-        ExitCode::from(exit.code())
+        ExitCode::from(u8::from(exit))
     }
 }

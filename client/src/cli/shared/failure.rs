@@ -8,17 +8,19 @@ use serde::Serialize;
 
 use super::{Exit, causes};
 
-/// The error of a command.
-#[derive(Debug, Clone, PartialEq, Eq)]
+/// The error of a command. With `--json` it is printed with these fields, in this order.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub(crate) struct Failure {
-    /// The exit code.
-    pub(crate) exit: Exit,
     /// What failed, in one line.
+    #[serde(rename = "error")]
     pub(crate) what: String,
     /// The causes, one in each line.
     pub(crate) why: Vec<String>,
     /// What to do next.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) now: Option<String>,
+    /// The exit code.
+    pub(crate) exit: Exit,
 }
 
 /// The result of a command.
@@ -50,6 +52,14 @@ impl Failure {
     #[must_use]
     pub(crate) fn why(mut self, why: impl Into<String>) -> Failure {
         self.why.push(why.into());
+        self
+    }
+
+    /// Adds several causes.
+    #[must_use]
+    pub(crate) fn why_each(mut self, causes: impl IntoIterator<Item = impl ToString>) -> Failure {
+        self.why
+            .extend(causes.into_iter().map(|cause| cause.to_string()));
         self
     }
 
@@ -104,6 +114,13 @@ impl<T> Advise for Outcome<T> {
     }
 }
 
+/// A question at the terminal got no answer.
+impl From<dialoguer::Error> for Failure {
+    fn from(error: dialoguer::Error) -> Failure {
+        Failure::new(Exit::Interrupted, "no answer to the question").because(&error)
+    }
+}
+
 impl fmt::Display for Failure {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "error: {}", self.what)?;
@@ -114,26 +131,5 @@ impl fmt::Display for Failure {
             write!(formatter, "\n  now: {}", now.replace('\n', "\n       "))?;
         }
         Ok(())
-    }
-}
-
-/// A failure as JSON.
-#[derive(Debug, Serialize)]
-pub(crate) struct FailureJson<'a> {
-    error: &'a str,
-    why: &'a [String],
-    #[serde(skip_serializing_if = "Option::is_none")]
-    now: Option<&'a str>,
-    exit: u8,
-}
-
-impl<'a> From<&'a Failure> for FailureJson<'a> {
-    fn from(failure: &'a Failure) -> FailureJson<'a> {
-        FailureJson {
-            error: &failure.what,
-            why: &failure.why,
-            now: failure.now.as_deref(),
-            exit: failure.exit.code(),
-        }
     }
 }

@@ -136,8 +136,7 @@ fn ask(show: bool) -> Outcome<String> {
                 .with_prompt(prompt)
                 .validate_with(fits)
                 .interact()
-        };
-        let typed = typed.map_err(|error| stopped(&error))?;
+        }?;
         if is_scanned(&typed) {
             return Ok(typed);
         }
@@ -155,11 +154,6 @@ fn ask_id() -> Outcome<KeyId> {
                 .map(|_| ())
                 .ok_or("a key id is 8 of 0-9 and a-f")
         })
-        .interact_text()
-        .map_err(|error| stopped(&error))?;
+        .interact_text()?;
     KeyId::parse(text.trim()).ok_or_else(|| Failure::new(Exit::Usage, "this is not a key id"))
-}
-
-fn stopped(error: &dialoguer::Error) -> Failure {
-    Failure::new(Exit::Interrupted, "no answer to the question").because(error)
 }

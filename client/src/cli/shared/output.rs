@@ -9,7 +9,6 @@ use printable::journal::{self, Priority};
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use super::failure::FailureJson;
 use super::{Exit, Facts, Failure, OrFail, Outcome};
 
 /// Prints a command's results and messages.
@@ -70,7 +69,7 @@ impl Output {
     /// Prints the error of a command.
     pub(crate) fn failure(self, failure: &Failure) {
         if self.json {
-            let _ = self.result("tally.error/v1", &FailureJson::from(failure), String::new);
+            let _ = self.result("tally.error/v1", failure, String::new);
         } else {
             complain(Priority::Error, &failure.to_string());
         }
@@ -86,12 +85,11 @@ impl Output {
         if !self.can_ask() {
             return Ok(false);
         }
-        dialoguer::Confirm::new()
+        let answer = dialoguer::Confirm::new()
             .with_prompt(printable::text(question))
             .default(false)
-            .interact_opt()
-            .or_fail(Exit::Interrupted, "no answer to the question")
-            .map(|answer| answer.unwrap_or(false))
+            .interact_opt()?;
+        Ok(answer.unwrap_or(false))
     }
 }
 

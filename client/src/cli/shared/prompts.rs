@@ -8,7 +8,7 @@ use caucus::{
 };
 use dialoguer::{Input, Select};
 
-use super::{Exit, Failure, Outcome, Output, remarks};
+use super::{Exit, Failure, OrFail, Outcome, Output, remarks};
 use crate::attested::{AttestedRow, AttestedSheet, Cell, Dash};
 use crate::typed::whole_number;
 
@@ -271,7 +271,7 @@ impl Questions for Terminal {
         if let Some(before) = before {
             input = input.default(before.to_string());
         }
-        let text = input.interact_text().map_err(|error| stopped(&error))?;
+        let text = input.interact_text().or_fail(Exit::Interrupted, STOPPED)?;
         whole_number(&text).map_err(|why| Failure::new(Exit::Usage, why))
     }
 
@@ -283,7 +283,7 @@ impl Questions for Terminal {
                 None => Err("a number, or - where it cannot be read"),
             })
             .interact_text()
-            .map_err(|error| stopped(&error))?;
+            .or_fail(Exit::Interrupted, STOPPED)?;
         Ok(Cell::parse(&text).unwrap_or(Cell::Unreadable(Dash::Dash)))
     }
 
@@ -292,7 +292,7 @@ impl Questions for Terminal {
             .with_prompt(question)
             .items(choices)
             .interact()
-            .map_err(|error| stopped(&error))
+            .or_fail(Exit::Interrupted, STOPPED)
     }
 
     fn say(&mut self, text: &str) {
@@ -300,9 +300,8 @@ impl Questions for Terminal {
     }
 }
 
-fn stopped(error: &dialoguer::Error) -> Failure {
-    Failure::new(Exit::Interrupted, "stopped at a question; nothing was sent").because(error)
-}
+/// What the command says if a question gets no answer.
+const STOPPED: &str = "stopped at a question; nothing was sent";
 
 #[cfg(test)]
 mod tests;

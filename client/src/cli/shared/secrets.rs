@@ -68,7 +68,7 @@ impl Passphrases {
             .with_prompt("passphrase of the node's keys")
             .interact()
             .map(|typed| format!("{typed}\n"))
-            .map_err(|error| no_answer(&error))
+            .map_err(Failure::from)
     }
 
     /// Opens a person's key.
@@ -108,8 +108,7 @@ impl Passphrases {
                 let typed = dialoguer::Password::new()
                     .with_prompt("passphrase")
                     .with_confirmation("once more", "the passphrases differ")
-                    .interact()
-                    .map_err(|error| no_answer(&error))?;
+                    .interact()?;
                 Passphrase::parse(&typed).or_fail(Exit::Usage, "this passphrase cannot be used")
             }
             [] => Err(Failure::new(Exit::Usage, "no passphrase to encrypt with")
@@ -182,8 +181,7 @@ fn ask_and_open(output: Output, path: &Path, file: KeyFile) -> Outcome<SecretKey
     }
     let typed = dialoguer::Password::new()
         .with_prompt(format!("passphrase of {}", file.verifier().name()))
-        .interact()
-        .map_err(|error| no_answer(&error))?;
+        .interact()?;
     let passphrase = Passphrase::parse(&typed).map_err(|error| failure(path, &error))?;
     file.open(Some(&passphrase))
         .map_err(|error| failure(path, &error))
@@ -224,8 +222,4 @@ pub(crate) fn failure(path: &Path, error: &keyfile::Error) -> Failure {
                 .now("a key is one line that begins with PRIVATE+KEY+, or a file that `tally key` encrypted")
         }
     }
-}
-
-fn no_answer(error: &dialoguer::Error) -> Failure {
-    Failure::new(Exit::Interrupted, "no answer to the question").because(error)
 }

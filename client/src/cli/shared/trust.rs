@@ -197,13 +197,10 @@ pub(crate) fn no_answer(doing: &str, error: &connection::Error) -> Failure {
             "check the addresses (TALLY_NODES), the certificate (TALLY_CA) and the network",
         )
     };
-    troubles
+    let causes = troubles
         .iter()
-        .fold(
-            Failure::new(Exit::NoAnswer, what),
-            |failure, (address, trouble)| failure.why(format!("{address}: {trouble}")),
-        )
-        .now(now)
+        .map(|(address, trouble)| format!("{address}: {trouble}"));
+    Failure::new(Exit::NoAnswer, what).why_each(causes).now(now)
 }
 
 /// The failure for a receipt that is not valid.

@@ -5,7 +5,7 @@ use clap::ValueEnum;
 use clap::builder::PossibleValue;
 use dialoguer::{Input, Select};
 
-use crate::cli::shared::{Exit, Failure, Outcome, Output, args};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, args};
 use crate::election::import::{List, Night, SumLine};
 
 /// The number of left-out lines that are listed one by one.
@@ -34,7 +34,7 @@ pub(super) fn night(output: Output) -> Outcome<Night> {
         .items(&choices)
         .default(0)
         .interact()
-        .map_err(|error| stopped(&error))?;
+        .or_fail(Exit::Interrupted, STOPPED)?;
     let night = Night::ALL.get(place).copied();
     night.ok_or_else(|| Failure::new(Exit::Usage, "no kind of night was chosen"))
 }
@@ -50,7 +50,7 @@ pub(super) fn candidates(output: Output) -> Outcome<Vec<String>> {
             ))
             .allow_empty(true)
             .interact_text()
-            .map_err(|error| stopped(&error))?;
+            .or_fail(Exit::Interrupted, STOPPED)?;
         if name.trim().is_empty() {
             break;
         }
@@ -72,7 +72,7 @@ pub(super) fn telephone(output: Output) -> Outcome<Option<Telephone>> {
             number => args::telephone(number).map(drop),
         })
         .interact_text()
-        .map_err(|error| stopped(&error))?;
+        .or_fail(Exit::Interrupted, STOPPED)?;
     Ok(Telephone::parse(number.trim()))
 }
 
@@ -124,10 +124,5 @@ fn sum(line: &SumLine) -> String {
     format!("line {} ({})", line.line, says.trim())
 }
 
-fn stopped(error: &dialoguer::Error) -> Failure {
-    Failure::new(
-        Exit::Interrupted,
-        "stopped at a question; nothing was written",
-    )
-    .because(error)
-}
+/// What the command says if a question gets no answer.
+const STOPPED: &str = "stopped at a question; nothing was written";

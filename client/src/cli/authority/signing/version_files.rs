@@ -8,8 +8,7 @@ use note::SignedNote;
 use receipt::{Bundle, BundledManifest, Election, Fingerprint, Leaf, Manifest};
 
 use crate::bundle;
-use crate::cli::authority::manifest::not_drafted;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome};
+use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome};
 use crate::disk::folder_of;
 use crate::election;
 
@@ -70,9 +69,9 @@ impl Around {
 
     /// Checks that every file that a manifest names is here and has the named hash.
     pub(super) fn check_files(&self, manifest: &Manifest) -> Outcome<()> {
-        election::check_files(manifest, &self.bundle.files).map_err(|error| {
-            not_drafted(&error).now("copy the manifest together with its files, unchanged")
-        })
+        election::check_files(manifest, &self.bundle.files)
+            .map_err(Failure::from)
+            .now("copy the manifest together with its files, unchanged")
     }
 
     /// Adds a version, and removes any partly signed copy of it.

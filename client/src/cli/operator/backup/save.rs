@@ -102,15 +102,15 @@ async fn furthest_first(sources: Vec<Source>, election: &Election) -> Vec<Source
 }
 
 fn failure(error: &WriteError) -> Failure {
-    let exit = match error {
-        WriteError::Exists(_) => Exit::Usage,
-        WriteError::Disk(_) | WriteError::Foreign(_) | WriteError::ReadBack(_) => Exit::Failed,
-    };
-    let now = match error {
-        WriteError::Exists(_) => "backups are never overwritten: give another name",
-        WriteError::Disk(_) | WriteError::Foreign(_) | WriteError::ReadBack(_) => {
-            "no backup was written; try again, on another disk if this one fails"
-        }
+    let (exit, now) = match error {
+        WriteError::Exists(_) => (
+            Exit::Usage,
+            "backups are never overwritten: give another name",
+        ),
+        WriteError::Disk(_) | WriteError::Foreign(_) | WriteError::ReadBack(_) => (
+            Exit::Failed,
+            "no backup was written; try again, on another disk if this one fails",
+        ),
     };
     Failure::new(exit, "the backup was not saved")
         .because(error)

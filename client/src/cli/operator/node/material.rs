@@ -58,7 +58,7 @@ impl Problems {
             Exit::Usage,
             format!("cannot set up {id}; nothing was written"),
         );
-        Err(self.0.drain(..).fold(failure, Failure::why))
+        Err(failure.why_each(self.0.drain(..)))
     }
 }
 
