@@ -55,10 +55,10 @@ struct Args {
     #[arg(long, value_name = "FILE")]
     ca: Option<PathBuf>,
     /// The election's fingerprint as published.
-    #[arg(long, value_name = "CODE", value_parser = fingerprint, required_unless_present = "make_key")]
+    #[arg(long, value_name = "CODE", value_parser = Fingerprint::parse, required_unless_present = "make_key")]
     fingerprint: Option<Fingerprint>,
     /// Make the key for a log of this name, print its public half, and end.
-    #[arg(long, value_name = "ORIGIN", value_parser = origin, conflicts_with_all = ["bundle", "node", "listen"])]
+    #[arg(long, value_name = "ORIGIN", value_parser = Origin::parse_election, conflicts_with_all = ["bundle", "node", "listen"])]
     make_key: Option<Origin>,
     /// Folder with the witness's key and memory.
     #[arg(long, value_name = "DIR")]
@@ -67,20 +67,8 @@ struct Args {
     #[arg(long, value_name = "IP:PORT", required_unless_present = "make_key")]
     listen: Option<SocketAddr>,
     /// Name of the key; used on the first start only.
-    #[arg(long, value_name = "NAME", default_value = "witness", value_parser = key_name)]
+    #[arg(long, value_name = "NAME", default_value = "witness", value_parser = KeyName::parse)]
     name: KeyName,
-}
-
-fn fingerprint(text: &str) -> Result<Fingerprint, String> {
-    Fingerprint::parse(text).map_err(|error| error.to_string())
-}
-
-fn origin(text: &str) -> Result<Origin, String> {
-    Origin::parse_election(text).map_err(|error| error.to_string())
-}
-
-fn key_name(text: &str) -> Result<KeyName, String> {
-    KeyName::parse(text).map_err(|error| error.to_string())
 }
 
 /// Why a witness does not run.

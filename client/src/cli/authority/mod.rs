@@ -156,7 +156,7 @@ pub(crate) struct Bundle {
     #[arg(long, value_name = "DIR")]
     from: Option<PathBuf>,
     /// The election's fingerprint as published.
-    #[arg(long, env = "TALLY_FINGERPRINT", value_name = "CODE", value_parser = super::shared::args::fingerprint, hide_env_values = true)]
+    #[arg(long, env = "TALLY_FINGERPRINT", value_name = "CODE", value_parser = Fingerprint::parse, hide_env_values = true)]
     fingerprint: Fingerprint,
     #[command(flatten)]
     network: Network,

@@ -46,7 +46,7 @@ Example:
       --card-file mailbox.card")]
 pub(crate) struct Mail {
     /// The mailbox as `imaps://user@host/FOLDER`; without a folder, the inbox.
-    #[arg(value_name = "MAILBOX", value_parser = address)]
+    #[arg(value_name = "MAILBOX", value_parser = Address::parse)]
     mailbox: Address,
     /// A file with the password in its first line, or with the data to request access tokens.
     #[arg(long, value_name = "FILE")]
@@ -175,8 +175,4 @@ fn tls() -> Outcome<rustls::ClientConfig> {
         .map_err(failed)?;
     let trusting = builder.with_platform_verifier().map_err(failed)?;
     Ok(trusting.with_no_client_auth())
-}
-
-fn address(text: &str) -> Result<Address, String> {
-    Address::parse(text).map_err(|error| error.to_string())
 }

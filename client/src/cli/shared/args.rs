@@ -71,7 +71,7 @@ pub(crate) struct Trust {
     #[arg(long, env = "TALLY_BUNDLE", value_name = "DIR", hide_env_values = true)]
     pub(crate) bundle: Option<PathBuf>,
     /// The election's fingerprint as published: 34 letters and digits, or the whole hash.
-    #[arg(long, env = "TALLY_FINGERPRINT", value_name = "CODE", value_parser = fingerprint, hide_env_values = true)]
+    #[arg(long, env = "TALLY_FINGERPRINT", value_name = "CODE", value_parser = Fingerprint::parse, hide_env_values = true)]
     pub(crate) fingerprint: Option<Fingerprint>,
 }
 
@@ -131,11 +131,6 @@ impl Kept {
             )
             .now("nothing was sent; give another folder with --outbox DIR")
     }
-}
-
-/// Parses a fingerprint as people type it.
-pub(crate) fn fingerprint(text: &str) -> Result<Fingerprint, String> {
-    Fingerprint::parse(text).map_err(|error| error.to_string())
 }
 
 /// How long to retry.

@@ -41,10 +41,10 @@ pub(crate) struct Monitor {
     #[arg(long, value_name = "URL")]
     witness: Vec<String>,
     /// Report only new leaves of this unit. Repeat it for each.
-    #[arg(long, value_name = "UNIT", value_parser = unit)]
+    #[arg(long, value_name = "UNIT", value_parser = UnitId::parse)]
     unit: Vec<UnitId>,
     /// Report only new leaves of this county's precincts. Repeat it for each.
-    #[arg(long, value_name = "COUNTY", value_parser = county)]
+    #[arg(long, value_name = "COUNTY", value_parser = CountyId::parse)]
     county: Vec<CountyId>,
     /// Ask every source once, then stop.
     #[arg(long)]
@@ -189,12 +189,4 @@ fn failed(error: MonitorError) -> Failure {
         MonitorError::File(error) => damaged(&error),
         MonitorError::Disk(_) => Failure::new(Exit::Failed, "cannot continue").because(&error),
     }
-}
-
-fn unit(text: &str) -> Result<UnitId, String> {
-    UnitId::parse(text).map_err(|error| error.to_string())
-}
-
-fn county(text: &str) -> Result<CountyId, String> {
-    CountyId::parse(text).map_err(|error| error.to_string())
 }

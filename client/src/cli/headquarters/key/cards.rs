@@ -75,7 +75,7 @@ Examples:
   zbarimg -q --raw card.jpg | tally key from-card --out P-0001.key")]
 pub(crate) struct FromCard {
     /// The key's name, as printed on the card. A scanned code includes it.
-    #[arg(long, value_name = "NAME", value_parser = key_name)]
+    #[arg(long, value_name = "NAME", value_parser = KeyName::parse)]
     name: Option<KeyName>,
     /// The key's id, as printed on the card. A scanned code includes it.
     #[arg(long, value_name = "ID", value_parser = key_id)]
@@ -189,10 +189,6 @@ impl FromCard {
         }
         Ok(SignerKey::from_seed(name, seed))
     }
-}
-
-fn key_name(text: &str) -> Result<KeyName, String> {
-    KeyName::parse(text).map_err(|error| error.to_string())
 }
 
 pub(crate) fn web_address(text: &str) -> Result<String, &'static str> {
