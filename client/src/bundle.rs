@@ -127,11 +127,7 @@ pub enum FetchError {
 /// When the election closes, according to the first node that answers. This is not verified: use it for
 /// advice only.
 pub(crate) async fn closes(connections: &Connections) -> Option<UnixSeconds> {
-    let answer = connections.any(|channel| async move {
-        connection::election_client(channel)
-            .get_bundle(v1::GetBundleRequest {})
-            .await
-    });
+    let answer = connections.any(connection::get_bundle);
     let bundle = from_wire(answer.await.ok()?)?;
     let versions = manifests(&bundle).into_iter();
     versions.map(|(_, manifest)| manifest.closes).max()
@@ -179,12 +175,7 @@ async fn fetch_that(
 ) -> Result<(Bundle, Election), FetchError> {
     let mut best: Option<(Bundle, Election)> = None;
     let mut refused = None;
-    let ask = |channel| async move {
-        connection::election_client(channel)
-            .get_bundle(v1::GetBundleRequest {})
-            .await
-    };
-    let found = connections.any_that(ask, |wire| match open(wire, fingerprint) {
+    let judge = |wire| match open(wire, fingerprint) {
         Ok(found) if is_enough(&found.1) => Ok(found),
         Ok(found) => {
             let versions = found.1.versions().len();
@@ -201,8 +192,8 @@ async fn fetch_that(
             refused.get_or_insert(error);
             Err(Trouble::Misbehaved(what))
         }
-    });
-    let found = found.await;
+    };
+    let found = connections.any_that(connection::get_bundle, judge).await;
     match (found.map_or_else(|error| best.ok_or(error), Ok), refused) {
         (Ok((bundle, election)), _) => Ok(shown(connections, bundle, election).await),
         (Err(_), Some(refused)) => Err(refused),
@@ -255,13 +246,10 @@ async fn receipts_of(connections: &Connections, text: Hash) -> Vec<(LeafIndex, V
         )),
         level: v1::Level::Receipt.into(),
     };
-    let answers = connections.all(RECEIPT, |channel| {
-        let request = request.clone();
-        async move {
-            v1::receipts_client::ReceiptsClient::new(channel)
-                .get_receipt(request)
-                .await
-        }
+    let answers = connections.all(RECEIPT, |channel| async {
+        v1::receipts_client::ReceiptsClient::new(channel)
+            .get_receipt(request.clone())
+            .await
     });
     let receipt = |answer: v1::GetReceiptResponse| match answer.result {
         Some(v1::get_receipt_response::Result::Receipt(bytes)) => {

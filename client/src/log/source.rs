@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use merkle::{EntryBundle, Hash, sha256};
 use note::SignedNote;
-use proto::v1;
 use receipt::{Bundle, BundledManifest, Election, Leaf, UnverifiedReceipt};
 use serde::Deserialize;
 
@@ -106,13 +105,7 @@ impl Source {
     pub async fn bundle(&self) -> Result<Bundle, Trouble> {
         match self {
             Self::Node { connections, node } => {
-                let wire = connections
-                    .one(*node, PAGE, |channel| async move {
-                        connection::election_client(channel)
-                            .get_bundle(v1::GetBundleRequest {})
-                            .await
-                    })
-                    .await?;
+                let wire = connections.one(*node, PAGE, connection::get_bundle).await?;
                 bundle::from_wire(wire).ok_or_else(|| {
                     Trouble::Misbehaved("a manifest that is not a signed note".to_owned())
                 })

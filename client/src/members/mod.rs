@@ -145,6 +145,5 @@ fn troubles(troubles: &[(NodeAddress, Trouble)]) -> String {
     if troubles.is_empty() {
         return "an election may be under way".to_owned();
     }
-    let each = |(address, trouble): &(NodeAddress, Trouble)| format!("{address}: {trouble}");
-    troubles.iter().map(each).collect::<Vec<_>>().join("; ")
+    connection::each_trouble(troubles)
 }

@@ -14,7 +14,7 @@ use super::{Error, look_until};
 use crate::answer::Trouble;
 use crate::bundle;
 use crate::clock::{Clock, SystemClock};
-use crate::connection::{self, Connections};
+use crate::connection::Connections;
 use crate::order;
 
 /// How long a node may take to carry out an order; a change of members is two entries in the log.
@@ -288,6 +288,6 @@ impl Error {
 
 impl From<v1::Refusal> for Error {
     fn from(refusal: v1::Refusal) -> Self {
-        Error::Refused(connection::read_refusal(refusal))
+        Error::Refused(refusal.into())
     }
 }

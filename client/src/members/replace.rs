@@ -21,7 +21,6 @@ use proto::v1;
 use proto::v1::cluster_client::ClusterClient;
 use receipt::leaf::{Activate, Reason};
 use receipt::{Leaf, Manifest, NodeLine, OrderVerb};
-use tonic::transport::Channel;
 
 use super::orders::Controls;
 use super::{Error, look_until, view};
@@ -270,10 +269,7 @@ pub async fn succeed(
         files: successor.files.iter().cloned().map(Into::into).collect(),
     };
     let send = async || {
-        let ask = |channel: Channel| {
-            let request = request.clone();
-            async move { ClusterClient::new(channel).succeed(request).await }
-        };
+        let ask = |channel| async { ClusterClient::new(channel).succeed(request.clone()).await };
         connections.any(ask).await
     };
     match look_until(clock, LEAF, send).await?.result {

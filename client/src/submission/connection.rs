@@ -97,11 +97,11 @@ pub enum Error {
         source: tonic::transport::Error,
     },
     /// Every node was asked; these are their failures.
-    #[error("none of {} nodes gave an answer: {}", .0.len(), each(.0))]
+    #[error("none of {} nodes gave an answer: {}", .0.len(), each_trouble(.0))]
     AllFailed(Vec<(NodeAddress, Trouble)>),
 }
 
-fn each(troubles: &[(NodeAddress, Trouble)]) -> String {
+pub(crate) fn each_trouble(troubles: &[(NodeAddress, Trouble)]) -> String {
     let said = troubles
         .iter()
         .map(|(address, trouble)| format!("{address}: {trouble}"));
@@ -254,13 +254,10 @@ impl Connections {
             leaf: Some(leaf),
             level: level.into(),
         };
-        let ask = |channel| {
-            let request = request.clone();
-            async move {
-                v1::receipts_client::ReceiptsClient::new(channel)
-                    .get_receipt(request)
-                    .await
-            }
+        let ask = |channel| async {
+            v1::receipts_client::ReceiptsClient::new(channel)
+                .get_receipt(request.clone())
+                .await
         };
         let unknown = Answer::Unknown(v1::Unknown {});
         let first = self.any(ask).await?.result.unwrap_or(unknown);
@@ -328,13 +325,10 @@ impl Courier for Connections {
             wait_ms: u32::try_from(patience.as_millis()).unwrap_or(u32::MAX),
         };
         let answer = self
-            .one(node, patience, |channel| {
-                let request = request.clone();
-                async move {
-                    v1::submissions_client::SubmissionsClient::new(channel)
-                        .submit(request)
-                        .await
-                }
+            .one(node, patience, |channel| async {
+                v1::submissions_client::SubmissionsClient::new(channel)
+                    .submit(request.clone())
+                    .await
             })
             .await?;
         Answer::read(answer)
@@ -347,6 +341,15 @@ pub(crate) fn election_client(channel: Channel) -> v1::election_client::Election
     v1::election_client::ElectionClient::new(channel)
         .max_decoding_message_size(LARGEST_ANSWER)
         .max_encoding_message_size(LARGEST_ANSWER)
+}
+
+/// Asks a node for the election's bundle.
+pub(crate) async fn get_bundle(
+    channel: Channel,
+) -> Result<tonic::Response<v1::Bundle>, tonic::Status> {
+    election_client(channel)
+        .get_bundle(v1::GetBundleRequest {})
+        .await
 }
 
 /// Classifies a failed call by what the caller does next.
@@ -398,25 +401,21 @@ fn pause_asked(status: &tonic::Status) -> Duration {
         .map_or(BUSY, Duration::from_millis)
 }
 
+/// Converts a refusal. The node's texts are cleaned, so they are safe to show and to store.
 impl From<v1::Refusal> for Refused {
     fn from(refusal: v1::Refusal) -> Refused {
-        read_refusal(refusal)
-    }
-}
-
-/// Converts a refusal. The node's texts are cleaned, so they are safe to show and to store.
-pub(crate) fn read_refusal(refusal: v1::Refusal) -> Refused {
-    let v1::Refusal {
-        code,
-        message,
-        advice,
-        leaf_index,
-    } = refusal;
-    Refused {
-        code: cause::said(&code),
-        message: cause::said(&message),
-        advice: cause::said(&advice),
-        leaf_index,
+        let v1::Refusal {
+            code,
+            message,
+            advice,
+            leaf_index,
+        } = refusal;
+        Refused {
+            code: cause::said(&code),
+            message: cause::said(&message),
+            advice: cause::said(&advice),
+            leaf_index,
+        }
     }
 }
 

@@ -161,13 +161,10 @@ impl Export {
             local: self.local,
         };
         let mut stream = connections
-            .any_file(|channel| {
-                let request = request.clone();
-                async move {
-                    v1::exports_client::ExportsClient::new(channel)
-                        .get_export(request)
-                        .await
-                }
+            .any_file(|channel| async {
+                v1::exports_client::ExportsClient::new(channel)
+                    .get_export(request.clone())
+                    .await
             })
             .await
             .map_err(|error| trust::no_answer("fetch the export", &error))?;

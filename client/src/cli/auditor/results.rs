@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 
 use crate::cli::shared::args::{LARGEST, Network};
 use crate::cli::shared::{Outcome, Output, table, trust, without_nulls};
+use crate::connection::Connections;
 
 /// Show the results: people at both alignments and state delegate equivalents.
 #[derive(Debug, Args)]
@@ -61,18 +62,25 @@ impl Results {
             local: self.local,
             unreleased: self.unreleased,
         };
-        let answer = connections
-            .any(|channel| async move {
-                v1::results_client::ResultsClient::new(channel)
-                    .max_decoding_message_size(LARGEST)
-                    .get_results(request)
-                    .await
-            })
-            .await
-            .map_err(|error| trust::no_answer("fetch the results", &error))?;
-        let snapshot = Snapshot::from(answer);
+        let snapshot = Snapshot::from(fetch(&connections, request).await?);
         output.result("tally.results/v1", &snapshot, || snapshot.words(self.areas))
     }
+}
+
+/// Fetches the results from the first node that answers.
+pub(crate) async fn fetch(
+    connections: &Connections,
+    request: v1::GetResultsRequest,
+) -> Outcome<v1::ResultsSnapshot> {
+    connections
+        .any(|channel| async move {
+            v1::results_client::ResultsClient::new(channel)
+                .max_decoding_message_size(LARGEST)
+                .get_results(request)
+                .await
+        })
+        .await
+        .map_err(|error| trust::no_answer("fetch the results", &error))
 }
 
 impl From<v1::ResultsSnapshot> for Snapshot {

@@ -109,14 +109,11 @@ impl Trace {
             unit: self.unit.clone(),
             local: self.local,
         };
-        let answer = connections.any(|channel| {
-            let request = request.clone();
-            async move {
-                v1::trace_client::TraceClient::new(channel)
-                    .max_decoding_message_size(LARGEST)
-                    .get_unit(request)
-                    .await
-            }
+        let answer = connections.any(|channel| async {
+            v1::trace_client::TraceClient::new(channel)
+                .max_decoding_message_size(LARGEST)
+                .get_unit(request.clone())
+                .await
         });
         answer.await.map_err(|error| {
             trust::no_answer(&format!("fetch the trace of `{}`", self.unit), &error)

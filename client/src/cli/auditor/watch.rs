@@ -7,7 +7,7 @@ use proto::v1;
 
 use super::results::Snapshot;
 use crate::cli::shared::args::{LARGEST, Network};
-use crate::cli::shared::{Exit, Failure, Outcome, Output, trust};
+use crate::cli::shared::{Exit, Outcome, Output, trust};
 use crate::connection::{Connections, Error};
 
 /// Follow the results: one line, or one JSON object, for every change.
@@ -78,10 +78,7 @@ impl Watch {
             .await
             .map_err(|error: Error| trust::no_answer("follow the results", &error))?;
         while self.changes.is_none_or(|changes| seen.changes < changes) {
-            let next = stream.message().await.map_err(|status| {
-                Failure::new(Exit::NoAnswer, "the stream was interrupted").why(status.message())
-            });
-            let Ok(Some(wire)) = next else {
+            let Ok(Some(wire)) = stream.message().await else {
                 return Ok(End::Broken);
             };
             // After a change to a node that is behind, older results are not shown.

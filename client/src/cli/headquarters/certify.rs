@@ -8,7 +8,7 @@ use proto::v1;
 use receipt::Leaf;
 use receipt::leaf::{CertifiedTotals, Close, DerivedTotals, TotalsRow};
 
-use crate::cli::auditor::results::Snapshot;
+use crate::cli::auditor::results::{self, Snapshot};
 use crate::cli::shared::args::LARGEST;
 use crate::cli::shared::{
     Act, Exit, Failure, Outcome, SigningSession, current_report, trust, warn,
@@ -77,15 +77,7 @@ async fn results(connections: &Connections) -> Outcome<v1::ResultsSnapshot> {
         local: false,
         unreleased: true,
     };
-    let answer = connections.any(|channel| async move {
-        v1::results_client::ResultsClient::new(channel)
-            .max_decoding_message_size(LARGEST)
-            .get_results(request)
-            .await
-    });
-    answer
-        .await
-        .map_err(|error| trust::no_answer("fetch the results", &error))
+    results::fetch(connections, request).await
 }
 
 /// Finds the newest totals among the first `leaves` leaves, searching backwards.

@@ -1,7 +1,5 @@
 //! Fetches a unit's current report from a node.
 
-use std::collections::BTreeMap;
-
 use caucus::{Difference, Rules, UnitId, Worksheet};
 use merkle::{LeafHash, leaf_hash};
 use proto::v1;
@@ -24,21 +22,13 @@ pub(crate) struct Standing {
     /// Whether the publishers have released its figures. A review then needs two signatures.
     pub(crate) released: bool,
     /// The open findings, which a review would settle.
-    pub(crate) open: Vec<Question>,
+    pub(crate) open: Vec<v1::Finding>,
     /// The unit's other reports and records: each leaf, and its relation to the current report.
-    pub(crate) beside: Vec<(u64, String)>,
-    /// The effects that each leaf of the unit had when it was recorded.
-    events: BTreeMap<u64, Vec<String>>,
+    pub(crate) beside: Vec<v1::Beside>,
+    /// The leaves of the unit, with the effects that each had when it was recorded.
+    trail: Vec<v1::TrailEntry>,
     /// The figures that count.
     pub(crate) worksheet: Worksheet,
-}
-
-/// A finding that keeps a unit under review.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Question {
-    pub(crate) code: String,
-    /// The finding with its figures, as headquarters reads it.
-    sentence: String,
 }
 
 /// Fetches a unit's current report; `None` if the unit has not reported.
@@ -48,14 +38,11 @@ pub(crate) async fn find(connections: &Connections, unit: &UnitId) -> Outcome<Op
         local: false,
     };
     let trace = connections
-        .any(|channel| {
-            let request = request.clone();
-            async move {
-                v1::trace_client::TraceClient::new(channel)
-                    .max_decoding_message_size(LARGEST)
-                    .get_unit(request)
-                    .await
-            }
+        .any(|channel| async {
+            v1::trace_client::TraceClient::new(channel)
+                .max_decoding_message_size(LARGEST)
+                .get_unit(request.clone())
+                .await
         })
         .await
         .map_err(|error| trust::no_answer("fetch the unit's current report", &error))?;
@@ -83,22 +70,9 @@ pub(crate) async fn find(connections: &Connections, unit: &UnitId) -> Outcome<Op
         seq: head.seq,
         word: found.standing.clone(),
         released: found.released,
-        open: open
-            .map(|finding| Question {
-                code: finding.code.clone(),
-                sentence: finding.for_headquarters.clone(),
-            })
-            .collect(),
-        beside: trace
-            .beside
-            .iter()
-            .map(|beside| (beside.leaf_index, beside.standing.clone()))
-            .collect(),
-        events: trace
-            .trail
-            .iter()
-            .map(|entry| (entry.leaf_index, entry.effects.clone()))
-            .collect(),
+        open: open.cloned().collect(),
+        beside: trace.beside,
+        trail: trace.trail,
         worksheet,
     }))
 }
@@ -144,7 +118,8 @@ pub(crate) async fn entry(connections: &Connections, index: u64) -> Outcome<Vec<
 impl Standing {
     /// Whether a leaf had one of these effects on the unit when it was recorded.
     pub(crate) fn did(&self, leaf: u64, any_of: &[&str]) -> bool {
-        let mut events = self.events.get(&leaf).into_iter().flatten();
+        let entry = self.trail.iter().rfind(|entry| entry.leaf_index == leaf);
+        let mut events = entry.into_iter().flat_map(|entry| &entry.effects);
         events.any(|event| any_of.contains(&event.as_str()))
     }
 
@@ -158,12 +133,13 @@ impl Standing {
             self.word
         )];
         lines.extend(describe::columns(rules, &self.worksheet));
-        lines.extend(
-            self.beside
-                .iter()
-                .map(|(leaf, word)| row("also recorded", format!("leaf {leaf} {word}"))),
-        );
-        lines.extend(self.open.iter().map(|one| row("open", &one.sentence)));
+        for other in &self.beside {
+            let leaf = format!("leaf {} {}", other.leaf_index, other.standing);
+            lines.push(row("also recorded", leaf));
+        }
+        for finding in &self.open {
+            lines.push(row("open", &finding.for_headquarters));
+        }
         if self.released {
             lines.push(row("published", "yes: a review needs two reviewers"));
         }

@@ -90,8 +90,8 @@ impl Current {
         let beside = |head: &Standing| {
             let mut beside = head.beside.iter();
             beside
-                .find(|(leaf, _)| Some(*leaf) == current)
-                .map(|(_, how)| how.clone())
+                .find(|other| Some(other.leaf_index) == current)
+                .map(|other| other.standing.clone())
         };
         let answer = Answer {
             unit: unit.to_string(),
