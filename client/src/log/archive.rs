@@ -342,7 +342,8 @@ enum Leftovers {
 /// The folder for the evidence of forks.
 const EVIDENCE: &str = "evidence";
 
-/// Writes both checkpoints of a fork into a file and returns its path.
+/// Writes both checkpoints of a fork into a file and returns its path. Anyone who has the bundle
+/// can then verify that they contradict each other.
 pub fn write_evidence_of(folder: &Folder, fork: &Fork) -> io::Result<PathBuf> {
     let (ours, theirs) = (fork.ours.checkpoint(), fork.theirs.checkpoint());
     let mut short = theirs.root.to_hex();

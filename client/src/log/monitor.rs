@@ -14,7 +14,7 @@ use merkle::{Hash, TreeSize, sha256};
 use note::{Origin, SignedCheckpoint, UnixSeconds};
 use receipt::{Bundle, Election, Leaf, LeafKind};
 
-use super::archive::{Archive, ArchiveError, Followed, Fork, write_evidence_of};
+use super::archive::{Archive, ArchiveError, Followed, write_evidence_of};
 use super::folder::{CHECKPOINT, FileError};
 use super::source::{Source, Web};
 use super::state::bundle_of;
@@ -279,7 +279,7 @@ impl Monitor {
             ArchiveError::Forked(fork) => Event::Forked {
                 source,
                 sizes: (fork.ours.checkpoint().size, fork.theirs.checkpoint().size),
-                evidence: self.write_evidence(&fork)?,
+                evidence: write_evidence_of(self.archive.folder(), &fork)?,
             },
             ArchiveError::File(error) => return Err(error.into()),
             ArchiveError::Disk(error) => return Err(error.into()),
@@ -292,12 +292,6 @@ impl Monitor {
             },
         });
         Ok(())
-    }
-
-    /// Writes both signed checkpoints to a file. Anyone who has the bundle can then verify that they
-    /// contradict each other.
-    fn write_evidence(&self, fork: &Fork) -> io::Result<PathBuf> {
-        write_evidence_of(self.archive.folder(), fork)
     }
 
     /// Reads the new leaves and returns an event for each that is of interest.

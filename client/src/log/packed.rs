@@ -18,9 +18,7 @@ pub fn open(
     folder: &Folder,
     fingerprint: Option<Fingerprint>,
 ) -> Result<(Bundle, Election), VerifyError> {
-    let signed = folder.checkpoint()?.ok_or(VerifyError::NoCheckpoint)?;
-    let stated = signed.checkpoint();
-    let tree = read_tree(folder, stated.size, &stated.root)?;
+    let tree = tree_of(folder)?;
     let files = read(folder)?;
     let manifests = manifests(&files)?;
     let receipts = receipts(&files, &manifests, &tree)?;
@@ -54,10 +52,14 @@ pub fn open_with(
     bundle: &Bundle,
     fingerprint: Fingerprint,
 ) -> Result<Election, VerifyError> {
-    let signed = folder.checkpoint()?.ok_or(VerifyError::NoCheckpoint)?;
-    let stated = signed.checkpoint();
-    let tree = read_tree(folder, stated.size, &stated.root)?;
+    let tree = tree_of(folder)?;
     Ok(Election::open(&placed(bundle, &tree), fingerprint)?)
+}
+
+/// The tree that the folder's checkpoint covers.
+fn tree_of(folder: &Folder) -> Result<Hashes, VerifyError> {
+    let signed = folder.checkpoint()?.ok_or(VerifyError::NoCheckpoint)?;
+    read_tree(folder, signed.checkpoint().size, &signed.checkpoint().root)
 }
 
 /// Gives each manifest of the bundle the leaf index at which this tree has it. Receipts are not needed

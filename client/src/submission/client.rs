@@ -115,12 +115,19 @@ pub fn check_receipt(
     bytes: &[u8],
 ) -> Result<Receipt, String> {
     let unverified = UnverifiedReceipt::parse(bytes).map_err(|error| error.to_string())?;
-    let verification = unverified.verify(election);
-    let Some(receipt) = verification.receipt() else {
-        return Err(verification.summary());
-    };
+    let receipt = verified(&unverified, election)?;
     match SignedNote::parse(receipt.entry()) {
-        Ok(recorded) if recorded.text_hash() == note.text_hash() => Ok(receipt.clone()),
+        Ok(recorded) if recorded.text_hash() == note.text_hash() => Ok(receipt),
         Ok(_) | Err(_) => Err("it is a receipt for another note".to_owned()),
     }
+}
+
+/// The receipt if it is valid in this election, or the reason why it is not.
+pub(crate) fn verified(
+    unverified: &UnverifiedReceipt,
+    election: &Election,
+) -> Result<Receipt, String> {
+    let verification = unverified.verify(election);
+    let receipt = verification.receipt().cloned();
+    receipt.ok_or_else(|| verification.summary())
 }

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use super::results::{contest_totals, row_json};
 use crate::cli::on_network;
-use crate::cli::shared::args::{Kept, Network, Patience, Trust};
+use crate::cli::shared::args::{Kept, Network, Patience};
 use crate::cli::shared::{
     Advise, Exit, Failure, OrFail, Outcome, Output, send, table, trust, warn, without_nulls,
 };
@@ -132,10 +132,7 @@ impl Import {
             let bundle = made.bundle.clone();
             return Ok((Keys::from(made), bundle));
         };
-        let opened = trust::open_folder(&Trust {
-            bundle: Some(night.join("bundle")),
-            fingerprint: None,
-        })?;
+        let opened = trust::open_at(&night.join("bundle"), None)?;
         let keys = Keys::read(night, &opened.election, &places.roster)
             .or_fail(Exit::Usage, "the election's keys cannot be read")
             .now("make it with `tally election new --development NIGHT --releases DIR`")?;
@@ -183,11 +180,7 @@ impl Import {
         acts: &[Noted],
     ) -> Outcome<Sent> {
         let outbox = self.kept.open()?;
-        let trusted = Trust {
-            bundle: Some(night.join("bundle")),
-            fingerprint: None,
-        };
-        let opened = trust::open_folder(&trusted)?;
+        let opened = trust::open_at(&night.join("bundle"), None)?;
         let connections = self.network.connect()?;
         let client = Client::new(connections.clone(), opened.election);
         let one = |noted: &Noted| {

@@ -342,12 +342,8 @@ fn tell(output: Output, made: &Made, written: &Written) -> Outcome {
 impl Bundle {
     async fn run(self, output: Output) -> Outcome {
         remark_on(Some(self.fingerprint), output);
-        let bundle = if self.from.is_some() {
-            let trust = Trust {
-                bundle: self.from,
-                fingerprint: Some(self.fingerprint),
-            };
-            trust::open_folder(&trust)?.bundle
+        let bundle = if let Some(folder) = &self.from {
+            trust::open_at(folder, Some(self.fingerprint))?.bundle
         } else {
             let connections = self.network.connect()?;
             let fetched = bundle::fetch_to_keep(&connections, self.fingerprint).await;

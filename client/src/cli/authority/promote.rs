@@ -11,9 +11,7 @@ use receipt::{ElectionKind, NodeId, Version};
 use serde::Deserialize;
 
 use crate::cli::shared::calendar::Calendar;
-use crate::cli::shared::{
-    Advise, Exit, Facts, Failure, OrFail, Outcome, Output, Trust, files, trust,
-};
+use crate::cli::shared::{Advise, Exit, Facts, Failure, OrFail, Outcome, Output, files, trust};
 use crate::clock::{Clock as _, SystemClock};
 use crate::election::{self, NodePlan};
 use crate::random::SystemRandom;
@@ -69,10 +67,7 @@ struct Listener {
 
 impl Promote {
     pub(crate) fn run(self, output: Output) -> Outcome {
-        let opened = trust::open_folder(&Trust {
-            bundle: Some(self.rehearsal.join("bundle")),
-            fingerprint: None,
-        })?;
+        let opened = trust::open_at(&self.rehearsal.join("bundle"), None)?;
         let rehearsal = &opened.election;
         if rehearsal.kind() == ElectionKind::Live {
             return Err(Failure::new(Exit::Usage, "this election is live already")

@@ -8,6 +8,7 @@ use receipt::{Election, Leaf, UnverifiedReceipt};
 
 use super::{Advise, Exit, Failure, OrFail, Outcome, SigningSession, current_report, files, trust};
 use crate::carried::as_written;
+use crate::client::verified;
 use crate::connection::Connections;
 
 /// A leaf as named on the command line.
@@ -89,10 +90,7 @@ fn from_receipt(file: &std::path::Path, election: &Election) -> Outcome<FoundLea
             ),
         )
         .now("`tally outbox list` lists the leaves of the reports in this outbox")?;
-    let verification = unverified.verify(election);
-    let receipt = verification
-        .receipt()
-        .ok_or_else(|| trust::does_not_hold(file, verification.summary()))?;
+    let receipt = verified(&unverified, election).map_err(|why| trust::does_not_hold(file, why))?;
     Ok(FoundLeaf::of(receipt.entry()))
 }
 

@@ -51,17 +51,25 @@ pub(crate) fn pin(trust: &Trust) -> Outcome<Option<Fingerprint>> {
     }
 }
 
-fn open_at(folder: &Path, fingerprint: Option<Fingerprint>) -> Outcome<VerifiedElection> {
+/// Opens the bundle in a folder. Without a fingerprint it is checked against its own first
+/// manifest.
+pub(crate) fn open_at(
+    folder: &Path,
+    fingerprint: Option<Fingerprint>,
+) -> Outcome<VerifiedElection> {
     let bundle = bundle::read_folder(folder)
         .or_fail(
             Exit::Usage,
             format!("cannot read the bundle in `{}`", folder.display()),
         )
         .now("`tally election bundle DIR` fetches one from a node")?;
-    let (pin, pinned) = match fingerprint {
-        Some(given) => (given, Pinned::Given),
-        None => (own_fingerprint(&bundle, folder)?, Pinned::FromBundle),
-    };
+    let pinned = fingerprint.map_or(Pinned::FromBundle, |_| Pinned::Given);
+    let pin = fingerprint
+        .or_else(|| own_fingerprint(&bundle))
+        .ok_or_else(|| {
+            let what = format!("there is no manifest in `{}`", folder.display());
+            Failure::new(Exit::Usage, what)
+        })?;
     let election = Election::open(&bundle, pin)
         .or_fail(
             Exit::Invalid,
@@ -76,18 +84,11 @@ fn open_at(folder: &Path, fingerprint: Option<Fingerprint>) -> Outcome<VerifiedE
 }
 
 /// The fingerprint of the bundle's own first manifest.
-fn own_fingerprint(bundle: &Bundle, folder: &Path) -> Outcome<Fingerprint> {
+pub(crate) fn own_fingerprint(bundle: &Bundle) -> Option<Fingerprint> {
     let first = bundle.manifests.iter().find(|bundled| {
         matches!(Leaf::parse(&bundled.note), Ok(Leaf::Manifest(manifest)) if manifest.version == 1)
     });
-    first
-        .map(|bundled| Fingerprint::of(bundled.note.text_hash()))
-        .ok_or_else(|| {
-            Failure::new(
-                Exit::Usage,
-                format!("there is no manifest in `{}`", folder.display()),
-            )
-        })
+    first.map(|bundled| Fingerprint::of(bundled.note.text_hash()))
 }
 
 /// Opens the election for sending. It fetches the bundle from a node and checks it against the fingerprint. If no node

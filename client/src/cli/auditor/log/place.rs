@@ -49,10 +49,7 @@ pub(in crate::cli) fn pin(trust: &Trust, archive: &Path) -> Outcome<Fingerprint>
             .why("neither a fingerprint nor a bundle was given")
             .now("give --fingerprint CODE, as it was published before the night"));
     }
-    let opened = trust::open_folder(&Trust {
-        bundle: Some(packed),
-        fingerprint: None,
-    })?;
+    let opened = trust::open_at(&packed, None)?;
     Ok(Fingerprint::of(*opened.election.genesis()))
 }
 

@@ -5,10 +5,10 @@ use std::path::{Path, PathBuf};
 
 use merkle::Hash;
 use note::SignedNote;
-use receipt::{Bundle, BundledManifest, Election, Fingerprint, Leaf, Manifest};
+use receipt::{Bundle, BundledManifest, Election, Leaf, Manifest};
 
 use crate::bundle;
-use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome};
+use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, trust};
 use crate::disk::folder_of;
 use crate::election;
 
@@ -90,16 +90,11 @@ impl Around {
 
     /// Verifies the versions as every client does.
     fn open(&self) -> Outcome<()> {
-        let first = self.bundle.manifests.iter().find(|bundled| {
-            matches!(Leaf::parse(&bundled.note), Ok(Leaf::Manifest(manifest)) if manifest.version == 1)
-        });
-        let genesis = first
-            .map(|bundled| bundled.note.text_hash())
-            .ok_or_else(|| {
-                Failure::new(Exit::CannotVerify, "version 1 is missing")
-                    .now("give the folder of the bundle with --bundle DIR")
-            })?;
-        Election::open(&self.bundle, Fingerprint::of(genesis))
+        let pin = trust::own_fingerprint(&self.bundle).ok_or_else(|| {
+            Failure::new(Exit::CannotVerify, "version 1 is missing")
+                .now("give the folder of the bundle with --bundle DIR")
+        })?;
+        Election::open(&self.bundle, pin)
             .map(|_| ())
             .or_fail(Exit::Invalid, "the signed manifest is not valid")
     }
@@ -113,15 +108,7 @@ impl Around {
             .manifests
             .iter()
             .filter_map(|bundled| Leaf::parse(&bundled.note).ok()?.manifest().cloned())
-            .flat_map(|manifest| {
-                [
-                    manifest.receipt_policy,
-                    manifest.final_policy,
-                    manifest.roll.hash,
-                    manifest.roster.hash,
-                    manifest.rules,
-                ]
-            })
+            .flat_map(|manifest| manifest.named_files())
             .collect();
         self.bundle.files.retain(|hash, _| named.contains(hash));
         Ok(self.bundle)

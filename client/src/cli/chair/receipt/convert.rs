@@ -7,6 +7,7 @@ use receipt::UnverifiedReceipt;
 
 use crate::cli::shared::args::Trust;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, print, trust};
+use crate::client::verified;
 use crate::form::{self, Handed};
 
 /// Write a receipt in another form, with the same content.
@@ -50,13 +51,9 @@ impl Convert {
             To::File => String::from_utf8_lossy(&receipt.to_bytes()).into_owned(),
             To::Json => {
                 let opened = trust::open_folder(&self.trust)?;
-                let verification = receipt.verify(&opened.election);
-                let held = verification.receipt().ok_or_else(|| {
-                    Failure::new(
-                        Exit::Invalid,
-                        "the receipt is not valid, so it has no level",
-                    )
-                    .why(verification.summary())
+                let held = verified(&receipt, &opened.election).map_err(|why| {
+                    let what = "the receipt is not valid, so it has no level";
+                    Failure::new(Exit::Invalid, what).why(why)
                 })?;
                 form::to_json(&receipt, held.level())
             }

@@ -8,13 +8,14 @@ use clap::{Args, ValueEnum};
 use merkle::LeafIndex;
 use note::b64;
 use proto::v1;
-use receipt::{Election, Receipt, ReceiptLevel, ShortCode, UnverifiedReceipt};
+use receipt::{Election, Receipt, ReceiptLevel, ShortCode};
 use serde::Serialize;
 use serde_json::json;
 
 use crate::cli::shared::args::{Network, Trust};
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt, of_hash};
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, files, trust};
+use crate::client::verified;
 use crate::connection::Connections;
 use crate::disk::{Directory, folder_of, write_durably};
 
@@ -249,12 +250,6 @@ async fn better(
         Ok(_) => "a node sent a receipt that is not final".to_owned(),
     };
     waits(why, None)
-}
-
-fn verified(unverified: &UnverifiedReceipt, election: &Election) -> Result<Receipt, String> {
-    let verification = unverified.verify(election);
-    let held = verification.receipt().cloned();
-    held.ok_or_else(|| verification.summary())
 }
 
 /// Parses the name of a leaf.

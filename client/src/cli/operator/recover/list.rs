@@ -14,6 +14,7 @@ use crate::carried::as_written;
 use crate::cli::auditor::log;
 use crate::cli::shared::args::Trust;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
+use crate::client::verified;
 use crate::disk::files_ending;
 use crate::log::folder::CHECKPOINT;
 
@@ -333,11 +334,7 @@ pub(super) fn handed_in(
         for file in listed {
             let held = UnverifiedReceipt::parse(&as_written(&files::read(&file)?))
                 .map_err(|error| error.to_string())
-                .and_then(|receipt| {
-                    let verification = receipt.verify(election);
-                    let held = verification.receipt().cloned();
-                    held.ok_or_else(|| verification.summary())
-                });
+                .and_then(|receipt| verified(&receipt, election));
             match held {
                 Ok(receipt) => {
                     receipts.insert(receipt.index().get(), receipt);
