@@ -1,13 +1,10 @@
 //! The chairs' phone list in the form that nodes accept: in parts that each fit into a note.
 
-use headquarters::{Asked, ChairList, ListedChair, text_of};
+use headquarters::{Asked, ChairList, ListedChair};
 use note::{NoteError, SignerKey, b64};
 use receipt::Election;
 
-use super::signed;
-
-/// The most bytes of a part's text: the limit of a note, less its signature.
-const LONGEST: usize = 7_500;
+use super::signed_in_parts;
 
 /// The list in signed parts. `time` is the nodes' time in Unix milliseconds ([`Desk::time`](headquarters::Desk::time)).
 pub fn chair_lists(
@@ -16,23 +13,13 @@ pub fn chair_lists(
     time: u64,
     registrar: &SignerKey,
 ) -> Result<Vec<Asked>, NoteError> {
-    let mut part = ChairList {
+    let list = |chairs| ChairList {
         election: election.id().to_string(),
         genesis: b64::encode_hash(election.genesis()),
         time,
-        chairs: Vec::new(),
+        chairs,
     };
-    let mut notes = Vec::new();
-    for chair in chairs {
-        part.chairs.push(chair);
-        if text_of(&part).len() > LONGEST && part.chairs.len() > 1 {
-            let last = part.chairs.pop();
-            notes.push(signed(&part, registrar)?);
-            part.chairs = last.into_iter().collect();
-        }
-    }
-    notes.push(signed(&part, registrar)?);
-    Ok(notes
+    Ok(signed_in_parts(chairs, list, registrar)?
         .into_iter()
         .map(|note| Asked::Chairs { note })
         .collect())

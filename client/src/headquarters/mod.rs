@@ -276,6 +276,28 @@ fn signed(says: &impl Signable, key: &SignerKey) -> Result<String, NoteError> {
     Ok(String::from_utf8_lossy(note.bytes()).into_owned())
 }
 
+/// The most bytes of text in one list, so that it fits into a note with its signature.
+const LONGEST_LIST: usize = 7_500;
+
+/// Signs items as lists that each fit into a note. Without items there is one empty list.
+fn signed_in_parts<T: Clone, S: Signable>(
+    items: Vec<T>,
+    list: impl Fn(Vec<T>) -> S,
+    key: &SignerKey,
+) -> Result<Vec<String>, NoteError> {
+    let (mut notes, mut part) = (Vec::new(), Vec::new());
+    for item in items {
+        part.push(item);
+        if part.len() > 1 && text_of(&list(part.clone())).len() > LONGEST_LIST {
+            let rest = part.split_off(part.len().saturating_sub(1));
+            notes.push(signed(&list(part), key)?);
+            part = rest;
+        }
+    }
+    notes.push(signed(&list(part), key)?);
+    Ok(notes)
+}
+
 fn read<T: for<'de> Deserialize<'de>>(body: &[u8]) -> Result<T, NotDone> {
     serde_json::from_slice(body)
         .map_err(|error| NotDone::Unavailable(format!("an answer that makes no sense: {error}")))

@@ -3,17 +3,14 @@
 
 use headquarters::{
     Asked, DeskKey, Listed, ListedCard, PersonNumber, Role, SecretHash, Staff, card_key,
-    signing_key, text_of,
+    signing_key,
 };
 use note::{NoteError, SignerKey, VerifierKey, b64};
 use receipt::leaf::{Enrol, Place, Reason};
 use receipt::{Election, Header, Leaf, VoucherCode};
 
-use super::signed;
+use super::{signed, signed_in_parts};
 use crate::random::Random;
-
-/// The most bytes of a list's text: the limit of a note, less its signature.
-const LONGEST: usize = 7_500;
 
 /// A person's card. Its code is a secret until the person has signed in with it and chosen a PIN.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -128,25 +125,12 @@ fn lists(
     time: Option<u64>,
     registrar: &SignerKey,
 ) -> Result<Vec<Asked>, NoteError> {
-    let empty = Staff {
+    let list = |people| Staff {
         election: election.id().to_string(),
         genesis: b64::encode_hash(election.genesis()),
         time,
-        people: Vec::new(),
+        people,
     };
-    let mut lists = vec![empty.clone()];
-    for person in people {
-        let Some(list) = lists.last_mut() else { break };
-        list.people.push(person);
-        if text_of(list).len() > LONGEST && list.people.len() > 1 {
-            let last = list.people.pop();
-            let people = last.into_iter().collect();
-            lists.push(Staff {
-                people,
-                ..empty.clone()
-            });
-        }
-    }
-    let notes = lists.iter().map(|list| signed(list, registrar));
-    notes.map(|note| Ok(Asked::Staff { note: note? })).collect()
+    let notes = signed_in_parts(people, list, registrar)?.into_iter();
+    Ok(notes.map(|note| Asked::Staff { note }).collect())
 }

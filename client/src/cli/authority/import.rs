@@ -11,7 +11,7 @@ use caucus::{LocalTime, Telephone};
 use clap::Args;
 use release::Table;
 
-use crate::cli::shared::guessed_columns::GuessedColumns;
+use crate::cli::shared::guessed_columns::{GuessedColumns, unusable};
 use crate::cli::shared::wrong_file::Expected;
 use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, args, files, names, output};
 use crate::election::import::{self, Choice, ColumnKind, Columns, Night, Problem};
@@ -70,9 +70,6 @@ pub(crate) struct Import {
     #[arg(long)]
     yes: bool,
 }
-
-/// The number of unusable lines that are listed one by one.
-const NAMED: usize = 8;
 
 impl Import {
     pub(crate) fn run(self, output: Output) -> Outcome {
@@ -164,19 +161,7 @@ impl Import {
     }
 
     fn unusable(&self, problems: &[Problem]) -> Failure {
-        let (count, list) = (problems.len(), self.list.display());
-        let lines = if count == 1 { "line" } else { "lines" };
-        let mut failure = Failure::new(
-            Exit::Usage,
-            format!("`{list}` has {count} {lines} that cannot be used; nothing was written"),
-        );
-        for problem in problems.iter().take(NAMED) {
-            failure = failure.why(problem.to_string());
-        }
-        if count > NAMED {
-            failure = failure.why(format!("and {} more", count.saturating_sub(NAMED)));
-        }
-        failure.now(
+        unusable(&self.list, problems, "nothing was written").now(
             "correct the list and run the command again; if a column was guessed wrongly, name the right one with --column",
         )
     }

@@ -12,12 +12,12 @@ use release::Table;
 use super::{desks, not_done};
 use crate::cli::on_network;
 use crate::cli::shared::calendar::zone;
-use crate::cli::shared::guessed_columns::GuessedColumns;
+use crate::cli::shared::guessed_columns::{GuessedColumns, unusable};
 use crate::cli::shared::{
     Exit, Facts, Failure, Network, OrFail, Outcome, Output, Passphrases, Trust, trust,
 };
 use crate::clock::timestamp;
-use crate::election::import::{self, Choice, Clock, ColumnKind, Columns, Problem};
+use crate::election::import::{self, Choice, Clock, ColumnKind, Columns};
 use crate::headquarters::chair_lists;
 
 /// Load the chairs' telephone list, so that operators can call them if a report is late.
@@ -70,9 +70,6 @@ pub(crate) struct Chairs {
     #[command(flatten)]
     passphrases: Passphrases,
 }
-
-/// The number of unusable lines that are listed one by one.
-const NAMED: usize = 8;
 
 impl Chairs {
     pub(super) fn run(self: Box<Self>, output: Output) -> Outcome {
@@ -147,26 +144,14 @@ impl Chairs {
             ends: self.ends.clone(),
         };
         let roster = election.latest().roster();
-        let chairs = import::chairs(&table, &columns, roster, &clock)
-            .map_err(|problems| self.unusable(&problems))?;
+        let chairs = import::chairs(&table, &columns, roster, &clock).map_err(|problems| {
+            unusable(&self.list, &problems, "nothing was loaded")
+                .now("correct the list and run the command again")
+        })?;
         if !self.yes {
             guess.confirm(output)?;
         }
         Ok(chairs)
-    }
-
-    fn unusable(&self, problems: &[Problem]) -> Failure {
-        let (count, list) = (problems.len(), self.list.display());
-        let lines = if count == 1 { "line" } else { "lines" };
-        let what = format!("`{list}` has {count} {lines} that cannot be used; nothing was loaded");
-        let mut failure = Failure::new(Exit::Usage, what);
-        for problem in problems.iter().take(NAMED) {
-            failure = failure.why(problem.to_string());
-        }
-        if count > NAMED {
-            failure = failure.why(format!("and {} more", count.saturating_sub(NAMED)));
-        }
-        failure.now("correct the list and run the command again")
     }
 }
 

@@ -1,9 +1,11 @@
 //! Shows which columns of a list were guessed to have which meaning, and asks a person to confirm them.
 
+use std::path::Path;
+
 use release::Table;
 
 use super::{Exit, Failure, Outcome, Output, table};
-use crate::election::import::{ColumnKind, Columns};
+use crate::election::import::{ColumnKind, Columns, Problem};
 
 /// The guessed meaning of each column.
 pub(crate) struct GuessedColumns {
@@ -53,15 +55,26 @@ impl GuessedColumns {
             ));
         }
         let found = self.found.iter().filter(|[_, column, _]| column != "-");
-        let mut failure = Failure::new(
-            Exit::Usage,
-            "the columns were guessed and must be confirmed",
-        );
-        for [what, column, cell] in found {
-            failure = failure.why(format!("{what} is `{column}`, such as `{cell}`"));
-        }
+        let guesses =
+            found.map(|[what, column, cell]| format!("{what} is `{column}`, such as `{cell}`"));
+        let what = "the columns were guessed and must be confirmed";
+        let failure = Failure::new(Exit::Usage, what).why_each(guesses);
         Err(failure.now(
             "repeat the command with --yes if this is right; --column WHAT=HEADER corrects it",
         ))
     }
+}
+
+/// How many problems of a list are named.
+const NAMED: usize = 8;
+
+/// The failure for a list with lines that cannot be used; `consequence` says what was not done.
+pub(crate) fn unusable(list: &Path, problems: &[Problem], consequence: &str) -> Failure {
+    let (count, list) = (problems.len(), list.display());
+    let lines = if count == 1 { "line" } else { "lines" };
+    let what = format!("`{list}` has {count} {lines} that cannot be used; {consequence}");
+    let more = (count > NAMED).then(|| format!("and {} more", count.saturating_sub(NAMED)));
+    Failure::new(Exit::Usage, what)
+        .why_each(problems.iter().take(NAMED))
+        .why_each(more)
 }

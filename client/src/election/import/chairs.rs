@@ -39,8 +39,7 @@ pub(crate) fn chairs(
     let places = Places::of(roster);
     let (mut chairs, mut problems) = (BTreeMap::new(), Vec::new());
     for row in table.rows() {
-        let reader = Reader { row, columns };
-        match reader.chair(&places, clock) {
+        match chair(row, columns, &places, clock) {
             Ok((unit, contact, ends)) => {
                 let chair = chairs.entry(unit.clone()).or_insert_with(|| ListedChair {
                     unit: unit.to_string(),
@@ -60,49 +59,39 @@ pub(crate) fn chairs(
     }
 }
 
-struct Reader<'a> {
-    row: Row<'a>,
-    columns: &'a Columns,
-}
-
-impl Reader<'_> {
-    fn text(&self, kind: ColumnKind) -> &str {
-        let place = self.columns.place(kind);
-        place.map_or("", |place| self.row.cell(place)).trim()
+fn chair(
+    row: Row<'_>,
+    columns: &Columns,
+    places: &Places<'_>,
+    clock: &Clock,
+) -> Result<(UnitId, Option<ChairContact>, Option<u64>), String> {
+    let text = |kind| columns.cell(row, kind).trim();
+    let precinct = Precinct {
+        line: row.line(),
+        name: text(ColumnKind::Name).to_owned(),
+        code: text(ColumnKind::Id).to_owned(),
+        county: text(ColumnKind::County).to_owned(),
+        ..Precinct::default()
+    };
+    let unit = places.find(&precinct)?;
+    let names = [ColumnKind::Chair, ColumnKind::Surname].map(text);
+    let name = names.join(" ").trim().to_owned();
+    let phone = text(ColumnKind::Phone).to_owned();
+    if phone.is_empty() && !name.is_empty() {
+        return Err("this person has no number; write one, or delete the line".to_owned());
     }
-
-    fn chair(
-        &self,
-        places: &Places<'_>,
-        clock: &Clock,
-    ) -> Result<(UnitId, Option<ChairContact>, Option<u64>), String> {
-        let precinct = Precinct {
-            line: self.row.line(),
-            name: self.text(ColumnKind::Name).to_owned(),
-            code: self.text(ColumnKind::Id).to_owned(),
-            county: self.text(ColumnKind::County).to_owned(),
-            ..Precinct::default()
-        };
-        let unit = places.find(&precinct)?;
-        let names = [ColumnKind::Chair, ColumnKind::Surname].map(|kind| self.text(kind));
-        let name = names.join(" ").trim().to_owned();
-        let phone = self.text(ColumnKind::Phone).to_owned();
-        if phone.is_empty() && !name.is_empty() {
-            return Err("this person has no number; write one, or delete the line".to_owned());
-        }
-        if !phone.is_empty() && !phone.contains(|sign: char| sign.is_ascii_digit()) {
-            return Err("the number of this person has no digit".to_owned());
-        }
-        let contact = (!phone.is_empty()).then_some(ChairContact { name, phone });
-        let own = self.text(ColumnKind::Ends);
-        let ends = if own.is_empty() {
-            clock.ends.as_deref()
-        } else {
-            Some(own)
-        };
-        let ends = ends.map(|ends| clock.read(ends)).transpose()?;
-        Ok((unit, contact, ends))
+    if !phone.is_empty() && !phone.contains(|sign: char| sign.is_ascii_digit()) {
+        return Err("the number of this person has no digit".to_owned());
     }
+    let contact = (!phone.is_empty()).then_some(ChairContact { name, phone });
+    let own = text(ColumnKind::Ends);
+    let ends = if own.is_empty() {
+        clock.ends.as_deref()
+    } else {
+        Some(own)
+    };
+    let ends = ends.map(|ends| clock.read(ends)).transpose()?;
+    Ok((unit, contact, ends))
 }
 
 impl Clock {

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use release::Row;
 use text::words;
 
 use super::column_kind::ColumnKind;
@@ -127,6 +128,11 @@ impl Columns {
     /// The place of a column in the header, if the list has it.
     pub(crate) fn place(&self, kind: ColumnKind) -> Option<usize> {
         self.0.get(&kind).copied()
+    }
+
+    /// A row's cell in the column of this kind; empty if there is no such column.
+    pub(super) fn cell<'r>(&self, row: Row<'r>, kind: ColumnKind) -> &'r str {
+        self.place(kind).map_or("", |place| row.cell(place))
     }
 }
 

@@ -29,7 +29,7 @@ pub(crate) fn list(
     let mut problems = Vec::new();
     let mut rows = Vec::new();
     for row in table.rows() {
-        match (Reader { row, columns }).precinct(night) {
+        match precinct(row, columns, night) {
             Ok(precinct) => rows.push(precinct),
             Err(problem) => problems.push(problem),
         }
@@ -106,64 +106,53 @@ fn is_date(text: &str) -> bool {
     })
 }
 
-struct Reader<'a> {
-    row: Row<'a>,
-    columns: &'a Columns,
+fn precinct(row: Row<'_>, columns: &Columns, night: Night) -> Result<Precinct, Problem> {
+    let text = |kind| columns.cell(row, kind).to_owned();
+    let code = text(ColumnKind::Id);
+    let mut name = text(ColumnKind::Name);
+    if columns.place(ColumnKind::Name).is_none() {
+        name.clone_from(&code);
+    }
+    let size = if night.awards() {
+        ColumnKind::Delegates
+    } else {
+        ColumnKind::Voters
+    };
+    Ok(Precinct {
+        line: row.line(),
+        name,
+        code,
+        county: text(ColumnKind::County),
+        size: number(row, columns, size)?,
+        convention: number(row, columns, ColumnKind::Convention)?,
+        state_delegates: number(row, columns, ColumnKind::StateDelegates)?,
+        district: text(ColumnKind::District),
+    })
 }
 
-impl Reader<'_> {
-    fn precinct(&self, night: Night) -> Result<Precinct, Problem> {
-        let code = self.text(ColumnKind::Id);
-        let mut name = self.text(ColumnKind::Name);
-        if self.columns.place(ColumnKind::Name).is_none() {
-            name.clone_from(&code);
-        }
-        let size = if night.awards() {
-            ColumnKind::Delegates
-        } else {
-            ColumnKind::Voters
-        };
-        Ok(Precinct {
-            line: self.row.line(),
-            name,
-            code,
-            county: self.text(ColumnKind::County),
-            size: self.number(size)?,
-            convention: self.number(ColumnKind::Convention)?,
-            state_delegates: self.number(ColumnKind::StateDelegates)?,
-            district: self.text(ColumnKind::District),
-        })
+/// A number; `None` if it is not known. People and delegates are whole numbers, so `1.060` is 1060
+/// here.
+fn number(row: Row<'_>, columns: &Columns, kind: ColumnKind) -> Result<Option<u64>, Problem> {
+    let text = columns.cell(row, kind);
+    if matches!(
+        text.to_lowercase().as_str(),
+        "" | "-" | "–" | "—" | "?" | "n/a"
+    ) {
+        return Ok(None);
     }
-
-    fn text(&self, kind: ColumnKind) -> String {
-        let place = self.columns.place(kind);
-        place.map_or("", |place| self.row.cell(place)).to_owned()
-    }
-
-    /// A number; `None` if it is not known. People and delegates are whole numbers, so `1.060` is 1060
-    /// here.
-    fn number(&self, kind: ColumnKind) -> Result<Option<u64>, Problem> {
-        let text = self.text(kind);
-        if matches!(
-            text.to_lowercase().as_str(),
-            "" | "-" | "–" | "—" | "?" | "n/a"
-        ) {
-            return Ok(None);
-        }
-        let digits = whole_digits(&text, DecimalMark::Point)
-            .or_else(|| whole_digits(&text, DecimalMark::Comma));
-        let number = digits.and_then(|digits| digits.parse().ok());
-        let number = number.filter(|number| *number <= caucus::MAX_WRITTEN);
-        number.map(Some).ok_or_else(|| {
-            let (line, what) = (self.row.line(), kind.as_str());
-            Problem::new(
-                line,
-                format!(
-                    "`{text}` in the column `{what}` is not a number; write plain digits, or `-` if it is not known"
-                ),
-            )
-        })
-    }
+    let digits =
+        whole_digits(text, DecimalMark::Point).or_else(|| whole_digits(text, DecimalMark::Comma));
+    let number = digits.and_then(|digits| digits.parse().ok());
+    let number = number.filter(|number| *number <= caucus::MAX_WRITTEN);
+    number.map(Some).ok_or_else(|| {
+        let (line, what) = (row.line(), kind.as_str());
+        Problem::new(
+            line,
+            format!(
+                "`{text}` in the column `{what}` is not a number; write plain digits, or `-` if it is not known"
+            ),
+        )
+    })
 }
 
 #[cfg(test)]

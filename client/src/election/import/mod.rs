@@ -23,8 +23,6 @@ mod roster;
 mod staff;
 mod sums;
 
-use std::fmt;
-
 pub(crate) use candidates::{groups, heading};
 pub(crate) use chairs::{Clock, chairs};
 pub(crate) use column_kind::ColumnKind;
@@ -36,7 +34,8 @@ pub(crate) use staff::staff;
 pub(crate) use sums::SumLine;
 
 /// A line of the list that cannot be used: the cause and the remedy.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
+#[display("line {line}: {what}")]
 pub(crate) struct Problem {
     /// The line number in an editor.
     pub(crate) line: u64,
@@ -48,11 +47,5 @@ impl Problem {
     fn new(line: u64, what: impl Into<String>) -> Self {
         let what = what.into();
         Self { line, what }
-    }
-}
-
-impl fmt::Display for Problem {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "line {}: {}", self.line, self.what)
     }
 }
