@@ -44,6 +44,15 @@ pub fn write_durably(disk: &impl Disk, name: &str, bytes: &[u8]) -> io::Result<(
     disk.sync_directory()
 }
 
+/// Reads a file; `None` if it does not exist.
+pub(crate) fn read_if_any(disk: &impl Disk, name: &str) -> io::Result<Option<Vec<u8>>> {
+    match disk.read(name) {
+        Ok(bytes) => Ok(Some(bytes)),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+        Err(error) => Err(error),
+    }
+}
+
 /// A directory of the file system.
 #[derive(Debug, Clone)]
 pub struct Directory {

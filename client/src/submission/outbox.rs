@@ -20,7 +20,7 @@ use caucus::SubmissionId;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
 use crate::answer::{Effect, Refused};
-use crate::disk::{Disk, write_durably};
+use crate::disk::{Disk, read_if_any, write_durably};
 
 /// The name of an entry: its unit (or its act, for notes without a unit), a dot, and its id.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, derive_more::Display)]
@@ -43,8 +43,8 @@ impl EntryName {
         &self.0
     }
 
-    fn file(&self, kind: Kind) -> String {
-        format!("{}.{}", self.0, kind.extension())
+    fn file(&self, ending: &str) -> String {
+        format!("{}{ending}", self.0)
     }
 }
 
@@ -146,7 +146,7 @@ impl<D: Disk> Outbox<D> {
     /// Stores a note. When this returns, the note survives a power cut; send it only then. Storing the
     /// same bytes again does nothing.
     pub fn keep(&self, name: &EntryName, note: &[u8]) -> Result<(), Error> {
-        let file = name.file(Kind::Note);
+        let file = name.file(NOTE);
         match self.disk.read(&file) {
             Ok(kept) if kept == note => {
                 // An earlier run may have stopped after the rename and before the sync of the directory.
@@ -161,31 +161,31 @@ impl<D: Disk> Outbox<D> {
 
     /// Stores a node's claim that it recorded the note.
     pub fn mark_recorded(&self, name: &EntryName, recorded: &Recorded) -> Result<(), Error> {
-        self.mark(name, Kind::Recorded, &json(recorded))
+        self.mark(name, RECORDED, &json(recorded))
     }
 
     /// Stores the refusal by a majority of the nodes.
     pub fn mark_refused(&self, name: &EntryName, refused: &Refused) -> Result<(), Error> {
-        self.mark(name, Kind::Refused, &json(refused))
+        self.mark(name, REFUSED, &json(refused))
     }
 
     /// Stores a receipt beside its note. The caller must have verified it.
     pub fn keep_receipt(&self, name: &EntryName, receipt: &[u8]) -> Result<(), Error> {
-        self.mark(name, Kind::Receipt, receipt)
+        self.mark(name, RECEIPT, receipt)
     }
 
-    fn mark(&self, name: &EntryName, kind: Kind, bytes: &[u8]) -> Result<(), Error> {
-        if self.read(name, Kind::Note)?.is_none() {
+    fn mark(&self, name: &EntryName, ending: &str, bytes: &[u8]) -> Result<(), Error> {
+        if self.read(name, NOTE)?.is_none() {
             return Err(Error::NoSuchEntry(name.clone()));
         }
-        write_durably(&self.disk, &name.file(kind), bytes).map_err(failed("keep an answer"))
+        write_durably(&self.disk, &name.file(ending), bytes).map_err(failed("keep an answer"))
     }
 
     /// All entries, by name.
     pub fn list(&self) -> Result<Vec<Entry>, Error> {
         let mut names = BTreeSet::new();
         for file in self.disk.list().map_err(failed("list the notes"))? {
-            if let Some(name) = file.strip_suffix(Kind::Note.suffix()) {
+            if let Some(name) = file.strip_suffix(NOTE) {
                 names.insert(EntryName(name.to_owned()));
             }
         }
@@ -203,23 +203,23 @@ impl<D: Disk> Outbox<D> {
     pub fn files(&self, entry: &Entry) -> (String, Option<String>) {
         let receipt = matches!(entry.state, State::Receipted { .. });
         (
-            entry.name.file(Kind::Note),
-            receipt.then(|| entry.name.file(Kind::Receipt)),
+            entry.name.file(NOTE),
+            receipt.then(|| entry.name.file(RECEIPT)),
         )
     }
 
     fn entry(&self, name: EntryName) -> Result<Entry, Error> {
-        let Some(note) = self.read(&name, Kind::Note)? else {
+        let Some(note) = self.read(&name, NOTE)? else {
             return Err(Error::NoSuchEntry(name));
         };
         // The strongest evidence counts. A receipt is proof. A claim that the note is recorded outweighs
         // a refusal, because asking again may yield the receipt.
-        let recorded: Option<Recorded> = self.read_json(&name, Kind::Recorded)?;
-        let state = if let Some(receipt) = self.read(&name, Kind::Receipt)? {
+        let recorded: Option<Recorded> = self.read_json(&name, RECORDED)?;
+        let state = if let Some(receipt) = self.read(&name, RECEIPT)? {
             State::Receipted { receipt, recorded }
         } else if let Some(recorded) = recorded {
             State::Recorded(recorded)
-        } else if let Some(refused) = self.read_json(&name, Kind::Refused)? {
+        } else if let Some(refused) = self.read_json(&name, REFUSED)? {
             State::Refused(refused)
         } else {
             State::Waiting
@@ -227,49 +227,27 @@ impl<D: Disk> Outbox<D> {
         Ok(Entry { name, note, state })
     }
 
-    fn read(&self, name: &EntryName, kind: Kind) -> Result<Option<Vec<u8>>, Error> {
-        match self.disk.read(&name.file(kind)) {
-            Ok(bytes) => Ok(Some(bytes)),
-            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
-            Err(error) => Err(failed("read a note or its answer")(error)),
-        }
+    fn read(&self, name: &EntryName, ending: &str) -> Result<Option<Vec<u8>>, Error> {
+        read_if_any(&self.disk, &name.file(ending)).map_err(failed("read a note or its answer"))
     }
 
     /// A mark that does not parse is ignored, because a node can give the same answer again.
     fn read_json<T: DeserializeOwned>(
         &self,
         name: &EntryName,
-        kind: Kind,
+        ending: &str,
     ) -> Result<Option<T>, Error> {
         Ok(self
-            .read(name, kind)?
+            .read(name, ending)?
             .and_then(|bytes| serde_json::from_slice(&bytes).ok()))
     }
 }
 
-/// The files of an entry.
-#[derive(Debug, Clone, Copy)]
-enum Kind {
-    Note,
-    Recorded,
-    Refused,
-    Receipt,
-}
-
-impl Kind {
-    fn suffix(self) -> &'static str {
-        match self {
-            Kind::Note => ".note",
-            Kind::Recorded => ".recorded",
-            Kind::Refused => ".refused",
-            Kind::Receipt => ".receipt",
-        }
-    }
-
-    fn extension(self) -> &'static str {
-        self.suffix().trim_start_matches('.')
-    }
-}
+/// How the names of an entry's files end.
+const NOTE: &str = ".note";
+const RECORDED: &str = ".recorded";
+const REFUSED: &str = ".refused";
+const RECEIPT: &str = ".receipt";
 
 fn failed(doing: &'static str) -> impl Fn(io::Error) -> Error {
     move |source| Error::Disk { doing, source }

@@ -21,6 +21,7 @@ use axum::http::header::{CONTENT_TYPE, RETRY_AFTER};
 use axum::http::{HeaderName, HeaderValue, StatusCode};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
+use note::UnixSeconds;
 use tokio::net::TcpListener;
 use tokio::sync::Semaphore;
 use witness::{Decline, MAX_REQUEST_BYTES};
@@ -39,15 +40,15 @@ const BODY: Duration = Duration::from_secs(10);
 const SIZE: &str = "text/x.tlog.size";
 const PLAIN: &str = "text/plain; charset=utf-8";
 
-struct Service<D, P, C> {
+struct Service<D> {
     keeper: Mutex<Keeper<D>>,
-    pin: P,
-    clock: C,
+    pin: Box<dyn Pin>,
+    now: Box<dyn Fn() -> UnixSeconds + Send + Sync>,
     room: Semaphore,
     answered: Mutex<BTreeMap<u16, u64>>,
 }
 
-type Shared<D, P, C> = Arc<Service<D, P, C>>;
+type Shared<D> = Arc<Service<D>>;
 
 /// The paths of this witness.
 pub fn router<D, P, C>(keeper: Keeper<D>, pin: P, clock: C) -> Router
@@ -58,16 +59,16 @@ where
 {
     let service = Arc::new(Service {
         keeper: Mutex::new(keeper),
-        pin,
-        clock,
+        pin: Box::new(pin),
+        now: Box::new(move || clock.unix()),
         room: Semaphore::new(AT_ONCE),
         answered: Mutex::default(),
     });
     Router::new()
-        .route("/add-checkpoint", post(add_checkpoint::<D, P, C>))
-        .route("/{log}/checkpoint", get(checkpoint::<D, P, C>))
-        .route("/metrics", get(metrics::<D, P, C>))
-        .route("/livez", get(livez::<D, P, C>))
+        .route("/add-checkpoint", post(add_checkpoint::<D>))
+        .route("/{log}/checkpoint", get(checkpoint::<D>))
+        .route("/metrics", get(metrics::<D>))
+        .route("/livez", get(livez::<D>))
         .with_state(service)
 }
 
@@ -82,12 +83,10 @@ pub async fn serve(
         .await
 }
 
-async fn add_checkpoint<D, P, C>(State(service): State<Shared<D, P, C>>, body: Body) -> Response
-where
-    D: Disk + Send + 'static,
-    P: Pin,
-    C: Clock + Send + 'static,
-{
+async fn add_checkpoint<D: Disk + Send + 'static>(
+    State(service): State<Shared<D>>,
+    body: Body,
+) -> Response {
     let response = match service.room.try_acquire() {
         Err(_) => busy(),
         Ok(_room) => match tokio::time::timeout(BODY, to_bytes(body, MAX_REQUEST_BYTES)).await {
@@ -97,8 +96,8 @@ where
                 let service = Arc::clone(&service);
                 // Blocking thread: the disk is flushed before the answer.
                 let judged = tokio::task::spawn_blocking(move || {
-                    let now = service.clock.unix();
-                    hold(&service.keeper).add_checkpoint(&service.pin, &body, now)
+                    let now = (service.now)();
+                    hold(&service.keeper).add_checkpoint(&*service.pin, &body, now)
                 });
                 judged.await.map_or_else(
                     |_| told(StatusCode::INTERNAL_SERVER_ERROR, "not checked"),
@@ -130,15 +129,10 @@ fn answer(answer: Answer) -> Response {
     }
 }
 
-async fn checkpoint<D, P, C>(
-    State(service): State<Shared<D, P, C>>,
+async fn checkpoint<D: Disk>(
+    State(service): State<Shared<D>>,
     Path(log): Path<String>,
-) -> Response
-where
-    D: Disk + Send + 'static,
-    P: Pin,
-    C: Clock + Send + 'static,
-{
+) -> Response {
     if log != merkle::sha256(service.pin.origin().as_str().as_bytes()).to_hex() {
         return told(StatusCode::NOT_FOUND, "unknown log");
     }
@@ -149,24 +143,14 @@ where
     }
 }
 
-async fn livez<D, P, C>(State(service): State<Shared<D, P, C>>) -> Response
-where
-    D: Disk + Send + 'static,
-    P: Pin,
-    C: Clock + Send + 'static,
-{
+async fn livez<D: Disk>(State(service): State<Shared<D>>) -> Response {
     match hold(&service.keeper).stopped() {
         None => told(StatusCode::OK, "ok"),
         Some(why) => told(StatusCode::SERVICE_UNAVAILABLE, why),
     }
 }
 
-async fn metrics<D, P, C>(State(service): State<Shared<D, P, C>>) -> Response
-where
-    D: Disk + Send + 'static,
-    P: Pin,
-    C: Clock + Send + 'static,
-{
+async fn metrics<D: Disk>(State(service): State<Shared<D>>) -> Response {
     let (size, stopped, contradictions) = {
         let keeper = hold(&service.keeper);
         let memory = keeper.memory();

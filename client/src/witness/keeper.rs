@@ -54,7 +54,12 @@ impl<D: Disk> Keeper<D> {
     }
 
     /// Answers the body of one request for a checkpoint.
-    pub fn add_checkpoint(&mut self, pin: &impl Pin, body: &[u8], now: UnixSeconds) -> Answer {
+    pub fn add_checkpoint(
+        &mut self,
+        pin: &(impl Pin + ?Sized),
+        body: &[u8],
+        now: UnixSeconds,
+    ) -> Answer {
         if let Some(why) = self.stopped {
             return Answer::Stopped(why);
         }

@@ -20,7 +20,7 @@ use merkle::{EMPTY_ROOT, Hash, TreeSize};
 use note::{CosignerKey, KeyName, Origin, SignedCheckpoint, UnixSeconds, b64, parse_decimal};
 use witness::LastSeen;
 
-use crate::disk::{Directory, Disk, TEMPORARY, write_durably, write_secret};
+use crate::disk::{Directory, Disk, TEMPORARY, read_if_any, write_durably, write_secret};
 use crate::random::Random;
 
 const KEY: &str = "key";
@@ -94,9 +94,9 @@ impl Memory<Directory> {
             std::fs::TryLockError::WouldBlock => MemoryError::InUse,
             std::fs::TryLockError::Error(error) => MemoryError::Io(error),
         })?;
-        if read(&disk, KEY)?.is_none() {
+        if read_if_any(&disk, KEY)?.is_none() {
             for (name, missing) in [(IDENTITY, KEY), (CHECKPOINT, KEY)] {
-                if read(&disk, name)?.is_some() {
+                if read_if_any(&disk, name)?.is_some() {
                     return Err(MemoryError::Lost { missing });
                 }
             }
@@ -126,7 +126,7 @@ impl<D: Disk> Memory<D> {
         if log != *origin {
             return Err(MemoryError::OtherLog(log.to_string()));
         }
-        let newest = match read(&disk, CHECKPOINT)? {
+        let newest = match read_if_any(&disk, CHECKPOINT)? {
             None => None,
             Some(bytes) => Some(
                 SignedCheckpoint::parse(&bytes)
@@ -248,15 +248,7 @@ fn read_identity(text: &str, key: &CosignerKey) -> Option<(Origin, LastSeen)> {
     Some((Origin::parse(origin).ok()?, LastSeen { size, root }))
 }
 
-fn read(disk: &impl Disk, name: &str) -> io::Result<Option<Vec<u8>>> {
-    match disk.read(name) {
-        Ok(bytes) => Ok(Some(bytes)),
-        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
-        Err(error) => Err(error),
-    }
-}
-
 fn text(disk: &impl Disk, file: &'static str) -> Result<Option<String>, MemoryError> {
     let utf8 = |bytes| String::from_utf8(bytes).map_err(|_| MemoryError::Damaged { file });
-    read(disk, file)?.map(utf8).transpose()
+    read_if_any(disk, file)?.map(utf8).transpose()
 }
