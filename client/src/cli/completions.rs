@@ -22,7 +22,6 @@ impl Completions {
         clap_complete::generate(self.shell, &mut Cli::command(), "tally", &mut script);
         let script = String::from_utf8(script)
             .map_err(|_| Failure::new(Exit::Failed, "the script is not text"))?;
-        print(&script)?;
-        Ok(Exit::Done)
+        print(&script)
     }
 }

@@ -180,7 +180,7 @@ fn dispatch(verb: Verb, output: Output) -> Outcome {
     match verb {
         Verb::Election(verb) => verb.run(output),
         Verb::Cert(verb) => verb.run(output),
-        Verb::Cluster(verb) => verb.run(output),
+        Verb::Cluster(verb) => on_network(verb.run(output)),
         Verb::Key(verb) => verb.run(output),
         Verb::Node(verb) => verb.run(output),
         Verb::Sheet(verb) => verb.run(output),
@@ -215,7 +215,7 @@ fn dispatch(verb: Verb, output: Output) -> Outcome {
         Verb::Recount(verb) => verb.run(output),
         Verb::Publish(verb) => verb.run(output),
         Verb::Hold(verb) => verb.run(output),
-        Verb::Scan(verb) => verb.run(output),
+        Verb::Scan(verb) => on_network(verb.run(output)),
         Verb::Roster(verb) => verb.run(output),
         Verb::Enrol(verb) => verb.run(output),
         Verb::Revoke(verb) => verb.run(output),

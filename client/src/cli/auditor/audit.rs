@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 
 use super::results::contest_totals;
 use crate::cli::shared::{
-    Exit, Failure, OrFail, Outcome, Output, causes, files, table, warn, without_nulls,
+    Exit, Failure, OrFail, Outcome, Output, causes, describe, files, table, warn, without_nulls,
 };
 use crate::disk::folder_of;
 
@@ -272,8 +272,7 @@ fn totals_table(audited: &Audited, rules: &Rules) -> String {
     let mut rows: Vec<&ResultRow> = audited.results.statewide.iter().collect();
     rows.sort_by(|one, other| other.sde.cmp(&one.sde));
     contest_totals(rules, rows, audited.equivalents, |group| {
-        let known = rules.group(group);
-        known.map_or_else(|| group.to_string(), |known| known.name.clone())
+        describe::group(rules, group)
     })
 }
 

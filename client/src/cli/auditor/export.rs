@@ -1,6 +1,6 @@
 //! `tally export`, `tally check-export` and `tally feed`: results in formats for other programs.
 
-use std::io::{IsTerminal as _, Write as _};
+use std::io::IsTerminal as _;
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
@@ -8,6 +8,7 @@ use proto::v1;
 use serde_json::json;
 
 use crate::cli::shared::args::Network;
+use crate::cli::shared::output::print_bytes;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, files, names, print, trust};
 use crate::connection::Connections;
 
@@ -123,14 +124,7 @@ impl Export {
             if std::io::stdout().is_terminal() {
                 return print(&String::from_utf8_lossy(&bytes));
             }
-            let mut out = anstream::stdout().lock();
-            return match out.write_all(&bytes).and_then(|()| out.flush()) {
-                Err(error) if error.kind() == std::io::ErrorKind::BrokenPipe => Ok(Exit::Done),
-                Err(error) => Err(
-                    Failure::new(Exit::Failed, "cannot write to standard output").because(&error),
-                ),
-                Ok(()) => Ok(Exit::Done),
-            };
+            return print_bytes(&bytes);
         };
         files::write_new(path, &bytes)?;
         let file = path.display().to_string();

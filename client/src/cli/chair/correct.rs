@@ -35,11 +35,8 @@ impl Correct {
             .now("give --nodes host:port,… or set TALLY_NODES"));
         };
         let standing = current_report::find_some(connections, &desk.unit.id).await?;
-        let changes = current_report::changes(
-            desk.session.election.latest().rules(),
-            &standing.worksheet,
-            &worksheet,
-        );
+        let changes =
+            current_report::changes(desk.session.rules(), &standing.worksheet, &worksheet);
         if changes.is_empty() {
             let facts = Facts::default()
                 .with("unit", desk.unit.id.as_str())

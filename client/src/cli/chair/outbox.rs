@@ -226,8 +226,7 @@ impl Export {
                 copied.push(copy(outbox.disk().path(), &self.folder, &name)?);
             }
         }
-        let facts = Facts::default().with("files", &copied);
-        output.result("tally.files/v1", &facts, || copied.join("\n"))
+        output.files(&copied)
     }
 }
 

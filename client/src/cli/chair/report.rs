@@ -96,7 +96,7 @@ impl Desk {
             Some(raw) => raw,
             None => self.ask()?,
         };
-        let rules = self.session.election.latest().rules();
+        let rules = self.session.rules();
         raw.check(&self.unit, rules).map_err(|wrong| {
             let failure = sheet_file::problems(&wrong);
             match &self.draft {
@@ -120,7 +120,7 @@ impl Desk {
                 draft.path().display()
             ));
         }
-        let rules = self.session.election.latest().rules();
+        let rules = self.session.rules();
         let typed = prompts::sheet(
             &mut terminal,
             &self.unit,
@@ -234,7 +234,7 @@ impl Desk {
     /// sent only with `--yes`.
     fn confirm(&mut self, worksheet: &Worksheet) -> Outcome<()> {
         let (output, options) = (self.session.aloud(), &self.session.options);
-        let rules = self.session.election.latest().rules();
+        let rules = self.session.rules();
         let findings = caucus::findings(&self.unit, rules, worksheet);
         let grave = findings
             .iter()

@@ -2,10 +2,9 @@
 
 use caucus::UnitId;
 use clap::Args;
-use serde::Serialize;
 
 use crate::cli::shared::args::Trust;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, trust};
+use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, trust};
 
 /// Print an empty sheet for a unit, to fill in.
 #[derive(Debug, Args)]
@@ -24,13 +23,6 @@ pub(crate) struct Sheet {
     trust: Trust,
 }
 
-#[derive(Serialize)]
-struct Blank<'a> {
-    unit: &'a str,
-    name: &'a str,
-    toml: &'a str,
-}
-
 impl Sheet {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let opened = trust::open_folder(&self.trust)?;
@@ -40,15 +32,13 @@ impl Sheet {
             .unit(&self.unit)
             .ok_or_else(|| unknown_unit(&self.unit))?;
         let text = crate::sheet::Sheet::blank(&unit.id, version.rules());
-        let blank = Blank {
-            unit: unit.id.as_str(),
-            name: &unit.name,
-            toml: &text,
-        };
+        let blank = Facts::default()
+            .with("unit", unit.id.as_str())
+            .with("name", &unit.name)
+            .with("toml", &text);
         output.result("tally.sheet/v1", &blank, || {
             format!("# {}\n{text}", unit.name)
-        })?;
-        Ok(Exit::Done)
+        })
     }
 }
 

@@ -55,7 +55,7 @@ impl Act for Attest {
             Some(file) => read(session, file)?,
             None => ask(session, self.unit.or(own))?,
         };
-        let rules = session.election.latest().rules();
+        let rules = session.rules();
         let figures = sheet.check(&unit, rules, evidence).map_err(|problems| {
             sheet_file::problems(&problems)
                 .now("correct these cells; use \"-\" for one that cannot be read")
@@ -79,7 +79,7 @@ fn read(session: &SigningSession, file: &Path) -> Outcome<(Unit, AttestedSheet)>
 /// Asks for the sheet's figures.
 fn ask(session: &SigningSession, id: Option<UnitId>) -> Outcome<(Unit, AttestedSheet)> {
     let unit = sheet_file::unit_to_ask(session, id)?;
-    let rules = session.election.latest().rules();
+    let rules = session.rules();
     let sheet = prompts::attested(&mut Terminal::of(session.output)?, &unit, rules)?;
     Ok((unit, sheet))
 }

@@ -81,9 +81,7 @@ pub(crate) struct Cards {
 impl Cards {
     pub(super) fn run(self: Box<Self>, output: Output) -> Outcome {
         let cards = people(&self.list, self.first)?;
-        let registrars = self.keys.iter();
-        let registrars = registrars.map(|file| self.passphrases.signer(output, file));
-        let registrars = registrars.collect::<Outcome<Vec<_>>>()?;
+        let registrars = self.passphrases.signers(output, &self.keys)?;
         let election = trust::open_folder(&self.trust)?.election;
         let sheet = |card| sheet(&election, card, self.pages.as_deref());
         let sheets: Vec<Sheet> = cards.iter().map(sheet).collect();

@@ -149,7 +149,7 @@ async fn show(
         )
         .now("ask another node with --nodes")
     })?;
-    let rules = session.election.latest().rules();
+    let rules = session.rules();
     if !totals
         .rows
         .iter()

@@ -59,7 +59,7 @@ impl Act for Dispute {
         {
             session.check_group(group)?;
         }
-        let rules = session.election.latest().rules();
+        let rules = session.rules();
         if let Some(claim) = self.cells.iter().find(|claim| !rules.has(&claim.cell)) {
             let names = |columns: &[Column]| {
                 let names = columns.iter().map(|column| format!("`{}`", column.id));

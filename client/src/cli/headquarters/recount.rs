@@ -73,7 +73,7 @@ impl Again {
     async fn read(self, session: &SigningSession) -> Outcome<CountAgain> {
         let raw = sheet_file::read(&self.sheet)?;
         let unit = sheet_file::unit_of_sheet(session, &raw.unit)?;
-        let rules = session.election.latest().rules();
+        let rules = session.rules();
         let worksheet = raw.check(&unit, rules).map_err(|problems| {
             sheet_file::problems(&problems).now("correct these cells; nothing was sent")
         })?;
@@ -109,11 +109,7 @@ async fn beside_what_stands(
         return;
     };
     if let Ok(Some(standing)) = current_report::find(connections, unit).await {
-        let changes = current_report::changes(
-            session.election.latest().rules(),
-            &standing.worksheet,
-            worksheet,
-        );
+        let changes = current_report::changes(session.rules(), &standing.worksheet, worksheet);
         let changes = if changes.is_empty() {
             "the current figures are the same".to_owned()
         } else {

@@ -111,7 +111,7 @@ fn takes(
     }
     let figures =
         figures.ok_or_else(|| no_figures(format!("that leaf is of kind {}", leaf.kind())))?;
-    let rules = session.election.latest().rules();
+    let rules = session.rules();
     let known = session.election.latest().roster().unit(unit);
     if let Some(known) = known {
         session.aloud().say(&format!(

@@ -227,7 +227,7 @@ fn size(
     delegates: Option<Delegates>,
     voters: Option<u64>,
 ) -> Outcome<Option<u64>> {
-    let awards = session.election.latest().rules().award().is_some();
+    let awards = session.rules().award().is_some();
     match (awards, delegates, voters) {
         (true, Some(delegates), _) => Ok(Some(delegates.get())),
         (true, None, _) => Err(

@@ -9,7 +9,6 @@ use merkle::{Hash, sha256};
 use note::{SignedNote, b64};
 
 use super::{desks, half_signed, not_done, sign_or_save};
-use crate::cli::on_network;
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, Outcome, Output, Signers, SigningSession, files,
 };
@@ -54,11 +53,7 @@ pub(crate) struct Scan {
 }
 
 impl Scan {
-    pub(crate) fn run(self, output: Output) -> Outcome {
-        on_network(self.release(output))
-    }
-
-    async fn release(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> Outcome {
         let desks = desks(&self.signers.options.network)?;
         let picture = match &self.copy {
             Some(file) => {

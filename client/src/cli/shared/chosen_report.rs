@@ -35,9 +35,7 @@ impl Of {
                 let standing = current_report::find(connections, unit).await.ok().flatten();
                 match standing {
                     Some(standing) if standing.hash == hash => {
-                        session
-                            .aloud()
-                            .say(&standing.words(session.election.latest().rules()));
+                        session.aloud().say(&standing.words(session.rules()));
                         Ok((hash, Some(standing)))
                     }
                     Some(_) | None => {
@@ -48,9 +46,7 @@ impl Of {
             }
             (None, Some(connections)) => {
                 let standing = current_report::find_some(connections, unit).await?;
-                session
-                    .aloud()
-                    .say(&standing.words(session.election.latest().rules()));
+                session.aloud().say(&standing.words(session.rules()));
                 Ok((standing.hash, Some(standing)))
             }
             (None, None) => Err(Failure::new(

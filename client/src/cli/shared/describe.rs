@@ -58,6 +58,18 @@ pub(crate) fn cell(rules: &Rules, cell: &Cell) -> String {
     }
 }
 
+/// A group's name, or its id if the rules do not have it.
+pub(crate) fn group(rules: &Rules, id: &GroupId) -> String {
+    let known = rules.group(id);
+    known.map_or_else(|| id.to_string(), |known| known.name.clone())
+}
+
+/// A unit's name and id, or only its id if the roster does not have it.
+pub(crate) fn unit(election: &Election, id: &UnitId) -> String {
+    let known = election.latest().roster().unit(id);
+    known.map_or_else(|| id.to_string(), |unit| format!("{} ({id})", unit.name))
+}
+
 /// The short code of a leaf, as printed on receipts.
 pub(crate) fn leaf_words(hash: &LeafHash) -> String {
     format!("code {}", ShortCode::of_leaf(hash))
@@ -320,8 +332,7 @@ impl Teller<'_> {
                 }
             }
             Amendment::Withdraw(group) => {
-                let known = self.election.latest().rules().group(group);
-                let name = known.map_or_else(|| group.to_string(), |known| known.name.clone());
+                let name = self::group(self.rules(), group);
                 format!(
                     "{name} ({group}) has withdrawn; reports that count people for it are flagged"
                 )
@@ -334,8 +345,7 @@ impl Teller<'_> {
     }
 
     fn unit(&self, id: &UnitId) -> String {
-        let known = self.election.latest().roster().unit(id);
-        known.map_or_else(|| id.to_string(), |unit| format!("{} ({id})", unit.name))
+        unit(self.election, id)
     }
 }
 

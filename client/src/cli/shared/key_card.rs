@@ -80,14 +80,19 @@ pub(crate) fn signer(output: Output, election: &Election, named: &str) -> Outcom
                 ),
         );
     }
-    let printed = ask_id()?;
-    if printed == key.verifier().id() {
-        return Ok(key);
+    check_id(&key, ask_id()?)?;
+    Ok(key)
+}
+
+/// Fails if a typed key does not have the id that is printed on its card.
+pub(crate) fn check_id(key: &SignerKey, printed: KeyId) -> Outcome<()> {
+    let typed = key.verifier().id();
+    if typed == printed {
+        return Ok(());
     }
     Err(Failure::new(Exit::Usage, "this is not the card's key")
         .why(format!(
-            "what was typed has the key id {}, the card {printed}",
-            key.verifier().id()
+            "what was typed has the key id {typed}, the card {printed}"
         ))
         .now("compare the name and every group with the card"))
 }

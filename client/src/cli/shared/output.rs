@@ -106,13 +106,18 @@ pub(crate) fn without_nulls(mut object: Value) -> Value {
 pub(crate) fn print(text: &str) -> Outcome {
     let shown = io::stdout().is_terminal().then(|| printable::text(text));
     let text = shown.as_deref().unwrap_or(text);
-    let mut out = anstream::stdout().lock();
     let end = if text.is_empty() || text.ends_with('\n') {
         ""
     } else {
         "\n"
     };
-    match write!(out, "{text}{end}").and_then(|()| out.flush()) {
+    print_bytes(format!("{text}{end}").as_bytes())
+}
+
+/// Writes bytes to standard output. A reader that has stopped reading is not an error.
+pub(crate) fn print_bytes(bytes: &[u8]) -> Outcome {
+    let mut out = anstream::stdout().lock();
+    match out.write_all(bytes).and_then(|()| out.flush()) {
         // The reader closed the pipe early, as in `tally results | head`. That is not an error.
         Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(Exit::Done),
         Err(error) => {

@@ -8,7 +8,7 @@ use caucus::{
 };
 use dialoguer::{Input, Select};
 
-use super::{Exit, Failure, OrFail, Outcome, Output, remarks};
+use super::{Exit, Failure, OrFail, Outcome, Output, describe, remarks};
 use crate::attested::{AttestedRow, AttestedSheet, Cell, Dash};
 use crate::typed::whole_number;
 
@@ -195,10 +195,7 @@ fn game(asked: &mut impl Questions, rules: &Rules, tie: &TieToBreak) -> Outcome<
     else {
         return Ok(None);
     };
-    let name = |group: &caucus::GroupId| {
-        let known = rules.group(group);
-        known.map_or_else(|| group.to_string(), |known| known.name.clone())
-    };
+    let name = |group| describe::group(rules, group);
     let who = match tie.kind {
         caucus::TieKind::Award => "who was given the delegate",
         caucus::TieKind::Reduce => "who gave a delegate up",

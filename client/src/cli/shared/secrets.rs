@@ -78,6 +78,11 @@ impl Passphrases {
             .map_err(|error| failure(path, &error))
     }
 
+    /// Opens the signing key in each of these files.
+    pub(crate) fn signers(&self, output: Output, paths: &[PathBuf]) -> Outcome<Vec<SignerKey>> {
+        paths.iter().map(|path| self.signer(output, path)).collect()
+    }
+
     /// Writes a new key to a new file that only its owner can read.
     pub(crate) fn write_new(
         &self,

@@ -6,7 +6,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use caucus::{GroupId, UnitId};
+use caucus::{GroupId, Rules, UnitId};
 use clap::Args;
 use note::{SignatureLine, SignedNote, SignerKey};
 use receipt::leaf::{KeyReference, Reason};
@@ -92,11 +92,7 @@ pub(crate) struct SigningSession {
 impl Signers {
     /// Reads the keys and opens the election.
     pub(crate) async fn open(self, output: Output) -> Outcome<SigningSession> {
-        let keys = self
-            .keys
-            .iter()
-            .map(|file| self.options.passphrases.signer(output, file))
-            .collect::<Outcome<Vec<_>>>()?;
+        let keys = self.options.passphrases.signers(output, &self.keys)?;
         let mut session = self.options.open(output, keys).await?;
         if self.cards.len() > 1 && !output.can_ask() {
             return Err(
@@ -144,6 +140,11 @@ impl SigningSession {
         chair::header(&self.election, &mut SystemRandom, self.clock.unix())
     }
 
+    /// The rules in force.
+    pub(crate) fn rules(&self) -> &Rules {
+        self.election.latest().rules()
+    }
+
     /// Warns if a unit is not on the bundle's roster. It may be mistyped, or added tonight.
     pub(crate) fn check_unit(&self, unit: &UnitId) {
         if self.election.latest().roster().unit(unit).is_none() {
@@ -155,7 +156,7 @@ impl SigningSession {
 
     /// Refuses an unknown group, because an act about a misspelt group would have no effect.
     pub(crate) fn check_group(&self, group: &GroupId) -> Outcome<()> {
-        let rules = self.election.latest().rules();
+        let rules = self.rules();
         if rules.group(group).is_some() {
             return Ok(());
         }

@@ -7,7 +7,9 @@ use release::{Counted, Equivalents, State, is_counted};
 use serde_json::{Value, json};
 
 use super::super::results::{contest_totals, percent};
-use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, table, warn, without_nulls};
+use crate::cli::shared::{
+    Exit, Failure, OrFail as _, Outcome, Output, describe, table, warn, without_nulls,
+};
 use crate::disk::folder_of;
 
 /// Whether a file is one state of a simple count.
@@ -122,10 +124,7 @@ impl<'c> Audited<'c> {
         );
         let mut rows: Vec<_> = self.results.statewide.iter().collect();
         rows.sort_by(|one, other| other.sde.cmp(&one.sde));
-        let name = |group: &caucus::GroupId| {
-            let known = rules.group(group);
-            known.map_or_else(|| group.to_string(), |known| known.name.clone())
-        };
+        let name = |group: &caucus::GroupId| describe::group(rules, group);
         let mut parts = vec![
             head,
             contest_totals(rules, rows, Equivalents::Published, name),

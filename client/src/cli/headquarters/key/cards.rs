@@ -160,13 +160,8 @@ fn check(
 impl FromCard {
     pub(super) fn run(self, output: Output) -> Outcome {
         let key = self.key(output)?;
-        if let Some(expected) = self.key_id.filter(|id| *id != key.verifier().id()) {
-            return Err(Failure::new(Exit::Usage, "this is not the card's key")
-                .why(format!(
-                    "what was typed has the key id {}, the card {expected}",
-                    key.verifier().id()
-                ))
-                .now("compare the name and every group with the card"));
+        if let Some(printed) = self.key_id {
+            key_card::check_id(&key, printed)?;
         }
         let key = SecretKey::Signer(key);
         self.passphrases

@@ -15,7 +15,7 @@ use super::{holder, paper};
 use crate::cli::on_network;
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, Signers, SigningSession, Why,
-    files, key_place, send, signers,
+    describe, files, key_place, send, signers,
 };
 use crate::random::{Random as _, SystemRandom};
 use crate::shell;
@@ -398,12 +398,7 @@ fn named_rightly(key: VerifierKey, name: &KeyName) -> Outcome<VerifierKey> {
 fn card(election: &Election, place: &Place, key: &SignerKey, sheets: Sheets) -> Outcome<Vec<u8>> {
     let card = match place {
         Place::Slot { unit, slot } => {
-            let known = election.latest().roster().unit(unit);
-            let words = known.map_or_else(
-                || unit.to_string(),
-                |known| format!("{} ({unit})", known.name),
-            );
-            paper::card(election, &words, *slot, key, None)
+            paper::card(election, &describe::unit(election, unit), *slot, key, None)
         }
         Place::Role(role) => paper::role_card(election, *role, key),
     };

@@ -4,8 +4,9 @@ use clap::Args;
 use proto::v1;
 use serde::Serialize;
 
+use crate::cli::operator::status::ended;
 use crate::cli::shared::args::Network;
-use crate::cli::shared::{Exit, Outcome, Output};
+use crate::cli::shared::{Outcome, Output};
 use crate::members::View;
 
 /// Show which nodes sign the log, why a node has stopped, and what to do.
@@ -52,13 +53,7 @@ impl Cosigning {
         let shown = Shown::of(&view);
         output.result("tally.cluster-cosigning/v1", &shown, || shown.words())?;
         let cosign = |node: &SigningNode| node.cosigns == Some(true);
-        Ok(if view.seen().next().is_none() {
-            Exit::NoAnswer
-        } else if shown.nodes.iter().all(cosign) {
-            Exit::Done
-        } else {
-            Exit::Unhealthy
-        })
+        Ok(ended(shown.nodes.iter().all(cosign), &view))
     }
 }
 

@@ -96,8 +96,7 @@ fn said(output: Output, told: &Told) -> Outcome {
             format!("only build {} may take part", builds.join(" or "))
         };
         format!("{who}; {} will tell the other nodes", told.nodes.join(", "))
-    })?;
-    Ok(Exit::Done)
+    })
 }
 
 fn build(text: &str) -> Result<BuildName, String> {

@@ -54,11 +54,7 @@ pub(crate) struct OrderSession {
 
 impl OrderOptions {
     pub(crate) fn open(&self, output: Output) -> Outcome<OrderSession> {
-        let keys = self
-            .keys
-            .iter()
-            .map(|file| self.passphrases.signer(output, file))
-            .collect::<Outcome<Vec<_>>>()?;
+        let keys = self.passphrases.signers(output, &self.keys)?;
         let mut network = self.network.clone();
         for address in &self.at {
             if !network.nodes.contains(address) {
@@ -243,8 +239,7 @@ impl Replace {
                 "{by} has replaced {out}; manifest version {version} is in force\n  next  ask \
                  everybody to fetch the bundle again: `tally election bundle DIR`"
             )
-        })?;
-        Ok(Exit::Done)
+        })
     }
 }
 
@@ -302,8 +297,7 @@ impl Succeed {
         let succeeded = json!({ "manifest_version": version });
         output.result("tally.version-in-force/v1", &succeeded, || {
             format!("manifest version {version} is in force")
-        })?;
-        Ok(Exit::Done)
+        })
     }
 }
 
@@ -311,8 +305,7 @@ pub(super) fn done(output: Output, did: &str, nodes: &[String], words: &str) -> 
     let done = json!({ "did": did, "nodes": nodes });
     output.result("tally.cluster-order/v1", &done, || {
         format!("{} {words}", nodes.join(", "))
-    })?;
-    Ok(Exit::Done)
+    })
 }
 
 impl From<Error> for Failure {

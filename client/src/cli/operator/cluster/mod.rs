@@ -15,7 +15,6 @@ use serde_json::json;
 
 use self::members::{NodeOrder, OrderOptions};
 use super::administrator::Administrator;
-use crate::cli::on_network;
 use crate::cli::shared::args::{Network, Trust};
 use crate::cli::shared::trust::Pinned;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, trust};
@@ -100,11 +99,7 @@ pub(crate) struct Init {
 }
 
 impl Verb {
-    pub(crate) fn run(self, output: Output) -> Outcome {
-        on_network(self.run_on_network(output))
-    }
-
-    async fn run_on_network(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> Outcome {
         match self {
             Verb::Init(init) => init.run(output).await,
             Verb::Status(status) => status.run(output).await,
@@ -182,7 +177,6 @@ impl Init {
         output.result("tally.cluster-started/v1", &started, || {
             let nodes = nodes.len();
             format!("{election} runs on {nodes} nodes; fingerprint {fingerprint}")
-        })?;
-        Ok(Exit::Done)
+        })
     }
 }

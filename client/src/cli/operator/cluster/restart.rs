@@ -6,7 +6,7 @@ use clap::Args;
 use serde_json::json;
 
 use super::members::OrderOptions;
-use crate::cli::shared::{Exit, Outcome, Output};
+use crate::cli::shared::{Outcome, Output};
 use crate::clock::{Clock as _, SystemClock};
 use crate::members::restart::{self, Step};
 
@@ -66,8 +66,7 @@ impl Restart {
             let names = nodes.iter().filter_map(|node| node["node"].as_str());
             let names = names.collect::<Vec<_>>().join(", ");
             format!("restarted and healthy: {names}")
-        })?;
-        Ok(Exit::Done)
+        })
     }
 }
 
