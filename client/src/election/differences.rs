@@ -34,11 +34,7 @@ fn fields(before: &Manifest, after: &Manifest, lines: &mut Vec<String>) {
         after.origin.to_string(),
     );
     changed("kind", before.kind.to_string(), after.kind.to_string());
-    let authority = |manifest: &Manifest| {
-        let all = manifest.authority.names.len();
-        format!("{} of {all}", manifest.authority.threshold)
-    };
-    changed("authority", authority(before), authority(after));
+    changed("authority", authority_words(before), authority_words(after));
     changed("opens", before.opens.to_string(), after.opens.to_string());
     changed(
         "closes",
@@ -68,6 +64,12 @@ fn fields(before: &Manifest, after: &Manifest, lines: &mut Vec<String>) {
     if before.rules != after.rules {
         lines.push("rules: another file".to_owned());
     }
+}
+
+/// How many of the authority's keys must sign, such as `2 of 3`.
+pub(crate) fn authority_words(manifest: &Manifest) -> String {
+    let authority = &manifest.authority;
+    format!("{} of {}", authority.threshold, authority.names.len())
 }
 
 /// A spare that becomes a node is one line, and not a removal and an addition.

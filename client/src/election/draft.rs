@@ -70,6 +70,19 @@ pub struct Files {
     pub final_policy: String,
 }
 
+impl Files {
+    /// Each file's name in a folder, and its text.
+    pub(super) fn named(&self) -> [(&'static str, &str); 5] {
+        [
+            ("roster.txt", &self.roster),
+            ("rules.txt", &self.rules),
+            ("roll.txt", &self.roll),
+            ("policy.receipt.txt", &self.receipt_policy),
+            ("policy.final.txt", &self.final_policy),
+        ]
+    }
+}
+
 /// The version that a new one follows.
 #[derive(Debug, Clone, Copy)]
 pub struct Before<'m> {
@@ -86,14 +99,7 @@ pub fn draft(
     id: [u8; 16],
     now: UnixSeconds,
 ) -> Result<Draft, Error> {
-    if let Some(unit) = parts.roster.unknown_pool(&parts.rules) {
-        return Err(Error::UnknownPool(unit.id.clone()));
-    }
-    parts
-        .roster
-        .check(&parts.rules)
-        .map_err(|what| Error::File(format!("the roster does not fit the rules: {what}")))?;
-    check_size(&parts.rules)?;
+    check_fit(&parts.roster, &parts.rules)?;
     check_roll(parts)?;
     let drafted = put_together(parts, before, id, now);
     check_text(&drafted.content)?;
@@ -101,6 +107,17 @@ pub fn draft(
         check_step(before.manifest, &drafted.content)?;
     }
     Ok(drafted)
+}
+
+/// Checks that the roster fits the rules, and that every sheet fits into a note.
+pub(super) fn check_fit(roster: &Roster, rules: &Rules) -> Result<(), Error> {
+    if let Some(unit) = roster.unknown_pool(rules) {
+        return Err(Error::UnknownPool(unit.id.clone()));
+    }
+    roster
+        .check(rules)
+        .map_err(|what| Error::File(format!("the roster does not fit the rules: {what}")))?;
+    check_size(rules)
 }
 
 /// Makes the version and its files without checks, for parts that this program has made.

@@ -10,10 +10,9 @@ use receipt::{
     Bundle, BundledManifest, Fingerprint, Manifest, NodeId, NodeLine, PersonKey, VoucherCode,
 };
 
-use super::draft::{Draft, Files, Parts, hash, put_together};
+use super::draft::{Draft, Files, Parts, check_fit, hash, put_together};
 use super::error::Error;
 use super::plan::{NodePlan, Plan};
-use super::size::check_size;
 use crate::random::Random;
 
 /// How many people of each role are made: as many as must sign an act together, and one more if one may
@@ -117,13 +116,7 @@ pub fn make_for(
     random: &mut impl Random,
     now: UnixSeconds,
 ) -> Result<Made, Error> {
-    if let Some(unit) = plan.roster.unknown_pool(&plan.rules) {
-        return Err(Error::UnknownPool(unit.id.clone()));
-    }
-    plan.roster
-        .check(&plan.rules)
-        .map_err(|what| Error::File(format!("the roster does not fit the rules: {what}")))?;
-    check_size(&plan.rules)?;
+    check_fit(&plan.roster, &plan.rules)?;
     let people = make_people(&plan, names, random)?;
     let units = make_units(&plan.election, &plan.roster, plan.vouchers_per_unit, random)?;
     let nodes = make_nodes(&plan, random)?;
@@ -190,23 +183,14 @@ pub fn assemble(
 
 /// The bundle of a manifest and its files.
 fn bundle_of(manifest: &SignedNote, files: &Files) -> Bundle {
-    let Files {
-        roster,
-        rules,
-        roll,
-        receipt_policy,
-        final_policy,
-    } = files;
-    let files = [roster, rules, roll, receipt_policy, final_policy];
+    let files = files.named().map(|(_, text)| (hash(text), text.into()));
     Bundle {
         manifests: vec![BundledManifest {
             note: manifest.clone(),
             leaf: None,
             receipt: None,
         }],
-        files: files
-            .map(|file| (hash(file), file.clone().into_bytes()))
-            .into(),
+        files: files.into(),
     }
 }
 

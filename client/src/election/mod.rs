@@ -28,6 +28,7 @@ mod size;
 mod successors;
 mod write;
 
+pub(crate) use differences::authority_words;
 pub use differences::differences;
 pub use draft::{Before, Draft, Files, Parts, check_files, draft};
 pub use error::Error;

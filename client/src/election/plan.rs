@@ -85,14 +85,25 @@ impl NodePlan {
                     first.checked_add(offset)?,
                 )))
             };
-            Some(NodePlan {
-                ordinal: u64::from(number),
-                id: NodeId::parse(&format!("n{number}"))?,
-                api: port(0)?,
-                peers: port(1)?,
-                operations: port(2)?,
-            })
+            NodePlan::numbered('n', u64::from(number), [port(0)?, port(1)?, port(2)?])
         };
         (count > 0 && base_port > 0).then(|| (1..=count).map(plan).collect())?
+    }
+
+    /// A node whose id is this letter and its ordinal. The addresses are for clients, peers and
+    /// operations.
+    pub(crate) fn numbered(
+        letter: char,
+        ordinal: u64,
+        addresses: [SocketAddr; 3],
+    ) -> Option<NodePlan> {
+        let [api, peers, operations] = addresses;
+        Some(NodePlan {
+            ordinal,
+            id: NodeId::parse(&format!("{letter}{ordinal}"))?,
+            api,
+            peers,
+            operations,
+        })
     }
 }

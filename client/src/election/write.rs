@@ -130,17 +130,10 @@ fn make_empty(folder: &Path) -> Result<(), WriteError> {
 fn write_files(files: &Files, genesis: &Hash, folder: &Path) -> Result<(), WriteError> {
     let fingerprint = Fingerprint::of(*genesis);
     let pinned = format!("{fingerprint}\n{}\n", b64::encode_hash(genesis));
-    for (name, text) in [
-        ("roster.txt", &files.roster),
-        ("rules.txt", &files.rules),
-        ("roll.txt", &files.roll),
-        ("policy.receipt.txt", &files.receipt_policy),
-        ("policy.final.txt", &files.final_policy),
-        ("fingerprint.txt", &pinned),
-    ] {
+    for (name, text) in files.named() {
         put(&folder.join(name), text.as_bytes())?;
     }
-    Ok(())
+    put(&folder.join("fingerprint.txt"), pinned.as_bytes())
 }
 
 fn write_people(made: &Made, folder: &Path) -> Result<(), WriteError> {
@@ -223,10 +216,7 @@ pub fn write_node(
         ordinal: plan.ordinal,
     };
     make_folder(folder)?;
-    put_secret(
-        &folder.join("log.key"),
-        &format!("{}\n", keys.log.to_secret_text()),
-    )?;
+    put_key(&folder.join("log.key"), &keys.log)?;
     put_secret(
         &folder.join("cosigner.key"),
         &format!("{}\n", keys.cosigner.to_secret_text()),

@@ -202,7 +202,7 @@ fn write(output: Output, draft: &Draft, out: &Path, differences: Vec<String>) ->
         .with("version", content.version)
         .with("text_hash", b64::encode_hash(&hash))
         .with_any("fingerprint", fingerprint)
-        .with("authority", super::authority_words(content))
+        .with("authority", election::authority_words(content))
         .with("folder", out)
         .with_any("differences", differences);
     output.facts("tally.drafted/v1", "", &facts)?;

@@ -110,12 +110,9 @@ fn steps<const STEPS: usize>(title: &str, texts: [&str; STEPS]) -> Section {
 
 /// The page's messages, each with its meaning for the reader.
 fn answers<const ANSWERS: usize>(title: &str, texts: [(&str, &str); ANSWERS]) -> Section {
-    let items = texts.into_iter();
     Section {
         title: title.to_owned(),
-        items: items
-            .map(|(said, text)| (said.to_owned(), text.to_owned()))
-            .collect(),
+        items: facts(texts),
     }
 }
 

@@ -16,7 +16,7 @@ use caucus::{ElectionId, LocalTime, Rules, Telephone};
 use clap::{Args, Subcommand};
 use note::{Origin, UnixSeconds, b64};
 use receipt::leaf::Role;
-use receipt::{ElectionKind, Fingerprint, Manifest, NodeId, NodeLine, Version};
+use receipt::{ElectionKind, Fingerprint, Manifest, NodeLine, Version};
 use release::Places;
 
 use super::on_network;
@@ -297,15 +297,8 @@ impl New {
         if self.listed.is_empty() {
             return NodePlan::on_loopback(self.nodes, self.base_port).ok_or_else(unfit);
         }
-        let plan = |(ordinal, [api, peers, operations]): (u64, &[SocketAddr; 3])| {
-            let id = NodeId::parse(&format!("n{ordinal}")).ok_or_else(unfit)?;
-            Ok(NodePlan {
-                ordinal,
-                id,
-                api: *api,
-                peers: *peers,
-                operations: *operations,
-            })
+        let plan = |(ordinal, addresses): (u64, &[SocketAddr; 3])| {
+            NodePlan::numbered('n', ordinal, *addresses).ok_or_else(unfit)
         };
         (1..).zip(&self.listed).map(plan).collect()
     }
@@ -435,7 +428,7 @@ fn facts_of(manifest: &Manifest, before: Option<&Manifest>) -> Facts {
     Facts::default()
         .with("version", manifest.version)
         .with("origin", manifest.origin.to_string())
-        .with("authority", authority_words(manifest))
+        .with("authority", election::authority_words(manifest))
         .with("nodes", ids(&manifest.nodes))
         .with("spares", ids(&manifest.spares))
         .with("witnesses", witnesses.collect::<Vec<_>>())
@@ -445,12 +438,6 @@ fn facts_of(manifest: &Manifest, before: Option<&Manifest>) -> Facts {
         .with("opens", timestamp(manifest.opens).to_string())
         .with("closes", timestamp(manifest.closes).to_string())
         .with_any("changes", changes)
-}
-
-/// How many of the authority's keys must sign a version.
-fn authority_words(manifest: &Manifest) -> String {
-    let authority = &manifest.authority;
-    format!("{} of {}", authority.threshold, authority.names.len())
 }
 
 pub(crate) fn origin(text: &str) -> Result<Origin, String> {

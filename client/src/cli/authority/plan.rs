@@ -217,7 +217,7 @@ impl Machines {
     }
 }
 
-fn node(text: &str) -> Option<NodeLine> {
+pub(crate) fn node(text: &str) -> Option<NodeLine> {
     let fields: Vec<&str> = text.split(' ').collect();
     let [ordinal, id, log, cosigner] = <[&str; 4]>::try_from(fields).ok()?;
     Some(NodeLine {

@@ -7,7 +7,7 @@ use caucus::ElectionId;
 use clap::Args;
 use note::{Origin, UnixSeconds};
 use receipt::leaf::Role;
-use receipt::{ElectionKind, NodeId, Version};
+use receipt::{ElectionKind, Version};
 use serde::Deserialize;
 
 use crate::cli::shared::calendar::Calendar;
@@ -164,15 +164,9 @@ fn nodes(folder: &Path, latest: &Version) -> Outcome<Vec<NodePlan>> {
                 Exit::Usage,
                 format!("`{}` has no addresses", file.display()),
             )?;
-            let id = format!("n{ordinal}");
-            Ok(NodePlan {
-                ordinal,
-                id: NodeId::parse(&id)
-                    .ok_or_else(|| Failure::new(Exit::Failed, "a node has no valid number"))?,
-                api: addresses.api.listen,
-                peers: addresses.peers.listen,
-                operations: addresses.operations.listen,
-            })
+            let listeners = [addresses.api, addresses.peers, addresses.operations];
+            NodePlan::numbered('n', ordinal, listeners.map(|listener| listener.listen))
+                .ok_or_else(|| Failure::new(Exit::Failed, "a node has no valid number"))
         })
         .collect()
 }

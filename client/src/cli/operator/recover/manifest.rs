@@ -7,7 +7,7 @@ use clap::Args;
 use merkle::sha256;
 use note::{Origin, SignedNote};
 use receipt::leaf::Role;
-use receipt::{Election, Leaf, NodeId, NodeLine, ShortCode};
+use receipt::{Election, Leaf, NodeLine, ShortCode};
 use serde_json::json;
 
 use crate::bundle;
@@ -126,16 +126,8 @@ impl Manifest {
         let log = make_log_key(&self.origin, random);
         let mut made = Vec::new();
         for (addresses, ordinal) in self.node.iter().zip(last.saturating_add(1)..) {
-            let [api, peers, operations] = *addresses;
-            let id = NodeId::parse(&format!("r{ordinal}"))
+            let plan = NodePlan::numbered('r', ordinal, *addresses)
                 .ok_or_else(|| Failure::new(Exit::Usage, "too many nodes for their ids"))?;
-            let plan = NodePlan {
-                ordinal,
-                id,
-                api,
-                peers,
-                operations,
-            };
             let keys =
                 make_node_of(&log, &plan, random).or_fail(Exit::Usage, "cannot make keys")?;
             made.push((plan, keys));
@@ -247,19 +239,9 @@ fn read_line(file: &Path) -> Outcome<NodeLine> {
     let text = files::read_text(file)?;
     let line = text.trim_end();
     let line = line.strip_prefix("node ").unwrap_or(line);
-    let words: Vec<&str> = line.split(' ').collect();
-    let parsed = match words.as_slice() {
-        [ordinal, id, log, cosigner] => (|| {
-            Some(NodeLine {
-                ordinal: caucus::parse_number(ordinal)?,
-                id: NodeId::parse(id)?,
-                log: note::VerifierKey::parse(log).ok()?,
-                cosigner: note::VerifierKey::parse(cosigner).ok()?,
-            })
-        })(),
-        _ => None,
-    };
-    parsed.ok_or_else(|| {
+    // Unlike a plan, this file must have the ordinal in plain digits.
+    let ordinal = line.split(' ').next().and_then(caucus::parse_number);
+    ordinal.and_then(|_| plan::node(line)).ok_or_else(|| {
         Failure::new(
             Exit::Usage,
             format!("`{}` is not a node's line", file.display()),
