@@ -38,7 +38,7 @@ pub struct Desk<'a> {
 }
 
 /// How many units have each standing.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, serde::Serialize)]
 pub struct Standings {
     /// Units without a head.
     pub silent: u64,

@@ -111,17 +111,6 @@ impl<'d, 'k> Night<'d, 'k> {
         sheet: caucus::Worksheet,
     ) -> Result<(), Error> {
         let head = self.desk.head(unit)?;
-        self.submit_as(what, unit, signers, sheet, head)
-    }
-
-    pub(super) fn submit_as(
-        &mut self,
-        what: &'static str,
-        unit: &UnitId,
-        signers: &[&SignerKey],
-        sheet: caucus::Worksheet,
-        head: Option<(LeafHash, u64)>,
-    ) -> Result<(), Error> {
         self.desk.record(what, signers, |header| {
             Leaf::from(Submission {
                 seq: head.map_or(1, |(_, seq)| seq.saturating_add(1)),

@@ -106,14 +106,7 @@ impl Night<'_, '_> {
         let unit = self.precinct()?;
         let keys = self.desk.keys.unit(&unit)?;
         let sheet = one_more(&self.sheet(&unit)?);
-        let head = self.head(&unit)?;
-        self.submit_as(
-            "the spare key's report",
-            &unit,
-            &[&keys.b],
-            sheet,
-            Some(head),
-        )?;
+        self.submit("the spare key's report", &unit, &[&keys.b], sheet)?;
         self.enrol(&unit, &keys.a)?;
 
         let unit = self.precinct()?;

@@ -277,25 +277,13 @@ impl Replayed {
             });
             rows.collect::<Value>()
         };
-        let Standings {
-            silent,
-            received,
-            verified,
-            held,
-            held_for,
-        } = &self.standings;
-        let standing = json!({
-            "silent": silent,
-            "received": received,
-            "verified": verified,
-            "held": held,
-            "held_for": held_for,
-            "first_alignment": by_group("first_alignment"),
-            "final_alignment": by_group("final_alignment"),
-            "sde": by_group("sde"),
-        });
-        if let (Some(fields), Value::Object(standing)) = (fields.as_object_mut(), standing) {
-            fields.extend(standing);
+        if let (Some(fields), Value::Object(standings)) =
+            (fields.as_object_mut(), json!(self.standings))
+        {
+            fields.extend(standings);
+            for column in ["first_alignment", "final_alignment", "sde"] {
+                fields.insert(column.to_owned(), by_group(column));
+            }
         }
         fields
     }
