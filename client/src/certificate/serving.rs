@@ -141,14 +141,14 @@ impl Unfit {
 
 /// TLS settings that accept the servers that this machine's browsers accept.
 pub fn as_browsers() -> Result<ClientConfig, Unfit> {
+    platform_config().map_err(|_| Unfit::NoAuthorities)
+}
+
+/// A configuration that trusts the public authorities of this machine.
+pub(crate) fn platform_config() -> Result<ClientConfig, rustls::Error> {
     let builder = ClientConfig::builder_with_provider(provider());
-    let builder = builder
-        .with_safe_default_protocol_versions()
-        .map_err(Unfit::Refused)?;
-    let trusting = builder.with_platform_verifier();
-    Ok(trusting
-        .map_err(|_| Unfit::NoAuthorities)?
-        .with_no_client_auth())
+    let builder = builder.with_safe_default_protocol_versions()?;
+    Ok(builder.with_platform_verifier()?.with_no_client_auth())
 }
 
 fn provider() -> Arc<CryptoProvider> {

@@ -8,10 +8,10 @@ use std::time::Duration;
 
 use clap::Args;
 use headquarters::Act;
-use rustls_platform_verifier::BuilderVerifierExt as _;
 
 use super::delivery::Delivery;
 use super::not_done;
+use crate::certificate::platform_config;
 use crate::cli::on_network;
 use crate::cli::shared::args::{Network, Trust};
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, causes, secrets, warn};
@@ -99,7 +99,8 @@ impl Mail {
     }
 
     async fn bring(&self, delivery: &Delivery, secret: &Secret, output: Output) -> Outcome {
-        let tls = Arc::new(tls()?);
+        let tls = platform_config().or_fail(Exit::Failed, "cannot set up an encrypted connection");
+        let tls = Arc::new(tls?);
         let mut poller = Poller::default();
         loop {
             let looked = async {
@@ -162,17 +163,4 @@ impl Secret {
             }
         }
     }
-}
-
-/// Mail servers' certificates are checked as browsers check those of web servers.
-fn tls() -> Outcome<rustls::ClientConfig> {
-    let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
-    let failed = |error: rustls::Error| {
-        Failure::new(Exit::Failed, "cannot set up an encrypted connection").because(&error)
-    };
-    let builder = rustls::ClientConfig::builder_with_provider(provider)
-        .with_safe_default_protocol_versions()
-        .map_err(failed)?;
-    let trusting = builder.with_platform_verifier().map_err(failed)?;
-    Ok(trusting.with_no_client_auth())
 }

@@ -3,13 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use headquarters::{Act, Mail};
-use merkle::sha256;
-use note::b64;
 use serde::Serialize;
 
 use crate::cli::headquarters::delivery::Delivery;
 use crate::cli::shared::warn;
 use crate::headquarters::NotDone;
+use crate::headquarters::mail::unreadable;
 use crate::headquarters::mailbox::{Mailbox, MailboxError};
 
 /// After so many failed attempts, which take at least five minutes, headquarters is told that the server does not
@@ -116,12 +115,8 @@ impl Poller {
 /// The item for a message that the mail server does not deliver.
 fn kept_back(name: &str, error: &MailboxError) -> Mail {
     Mail {
-        hash: b64::encode_hash(&sha256(name.as_bytes())),
-        sender: String::new(),
         subject: name.to_owned(),
-        text: String::new(),
-        unit: None,
-        images: Vec::new(),
         remarks: vec![format!("{error}; open it in the mailbox")],
+        ..unreadable(name.as_bytes()).mail
     }
 }
