@@ -8,7 +8,7 @@ use receipt::Election;
 use serde::Serialize;
 
 use super::results::stands;
-use crate::cli::shared::args::{Network, Trust};
+use crate::cli::shared::args::Remote;
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt};
 use crate::cli::shared::{Exit, OrFail, Outcome, Output, files, table, trust};
 use crate::connection::Connections;
@@ -33,9 +33,7 @@ pub(crate) struct Trace {
     #[arg(long)]
     local: bool,
     #[command(flatten)]
-    network: Network,
-    #[command(flatten)]
-    trust: Trust,
+    remote: Remote,
 }
 
 /// A node's answer about the unit, and the state of the receipt.
@@ -68,11 +66,11 @@ enum Checked {
 
 impl Trace {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let opened = match &self.trust.bundle {
-            Some(_) => Some(trust::open_folder(&self.trust)?),
+        let opened = match &self.remote.trust.bundle {
+            Some(_) => Some(trust::open_folder(&self.remote.trust)?),
             None => None,
         };
-        let connections = self.network.connect()?;
+        let connections = self.remote.network.connect()?;
         let mut wire = self.fetch(&connections).await?;
         let found = match &wire.head {
             Some(head) => {

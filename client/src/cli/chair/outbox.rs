@@ -11,8 +11,7 @@ use serde::Serialize;
 use crate::cli::on_network;
 use crate::cli::shared::send::{self, Sent};
 use crate::cli::shared::{
-    Exit, Facts, Failure, Kept, Network, OrFail, Outcome, Output, Patience, Trust, files, trust,
-    warn,
+    Exit, Facts, Failure, Kept, OrFail, Outcome, Output, Patience, Remote, files, trust, warn,
 };
 use crate::client::Client;
 use crate::disk::Directory;
@@ -60,9 +59,7 @@ pub(crate) struct Send {
     #[command(flatten)]
     patience: Patience,
     #[command(flatten)]
-    network: Network,
-    #[command(flatten)]
-    trust: Trust,
+    remote: Remote,
     #[command(flatten)]
     kept: Kept,
 }
@@ -174,8 +171,7 @@ impl Send {
             return tell(output, &[]);
         }
         let folder = outbox.disk().path();
-        let (opened, connections) =
-            trust::open_for_sending(output, &self.trust, &self.network, folder).await?;
+        let (opened, connections) = trust::open_for_sending(output, &self.remote, folder).await?;
         let connections = connections.ok_or_else(|| {
             Failure::new(Exit::Usage, "no nodes were given")
                 .now("give --nodes host:port,… or set TALLY_NODES")

@@ -42,7 +42,7 @@ pub(super) struct Enrolment {
 
 impl Admit {
     pub(super) async fn run(self: Box<Self>, output: Output) -> Outcome {
-        let desks = desks(&self.signers.options.network)?;
+        let desks = desks(&self.signers.options.remote.network)?;
         let session = self.signers.open(output).await?;
         let mut waiting = Vec::new();
         for offer in offered(&desks, &session).await? {

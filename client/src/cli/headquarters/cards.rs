@@ -15,8 +15,8 @@ use super::{desks, not_done, restore};
 use crate::cli::on_network;
 use crate::cli::shared::wrong_file::Expected;
 use crate::cli::shared::{
-    Advise, Exit, Facts, Failure, Kept, Network, OrFail, Outcome, Output, Passphrases, Patience,
-    SendOptions, Trust, files, names, trust, warn,
+    Advise, Exit, Facts, Failure, Kept, OrFail, Outcome, Output, Passphrases, Patience, Remote,
+    SendOptions, files, names, trust, warn,
 };
 use crate::headquarters::{Card, Desks, enrolment_leaf, notes_of, notes_with_keys};
 use crate::random::SystemRandom;
@@ -69,9 +69,7 @@ pub(crate) struct Cards {
     #[command(flatten)]
     patience: Patience,
     #[command(flatten)]
-    network: Network,
-    #[command(flatten)]
-    trust: Trust,
+    remote: Remote,
     #[command(flatten)]
     passphrases: Passphrases,
     #[command(flatten)]
@@ -82,14 +80,14 @@ impl Cards {
     pub(super) fn run(self: Box<Self>, output: Output) -> Outcome {
         let cards = people(&self.list, self.first)?;
         let registrars = self.passphrases.signers(output, &self.keys)?;
-        let election = trust::open_folder(&self.trust)?.election;
+        let election = trust::open_folder(&self.remote.trust)?.election;
         let sheet = |card| sheet(&election, card, self.pages.as_deref());
         let sheets: Vec<Sheet> = cards.iter().map(sheet).collect();
         let pdf = print::cards(self.paper.into(), &sheets)
             .or_fail(Exit::Failed, "cannot draw the cards")?;
         let kept = self.out.with_extension("lists");
         let (proven, signing) = on_network(async {
-            let desks = desks(&self.network)?;
+            let desks = desks(&self.remote.network)?;
             files::write_private(&self.out, &pdf)?;
             let time = proofs_since(&desks).await;
             let no_key = || Failure::new(Exit::Usage, "no registrar's key was given");
@@ -154,8 +152,7 @@ impl Cards {
             // question.
             yes: true,
             patience: self.patience,
-            network: self.network.clone(),
-            trust: self.trust.clone(),
+            remote: self.remote.clone(),
             kept: self.kept.clone(),
             passphrases: self.passphrases.clone(),
         };

@@ -14,7 +14,7 @@ use crate::cli::on_network;
 use crate::cli::shared::calendar::zone;
 use crate::cli::shared::guessed_columns::{GuessedColumns, unusable};
 use crate::cli::shared::{
-    Exit, Facts, Failure, Network, OrFail, Outcome, Output, Passphrases, Trust, trust,
+    Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, Remote, trust,
 };
 use crate::clock::timestamp;
 use crate::election::import::{self, Choice, Clock, ColumnKind, Columns};
@@ -64,20 +64,18 @@ pub(crate) struct Chairs {
     #[arg(long)]
     yes: bool,
     #[command(flatten)]
-    network: Network,
-    #[command(flatten)]
-    trust: Trust,
+    remote: Remote,
     #[command(flatten)]
     passphrases: Passphrases,
 }
 
 impl Chairs {
     pub(super) fn run(self: Box<Self>, output: Output) -> Outcome {
-        let election = trust::open_folder(&self.trust)?.election;
+        let election = trust::open_folder(&self.remote.trust)?.election;
         let chairs = self.chairs(output, &election)?;
         let registrar = self.passphrases.signer(output, &self.key)?;
         on_network(async {
-            let desks = desks(&self.network)?;
+            let desks = desks(&self.remote.network)?;
             let shown = desks.desk(None).await;
             let shown = shown.map_err(|error| not_done("the list was not loaded", &error))?;
             if !shown.proofs {

@@ -10,7 +10,7 @@ use receipt::{Election, VoucherCode};
 
 use super::{desks, not_done};
 use crate::bundle::fetch_newer;
-use crate::cli::shared::{Advise, Exit, Network, OrFail, Outcome, Trust, secrets, trust};
+use crate::cli::shared::{Advise, Exit, OrFail, Outcome, Remote, secrets, trust};
 use crate::headquarters::aside::take_apart;
 use crate::headquarters::mail::{Taken, unreadable};
 use crate::headquarters::{Desks, MALFORMED, NotDone, Session, reported_images};
@@ -30,10 +30,10 @@ pub(super) struct Delivery {
 
 impl Delivery {
     /// Signs in with the card in this file.
-    pub(super) async fn open(card: &Path, network: &Network, trust: &Trust) -> Outcome<Self> {
-        let desks = desks(network)?;
-        let connections = network.connect()?;
-        let given = trust::open_folder(trust)?.election;
+    pub(super) async fn open(card: &Path, remote: &Remote) -> Outcome<Self> {
+        let desks = desks(&remote.network)?;
+        let connections = remote.network.connect()?;
+        let given = trust::open_folder(&remote.trust)?.election;
         // The bundle of a service may be older than a recovery of the log.
         let election = match fetch_newer(&connections, &given).await {
             Ok(Some((_, newer))) => Arc::new(newer),

@@ -50,7 +50,7 @@ impl Forget {
     pub(super) async fn run(self: Box<Self>, output: Output) -> Outcome {
         let Self { note, signers } = *self;
         let wait = Duration::from_secs(signers.options.patience.wait);
-        let desks = desks(&signers.options.network)?;
+        let desks = desks(&signers.options.remote.network)?;
         let session = signers.open(output).await?;
         let (text, before) = match note {
             Some(file) => {

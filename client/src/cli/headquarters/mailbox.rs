@@ -13,7 +13,7 @@ use super::delivery::Delivery;
 use super::not_done;
 use crate::certificate::platform_config;
 use crate::cli::on_network;
-use crate::cli::shared::args::{Network, Trust};
+use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, causes, secrets, warn};
 use crate::headquarters::NotDone;
 use crate::headquarters::mailbox::{Address, Mailbox, Marks, SignIn, TokenFile};
@@ -58,9 +58,7 @@ pub(crate) struct Mail {
     #[arg(long)]
     once: bool,
     #[command(flatten)]
-    network: Network,
-    #[command(flatten)]
-    trust: Trust,
+    remote: Remote,
 }
 
 /// The credentials for the mail server.
@@ -73,7 +71,7 @@ impl Mail {
     pub(super) fn run(self: Box<Self>, output: Output) -> Outcome {
         on_network(async {
             let secret = self.secret()?;
-            let delivery = Delivery::open(&self.card_file, &self.network, &self.trust).await?;
+            let delivery = Delivery::open(&self.card_file, &self.remote).await?;
             let ended = tokio::select! {
                 ended = self.bring(&delivery, &secret, output) => ended,
                 _ = tokio::signal::ctrl_c() => Ok(Exit::Done),

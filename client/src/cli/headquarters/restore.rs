@@ -13,7 +13,7 @@ use serde::Serialize;
 use super::delivery::Delivery;
 use super::{desks, not_done};
 use crate::cli::on_network;
-use crate::cli::shared::{Exit, Failure, Network, OrFail, Outcome, Output, Trust, files, warn};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, Remote, files, warn};
 use crate::headquarters::{Desks, NotDone};
 
 /// Restore cards and photographs after `tally recover start`.
@@ -43,9 +43,7 @@ pub(crate) struct Restore {
     #[arg(long, value_name = "FILE")]
     card_file: Option<PathBuf>,
     #[command(flatten)]
-    network: Network,
-    #[command(flatten)]
-    trust: Trust,
+    remote: Remote,
 }
 
 #[derive(Debug, Default, Serialize)]
@@ -63,10 +61,10 @@ impl Restore {
         let restored = on_network(async {
             let mut restored = Restored::default();
             if !self.lists.is_empty() {
-                restored.lists = list_again(&desks(&self.network)?, &self.lists).await?;
+                restored.lists = list_again(&desks(&self.remote.network)?, &self.lists).await?;
             }
             if let (Some(images), Some(card)) = (&self.images, &self.card_file) {
-                let delivery = Delivery::open(card, &self.network, &self.trust).await?;
+                let delivery = Delivery::open(card, &self.remote).await?;
                 put_back(&delivery, images, &mut restored).await?;
             }
             Ok(restored)

@@ -54,7 +54,7 @@ pub(crate) struct Scan {
 
 impl Scan {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let desks = desks(&self.signers.options.network)?;
+        let desks = desks(&self.signers.options.remote.network)?;
         let picture = match &self.copy {
             Some(file) => {
                 let copy = photo::upright(&files::read(file)?);

@@ -14,8 +14,7 @@ use serde::Serialize;
 use super::repeat::{Record, gauge, repeat};
 use crate::cli::chair::report;
 use crate::cli::shared::{
-    Exit, Failure, Network, OrFail, Outcome, Output, Passphrases, Patience, Trust, current_report,
-    trust,
+    Exit, Failure, OrFail, Outcome, Output, Passphrases, Patience, Remote, current_report, trust,
 };
 use crate::client::Client;
 use crate::clock::{Clock as _, SystemClock};
@@ -52,9 +51,7 @@ pub(crate) struct Canary {
     #[command(flatten)]
     patience: Patience,
     #[command(flatten)]
-    network: Network,
-    #[command(flatten)]
-    trust: Trust,
+    remote: Remote,
     #[command(flatten)]
     passphrases: Passphrases,
 }
@@ -108,7 +105,7 @@ impl Canary {
     }
 
     async fn connect<'k>(&self, key: &'k SignerKey) -> Outcome<Reporter<'k>> {
-        let connections = self.network.connect()?;
+        let connections = self.remote.network.connect()?;
         let election = self.election(&connections).await?;
         let unit = report::unit_of(key, &election)?;
         counts_nothing(&unit, election.latest().roster())?;
@@ -122,7 +119,7 @@ impl Canary {
     }
 
     async fn election(&self, connections: &Connections) -> Outcome<Election> {
-        let pin = trust::pin(&self.trust)?.ok_or_else(|| {
+        let pin = trust::pin(&self.remote.trust)?.ok_or_else(|| {
             Failure::new(Exit::Usage, "no election to report to")
                 .now("set TALLY_FINGERPRINT to the published code, or give --bundle DIR")
         })?;

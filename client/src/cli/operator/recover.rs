@@ -27,7 +27,7 @@ use crate::Client;
 use crate::bundle;
 use crate::cli::auditor::log;
 use crate::cli::on_network;
-use crate::cli::shared::args::{Network, Patience, Trust};
+use crate::cli::shared::args::{Patience, Remote, Trust};
 use crate::cli::shared::trust::VerifiedElection;
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, files, trust};
 use crate::clock::SystemClock;
@@ -64,9 +64,7 @@ pub(crate) struct Start {
     #[command(flatten)]
     administrator: Administrator,
     #[command(flatten)]
-    network: Network,
-    #[command(flatten)]
-    trust: Trust,
+    remote: Remote,
 }
 
 /// Tell old nodes that their log continues on other nodes, so that they stop signing and accept nothing.
@@ -76,9 +74,7 @@ Example:
   tally recover retire --bundle bundle --nodes 10.0.0.3:7100 --ca ca.crt")]
 pub(crate) struct Retire {
     #[command(flatten)]
-    network: Network,
-    #[command(flatten)]
-    trust: Trust,
+    remote: Remote,
 }
 
 /// Send reports and acts again that receipts prove to be lost, in their original order.
@@ -100,9 +96,7 @@ pub(crate) struct Refill {
     #[command(flatten)]
     patience: Patience,
     #[command(flatten)]
-    network: Network,
-    #[command(flatten)]
-    trust: Trust,
+    remote: Remote,
 }
 
 impl Verb {
@@ -120,9 +114,9 @@ impl Verb {
 
 impl Start {
     async fn start(self, output: Output) -> Outcome {
-        let (opened, leaves) = open_with(&self.trust, self.from.as_deref())?;
+        let (opened, leaves) = open_with(&self.remote.trust, self.from.as_deref())?;
         let manifest = recovering_version(&opened)?.clone();
-        let connections = self.network.connect()?;
+        let connections = self.remote.network.connect()?;
         let key = self.administrator.key(output)?;
         let start = cluster::Start {
             connections: &connections,
@@ -183,9 +177,9 @@ fn recovering_version(opened: &VerifiedElection) -> Outcome<&receipt::Manifest> 
 
 impl Retire {
     async fn retire(self, output: Output) -> Outcome {
-        let opened = trust::open_folder(&self.trust)?;
+        let opened = trust::open_folder(&self.remote.trust)?;
         recovering_version(&opened)?;
-        let connections = self.network.connect()?;
+        let connections = self.remote.network.connect()?;
         let (mut retired, mut not_reached) = (Vec::new(), Vec::new());
         for (address, answer) in cluster::retire(&connections, &opened.bundle).await {
             match answer {
@@ -209,7 +203,7 @@ impl Refill {
     async fn refill(self, output: Output) -> Outcome {
         files::make_folder(&self.out)?;
         let (opened, connections) =
-            trust::open_for_sending(output, &self.trust, &self.network, &self.out).await?;
+            trust::open_for_sending(output, &self.remote, &self.out).await?;
         let connections = connections.ok_or_else(|| {
             Failure::new(Exit::Usage, "no nodes were given").now("give --nodes and --ca")
         })?;

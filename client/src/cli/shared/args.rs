@@ -83,6 +83,15 @@ impl Trust {
     }
 }
 
+/// The nodes to ask, and the election that they must serve.
+#[derive(Debug, Clone, Args)]
+pub(crate) struct Remote {
+    #[command(flatten)]
+    pub(crate) network: Network,
+    #[command(flatten)]
+    pub(crate) trust: Trust,
+}
+
 /// As [`Trust::remark`], for a fingerprint alone.
 pub(crate) fn remark_on(fingerprint: Option<Fingerprint>, output: Output) {
     if fingerprint.is_some_and(|given| given.is_short()) {

@@ -15,8 +15,8 @@ use receipt::{Election, Header, Leaf};
 use super::send::{self, Sent};
 use super::signers::{self, Hands};
 use super::{
-    Exit, Facts, Failure, Kept, Network, OrFail, Outcome, Output, Passphrases, Patience, Trust,
-    describe, files, key_card, trust, warn,
+    Exit, Facts, Failure, Kept, OrFail, Outcome, Output, Passphrases, Patience, Remote, describe,
+    files, key_card, trust, warn,
 };
 use crate::chair;
 use crate::client::Client;
@@ -61,9 +61,7 @@ pub(crate) struct SendOptions {
     #[command(flatten)]
     pub(crate) patience: Patience,
     #[command(flatten)]
-    pub(crate) network: Network,
-    #[command(flatten)]
-    pub(crate) trust: Trust,
+    pub(crate) remote: Remote,
     #[command(flatten)]
     pub(crate) kept: Kept,
     #[command(flatten)]
@@ -117,8 +115,7 @@ impl SendOptions {
     ) -> Outcome<SigningSession> {
         let outbox = self.kept.open()?;
         let (opened, connections) =
-            trust::open_for_sending(output, &self.trust, &self.network, outbox.disk().path())
-                .await?;
+            trust::open_for_sending(output, &self.remote, outbox.disk().path()).await?;
         if opened.election.kind() == receipt::ElectionKind::Rehearsal {
             output.say("REHEARSAL: nothing sent here counts");
         }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use receipt::{Bundle, Election, Fingerprint, Leaf};
 
-use super::{Advise, Exit, Failure, Network, OrFail, Outcome, Output, Trust};
+use super::{Advise, Exit, Failure, OrFail, Outcome, Output, Remote, Trust};
 use crate::answer::Trouble;
 use crate::bundle::{self, FetchError};
 use crate::connection::{self, Connections};
@@ -95,10 +95,10 @@ pub(crate) fn own_fingerprint(bundle: &Bundle) -> Option<Fingerprint> {
 /// responds, it uses the saved bundle, so that a report can be signed and saved without a network.
 pub(crate) async fn open_for_sending(
     output: Output,
-    trust: &Trust,
-    network: &Network,
+    remote: &Remote,
     outbox: &Path,
 ) -> Outcome<(VerifiedElection, Option<Connections>)> {
+    let Remote { network, trust } = remote;
     trust.remark(output);
     let kept = kept_bundle(trust, outbox)?;
     let pin = match (&kept, trust.fingerprint) {

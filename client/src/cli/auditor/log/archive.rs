@@ -6,7 +6,7 @@ use clap::Args;
 use serde_json::json;
 
 use super::place::{self, InForce};
-use crate::cli::shared::args::{Network, Trust};
+use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output};
 use crate::log::archive::{Archive as Kept, Followed};
 use crate::log::folder::Folder;
@@ -33,16 +33,14 @@ pub(crate) struct Archive {
     #[arg(long, value_name = "URL")]
     from: Option<String>,
     #[command(flatten)]
-    network: Network,
-    #[command(flatten)]
-    trust: Trust,
+    remote: Remote,
 }
 
 impl Archive {
     pub(super) async fn run(self, output: Output) -> Outcome {
-        let pin = place::pin(&self.trust, &self.folder)?;
+        let pin = place::pin(&self.remote.trust, &self.folder)?;
         let addresses: Vec<String> = self.from.into_iter().collect();
-        let sources = place::sources(&addresses, &self.network)?;
+        let sources = place::sources(&addresses, &self.remote.network)?;
         let (kept, from) = fill(&self.folder, &sources, pin, InForce::ByReceipt).await?;
         let tree = kept.tree();
         let (folder, leaves) = (self.folder.display().to_string(), tree.size().get());

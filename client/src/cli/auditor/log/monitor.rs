@@ -9,7 +9,7 @@ use clap::Args;
 use serde_json::{Value, json};
 
 use super::place;
-use crate::cli::shared::args::{Network, Trust};
+use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, without_nulls};
 use crate::clock::{Clock as _, SystemClock};
 use crate::log::archive::Archive;
@@ -53,16 +53,14 @@ pub(crate) struct Monitor {
     #[arg(long, value_name = "SECONDS", default_value_t = 5)]
     every: u64,
     #[command(flatten)]
-    network: Network,
-    #[command(flatten)]
-    trust: Trust,
+    remote: Remote,
 }
 
 impl Monitor {
     pub(super) async fn run(self, output: Output) -> Outcome {
-        let pin = place::pin(&self.trust, &self.folder)?;
-        let sources = place::sources(&self.from, &self.network)?;
-        let witnesses = place::webs(&self.witness, &self.network)?;
+        let pin = place::pin(&self.remote.trust, &self.folder)?;
+        let sources = place::sources(&self.from, &self.remote.network)?;
+        let witnesses = place::webs(&self.witness, &self.remote.network)?;
         let (bundle, election) = place::bundle(&sources, pin, place::InForce::ByReceipt).await?;
         let archive = Archive::open(Folder::at(&self.folder)).map_err(|error| damaged(&error))?;
         let watched = Watched {

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use super::archive;
 use super::place::{self, InForce};
 use crate::cli::auditor::results::{contest_totals, row_json};
-use crate::cli::shared::args::{Network, Trust};
+use crate::cli::shared::args::{Remote, Trust};
 use crate::cli::shared::{Exit, Failure, Outcome, Output, trust};
 use crate::log::folder::{FileError, Folder};
 use crate::log::packed;
@@ -37,33 +37,31 @@ pub(crate) struct Verify {
     #[arg(long, value_name = "DIR|URL")]
     from: Option<String>,
     #[command(flatten)]
-    network: Network,
-    #[command(flatten)]
-    trust: Trust,
+    remote: Remote,
 }
 
 impl Verify {
     pub(super) async fn run(self, output: Output) -> Outcome {
-        self.trust.remark(output);
+        self.remote.trust.remark(output);
         let web = |from: &str| from.starts_with("http://") || from.starts_with("https://");
         let folder = self.from.as_deref().filter(|from| !web(from));
         let judged = match folder {
-            Some(folder) => judge(Path::new(folder), &self.trust)?,
+            Some(folder) => judge(Path::new(folder), &self.remote.trust)?,
             None => self.of_network().await?,
         };
-        let verdict = judged.verdict(&self.trust);
+        let verdict = judged.verdict(&self.remote.trust);
         output.result("tally.log-verified/v1", &verdict, || {
-            judged.describe(&self.trust)
+            judged.describe(&self.remote.trust)
         })
     }
 
     async fn of_network(&self) -> Outcome<Judged> {
         let passing = place::temporary_folder()?;
-        let pin = place::pin(&self.trust, passing.path())?;
+        let pin = place::pin(&self.remote.trust, passing.path())?;
         let addresses: Vec<String> = self.from.iter().cloned().collect();
-        let sources = place::sources(&addresses, &self.network)?;
+        let sources = place::sources(&addresses, &self.remote.network)?;
         archive::fill(passing.path(), &sources, pin, InForce::ByReplay).await?;
-        judge(passing.path(), &self.trust)
+        judge(passing.path(), &self.remote.trust)
     }
 }
 

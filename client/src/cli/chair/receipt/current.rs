@@ -11,7 +11,7 @@ use serde::Serialize;
 use crate::bundle;
 use crate::cli::shared::current_report::{self, Standing};
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt, of_hash};
-use crate::cli::shared::{Exit, Failure, Network, Outcome, Output, Trust, trust};
+use crate::cli::shared::{Exit, Failure, Outcome, Output, Remote, trust};
 use crate::connection::Connections;
 
 /// Ask the cluster whether a receipt's report still counts for its unit.
@@ -29,9 +29,7 @@ pub(crate) struct Current {
     /// A receipt file.
     file: PathBuf,
     #[command(flatten)]
-    network: Network,
-    #[command(flatten)]
-    trust: Trust,
+    remote: Remote,
 }
 
 #[derive(Serialize)]
@@ -56,7 +54,7 @@ struct Answer {
 
 impl Current {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let opened = trust::open_folder(&self.trust)?;
+        let opened = trust::open_folder(&self.remote.trust)?;
         let unverified = super::whole(&self.file)?;
         let (_, receipt) = super::holding(&self.file, &unverified, &opened.election)?;
         let unit = receipt.leaf().unit().ok_or_else(|| {
@@ -69,7 +67,7 @@ impl Current {
             )
             .now("give the receipt of a report or of another act for a unit")
         })?;
-        let connections = self.network.connect()?;
+        let connections = self.remote.network.connect()?;
         // Only the newest bundle says which leaves a recovered log lacks.
         let newer = bundle::fetch_newer(&connections, &opened.election).await;
         let newer = newer.ok().flatten().map(|(_, election)| election);

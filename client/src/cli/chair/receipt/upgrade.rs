@@ -12,7 +12,7 @@ use receipt::{Election, Receipt, ReceiptLevel, ShortCode};
 use serde::Serialize;
 use serde_json::json;
 
-use crate::cli::shared::args::{Network, Trust};
+use crate::cli::shared::args::Remote;
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt, of_hash};
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, files, trust};
 use crate::client::verified;
@@ -39,9 +39,7 @@ pub(crate) struct Upgrade {
     #[arg(required = true)]
     files: Vec<PathBuf>,
     #[command(flatten)]
-    network: Network,
-    #[command(flatten)]
-    trust: Trust,
+    remote: Remote,
 }
 
 /// Fetch the receipt of a leaf by its code, hash or number.
@@ -60,9 +58,7 @@ pub(crate) struct Fetch {
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
     #[command(flatten)]
-    network: Network,
-    #[command(flatten)]
-    trust: Trust,
+    remote: Remote,
 }
 
 /// The level of proof.
@@ -85,8 +81,8 @@ struct Waiting {
 
 impl Upgrade {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let opened = trust::open_folder(&self.trust)?;
-        let connections = self.network.connect()?;
+        let opened = trust::open_folder(&self.remote.trust)?;
+        let connections = self.remote.network.connect()?;
         let (mut upgraded, mut waiting) = (Vec::new(), Vec::new());
         for file in &self.files {
             let held = super::holding(file, &super::whole(file)?, &opened.election);
@@ -117,8 +113,8 @@ impl Upgrade {
 
 impl Fetch {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let opened = trust::open_folder(&self.trust)?;
-        let connections = self.network.connect()?;
+        let opened = trust::open_folder(&self.remote.trust)?;
+        let connections = self.remote.network.connect()?;
         let leaf = named(&self.name)?;
         let level = match self.level {
             Level::Receipt => v1::Level::Receipt,

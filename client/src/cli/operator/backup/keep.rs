@@ -15,7 +15,7 @@ use super::inside;
 use super::save::save;
 use crate::backup::{Inventory, read_inventory};
 use crate::cli::operator::repeat::{Record, gauge, repeat};
-use crate::cli::shared::args::{Network, Trust};
+use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, OrFail, Outcome, Output, warn};
 use crate::clock::{Clock as _, SystemClock, timestamp};
 
@@ -46,9 +46,7 @@ pub(crate) struct Keep {
     #[arg(long, value_name = "IP:PORT")]
     metrics: Option<SocketAddr>,
     #[command(flatten)]
-    network: Network,
-    #[command(flatten)]
-    trust: Trust,
+    remote: Remote,
 }
 
 impl Keep {
@@ -67,7 +65,7 @@ impl Keep {
     async fn once(&self, output: Output, ours: &mut Vec<String>) -> Outcome<u64> {
         let name = free_name(&self.to, SystemClock::start().unix());
         let file = self.to.join(&name);
-        let inventory = save(&file, &self.network, &self.trust).await?;
+        let inventory = save(&file, &self.remote).await?;
         ours.push(name);
         output.result("tally.backup-saved/v1", &inside(&file, &inventory), || {
             format!("{}: {} leaves", file.display(), inventory.size)

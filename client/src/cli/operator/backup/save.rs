@@ -11,7 +11,7 @@ use super::{describe, inside};
 use crate::backup::{Facts, Inventory, WriteError, write};
 use crate::cli::auditor::log::place::InForce;
 use crate::cli::auditor::log::{archive, place};
-use crate::cli::shared::args::{Network, Trust};
+use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output};
 use crate::clock::{Clock as _, SystemClock};
 use crate::log::source::Source;
@@ -35,15 +35,13 @@ pub(crate) struct Save {
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
     #[command(flatten)]
-    network: Network,
-    #[command(flatten)]
-    trust: Trust,
+    remote: Remote,
 }
 
 impl Save {
     pub(super) async fn run(self, output: Output) -> Outcome {
         let begun = Instant::now();
-        let inventory = save(&self.out, &self.network, &self.trust).await?;
+        let inventory = save(&self.out, &self.remote).await?;
         output.say(&format!("in {} ms", begun.elapsed().as_millis()));
         let inside = inside(&self.out, &inventory);
         output.result("tally.backup-saved/v1", &inside, || {
@@ -57,13 +55,13 @@ impl Save {
 }
 
 /// Saves the current log in a new file.
-pub(super) async fn save(out: &Path, network: &Network, trust: &Trust) -> Outcome<Inventory> {
+pub(super) async fn save(out: &Path, remote: &Remote) -> Outcome<Inventory> {
     if out.exists() {
         return Err(failure(&WriteError::Exists(out.to_owned())));
     }
     let passing = place::temporary_folder()?;
-    let pin = place::pin(trust, passing.path())?;
-    let sources = place::sources(&[], network)?;
+    let pin = place::pin(&remote.trust, passing.path())?;
+    let sources = place::sources(&[], &remote.network)?;
     let (_, election) = place::bundle(&sources, pin, InForce::ByReceipt).await?;
     let sources = furthest_first(sources, &election).await;
     let (kept, _) = archive::fill(passing.path(), &sources, pin, InForce::ByReceipt).await?;

@@ -11,7 +11,7 @@ use proto::v1;
 use receipt::Election;
 use serde_json::json;
 
-use crate::cli::shared::args::{Network, Trust};
+use crate::cli::shared::args::Remote;
 use crate::cli::shared::secrets::Passphrases;
 use crate::cli::shared::signing_session::Why;
 use crate::cli::shared::{
@@ -38,9 +38,7 @@ pub(crate) struct OrderOptions {
     #[arg(long = "at", value_name = "HOST:PORT")]
     at: Vec<NodeAddress>,
     #[command(flatten)]
-    network: Network,
-    #[command(flatten)]
-    trust: Trust,
+    remote: Remote,
     #[command(flatten)]
     passphrases: Passphrases,
 }
@@ -55,7 +53,7 @@ pub(crate) struct OrderSession {
 impl OrderOptions {
     pub(crate) fn open(&self, output: Output) -> Outcome<OrderSession> {
         let keys = self.passphrases.signers(output, &self.keys)?;
-        let mut network = self.network.clone();
+        let mut network = self.remote.network.clone();
         for address in &self.at {
             if !network.nodes.contains(address) {
                 network.nodes.push(address.clone());
@@ -63,7 +61,7 @@ impl OrderOptions {
         }
         Ok(OrderSession {
             connections: network.connect()?,
-            election: trust::open_folder(&self.trust)?.election,
+            election: trust::open_folder(&self.remote.trust)?.election,
             keys,
         })
     }
@@ -268,9 +266,7 @@ pub(crate) struct Succeed {
     /// The version's folder.
     folder: PathBuf,
     #[command(flatten)]
-    network: Network,
-    #[command(flatten)]
-    trust: Trust,
+    remote: Remote,
 }
 
 impl Succeed {
@@ -281,8 +277,8 @@ impl Succeed {
                 format!("no signed version in `{}`", self.folder.display()),
             )
             .now("give the folder that `tally election next` and `tally election sign` wrote")?;
-        let connections = self.network.connect()?;
-        let election = trust::open_folder(&self.trust)?.election;
+        let connections = self.remote.network.connect()?;
+        let election = trust::open_folder(&self.remote.trust)?.election;
         if !receipt::Leaf::Manifest(Box::new(version.manifest.clone()))
             .is_of(election.id(), election.genesis())
         {

@@ -15,7 +15,7 @@ use serde_json::json;
 
 use self::members::{NodeOrder, OrderOptions};
 use super::administrator::Administrator;
-use crate::cli::shared::args::{Network, Trust};
+use crate::cli::shared::args::Remote;
 use crate::cli::shared::trust::Pinned;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, trust};
 use crate::clock::SystemClock;
@@ -93,9 +93,7 @@ pub(crate) struct Init {
     #[command(flatten)]
     administrator: Administrator,
     #[command(flatten)]
-    network: Network,
-    #[command(flatten)]
-    trust: Trust,
+    remote: Remote,
 }
 
 impl Verb {
@@ -150,8 +148,8 @@ impl Verb {
 
 impl Init {
     async fn run(self, output: Output) -> Outcome {
-        self.trust.remark(output);
-        let opened = trust::open_folder(&self.trust)?;
+        self.remote.trust.remark(output);
+        let opened = trust::open_folder(&self.remote.trust)?;
         if opened.pinned == Pinned::FromBundle {
             return Err(
                 Failure::new(Exit::Usage, "a fingerprint is needed to start a cluster")
@@ -159,7 +157,7 @@ impl Init {
                     .now("give --fingerprint CODE as published, or set TALLY_FINGERPRINT"),
             );
         }
-        let connections = self.network.connect()?;
+        let connections = self.remote.network.connect()?;
         let key = self.administrator.key(output)?;
         let start = Start {
             connections: &connections,

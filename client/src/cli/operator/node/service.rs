@@ -7,7 +7,7 @@ use clap::{Args, ValueEnum};
 use serde_json::json;
 
 use crate::cli::operator::package_settings::Etc;
-use crate::cli::shared::args::{Network, Trust};
+use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, files, secrets, trust};
 
 /// Set up the canary or the backups on this machine, with their settings below /etc/tally.
@@ -31,9 +31,7 @@ pub(crate) struct Service {
     #[arg(long, value_name = "DIR", default_value = "/")]
     root: PathBuf,
     #[command(flatten)]
-    network: Network,
-    #[command(flatten)]
-    trust: Trust,
+    remote: Remote,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -53,13 +51,19 @@ impl Service {
         let etc = Etc::below(&self.root)?;
         let settings = format!("{name}.env");
         etc.expect_free(&settings)?;
-        let ca = self.network.authority()?;
-        let pinned = trust::pin(&self.trust)?.ok_or_else(|| {
+        let ca = self.remote.network.authority()?;
+        let pinned = trust::pin(&self.remote.trust)?.ok_or_else(|| {
             Failure::new(Exit::Usage, "no fingerprint was given")
                 .now("give --fingerprint CODE, as it was published, or --bundle DIR")
         })?;
         let ca = copied(&etc, ca)?;
-        let nodes: Vec<String> = self.network.nodes.iter().map(ToString::to_string).collect();
+        let nodes: Vec<String> = self
+            .remote
+            .network
+            .nodes
+            .iter()
+            .map(ToString::to_string)
+            .collect();
         let mut text = format!(
             "TALLY_NODES={}\nTALLY_CA={ca}\nTALLY_FINGERPRINT={pinned}\n",
             nodes.join(",")
