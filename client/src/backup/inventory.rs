@@ -95,11 +95,7 @@ impl Inventory {
         (lines.0.next()? == HEAD).then_some(())?;
         let mut read = Self {
             election: ElectionId::parse(lines.value("election")?).ok()?,
-            kind: match lines.value("kind")? {
-                "live" => ElectionKind::Live,
-                "rehearsal" => ElectionKind::Rehearsal,
-                _ => return None,
-            },
+            kind: ElectionKind::parse(lines.value("kind")?)?,
             genesis: b64::decode_hash(lines.value("genesis")?)?,
             origin: Origin::parse(lines.value("origin")?).ok()?,
             manifest: parse_decimal(lines.value("manifest")?)?,

@@ -77,10 +77,10 @@ pub struct Desks {
 }
 
 /// Why something was not done.
-#[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum NotDone {
     /// Headquarters refused it.
-    #[display("{message}")]
+    #[error("{message}")]
     Refused {
         /// The refusal's name.
         code: String,
@@ -89,7 +89,7 @@ pub enum NotDone {
     },
     /// No node answered in time. The request may have been carried out all the same; it can be sent
     /// again.
-    #[display("no node has answered in time: {_0}")]
+    #[error("no node has answered in time: {0}")]
     Unavailable(String),
 }
 
@@ -101,8 +101,6 @@ impl NotDone {
         }
     }
 }
-
-impl std::error::Error for NotDone {}
 
 #[derive(Deserialize)]
 struct Refused {

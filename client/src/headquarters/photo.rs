@@ -26,32 +26,30 @@ const MOST_BYTES: u64 = 3 * MOST_PIXELS;
 pub(super) const SMALLEST_SIDE: u32 = 300;
 
 /// Why a file is not shown. Each text completes a sentence that begins with the file's name.
-#[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Unfit {
     /// It is another kind of file, according to its first bytes.
-    #[display("is {_0}, not a photograph")]
+    #[error("is {0}, not a photograph")]
     Is(&'static str),
     /// Its kind is unknown.
-    #[display("is not a photograph")]
+    #[error("is not a photograph")]
     Unknown,
     /// It would be larger than any photograph once unpacked.
-    #[display("would be larger than any photograph when unpacked")]
+    #[error("would be larger than any photograph when unpacked")]
     TooLarge,
     /// It is too small to show a sheet.
-    #[display("is too small to show a sheet")]
+    #[error("is too small to show a sheet")]
     TooSmall,
     /// It is cut off or damaged.
-    #[display("is damaged or cut off")]
+    #[error("is damaged or cut off")]
     Broken,
     /// The program that converts such files failed.
-    #[display("is {_0} that cannot be read")]
+    #[error("is {0} that cannot be read")]
     Unread(&'static str),
     /// The program that converts such files is not installed: the kind of file, and Debian's package.
-    #[display("is {_0}; the mailbox program needs the package `{_1}` to show it")]
+    #[error("is {0}; the mailbox program needs the package `{1}` to show it")]
     NeedsProgram(&'static str, &'static str),
 }
-
-impl std::error::Error for Unfit {}
 
 /// The first bytes of files that people send instead of photographs.
 const OTHERS: [(usize, &[u8], &str); 8] = [

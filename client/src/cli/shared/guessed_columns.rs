@@ -23,7 +23,7 @@ impl GuessedColumns {
             let cell = place.and_then(|place| Some(first?.cell(place)));
             let cell = cell.map(|cell| if kind.is_private() { "(private)" } else { cell });
             [
-                kind.as_str().to_owned(),
+                kind.to_string(),
                 name.map_or("-", String::as_str).to_owned(),
                 cell.unwrap_or_default().to_owned(),
             ]

@@ -1,7 +1,8 @@
 //! The kinds of columns in a list, and the names that such columns have.
 
 /// What a column of the list contains about a precinct.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
+#[display(rename_all = "kebab-case")]
 pub(crate) enum ColumnKind {
     /// Its name.
     Name,
@@ -52,24 +53,6 @@ impl ColumnKind {
         Self::Phone,
         Self::Ends,
     ];
-
-    /// The name on the command line.
-    pub(crate) const fn as_str(self) -> &'static str {
-        match self {
-            Self::Name => "name",
-            Self::Id => "id",
-            Self::County => "county",
-            Self::Voters => "voters",
-            Self::Delegates => "delegates",
-            Self::Convention => "convention",
-            Self::StateDelegates => "state-delegates",
-            Self::District => "district",
-            Self::Chair => "chair",
-            Self::Surname => "surname",
-            Self::Phone => "phone",
-            Self::Ends => "ends",
-        }
-    }
 
     /// The names of such a column, the likeliest first. A header may have other words next to the names
     /// of the first list, but not next to those of the second.

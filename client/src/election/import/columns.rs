@@ -33,12 +33,12 @@ impl Choice {
     /// The same for a list with columns of these kinds.
     pub(crate) fn among(kinds: &[ColumnKind], text: &str) -> Result<Self, String> {
         let (word, header) = text.split_once('=').unwrap_or((text, ""));
-        let known: Vec<&str> = kinds.iter().map(|kind| kind.as_str()).collect();
+        let known: Vec<String> = kinds.iter().map(ToString::to_string).collect();
         let known = known.join(", ");
         let kind = kinds
             .iter()
             .copied()
-            .find(|kind| kind.as_str() == word.trim())
+            .find(|kind| kind.to_string() == word.trim())
             .filter(|_| text.contains('='))
             .ok_or_else(|| format!("write WHAT=HEADER, with one of {known} for WHAT"))?;
         let header = Some(header.trim().to_owned()).filter(|header| !header.is_empty());
@@ -71,7 +71,7 @@ impl Columns {
             .iter()
             .find(|choice| !night.columns().contains(&choice.kind));
         if let Some(choice) = useless {
-            let (night, kind) = (night.as_str(), choice.kind.as_str());
+            let (night, kind) = (night.as_str(), choice.kind);
             return Err(format!(
                 "a night of the kind `{night}` has no use for `{kind}`"
             ));
@@ -168,7 +168,7 @@ A,B | vote |
             let found = columns
                 .0
                 .iter()
-                .map(|(kind, place)| format!("{}={}", kind.as_str(), header[*place]));
+                .map(|(kind, place)| format!("{kind}={}", header[*place]));
             assert_eq!(found.collect::<Vec<_>>().join(" "), parts[2], "{case}");
         }
     }

@@ -145,11 +145,10 @@ fn number(row: Row<'_>, columns: &Columns, kind: ColumnKind) -> Result<Option<u6
     let number = digits.and_then(|digits| digits.parse().ok());
     let number = number.filter(|number| *number <= caucus::MAX_WRITTEN);
     number.map(Some).ok_or_else(|| {
-        let (line, what) = (row.line(), kind.as_str());
         Problem::new(
-            line,
+            row.line(),
             format!(
-                "`{text}` in the column `{what}` is not a number; write plain digits, or `-` if it is not known"
+                "`{text}` in the column `{kind}` is not a number; write plain digits, or `-` if it is not known"
             ),
         )
     })
