@@ -100,12 +100,7 @@ impl Disk for Directory {
     }
 
     fn create(&self, name: &str, bytes: &[u8]) -> io::Result<()> {
-        let path = self.path.join(name);
-        OpenOptions::new()
-            .write(true)
-            .create_new(true)
-            .open(path)?
-            .write_all(bytes)
+        create_new(&self.path.join(name), 0o666)?.write_all(bytes)
     }
 
     fn sync(&self, name: &str) -> io::Result<()> {
@@ -140,6 +135,15 @@ pub(crate) fn files_ending(folder: &Path, extension: &str) -> io::Result<Vec<Pat
     files.retain(|file| file.extension().is_some_and(|found| found == extension));
     files.sort();
     Ok(files)
+}
+
+/// Creates a file with this mode for writing; fails if it exists.
+pub(crate) fn create_new(path: &Path, mode: u32) -> io::Result<File> {
+    OpenOptions::new()
+        .write(true)
+        .create_new(true)
+        .mode(mode)
+        .open(path)
 }
 
 /// Writes a file that only its owner may read: secret keys.

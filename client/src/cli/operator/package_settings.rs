@@ -3,12 +3,11 @@
 
 use std::fs::{File, Permissions};
 use std::io::{self, Write as _};
-use std::os::unix::fs::{
-    DirBuilderExt as _, MetadataExt as _, OpenOptionsExt as _, PermissionsExt as _, chown,
-};
+use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, PermissionsExt as _, chown};
 use std::path::{Path, PathBuf};
 
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome};
+use crate::disk::create_new;
 use crate::shell;
 
 const FOLDER_MODE: u32 = 0o750;
@@ -114,12 +113,7 @@ impl Etc {
     }
 
     fn write(&self, path: &Path, bytes: &[u8]) -> io::Result<()> {
-        let options = File::options()
-            .write(true)
-            .create_new(true)
-            .mode(0o600)
-            .open(path);
-        let mut file = options?;
+        let mut file = create_new(path, 0o600)?;
         file.write_all(bytes)?;
         self.hand_over(path, FILE_MODE)?;
         file.sync_all()

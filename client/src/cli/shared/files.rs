@@ -1,13 +1,13 @@
 //! Reads and writes the files that are named on the command line.
 
 use std::io::{Read as _, Write as _};
-use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 
 use caucus::LineError;
 use note::VerifierKey;
 
 use super::{Advise, Exit, Failure, OrFail, Outcome, Output};
+use crate::disk::create_new;
 
 /// The largest file that is read. Receipts, keys, sheets and rosters are much smaller.
 const LARGEST: u64 = 64 * 1024 * 1024;
@@ -134,12 +134,7 @@ pub(crate) fn write_private(path: &Path, bytes: &[u8]) -> Outcome<()> {
 }
 
 fn write(path: &Path, bytes: &[u8], mode: u32) -> Outcome<()> {
-    let created = std::fs::OpenOptions::new()
-        .write(true)
-        .create_new(true)
-        .mode(mode)
-        .open(path);
-    created
+    create_new(path, mode)
         .and_then(|mut file| file.write_all(bytes))
         .or_unwritable(path)
 }
