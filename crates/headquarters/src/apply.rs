@@ -5,9 +5,10 @@ use ledger::{Changes, Fault, Tables, View};
 use crate::answer::{Answer, Refusal};
 use crate::command::Command;
 use crate::person::Door;
+use crate::proven;
 use crate::rows::Rows;
+use crate::signed::ChairRequest;
 use crate::stop::Stop;
-use crate::{proven, signed};
 
 /// Applies the JSON command in `bytes` to the state in `tables`. It uses the time of the last command that had one.
 ///
@@ -27,11 +28,8 @@ fn apply_at<T: Tables>(tables: &T, now: u64, bytes: &[u8]) -> Result<(Answer, Ch
         let mut rows = Rows::new(tables, now);
         carry_out(&mut rows, command).map(|answer| (answer, rows.into_changes()))
     };
-    match done {
-        Ok(done) => Ok(done),
-        Err(Stop::Refused(refusal)) => Ok((Answer::Refused(refusal), Changes::default())),
-        Err(Stop::Fault(fault)) => Err(fault),
-    }
+    let refused = |refusal| (Answer::Refused(refusal), Changes::default());
+    Ok(Stop::separate(done)?.unwrap_or_else(refused))
 }
 
 /// Returns the refusal if this state refuses the command in `bytes` without any change. Such a command need not become
@@ -50,7 +48,7 @@ pub fn refusal<T: Tables>(tables: &T, clock: u64, bytes: &[u8]) -> Result<Option
 fn carry_out<T: Tables>(rows: &mut Rows<'_, T>, command: Command) -> Result<Answer, Stop> {
     match command {
         Command::Staff { note } => {
-            let staff = signed::by_registrar(&rows.ledger(), &note)??;
+            let staff = rows.by_registrars(&note, 1)?;
             rows.list_people(staff)
         }
         Command::SignIn {
@@ -86,7 +84,7 @@ fn carry_out<T: Tables>(rows: &mut Rows<'_, T>, command: Command) -> Result<Answ
             rows.knock(door)
         }
         Command::Chair { note } => {
-            let request = signed::by_chair(&rows.ledger(), &note)??;
+            let request = rows.by_chair(&note, |request: &ChairRequest| &request.unit)?;
             rows.take_request(request, &note)
         }
         Command::Chairs { note } => rows.list_chairs(&note),

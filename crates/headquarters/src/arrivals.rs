@@ -73,15 +73,9 @@ impl<T: Tables> Author<'_, '_, T> {
             text: mail.text,
         };
         // An unknown precinct is only a wrong guess. An unreadable state is an error.
-        let unit = match mail
-            .unit
-            .map(|unit| self.rows.known_unit(&unit))
-            .transpose()
-        {
-            Ok(unit) => unit.map(|unit| unit.to_string()),
-            Err(Stop::Refused(_)) => None,
-            Err(Stop::Fault(fault)) => return Err(fault.into()),
-        };
+        let guess = mail.unit.map(|unit| self.rows.known_unit(&unit));
+        let unit = Stop::separate(guess.transpose())?.unwrap_or_default();
+        let unit = unit.map(|unit| unit.to_string());
         let mut item = self.rows.new_photo(Some(message), mail.images, unit)?;
         for said in &mail.remarks {
             remark(&mut item, None, said)?;

@@ -18,7 +18,7 @@ use crate::item::{Caller, Item, Matter};
 use crate::people::{Author, CLOCKS_DIFFER_MS, line};
 use crate::person::Role;
 use crate::rows::{Kind, Rows};
-use crate::signed::{self, Signable};
+use crate::signed::Signable;
 use crate::stop::Stop;
 
 /// The phone numbers and progress of chairs, by precinct.
@@ -168,7 +168,7 @@ impl<T: Tables> Rows<'_, T> {
     /// Applies a registrar's list.
     pub(crate) fn list_chairs(&mut self, note: &str) -> Result<Answer, Stop> {
         self.require(RuleChange::Chairs)?;
-        let list: ChairList = signed::by_registrars(&self.ledger(), note, 1)??;
+        let list: ChairList = self.by_registrars(note, 1)?;
         if list.time > self.now.saturating_add(CLOCKS_DIFFER_MS) {
             let what =
                 "the list is dated in the future; set the clock of the machine that signed it";

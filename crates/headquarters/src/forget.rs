@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::answer::{Answer, Refusal};
 use crate::rows::{COUNTS, FORGOTTEN, Forgotten, Rows};
-use crate::signed::{self, Signable};
+use crate::signed::Signable;
 use crate::stop::Stop;
 
 /// How many registrars must sign the request.
@@ -45,7 +45,7 @@ impl<T: Tables> Rows<'_, T> {
             }
             .into());
         }
-        let Forget { time, .. } = signed::by_registrars(&self.ledger(), note, REGISTRARS)??;
+        let Forget { time, .. } = self.by_registrars(note, REGISTRARS)?;
         let done = self.get(FORGOTTEN, "")?.unwrap_or_default();
         if time == done.times {
             // The same request came again, because its answer was lost.

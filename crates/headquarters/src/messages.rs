@@ -21,7 +21,7 @@ use crate::item::{Ending, Item, Matter};
 use crate::people::Author;
 use crate::person::PersonNumber;
 use crate::rows::{Kind, Rows};
-use crate::signed::{Signable, parse, read};
+use crate::signed::{Signable, parse};
 use crate::stop::Stop;
 use crate::view::Headquarters;
 
@@ -214,8 +214,8 @@ impl<T: Tables> Author<'_, '_, T> {
         let own = self.person.keys.iter().filter(|key| in_force.contains(key));
         let mut refusal = Refusal::BadSignature;
         for key in own {
-            match read(&ledger, note, |_: &ChairMessage| Ok(vec![key.clone()]))? {
-                Ok(message) => return Ok((message, key.clone())),
+            match Stop::separate(self.rows.verify(note, 1, |_| Ok(vec![key.clone()])))? {
+                Ok((message, _)) => return Ok((message, key.clone())),
                 Err(why) => refusal = why,
             }
         }

@@ -1,7 +1,6 @@
 //! Keys that people add: signing keys of their browsers, and security keys for signing in.
 
 use ledger::{RuleChange, Tables};
-use note::b64;
 
 use crate::answer::{Answer, Refusal};
 use crate::people::{Author, sound_key};
@@ -91,10 +90,7 @@ impl<T: Tables> Rows<'_, T> {
             person.keys.push(vkey.clone());
         }
         if let (Some(note), Some(card)) = (card, &person.card_key) {
-            let genesis = self
-                .ledger()
-                .genesis()?
-                .map(|genesis| b64::encode_hash(&genesis));
+            let genesis = self.genesis()?;
             if !DeskKey::is_vouched(&note, &genesis.unwrap_or_default(), &vkey, card) {
                 return Err(Refusal::BadSignature.into());
             }

@@ -29,7 +29,7 @@ use serde::{Deserialize, Serialize};
 use crate::command::Act;
 use crate::person::PersonNumber;
 use crate::secret::SecretHash;
-use crate::signed::{Signable, parse};
+use crate::signed::{Signable, has_signed, parse};
 
 /// The key of a card.
 pub fn card_key(code: &VoucherCode) -> SignerKey {
@@ -131,11 +131,10 @@ impl DeskKey {
     /// Whether `note` vouches for the key `vkey` and is signed by the card with the public key `card`.
     pub fn is_vouched(note: &str, genesis: &str, vkey: &str, card: &str) -> bool {
         parse::<Self>(note).is_some_and(|(note, says)| {
-            let mut lines = note.signatures().iter();
             let card = VerifierKey::parse(card);
             says.genesis == genesis
                 && says.vkey == vkey
-                && card.is_ok_and(|card| lines.any(|line| card.verifies(note.text(), line)))
+                && card.is_ok_and(|card| has_signed(&card, &note))
         })
     }
 }

@@ -12,6 +12,7 @@ use crate::answer::{Answer, Refusal};
 use crate::people::Author;
 use crate::person::{Decision, PersonNumber, Role};
 use crate::rows::{Kind, Rows};
+use crate::signed::has_signed;
 use crate::stop::Stop;
 
 /// Notes of publishers that wait for a second signature, by the hashes of their texts.
@@ -55,11 +56,7 @@ impl<T: Tables> Author<'_, '_, T> {
             return Err(Refusal::malformed("publishers do not sign this").into());
         }
         let keys = self.person.keys.iter().map(|key| VerifierKey::parse(key));
-        let is_own = keys.flatten().any(|key| {
-            let mut lines = signed.signatures().iter();
-            lines.any(|line| key.verifies(signed.text(), line))
-        });
-        if !is_own {
+        if !keys.flatten().any(|key| has_signed(&key, &signed)) {
             return Err(Refusal::BadSignature.into());
         }
         let mut waiting = 0_usize;

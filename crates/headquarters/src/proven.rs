@@ -3,7 +3,6 @@
 
 use ledger::{Changes, RuleChange, Tables};
 use merkle::sha256;
-use note::b64;
 
 use crate::answer::{Answer, Refusal};
 use crate::people::{CLOCKS_DIFFER_MS, sound_key};
@@ -11,7 +10,7 @@ use crate::person::Person;
 use crate::proof::{NewSession, SessionAct, SignInWith};
 use crate::rows::{CARD_KEYS, Rows};
 use crate::security_key::{SecurityKey, Touch};
-use crate::signed::{read, said_by};
+use crate::signed::said_by;
 use crate::stop::Stop;
 
 impl<T: Tables> Rows<'_, T> {
@@ -19,18 +18,16 @@ impl<T: Tables> Rows<'_, T> {
     pub(crate) fn sign_in_by_card(&mut self, note: &str) -> Result<Answer, Stop> {
         self.require(RuleChange::ProvenActs)?;
         let mut holder = None;
-        let new = read(&self.ledger(), note, |new: &NewSession| {
+        let new = Stop::separate(self.verify(note, 1, |new: &NewSession| {
             let SignInWith::Card { key, .. } = &new.with else {
                 return Ok(Vec::new());
             };
             holder = self.get(CARD_KEYS, key)?;
             Ok(holder.map(|_| key.clone()).into_iter().collect())
-        })?;
-        let mut person = match holder {
-            Some(number) => self.person(number)?.ok_or(Refusal::UnknownCard)?,
-            None => return Err(Refusal::UnknownCard.into()),
-        };
-        let new = new?;
+        }))?;
+        let number = holder.ok_or(Refusal::UnknownCard)?;
+        let mut person = self.person(number)?.ok_or(Refusal::UnknownCard)?;
+        let (new, _) = new?;
         let SignInWith::Card { pin, .. } = &new.with else {
             return Err(Refusal::BadSignature.into());
         };
@@ -51,9 +48,9 @@ impl<T: Tables> Rows<'_, T> {
     /// Signs in a person whose security key has signed the text that begins the session.
     pub(crate) fn sign_in_by_touch(&mut self, text: &str, touch: &Touch) -> Result<Answer, Stop> {
         self.require(RuleChange::ProvenActs)?;
-        let genesis = self.ledger().genesis()?;
+        let genesis = self.genesis()?;
         let new = said_by::<NewSession>(text)
-            .filter(|new| genesis.is_some_and(|genesis| new.genesis == b64::encode_hash(&genesis)))
+            .filter(|new| genesis.as_ref() == Some(&new.genesis))
             .ok_or_else(|| Refusal::malformed("this does not begin a session of this election"))?;
         let SignInWith::SecurityKey { person } = new.with else {
             return Err(Refusal::BadSignature.into());
@@ -105,13 +102,7 @@ impl<T: Tables> Rows<'_, T> {
 
     fn open_session(&mut self, person: &Person, new: NewSession) -> Result<Answer, Stop> {
         sound_key(&new.key)?;
-        let NewSession {
-            session,
-            key,
-            station,
-            ..
-        } = new;
-        self.begin_session(person.number, &session, station, Some(key))
+        self.begin_session(person.number, &new.session, new.station, Some(new.key))
     }
 }
 
@@ -121,32 +112,24 @@ pub(crate) fn act<T: Tables>(tables: &T, now: u64, note: &str) -> Result<(Answer
     let mut rows = Rows::new(tables, now);
     rows.require(RuleChange::ProvenActs)?;
     let mut session = None;
-    let signed = read(&rows.ledger(), note, |act: &SessionAct| {
+    let signed = Stop::separate(rows.verify(note, 1, |act: &SessionAct| {
         session = rows.session(&act.session)?;
         Ok(session
             .iter()
             .filter_map(|session| session.key.clone())
             .collect())
-    })?;
+    }))?;
     let session = session.ok_or(Refusal::SignedOut)?;
-    let SessionAct {
-        session: hash,
-        number,
-        act,
-        ..
-    } = signed?;
+    let (signed, _) = signed?;
+    let (hash, number) = (signed.session, signed.number);
     if let Some(answer) = session.answer_to(number) {
         return Ok((answer, Changes::default()));
     }
-    let acted = rows.author(&hash)?.act(&hash, act);
-    let answer = match acted {
-        Ok(answer) => answer,
-        Err(Stop::Refused(refusal)) => {
-            rows = Rows::new(tables, now);
-            Answer::Refused(refusal)
-        }
-        Err(Stop::Fault(fault)) => return Err(fault.into()),
-    };
+    let acted = rows.author(&hash)?.act(&hash, signed.act);
+    let answer = Stop::separate(acted)?.unwrap_or_else(|refusal| {
+        rows = Rows::new(tables, now);
+        Answer::Refused(refusal)
+    });
     // A session that has just ended has no row any more.
     if let Some(mut session) = rows.session(&hash)? {
         session.remember(number, answer.clone());

@@ -20,7 +20,7 @@ use crate::command::MailedImage;
 use crate::item::{Ending, Matter, Shown};
 use crate::people::CLOCKS_DIFFER_MS;
 use crate::rows::{ENDED, IMAGES, Kind, KnownImage, Rows};
-use crate::signed::{self, Signable};
+use crate::signed::Signable;
 use crate::stop::Stop;
 
 /// The signed notes about a photographed sheet, by its unit and its hash.
@@ -168,15 +168,9 @@ impl<T: Tables> Rows<'_, T> {
     /// Applies a note about a copy. With one signature the copy waits, with two it is released.
     pub(crate) fn release_scan(&mut self, note: &str) -> Result<Answer, Stop> {
         self.require(RuleChange::ReleasedScans)?;
-        let (says, signers) = {
-            let ledger = self.ledger();
-            let mut keys = ledger.keys_of(Place::Publisher)?;
-            keys.extend(ledger.keys_of(Place::Reviewer)?);
-            signed::read_signed::<_, ScanRelease>(&ledger, note, |_| Ok(keys))??
-        };
-        if signers == 0 {
-            return Err(Refusal::BadSignature.into());
-        }
+        let mut keys = self.ledger().keys_of(Place::Publisher)?;
+        keys.extend(self.ledger().keys_of(Place::Reviewer)?);
+        let (says, signers) = self.verify::<ScanRelease>(note, 1, |_| Ok(keys))?;
         let unit = self.known_unit(&says.unit)?.to_string();
         let key = format!("{unit}/{}", says.original);
         let mut scan = self.get(SCANS, &key)?.unwrap_or_else(|| Scan {

@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use caucus::UnitId;
-use ledger::{Fault, Tables, View};
+use ledger::{Fault, Tables};
 use note::{SignedNote, VerifierKey, b64};
 use receipt::leaf::Role as Place;
 use serde::de::DeserializeOwned;
@@ -22,7 +22,9 @@ use serde::{Deserialize, Serialize};
 use crate::answer::Refusal;
 use crate::command::MailedImage;
 use crate::person::{PersonNumber, Role};
+use crate::rows::Rows;
 use crate::secret::SecretHash;
+use crate::stop::Stop;
 
 /// A text to sign. Its JSON names its election, in `election` and `genesis`.
 pub trait Signable: Serialize + DeserializeOwned {
@@ -179,109 +181,65 @@ fn read_json<S: Signable, V: DeserializeOwned>(text: &str) -> Option<V> {
     serde_json::from_str(json).ok()
 }
 
-/// Reads a note that one of the registrars has signed.
-pub(crate) fn by_registrar<T: Tables>(
-    view: &View<'_, T>,
-    note: &str,
-) -> Result<Result<Staff, Refusal>, Fault> {
-    by_registrars(view, note, 1)
-}
-
-/// Reads a note that at least `least` registrars have signed.
-pub(crate) fn by_registrars<T: Tables, S: Signable>(
-    view: &View<'_, T>,
-    note: &str,
-    least: usize,
-) -> Result<Result<S, Refusal>, Fault> {
-    let keys = view.keys_of(Place::Registrar)?;
-    read_by(view, note, least, |_| Ok(keys))
-}
-
-/// Reads a request that a key of the unit has signed.
-pub(crate) fn by_chair<T: Tables>(
-    view: &View<'_, T>,
-    note: &str,
-) -> Result<Result<ChairRequest, Refusal>, Fault> {
-    by_unit(view, note, |request: &ChairRequest| &request.unit)
-}
-
-/// Returns the unit whose chair has signed this question about her call.
-pub(crate) fn asked_for_call<T: Tables>(
-    view: &View<'_, T>,
-    note: &str,
-) -> Result<Result<String, Refusal>, Fault> {
-    let question = by_unit(view, note, |question: &CallQuestion| &question.unit)?;
-    Ok(question.map(|question| question.unit))
-}
-
-fn by_unit<T: Tables, S: Signable>(
-    view: &View<'_, T>,
-    note: &str,
-    unit: impl Fn(&S) -> &str,
-) -> Result<Result<S, Refusal>, Fault> {
-    read(view, note, |says| match UnitId::parse(unit(says)) {
-        Ok(unit) => view.keys_of_unit(&unit),
-        Err(_) => Ok(Vec::new()),
-    })
-}
-
-/// Reads a note that one of these keys has signed. The keys come from the state, which contains only valid ones.
-pub(crate) fn read<T: Tables, S: Signable>(
-    view: &View<'_, T>,
-    note: &str,
-    keys: impl FnOnce(&S) -> Result<Vec<String>, Fault>,
-) -> Result<Result<S, Refusal>, Fault> {
-    read_by(view, note, 1, keys)
-}
-
-/// Reads a note that at least `least` people have signed with these keys.
-fn read_by<T: Tables, S: Signable>(
-    view: &View<'_, T>,
-    note: &str,
-    least: usize,
-    keys: impl FnOnce(&S) -> Result<Vec<String>, Fault>,
-) -> Result<Result<S, Refusal>, Fault> {
-    let read = read_signed(view, note, keys)?;
-    Ok(read.and_then(|(says, signers)| {
-        if signers >= least {
-            Ok(says)
-        } else {
-            Err(Refusal::BadSignature)
-        }
-    }))
-}
-
-/// Reads a note and counts the people who have signed it with these keys.
-pub(crate) fn read_signed<T: Tables, S: Signable>(
-    view: &View<'_, T>,
-    note: &str,
-    keys: impl FnOnce(&S) -> Result<Vec<String>, Fault>,
-) -> Result<Result<(S, usize), Refusal>, Fault> {
-    let Some((note, says)) = parse::<S>(note) else {
-        return Ok(Err(Refusal::malformed(
-            "this is not a request of this kind",
-        )));
-    };
-    let genesis = view.genesis()?.map(|genesis| b64::encode_hash(&genesis));
-    let meant_for = read_json::<S, MeantFor>(note.text());
-    if genesis != meant_for.map(|meant_for| meant_for.genesis) {
-        return Ok(Err(Refusal::malformed(
-            "this was signed for another election",
-        )));
+impl<T: Tables> Rows<'_, T> {
+    /// Reads a note that at least `least` registrars have signed.
+    pub(crate) fn by_registrars<S: Signable>(&self, note: &str, least: usize) -> Result<S, Stop> {
+        let keys = self.ledger().keys_of(Place::Registrar)?;
+        let (says, _) = self.verify(note, least, |_| Ok(keys))?;
+        Ok(says)
     }
-    let keys = keys(&says)?;
-    // Signers are counted by name, because a person may have several keys. Earlier releases named keys `/desk/`.
-    let mut signers = BTreeSet::new();
-    for key in keys
-        .iter()
-        .filter_map(|key| VerifierKey::parse_enrolled(key).ok())
-    {
-        let mut lines = note.signatures().iter();
-        if lines.any(|line| key.verifies(note.text(), line)) {
-            signers.insert(key.name().as_str().replace("/desk/", "/person/"));
-        }
+
+    /// Reads a note that a key of the unit in it has signed.
+    pub(crate) fn by_chair<S: Signable>(
+        &self,
+        note: &str,
+        unit: impl Fn(&S) -> &str,
+    ) -> Result<S, Stop> {
+        let (says, _) = self.verify(note, 1, |says| match UnitId::parse(unit(says)) {
+            Ok(unit) => self.ledger().keys_of_unit(&unit),
+            Err(_) => Ok(Vec::new()),
+        })?;
+        Ok(says)
     }
-    Ok(Ok((says, signers.len())))
+
+    /// Reads a note that at least `least` people have signed with these keys, and counts these people. The keys come
+    /// from the state, which contains only valid ones.
+    pub(crate) fn verify<S: Signable>(
+        &self,
+        note: &str,
+        least: usize,
+        keys: impl FnOnce(&S) -> Result<Vec<String>, Fault>,
+    ) -> Result<(S, usize), Stop> {
+        let Some((note, says)) = parse::<S>(note) else {
+            return Err(Refusal::malformed("this is not a request of this kind").into());
+        };
+        let meant_for = read_json::<S, MeantFor>(note.text());
+        if self.genesis()? != meant_for.map(|meant_for| meant_for.genesis) {
+            return Err(Refusal::malformed("this was signed for another election").into());
+        }
+        // Signers are counted by name, because a person may have several keys. Earlier releases named keys `/desk/`.
+        let signers: BTreeSet<String> = keys(&says)?
+            .iter()
+            .filter_map(|key| VerifierKey::parse_enrolled(key).ok())
+            .filter(|key| has_signed(key, &note))
+            .map(|key| key.name().as_str().replace("/desk/", "/person/"))
+            .collect();
+        if signers.len() < least {
+            return Err(Refusal::BadSignature.into());
+        }
+        Ok((says, signers.len()))
+    }
+
+    /// The hash of the election's first manifest, in base64.
+    pub(crate) fn genesis(&self) -> Result<Option<String>, Fault> {
+        Ok(self.ledger().genesis()?.as_ref().map(b64::encode_hash))
+    }
+}
+
+/// Whether a note has a valid signature by this key.
+pub(crate) fn has_signed(key: &VerifierKey, note: &SignedNote) -> bool {
+    let mut lines = note.signatures().iter();
+    lines.any(|line| key.verifies(note.text(), line))
 }
 
 pub(crate) fn parse<S: Signable>(note: &str) -> Option<(SignedNote, S)> {

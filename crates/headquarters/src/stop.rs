@@ -10,3 +10,14 @@ pub(crate) enum Stop {
     Refused(Refusal),
     Fault(Fault),
 }
+
+impl Stop {
+    /// Separates a refusal, which the caller may want to handle, from a fault, which it must pass on.
+    pub(crate) fn separate<V>(result: Result<V, Self>) -> Result<Result<V, Refusal>, Fault> {
+        match result {
+            Ok(value) => Ok(Ok(value)),
+            Err(Self::Refused(refusal)) => Ok(Err(refusal)),
+            Err(Self::Fault(fault)) => Err(fault),
+        }
+    }
+}

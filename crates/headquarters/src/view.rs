@@ -22,7 +22,8 @@ use crate::rows::{
 use crate::scans::{Scan, ScanView};
 use crate::secret::SecretHash;
 use crate::sessions::has_ended;
-use crate::signed;
+use crate::signed::CallQuestion;
+use crate::stop::Stop;
 
 /// Typed reads over the tables, at one point in time.
 #[derive(Debug)]
@@ -381,10 +382,11 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         Ok(standings.collect())
     }
 
-    /// Checks a chair's question about the state of her call, a signed [`CallQuestion`](crate::CallQuestion), and
+    /// Checks a chair's question about the state of her call, a signed [`CallQuestion`], and
     /// returns her unit.
     pub fn asked_for_call(&self, note: &str) -> Result<Result<String, Refusal>, Fault> {
-        signed::asked_for_call(&self.rows.ledger(), note)
+        let question = self.rows.by_chair(note, |asks: &CallQuestion| &asks.unit);
+        Stop::separate(question.map(|question| question.unit))
     }
 
     /// When all personal data was deleted, if it was.
