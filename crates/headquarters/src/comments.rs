@@ -73,8 +73,7 @@ impl<T: Tables> Headquarters<'_, T> {
     pub fn comments(&self, unit: &str) -> Result<Vec<CommentView>, Fault> {
         let comments = self.rows.get(COMMENTS, unit)?.unwrap_or_default();
         let named = comments.into_iter().map(|Comment { by, at, text }| {
-            let by = self.rows.person(by)?.map(|person| person.name);
-            let by = by.unwrap_or_default();
+            let by = self.rows.name_of(Some(by))?.unwrap_or_default();
             Ok(CommentView { by, at, text })
         });
         named.collect()

@@ -48,17 +48,14 @@ impl<T: Tables> Headquarters<'_, T> {
             Some(end) => end.by,
             None => item.holder.map(|holder| holder.person),
         };
-        let by = match by {
-            Some(by) => self.rows.person(by)?.map(|person| person.name),
-            None => None,
-        };
+
         Ok(ItemOfUnit {
             id: item.id,
             queue: item.queue(),
             came: item.came,
             ended: item.end.as_ref().map(|end| end.at),
             how: item.end.map(|end| end.how),
-            by,
+            by: self.rows.name_of(by)?,
             images: match item.matter {
                 Matter::Photo { images, .. } => images,
                 Matter::Call { .. } | Matter::Listen { .. } | Matter::Review { .. } => Vec::new(),

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use caucus::UnitId;
 use serde::{Deserialize, Serialize};
 
 use crate::call_word::word_of;
@@ -343,6 +344,11 @@ impl Item {
             Matter::Photo { .. } => Queue::Photos,
             Matter::Review { .. } => Queue::Review,
         }
+    }
+
+    /// The id of the precinct that it is about, as far as known.
+    pub(crate) fn unit_id(&self) -> Option<UnitId> {
+        UnitId::parse(self.unit.as_deref()?).ok()
     }
 
     /// Whether this person works on it.

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use caucus::UnitId;
 use ledger::{Fault, Tables};
 use serde::{Deserialize, Serialize};
 
@@ -130,13 +129,8 @@ impl<T: Tables> Headquarters<'_, T> {
         let own = sheet.reading_of(person).is_some();
         let remarks = item.remarks.iter().map(|remark| self.remark(remark));
         let remarks = remarks.collect::<Result<_, _>>()?;
-        let listener = match self.rows.listener_of(item.id)? {
-            Some(Item {
-                holder: Some(holder),
-                ..
-            }) => self.rows.person(holder.person)?.map(|person| person.name),
-            Some(_) | None => None,
-        };
+        let listener = self.rows.listener_of(item.id)?.and_then(|item| item.holder);
+        let listener = self.rows.name_of(listener.map(|holder| holder.person))?;
         let differences = match sheet.agreeing_with(person) {
             Some(_) => Vec::new(),
             None => self.differences(sheet, person)?,
@@ -145,10 +139,7 @@ impl<T: Tables> Headquarters<'_, T> {
         self.rows.show_as_left(matter.images_mut())?;
         let sheets = item.sheets.iter().map(|id| self.sheet(*id));
         let sheets = sheets.collect::<Result<_, _>>()?;
-        let unit = item
-            .unit
-            .as_deref()
-            .and_then(|unit| UnitId::parse(unit).ok());
+        let chair = item.unit_id().map(|unit| self.rows.view_of(&unit));
         Ok(ItemView {
             id: item.id,
             queue: item.queue(),
@@ -169,10 +160,7 @@ impl<T: Tables> Headquarters<'_, T> {
             to_sign: sheet.to_sign(person).map(ToOwned::to_owned),
             remarks,
             word: item.word().map(ToOwned::to_owned),
-            chair: match unit {
-                Some(unit) => Some(self.rows.view_of(&unit)?),
-                None => None,
-            },
+            chair: chair.transpose()?,
             asked: item.asked,
             matter,
         })
@@ -205,8 +193,7 @@ impl<T: Tables> Headquarters<'_, T> {
         else {
             return Ok(Vec::new());
         };
-        let by = self.rows.person(other.by)?.map(|person| person.name);
-        let by = by.unwrap_or_default();
+        let by = self.rows.name_of(Some(other.by))?.unwrap_or_default();
         let names = own.differs_from(other).into_iter();
         Ok(names
             .map(|name| Difference {
@@ -220,12 +207,8 @@ impl<T: Tables> Headquarters<'_, T> {
 
     /// A remark with its author's name.
     pub(crate) fn remark(&self, remark: &Remark) -> Result<RemarkView, Fault> {
-        let by = match remark.by {
-            Some(by) => self.rows.person(by)?.map(|person| person.name),
-            None => None,
-        };
         Ok(RemarkView {
-            by: by.unwrap_or_default(),
+            by: self.rows.name_of(remark.by)?.unwrap_or_default(),
             text: remark.text.clone(),
             at: remark.at,
             question: match &remark.asks {

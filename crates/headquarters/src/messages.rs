@@ -153,11 +153,7 @@ impl<T: Tables> Headquarters<'_, T> {
             views.push(MessageView {
                 number: sent.number,
                 at: sent.at,
-                by: self
-                    .rows
-                    .person(sent.by)?
-                    .map(|person| person.name)
-                    .unwrap_or_default(),
+                by: self.rows.name_of(Some(sent.by))?.unwrap_or_default(),
                 to: message.to,
                 text: message.text,
                 chairs: sent.to.len(),

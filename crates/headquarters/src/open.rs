@@ -64,10 +64,8 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     pub(crate) fn taken(&self, by: PersonNumber) -> Result<Refusal, Fault> {
-        let by = self.person(by)?.map(|person| person.name);
-        Ok(Refusal::Taken {
-            by: by.unwrap_or_default(),
-        })
+        let by = self.name_of(Some(by))?.unwrap_or_default();
+        Ok(Refusal::Taken { by })
     }
 }
 

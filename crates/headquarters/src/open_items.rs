@@ -1,6 +1,5 @@
 //! The list of all open items, for supervisors.
 
-use caucus::UnitId;
 use ledger::{Fault, Tables};
 use serde::{Deserialize, Serialize};
 
@@ -93,13 +92,9 @@ impl<T: Tables> Headquarters<'_, T> {
     }
 
     fn listed(&self, item: Item) -> Result<OpenItem, Fault> {
-        let unit = item
-            .unit
-            .as_deref()
-            .and_then(|unit| UnitId::parse(unit).ok());
         let roster = self.rows.ledger().shared_roster()?;
         let name = roster
-            .zip(unit)
+            .zip(item.unit_id())
             .and_then(|(roster, unit)| Some(roster.unit(&unit)?.name.clone()));
         let mut said = item
             .remarks

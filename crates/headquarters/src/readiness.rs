@@ -35,13 +35,8 @@ impl<T: Tables> Headquarters<'_, T> {
             county.clone_into(&mut view.county);
             if let Some(call) = calls.remove(unit.id.as_str()) {
                 let holder = call.holder.filter(|_| call.is_held(&present));
-                let by = match holder {
-                    Some(holder) => self.rows.person(holder.person)?,
-                    None => None,
-                };
-                view.call = Some(CallOfChair {
-                    by: by.map(|person| person.name),
-                });
+                let by = self.rows.name_of(holder.map(|holder| holder.person))?;
+                view.call = Some(CallOfChair { by });
             }
             views.push(view);
         }

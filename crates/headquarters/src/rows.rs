@@ -129,6 +129,12 @@ impl<'a, T: Tables> Rows<'a, T> {
         self.get(PEOPLE, &person_key(number))
     }
 
+    /// The name of a person, if there is such a person.
+    pub(crate) fn name_of(&self, number: Option<PersonNumber>) -> Result<Option<String>, Fault> {
+        let person = number.map_or(Ok(None), |number| self.person(number))?;
+        Ok(person.map(|person| person.name))
+    }
+
     pub(crate) fn put_person(&mut self, person: &Person) {
         self.put(PEOPLE, &person_key(person.number), person);
     }
@@ -143,21 +149,24 @@ impl<'a, T: Tables> Rows<'a, T> {
 
     /// Signs a person out everywhere.
     pub(crate) fn remove_sessions_of(&mut self, person: PersonNumber) -> Result<(), Fault> {
-        for (hash, session) in self.sessions_by_hash()? {
-            if session.person == person {
-                self.remove(SESSIONS, hash.as_str());
+        self.remove_sessions(|_, session| Ok(session.person == person))
+    }
+
+    /// Removes the sessions for which `is_over` is true.
+    pub(crate) fn remove_sessions(
+        &mut self,
+        is_over: impl Fn(&Self, &Session) -> Result<bool, Fault>,
+    ) -> Result<(), Fault> {
+        let mut sessions = Vec::new();
+        self.visit(SESSIONS, "", |hash, session| {
+            sessions.push((hash.to_owned(), session));
+        })?;
+        for (hash, session) in sessions {
+            if is_over(self, &session)? {
+                self.remove(SESSIONS, &hash);
             }
         }
         Ok(())
-    }
-
-    /// All sessions, with the hashes of their tokens.
-    pub(crate) fn sessions_by_hash(&self) -> Result<Vec<(SecretHash, Session)>, Fault> {
-        let mut found = Vec::new();
-        self.visit(SESSIONS, "", |hash, session| {
-            found.push((SecretHash::read(hash), session));
-        })?;
-        Ok(found)
     }
 
     pub(crate) fn put_image(&mut self, image: &KnownImage) {
@@ -175,10 +184,7 @@ impl<'a, T: Tables> Rows<'a, T> {
     /// The item that this person works on: the one taken last, unless it has ended, was put back or has gone to
     /// somebody else.
     pub(crate) fn held_by(&self, person: PersonNumber) -> Result<Option<Item>, Fault> {
-        let Some(taken) = self.get(TAKEN, &person_key(person))? else {
-            return Ok(None);
-        };
-        let item = self.open_item(taken)?;
+        let item = self.open_item_named(TAKEN, &person_key(person))?;
         Ok(item.filter(|item| item.is_with(person)))
     }
 
@@ -191,10 +197,7 @@ impl<'a, T: Tables> Rows<'a, T> {
 
     /// The item that a supervisor has assigned to this person, if it still waits.
     pub(crate) fn given_to(&self, person: PersonNumber) -> Result<Option<Item>, Fault> {
-        let Some(given) = self.get(GIVEN, &person_key(person))? else {
-            return Ok(None);
-        };
-        let item = self.open_item(given)?;
+        let item = self.open_item_named(GIVEN, &person_key(person))?;
         Ok(item.filter(|item| item.holder.is_none() && item.is_given_to(person, self.now)))
     }
 
@@ -207,10 +210,13 @@ impl<'a, T: Tables> Rows<'a, T> {
 
     /// The item of the second person who listens to a call.
     pub(crate) fn listener_of(&self, call: ItemId) -> Result<Option<Item>, Fault> {
-        match self.get(LISTENERS, &item_key(call))? {
-            Some(listener) => self.open_item(listener),
-            None => Ok(None),
-        }
+        self.open_item_named(LISTENERS, &item_key(call))
+    }
+
+    /// The open item whose id is in this row.
+    fn open_item_named(&self, kind: Kind<ItemId>, key: &str) -> Result<Option<Item>, Fault> {
+        let id = self.get(kind, key)?;
+        id.map_or(Ok(None), |id| self.open_item(id))
     }
 
     pub(crate) fn put_listener(&mut self, call: ItemId, listener: ItemId) {

@@ -35,11 +35,6 @@ impl SecretHash {
         Self(b64::encode_hash(&hash))
     }
 
-    /// Reads a hash from the key of a row.
-    pub(crate) fn read(text: &str) -> Self {
-        Self(text.to_owned())
-    }
-
     /// The text for the key of a row.
     pub(crate) fn as_str(&self) -> &str {
         &self.0

@@ -112,7 +112,10 @@ impl<'a, T: Tables> Rows<'a, T> {
             return Err(Refusal::malformed("this session has begun already").into());
         }
         if self.follows(RuleChange::GuardedDesks)? {
-            self.remove_ended()?;
+            self.remove_sessions(|rows, session| {
+                let person = rows.person(session.person)?;
+                Ok(person.is_none_or(|person| has_ended(&person, session, rows.now)))
+            })?;
         }
         let session = Session {
             person,
@@ -124,16 +127,6 @@ impl<'a, T: Tables> Rows<'a, T> {
         };
         self.put_session(hash, &session);
         Ok(Answer::DONE)
-    }
-
-    fn remove_ended(&mut self) -> Result<(), Stop> {
-        for (hash, session) in self.sessions_by_hash()? {
-            let person = self.person(session.person)?;
-            if person.is_none_or(|person| has_ended(&person, &session, self.now)) {
-                self.remove(SESSIONS, hash.as_str());
-            }
-        }
-        Ok(())
     }
 
     /// Refuses a command that needs a rule change, in the same way as earlier releases, until the change is in force.

@@ -174,17 +174,11 @@ impl<'a, T: Tables> Headquarters<'a, T> {
 
     /// The owner of a card, found by its public key or by the hash of its code.
     pub fn holder_of(&self, key: Option<&str>, card: &SecretHash) -> Result<Option<Person>, Fault> {
-        let number = match key {
-            Some(key) => self.rows.get(CARD_KEYS, key)?,
-            None => None,
-        };
-        match number.map_or_else(
-            || self.rows.get(CARDS, card.as_str()),
-            |number| Ok(Some(number)),
-        )? {
-            Some(number) => self.rows.person(number),
-            None => Ok(None),
+        let mut number = key.map_or(Ok(None), |key| self.rows.get(CARD_KEYS, key))?;
+        if number.is_none() {
+            number = self.rows.get(CARDS, card.as_str())?;
         }
+        number.map_or(Ok(None), |number| self.rows.person(number))
     }
 
     /// A person by the number on the card.
@@ -318,10 +312,10 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         let Some(Decision { by, at }) = decision else {
             return Ok(None);
         };
-        let supervisor = self.rows.person(by)?;
+
         Ok(Some(DecisionView {
             number: by,
-            name: supervisor.map(|person| person.name).unwrap_or_default(),
+            name: self.rows.name_of(Some(by))?.unwrap_or_default(),
             at,
         }))
     }
