@@ -13,7 +13,7 @@ impl<T: Tables> Author<'_, '_, T> {
     pub(crate) fn act(&mut self, session: &SecretHash, act: Act) -> Result<Answer, Stop> {
         match act {
             Act::Stay => Ok(Answer::DONE),
-            Act::SignOut => self.leave(session),
+            Act::SignOut => self.sign_out(session),
             Act::OfferKey { vkey, card } => self.offer_key(vkey, card),
             Act::AddSecurityKey { credential } => self.add_security_key(credential),
             Act::Propose { note } => self.propose(note),
@@ -26,11 +26,7 @@ impl<T: Tables> Author<'_, '_, T> {
             Act::Open { item } => self.open(item),
             Act::Give { item, person } => self.give(item, person),
             Act::Comment { unit, text } => self.comment(&unit, text),
-            Act::Dismiss { person } => {
-                self.dismiss(person)?;
-                self.rows.let_go(person)?;
-                Ok(Answer::DONE)
-            }
+            Act::Dismiss { person } => self.dismiss(person),
             Act::Next { queue } => self.next(queue),
             Act::Review { unit } => self.look_into(unit),
             Act::PutIn(call) => self.put_in(call),
@@ -70,11 +66,5 @@ impl<T: Tables> Author<'_, '_, T> {
             Act::Reopen { item } => self.reopen(item),
             Act::End { item, ending } => self.end(item, &ending),
         }
-    }
-
-    /// Signs the author out. The author's item goes back to its queue.
-    fn leave(&mut self, session: &SecretHash) -> Result<Answer, Stop> {
-        self.rows.let_go(self.person.number)?;
-        self.sign_out(session)
     }
 }

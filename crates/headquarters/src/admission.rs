@@ -90,7 +90,8 @@ impl<T: Tables> Author<'_, '_, T> {
         Ok(Answer::DONE)
     }
 
-    pub(crate) fn dismiss(&mut self, number: PersonNumber) -> Result<(), Stop> {
+    /// Disables a card. Its sessions end, and its owner's item goes back to its queue.
+    pub(crate) fn dismiss(&mut self, number: PersonNumber) -> Result<Answer, Stop> {
         self.supervises()?;
         let mut person = self.rows.person(number)?.ok_or(Refusal::UnknownCard)?;
         if self.rows.follows(RuleChange::GuardedDesks)? {
@@ -100,7 +101,8 @@ impl<T: Tables> Author<'_, '_, T> {
         person.dismissed = true;
         self.rows.put_person(&person);
         self.rows.remove_sessions_of(number)?;
-        Ok(())
+        self.rows.let_go(number)?;
+        Ok(Answer::DONE)
     }
 }
 

@@ -7,8 +7,6 @@
 //! A registrar's list names the people whom headquarters can call. A chair's page reports that her card was opened,
 //! that she has practised, and which message she has read last. Each precinct has one row for all of this.
 
-use std::fmt;
-
 use caucus::UnitId;
 use ledger::{Fault, RuleChange, Tables};
 use serde::{Deserialize, Serialize};
@@ -55,20 +53,14 @@ pub struct ListedChair {
     pub ends: Option<u64>,
 }
 
-/// A person who can be called about a precinct.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+/// A person who can be called about a precinct. The name and the number must not appear in logs.
+#[derive(derive_more::Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[debug("ChairContact")]
 pub struct ChairContact {
     /// The name.
     pub name: String,
     /// The number.
     pub phone: String,
-}
-
-/// Omits the name and the number, which must not appear in logs.
-impl fmt::Debug for ChairContact {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("ChairContact")
-    }
 }
 
 impl Signable for ChairList {

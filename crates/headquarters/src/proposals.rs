@@ -14,6 +14,7 @@ use crate::person::{Decision, PersonNumber, Role};
 use crate::rows::{Kind, Rows};
 use crate::signed::has_signed;
 use crate::stop::Stop;
+use crate::view::Headquarters;
 
 /// Notes of publishers that wait for a second signature, by the hashes of their texts.
 pub(crate) const PROPOSALS: Kind<Proposal> = Kind::new("work/proposal/");
@@ -100,18 +101,28 @@ impl<T: Tables> Author<'_, '_, T> {
     }
 }
 
-impl<T: Tables> Rows<'_, T> {
-    /// The waiting notes.
-    pub(crate) fn proposals(&self) -> Result<Vec<Proposal>, Fault> {
+impl<T: Tables> Headquarters<'_, T> {
+    /// Acts of publishers that wait for a second signature, the oldest first.
+    pub fn proposals(&self) -> Result<Vec<ProposalView>, Fault> {
         let mut waiting = Vec::new();
-        for proposal in self.all(PROPOSALS)? {
-            if !self.is_recorded(&proposal)? {
-                waiting.push(proposal);
+        for proposal in self.rows.all(PROPOSALS)? {
+            if !self.rows.is_recorded(&proposal)? {
+                let Decision { by, at } = proposal.decision;
+                waiting.push(ProposalView {
+                    id: proposal.id,
+                    number: by,
+                    name: self.rows.name_of(Some(by))?.unwrap_or_default(),
+                    at,
+                    note: proposal.note,
+                });
             }
         }
+        waiting.sort_by_key(|proposal| proposal.at);
         Ok(waiting)
     }
+}
 
+impl<T: Tables> Rows<'_, T> {
     /// Whether the log has this note.
     fn is_recorded(&self, proposal: &Proposal) -> Result<bool, Fault> {
         match Hash::from_hex(&proposal.id) {

@@ -22,6 +22,7 @@ use crate::people::CLOCKS_DIFFER_MS;
 use crate::rows::{ENDED, IMAGES, Kind, KnownImage, Rows};
 use crate::signed::Signable;
 use crate::stop::Stop;
+use crate::view::Headquarters;
 
 /// The signed notes about a photographed sheet, by its unit and its hash.
 pub(crate) const SCANS: Kind<Scan> = Kind::new("work/scan/");
@@ -270,11 +271,13 @@ impl<T: Tables> Rows<'_, T> {
         }
         Ok(())
     }
+}
 
+impl<T: Tables> Headquarters<'_, T> {
     /// The released copies of a unit's sheets that a majority of the nodes has stored.
-    pub(crate) fn released_scans(&self, unit: &str) -> Result<Vec<Scan>, Fault> {
+    pub fn released_scans(&self, unit: &str) -> Result<Vec<Scan>, Fault> {
         let mut shown = Vec::new();
-        for scan in self.under(SCANS, &format!("{unit}/"))? {
+        for scan in self.rows.under(SCANS, &format!("{unit}/"))? {
             if let Some(released) = &scan.released
                 && self.is_stored(&released.copy.hash)?
             {
@@ -284,23 +287,26 @@ impl<T: Tables> Rows<'_, T> {
         Ok(shown)
     }
 
-    /// The scan whose released copy has this hash.
-    pub(crate) fn scan_of_copy(&self, copy: &str) -> Result<Option<Scan>, Fault> {
-        match self.get(SCAN_COPIES, copy)? {
-            Some(key) if self.is_stored(copy)? => self.get(SCANS, &key),
+    /// The scan whose released copy has this hash, in base64.
+    pub fn scan_of_copy(&self, copy: &str) -> Result<Option<Scan>, Fault> {
+        match self.rows.get(SCAN_COPIES, copy)? {
+            Some(key) if self.is_stored(copy)? => self.rows.get(SCANS, &key),
             Some(_) | None => Ok(None),
         }
     }
 
     fn is_stored(&self, image: &str) -> Result<bool, Fault> {
-        Ok(self.get(IMAGES, image)?.is_some_and(|known| known.stored))
+        Ok(self
+            .rows
+            .get(IMAGES, image)?
+            .is_some_and(|known| known.stored))
     }
 
     /// Every photographed sheet whose report is in the log, with the state of its copy.
-    pub(crate) fn scans(&self) -> Result<Vec<ScanView>, Fault> {
-        let mut signed = self.all(SCANS)?;
+    pub fn scans(&self) -> Result<Vec<ScanView>, Fault> {
+        let mut signed = self.rows.all(SCANS)?;
         let mut views = Vec::new();
-        for item in self.all(ENDED)? {
+        for item in self.rows.all(ENDED)? {
             let is_recorded = item
                 .end
                 .as_ref()

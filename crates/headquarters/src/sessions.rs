@@ -16,9 +16,11 @@ use crate::stop::Stop;
 const MOST_WRONG_PINS: u8 = 5;
 
 impl<T: Tables> Author<'_, '_, T> {
-    /// Ends a session. For the mailbox's program, this ends all its sessions, including those of earlier runs that were
-    /// killed. An abandoned session would otherwise count as a mailbox that nobody reads.
+    /// Ends a session, and puts the author's item back. For the mailbox's program, this ends all its sessions,
+    /// including those of earlier runs that were killed. An abandoned session would otherwise count as a mailbox that
+    /// nobody reads.
     pub(crate) fn sign_out(&mut self, session: &SecretHash) -> Result<Answer, Stop> {
+        self.rows.let_go(self.person.number)?;
         match self.person.role {
             Role::Mailbox => self.rows.remove_sessions_of(self.person.number)?,
             Role::Operator | Role::Reviewer | Role::Supervisor | Role::Publisher => {

@@ -14,12 +14,10 @@ use crate::counts::Ended;
 use crate::item::Item;
 use crate::item_id::ItemId;
 use crate::person::{Decision, Person, PersonNumber, Role, Session};
-use crate::proposals::{Proposal, ProposalView};
 use crate::queue::Queue;
 use crate::rows::{
     CARD_KEYS, CARDS, DOORS, FORGOTTEN, Forgotten, IMAGES, KnownImage, OPEN, PEOPLE, Rows, SESSIONS,
 };
-use crate::scans::{Scan, ScanView};
 use crate::secret::SecretHash;
 use crate::sessions::has_ended;
 use crate::signed::CallQuestion;
@@ -320,25 +318,6 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         }))
     }
 
-    /// Acts of publishers that wait for a second signature, the oldest first.
-    pub fn proposals(&self) -> Result<Vec<ProposalView>, Fault> {
-        let mut proposals = Vec::new();
-        for Proposal { id, decision, note } in self.rows.proposals()? {
-            let Some(DecisionView { number, name, at }) = self.decision(Some(decision))? else {
-                continue;
-            };
-            proposals.push(ProposalView {
-                id,
-                number,
-                name,
-                at,
-                note,
-            });
-        }
-        proposals.sort_by_key(|proposal| proposal.at);
-        Ok(proposals)
-    }
-
     /// Desks that wait for admission.
     pub fn doors(&self) -> Result<Vec<DoorView>, Fault> {
         let doors = self.rows.all(DOORS)?.into_iter();
@@ -386,21 +365,6 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     /// When all personal data was deleted, if it was.
     pub fn forgotten(&self) -> Result<Option<Forgotten>, Fault> {
         self.rows.get(FORGOTTEN, "")
-    }
-
-    /// The released copies of a unit's sheets.
-    pub fn released_scans(&self, unit: &str) -> Result<Vec<Scan>, Fault> {
-        self.rows.released_scans(unit)
-    }
-
-    /// The scan whose released copy has this hash, in base64.
-    pub fn scan_of_copy(&self, copy: &str) -> Result<Option<Scan>, Fault> {
-        self.rows.scan_of_copy(copy)
-    }
-
-    /// Photographed sheets whose reports are in the log, with the state of each copy.
-    pub fn scans(&self) -> Result<Vec<ScanView>, Fault> {
-        self.rows.scans()
     }
 
     /// An announced image.
