@@ -25,7 +25,7 @@ impl<T: Tables> Author<'_, '_, T> {
         role: Role,
         key: Option<&str>,
     ) -> Result<Answer, Stop> {
-        self.supervises()?;
+        self.acts_as(Role::Supervisor)?;
         if role == Role::Publisher {
             self.rows.require(RuleChange::Publishers)?;
         }
@@ -82,7 +82,7 @@ impl<T: Tables> Author<'_, '_, T> {
     /// Unlocks a card that was locked after wrong PINs.
     pub(crate) fn unlock(&mut self, number: PersonNumber) -> Result<Answer, Stop> {
         self.rows.require(RuleChange::GuardedDesks)?;
-        self.supervises()?;
+        self.acts_as(Role::Supervisor)?;
         self.just_signed_in()?;
         let mut person = self.rows.person(number)?.ok_or(Refusal::UnknownCard)?;
         pin::unlock(&mut person);
@@ -92,7 +92,7 @@ impl<T: Tables> Author<'_, '_, T> {
 
     /// Disables a card. Its sessions end, and its owner's item goes back to its queue.
     pub(crate) fn dismiss(&mut self, number: PersonNumber) -> Result<Answer, Stop> {
-        self.supervises()?;
+        self.acts_as(Role::Supervisor)?;
         let mut person = self.rows.person(number)?.ok_or(Refusal::UnknownCard)?;
         if self.rows.follows(RuleChange::GuardedDesks)? {
             self.just_signed_in()?;

@@ -42,11 +42,7 @@ impl<T: Tables> Author<'_, '_, T> {
                     .chairs_call(unit.to_string(), call.phone, call.caller)?
             }
             (unit, None | Some(_)) => {
-                let matter = Matter::Call {
-                    phone: line(call.phone)?,
-                    caller: line(call.caller)?,
-                    lane: Caller::Other,
-                };
+                let matter = Matter::call(line(call.phone)?, line(call.caller)?, Caller::Other);
                 self.rows
                     .new_item(matter, unit.map(|unit| unit.to_string()))?
             }
@@ -58,9 +54,7 @@ impl<T: Tables> Author<'_, '_, T> {
 
     /// Adds a message as an item. If the message is fetched again, it does not become a second item.
     pub(crate) fn mail(&mut self, mail: Mail) -> Result<Answer, Stop> {
-        if self.person.role != Role::Mailbox {
-            return Err(Refusal::NotYours.into());
-        }
+        self.acts_as(Role::Mailbox)?;
         if let Some(item) = self.rows.get(SOURCES, &mail.hash)? {
             return Ok(Answer::with(item));
         }
@@ -137,11 +131,7 @@ impl<T: Tables> Rows<'_, T> {
 
     /// Creates or updates a chair's call. If she asks again, she keeps her place.
     fn chairs_call(&mut self, unit: String, phone: String, caller: String) -> Result<Item, Stop> {
-        let matter = Matter::Call {
-            phone: line(phone)?,
-            caller: line(caller)?,
-            lane: Caller::Chair,
-        };
+        let matter = Matter::call(line(phone)?, line(caller)?, Caller::Chair);
         match self.call_of(&unit)? {
             Some(mut item) => {
                 item.matter = matter;

@@ -24,8 +24,7 @@ impl<T: Tables> Author<'_, '_, T> {
             return Ok(Answer::with(own.id));
         }
         if let Some(mut given) = self.rows.given_to(me.number)? {
-            self.take(&mut given)?;
-            return Ok(Answer::with(given.id));
+            return self.take(&mut given);
         }
         let items = self.rows.all(OPEN)?;
         let queue = queue.unwrap_or_else(|| me.serves());
@@ -72,11 +71,11 @@ impl<T: Tables> Author<'_, '_, T> {
         let Some(mut item) = items.into_iter().find(|item| Some(item.id) == first) else {
             return Ok(Answer::DONE);
         };
-        self.take(&mut item)?;
-        Ok(Answer::with(item.id))
+        self.take(&mut item)
     }
 
-    pub(crate) fn take(&mut self, item: &mut Item) -> Result<(), Stop> {
+    /// Gives an item to the author, and answers with it.
+    pub(crate) fn take(&mut self, item: &mut Item) -> Result<Answer, Stop> {
         let holder = Holder {
             person: self.person.number,
             since: self.rows.now,
@@ -89,7 +88,7 @@ impl<T: Tables> Author<'_, '_, T> {
         {
             self.rows.put_person(&person);
         }
-        Ok(())
+        Ok(Answer::with(item.id))
     }
 
     /// Takes a unit that is under review in the ledger, so that two people don't review the same one.
@@ -117,8 +116,7 @@ impl<T: Tables> Author<'_, '_, T> {
             *images = self.rows.evidence_of(&id)?;
         }
         self.rows.let_go(me)?;
-        self.take(&mut item)?;
-        Ok(Answer::with(item.id))
+        self.take(&mut item)
     }
 
     /// Reopens an item for the person who has just ended it or left it for others.
@@ -149,12 +147,9 @@ impl<T: Tables> Author<'_, '_, T> {
             person.ended = person.ended.saturating_sub(1);
             self.rows.put_person(&person);
         }
-        self.take(&mut item)?;
-        Ok(Answer::with(id))
+        self.take(&mut item)
     }
-}
 
-impl<T: Tables> Author<'_, '_, T> {
     /// Takes back an item that the author has put off or handed to a supervisor, unless somebody else works on it now.
     fn take_back(&mut self, mut item: Item) -> Result<Answer, Stop> {
         let me = self.person.number;
@@ -167,8 +162,7 @@ impl<T: Tables> Author<'_, '_, T> {
         }
         (item.not_before, item.for_supervisor) = (0, false);
         self.rows.let_go(me)?;
-        self.take(&mut item)?;
-        Ok(Answer::with(item.id))
+        self.take(&mut item)
     }
 }
 

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::answer::{Answer, Refusal};
 use crate::item::{Caller, Item, Matter};
-use crate::people::{Author, CLOCKS_DIFFER_MS, line};
+use crate::people::{Author, line};
 use crate::person::Role;
 use crate::rows::{Kind, Rows};
 use crate::signed::Signable;
@@ -122,26 +122,15 @@ impl<T: Tables> Author<'_, '_, T> {
     /// Adds calls to these chairs to the queue. A chair who already waits for a call keeps that one.
     pub(crate) fn call_chairs(&mut self, units: &[String]) -> Result<Answer, Stop> {
         self.rows.require(RuleChange::Chairs)?;
-        self.calls_people()?;
+        if !self.person.role.calls_people() {
+            return Err(Refusal::NotYours.into());
+        }
         let mut call = None;
         for unit in units {
             let unit = self.rows.known_unit(unit)?.to_string();
-            let item = match self.rows.call_of(&unit)? {
-                Some(item) => item,
-                None => self.rows.own_call(unit)?,
-            };
-            call = Some(item.id);
+            call = Some(self.rows.call_to_chair(unit)?.id);
         }
         Ok(Answer::Done { item: call })
-    }
-
-    /// Refuses people whose work does not need the chairs' numbers.
-    pub(crate) fn calls_people(&self) -> Result<(), Refusal> {
-        if self.person.role.calls_people() {
-            Ok(())
-        } else {
-            Err(Refusal::NotYours)
-        }
     }
 }
 
@@ -161,11 +150,7 @@ impl<T: Tables> Rows<'_, T> {
     pub(crate) fn list_chairs(&mut self, note: &str) -> Result<Answer, Stop> {
         self.require(RuleChange::Chairs)?;
         let list: ChairList = self.by_registrars(note, 1)?;
-        if list.time > self.now.saturating_add(CLOCKS_DIFFER_MS) {
-            let what =
-                "the list is dated in the future; set the clock of the machine that signed it";
-            return Err(Refusal::malformed(what).into());
-        }
+        self.check_list_time(list.time)?;
         for listed in list.chairs {
             let unit = self.known_unit(&listed.unit)?.to_string();
             let mut chair = self.chair(&unit)?;
@@ -230,13 +215,13 @@ impl<T: Tables> Rows<'_, T> {
         })
     }
 
-    /// Creates a call that headquarters starts. It needs no number, because the chairs' phone list has hers.
-    pub(crate) fn own_call(&mut self, unit: String) -> Result<Item, Fault> {
-        let matter = Matter::Call {
-            phone: String::new(),
-            caller: String::new(),
-            lane: Caller::Chair,
-        };
+    /// The open call of a unit's chair, or a new one. A new call needs no number, because the chairs' phone list has
+    /// hers.
+    pub(crate) fn call_to_chair(&mut self, unit: String) -> Result<Item, Fault> {
+        if let Some(call) = self.call_of(&unit)? {
+            return Ok(call);
+        }
+        let matter = Matter::call(String::new(), String::new(), Caller::Chair);
         self.new_item(matter, Some(unit))
     }
 }

@@ -108,6 +108,15 @@ pub enum Matter {
 }
 
 impl Matter {
+    /// A call to this number and person.
+    pub(crate) const fn call(phone: String, caller: String, lane: Caller) -> Self {
+        Self::Call {
+            phone,
+            caller,
+            lane,
+        }
+    }
+
     /// The images that belong to it.
     pub(crate) fn images_mut(&mut self) -> &mut [Image] {
         match self {

@@ -19,7 +19,7 @@ use crate::answer::{Answer, Refusal};
 use crate::chairs::CHAIRS;
 use crate::item::{Ending, Item, Matter};
 use crate::people::Author;
-use crate::person::PersonNumber;
+use crate::person::{PersonNumber, Role};
 use crate::rows::{Kind, Rows};
 use crate::signed::{Signable, parse};
 use crate::stop::Stop;
@@ -177,7 +177,7 @@ impl<T: Tables> Author<'_, '_, T> {
             Addressees::All | Addressees::County(_) | Addressees::NotReported => None,
         };
         if answered.is_none() {
-            self.supervises()?;
+            self.acts_as(Role::Supervisor)?;
         }
         let enrolment = self.rows.enrolment_of(&key)?;
         let to = self.rows.units_of(&message.to)?;
@@ -239,10 +239,7 @@ impl<T: Tables> Rows<'_, T> {
     pub(crate) fn chair_asks(&mut self, unit: String, question: String) -> Result<Item, Stop> {
         self.require(RuleChange::Chairs)?;
         plain_text(&question)?;
-        let mut item = match self.call_of(&unit)? {
-            Some(item) => item,
-            None => self.own_call(unit)?,
-        };
+        let mut item = self.call_to_chair(unit)?;
         if item.asked.len() >= MOST_QUESTIONS {
             let what =
                 "headquarters has not answered your other questions yet; ask to be called instead";

@@ -39,12 +39,12 @@ impl<T: Tables> Author<'_, '_, T> {
         }
     }
 
-    pub(crate) fn supervises(&self) -> Result<(), Refusal> {
-        match self.person.role {
-            Role::Supervisor => Ok(()),
-            Role::Operator | Role::Reviewer | Role::Mailbox | Role::Publisher => {
-                Err(Refusal::NotYours)
-            }
+    /// Refuses an author who has another role.
+    pub(crate) fn acts_as(&self, role: Role) -> Result<(), Refusal> {
+        if self.person.role == role {
+            Ok(())
+        } else {
+            Err(Refusal::NotYours)
         }
     }
 }
@@ -54,11 +54,7 @@ impl<T: Tables> Rows<'_, T> {
     pub(crate) fn list_people(&mut self, staff: Staff) -> Result<Answer, Stop> {
         let by_proof = self.follows(RuleChange::ProvenActs)?;
         let time = staff.time.filter(|_| by_proof);
-        if time.is_some_and(|time| time > self.now.saturating_add(CLOCKS_DIFFER_MS)) {
-            let what =
-                "the list is dated in the future; set the clock of the machine that signed it";
-            return Err(Refusal::malformed(what).into());
-        }
+        self.check_list_time(time.unwrap_or_default())?;
         for listed in staff.people {
             if listed.number.0 >= FIRST_WITHOUT_CARD {
                 let what = format!("the number of a card is below {FIRST_WITHOUT_CARD}");
@@ -109,6 +105,16 @@ impl<T: Tables> Rows<'_, T> {
             self.put_person(&person);
         }
         Ok(Answer::DONE)
+    }
+
+    /// Refuses a registrar's list that is dated in the future.
+    pub(crate) fn check_list_time(&self, time: u64) -> Result<(), Refusal> {
+        if time > self.now.saturating_add(CLOCKS_DIFFER_MS) {
+            let what =
+                "the list is dated in the future; set the clock of the machine that signed it";
+            return Err(Refusal::malformed(what));
+        }
+        Ok(())
     }
 
     /// Removes a person's card and ends all of the person's sessions.

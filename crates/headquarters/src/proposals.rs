@@ -49,7 +49,8 @@ pub struct ProposalView {
 impl<T: Tables> Author<'_, '_, T> {
     /// Stores a note for a second publisher.
     pub(crate) fn propose(&mut self, note: String) -> Result<Answer, Stop> {
-        self.publishes()?;
+        self.rows.require(RuleChange::Publishers)?;
+        self.acts_as(Role::Publisher)?;
         let signed = SignedNote::parse(note.as_bytes());
         let signed = signed.map_err(|error| Refusal::malformed(error.to_string()))?;
         let leaf = Leaf::parse(&signed).map_err(|error| Refusal::malformed(error.to_string()))?;
@@ -83,21 +84,13 @@ impl<T: Tables> Author<'_, '_, T> {
 
     /// Drops a waiting note. Any publisher may do this, because nobody is obliged to sign it.
     pub(crate) fn drop_proposal(&mut self, id: &str) -> Result<Answer, Stop> {
-        self.publishes()?;
+        self.rows.require(RuleChange::Publishers)?;
+        self.acts_as(Role::Publisher)?;
         if self.rows.get(PROPOSALS, id)?.is_none() {
             return Err(Refusal::NoItem.into());
         }
         self.rows.remove(PROPOSALS, id);
         Ok(Answer::DONE)
-    }
-
-    fn publishes(&self) -> Result<(), Stop> {
-        self.rows.require(RuleChange::Publishers)?;
-        if self.person.role == Role::Publisher {
-            Ok(())
-        } else {
-            Err(Refusal::NotYours.into())
-        }
     }
 }
 

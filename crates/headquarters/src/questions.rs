@@ -119,11 +119,7 @@ impl<T: Tables> Rows<'_, T> {
             }
         });
         let (phone, caller) = earlier.next().unwrap_or_default();
-        let matter = Matter::Call {
-            phone,
-            caller,
-            lane: Caller::Chair,
-        };
+        let matter = Matter::call(phone, caller, Caller::Chair);
         let mut call = self.new_item(matter, Some(unit))?;
         call.only_asks = only_asks;
         Ok(call)

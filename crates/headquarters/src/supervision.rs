@@ -46,7 +46,7 @@ impl<T: Tables> Author<'_, '_, T> {
 
     /// Moves people to a queue.
     pub(crate) fn assign(&mut self, people: &[PersonNumber], queue: Queue) -> Result<Answer, Stop> {
-        self.supervises()?;
+        self.acts_as(Role::Supervisor)?;
         let is_told = self.rows.follows(RuleChange::Supervision)?;
         // A supervisor who moves one person sees whom, so the check is only for several people.
         if is_told && people.len() > 1 {
@@ -88,7 +88,7 @@ impl<T: Tables> Author<'_, '_, T> {
     /// is present.
     fn waiting(&self, id: ItemId) -> Result<Item, Stop> {
         self.rows.require(RuleChange::Supervision)?;
-        self.supervises()?;
+        self.acts_as(Role::Supervisor)?;
         let item = self.rows.open_item(id)?.ok_or(Refusal::NoItem)?;
         if item.is_held(&self.rows.present()?)
             && let Some(holder) = item.holder

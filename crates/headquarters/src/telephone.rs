@@ -17,14 +17,9 @@ impl<T: Tables> Author<'_, '_, T> {
     pub(crate) fn take_call(&mut self) -> Result<Answer, Stop> {
         self.may_enter_alone()?;
         self.rows.let_go(self.person.number)?;
-        let matter = Matter::Call {
-            phone: String::new(),
-            caller: String::new(),
-            lane: Caller::Other,
-        };
+        let matter = Matter::call(String::new(), String::new(), Caller::Other);
         let mut item = self.rows.new_item(matter, None)?;
-        self.take(&mut item)?;
-        Ok(Answer::with(item.id))
+        self.take(&mut item)
     }
 
     /// Checks the caller's code, which proves her precinct. If her precinct also has a call in the queue, the two calls

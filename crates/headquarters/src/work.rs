@@ -12,7 +12,7 @@ use crate::item::{Ending, Item, Matter, Reading, Typed};
 use crate::item_id::ItemId;
 use crate::open::{LONGEST_TEXT, remark};
 use crate::people::Author;
-use crate::person::PersonNumber;
+use crate::person::{PersonNumber, Role};
 use crate::rows::{Rows, SENDERS};
 use crate::stop::Stop;
 use crate::volume;
@@ -101,7 +101,7 @@ impl<T: Tables> Author<'_, '_, T> {
         let wait = u64::from(minutes.min(24 * 60)).saturating_mul(60_000);
         item.not_before = self.rows.now.saturating_add(wait);
         // An item that a supervisor has looked at and put back is available to everybody again.
-        if self.supervises().is_ok() && self.rows.follows(RuleChange::Supervision)? {
+        if self.person.role == Role::Supervisor && self.rows.follows(RuleChange::Supervision)? {
             item.for_supervisor = false;
         }
         self.rows.put_back(item)?;
@@ -172,14 +172,8 @@ impl<T: Tables> Rows<'_, T> {
             return Ok(());
         }
         let hash = Hash::from_hex(leaf).map(LeafHash::from_hash);
-        let index = match hash {
-            Some(hash) => ledger.leaf_by_hash(&hash)?,
-            None => None,
-        };
-        let entry = match index {
-            Some(index) => ledger.leaf(index)?,
-            None => None,
-        };
+        let index = hash.map_or(Ok(None), |hash| ledger.leaf_by_hash(&hash))?;
+        let entry = index.map_or(Ok(None), |index| ledger.leaf(index))?;
         let found = entry.and_then(|entry| Leaf::parse_entry(&entry).ok());
         let unit = found
             .as_ref()
