@@ -16,7 +16,7 @@ use crate::security_key::{AddedKey, Touch};
 use crate::view::{DecisionView, DoorView, QueueView, StationView};
 
 /// The state that a desk displays.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Desk {
     /// The election's id.
     pub election: String,

@@ -101,7 +101,7 @@ pub use proof::{DeskKey, NewSession, SessionAct, SignInWith, card_key, session_k
 pub use proposals::ProposalView;
 pub use queue::Queue;
 pub use rows::{Forgotten, KnownImage};
-pub use scans::{Scan, ScanRelease, ScanState, ScanView, SignedCopy};
+pub use scans::{COPY_MEDIA_TYPES, Scan, ScanRelease, ScanState, ScanView, SignedCopy};
 pub use secret::SecretHash;
 pub use security_key::{AddedKey, SecurityKey, Touch};
 pub use signed::{

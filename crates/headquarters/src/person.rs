@@ -2,17 +2,29 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use note::KeyName;
 use serde::{Deserialize, Serialize};
 
 use crate::answer::{Answer, Refusal};
 use crate::pin_lock::PinLock;
 use crate::queue::Queue;
 use crate::secret::SecretHash;
+use crate::security_key::SecurityKey;
 
 /// The number on a card. It tells apart the cards of people at one desk.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct PersonNumber(pub u32);
+
+impl PersonNumber {
+    /// The owner of a key. The names of headquarters' keys end with `person` or `desk` and the number on the card.
+    pub fn of_key(name: &KeyName) -> Option<Self> {
+        let mut parts = name.as_str().split('/').skip(1);
+        let is_person = matches!(parts.next(), Some("person" | "desk"));
+        let number = parts.next().filter(|_| is_person)?;
+        number.parse().ok().map(Self)
+    }
+}
 
 /// What a person may do.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -152,6 +164,12 @@ impl Person {
             Role::Reviewer => Queue::Review,
             Role::Operator | Role::Supervisor | Role::Mailbox | Role::Publisher => Queue::Calls,
         })
+    }
+
+    /// The person's security keys, without those that cannot be parsed.
+    pub fn parsed_security_keys(&self) -> Vec<SecurityKey> {
+        let keys = self.security_keys.iter();
+        keys.flat_map(|key| serde_json::from_str(key)).collect()
     }
 
     /// Whether the person can sign in with a card.

@@ -9,7 +9,7 @@ use crate::people::{CLOCKS_DIFFER_MS, sound_key};
 use crate::person::Person;
 use crate::proof::{NewSession, SessionAct, SignInWith};
 use crate::rows::{CARD_KEYS, Rows};
-use crate::security_key::{SecurityKey, Touch};
+use crate::security_key::Touch;
 use crate::signed::said_by;
 use crate::stop::Stop;
 
@@ -57,12 +57,8 @@ impl<T: Tables> Rows<'_, T> {
         };
         let mut person = self.person(person)?.ok_or(Refusal::UnknownCard)?;
         let challenge = sha256(text.as_bytes());
-        let mut keys = person.security_keys.iter();
-        let is_signed = keys.any(|key| {
-            serde_json::from_str::<SecurityKey>(key)
-                .is_ok_and(|key| key.signed(touch).as_deref() == Some(challenge.as_bytes()))
-        });
-        if !is_signed {
+        let mut keys = person.parsed_security_keys().into_iter();
+        if !keys.any(|key| key.signed(touch).as_deref() == Some(challenge.as_bytes())) {
             return Err(Refusal::BadSignature.into());
         }
         if person.dismissed {

@@ -36,7 +36,7 @@ const RELEASED_BY: usize = 2;
 const LARGEST_COPY: u64 = 8 << 20;
 
 /// The media types that a copy may have: images that browsers display without running anything in them.
-const MEDIA_TYPES: [&str; 3] = ["image/jpeg", "image/png", "image/webp"];
+pub const COPY_MEDIA_TYPES: [&str; 3] = ["image/jpeg", "image/png", "image/webp"];
 
 /// The value of `KnownImage::from` for images of copies.
 const COPY: &str = "scan";
@@ -250,7 +250,7 @@ impl<T: Tables> Rows<'_, T> {
     fn announce_copy(&mut self, copy: &MailedImage) -> Result<(), Stop> {
         let is_sound = b64::decode_hash(&copy.hash).is_some()
             && (1..=LARGEST_COPY).contains(&copy.bytes)
-            && MEDIA_TYPES.contains(&copy.media_type.as_str());
+            && COPY_MEDIA_TYPES.contains(&copy.media_type.as_str());
         if !is_sound {
             let what = "a copy is a JPEG, PNG or WebP picture of at most 8 MiB";
             return Err(Refusal::malformed(what).into());

@@ -187,14 +187,10 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     /// Whether nodes refuse signatures by this key, because a supervisor has disabled its owner's card or the card was
     /// lost and replaced. The ledger still lists the key until two registrars revoke it.
     pub fn refuses_key(&self, name: &KeyName, id: KeyId) -> Result<bool, Fault> {
-        let mut parts = name.as_str().split('/').skip(1);
-        let (Some("person" | "desk"), Some(number)) = (parts.next(), parts.next()) else {
+        let Some(number) = PersonNumber::of_key(name) else {
             return Ok(false);
         };
-        let Ok(number) = number.parse() else {
-            return Ok(false);
-        };
-        let Some(person) = self.rows.person(PersonNumber(number))? else {
+        let Some(person) = self.rows.person(number)? else {
             return Ok(false);
         };
         let is_lost = |key: &String| VerifierKey::parse(key).is_ok_and(|key| key.id() == id);

@@ -8,7 +8,7 @@ use axum::http::{Extensions, HeaderMap, StatusCode};
 use axum::response::Response;
 use headquarters::{
     DecisionView, Desk, Headquarters, ItemId, Me, Offer, OfferedKey, Person, Role, SecretHash,
-    SecurityKey, SecurityKeyView, Session,
+    SecurityKeyView, Session,
 };
 use ledger::{Fault, RuleChange, Tables, View};
 use note::b64;
@@ -70,17 +70,11 @@ pub(super) async fn shown(
             rehearsal: active.is_some_and(|active| active.is_rehearsal()),
             time: Some(work.time()?),
             proofs: view.follows(RuleChange::ProvenActs)?,
-            me: None,
             queues: waits.queues.clone(),
             mailbox_silent_seconds: waits.mailbox_silent,
-            item: None,
-            given: None,
-            stations: Vec::new(),
-            doors: Vec::new(),
-            offered: Vec::new(),
             made,
-            proposals: Vec::new(),
             forgotten: erase::forgotten_here(core, &work)?,
+            ..Desk::default()
         };
         match by {
             By::Registrar => desk.offered = offered(&view, &work)?,
@@ -142,18 +136,16 @@ fn me<T: Tables>(
 ) -> Result<Me, Fault> {
     let in_force = view.keys_of(person.role.signs_as())?;
     let has_card = person.has_card();
+    let security_keys = person.parsed_security_keys().into_iter();
     let keys = person.keys.into_iter().map(|vkey| OfferedKey {
         in_force: in_force.contains(&vkey),
         vouched: person.vouched_keys.contains_key(&vkey),
         vkey,
     });
-    let security_keys = person.security_keys.into_iter().filter_map(|key| {
-        let key: SecurityKey = serde_json::from_str(&key).ok()?;
-        Some(SecurityKeyView {
-            id: key.id,
-            added: key.added,
-            station: key.station,
-        })
+    let security_keys = security_keys.map(|key| SecurityKeyView {
+        id: key.id,
+        added: key.added,
+        station: key.station,
     });
     Ok(Me {
         number: person.number,

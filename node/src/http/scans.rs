@@ -7,7 +7,7 @@ use axum::extract::{Path, State};
 use axum::http::{Extensions, HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::Response;
 use caucus::{Kind, UnitId};
-use headquarters::{Headquarters, ScanView};
+use headquarters::{COPY_MEDIA_TYPES, Headquarters, ScanView};
 use ledger::{Fault, Release, Tables, View};
 use merkle::Hash;
 use note::b64;
@@ -90,14 +90,9 @@ fn released_kind<T: Tables>(tables: &T, copy: &Hash) -> Result<Option<&'static s
         None => None,
     };
     let released = scan.released.filter(|_| release == Some(Release::Released));
-    Ok(
-        released.and_then(|released| match released.copy.media_type.as_str() {
-            "image/jpeg" => Some("image/jpeg"),
-            "image/png" => Some("image/png"),
-            "image/webp" => Some("image/webp"),
-            _ => None,
-        }),
-    )
+    let kind = released.map(|released| released.copy.media_type);
+    let mut known = COPY_MEDIA_TYPES.into_iter();
+    Ok(known.find(|known| kind.as_deref() == Some(known)))
 }
 
 /// A photographed sheet, with the name of its precinct.

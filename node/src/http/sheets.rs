@@ -13,7 +13,6 @@ use axum::response::Response;
 use caucus::{Kind, Standing};
 use headquarters::{CommentView, Headquarters, OpenItem, PersonNumber};
 use ledger::{Fault, Tables, View};
-use note::KeyName;
 use serde::Serialize;
 
 use super::problem::Problem;
@@ -76,7 +75,7 @@ pub(super) async fn list(
             let sheet = night.sheets().get(&unit.id);
             let signers = sheet.iter().flat_map(|sheet| &sheet.signers);
             let mut people: Vec<String> = signers
-                .filter_map(|key| people.get(&person_of(key)?).cloned())
+                .filter_map(|key| people.get(&PersonNumber::of_key(key)?).cloned())
                 .collect();
             people.sort_unstable();
             people.dedup();
@@ -99,14 +98,6 @@ pub(super) async fn list(
     });
     let rows = reading.await?.ok_or_else(not_yours)?;
     Ok(answer::json(StatusCode::OK, &rows))
-}
-
-/// The person who owns a key. The names of headquarters' keys end with `person` or `desk` and the number on the card.
-fn person_of(key: &KeyName) -> Option<PersonNumber> {
-    let mut parts = key.as_str().split('/').skip(1);
-    let is_person = matches!(parts.next(), Some("person" | "desk"));
-    let number = parts.next().filter(|_| is_person)?;
-    number.parse().ok().map(PersonNumber)
 }
 
 fn names<T: Tables>(work: &Headquarters<'_, T>) -> Result<BTreeMap<PersonNumber, String>, Fault> {

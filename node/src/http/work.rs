@@ -8,7 +8,7 @@ use axum::extract::State;
 use axum::http::{Extensions, HeaderMap, StatusCode};
 use axum::response::Response;
 use headquarters::{
-    Act, AddedKey, Answer, Asked, Command, PersonNumber, Refusal, SecretHash, SecurityKey,
+    Act, AddedKey, Answer, Asked, Command, Person, PersonNumber, Refusal, SecretHash, SecurityKey,
 };
 use receipt::VoucherCode;
 use serde::Serialize;
@@ -140,10 +140,9 @@ async fn security_keys(
     number: PersonNumber,
 ) -> Result<Vec<SecurityKey>, Problem> {
     let person = work::read(core, move |work| work.person(number)).await?;
-    let keys = person.map(|person| person.security_keys);
-    let keys = keys.into_iter().flatten();
-    Ok(keys
-        .filter_map(|key| serde_json::from_str(&key).ok())
+    Ok(person
+        .iter()
+        .flat_map(Person::parsed_security_keys)
         .collect())
 }
 
