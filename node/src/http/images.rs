@@ -5,17 +5,15 @@ use std::sync::Arc;
 
 use axum::body::Bytes;
 use axum::extract::{Path, State};
-use axum::http::{Extensions, HeaderMap, HeaderValue, StatusCode, header};
+use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use merkle::Hash;
 use serde::Serialize;
 
 use super::answer;
-use super::desk_network;
 use super::problem::Problem;
+use super::signed_in::SignedIn;
 use crate::Core;
-use crate::front::claim::session;
-use crate::work;
 use crate::work::images::{NotTaken, Sent, find, take};
 
 /// The progress of an upload.
@@ -57,11 +55,10 @@ pub(super) async fn part(
 pub(super) async fn image(
     State(core): State<Arc<Core>>,
     Path(image): Path<String>,
-    extensions: Extensions,
-    headers: HeaderMap,
+    caller: Result<SignedIn, Problem>,
 ) -> Result<Response, Problem> {
     let hash = hash(&image)?;
-    signed_in(&core, &extensions, &headers).await?;
+    check_viewer(&caller?)?;
     let bytes = find(&core, hash).await?;
     let bytes = bytes.ok_or_else(|| Problem::not_found("no node has this image yet"))?;
     // The media type is generic, so that browsers show the image only when a page draws it, and never run its content.
@@ -80,17 +77,8 @@ pub(super) async fn image(
 }
 
 /// Refuses callers who are not signed in at headquarters.
-pub(super) async fn signed_in(
-    core: &Arc<Core>,
-    extensions: &Extensions,
-    headers: &HeaderMap,
-) -> Result<(), Problem> {
-    desk_network::check(core, extensions)?;
-    let signed_in = match session(headers) {
-        Some(session) => work::read(core, move |work| work.signed_in(&session)).await?,
-        None => None,
-    };
-    if signed_in.is_none() {
+pub(super) fn check_viewer(SignedIn(person): &SignedIn) -> Result<(), Problem> {
+    if person.is_none() {
         return Err(Problem::new(
             StatusCode::UNAUTHORIZED,
             "photographs are shown to people who are signed in at headquarters",

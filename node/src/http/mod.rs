@@ -24,6 +24,7 @@ mod room;
 mod scans;
 mod sheets;
 mod sign_in;
+mod signed_in;
 mod submit;
 mod timeline;
 mod unit_search;

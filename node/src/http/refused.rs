@@ -6,6 +6,7 @@ use headquarters::Refusal;
 use serde::Serialize;
 
 use super::answer;
+use super::problem::Problem;
 
 /// The reason for a refusal.
 #[derive(Serialize)]
@@ -16,8 +17,25 @@ struct Refused<'a> {
     refusal: &'a Refusal,
 }
 
+/// A refusal as a plain sentence, for requests that are not acts.
+impl From<Refusal> for Problem {
+    fn from(refusal: Refusal) -> Self {
+        Self::new(status_of(&refusal), refusal.to_string())
+    }
+}
+
 pub(super) fn refused(refusal: &Refusal) -> Response {
-    let status = match refusal {
+    let refused = Refused {
+        status: "refused",
+        code: refusal.code(),
+        message: refusal.to_string(),
+        refusal,
+    };
+    answer::json(status_of(refusal), &refused)
+}
+
+const fn status_of(refusal: &Refusal) -> StatusCode {
+    match refusal {
         Refusal::SignedOut => StatusCode::UNAUTHORIZED,
         Refusal::UnknownCard
         | Refusal::WrongPin { .. }
@@ -36,12 +54,5 @@ pub(super) fn refused(refusal: &Refusal) -> Response {
         | Refusal::UnknownUnit
         | Refusal::NotRecorded
         | Refusal::Malformed { .. } => StatusCode::UNPROCESSABLE_ENTITY,
-    };
-    let refused = Refused {
-        status: "refused",
-        code: refusal.code(),
-        message: refusal.to_string(),
-        refusal,
-    };
-    answer::json(status, &refused)
+    }
 }

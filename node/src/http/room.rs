@@ -3,15 +3,15 @@
 use std::time::Duration;
 
 use axum::extract::State;
-use axum::http::{Extensions, HeaderMap, StatusCode};
+use axum::http::StatusCode;
 use axum::response::Response;
-use headquarters::{Forecast, Headquarters, OpenItem, Pace, Person, Refusal, Role, SecretHash};
-use ledger::{Fault, Tables, View};
+use headquarters::{Forecast, Headquarters, OpenItem, Pace, Refusal, Role};
+use ledger::View;
 use serde::Serialize;
 
 use super::problem::Problem;
-use super::{Shared, answer, desk_network};
-use crate::front::claim::session;
+use super::signed_in::SignedIn;
+use super::{Shared, answer};
 use crate::{Core, ReadFor};
 
 /// The overview for supervisors.
@@ -36,21 +36,17 @@ struct Machines {
 /// `GET /v1/headquarters/room`
 pub(super) async fn room(
     State(Shared { core, timeline, .. }): State<Shared>,
-    extensions: Extensions,
-    headers: HeaderMap,
+    SignedIn(person): SignedIn,
 ) -> Result<Response, Problem> {
-    desk_network::check(&core, &extensions)?;
-    let session = session(&headers);
+    if person.is_none_or(|person| person.role != Role::Supervisor) {
+        return Err(Refusal::NotYours.into());
+    }
     let (came, seconds) = timeline
         .read(&core)
         .await?
         .came_lately(core.clock.seconds().get());
     let reading = core.read_tables(ReadFor::Chair, move |core, tables| {
         let work = Headquarters::new(tables, core.clock.millis().get());
-        let person = signed_in(&work, session.as_ref())?;
-        if person.is_none_or(|person| person.role != Role::Supervisor) {
-            return Ok(None);
-        }
         let view = View::new(tables);
         let expected = view
             .shared_roster()?
@@ -61,29 +57,13 @@ pub(super) async fn room(
             came,
             within: Duration::from_secs(seconds),
         };
-        Ok(Some(Room {
+        Ok(Room {
             items: work.open_items()?,
             forecast: work.forecast(pace)?,
             machines: machines(core),
-        }))
+        })
     });
-    let room = reading.await?.ok_or_else(not_yours)?;
-    Ok(answer::json(StatusCode::OK, &room))
-}
-
-/// The person of a session, if the session is still valid.
-pub(super) fn signed_in<T: Tables>(
-    work: &Headquarters<'_, T>,
-    session: Option<&SecretHash>,
-) -> Result<Option<Person>, Fault> {
-    let Some(session) = session else {
-        return Ok(None);
-    };
-    Ok(work.signed_in(session)?.map(|(person, _)| person))
-}
-
-pub(super) fn not_yours() -> Problem {
-    Problem::new(StatusCode::FORBIDDEN, Refusal::NotYours.to_string())
+    Ok(answer::json(StatusCode::OK, &reading.await?))
 }
 
 fn machines(core: &Core) -> Machines {

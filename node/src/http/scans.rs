@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use axum::extract::{Path, State};
-use axum::http::{Extensions, HeaderMap, HeaderValue, StatusCode, header};
+use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::Response;
 use caucus::{Kind, UnitId};
 use headquarters::{COPY_MEDIA_TYPES, Headquarters, ScanView};
@@ -14,8 +14,9 @@ use note::b64;
 use serde::Serialize;
 
 use super::answer::{self, Tagged};
-use super::images::{hash, signed_in};
+use super::images::{check_viewer, hash};
 use super::problem::Problem;
+use super::signed_in::SignedIn;
 use crate::work::images::find;
 use crate::{Core, ReadFor};
 
@@ -113,10 +114,9 @@ struct List {
 /// `GET /v1/headquarters/scans`, for signed-in people.
 pub(super) async fn list(
     State(core): State<Arc<Core>>,
-    extensions: Extensions,
-    headers: HeaderMap,
+    caller: SignedIn,
 ) -> Result<Response, Problem> {
-    signed_in(&core, &extensions, &headers).await?;
+    check_viewer(&caller)?;
     let reading = core.read_tables(ReadFor::Chair, |core, tables| {
         let scans = Headquarters::new(tables, core.clock.millis().get()).scans()?;
         let roster = View::new(tables).shared_roster()?;

@@ -8,18 +8,17 @@
 use std::collections::BTreeMap;
 
 use axum::extract::{Path, State};
-use axum::http::{Extensions, HeaderMap, StatusCode};
+use axum::http::StatusCode;
 use axum::response::Response;
 use caucus::{Kind, Standing};
-use headquarters::{CommentView, Headquarters, OpenItem, PersonNumber};
+use headquarters::{CommentView, Headquarters, OpenItem, PersonNumber, Refusal};
 use ledger::{Fault, Tables, View};
 use serde::Serialize;
 
 use super::problem::Problem;
-use super::room::{not_yours, signed_in};
-use super::{Shared, answer, desk_network};
+use super::signed_in::SignedIn;
+use super::{Shared, answer};
 use crate::ReadFor;
-use crate::front::claim::session;
 use crate::work;
 
 /// One sheet in the list.
@@ -51,19 +50,14 @@ struct SheetNotes {
 /// `GET /v1/headquarters/sheets`
 pub(super) async fn list(
     State(Shared { core, timeline, .. }): State<Shared>,
-    extensions: Extensions,
-    headers: HeaderMap,
+    SignedIn(person): SignedIn,
 ) -> Result<Response, Problem> {
-    desk_network::check(&core, &extensions)?;
-    let session = session(&headers);
+    person.ok_or(Refusal::NotYours)?;
     let night = timeline.read(&core).await?;
     let reading = core.read_tables(ReadFor::Chair, move |core, tables| {
         let work = Headquarters::new(tables, core.clock.millis().get());
-        if signed_in(&work, session.as_ref())?.is_none() {
-            return Ok(None);
-        }
         let Some(roster) = View::new(tables).shared_roster()? else {
-            return Ok(Some(Vec::new()));
+            return Ok(Vec::new());
         };
         let comments = work.comment_counts()?;
         let people = names(&work)?;
@@ -94,10 +88,9 @@ pub(super) async fn list(
                 comments: comments.get(unit.id.as_str()).copied().unwrap_or_default(),
             }
         });
-        Ok(Some(rows.collect()))
+        Ok(rows.collect())
     });
-    let rows = reading.await?.ok_or_else(not_yours)?;
-    Ok(answer::json(StatusCode::OK, &rows))
+    Ok(answer::json(StatusCode::OK, &reading.await?))
 }
 
 fn names<T: Tables>(work: &Headquarters<'_, T>) -> Result<BTreeMap<PersonNumber, String>, Fault> {
@@ -109,23 +102,17 @@ fn names<T: Tables>(work: &Headquarters<'_, T>) -> Result<BTreeMap<PersonNumber,
 pub(super) async fn sheet(
     State(Shared { core, .. }): State<Shared>,
     Path(unit): Path<String>,
-    extensions: Extensions,
-    headers: HeaderMap,
+    SignedIn(person): SignedIn,
 ) -> Result<Response, Problem> {
-    desk_network::check(&core, &extensions)?;
-    let session = session(&headers);
+    person.ok_or(Refusal::NotYours)?;
     let reading = work::read(&core, move |work| {
-        if signed_in(work, session.as_ref())?.is_none() {
-            return Ok(None);
-        }
         let mut items = work.open_items()?;
         items.retain(|item| item.unit.as_ref() == Some(&unit));
-        Ok(Some(SheetNotes {
+        Ok(SheetNotes {
             comments: work.comments(&unit)?,
             items,
             people: names(work)?,
-        }))
+        })
     });
-    let notes = reading.await?.ok_or_else(not_yours)?;
-    Ok(answer::json(StatusCode::OK, &notes))
+    Ok(answer::json(StatusCode::OK, &reading.await?))
 }

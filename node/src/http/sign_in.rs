@@ -3,7 +3,6 @@
 
 use std::sync::Arc;
 
-use axum::http::StatusCode;
 use headquarters::{
     Command, NewSession, Person, PersonNumber, Refusal, Role, SecretHash, SignInWith, Touch,
     is_trivial, said_by,
@@ -25,7 +24,7 @@ pub(super) async fn with_card(
 ) -> Result<(Command, Option<SecretHash>), Problem> {
     let text = SignedNote::parse(note.as_bytes());
     let text = text.map_err(|error| Problem::bad(error.to_string()))?;
-    let new = new_session(text.text())?;
+    let new = said_by::<NewSession>(text.text()).ok_or(Refusal::BadSignature)?;
     let SignInWith::Card { key, pin } = new.with else {
         return Err(Problem::bad("this sign-in names no card"));
     };
@@ -48,15 +47,8 @@ pub(super) fn with_security_key(
     text: String,
     touch: Touch,
 ) -> Result<(Command, Option<SecretHash>), Problem> {
-    let session = new_session(&text)?.session;
-    Ok((Command::ProvenTouch { text, touch }, Some(session)))
-}
-
-fn new_session(text: &str) -> Result<NewSession, Problem> {
-    said_by(text).ok_or_else(|| {
-        let refusal = Refusal::BadSignature;
-        Problem::new(StatusCode::FORBIDDEN, refusal.to_string())
-    })
+    let new = said_by::<NewSession>(&text).ok_or(Refusal::BadSignature)?;
+    Ok((Command::ProvenTouch { text, touch }, Some(new.session)))
 }
 
 /// Whether a registrar has listed a card with this key. If not, this node first catches up with the cluster.
@@ -88,8 +80,7 @@ pub(super) async fn card(
     card: &SecretHash,
 ) -> Result<KnownCard, Problem> {
     let person = holder(core, Some(key), card).await?;
-    let person = person
-        .ok_or_else(|| Problem::new(StatusCode::FORBIDDEN, Refusal::UnknownCard.to_string()))?;
+    let person = person.ok_or(Refusal::UnknownCard)?;
     Ok(KnownCard {
         number: person.number,
         has_pin: person.has_pin(),

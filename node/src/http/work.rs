@@ -64,7 +64,7 @@ pub(super) async fn act(
         return Ok(answer::json(StatusCode::OK, &known));
     }
     if let Asked::FindCode { code, unit } = asked {
-        return caller::find_code(&core, session(&headers), code, unit).await;
+        return caller::find_code(&core, &headers, code, unit).await;
     }
     if let Asked::SignIn { card, pin, .. } = &asked
         && sign_in::chooses_trivial(&core, card, pin).await?
@@ -246,8 +246,7 @@ fn by_session(
     session: Option<SecretHash>,
     act: Act,
 ) -> Result<(Command, Option<SecretHash>), Problem> {
-    let signed_out = || Problem::new(StatusCode::UNAUTHORIZED, Refusal::SignedOut.to_string());
-    let session = session.ok_or_else(signed_out)?;
+    let session = session.ok_or(Refusal::SignedOut)?;
     let command = Command::Act {
         session: session.clone(),
         act,
