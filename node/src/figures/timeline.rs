@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use caucus::{GroupId, Kind, Roster, Rules, Standing, UnitId, Worksheet};
+use caucus::{GroupId, Roster, Rules, Standing, UnitId, Worksheet};
 use export::feed::ChangeKind;
 use ledger::{Fault, Head, Release, Tables, UnitChange, View};
 use merkle::{LeafIndex, TreeSize};
@@ -12,6 +12,8 @@ use note::{KeyName, SignedNote, UnixSeconds};
 use receipt::Leaf;
 use receipt::leaf::Channel;
 use serde::Serialize;
+
+use super::unit::county_name;
 
 /// The largest number of moments that are kept. A line across a screen can show no more.
 const MOMENTS: usize = 360;
@@ -292,10 +294,7 @@ impl Changed {
 
     fn told<T: Tables>(&self, view: &View<'_, T>, roster: &Roster) -> Result<ToldChange, Fault> {
         let unit = roster.unit(&self.unit);
-        let county = unit.and_then(|unit| match &unit.kind {
-            Kind::Precinct { county, .. } => roster.county(county),
-            Kind::Satellite { .. } => None,
-        });
+        let county = unit.map(|unit| county_name(roster, unit));
         let is_released = view.released(&self.unit)? == Some(Release::Released);
         // A reason may contain figures. The reason for withholding figures is always shown.
         let reason = if is_released || self.kind == ChangeKind::Withheld {
@@ -308,7 +307,7 @@ impl Changed {
             time: self.time,
             unit: self.unit.to_string(),
             name: unit.map_or_else(|| self.unit.to_string(), |unit| unit.name.clone()),
-            county: county.map(|county| county.name.clone()).unwrap_or_default(),
+            county: county.unwrap_or_default(),
             kind: self.kind.as_str(),
             reason: reason.map(|reason| reason.as_str().to_owned()),
             cells: if is_released {

@@ -1,6 +1,6 @@
 //! The row of one unit in the results, with its current report.
 
-use caucus::{Basis, Rules, Unit};
+use caucus::{Basis, Kind, Roster, Rules, Unit};
 use export::NightUnit;
 use ledger::Release;
 use proto::v1::UnitResult;
@@ -39,4 +39,13 @@ pub(crate) fn result(unit: &Unit, shown: &NightUnit, rules: &Rules) -> UnitResul
         }
     }
     result
+}
+
+/// The name of a unit's county; empty for a satellite.
+pub(crate) fn county_name(roster: &Roster, unit: &Unit) -> String {
+    let county = match &unit.kind {
+        Kind::Precinct { county, .. } => roster.county(county),
+        Kind::Satellite { .. } => None,
+    };
+    county.map(|county| county.name.clone()).unwrap_or_default()
 }

@@ -5,13 +5,13 @@
 use axum::extract::{Path, State};
 use axum::http::{Extensions, HeaderMap, StatusCode};
 use axum::response::Response;
-use caucus::UnitId;
 use headquarters::{CallStanding, SentMessage};
 use serde::Serialize;
 
 use super::Shared;
 use super::answer;
 use super::problem::Problem;
+use super::units;
 use crate::front::Caller;
 use crate::front::claim::question;
 use crate::work;
@@ -52,8 +52,7 @@ pub(super) async fn call(
     headers: HeaderMap,
     Path(unit): Path<String>,
 ) -> Result<Response, Problem> {
-    let id = UnitId::parse(&unit)
-        .map_err(|_| Problem::bad(format!("`{unit}` cannot be the id of a unit")))?;
+    let id = units::parse_id(&unit)?;
     let Some(question) = question(&headers) else {
         return Ok(answer::json(StatusCode::OK, &Call::default()));
     };

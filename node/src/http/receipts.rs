@@ -7,7 +7,6 @@ use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::Response;
 use bytes::Bytes;
-use caucus::UnitId;
 use ledger::{Head, LeafRef};
 use merkle::{Hash, LeafHash};
 use proto::json::ReceiptJson;
@@ -17,6 +16,7 @@ use serde::Serialize;
 
 use super::answer::{self, Form};
 use super::problem::Problem;
+use super::units;
 use crate::cosigning::checkpoints::Grade;
 use crate::cosigning::receipts::{self, ReceiptLookup};
 use crate::figures::trace;
@@ -177,8 +177,7 @@ pub(super) async fn head(
     State(core): State<Arc<Core>>,
     Path(unit): Path<String>,
 ) -> Result<Response, Problem> {
-    let id = UnitId::parse(&unit)
-        .map_err(|_| Problem::bad(format!("`{unit}` cannot be the id of a unit")))?;
+    let id = units::parse_id(&unit)?;
     let reading = core.read_as(ReadFor::Chair, move |_, view| view.unit(&id));
     let recorded = reading.await?;
     let current = recorded.and_then(|recorded| Some((recorded.head?, recorded)));

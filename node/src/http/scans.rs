@@ -6,7 +6,7 @@ use std::sync::Arc;
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::Response;
-use caucus::{Kind, UnitId};
+use caucus::UnitId;
 use headquarters::{COPY_MEDIA_TYPES, Headquarters, ScanView};
 use ledger::{Fault, Release, Tables, View};
 use merkle::Hash;
@@ -17,6 +17,7 @@ use super::answer::{self, Tagged};
 use super::images::{check_viewer, hash};
 use super::problem::Problem;
 use super::signed_in::SignedIn;
+use crate::figures::unit::county_name;
 use crate::work::images::find;
 use crate::{Core, ReadFor};
 
@@ -122,16 +123,12 @@ pub(super) async fn list(
         let roster = View::new(tables).shared_roster()?;
         let listed = scans.into_iter().map(|scan| {
             let id = UnitId::parse(&scan.unit).ok();
-            let unit = id.and_then(|id| roster.as_ref()?.unit(&id));
-            let county = unit.and_then(|unit| match &unit.kind {
-                Kind::Precinct { county, .. } => roster.as_ref()?.county(county),
-                Kind::Satellite { .. } => None,
+            let named = roster.as_ref().zip(id).and_then(|(roster, id)| {
+                let unit = roster.unit(&id)?;
+                Some((unit.name.clone(), county_name(roster, unit)))
             });
-            Listed {
-                name: unit.map(|unit| unit.name.clone()).unwrap_or_default(),
-                county: county.map(|county| county.name.clone()).unwrap_or_default(),
-                scan,
-            }
+            let (name, county) = named.unwrap_or_default();
+            Listed { scan, name, county }
         });
         Ok(List {
             scans: listed.collect(),

@@ -10,13 +10,14 @@ use std::collections::BTreeMap;
 use axum::extract::{Path, State};
 use axum::http::StatusCode;
 use axum::response::Response;
-use caucus::{Kind, Standing};
+use caucus::Standing;
 use headquarters::{CommentView, Headquarters, OpenItem, PersonNumber, Refusal};
 use ledger::{Fault, Tables, View};
 use serde::Serialize;
 
 use super::problem::Problem;
 use super::signed_in::SignedIn;
+use super::units::UnitRow;
 use super::{Shared, answer};
 use crate::ReadFor;
 use crate::work;
@@ -24,11 +25,8 @@ use crate::work;
 /// One sheet in the list.
 #[derive(Serialize)]
 struct SheetRow {
-    unit: String,
-    name: String,
-    /// The name of its county; empty for a satellite.
-    county: String,
-    standing: &'static str,
+    #[serde(flatten)]
+    unit: UnitRow,
     /// Since when it has this standing, in Unix seconds; `None` before the first report.
     since: Option<u64>,
     /// How operators received the report; `None` if the chair entered it.
@@ -62,10 +60,6 @@ pub(super) async fn list(
         let comments = work.comment_counts()?;
         let people = names(&work)?;
         let rows = roster.units().map(|unit| {
-            let county = match &unit.kind {
-                Kind::Precinct { county, .. } => roster.county(county),
-                Kind::Satellite { .. } => None,
-            };
             let sheet = night.sheets().get(&unit.id);
             let signers = sheet.iter().flat_map(|sheet| &sheet.signers);
             let mut people: Vec<String> = signers
@@ -76,10 +70,7 @@ pub(super) async fn list(
             let standing = sheet.and_then(|sheet| sheet.standing);
             let standing = standing.unwrap_or(Standing::Silent);
             SheetRow {
-                unit: unit.id.to_string(),
-                name: unit.name.clone(),
-                county: county.map(|county| county.name.clone()).unwrap_or_default(),
-                standing: standing.as_str(),
+                unit: UnitRow::new(&roster, unit, standing),
                 since: sheet.map(|sheet| sheet.since).filter(|since| *since > 0),
                 channel: sheet
                     .and_then(|sheet| sheet.channel)

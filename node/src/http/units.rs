@@ -6,7 +6,7 @@ use std::sync::Arc;
 use axum::extract::{Path, Query, State};
 use axum::http::StatusCode;
 use axum::response::Response;
-use caucus::{Kind, Standing, UnitId};
+use caucus::{Kind, Roster, Standing, Unit, UnitId};
 use note::b64;
 use proto::convert::answer::read_head;
 use proto::v1::{UnitResult, UnitTrace};
@@ -18,6 +18,7 @@ use super::receipts::HeadJson;
 use super::scans::{self, ReleasedScan};
 use super::unit_search::UnitSearch;
 use crate::figures::trace;
+use crate::figures::unit::county_name;
 use crate::{Core, ReadFor};
 
 /// The largest number of units in one response, unless `standing` is given. No county has more units, and nobody reads
@@ -26,12 +27,23 @@ const MOST_LISTED: usize = 200;
 
 /// A unit in a list.
 #[derive(Serialize)]
-struct Listed {
+pub(super) struct UnitRow {
     unit: String,
     name: String,
     /// The name of its county; empty for a satellite.
     county: String,
     standing: &'static str,
+}
+
+impl UnitRow {
+    pub(super) fn new(roster: &Roster, unit: &Unit, standing: Standing) -> Self {
+        Self {
+            unit: unit.id.to_string(),
+            name: unit.name.clone(),
+            county: county_name(roster, unit),
+            standing: standing.as_str(),
+        }
+    }
 }
 
 /// `GET /v1/units?county=&search=&standing=`: the units of a county, those whose name, id or county contains all words
@@ -53,32 +65,25 @@ pub(super) async fn list(
             return Ok(Vec::new());
         };
         let named = roster.units().filter_map(|unit| {
-            let (id, county) = match &unit.kind {
-                Kind::Precinct { county, .. } => {
-                    let name = roster.county(county).map(|county| county.name.as_str());
-                    (county.as_str(), name.unwrap_or_default())
-                }
-                Kind::Satellite { .. } => ("", ""),
+            let id = match &unit.kind {
+                Kind::Precinct { county, .. } => county.as_str(),
+                Kind::Satellite { .. } => "",
             };
+            let county = county_name(&roster, unit);
             let fits = wanted.as_ref().is_none_or(|wanted| wanted == id);
             let place = match &search {
                 Some(search) => search.place_of(&unit.name, &format!("{} {county}", unit.id)),
                 None => Some(0),
             };
-            place.filter(|_| fits).map(|place| (place, unit, county))
+            place.filter(|_| fits).map(|place| (place, unit))
         });
         let mut named: Vec<_> = named.collect();
-        named.sort_by_key(|(place, _, _)| *place);
+        named.sort_by_key(|(place, _)| *place);
         let mut listed = Vec::new();
-        for (_, unit, county) in named {
+        for (_, unit) in named {
             let stands = view.standing(&unit.id)?;
             if listed.len() < most && standing.is_none_or(|wanted| wanted == stands) {
-                listed.push(Listed {
-                    unit: unit.id.to_string(),
-                    name: unit.name.clone(),
-                    county: county.to_owned(),
-                    standing: stands.as_str(),
-                });
+                listed.push(UnitRow::new(&roster, unit, stands));
             }
         }
         Ok(listed)
@@ -104,7 +109,7 @@ pub(super) async fn unit(
     State(core): State<Arc<Core>>,
     Path(unit): Path<String>,
 ) -> Result<Response, Problem> {
-    let id = id(&unit)?;
+    let id = parse_id(&unit)?;
     let traced = trace::read(&core, id.clone()).await?;
     let mut trace = traced.ok_or_else(|| unknown(&unit))?;
     let head = trace
@@ -155,7 +160,7 @@ pub(super) async fn sheet(
     State(core): State<Arc<Core>>,
     Path(unit): Path<String>,
 ) -> Result<Response, Problem> {
-    let id = id(&unit)?;
+    let id = parse_id(&unit)?;
     let made = core.read_as(ReadFor::Chair, move |core, view| {
         let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
             return Ok(None);
@@ -164,9 +169,9 @@ pub(super) async fn sheet(
             return Ok(None);
         };
         let active = core.manifests.at(view, view.tree_size()?)?;
-        let (county, size) = match &unit.kind {
-            Kind::Precinct { county, size } => (roster.county(county), *size),
-            Kind::Satellite { .. } => (None, None),
+        let size = match &unit.kind {
+            Kind::Precinct { size, .. } => *size,
+            Kind::Satellite { .. } => None,
         };
         let has_award = rules.award().is_some();
         Ok(Some(Sheet {
@@ -176,7 +181,7 @@ pub(super) async fn sheet(
             unit: unit.id.to_string(),
             name: unit.name.clone(),
             kind: unit.kind.as_str(),
-            county: county.map(|county| county.name.clone()).unwrap_or_default(),
+            county: county_name(&roster, unit),
             delegates: size.filter(|_| has_award),
             voters: size.filter(|_| !has_award),
             rules: rules.to_string(),
@@ -213,7 +218,7 @@ pub(super) async fn card(
     Ok(answer::json(StatusCode::OK, &owner))
 }
 
-fn id(unit: &str) -> Result<UnitId, Problem> {
+pub(super) fn parse_id(unit: &str) -> Result<UnitId, Problem> {
     UnitId::parse(unit).map_err(|_| Problem::bad(format!("`{unit}` cannot be the id of a unit")))
 }
 
