@@ -89,22 +89,18 @@ async fn answer(door: &Door, id: HeaderValue, request: Request, next: Next) -> R
         }
     });
     log(&id, &asked, &response);
-    response.headers_mut().insert(REQUEST_ID, id);
+    let headers = response.headers_mut();
+    headers.insert(REQUEST_ID, id);
     // Responses contain text that other people have signed or sent. With this header, browsers show it as text, also in
     // errors, and do not guess its type.
     let as_said = HeaderValue::from_static("nosniff");
-    response
-        .headers_mut()
-        .insert(header::X_CONTENT_TYPE_OPTIONS, as_said);
-    response
-        .headers_mut()
-        .insert(header::ACCESS_CONTROL_EXPOSE_HEADERS, elsewhere::READABLE);
+    headers.insert(header::X_CONTENT_TYPE_OPTIONS, as_said);
+    headers.insert(header::ACCESS_CONTROL_EXPOSE_HEADERS, elsewhere::READABLE);
     if policy.any_origin {
         let anyone = HeaderValue::from_static("*");
-        let headers = response.headers_mut();
         headers.insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, anyone);
     } else if let Some(page) = page {
-        elsewhere::show_to(&page, response.headers_mut());
+        elsewhere::show_to(&page, headers);
     }
     response
 }
@@ -257,7 +253,8 @@ async fn arrived(headers: &HeaderMap, body: Body, most: usize) -> Result<Bytes, 
     }
 }
 
-fn speaks_grpc(headers: &HeaderMap) -> bool {
+/// Whether a request is a gRPC call.
+pub(crate) fn speaks_grpc(headers: &HeaderMap) -> bool {
     let content_type = headers.get(header::CONTENT_TYPE);
     content_type.is_some_and(|kind| kind.as_bytes().starts_with(b"application/grpc"))
 }

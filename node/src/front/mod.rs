@@ -39,6 +39,7 @@ use note::KeyId;
 use telemetry::{Lane, Metrics, RejectReason};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
+pub(crate) use self::enter::speaks_grpc;
 pub(crate) use self::permits::Permit;
 use self::permits::Permits;
 use self::policy::{Class, PART, Policy, SMALL};

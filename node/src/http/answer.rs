@@ -68,14 +68,8 @@ impl Tagged<'_> {
             return (StatusCode::NOT_MODIFIED, kept).into_response();
         }
         let (encoding, bytes) = body();
-        let mut response = (kept, answer(self.kind, self.keep, bytes)).into_response();
-        if let Some(encoding) = encoding {
-            let encoding = HeaderValue::from_static(encoding);
-            response
-                .headers_mut()
-                .insert(header::CONTENT_ENCODING, encoding);
-        }
-        response
+        let encoding = encoding.map(|encoding| [(header::CONTENT_ENCODING, encoding)]);
+        (kept, encoding, answer(self.kind, self.keep, bytes)).into_response()
     }
 }
 

@@ -52,14 +52,7 @@ pub(super) async fn file(
         keep: NOW,
         kind: format.media_type(),
     };
-    let own = [
-        (header::CONTENT_DISPOSITION, named),
-        (TREE_SIZE, size),
-        (
-            header::X_CONTENT_TYPE_OPTIONS,
-            HeaderValue::from_static("nosniff"),
-        ),
-    ];
+    let own = [(header::CONTENT_DISPOSITION, named), (TREE_SIZE, size)];
     let file = tagged.answer(&headers, || smaller(&file, &headers));
     Ok((own, file).into_response())
 }

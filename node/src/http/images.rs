@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use axum::body::Bytes;
 use axum::extract::{Path, State};
-use axum::http::{HeaderValue, StatusCode, header};
+use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use merkle::Hash;
 use serde::Serialize;
@@ -68,12 +68,7 @@ pub(super) async fn image(
         (header::CACHE_CONTROL, "no-store"),
         (header::CONTENT_DISPOSITION, "attachment"),
     ];
-    let mut response = (fixed, bytes).into_response();
-    let nosniff = HeaderValue::from_static("nosniff");
-    response
-        .headers_mut()
-        .insert(header::X_CONTENT_TYPE_OPTIONS, nosniff);
-    Ok(response)
+    Ok((fixed, bytes).into_response())
 }
 
 /// Refuses callers who are not signed in at headquarters.

@@ -35,9 +35,7 @@ mod work;
 use std::sync::Arc;
 
 use axum::Router;
-use axum::body::Body;
 use axum::extract::{FromRef, Request};
-use axum::http::header;
 use axum::response::{IntoResponse, Response};
 use axum::routing::{MethodRouter, get};
 use tonic::Status;
@@ -52,8 +50,8 @@ use crate::front::policy::{
     DESK, EVENTS, PAGE, PHOTOGRAPH, POSTED_NOTE, PROBE, PUBLIC, PUBLIC_RESULTS, Policies, Policy,
     REPORT, SHEET, WORK,
 };
-use crate::front::problem;
 use crate::front::problem::Problem;
+use crate::front::{problem, speaks_grpc};
 use crate::work::security_keys::Challenges;
 
 /// The data that all handlers share.
@@ -287,12 +285,8 @@ fn headquarters() -> Vec<Route> {
 
 /// The response for an unknown path. Callers of gRPC get a gRPC error.
 pub(crate) async fn unknown(request: Request) -> Response {
-    let content_type = request.headers().get(header::CONTENT_TYPE);
-    if content_type.is_some_and(|kind| kind.as_bytes().starts_with(b"application/grpc")) {
-        let (parts, ()) = Status::unimplemented("this node has no such service")
-            .into_http::<()>()
-            .into_parts();
-        return Response::from_parts(parts, Body::empty());
+    if speaks_grpc(request.headers()) {
+        return Status::unimplemented("this node has no such service").into_http();
     }
     let path = request.uri().path();
     Problem::not_found(format!(
@@ -303,7 +297,8 @@ pub(crate) async fn unknown(request: Request) -> Response {
 
 #[cfg(test)]
 mod tests {
-    use axum::http::StatusCode;
+    use axum::body::Body;
+    use axum::http::{StatusCode, header};
 
     use super::*;
 

@@ -7,7 +7,7 @@ use std::sync::{Arc, LazyLock};
 
 use axum::extract::State;
 use axum::http::uri::Authority;
-use axum::http::{Extensions, HeaderMap, HeaderName, HeaderValue, StatusCode, Uri, header};
+use axum::http::{Extensions, HeaderMap, HeaderValue, StatusCode, Uri, header};
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use note::b64;
@@ -80,29 +80,21 @@ pub(super) async fn page(
         return (StatusCode::NOT_FOUND, kind, sentence).into_response();
     };
     let policy = is_page(path).then(|| content_policy(&core.api_addresses()));
-    let mut response = sent(path, file, policy.as_deref(), &asked_headers);
-    if let Some(policy) = policy {
-        let policy = HeaderValue::try_from(policy);
-        let policy = policy.unwrap_or_else(|_| HeaderValue::from_static("default-src 'none'"));
-        let headers = response.headers_mut();
-        headers.insert(header::CONTENT_SECURITY_POLICY, policy);
+    let response = sent(path, file, policy.as_deref(), &asked_headers);
+    let Some(policy) = policy else {
+        return response;
+    };
+    let policy = HeaderValue::try_from(policy);
+    let policy = policy.unwrap_or_else(|_| HeaderValue::from_static("default-src 'none'"));
+    let policy = [(header::CONTENT_SECURITY_POLICY, policy)];
+    let isolated = [
         // Keys and receipts are in the part of the address after the `#`, which no other site may see.
-        headers.insert(
-            header::REFERRER_POLICY,
-            HeaderValue::from_static("no-referrer"),
-        );
-        headers.insert(
-            HeaderName::from_static("cross-origin-opener-policy"),
-            HeaderValue::from_static("same-origin"),
-        );
-        if is_public(&uri, &asked_headers) {
-            headers.insert(
-                header::STRICT_TRANSPORT_SECURITY,
-                HeaderValue::from_static("max-age=31536000"),
-            );
-        }
-    }
-    response
+        ("referrer-policy", "no-referrer"),
+        ("cross-origin-opener-policy", "same-origin"),
+    ];
+    let strict = [(header::STRICT_TRANSPORT_SECURITY, "max-age=31536000")];
+    let strict = is_public(&uri, &asked_headers).then_some(strict);
+    (policy, isolated, strict, response).into_response()
 }
 
 /// Whether a page requests a script that this node does not have, in order to run it. A service worker requests the
@@ -199,6 +191,8 @@ fn content_policy(nodes: &[String]) -> String {
 
 #[cfg(test)]
 mod tests {
+    use axum::http::HeaderName;
+
     use super::*;
 
     #[test]

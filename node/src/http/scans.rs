@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use axum::extract::{Path, State};
-use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
+use axum::http::{HeaderMap, HeaderValue, StatusCode};
 use axum::response::Response;
 use caucus::UnitId;
 use headquarters::{COPY_MEDIA_TYPES, Headquarters, ScanView};
@@ -72,12 +72,7 @@ pub(super) async fn scan(
         keep: FOR_AN_HOUR,
         kind,
     };
-    let mut response = tagged.answer(&headers, || (None, bytes));
-    let nosniff = HeaderValue::from_static("nosniff");
-    response
-        .headers_mut()
-        .insert(header::X_CONTENT_TYPE_OPTIONS, nosniff);
-    Ok(response)
+    Ok(tagged.answer(&headers, || (None, bytes)))
 }
 
 /// The media type of a released copy, if the public may see it now.
