@@ -1,13 +1,12 @@
 //! Accepts connections for the API, the operations port and the pages. Each connection is added to the list. If the
 //! port uses TLS, the handshake must finish within a deadline. Each call has a reference to its connection.
 
-use std::convert::Infallible;
 use std::io;
 use std::sync::Arc;
-use std::task::{Context, Poll};
 use std::time::Duration;
 
-use axum::http::Request;
+use axum::Extension;
+use axum::middleware::AddExtension;
 use axum_server::accept::Accept;
 use futures::future::BoxFuture;
 use tokio::net::TcpStream;
@@ -15,7 +14,7 @@ use tokio::time::timeout;
 use tokio_rustls::TlsAcceptor;
 use tokio_rustls::server::TlsStream;
 use tokio_util::either::Either;
-use tonic::codegen::Service;
+use tower::Layer as _;
 
 use super::connections::{Connection, Connections};
 use super::guarded::Guarded;
@@ -34,13 +33,8 @@ pub(crate) struct Acceptor {
     pub(crate) proxies: Proxies,
 }
 
-/// Serves one connection, and adds the connection to each of its calls.
-#[derive(Debug, Clone)]
-pub(crate) struct Served<S> {
-    service: S,
-    connection: Arc<Connection>,
-    caller: Caller,
-}
+/// Serves one connection, and adds the connection and its caller to each of its calls.
+type Served<S> = AddExtension<AddExtension<S, Caller>, Arc<Connection>>;
 
 impl<S: Send + 'static> Accept<TcpStream, S> for Acceptor {
     type Stream = Either<TlsStream<Guarded>, Guarded>;
@@ -61,11 +55,7 @@ impl<S: Send + 'static> Accept<TcpStream, S> for Acceptor {
                 None => Either::Right(stream),
                 Some(identity) => Either::Left(shake_hands(&identity, stream, HANDSHAKE).await?),
             };
-            let served = Served {
-                service,
-                connection,
-                caller,
-            };
+            let served = Extension(connection).layer(Extension(caller).layer(service));
             Ok((stream, served))
         })
     }
@@ -80,24 +70,4 @@ pub(super) async fn shake_hands(
     let acceptor = TlsAcceptor::from(identity.current().config);
     let shaken = timeout(within, acceptor.accept(stream)).await;
     shaken.map_err(|_late| io::Error::from(io::ErrorKind::TimedOut))?
-}
-
-impl<S, B> Service<Request<B>> for Served<S>
-where
-    S: Service<Request<B>, Error = Infallible>,
-{
-    type Response = S::Response;
-    type Error = Infallible;
-    type Future = S::Future;
-
-    fn poll_ready(&mut self, context: &mut Context<'_>) -> Poll<Result<(), Infallible>> {
-        self.service.poll_ready(context)
-    }
-
-    fn call(&mut self, mut request: Request<B>) -> S::Future {
-        let connection = Arc::clone(&self.connection);
-        request.extensions_mut().insert(connection);
-        request.extensions_mut().insert(self.caller);
-        self.service.call(request)
-    }
 }

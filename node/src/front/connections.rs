@@ -43,8 +43,10 @@ struct Open {
 #[derive(Debug)]
 pub(crate) struct Connection {
     id: u64,
-    address: IpAddr,
-    source: Source,
+    /// The address of the client.
+    pub(crate) address: IpAddr,
+    /// The source that its calls are counted by.
+    pub(crate) source: Source,
     work: Mutex<Work>,
     closing: AtomicBool,
     waker: AtomicWaker,
@@ -213,16 +215,6 @@ impl Connection {
     /// Whether the connection is being closed.
     pub(crate) fn is_closing(&self) -> bool {
         self.closing.load(Ordering::Acquire)
-    }
-
-    /// The address of the client.
-    pub(crate) const fn address(&self) -> IpAddr {
-        self.address
-    }
-
-    /// The source that its calls are counted by.
-    pub(crate) const fn source(&self) -> Source {
-        self.source
     }
 
     /// Registers the task to wake when the connection is closed.

@@ -60,7 +60,7 @@ async fn answer(door: &Door, id: HeaderValue, request: Request, next: Next) -> R
     }
     let connection = request.extensions().get::<Arc<Connection>>().cloned();
     let source = connection.as_ref();
-    let source = source.map_or(Source::UNKNOWN, |connection| connection.source());
+    let source = source.map_or(Source::UNKNOWN, |connection| connection.source);
     let deadline = policy.taken_within;
     let deadline = deadline.and_then(|within| Instant::now().checked_add(within));
     let call = connection.map(|connection| connection.call(deadline));
@@ -144,13 +144,8 @@ impl Door {
     /// Whether the web page that sent this call may do so. Pages of other web sites may read public data and submit
     /// notes, because notes are signed.
     fn is_open_to_page(&self, policy: &Policy, request: &Request) -> bool {
-        if !policy.writes || policy.any_origin {
-            return true;
-        }
-        match self {
-            Self::Api(..) => is_own_page(request.headers(), request.uri(), || self.addresses()),
-            Self::Operations(_) => true,
-        }
+        let is_open_to_all = !policy.writes || policy.any_origin;
+        is_open_to_all || is_own_page(request.headers(), request.uri(), || self.addresses())
     }
 
     /// The addresses at which this election's nodes serve their pages: each node's own address, and the public names in

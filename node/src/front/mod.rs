@@ -108,7 +108,7 @@ pub(crate) enum Claim {
 /// The caller, as far as it is known before any signature is checked.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Caller {
-    source: Source,
+    pub(crate) source: Source,
     claim: Claim,
     pub(crate) lane: Lane,
 }
@@ -152,13 +152,8 @@ pub(crate) struct Admission {
     operations: Arc<Permits>,
     reputation: Reputation,
     limits: Limits,
-    conditions: Conditions,
     metrics: Arc<Metrics>,
-}
-
-/// Other conditions under which notes are rejected. The observing task keeps them current.
-#[derive(Debug, Default)]
-struct Conditions {
+    // Other conditions under which notes are rejected. The observing task keeps them current.
     draining: AtomicBool,
     backlog: AtomicU64,
     free_bytes: AtomicU64,
@@ -166,8 +161,6 @@ struct Conditions {
 
 impl Admission {
     pub(crate) fn new(limits: Limits, metrics: Arc<Metrics>) -> Self {
-        let conditions = Conditions::default();
-        conditions.free_bytes.store(u64::MAX, Ordering::Relaxed);
         let seven_eighths = |all: usize| all.saturating_sub(all.div_euclid(8)).max(1);
         Self {
             // Bodies of up to 16 KiB. This is more than all notes in progress.
@@ -203,8 +196,10 @@ impl Admission {
             operations: Permits::new(64, 64),
             reputation: Reputation::default(),
             limits,
-            conditions,
             metrics,
+            draining: AtomicBool::new(false),
+            backlog: AtomicU64::new(0),
+            free_bytes: AtomicU64::new(u64::MAX),
         }
     }
 
@@ -341,30 +336,28 @@ impl Admission {
 
     /// Rejects all notes from now on.
     pub(crate) fn drain(&self) {
-        self.conditions.draining.store(true, Ordering::Relaxed);
+        self.draining.store(true, Ordering::Relaxed);
     }
 
     /// Accepts notes again.
     pub(crate) fn resume(&self) {
-        self.conditions.draining.store(false, Ordering::Relaxed);
+        self.draining.store(false, Ordering::Relaxed);
     }
 
     /// Whether notes are rejected because the node is about to be stopped.
     pub(crate) fn draining(&self) -> bool {
-        self.conditions.draining.load(Ordering::Relaxed)
+        self.draining.load(Ordering::Relaxed)
     }
 
     /// Records how far the state lags behind the log, and the free space on the disk.
     pub(crate) fn observe(&self, backlog: u64, free_bytes: u64) {
-        self.conditions.backlog.store(backlog, Ordering::Relaxed);
-        self.conditions
-            .free_bytes
-            .store(free_bytes, Ordering::Relaxed);
+        self.backlog.store(backlog, Ordering::Relaxed);
+        self.free_bytes.store(free_bytes, Ordering::Relaxed);
     }
 
     /// Whether the disk has too little free space for notes.
     pub(crate) fn lacks_room(&self) -> bool {
-        self.conditions.free_bytes.load(Ordering::Relaxed) < self.limits.free_bytes_floor
+        self.free_bytes.load(Ordering::Relaxed) < self.limits.free_bytes_floor
     }
 
     /// Whether the disk has space for photographs in addition to the reports that will still come.
@@ -374,7 +367,7 @@ impl Admission {
             free_bytes_for_reports: reports,
             ..
         } = self.limits;
-        self.conditions.free_bytes.load(Ordering::Relaxed) >= floor.saturating_add(reports)
+        self.free_bytes.load(Ordering::Relaxed) >= floor.saturating_add(reports)
     }
 
     fn closed(&self) -> Option<RejectReason> {
@@ -382,9 +375,7 @@ impl Admission {
             Some(RejectReason::Draining)
         } else if self.lacks_room() {
             Some(RejectReason::DiskFloor)
-        } else if self.conditions.backlog.load(Ordering::Relaxed)
-            > self.limits.apply_backlog_entries
-        {
+        } else if self.backlog.load(Ordering::Relaxed) > self.limits.apply_backlog_entries {
             Some(RejectReason::Backlog)
         } else {
             None

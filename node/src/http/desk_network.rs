@@ -5,14 +5,12 @@ use std::sync::Arc;
 
 use axum::http::{Extensions, StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use headquarters::SecretHash;
 
 use super::answer::NOW;
 use super::problem::Problem;
 use crate::Core;
 use crate::front::connections::Connection;
 use crate::front::proxy::Caller;
-use crate::front::source::Source;
 
 /// The address of a caller outside these networks.
 #[derive(Debug, Clone, Copy)]
@@ -24,19 +22,12 @@ pub(super) fn check(core: &Core, extensions: &Extensions) -> Result<(), Outside>
     let connection = extensions.get::<Arc<Connection>>();
     // If the address of a connection is unknown, the call counts as this machine's own.
     let here = IpAddr::V4(Ipv4Addr::LOCALHOST);
-    let address = connection.map_or(here, |connection| connection.address());
+    let address = connection.map_or(here, |connection| connection.address);
     let unnamed = matches!(extensions.get::<Caller>(), Some(Caller::ProxyMachine(_)));
     match &core.desks.networks {
         Some(networks) if unnamed || !networks.have(address) => Err(Outside(address)),
         Some(_) | None => Ok(()),
     }
-}
-
-/// The source of a call, as the state records it. It limits how many waiting desks one source can have.
-pub(super) fn source(extensions: &Extensions) -> SecretHash {
-    let connection = extensions.get::<Arc<Connection>>();
-    let source = connection.map_or(Source::UNKNOWN, |connection| connection.source());
-    SecretHash::of_source(&source.to_string())
 }
 
 impl Outside {

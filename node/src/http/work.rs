@@ -81,10 +81,11 @@ pub(super) async fn act(
         By::AnybodyElse
     };
     let (mut command, session) = command(&core, &challenges, asked, session(&headers)).await?;
-    if let Command::Knock { source, .. } = &mut command {
-        *source = Some(desk_network::source(&extensions));
-    }
     let caller = Caller::of(&extensions);
+    if let Command::Knock { source, .. } = &mut command {
+        // The state limits how many waiting desks one source can have.
+        *source = Some(SecretHash::of_source(&caller.source.to_string()));
+    }
     match work::take(&core, &command).await? {
         Answer::Done { item } => {
             if caller.lane == Lane::Desk {

@@ -63,9 +63,7 @@ pub(crate) struct PeerCredentials {
     /// When the certificate expires, in Unix seconds.
     pub(crate) expires: u64,
     server: Certified,
-    certificate: Vec<u8>,
-    key: Vec<u8>,
-    authority: Vec<u8>,
+    client: PeerTls,
 }
 
 /// The public listener's certificate with its key, and when it expires, in Unix seconds.
@@ -106,9 +104,11 @@ impl PeerCredentials {
                 config: Arc::new(peer_server(config, chain, key.bytes())?),
                 hosts: Arc::default(),
             },
-            certificate,
-            key: key.bytes().to_vec(),
-            authority: read(&config.ca)?,
+            client: PeerTls {
+                ca_pem: read(&config.ca)?,
+                certificate_pem: certificate,
+                key_pem: key.bytes().to_vec(),
+            },
         })
     }
 
@@ -119,11 +119,7 @@ impl PeerCredentials {
 
     /// For calls to the other nodes.
     pub(crate) fn client(&self) -> PeerTls {
-        PeerTls {
-            ca_pem: self.authority.clone(),
-            certificate_pem: self.certificate.clone(),
-            key_pem: self.key.clone(),
-        }
+        self.client.clone()
     }
 }
 
