@@ -18,13 +18,14 @@
 //! A directory that proves to be an old copy has lost records, too. It is shut out permanently and does not start
 //! again.
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::Mutex;
 
 use merkle::Hash;
 use note::b64;
 use replica::grpc::CertificateCheck;
 use store::DurableFile;
 
+use crate::process::lock;
 use crate::process::start_error::StartError;
 
 /// The text of the file for a directory that was admitted before the cluster started.
@@ -91,7 +92,7 @@ impl Admitted {
     /// Shuts the directory out, now and at every start. This takes effect immediately, even if it cannot be saved to
     /// disk.
     pub(crate) fn shut_out(&self, reason: &str) -> StartError {
-        *self.place() = Place::Outside;
+        *lock(&self.place) = Place::Outside;
         if let Err(error) = self.file.replace_sealed(&format!("{SHUT_OUT}{reason}\n")) {
             tracing::error!(%error, "the directory was shut out, but this could not be saved to disk");
         }
@@ -100,13 +101,13 @@ impl Admitted {
 
     /// Whether this node accepts calls from other nodes.
     pub(crate) fn is(&self) -> bool {
-        *self.place() != Place::Outside
+        *lock(&self.place) != Place::Outside
     }
 
     /// Admits the directory to a new cluster with these members, given by their hash. The members can be changed until
     /// the directory has agreed to them.
     pub(crate) fn admit(&self, members: Hash) -> Result<(), NotAdmitted> {
-        let mut place = self.place();
+        let mut place = lock(&self.place);
         match *place {
             Place::Before { members: known, .. } if known == members => Ok(()),
             Place::Before { agreed: true, .. } => Err(NotAdmitted::Otherwise(
@@ -128,7 +129,7 @@ impl Admitted {
 
     /// Agrees to start with these members, and from now on with no others.
     pub(crate) fn agree(&self, members: Hash) -> Result<(), NotAdmitted> {
-        let mut place = self.place();
+        let mut place = lock(&self.place);
         match *place {
             Place::Before {
                 members: known,
@@ -148,7 +149,7 @@ impl Admitted {
 
     /// Admits a directory that an order has added to a running cluster.
     pub(crate) fn join(&self) -> Result<(), store::Error> {
-        let mut place = self.place();
+        let mut place = lock(&self.place);
         if *place == Place::Outside {
             self.file.replace_sealed(JOINED)?;
             *place = Place::Joined;
@@ -160,10 +161,6 @@ impl Admitted {
         self.file.replace_sealed(&new.text())?;
         *place = new;
         Ok(())
-    }
-
-    fn place(&self) -> MutexGuard<'_, Place> {
-        self.place.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

@@ -5,7 +5,7 @@
 //! Nothing else is affected.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -18,6 +18,7 @@ use telemetry::ExportFormat;
 use crate::config::Publisher;
 use crate::figures::Compressed;
 use crate::figures::newest::Newest;
+use crate::process::lock;
 use crate::{Core, ReadError};
 
 /// The largest number of leaves on one page of the feed. It is also the default.
@@ -117,7 +118,7 @@ impl Issues {
         let written = writing.await.map_err(|_panicked| NotIssued::CutShort)?;
         let file = written.map_err(|fault| self.failed(fault))?;
         let file = file.map_err(|_| NotIssued::Unwritten)?;
-        let mut files = issue.files.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut files = lock(&issue.files);
         files.insert(format, file.clone());
         Ok(file)
     }
@@ -167,7 +168,7 @@ impl Issues {
 
 impl Issue {
     fn written(&self, format: Format) -> Option<Compressed> {
-        let files = self.files.lock().unwrap_or_else(PoisonError::into_inner);
+        let files = lock(&self.files);
         files.get(&format).cloned()
     }
 }

@@ -3,11 +3,13 @@
 //! one core, however large the state is, however fast it grows and however many callers there are.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::sync::Mutex;
 use tokio::time::{Instant, sleep_until};
+
+use crate::process::lock;
 
 /// The shortest time between the starts of two computations. It allows ten a second.
 pub(crate) const PACE: Duration = Duration::from_millis(100);
@@ -44,7 +46,7 @@ impl<K: Ord, T> Newest<K, T> {
         make: impl AsyncFnOnce() -> Result<(u64, T), E>,
     ) -> Result<Arc<T>, E> {
         let of_kind = {
-            let mut kinds = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut kinds = lock(&self.0);
             Arc::clone(kinds.entry(kind).or_default())
         };
         // The caller that computes a response keeps this lock. Callers that wait for it then find the result.

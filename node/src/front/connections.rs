@@ -5,12 +5,13 @@
 use std::collections::{BTreeMap, HashMap};
 use std::net::{IpAddr, SocketAddr};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use futures::task::AtomicWaker;
 
 use super::source::Source;
+use crate::process::lock;
 
 /// The limits for a port's connections.
 #[derive(Debug, Clone, Copy)]
@@ -107,7 +108,7 @@ impl Connections {
         now: Instant,
     ) -> Result<OpenConnection, Full> {
         let source = Source::new(from);
-        let mut open = self.open();
+        let mut open = lock(&self.open);
         let of_source = open.of_source.get(&source).copied().unwrap_or_default();
         if of_source >= self.rules.most_of_source {
             open.close_idlest(Some(source))?;
@@ -141,12 +142,12 @@ impl Connections {
 
     /// The current number of connections.
     pub(crate) fn count(&self) -> usize {
-        self.open().connections.len()
+        lock(&self.open).connections.len()
     }
 
     /// Closes connections that have been idle for too long or do not take their responses.
     pub(crate) fn sweep(&self, now: Instant) {
-        let mut open = self.open();
+        let mut open = lock(&self.open);
         let late: Vec<u64> = open
             .connections
             .iter()
@@ -156,10 +157,6 @@ impl Connections {
         for id in late {
             open.close(id);
         }
-    }
-
-    fn open(&self) -> MutexGuard<'_, Open> {
-        self.open.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -196,7 +193,7 @@ impl Open {
 impl Connection {
     /// Starts a call. The client must have taken its response by `deadline`.
     pub(crate) fn call(self: &Arc<Self>, deadline: Option<Instant>) -> Call {
-        let mut work = self.work();
+        let mut work = lock(&self.work);
         let id = work.next;
         work.next = work.next.wrapping_add(1);
         work.called = true;
@@ -223,12 +220,12 @@ impl Connection {
     }
 
     fn quiet_since(&self) -> Option<Instant> {
-        let work = self.work();
+        let work = lock(&self.work);
         work.calls.is_empty().then_some(work.quiet_since)
     }
 
     fn is_late(&self, rules: &ConnectionLimits, now: Instant) -> bool {
-        let work = self.work();
+        let work = lock(&self.work);
         let quiet = now.saturating_duration_since(work.quiet_since);
         if work.calls.is_empty() {
             quiet
@@ -243,10 +240,6 @@ impl Connection {
             deadlines.any(|deadline| deadline <= now)
         }
     }
-
-    fn work(&self) -> MutexGuard<'_, Work> {
-        self.work.lock().unwrap_or_else(PoisonError::into_inner)
-    }
 }
 
 impl OpenConnection {
@@ -257,7 +250,7 @@ impl OpenConnection {
 
 impl Drop for OpenConnection {
     fn drop(&mut self) {
-        self.connections.open().close(self.connection.id);
+        lock(&self.connections.open).close(self.connection.id);
     }
 }
 
@@ -265,7 +258,7 @@ impl Call {
     /// The client must take the next part of the response by `deadline`. Without a deadline, the client is waiting for
     /// the node.
     pub(crate) fn part_due(&self, deadline: Option<Instant>) {
-        if let Some(call) = self.connection.work().calls.get_mut(&self.id) {
+        if let Some(call) = lock(&self.connection.work).calls.get_mut(&self.id) {
             call.part = deadline;
         }
     }
@@ -273,7 +266,7 @@ impl Call {
 
 impl Drop for Call {
     fn drop(&mut self) {
-        let mut work = self.connection.work();
+        let mut work = lock(&self.connection.work);
         work.calls.remove(&self.id);
         if work.calls.is_empty() {
             work.quiet_since = Instant::now();
@@ -371,6 +364,6 @@ mod tests {
         let (connections, now) = (Connections::new(RULES), Instant::now());
         drop(connections.admit(from(1), now).unwrap());
         assert_eq!(connections.count(), 0);
-        assert!(connections.open().of_source.is_empty());
+        assert!(lock(&connections.open).of_source.is_empty());
     }
 }

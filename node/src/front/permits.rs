@@ -1,12 +1,13 @@
 //! Permits for calls of one kind. Each source can get only part of them, so that no source can take them all.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use telemetry::RejectReason;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use crate::front::source::Source;
+use crate::process::lock;
 
 /// The permits of one kind.
 #[derive(Debug)]
@@ -84,7 +85,7 @@ impl Permits {
     }
 
     fn share(self: &Arc<Self>, source: Source, most: usize) -> Option<Share> {
-        let mut taken = self.taken();
+        let mut taken = lock(&self.taken);
         let count = taken.entry(source).or_default();
         if *count >= most {
             return None;
@@ -95,15 +96,11 @@ impl Permits {
             source,
         })
     }
-
-    fn taken(&self) -> MutexGuard<'_, HashMap<Source, usize>> {
-        self.taken.lock().unwrap_or_else(PoisonError::into_inner)
-    }
 }
 
 impl Drop for Share {
     fn drop(&mut self) {
-        let mut taken = self.permits.taken();
+        let mut taken = lock(&self.permits.taken);
         if let Some(count) = taken.get_mut(&self.source) {
             *count = count.saturating_sub(1);
             if *count == 0 {
@@ -127,7 +124,7 @@ mod tests {
         assert_eq!(permits.take(source(3)).unwrap_err(), RejectReason::InFlight);
         assert_eq!(permits.take_for_node().unwrap_err(), RejectReason::InFlight);
         drop(held);
-        assert!(permits.taken().is_empty());
+        assert!(lock(&permits.taken).is_empty());
         permits.take_for_node().unwrap();
         assert_eq!(
             permits.take_within(source(1), 0).unwrap_err(),

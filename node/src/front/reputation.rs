@@ -2,13 +2,14 @@
 //! lose entries, because the limits for all callers together do not depend on it.
 
 use std::num::NonZeroUsize;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 use lru::LruCache;
 use note::KeyId;
 
 use crate::front::source::Source;
+use crate::process::lock;
 
 /// The number of entries of each kind. Each takes about a hundred bytes.
 const REMEMBERED: NonZeroUsize = NonZeroUsize::MIN.saturating_add(4_095);
@@ -58,7 +59,7 @@ fn within(moment: Option<&Instant>, span: Duration, now: Instant) -> bool {
 impl Reputation {
     /// Whether notes from this source that named this key had invalid signatures lately.
     pub(super) fn is_suspect(&self, source: Source, key: KeyId, now: Instant) -> bool {
-        let memory = self.memory();
+        let memory = lock(&self.0);
         let failures = memory.failures.peek(&(source, key));
         failures.is_some_and(|failures| {
             failures.count >= FAILURES && within(Some(&failures.last), SUSPECT, now)
@@ -67,12 +68,12 @@ impl Reputation {
 
     /// Whether an authentic note came from this source lately.
     pub(super) fn is_proven(&self, source: Source, now: Instant) -> bool {
-        within(self.memory().sources.peek(&source), PROVEN, now)
+        within(lock(&self.0).sources.peek(&source), PROVEN, now)
     }
 
     /// Records that the key that a note named had not signed it.
     pub(super) fn failed(&self, source: Source, key: KeyId, now: Instant) {
-        let mut memory = self.memory();
+        let mut memory = lock(&self.0);
         let before = memory.failures.peek(&(source, key));
         let recent = before.filter(|before| within(Some(&before.last), SUSPECT, now));
         let count = recent.map_or(0, |before| before.count).saturating_add(1);
@@ -83,15 +84,11 @@ impl Reputation {
 
     /// Records an authentic note, with the key that it named, if any.
     pub(super) fn authentic(&self, source: Source, key: Option<KeyId>, now: Instant) {
-        let mut memory = self.memory();
+        let mut memory = lock(&self.0);
         memory.sources.put(source, now);
         if let Some(key) = key {
             memory.keys.put((source, key), now);
         }
-    }
-
-    fn memory(&self) -> MutexGuard<'_, Memory> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

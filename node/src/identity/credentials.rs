@@ -3,7 +3,7 @@
 //! logged once.
 
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use merkle::{Hash, sha256};
@@ -13,10 +13,10 @@ use telemetry::{CertificateUse, Metrics};
 use crate::StartError;
 use crate::config::{Api, Peers};
 use crate::identity::tls::{self, PeerCredentials, PeerName, TlsIdentity};
-use crate::process::blocking;
 use crate::process::clock::Clock;
 use crate::process::secrets::Exposure;
 use crate::process::tasks::every;
+use crate::process::{blocking, lock};
 
 /// The interval between two checks of the files.
 const PERIOD: Duration = Duration::from_secs(3);
@@ -104,7 +104,7 @@ impl Credentials {
     }
 
     fn look(&self, haste: Haste) {
-        let mut seen = self.seen.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut seen = lock(&self.seen);
         let [api, peers] = &mut *seen;
         if api.is_due(of(&api_files(&self.api)), haste) {
             self.said(CertificateUse::Api, self.exchange_api());

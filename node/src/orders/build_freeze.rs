@@ -4,13 +4,14 @@
 //! other nodes at the start, and is not ready until one of them has answered. A node that was ready before it received
 //! the freeze keeps running and logs a warning, because a message from another node must not stop a working node.
 
+use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use note::SignedNote;
 use receipt::BuildFreeze;
 use store::DurableFile;
 
+use crate::process::lock;
 use crate::process::start_error::StartError;
 
 /// The newest freeze, if there is one.
@@ -84,7 +85,7 @@ impl KeptFreeze {
 
     /// Returns an error if this build may not take part.
     pub(crate) fn admits(&self, build: &str) -> Result<(), StartError> {
-        match &*self.newest() {
+        match &*lock(&self.newest) {
             Some(Signed { freeze, .. }) if !freeze.builds.allow(build) => {
                 let names = freeze.builds.names().map(ToOwned::to_owned);
                 Err(StartError::BuildNotAllowed {
@@ -98,21 +99,21 @@ impl KeptFreeze {
 
     /// The newest freeze as it was signed; empty if there never was one.
     pub(crate) fn bytes(&self) -> Vec<u8> {
-        let newest = self.newest();
+        let newest = lock(&self.newest);
         let note = newest.as_ref().map(|kept| kept.note.bytes().to_vec());
         note.unwrap_or_default()
     }
 
     /// The names of the builds that may take part; empty if every build may.
     pub(crate) fn allowed(&self) -> Vec<String> {
-        let newest = self.newest();
+        let newest = lock(&self.newest);
         let builds = newest.iter().flat_map(|kept| kept.freeze.builds.names());
         builds.map(ToOwned::to_owned).collect()
     }
 
     /// Whether this freeze would replace the known one.
     pub(crate) fn is_news(&self, freeze: &BuildFreeze) -> bool {
-        let newest = self.newest();
+        let newest = lock(&self.newest);
         newest
             .as_ref()
             .is_none_or(|kept| freeze.replaces(&kept.freeze))
@@ -120,7 +121,7 @@ impl KeptFreeze {
 
     /// Saves a freeze if it replaces the known one.
     pub(crate) fn keep(&self, signed: Signed) -> Result<(), store::Error> {
-        let mut newest = self.newest();
+        let mut newest = lock(&self.newest);
         if newest
             .as_ref()
             .is_none_or(|kept| signed.freeze.replaces(&kept.freeze))
@@ -130,10 +131,6 @@ impl KeptFreeze {
             *newest = Some(signed);
         }
         Ok(())
-    }
-
-    fn newest(&self) -> MutexGuard<'_, Option<Signed>> {
-        self.newest.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

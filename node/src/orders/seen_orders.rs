@@ -1,9 +1,11 @@
 //! Makes sure that each administrator's order is carried out only once, and only one at a time.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 
 use note::UnixSeconds;
+
+use crate::process::lock;
 
 /// The orders that this process has seen. They are removed when they expire.
 #[derive(Debug, Default)]
@@ -16,7 +18,7 @@ pub(crate) struct SeenOrders {
 impl SeenOrders {
     /// Records an order by the hash of its text. Returns whether it is new.
     pub(crate) fn first_time(&self, text: [u8; 32], until: UnixSeconds, now: UnixSeconds) -> bool {
-        let mut orders = self.orders.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut orders = lock(&self.orders);
         orders.retain(|_, until| *until >= now);
         orders.insert(text, until).is_none()
     }

@@ -1,9 +1,10 @@
 //! The reason to end a running node. Any part can set it, and `main` ends the process with it.
 
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 
 use tokio_util::sync::CancellationToken;
 
+use crate::process::lock;
 use crate::process::start_error::StartError;
 
 /// The first fatal error of the node.
@@ -16,7 +17,7 @@ pub(crate) struct FatalError {
 impl FatalError {
     /// Ends the node with `reason`. Only the first reason is kept.
     pub(crate) fn set(&self, reason: StartError) {
-        let mut known = self.reason.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut known = lock(&self.reason);
         if known.is_none() {
             tracing::error!(error = %reason, "the node must end");
             *known = Some(reason);
@@ -31,9 +32,6 @@ impl FatalError {
 
     /// Takes the reason, if there is one.
     pub(crate) fn take(&self) -> Option<StartError> {
-        self.reason
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .take()
+        lock(&self.reason).take()
     }
 }

@@ -11,3 +11,10 @@ pub(crate) mod start_error;
 pub(crate) mod tasks;
 pub(crate) mod throttle;
 pub(crate) mod trace_file;
+
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+/// Locks a mutex, even if a thread has panicked while it had the lock.
+pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}

@@ -3,7 +3,7 @@
 
 use std::future::Future;
 use std::pin::Pin;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use tokio::task::JoinHandle;
@@ -11,6 +11,7 @@ use tokio::time::{Interval, MissedTickBehavior};
 use tokio_util::sync::CancellationToken;
 
 use crate::process::fatal_error::FatalError;
+use crate::process::lock;
 use crate::process::start_error::StartError;
 
 /// How long a task may take to stop.
@@ -50,17 +51,13 @@ impl Tasks {
             let _alarm = guard;
             stop.run_until_cancelled(work).await;
         });
-        self.running
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .push((name, handle));
+        lock(&self.running).push((name, handle));
     }
 
     /// Stops every task and waits for it. A task that does not stop in time is aborted.
     pub(crate) async fn finish(&self) {
         self.stop.cancel();
-        let running =
-            std::mem::take(&mut *self.running.lock().unwrap_or_else(PoisonError::into_inner));
+        let running = std::mem::take(&mut *lock(&self.running));
         for (task, mut handle) in running {
             if tokio::time::timeout(STOPPING, &mut handle).await.is_err() {
                 tracing::warn!(task, "a task did not stop in time");

@@ -5,13 +5,14 @@
 use std::fs::File;
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use replica::trace::Event;
 use telemetry::Metrics;
 
 use crate::process::clock::Clock;
+use crate::process::lock;
 
 #[derive(Debug)]
 pub(crate) struct TraceFile {
@@ -46,7 +47,7 @@ impl TraceFile {
     /// Opens the file of that name again, because a log rotation has moved the earlier file away.
     pub(crate) fn reopen(&self) {
         match append_to(&self.path) {
-            Ok(new) => *self.file.lock().unwrap_or_else(PoisonError::into_inner) = new,
+            Ok(new) => *lock(&self.file) = new,
             Err(error) => {
                 let file = self.path.display();
                 tracing::error!(%file, %error, "the trace cannot be reopened; the node continues in the previous file");
@@ -55,7 +56,7 @@ impl TraceFile {
     }
 
     fn write(&self, event: &Event) {
-        let mut file = self.file.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut file = lock(&self.file);
         // The time is read under the lock, so that times within the file never decrease.
         let at = self.clock.since_epoch().as_micros();
         let at = u64::try_from(at).unwrap_or(u64::MAX);

@@ -7,12 +7,14 @@
 //! A node stores a challenge only after a key has answered it, so requests for many challenges cannot use up any limit.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 use headquarters::{AddedKey, SecurityKey, Touch};
 use merkle::sha256;
 use note::b64;
+
+use crate::process::lock;
 
 /// How long a person may take to answer with the key.
 const VALID: Duration = Duration::from_mins(3);
@@ -66,7 +68,7 @@ impl Challenges {
         }
         let at = drawn.last_chunk().map_or(0, |at| u64::from_be_bytes(*at));
         let age = self.millis(now).saturating_sub(at);
-        let mut answered = self.answered.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut answered = lock(&self.answered);
         answered.retain(|_, at| now.saturating_duration_since(*at) < VALID);
         u128::from(age) < VALID.as_millis() && answered.insert(challenge.to_vec(), now).is_none()
     }
