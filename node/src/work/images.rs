@@ -9,12 +9,13 @@ use bytes::Bytes;
 use headquarters::{Answer, Command, KnownImage};
 use merkle::Hash;
 use note::b64;
-use store::Arrived;
+use store::{Arrived, HashedFiles};
 use telemetry::ImageRefusal;
 use tokio::task::JoinSet;
 
 use super::{Left, carry, next_look, read};
 use crate::consensus::barrier;
+use crate::process::blocking;
 use crate::process::start_error::in_full;
 use crate::submission::NotRecorded;
 use crate::{Core, ReadError};
@@ -72,14 +73,8 @@ pub(crate) async fn take(
         return Ok(Sent::Stored);
     }
     check_room(core)?;
-    let appending = {
-        let core = Arc::clone(core);
-        crate::process::blocking::run(move || {
-            let images = &core.disk.images;
-            images.append(hash.as_bytes(), known.bytes, at, &part)
-        })
-    };
-    match on_disk(core, appending.await)? {
+    let append = move |images: &HashedFiles| images.append(hash.as_bytes(), known.bytes, at, &part);
+    match on_disk(core, append).await? {
         Arrived::Part(here) => Ok(Sent::Part(here)),
         Arrived::Wrong => Ok(Sent::Wrong),
         Arrived::Whole => {
@@ -89,9 +84,13 @@ pub(crate) async fn take(
     }
 }
 
-/// Handles a disk error with an image. The only effect is that the image is missing.
-fn on_disk<T, C>(core: &Core, done: Result<Result<T, store::Error>, C>) -> Result<T, NotTaken> {
-    match done {
+/// Reads or writes an image on a thread that may block. The only effect of a disk error is that the image is missing.
+async fn on_disk<T: Send + 'static>(
+    core: &Arc<Core>,
+    work: impl FnOnce(&HashedFiles) -> Result<T, store::Error> + Send + 'static,
+) -> Result<T, NotTaken> {
+    let owner = Arc::clone(core);
+    match blocking::run(move || work(&owner.disk.images)).await {
         Ok(Ok(done)) => Ok(done),
         Ok(Err(error)) => {
             core.metrics.images_refused.increment(ImageRefusal::Disk);
@@ -159,11 +158,7 @@ fn unavailable(what: &str) -> NotTaken {
 
 /// The bytes of an image, if this disk has them.
 pub(crate) async fn image(core: &Arc<Core>, hash: Hash) -> Result<Option<Bytes>, NotTaken> {
-    let reading = {
-        let core = Arc::clone(core);
-        crate::process::blocking::run(move || core.disk.images.read(hash.as_bytes()))
-    };
-    let bytes = on_disk(core, reading.await)?;
+    let bytes = on_disk(core, move |images| images.read(hash.as_bytes())).await?;
     Ok(bytes.map(Bytes::from))
 }
 
@@ -185,11 +180,7 @@ pub(crate) async fn keep(core: &Arc<Core>, hash: Hash, bytes: Bytes) -> Result<b
         return Err(NotTaken::OtherSize);
     }
     check_room(core)?;
-    let keeping = {
-        let core = Arc::clone(core);
-        crate::process::blocking::run(move || core.disk.images.put(hash.as_bytes(), &bytes))
-    };
-    on_disk(core, keeping.await)
+    on_disk(core, move |images| images.put(hash.as_bytes(), &bytes)).await
 }
 
 /// The bytes of an image, from this disk or from another node.
