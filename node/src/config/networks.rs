@@ -43,13 +43,8 @@ impl TryFrom<Vec<String>> for Networks {
         if networks.is_empty() {
             return Err("an empty list of networks would exclude everyone".to_owned());
         }
-        let networks = networks.iter().map(|text| {
-            let network = network(text);
-            network.ok_or_else(|| {
-                format!("`{text}` is not a network, such as `10.20.0.0/16` or `2001:db8:7::/48`")
-            })
-        });
-        Ok(Self(networks.collect::<Result<_, _>>()?))
+        let expected = "a network, such as `10.20.0.0/16` or `2001:db8:7::/48`";
+        parse_all(&networks, expected).map(Self)
     }
 }
 
@@ -57,15 +52,15 @@ impl TryFrom<Vec<String>> for Proxies {
     type Error = String;
 
     fn try_from(addresses: Vec<String>) -> Result<Self, Self::Error> {
-        let addresses = addresses.iter().map(|text| {
-            network(text).ok_or_else(|| {
-                format!(
-                    "`{text}` is not the address of a proxy, such as `10.0.0.5` or `10.0.0.0/24`"
-                )
-            })
-        });
-        Ok(Self(addresses.collect::<Result<_, _>>()?))
+        let expected = "the address of a proxy, such as `10.0.0.5` or `10.0.0.0/24`";
+        parse_all(&addresses, expected).map(Self)
     }
+}
+
+/// Reads every text as a network. An error says what was `expected`.
+fn parse_all(texts: &[String], expected: &str) -> Result<Vec<IpNet>, String> {
+    let parse = |text: &String| network(text).ok_or_else(|| format!("`{text}` is not {expected}"));
+    texts.iter().map(parse).collect()
 }
 
 /// Reads a network, or an address as the network of one.

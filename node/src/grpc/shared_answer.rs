@@ -19,14 +19,8 @@ pub(super) struct SharedAnswer {
 }
 
 /// Decodes requests of type `R`, and encodes responses in two parts.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct SharedCodec<R>(PhantomData<R>);
-
-impl<R> Default for SharedCodec<R> {
-    fn default() -> Self {
-        Self(PhantomData)
-    }
-}
 
 impl<R: Message + Default + 'static> Codec for SharedCodec<R> {
     type Encode = SharedAnswer;

@@ -5,7 +5,7 @@
 use axum::extract::{Path, State};
 use axum::http::{Extensions, HeaderMap, StatusCode};
 use axum::response::Response;
-use headquarters::{CallStanding, SentMessage};
+use headquarters::CallStanding;
 use serde::Serialize;
 
 use super::Shared;
@@ -34,16 +34,6 @@ struct MessageToChair {
     enrolment: String,
 }
 
-impl From<&SentMessage> for MessageToChair {
-    fn from(sent: &SentMessage) -> Self {
-        Self {
-            number: sent.number,
-            note: sent.note.clone(),
-            enrolment: sent.enrolment.clone(),
-        }
-    }
-}
-
 /// `GET /v1/units/{unit}/call`. A caller without a signed request, such as a page of an earlier release, gets an empty
 /// status.
 pub(super) async fn call(
@@ -66,13 +56,15 @@ pub(super) async fn call(
     let standings = waiting.calls(&core).await?;
     let standing = standings.get(id.as_str());
     let messages = waiting.messages(&core).await?;
+    let unread = messages.unread_by(id.as_str()).map(|sent| MessageToChair {
+        number: sent.number,
+        note: sent.note.clone(),
+        enrolment: sent.enrolment.clone(),
+    });
     let call = Call {
         waits: standing.is_some(),
         standing: standing.cloned().unwrap_or_default(),
-        messages: messages
-            .unread_by(id.as_str())
-            .map(MessageToChair::from)
-            .collect(),
+        messages: unread.collect(),
     };
     Ok(answer::json(StatusCode::OK, &call))
 }

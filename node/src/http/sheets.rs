@@ -1,10 +1,5 @@
 //! The sheets of all precincts, for people at headquarters.
 
-#![expect(
-    clippy::redundant_closure_for_method_calls,
-    reason = "a closure accepts any lifetime, but the path of a method only one"
-)]
-
 use std::collections::BTreeMap;
 
 use axum::extract::{Path, State};
@@ -13,6 +8,7 @@ use axum::response::Response;
 use caucus::Standing;
 use headquarters::{CommentView, Headquarters, OpenItem, PersonNumber, Refusal};
 use ledger::{Fault, Tables, View};
+use receipt::leaf::Channel;
 use serde::Serialize;
 
 use super::problem::Problem;
@@ -72,9 +68,7 @@ pub(super) async fn list(
             SheetRow {
                 unit: UnitRow::new(&roster, unit, standing),
                 since: sheet.map(|sheet| sheet.since).filter(|since| *since > 0),
-                channel: sheet
-                    .and_then(|sheet| sheet.channel)
-                    .map(|channel| channel.as_str()),
+                channel: sheet.and_then(|sheet| sheet.channel).map(Channel::as_str),
                 people,
                 comments: comments.get(unit.id.as_str()).copied().unwrap_or_default(),
             }

@@ -1,5 +1,6 @@
 //! `GET /v1/timeline`: the course of the night. Each request continues reading the log where the last one ended.
 
+use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -63,28 +64,20 @@ impl Timeline {
             });
             let (next, reached) = reading.await?;
             *read = next;
-            if reached == Reached::Newest {
+            if reached.is_break() {
                 return Ok(read.clone());
             }
         }
     }
 }
 
-/// How far the log was read.
-#[derive(PartialEq, Eq)]
-enum Reached {
-    /// To the newest published checkpoint.
-    Newest,
-    /// Not that far yet.
-    Between,
-}
-
 /// Continues reading from one published checkpoint to the next. The checkpoints show when their leaves were recorded.
+/// It breaks when it has reached the newest checkpoint.
 fn go_on<T: Tables>(
     core: &Core,
     view: &View<'_, T>,
     timeline: &mut timeline::Timeline,
-) -> Result<Reached, Fault> {
+) -> Result<ControlFlow<()>, Fault> {
     let (begun, applied) = (timeline.size().get(), view.tree_size()?);
     while timeline.size().get().saturating_sub(begun) < AT_ONCE {
         let next = LeafIndex::new(timeline.size().get());
@@ -98,11 +91,11 @@ fn go_on<T: Tables>(
             });
         // A checkpoint may arrive from a peer before this node has applied its last leaves.
         let Some(signed) = signed.filter(|signed| signed.checkpoint().size <= applied) else {
-            return Ok(Reached::Newest);
+            return Ok(ControlFlow::Break(()));
         };
         timeline.read(view, signed.checkpoint().size, time_of(&signed))?;
     }
-    Ok(Reached::Between)
+    Ok(ControlFlow::Continue(()))
 }
 
 /// The time at which the nodes cosigned a checkpoint: the upper median of their clocks.

@@ -29,7 +29,8 @@ impl NodeKeys {
             // The passphrase is read only if a key needs it, so that unencrypted keys work without it.
             Some(file) if log_file.is_sealed() || cosigner_file.is_sealed() => {
                 let passphrase = Passphrase::read(file);
-                let passphrase = passphrase.map_err(|error| no_passphrase(file, &error))?;
+                let passphrase = passphrase
+                    .map_err(|error| StartError::credential("passphrase", file, cause(&error)))?;
                 exposure.judge("passphrase", file, passphrase.exposed())?;
                 Some(passphrase)
             }
@@ -80,16 +81,12 @@ fn unopened(file: &Path, error: &keyfile::Error) -> StartError {
               or pass it as the service manager's credential `tally-passphrase`",
         );
     }
-    match std::error::Error::source(error) {
-        Some(cause) => unusable(file, &cause),
-        None => unusable(file, error),
-    }
+    unusable(file, cause(error))
 }
 
-fn no_passphrase(file: &Path, error: &keyfile::Error) -> StartError {
-    let reason =
-        std::error::Error::source(error).map_or_else(|| error.to_string(), ToString::to_string);
-    StartError::credential("passphrase", file, &reason)
+/// The cause of an error, or the error itself if it has none.
+fn cause(error: &keyfile::Error) -> &dyn std::error::Error {
+    std::error::Error::source(error).unwrap_or(error)
 }
 
 fn unusable(file: &Path, reason: &(impl ToString + ?Sized)) -> StartError {

@@ -140,21 +140,15 @@ fn consensus(core: &Core, status: &ReplicaStatus) {
     metrics.raft_has_leader.set(u64::from(core.has_leader()));
     metrics.raft_is_leader.set(u64::from(leads));
     metrics.raft_term.set(status.term);
-    metrics
-        .raft_last_log_index
-        .set(status.last_log.unwrap_or_default());
-    metrics
-        .raft_committed_index
-        .set(status.committed.unwrap_or_default());
-    metrics
-        .raft_applied_index
-        .set(status.applied.unwrap_or_default());
-    metrics
-        .raft_snapshot_index
-        .set(status.snapshot.unwrap_or_default());
-    metrics
-        .raft_purged_index
-        .set(status.purged.unwrap_or_default());
+    for (gauge, index) in [
+        (&metrics.raft_last_log_index, status.last_log),
+        (&metrics.raft_committed_index, status.committed),
+        (&metrics.raft_applied_index, status.applied),
+        (&metrics.raft_snapshot_index, status.snapshot),
+        (&metrics.raft_purged_index, status.purged),
+    ] {
+        gauge.set(index.unwrap_or_default());
+    }
     let ack = status
         .quorum_ack_ms_ago
         .filter(|_| leads)
