@@ -18,6 +18,7 @@ use caucus::{
 use text::words;
 
 use crate::error::{ReleaseError, Wrong};
+use crate::series::paths_in;
 use crate::table::{Row, Table};
 
 /// The count of a night.
@@ -284,13 +285,8 @@ fn group(row: Row<'_>) -> Result<GroupId, ReleaseError> {
 
 /// The CSV files whose names begin with `prefix`, in the order of their days.
 fn files(folder: &Path, prefix: &str) -> Result<Vec<PathBuf>, ReleaseError> {
-    let unreadable = |source| ReleaseError::Unreadable {
-        path: folder.display().to_string(),
-        source,
-    };
     let mut found = BTreeSet::new();
-    for entry in std::fs::read_dir(folder).map_err(unreadable)? {
-        let path = entry.map_err(unreadable)?.path();
+    for path in paths_in(folder)? {
         let name = name_of(&path);
         if name.starts_with(prefix) && path.extension().is_some_and(|ending| ending == "csv") {
             found.insert((day_of(&name), path));

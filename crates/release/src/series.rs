@@ -33,15 +33,6 @@ impl Series {
     /// Reads all numbered snapshots of `<dir>/snapshots`.
     pub fn read(dir: &Path, places: &Places, rules: &Rules) -> Result<Self, ReleaseError> {
         let files = numbered(&dir.join("snapshots"))?;
-        Self::read_files(&files, places, rules)
-    }
-
-    /// Reads these snapshots, in this order.
-    pub fn read_files(
-        files: &[PathBuf],
-        places: &Places,
-        rules: &Rules,
-    ) -> Result<Self, ReleaseError> {
         let read = |file: &PathBuf| Snapshot::read(file, places, rules);
         let snapshots = files.iter().map(read).collect::<Result<Vec<_>, _>>()?;
         Ok(Self::of(snapshots))
@@ -147,28 +138,26 @@ impl Step {
 
 /// The snapshots of a folder in their order: files whose names begin with a digit and end in `.csv`.
 pub fn numbered(folder: &Path) -> Result<Vec<PathBuf>, ReleaseError> {
-    let unreadable = |source| ReleaseError::Unreadable {
-        path: folder.display().to_string(),
-        source,
-    };
-    let mut files: Vec<PathBuf> = Vec::new();
-    for entry in std::fs::read_dir(folder).map_err(unreadable)? {
-        let path = entry.map_err(unreadable)?.path();
-        let digit = |name: &std::ffi::OsStr| {
-            let name = name.to_string_lossy();
-            name.starts_with(|first: char| first.is_ascii_digit())
-        };
-        let csv = path
-            .extension()
-            .is_some_and(|ending| ending.eq_ignore_ascii_case("csv"));
-        if csv && path.file_name().is_some_and(digit) {
-            files.push(path);
-        }
-    }
+    let mut files = paths_in(folder)?;
+    files.retain(|path| {
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        let ending = path.extension().unwrap_or_default();
+        name.starts_with(|first: char| first.is_ascii_digit()) && ending.eq_ignore_ascii_case("csv")
+    });
     files.sort();
     if files.is_empty() {
         let folder = folder.display().to_string();
         return Err(ReleaseError::NoSnapshot { folder });
     }
     Ok(files)
+}
+
+/// Everything in a folder, in any order.
+pub(crate) fn paths_in(folder: &Path) -> Result<Vec<PathBuf>, ReleaseError> {
+    let paths = std::fs::read_dir(folder)
+        .and_then(|entries| entries.map(|entry| Ok(entry?.path())).collect());
+    paths.map_err(|source| ReleaseError::Unreadable {
+        path: folder.display().to_string(),
+        source,
+    })
 }
