@@ -31,12 +31,13 @@ impl<T: Tables> Author<'_, '_, T> {
         let (now, present) = (self.rows.now, self.rows.present()?);
         let separate = self.rows.follows(RuleChange::SeparateEntries)?;
         let settles = self.rows.follows(RuleChange::SettledReadings)?;
+        let may_take_from = |owner| owner == me.number || !present.contains(&owner);
         let fits = |item: &&Item| {
             item.queue() == queue
                 && !item.is_held(&present)
                 && item.not_before <= now
                 && item.is_whole()
-                && !item.is_kept_from(me.number, now, &present)
+                && item.reserved_for(now).is_none_or(may_take_from)
                 && (!item.for_supervisor || me.role == Role::Supervisor)
                 && match item.matter {
                     Matter::Call { .. } if separate => item.suits(me.number, &present),
@@ -107,10 +108,8 @@ impl<T: Tables> Author<'_, '_, T> {
             let matter = Matter::Review { note, images };
             self.rows.new_item(matter, Some(unit))?
         };
-        if let Some(holder) = item.holder.filter(|holder| holder.person != me)
-            && present.contains(&holder.person)
-        {
-            return Err(self.rows.taken(holder.person)?.into());
+        if let Some(other) = item.worker(&present).filter(|worker| *worker != me) {
+            return Err(self.rows.taken(other)?.into());
         }
         if let Matter::Review { images, .. } = &mut item.matter {
             *images = self.rows.evidence_of(&id)?;
@@ -153,9 +152,8 @@ impl<T: Tables> Author<'_, '_, T> {
     /// Takes back an item that the author has put off or handed to a supervisor, unless somebody else works on it now.
     fn take_back(&mut self, mut item: Item) -> Result<Answer, Stop> {
         let me = self.person.number;
-        let present = self.rows.present()?;
-        if let Some(holder) = item.holder.filter(|_| item.is_held(&present)) {
-            return Err(self.rows.taken(holder.person)?.into());
+        if let Some(worker) = item.worker(&self.rows.present()?) {
+            return Err(self.rows.taken(worker)?.into());
         }
         if item.left_by != Some(me) {
             return Err(Refusal::NotYours.into());

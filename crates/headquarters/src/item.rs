@@ -236,13 +236,6 @@ pub struct Holder {
 /// person may be on.
 const KEPT_FOR_MS: u64 = 10 * 60 * 1000;
 
-impl Holder {
-    /// Whether the item is still reserved for this person.
-    const fn is_fresh(&self, now: u64) -> bool {
-        now.saturating_sub(self.since) < KEPT_FOR_MS
-    }
-}
-
 /// The cells of a sheet, as last saved.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Typed {
@@ -365,27 +358,20 @@ impl Item {
         self.holder.is_some_and(|holder| holder.person == person)
     }
 
+    /// The person who works on it, if that person is present.
+    pub(crate) fn worker(&self, present: &BTreeSet<PersonNumber>) -> Option<PersonNumber> {
+        Some(self.holder?.person).filter(|person| present.contains(person))
+    }
+
     /// Whether a person who is present works on it.
     pub(crate) fn is_held(&self, present: &BTreeSet<PersonNumber>) -> bool {
-        self.holder
-            .is_some_and(|holder| present.contains(&holder.person))
+        self.worker(present).is_some()
     }
 
-    /// Whether a supervisor has assigned it to this person, who has not taken it yet.
-    pub(crate) fn is_given_to(&self, person: PersonNumber, now: u64) -> bool {
-        let given = self.given.filter(|given| given.is_fresh(now));
-        given.is_some_and(|given| given.person == person)
-    }
-
-    /// Whether it is reserved for somebody else who is present.
-    pub(crate) fn is_kept_from(
-        &self,
-        person: PersonNumber,
-        now: u64,
-        present: &BTreeSet<PersonNumber>,
-    ) -> bool {
-        let given = self.given.filter(|given| given.is_fresh(now));
-        given.is_some_and(|given| given.person != person && present.contains(&given.person))
+    /// The person for whom it is still reserved, because a supervisor has assigned it.
+    pub(crate) fn reserved_for(&self, now: u64) -> Option<PersonNumber> {
+        let given = self.given?;
+        (now.saturating_sub(given.since) < KEPT_FOR_MS).then_some(given.person)
     }
 
     /// How long the current person has worked on it at `now`, in milliseconds.

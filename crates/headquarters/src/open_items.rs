@@ -77,9 +77,7 @@ impl<T: Tables> Headquarters<'_, T> {
         let items = self.rows.all(OPEN)?.into_iter();
         let items = items.map(|mut item| {
             // The items of people who have left are waiting again.
-            item.holder = item
-                .holder
-                .filter(|holder| present.contains(&holder.person));
+            item.holder = item.holder.filter(|_| item.is_held(&present));
             self.listed(item)
         });
         items.collect()
@@ -111,9 +109,7 @@ impl<T: Tables> Headquarters<'_, T> {
             }
             Matter::Review { .. } => (ItemKind::Review, String::new()),
         };
-        let given = item
-            .given
-            .filter(|given| item.is_given_to(given.person, self.rows.now));
+
         Ok(OpenItem {
             id: item.id,
             queue: item.queue(),
@@ -123,7 +119,7 @@ impl<T: Tables> Headquarters<'_, T> {
             from,
             awaits: self.awaits(&item),
             holder: item.holder.map(|holder| holder.person),
-            given_to: given.map(|given| given.person),
+            given_to: item.reserved_for(self.rows.now),
             read_by: item.readings.iter().map(|reading| reading.by).collect(),
             handed_over: handed_over.map(|remark| self.remark(remark)).transpose()?,
             unit: item.unit,

@@ -34,8 +34,7 @@ impl<T: Tables> Headquarters<'_, T> {
             let county = counties.get(area).copied().unwrap_or(area);
             county.clone_into(&mut view.county);
             if let Some(call) = calls.remove(unit.id.as_str()) {
-                let holder = call.holder.filter(|_| call.is_held(&present));
-                let by = self.rows.name_of(holder.map(|holder| holder.person))?;
+                let by = self.rows.name_of(call.worker(&present))?;
                 view.call = Some(CallOfChair { by });
             }
             views.push(view);

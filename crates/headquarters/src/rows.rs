@@ -198,7 +198,8 @@ impl<'a, T: Tables> Rows<'a, T> {
     /// The item that a supervisor has assigned to this person, if it still waits.
     pub(crate) fn given_to(&self, person: PersonNumber) -> Result<Option<Item>, Fault> {
         let item = self.open_item_named(GIVEN, &person_key(person))?;
-        Ok(item.filter(|item| item.holder.is_none() && item.is_given_to(person, self.now)))
+        let waiting = item.filter(|item| item.holder.is_none());
+        Ok(waiting.filter(|item| item.reserved_for(self.now) == Some(person)))
     }
 
     /// Reserves an item for a person.

@@ -90,12 +90,9 @@ impl<T: Tables> Author<'_, '_, T> {
         self.rows.require(RuleChange::Supervision)?;
         self.acts_as(Role::Supervisor)?;
         let item = self.rows.open_item(id)?.ok_or(Refusal::NoItem)?;
-        if item.is_held(&self.rows.present()?)
-            && let Some(holder) = item.holder
-            && holder.person != self.person.number
-        {
-            return Err(self.rows.taken(holder.person)?.into());
+        match item.worker(&self.rows.present()?) {
+            Some(other) if other != self.person.number => Err(self.rows.taken(other)?.into()),
+            Some(_) | None => Ok(item),
         }
-        Ok(item)
     }
 }
