@@ -26,11 +26,8 @@ const MOST_IMAGES: usize = 16;
 impl<T: Tables> Author<'_, '_, T> {
     /// Adds a call that came by telephone.
     pub(crate) fn put_in(&mut self, call: NewCall) -> Result<Answer, Stop> {
-        let unit = match &call.unit {
-            Some(unit) => Some(self.rows.known_unit(unit)?),
-            None => None,
-        };
-        let mut item = match (unit, &call.voucher) {
+        let unit = call.unit.map(|unit| self.rows.known_unit(&unit));
+        let mut item = match (unit.transpose()?, &call.voucher) {
             (Some(unit), Some(code)) => {
                 let code = VoucherCode::parse(code).map_err(|_| {
                     Refusal::malformed("this is not a code from a sealed card; ask for it again")
@@ -172,9 +169,7 @@ impl<T: Tables> Rows<'_, T> {
                 );
             }
             kept.push(Image {
-                stored: self
-                    .get(IMAGES, &image.hash)?
-                    .is_some_and(|known| known.stored),
+                stored: self.is_stored(&image.hash)?,
                 hash: image.hash,
                 media_type: image.media_type,
                 bytes: image.bytes,

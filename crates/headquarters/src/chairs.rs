@@ -85,7 +85,7 @@ pub(crate) struct Chair {
 }
 
 /// A precinct's chair, as displayed to people at headquarters.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ChairView {
     /// The precinct's id.
     pub unit: String,
@@ -202,16 +202,13 @@ impl<T: Tables> Rows<'_, T> {
         let is_over = |ends: u64| self.now >= ends.saturating_add(LATE_MS);
         Ok(ChairView {
             unit: unit.to_string(),
-            name: String::new(),
-            county_id: String::new(),
-            county: String::new(),
             people: chair.people,
             ends: chair.ends,
             opened: chair.opened,
             practised: chair.practised,
             reported,
             late: !reported && chair.ends.is_some_and(is_over),
-            call: None,
+            ..ChairView::default()
         })
     }
 

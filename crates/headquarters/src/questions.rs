@@ -106,19 +106,14 @@ impl<T: Tables> Rows<'_, T> {
         } else {
             Vec::new()
         };
-        let mut earlier = calls.into_iter().rev().filter_map(|item| {
+        let earlier = calls.into_iter().rev().find_map(|item| {
             let is_hers = item.is_of_chair() && item.unit.as_ref() == Some(&unit);
-            match item.matter {
-                Matter::Call { phone, caller, .. } if is_hers && !phone.is_empty() => {
-                    Some((phone, caller))
-                }
-                Matter::Call { .. }
-                | Matter::Listen { .. }
-                | Matter::Photo { .. }
-                | Matter::Review { .. } => None,
-            }
+            let Matter::Call { phone, caller, .. } = item.matter else {
+                return None;
+            };
+            (is_hers && !phone.is_empty()).then_some((phone, caller))
         });
-        let (phone, caller) = earlier.next().unwrap_or_default();
+        let (phone, caller) = earlier.unwrap_or_default();
         let matter = Matter::call(phone, caller, Caller::Chair);
         let mut call = self.new_item(matter, Some(unit))?;
         call.only_asks = only_asks;

@@ -169,6 +169,11 @@ impl<'a, T: Tables> Rows<'a, T> {
         Ok(())
     }
 
+    /// Whether a majority of the nodes has stored an image.
+    pub(crate) fn is_stored(&self, image: &str) -> Result<bool, Fault> {
+        Ok(self.get(IMAGES, image)?.is_some_and(|known| known.stored))
+    }
+
     pub(crate) fn put_image(&mut self, image: &KnownImage) {
         self.put(IMAGES, &image.hash, image);
     }

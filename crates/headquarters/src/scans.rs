@@ -279,7 +279,7 @@ impl<T: Tables> Headquarters<'_, T> {
         let mut shown = Vec::new();
         for scan in self.rows.under(SCANS, &format!("{unit}/"))? {
             if let Some(released) = &scan.released
-                && self.is_stored(&released.copy.hash)?
+                && self.rows.is_stored(&released.copy.hash)?
             {
                 shown.push(scan);
             }
@@ -290,16 +290,9 @@ impl<T: Tables> Headquarters<'_, T> {
     /// The scan whose released copy has this hash, in base64.
     pub fn scan_of_copy(&self, copy: &str) -> Result<Option<Scan>, Fault> {
         match self.rows.get(SCAN_COPIES, copy)? {
-            Some(key) if self.is_stored(copy)? => self.rows.get(SCANS, &key),
+            Some(key) if self.rows.is_stored(copy)? => self.rows.get(SCANS, &key),
             Some(_) | None => Ok(None),
         }
-    }
-
-    fn is_stored(&self, image: &str) -> Result<bool, Fault> {
-        Ok(self
-            .rows
-            .get(IMAGES, image)?
-            .is_some_and(|known| known.stored))
     }
 
     /// Every photographed sheet whose report is in the log, with the state of its copy.
