@@ -74,13 +74,12 @@ impl SortedKey {
     }
 }
 
-/// Whether applying a report reads rows of this table. The other tables grow with every leaf, or are large and read
-/// once.
+/// Whether applying or cosigning a report reads rows of this table. The other tables grow with every leaf, or are
+/// large and read once.
 const fn is_cached(table: Table) -> bool {
     !matches!(
         table,
         Table::Leaf
-            | Table::Node
             | Table::LeafHash
             | Table::LeafDigest
             | Table::Trail
