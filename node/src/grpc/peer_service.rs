@@ -92,6 +92,9 @@ impl Peer for Service {
         let ForwardRequest { command, authentic } = request.into_inner();
         let command =
             replica::codec::read(command).map_err(|error| status::invalid(&error.to_string()))?;
+        if authentic {
+            submission::examine_ahead(&self.core, &self.clients, &command.command);
+        }
         let recorded = submission::record_forwarded(&self.core, command, authentic);
         let recorded = recorded.instrument(span);
         let result = match recorded.await {

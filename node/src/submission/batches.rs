@@ -69,7 +69,7 @@ pub(super) async fn propose(
 }
 
 /// The entries that are not applied yet, and the leaves that no published checkpoint covers.
-fn without_receipt(core: &Core) -> u64 {
+pub(super) fn without_receipt(core: &Core) -> u64 {
     let applied = *core.replica.applied_watch().borrow();
     let logged = core.replica.last_log_index().unwrap_or_default();
     let unapplied = logged.saturating_sub(applied.log_index.unwrap_or_default());

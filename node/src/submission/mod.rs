@@ -9,7 +9,7 @@
 //! | batch | [`batches`] | lets a busy leader propose many notes together |
 //! | receipt | [`receipt`] | waits for the first published checkpoint that covers the leaf |
 //!
-//! Each step happens once: the leader does not repeat the checks of the first node. `grpc` and `http` define the form
+//! Each step happens once: the leader does not wait for a second check of a forwarded note. `grpc` and `http` define the form
 //! of the response.
 
 mod batches;
@@ -31,7 +31,7 @@ use tracing::{Instrument as _, trace_span};
 
 pub(crate) use self::batches::NextBatch;
 pub(crate) use self::leader::{by_leader, leader_address, unavailable};
-pub(crate) use self::propose::{open_for_notes, record_first, record_forwarded};
+pub(crate) use self::propose::{examine_ahead, open_for_notes, record_first, record_forwarded};
 pub(crate) use self::receipt::{AwaitedReceipts, hand_out};
 use crate::Core;
 use crate::front::Caller;

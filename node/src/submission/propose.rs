@@ -13,6 +13,7 @@ use ledger::{Act, Command, Effect, Outcome, RuleLevel};
 use replica::codec::Logged;
 use telemetry::ForwardResult;
 use telemetry::traces::TARGET;
+use tokio::runtime::Handle;
 use tracing::{Instrument as _, trace_span};
 
 use super::NotRecorded;
@@ -114,6 +115,17 @@ pub(crate) fn record_forwarded(
         }
         batches::propose(core, command, level).await
     })
+}
+
+/// Parses a forwarded note and verifies its signature on `runtime`, while the disks store it. Applying then finds both
+/// remembered. A leader with other work does not do this, because it adds a little processor time.
+pub(crate) fn examine_ahead(core: &Arc<Core>, runtime: &Handle, command: &Command) {
+    if matches!(command.act, Act::Manifest { .. }) || batches::without_receipt(core) > 0 {
+        return;
+    }
+    let (core, command) = (Arc::clone(core), command.clone());
+    // If the state cannot be read, the read itself ends the node.
+    runtime.spawn(async move { core.read_here(|_, tables| ledger::screen(tables, &command)) });
 }
 
 /// The rule level that another node requests. This is only possible while the cluster has no manifest of its own. Later
