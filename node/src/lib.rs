@@ -30,7 +30,7 @@ mod submission;
 mod work;
 
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use futures::future::BoxFuture;
@@ -59,6 +59,7 @@ use crate::operations::observed::Observed;
 use crate::orders::seen_orders::SeenOrders;
 use crate::process::clock::Clock;
 use crate::process::fatal_error::FatalError;
+use crate::process::lock;
 use crate::process::start_error::in_full;
 use crate::process::throttle::Throttle;
 use crate::submission::{AwaitedReceipts, NextBatch};
@@ -398,7 +399,7 @@ impl Core {
 
     /// What the nodes have told each other. Do not keep the lock during slow work.
     pub(crate) fn gossip(&self) -> MutexGuard<'_, Gossip> {
-        self.gossip.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.gossip)
     }
 
     /// Records the highest rule level that a peer knows.
@@ -430,7 +431,7 @@ impl Core {
 
     /// What this node has observed lately. Do not keep the lock during slow work.
     pub(crate) fn observed(&self) -> MutexGuard<'_, Observed> {
-        self.observed.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.observed)
     }
 
     /// Time since the start of the process. Observations use it as their clock.

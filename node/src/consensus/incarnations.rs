@@ -2,17 +2,19 @@
 //! reverted is not used against a node.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use replica::ReplicaStatus;
 use replica::grpc::IncarnationOf;
 use tokio::sync::watch;
 
+use crate::process::lock;
+
 /// Looks up a node's incarnation. A node that has left keeps its incarnation, because ordinals are never used again.
 pub(crate) fn of_members(status: watch::Receiver<ReplicaStatus>) -> IncarnationOf {
     let known = Mutex::new(Known::default());
     Arc::new(move |ordinal| {
-        let mut known = known.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut known = lock(&known);
         known.learn(&status.borrow());
         known.incarnations.get(&ordinal).cloned()
     })

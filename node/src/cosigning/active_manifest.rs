@@ -1,7 +1,7 @@
 //! The active manifest and the policies that follow from it: which nodes cosign, and how many are enough. Each version
 //! is parsed once, not for every call.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use ledger::{Fault, Tables, View};
 use merkle::TreeSize;
@@ -11,6 +11,7 @@ use replica::VerifiedLines;
 use witness::gossip::NodeKeys;
 
 use crate::cosigning::checkpoints::Grade;
+use crate::process::lock;
 
 /// One manifest version, parsed and with its policies.
 #[derive(Debug)]
@@ -51,16 +52,13 @@ impl ActiveManifests {
             return Ok(None);
         };
         let active = Arc::new(ActiveManifest::new(manifest, Arc::clone(&self.verified)));
-        let mut newest = self.newest.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut newest = lock(&self.newest);
         *newest = Some((version, Arc::clone(&active)));
         Ok(Some(active))
     }
 
     fn remembered(&self) -> Option<(u64, Arc<ActiveManifest>)> {
-        self.newest
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .clone()
+        lock(&self.newest).clone()
     }
 }
 

@@ -18,11 +18,13 @@ use std::fs::File;
 use std::io::{self, BufReader, Read, Seek, SeekFrom, Write};
 use std::os::unix::fs::FileExt;
 use std::path::Path;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use merkle::{LeafIndex, TreeSize};
 use note::SignedCheckpoint;
 use tokio::sync::{Notify, watch};
+
+use crate::process::lock;
 
 /// The largest record content: a grade and the largest checkpoint.
 const MAX_RECORD: usize = 1 + note::Limits::CHECKPOINT.bytes;
@@ -156,7 +158,7 @@ impl Checkpoints {
         grade: impl FnOnce(&SignedCheckpoint) -> Grade,
     ) -> Result<Kept, KeepError> {
         let size = signed.checkpoint().size;
-        let mut shelf = self.shelf.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut shelf = lock(&self.shelf);
         let known = shelf.read(size)?;
         let merged = match known {
             None => signed,
@@ -220,34 +222,34 @@ impl Checkpoints {
 
     /// The first published checkpoint whose tree contains this leaf.
     pub(crate) fn covering(&self, leaf: LeafIndex) -> io::Result<Option<SignedCheckpoint>> {
-        let shelf = self.shelf.lock().unwrap_or_else(PoisonError::into_inner);
+        let shelf = lock(&self.shelf);
         let first = shelf.covering(leaf);
         first.map_or(Ok(None), |size| shelf.read(size))
     }
 
     /// The first final checkpoint whose tree contains this leaf.
     pub(crate) fn covering_final(&self, leaf: LeafIndex) -> io::Result<Option<SignedCheckpoint>> {
-        let shelf = self.shelf.lock().unwrap_or_else(PoisonError::into_inner);
+        let shelf = lock(&self.shelf);
         let first = shelf.finals.range(leaf.size_with()..).next();
         first.map_or(Ok(None), |size| shelf.read(*size))
     }
 
     /// The newest final checkpoint.
     pub(crate) fn newest_final(&self) -> io::Result<Option<SignedCheckpoint>> {
-        let shelf = self.shelf.lock().unwrap_or_else(PoisonError::into_inner);
+        let shelf = lock(&self.shelf);
         let newest = shelf.finals.last();
         newest.map_or(Ok(None), |size| shelf.read(*size))
     }
 
     /// The size of the newest final checkpoint; zero before the first.
     pub(crate) fn newest_final_size(&self) -> TreeSize {
-        let shelf = self.shelf.lock().unwrap_or_else(PoisonError::into_inner);
+        let shelf = lock(&self.shelf);
         shelf.finals.last().copied().unwrap_or_default()
     }
 
     /// The newest checkpoint that the strong quorum has cosigned, if it is larger than `size`.
     pub(crate) fn strong_above(&self, size: TreeSize) -> io::Result<Option<SignedCheckpoint>> {
-        let shelf = self.shelf.lock().unwrap_or_else(PoisonError::into_inner);
+        let shelf = lock(&self.shelf);
         if shelf.strong > size {
             shelf.read(shelf.strong)
         } else {
@@ -258,20 +260,20 @@ impl Checkpoints {
     /// The newest checkpoint whose tree has at most `size` leaves. A checkpoint may arrive from a peer before this node
     /// has applied its last leaves.
     pub(crate) fn newest_within(&self, size: TreeSize) -> io::Result<Option<SignedCheckpoint>> {
-        let shelf = self.shelf.lock().unwrap_or_else(PoisonError::into_inner);
+        let shelf = lock(&self.shelf);
         let newest = shelf.newest_within(size);
         newest.map_or(Ok(None), |size| shelf.read(size))
     }
 
     /// The size of that checkpoint; zero if there is none.
     pub(crate) fn newest_size_within(&self, size: TreeSize) -> TreeSize {
-        let shelf = self.shelf.lock().unwrap_or_else(PoisonError::into_inner);
+        let shelf = lock(&self.shelf);
         shelf.newest_within(size).unwrap_or_default()
     }
 
     /// The published checkpoint of exactly this size.
     pub(crate) fn of_size(&self, size: TreeSize) -> io::Result<Option<SignedCheckpoint>> {
-        let shelf = self.shelf.lock().unwrap_or_else(PoisonError::into_inner);
+        let shelf = lock(&self.shelf);
         shelf.read(size)
     }
 }

@@ -4,9 +4,11 @@
 //! checkpoint with its own line ([`gossip::complete`](crate::cosigning::gossip::complete)).
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 
 use merkle::TreeSize;
+
+use crate::process::lock;
 
 /// The leader's record of its requests that contained its own line.
 #[derive(Debug, Default)]
@@ -45,6 +47,6 @@ impl Completions {
     }
 
     fn sizes(&self) -> MutexGuard<'_, Sizes> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 }

@@ -2,7 +2,7 @@
 //! the decision. This module makes the decision durable before the signature exists. It is public for simulations,
 //! which supply their own files.
 
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 use ledger::Fault;
@@ -14,6 +14,7 @@ use witness::LastSigned;
 use witness::gate::{self, Asked, ClockMark, Clocks, Decision, OwnRoots};
 
 use crate::cosigning::stop::CosigningStop;
+use crate::process::lock;
 use crate::process::start_error::StartError;
 
 #[cfg(test)]
@@ -161,7 +162,7 @@ impl<F: Sealed> Cosigner<F> {
         clocks: Clocks,
         signs: impl FnOnce(&Event),
     ) -> Result<Answer, CosignError> {
-        let mut memory = self.memory.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut memory = lock(&self.memory);
         if memory.stopped.is_some() {
             return Ok(Answer::Stopped);
         }
@@ -185,10 +186,7 @@ impl<F: Sealed> Cosigner<F> {
                 if memory.last != Some(state) {
                     let began = Instant::now();
                     memory.state.overwrite_sealed(&state.to_text())?;
-                    *self
-                        .last_flush
-                        .lock()
-                        .unwrap_or_else(PoisonError::into_inner) = began.elapsed();
+                    *lock(&self.last_flush) = began.elapsed();
                     memory.last = Some(state);
                 }
                 // From here on, the disk records the signature. If the process crashes before the signature leaves it,
@@ -208,7 +206,7 @@ impl<F: Sealed> Cosigner<F> {
     /// node. The first reason is kept, unless an order could lift it and cannot lift the new one. Returns whether the
     /// reason is new.
     pub fn stop(&self, stop: CosigningStop) -> Result<bool, store::Error> {
-        let mut memory = self.memory.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut memory = lock(&self.memory);
         let outweighs = |known: &CosigningStop| known.kind.is_lifted() && !stop.kind.is_lifted();
         let is_news = memory.stopped.as_ref().is_none_or(outweighs);
         if is_news {
@@ -221,7 +219,7 @@ impl<F: Sealed> Cosigner<F> {
 
     /// Signs again if it has stopped for exactly this reason. Returns whether it resumed.
     pub fn resume(&self, after: &CosigningStop) -> Result<bool, store::Error> {
-        let mut memory = self.memory.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut memory = lock(&self.memory);
         if memory.stopped.as_ref() != Some(after) {
             return Ok(false);
         }
@@ -233,27 +231,24 @@ impl<F: Sealed> Cosigner<F> {
 
     /// Why this node has stopped cosigning, if it has.
     pub fn stopped(&self) -> Option<CosigningStop> {
-        let memory = self.memory.lock().unwrap_or_else(PoisonError::into_inner);
+        let memory = lock(&self.memory);
         memory.stopped.clone()
     }
 
     /// How long the disk took to store the last signature; zero before the first.
     pub fn last_flush(&self) -> Duration {
-        *self
-            .last_flush
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
+        *lock(&self.last_flush)
     }
 
     /// The size of the tree that was signed last; zero before the first signature.
     pub fn last_size(&self) -> TreeSize {
-        let memory = self.memory.lock().unwrap_or_else(PoisonError::into_inner);
+        let memory = lock(&self.memory);
         memory.last.map_or(TreeSize::ZERO, |last| last.size)
     }
 
     /// The tree head that was signed last, with this node's line. Other nodes compare it with theirs.
     pub fn last_signed(&self) -> Option<(Checkpoint, SignatureLine)> {
-        let mut memory = self.memory.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut memory = lock(&self.memory);
         let last = memory.last?;
         Some((self.checkpoint(&last), self.line(&mut memory, &last)))
     }

@@ -7,9 +7,11 @@
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 
 use telemetry::Counter;
+
+use crate::process::lock;
 
 /// The kind whose `about` has the nodes that signed both sides after the size: `40-n1-n3`.
 const SPLIT_VIEW: &str = "split-view";
@@ -93,7 +95,7 @@ impl Evidence {
     }
 
     fn written(&self) -> MutexGuard<'_, BTreeMap<String, usize>> {
-        self.written.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.written)
     }
 }
 

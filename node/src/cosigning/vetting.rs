@@ -5,12 +5,14 @@
 //! with every table. The root is compared with the newest published checkpoint. The part of the state that has no
 //! leaves is compared with the other nodes' state by `gossip`.
 
-use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::sync::{Arc, Mutex, Weak};
 
 use ledger::View;
 use note::SignedCheckpoint;
 use replica::rocks::RocksState;
 use store::StateDb;
+
+use crate::process::lock;
 
 /// The database that was checked last.
 #[derive(Debug)]
@@ -30,7 +32,7 @@ impl Vetted {
         published: Option<&SignedCheckpoint>,
     ) -> Result<(), String> {
         let current = Arc::downgrade(&state.database());
-        let mut vetted = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut vetted = lock(&self.0);
         if vetted.ptr_eq(&current) {
             return Ok(());
         }

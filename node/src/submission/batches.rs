@@ -4,7 +4,7 @@
 //! have no receipt yet, new ones wait for those receipts and are then proposed together. The
 //! batches grow with the load. A leader that is not busy proposes each report at once.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use futures::future::join_all;
@@ -13,6 +13,7 @@ use tokio::sync::oneshot;
 use tokio::time::timeout;
 
 use crate::Core;
+use crate::process::lock;
 
 /// A leader is busy from this many entries without a receipt.
 const BUSY: u64 = 8;
@@ -34,7 +35,7 @@ struct Proposal {
 
 impl NextBatch {
     fn proposals(&self) -> MutexGuard<'_, Vec<Proposal>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 }
 

@@ -2,7 +2,7 @@
 //! built in one read of the state.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -13,6 +13,7 @@ use tokio::sync::{Notify, oneshot};
 use tokio::time::timeout;
 
 use crate::cosigning::receipts::{ReceiptLookup, make};
+use crate::process::lock;
 use crate::{Core, ReadError};
 
 /// Up to this many receipts are built on the current thread.
@@ -42,7 +43,7 @@ impl AwaitedReceipts {
     }
 
     fn waiting(&self) -> MutexGuard<'_, Waiting> {
-        self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.waiting)
     }
 
     /// Returns when a caller was added, because its leaf may already be covered.
