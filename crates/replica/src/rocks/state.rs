@@ -4,6 +4,7 @@
 //! row with the last applied position. It is written in the same batch as the rows that it
 //! describes.
 
+use std::cell::OnceCell;
 use std::fs::{self, File};
 use std::io::{self, Read as _, Seek as _, SeekFrom, Write as _};
 use std::path::{Path, PathBuf};
@@ -118,8 +119,10 @@ impl RocksState {
         // Read before the snapshot is taken: the snapshot includes these commits, and may include
         // more.
         let commits = self.cache.written();
-        let database = self.store.current();
-        let (pending, snapshot) = self.unwritten.beside(|| database.snapshot());
+        // The database is chosen at the same moment, so that it is the one that these commits belong to.
+        let database = OnceCell::new();
+        let snapshot = || database.get_or_init(|| self.store.current()).snapshot();
+        let (pending, snapshot) = self.unwritten.beside(snapshot);
         let frozen = FrozenTables {
             state: self,
             stored: Stored(snapshot),
