@@ -246,8 +246,8 @@ impl LogDb {
         self.shared.submit(Operation::SaveMeta { key, value, done });
     }
 
-    /// Writes a small value that a crash may lose, such as the committed index. It is written with
-    /// the next operation, or when the log is closed.
+    /// Writes a small value that a crash may lose, such as the committed index. It is written
+    /// within milliseconds, and goes to disk with the next operation that needs an fsync.
     pub fn note_meta(&self, key: &'static str, value: Bytes) {
         self.shared.submit(Operation::NoteMeta { key, value });
     }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::ops::Range;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 
@@ -22,6 +22,9 @@ const QUEUE_BYTES: usize = 32 << 20;
 const GROUP_BYTES: usize = 4 << 20;
 /// What an operation costs in addition to its payload, so that empty operations are limited too.
 const OPERATION_BYTES: usize = 64;
+/// For this long after a write, a note waits for the next operation. A note follows every append, so it would otherwise
+/// double the writes of a busy log.
+const NOTE_DELAY: Duration = Duration::from_millis(10);
 
 /// One operation for the writer.
 pub(super) enum Operation {
@@ -116,6 +119,8 @@ struct State {
     /// The caller's values as accepted.
     metas: BTreeMap<String, Bytes>,
     phase: Phase,
+    /// Whether the writer wakes by itself within [`NOTE_DELAY`].
+    delays_notes: bool,
 }
 
 enum Phase {
@@ -150,6 +155,7 @@ impl Shared {
                 tail,
                 metas,
                 phase: Phase::Open,
+                delays_notes: false,
             }),
             work: Condvar::new(),
             room: Condvar::new(),
@@ -167,15 +173,14 @@ impl Shared {
         }
         match state.accept(&operation) {
             Ok(removed) => {
-                // A note waits for the next write. It follows every append, so it would double the writer's wake-ups.
-                let is_urgent = !matches!(operation, Operation::NoteMeta { .. });
+                let waits = state.delays_notes && matches!(operation, Operation::NoteMeta { .. });
                 state.queued_bytes = state.queued_bytes.saturating_add(operation.bytes());
                 state.queue.push_back(Accepted { operation, removed });
                 // Lowered under the lock. Otherwise the writer could raise it in between.
                 self.flushed_end
                     .store(state.tail.flushed_end(), Ordering::Release);
                 drop(state);
-                if is_urgent {
+                if !waits {
                     self.work.notify_one();
                 }
             }
@@ -189,6 +194,12 @@ impl Shared {
     /// Waits for work, and returns the oldest operations: as many as one fsync should cover.
     pub(super) fn next(&self, until: Option<Instant>) -> Next {
         let mut state = self.lock();
+        if state.queue.is_empty() && matches!(state.phase, Phase::Open) {
+            state.delays_notes = true;
+            let waited = self.work.wait_timeout(state, NOTE_DELAY);
+            state = waited.unwrap_or_else(PoisonError::into_inner).0;
+            state.delays_notes = false;
+        }
         loop {
             if !state.queue.is_empty() {
                 let group = state.take_group();
