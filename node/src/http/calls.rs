@@ -11,7 +11,7 @@ use serde::Serialize;
 use super::Shared;
 use super::answer;
 use super::problem::Problem;
-use super::units;
+use super::receipts::unit_id;
 use crate::front::Caller;
 use crate::front::claim::question;
 use crate::work;
@@ -42,7 +42,7 @@ pub(super) async fn call(
     headers: HeaderMap,
     Path(unit): Path<String>,
 ) -> Result<Response, Problem> {
-    let id = units::parse_id(&unit)?;
+    let id = unit_id(&unit)?;
     let Some(question) = question(&headers) else {
         return Ok(answer::json(StatusCode::OK, &Call::default()));
     };

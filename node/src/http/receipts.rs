@@ -7,6 +7,7 @@ use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::Response;
 use bytes::Bytes;
+use caucus::UnitId;
 use ledger::{Head, LeafRef};
 use merkle::{Hash, LeafHash};
 use proto::json::ReceiptJson;
@@ -16,7 +17,6 @@ use serde::Serialize;
 
 use super::answer::{self, Form};
 use super::problem::Problem;
-use super::units;
 use crate::cosigning::checkpoints::Grade;
 use crate::cosigning::receipts::{self, ReceiptLookup};
 use crate::figures::trace;
@@ -177,7 +177,7 @@ pub(super) async fn head(
     State(core): State<Arc<Core>>,
     Path(unit): Path<String>,
 ) -> Result<Response, Problem> {
-    let id = units::parse_id(&unit)?;
+    let id = unit_id(&unit)?;
     let reading = core.read_as(ReadFor::Chair, move |_, view| view.unit(&id));
     let recorded = reading.await?;
     let current = recorded.and_then(|recorded| Some((recorded.head?, recorded)));
@@ -192,6 +192,11 @@ pub(super) async fn head(
         head: head.into(),
     };
     Ok(answer::json(StatusCode::OK, &report))
+}
+
+/// Reads the id of a unit from a path.
+pub(super) fn unit_id(unit: &str) -> Result<UnitId, Problem> {
+    UnitId::parse(unit).map_err(|_| Problem::bad(format!("`{unit}` cannot be the id of a unit")))
 }
 
 #[cfg(test)]

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use axum::extract::{Path, Query, State};
 use axum::http::StatusCode;
 use axum::response::Response;
-use caucus::{Kind, Roster, Standing, Unit, UnitId};
+use caucus::{Kind, Roster, Standing, Unit};
 use note::b64;
 use proto::convert::answer::read_head;
 use proto::v1::{UnitResult, UnitTrace};
@@ -14,7 +14,7 @@ use serde::Serialize;
 
 use super::answer;
 use super::problem::Problem;
-use super::receipts::HeadJson;
+use super::receipts::{HeadJson, unit_id};
 use super::scans::{self, ReleasedScan};
 use super::unit_search::UnitSearch;
 use crate::figures::trace;
@@ -109,7 +109,7 @@ pub(super) async fn unit(
     State(core): State<Arc<Core>>,
     Path(unit): Path<String>,
 ) -> Result<Response, Problem> {
-    let id = parse_id(&unit)?;
+    let id = unit_id(&unit)?;
     let traced = trace::read(&core, id.clone()).await?;
     let mut trace = traced.ok_or_else(|| unknown(&unit))?;
     let head = trace
@@ -160,7 +160,7 @@ pub(super) async fn sheet(
     State(core): State<Arc<Core>>,
     Path(unit): Path<String>,
 ) -> Result<Response, Problem> {
-    let id = parse_id(&unit)?;
+    let id = unit_id(&unit)?;
     let made = core.read_as(ReadFor::Chair, move |core, view| {
         let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
             return Ok(None);
@@ -216,10 +216,6 @@ pub(super) async fn card(
         name: key.name.to_string(),
     };
     Ok(answer::json(StatusCode::OK, &owner))
-}
-
-pub(super) fn parse_id(unit: &str) -> Result<UnitId, Problem> {
-    UnitId::parse(unit).map_err(|_| Problem::bad(format!("`{unit}` cannot be the id of a unit")))
 }
 
 fn unknown(unit: &str) -> Problem {
