@@ -1,3 +1,5 @@
+//! Readers, images and the next start see commits that were not written at once.
+
 use std::ops::ControlFlow;
 
 use bytes::Bytes;
