@@ -17,8 +17,8 @@ const MOST_WRONG_PINS: u8 = 5;
 
 impl<T: Tables> Author<'_, '_, T> {
     /// Ends a session, and puts the author's item back. For the mailbox's program, this ends all its sessions,
-    /// including those of earlier runs that were killed. An abandoned session would otherwise count as a mailbox that
-    /// nobody reads.
+    /// including those of earlier runs that were killed. An abandoned session would otherwise make the mailbox look
+    /// unattended.
     pub(crate) fn sign_out(&mut self, session: &SecretHash) -> Result<Answer, Stop> {
         self.rows.let_go(self.person.number)?;
         match self.person.role {

@@ -1,8 +1,8 @@
 //! A busy leader proposes reports in batches.
 //!
 //! Writing the log, applying and cosigning cost almost as much for one report as for several. So while many reports
-//! have no receipt yet, new ones wait for those receipts and are then proposed together. The
-//! batches grow with the load. A leader that is not busy proposes each report at once.
+//! have no receipt yet, new ones wait for those receipts and are then proposed together. The batches grow with the
+//! load. A leader that is not busy proposes each report at once.
 
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;

@@ -9,8 +9,8 @@
 //! | batch | [`batches`] | lets a busy leader propose many notes together |
 //! | receipt | [`receipt`] | waits for the first published checkpoint that covers the leaf |
 //!
-//! Each step happens once: the leader does not wait for a second check of a forwarded note. `grpc` and `http` define the form
-//! of the response.
+//! The leader proposes a forwarded note without waiting for a second check. `grpc` and `http` define the form of the
+//! response.
 
 mod batches;
 mod leader;
