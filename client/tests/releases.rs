@@ -11,15 +11,9 @@ use std::process::Command;
 use serde_json::{Value, json};
 use testkit::shared_data;
 
-/// The folder with the releases. `None`, with a message, if it is not available.
-fn folder() -> Option<PathBuf> {
-    match shared_data("iowa2020") {
-        Ok(folder) => Some(folder),
-        Err(absent) => {
-            absent.skip();
-            None
-        }
-    }
+/// The folder with the releases.
+fn folder() -> PathBuf {
+    shared_data("iowa2020").unwrap()
 }
 
 /// Runs a command that must succeed. Returns its line of JSON.
@@ -37,8 +31,9 @@ fn tally(arguments: &[&str], path: &Path) -> Value {
 }
 
 #[test]
+#[ignore = "needs the shared data"]
 fn the_last_release_is_audited_to_the_published_counts() {
-    let Some(folder) = folder() else { return };
+    let folder = folder();
     let release = folder.join("snapshots/06_2020-02-08_100pct.csv");
     let said = tally(&["audit", "--release"], &release);
     for (code, units) in [
@@ -84,8 +79,9 @@ fn the_last_release_is_audited_to_the_published_counts() {
 }
 
 #[test]
+#[ignore = "needs the shared data"]
 fn the_first_release_is_audited_with_what_it_shows() {
-    let Some(folder) = folder() else { return };
+    let folder = folder();
     let release = folder.join("snapshots/01_2020-02-05_071pct.csv");
     let said = tally(&["audit", "--release"], &release);
     assert_eq!(
@@ -107,8 +103,9 @@ fn the_first_release_is_audited_with_what_it_shows() {
 
 /// Replays six releases in memory. Each must equal the published one, and the generated one must equal its leaves.
 #[test]
+#[ignore = "needs the shared data"]
 fn a_replay_in_memory_equals_every_release_and_its_own_leaves() {
-    let Some(folder) = folder() else { return };
+    let folder = folder();
     let said = tally(&["import", "--offline"], &folder);
     let releases = said["releases"].as_array().unwrap();
     let added: Vec<u64> = releases

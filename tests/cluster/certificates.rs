@@ -97,14 +97,11 @@ async fn a_new_api_certificate_is_shown_and_a_broken_one_is_not() {
 /// The nodes move to certificates of a new authority in the steps that an operator would use: first
 /// all nodes trust both authorities, then each uses its new certificate, then the old authority is
 /// removed. A restart at the end forces new connections that use only the new certificates. A
-/// certificate of another node is rejected. The test waits for four checks of the files, so it runs
-/// only with `TALLY_NIGHTLY`.
+/// certificate of another node is rejected. The test waits for four checks of the files, which takes
+/// 40 seconds.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "runs with ./ops/test --nightly"]
 async fn the_nodes_change_over_to_a_new_authority_without_a_restart() {
-    if figures::times(0, 1) == 0 {
-        println!("runs with TALLY_NIGHTLY");
-        return;
-    }
     let mut stage = Stage::open(4).await.unwrap();
     let election = stage.cluster.made.plan.election.clone();
     let old = std::fs::read_to_string(stage.cluster.folder(1).unwrap().join("ca.crt")).unwrap();

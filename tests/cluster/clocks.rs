@@ -16,19 +16,15 @@ const GOES_ON: usize = 20;
 /// After this time without receipts, the cluster counts as failed.
 const NEVER: Duration = Duration::from_secs(20);
 
-/// The `LD_PRELOAD` setting for faketime's library. `None`, with a message, if it is not installed; in CI that is a
-/// failure. The `faketime` program is not used, because it stays the parent of its command: killing it would leave the
-/// node running.
-pub(super) fn faketime() -> Option<String> {
+/// The `LD_PRELOAD` setting for faketime's library. The `faketime` program is not used, because it stays the parent of
+/// its command: killing it would leave the node running.
+pub(super) fn faketime() -> String {
     let folders = std::fs::read_dir("/usr/lib").unwrap();
     let libraries =
         folders.map(|folder| folder.unwrap().path().join("faketime/libfaketimeMT.so.1"));
     let found = libraries.into_iter().find(|library| library.is_file());
-    if found.is_none() {
-        assert!(std::env::var_os("CI").is_none(), "this test needs faketime");
-        println!("skipped: this test needs faketime (ops/dev/install.sh test installs it)");
-    }
-    found.map(|library| format!("LD_PRELOAD={}", library.display()))
+    let library = found.expect("faketime is missing: run ops/dev/install.sh test");
+    format!("LD_PRELOAD={}", library.display())
 }
 
 /// Runs three nodes under load, one of them with another clock. No report may be lost.
@@ -65,7 +61,7 @@ async fn a_node_in_another_time(
 }
 
 async fn clock_of_day(scenario: &'static str, shift: &str) {
-    let Some(library) = faketime() else { return };
+    let library = faketime();
     let shift = format!("FAKETIME={shift}");
     // Only the time of day is shifted. Timers are unchanged.
     let words = ["env", &library, &shift, "FAKETIME_DONT_FAKE_MONOTONIC=1"];
@@ -83,19 +79,22 @@ async fn clock_of_day(scenario: &'static str, shift: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs the tools that ./ops/test installs"]
 async fn an_hour_ahead_costs_nothing_but_its_own_cosignatures() {
     clock_of_day("clock_hour_ahead", "+1h").await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs the tools that ./ops/test installs"]
 async fn an_hour_behind_costs_nothing() {
     clock_of_day("clock_hour_behind", "-1h").await;
 }
 
 /// A clock that runs 5 % fast or slow, including its timers, does not affect elections and confirmed reads.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs the tools that ./ops/test installs"]
 async fn timers_that_drift_change_no_leader() {
-    let Some(library) = faketime() else { return };
+    let library = faketime();
     let rates = [
         ("timers_fast", "FAKETIME=+0 x1.05"),
         ("timers_slow", "FAKETIME=+0 x0.95"),

@@ -20,7 +20,7 @@ use tests::audit::{Log, verify_receipts};
 use tests::cluster::Cluster;
 use tests::figures::Figures;
 use tests::stage::Stage;
-use tests::volume::{self, Volume};
+use tests::volume::Volume;
 
 use super::membership::controls;
 
@@ -188,12 +188,7 @@ struct Own {
 }
 
 impl Own {
-    /// `None`, with a message, if this machine cannot create such a file system.
-    async fn set_up(units: u64) -> Option<Own> {
-        if let Some(what) = volume::lacking() {
-            println!("skipped: this test needs {what}");
-            return None;
-        }
+    async fn set_up(units: u64) -> Own {
         let stage = Stage::prepare(units, 3).unwrap();
         let data = stage.cluster.folder(1).unwrap().join("data");
         let volume = Volume::open(&stage.folder().join("disk"), &data, 192).unwrap();
@@ -203,7 +198,7 @@ impl Own {
             own.stage.cluster.start_node(ordinal).unwrap();
         }
         own.stage.cluster.initialize().await.unwrap();
-        Some(own)
+        own
     }
 
     fn start(&self) {
@@ -225,11 +220,10 @@ impl Own {
 /// When the free space on a node's disk falls below the floor, the node accepts no reports. When the disk is full, the
 /// node exits. With free space again, it catches up.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs root and a loop device"]
 async fn a_node_without_room_ends_and_the_others_go_on() {
     const UNITS: usize = 60;
-    let Some(own) = Own::set_up(64).await else {
-        return;
-    };
+    let own = Own::set_up(64).await;
     let stage = &own.stage;
     stage.report(0).await.unwrap();
 
@@ -276,10 +270,9 @@ async fn a_node_without_room_ends_and_the_others_go_on() {
 
 /// The leader accepts notes for the whole cluster, so a leader without free space transfers its leadership.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs root and a loop device"]
 async fn a_leader_without_room_hands_over() {
-    let Some(own) = Own::set_up(24).await else {
-        return;
-    };
+    let own = Own::set_up(24).await;
     let stage = &own.stage;
     let cluster = &stage.cluster;
     let controls = controls(stage, &cluster.connections, 0);
@@ -311,10 +304,9 @@ async fn a_leader_without_room_hands_over() {
 /// The kernel reports an error on a node's file system and makes it read-only. After a repair it has everything that
 /// the node acknowledged.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs root and a loop device"]
 async fn a_node_whose_file_system_turns_read_only_ends_and_the_others_go_on() {
-    let Some(own) = Own::set_up(24).await else {
-        return;
-    };
+    let own = Own::set_up(24).await;
     let stage = &own.stage;
     for n in 0..3 {
         stage.report(n).await.unwrap();

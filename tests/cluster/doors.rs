@@ -40,6 +40,7 @@ pub(crate) async fn get(address: SocketAddr, path: &str) -> anyhow::Result<(u16,
 
 /// The operations port reports a live and ready node, and promtool accepts its metrics.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs the tools that ./ops/test installs"]
 async fn operations_see_the_truth() {
     let stage = Stage::open(6).await.unwrap();
     for n in 0..3 {
@@ -75,7 +76,7 @@ async fn operations_see_the_truth() {
     }
 }
 
-/// Checks the metrics with promtool, if it is installed. In CI it must be.
+/// Checks the metrics with promtool.
 fn lint(metrics: &str) {
     let path = std::env::temp_dir().join(format!("tally-metrics-{}", std::process::id()));
     std::fs::write(&path, metrics).unwrap();
@@ -85,18 +86,9 @@ fn lint(metrics: &str) {
         .stdin(file)
         .output();
     std::fs::remove_file(&path).unwrap();
-    match checked {
-        Ok(output) => {
-            let said = String::from_utf8_lossy(&output.stderr).into_owned();
-            assert!(output.status.success() && said.is_empty(), "{said}");
-        }
-        Err(error) if std::env::var_os("CI").is_none() => {
-            eprintln!(
-                "skipped: promtool cannot be run ({error}); ops/dev/install.sh test installs it"
-            );
-        }
-        Err(error) => panic!("promtool cannot be run: {error}"),
-    }
+    let output = checked.expect("promtool is missing: run ops/dev/install.sh test");
+    let said = String::from_utf8_lossy(&output.stderr).into_owned();
+    assert!(output.status.success() && said.is_empty(), "{said}");
 }
 
 /// The peer port refuses callers without a node's certificate, and callers with the certificate of a node of another

@@ -102,8 +102,9 @@ async fn without_a_majority_no_leader_is_named() {
 
 /// The clock of one node is an hour ahead, and the node does not cosign; then an hour behind. Both are reported.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs the tools that ./ops/test installs"]
 async fn a_wrong_clock_is_named() {
-    let Some(library) = faketime() else { return };
+    let library = faketime();
     for (shift, side, line) in [
         ("+1h", "ahead of", "[-]cosigning failed: "),
         ("-1h", "behind", "[+]cosigning ok"),

@@ -8,8 +8,8 @@ use anyhow::{Context, ensure};
 use client::clock::Clock;
 use tests::figures::{self, Figures};
 use tests::load::{Load, Tally, Times};
+use tests::net::Network;
 use tests::net::link::Link;
-use tests::net::{self, Network};
 use tests::stage::Stage;
 
 use super::doors::get;
@@ -27,17 +27,12 @@ struct Lab {
 }
 
 impl Lab {
-    /// `None`, with a message, if this machine cannot simulate a network.
-    async fn open(nodes: u64) -> Option<Self> {
-        if let Some(what) = net::lacking() {
-            println!("skipped: this test needs {what}");
-            return None;
-        }
+    async fn open(nodes: u64) -> Self {
         let network = Arc::new(Network::open(nodes, 2020).unwrap());
         let stage = Stage::open_in(Arc::clone(&network), 16, nodes)
             .await
             .unwrap();
-        Some(Self { stage, network })
+        Self { stage, network }
     }
 
     /// Runs `work` while chairs report, then removes all network faults and checks that no report is lost.
@@ -86,10 +81,9 @@ impl Lab {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs root and network namespaces"]
 async fn an_isolated_leader_is_replaced_and_confirms_nothing() {
-    let Some(lab) = Lab::open(3).await else {
-        return;
-    };
+    let lab = Lab::open(3).await;
     let gaps = lab
         .under_load(async |tally| {
             let mut gaps = Times::default();
@@ -117,10 +111,9 @@ async fn an_isolated_leader_is_replaced_and_confirms_nothing() {
 /// An isolated follower that reconnects first asks for votes without raising the term, so it does not disturb the
 /// leader.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs root and network namespaces"]
 async fn a_follower_isolated_and_healed_changes_no_leader() {
-    let Some(lab) = Lab::open(3).await else {
-        return;
-    };
+    let lab = Lab::open(3).await;
     let gaps = lab
         .under_load(async |tally| {
             let before = lab.leadership().await?;
@@ -151,10 +144,9 @@ async fn a_follower_isolated_and_healed_changes_no_leader() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs root and network namespaces"]
 async fn a_link_that_is_dead_one_way_stops_nobody() {
-    let Some(lab) = Lab::open(3).await else {
-        return;
-    };
+    let lab = Lab::open(3).await;
     let gaps = lab
         .under_load(async |tally| {
             let mut gaps = Times::default();
@@ -178,10 +170,9 @@ async fn a_link_that_is_dead_one_way_stops_nobody() {
 /// Without a majority nothing is acknowledged, the nodes report that they are alive and not ready, and results have
 /// their age. When the links are restored, reporting resumes without intervention.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs root and network namespaces"]
 async fn without_a_quorum_nothing_is_acknowledged_and_healing_is_enough() {
-    let Some(lab) = Lab::open(3).await else {
-        return;
-    };
+    let lab = Lab::open(3).await;
     let recovered = lab
         .under_load(async |tally| {
             lab.between_all(Link::CUT);
@@ -213,10 +204,9 @@ async fn without_a_quorum_nothing_is_acknowledged_and_healing_is_enough() {
 
 /// Two pairs of nodes cannot reach each other, but both reach the fifth node. The cluster keeps working.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs root and network namespaces"]
 async fn five_nodes_joined_by_one_stay_a_cluster() {
-    let Some(lab) = Lab::open(5).await else {
-        return;
-    };
+    let lab = Lab::open(5).await;
     let gaps = lab
         .under_load(async |tally| {
             let mut gaps = Times::default();
@@ -250,10 +240,9 @@ async fn five_nodes_joined_by_one_stay_a_cluster() {
 
 /// Nodes are cut off one by one, and reconnected in another order.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs root and network namespaces"]
 async fn nodes_that_drop_out_in_turn_and_come_back_in_another_lose_nothing() {
-    let Some(lab) = Lab::open(3).await else {
-        return;
-    };
+    let lab = Lab::open(3).await;
     lab.under_load(async |tally| {
         for round in 0..figures::times(3, 30) {
             let mut nodes = lab.stage.cluster.ordinals();
@@ -279,10 +268,9 @@ async fn nodes_that_drop_out_in_turn_and_come_back_in_another_lose_nothing() {
 
 /// The links of the leader fail and recover repeatedly. Reporting continues in most of the time.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs root and network namespaces"]
 async fn links_that_come_and_go_do_not_stop_reporting() {
-    let Some(lab) = Lab::open(3).await else {
-        return;
-    };
+    let lab = Lab::open(3).await;
     let (changes, receipts) = lab
         .under_load(async |tally| {
             let (leader, before) = lab.leadership().await?;
@@ -312,10 +300,9 @@ async fn links_that_come_and_go_do_not_stop_reporting() {
 
 /// A delay of ten milliseconds on every packet causes no change of leader.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs root and network namespaces"]
 async fn slow_links_change_no_leader() {
-    let Some(lab) = Lab::open(3).await else {
-        return;
-    };
+    let lab = Lab::open(3).await;
     let gap = lab
         .under_load(async |tally| {
             let before = lab.leadership().await?;
@@ -336,10 +323,9 @@ async fn slow_links_change_no_leader() {
 
 /// Lost, reordered and duplicated packets cost only time.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs root and network namespaces"]
 async fn lossy_links_lose_no_report() {
-    let Some(lab) = Lab::open(3).await else {
-        return;
-    };
+    let lab = Lab::open(3).await;
     let gaps = lab
         .under_load(async |tally| {
             let mut gaps = Times::default();

@@ -25,6 +25,7 @@ use tests::stage::Stage;
 /// every receipt with the policy of its version, and refuse every changed receipt. One program reads the whole log of
 /// each running node, including the new one, and refuses it if any file is changed.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs Python 3.12"]
 async fn programs_of_other_authors_accept_our_receipts_and_nothing_else() {
     let stage = Stage::open(8).await.unwrap();
     let mut receipts = Vec::new();

@@ -95,9 +95,9 @@ fn values() -> usize {
 }
 
 #[test]
-#[ignore = "it boots four machines: ./ops/test --only ops"]
+#[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
 fn bare_machines_become_a_cluster_that_outlives_its_disks() {
-    let Some(host) = Host::open() else { return };
+    let host = Host::open();
     let desk = host.boot("desk");
     let package = package::package();
     let name = package.file_name().unwrap().to_str().unwrap();

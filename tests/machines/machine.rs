@@ -25,16 +25,8 @@ pub(crate) struct Host {
 }
 
 impl Host {
-    /// Prepares the network. `None`, with a message, if this computer cannot run machines.
-    pub(crate) fn open() -> Option<Self> {
-        if let Some(lacking) = lacking() {
-            assert!(
-                std::env::var_os("CI").is_none(),
-                "this test needs {lacking}"
-            );
-            println!("skipped: this test needs {lacking}");
-            return None;
-        }
+    /// Prepares the network.
+    pub(crate) fn open() -> Self {
         let made = Command::new(crate::root().join("ops/dev/machine.sh"))
             .stderr(Stdio::inherit())
             .output()
@@ -63,7 +55,7 @@ impl Host {
             .process_group(0)
             .spawn()
             .unwrap();
-        Some(Self { process, folder })
+        Self { process, folder }
     }
 
     /// Boots a machine, `n1` to `n4` or `desk`, from the bare root file system. A machine whose power was cut keeps its
@@ -93,23 +85,6 @@ impl Drop for Host {
     fn drop(&mut self) {
         drop(self.process.stdin.take());
         self.process.wait().unwrap();
-    }
-}
-
-/// What this computer lacks to run machines, or `None`.
-fn lacking() -> Option<&'static str> {
-    let has = |program: &str, word: &str| {
-        let run = Command::new(program).arg(word).output();
-        run.is_ok_and(|output| output.status.success())
-    };
-    if !cfg!(target_os = "linux") || !rustix::process::geteuid().is_root() {
-        Some("Linux and root, to boot machines")
-    } else if !has("systemd-nspawn", "--version") {
-        Some("systemd-nspawn: run ops/dev/install.sh test")
-    } else if !has("mmdebstrap", "--version") {
-        Some("mmdebstrap: run ops/dev/install.sh test")
-    } else {
-        None
     }
 }
 

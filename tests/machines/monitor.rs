@@ -62,9 +62,9 @@ fn prints(machine: &Machine, script: &str, text: &str) -> bool {
 }
 
 #[test]
-#[ignore = "it boots two machines: ./ops/test --only ops"]
+#[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
 fn debian_watches_nodes_and_passes_callers_on_with_the_shipped_files() {
-    let Some(host) = Host::open() else { return };
+    let host = Host::open();
     let node = host.boot("n1");
     package::install(&node);
     node.run(SET_UP);

@@ -34,9 +34,10 @@ RENEWED_LINEAGE=live /usr/share/tally/certbot-hook
 ";
 
 #[test]
+#[ignore = "needs root to run containers"]
 fn a_node_starts_by_its_unit_and_gives_receipts_after_a_power_cut() {
     let started = Instant::now();
-    let Some(host) = Host::open() else { return };
+    let host = Host::open();
     let machine = host.boot("n1");
     let booted = started.elapsed();
     package::install(&machine);

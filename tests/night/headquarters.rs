@@ -117,7 +117,6 @@ fn the_press(laptop: &Laptop<'_>, folder: &Path) {
     let nist = folder.join("nist");
     let nist = nist.to_str().unwrap();
     assert_eq!(laptop.json(&["check-export", nist], 0)["holds"], true);
-    validate_nist(&std::fs::read(nist).unwrap());
 
     let feed = laptop.tally(&["feed", "--cursor", "0"]);
     let pages = String::from_utf8(feed.stdout).unwrap();
@@ -126,16 +125,17 @@ fn the_press(laptop: &Laptop<'_>, folder: &Path) {
     assert!(!page["rows"].as_array().unwrap().is_empty(), "{page}");
 }
 
-/// Validates the file against the official schema, if the shared data is available.
-fn validate_nist(file: &[u8]) {
-    let folder = match testkit::shared_data("nist-schema") {
-        Ok(folder) => folder,
-        Err(absent) => return absent.skip(),
-    };
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs the shared data"]
+async fn nist_export_after_a_review_fits_the_official_schema() {
+    let stage = Stage::open(6).await.unwrap();
+    publish_a_reviewed_night(&stage);
+    let file = std::fs::read(stage.folder().join("nist")).unwrap();
+    let folder = testkit::shared_data("nist-schema").unwrap();
     let schema = std::fs::read(folder.join("NIST_V2_election_results_reporting.json")).unwrap();
     let schema: Value = serde_json::from_slice(&schema).unwrap();
     let validator = jsonschema::draft4::new(&schema).unwrap();
-    let file: Value = serde_json::from_slice(file).unwrap();
+    let file: Value = serde_json::from_slice(&file).unwrap();
     let errors: Vec<String> = validator
         .iter_errors(&file)
         .map(|error| error.to_string())
@@ -175,24 +175,30 @@ fn the_recount(laptop: &Laptop<'_>, folder: &Path, unit: &str) {
     assert!(strings(&traced["unit"], "marks").contains(&"recounted"));
 }
 
+/// Four units report, one is reviewed and disputed, and the results are published and exported.
+fn publish_a_reviewed_night(stage: &Stage) -> Laptop<'_> {
+    let folder = stage.folder();
+    let laptop = Laptop {
+        stage,
+        outbox: folder.join("headquarters"),
+    };
+    let held = report(&laptop, 0, folder, true);
+    for n in 1..4 {
+        report(&laptop, n, folder, false);
+    }
+    the_desk(&laptop, &held);
+    the_press(&laptop, folder);
+    laptop
+}
+
 /// The whole night at headquarters.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_night_at_headquarters() {
     let stage = Stage::open(6).await.unwrap();
-    let folder = stage.folder().to_path_buf();
-    let laptop = Laptop {
-        stage: &stage,
-        outbox: folder.join("headquarters"),
-    };
-    let held = report(&laptop, 0, &folder, true);
-    for n in 1..4 {
-        report(&laptop, n, &folder, false);
-    }
-    the_desk(&laptop, &held);
-    the_press(&laptop, &folder);
+    let laptop = publish_a_reviewed_night(&stage);
     the_outlook(&laptop);
     let (unit, _) = stage.unit(1).unwrap();
-    the_recount(&laptop, &folder, unit.as_str());
+    the_recount(&laptop, stage.folder(), unit.as_str());
     let verified = laptop.json(&["log", "verify"], 0);
     assert_eq!(verified["holds"], true, "{verified}");
 }

@@ -142,6 +142,7 @@ async fn watch_nothing() -> (Stage, Watching) {
 
 /// If the monitoring cannot reach the cluster, the alert must say so instead of reporting a missing leader.
 #[tokio::test]
+#[ignore = "needs the tools that ./ops/test installs"]
 async fn an_unreachable_cluster_is_called_unreachable() {
     let (_stage, watching) = watch_nothing().await;
     let woken = watching.hears("a page", Duration::from_mins(1), |heard| {
@@ -153,7 +154,7 @@ async fn an_unreachable_cluster_is_called_unreachable() {
 
 /// A service that expects a message every minute would raise false alarms if messages came less often.
 #[tokio::test]
-#[ignore = "takes two minutes: ./ops/test --only ops"]
+#[ignore = "runs with ./ops/test --only ops"]
 async fn the_dead_mans_switch_hears_each_minute() {
     let (_stage, watching) = watch_nothing().await;
     let after = |last: Duration| {

@@ -23,6 +23,7 @@ fn the_files_are_what_the_code_says() {
 
 /// Every panel must have data, so that broken ones are found before the night.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs the tools that ./ops/test installs"]
 async fn every_panel_has_data_while_a_cluster_runs() {
     let stage = Stage::open(6).await.unwrap();
     let folder = stage.folder().join("watching");

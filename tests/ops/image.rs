@@ -55,7 +55,7 @@ fn unpack(archive: &Path, folder: &Path) -> PathBuf {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs buildah and root: ./ops/test --only ops"]
+#[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
 async fn three_nodes_run_from_the_image() {
     let folder = tempfile::tempdir().unwrap();
     let programs = beside_this_program("tally").unwrap();

@@ -56,6 +56,7 @@ impl Drop for Installed {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs the tools that ./ops/test installs"]
 async fn the_package_installs_holds_a_night_and_leaves() {
     let folder = tempfile::tempdir().unwrap();
     let programs = beside_this_program("tally").unwrap();
@@ -124,6 +125,7 @@ fn is_newer_than_earlier_commits(package: &Path) {
 
 /// The sandboxes of the units must limit the damage if a service is compromised.
 #[test]
+#[ignore = "needs the tools that ./ops/test installs"]
 fn the_units_give_nothing_away() {
     for unit in [
         "tally-node@.service",

@@ -3,7 +3,6 @@
 //!
 //! A process keeps the namespace open, and ends when this program ends for any reason. The mount is removed with the
 //! last process in the namespace. Root, a loop device, and the programs of util-linux and e2fsprogs are required.
-//! [`lacking`] checks for them, so that a test can report what is missing.
 
 use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
@@ -15,15 +14,6 @@ use rustix::fs::{FallocateFlags, fallocate, statvfs};
 /// Mounts the image, reports it, and waits until its input ends.
 const HOLD: &str = r#"mount -o loop,errors=remount-ro "$0" "$1" && echo mounted && exec cat"#;
 
-/// Required programs, each with arguments with which it does nothing and succeeds.
-const PROGRAMS: [(&str, &str); 5] = [
-    ("unshare", "-V"),
-    ("nsenter", "-V"),
-    ("mount", "-V"),
-    ("mkfs.ext4", "-V"),
-    ("e2fsck", "-V"),
-];
-
 /// Block size of the file system. Each small file needs a block, so no file can be written when no block is free.
 const BLOCK: u64 = 4096;
 
@@ -33,20 +23,6 @@ pub struct Volume {
     holder: Child,
     image: PathBuf,
     folder: PathBuf,
-}
-
-/// What this machine lacks for such a file system, or `None`.
-pub fn lacking() -> Option<String> {
-    if !rustix::process::geteuid().is_root() {
-        return Some("root, to mount a file system".to_owned());
-    }
-    if !Path::new("/dev/loop-control").exists() {
-        return Some("/dev/loop-control".to_owned());
-    }
-    let missing = PROGRAMS
-        .iter()
-        .find(|(program, word)| run(Command::new(program).arg(word)).is_err())?;
-    Some(format!("the program `{}`", missing.0))
 }
 
 impl Volume {

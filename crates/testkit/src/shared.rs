@@ -13,8 +13,7 @@ pub struct NoSharedData {
 /// The folder `data/<name>` of the shared data: in the folder that `TALLY_SHARED` names, otherwise in
 /// `shared` beside the checkout.
 ///
-/// If it is missing, a test that needs it prints the error and ends. If the variable `CI` is `true`, the test
-/// fails: see [`NoSharedData::skip`].
+/// A test that calls this has `#[ignore = "needs the shared data"]`. `./ops/test` runs it if the data is there.
 pub fn shared_data(name: &str) -> Result<PathBuf, NoSharedData> {
     let checkout = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared");
     let root = std::env::var_os("TALLY_SHARED").map_or(checkout, PathBuf::from);
@@ -23,17 +22,4 @@ pub fn shared_data(name: &str) -> Result<PathBuf, NoSharedData> {
         folder: folder.display().to_string(),
         name: name.to_owned(),
     })
-}
-
-impl NoSharedData {
-    /// Prints why a test is skipped. If `CI` is `true`, it fails instead.
-    #[expect(
-        clippy::print_stderr,
-        reason = "a test that did not run says so where its reader looks"
-    )]
-    pub fn skip(&self) {
-        let required = std::env::var("CI").is_ok_and(|ci| ci == "true");
-        assert!(!required, "{self}");
-        eprintln!("skipped: {self}");
-    }
 }

@@ -8,38 +8,25 @@
     reason = "a test fails by panicking, in its helpers too"
 )]
 
-use std::path::PathBuf;
-
 use caucus::{FindingCode, Rules};
 use release::{Audit, Part, Places, Series, Sheets, Snapshot};
 use testkit::shared_data;
 
-/// The folder of the releases. If it is missing, prints why and returns `None`.
-fn folder() -> Option<PathBuf> {
-    match shared_data("iowa2020") {
-        Ok(folder) => Some(folder),
-        Err(absent) => {
-            absent.skip();
-            None
-        }
-    }
-}
-
-fn read() -> Option<(Rules, Places, Series)> {
-    let folder = folder()?;
+fn read() -> (Rules, Places, Series) {
+    let folder = shared_data("iowa2020").unwrap();
     let rules = Rules::iowa_2020_published();
     let places = Places::read(&folder, &rules).unwrap();
     let series = Series::read(&folder, &places, &rules).unwrap();
-    Some((rules, places, series))
+    (rules, places, series)
 }
 
 /// The audit of the last of the first `releases` releases.
-fn audit(releases: usize) -> Option<Audit> {
-    let (rules, places, series) = read()?;
+fn audit(releases: usize) -> Audit {
+    let (rules, places, series) = read();
     let steps = series.steps.into_iter().take(releases);
     let snapshots: Vec<Snapshot> = steps.map(|step| step.snapshot).collect();
     let series = Series::of(snapshots);
-    Some(Audit::of(&rules, &places.roster, &series).unwrap().unwrap())
+    Audit::of(&rules, &places.roster, &series).unwrap().unwrap()
 }
 
 fn part(are: u64, of: u64) -> Part {
@@ -58,8 +45,9 @@ const RELEASES: [(&str, usize, u64, u64); 6] = [
 
 /// Each release adds units, and no cell that was published changed before the review of 9 February.
 #[test]
+#[ignore = "needs the shared data"]
 fn six_releases_add_units_and_change_nothing() {
-    let Some((.., series)) = read() else { return };
+    let (.., series) = read();
     assert_eq!(series.steps.len(), RELEASES.len());
     for (step, (name, added, first, last)) in series.steps.iter().zip(RELEASES) {
         assert_eq!(
@@ -82,10 +70,9 @@ fn six_releases_add_units_and_change_nothing() {
 /// R9: the attendance of each pool is the number by which all its sites were divided, in every release that
 /// shows it.
 #[test]
+#[ignore = "needs the shared data"]
 fn the_attendance_of_every_pool_is_found() {
-    let Some((rules, places, series)) = read() else {
-        return;
-    };
+    let (rules, places, series) = read();
     let known = [
         ("CD1", 448),
         ("CD2", 943),
@@ -145,8 +132,9 @@ const CONTRADICTIONS: [(FindingCode, u64, u64); 33] = [
 ];
 
 #[test]
+#[ignore = "needs the shared data"]
 fn every_contradiction_of_the_last_release_is_counted() {
-    let Some(audit) = audit(6) else { return };
+    let audit = audit(6);
     let mut wrong = Vec::new();
     for code in FindingCode::ALL {
         let listed = CONTRADICTIONS.iter().find(|(listed, ..)| *listed == code);
@@ -165,14 +153,15 @@ fn every_contradiction_of_the_last_release_is_counted() {
 }
 
 #[test]
+#[ignore = "needs the shared data"]
 fn the_rules_reproduce_what_they_did_and_every_equivalent_is_exact() {
-    let Some(last) = audit(6) else { return };
+    let last = audit(6);
     assert_eq!(last.units, part(1765, 1765));
     assert_eq!(last.reproduction.clean, part(1364, 1421));
     assert_eq!(last.reproduction.all, part(1546, 1676));
     assert_eq!(last.worth.precincts, part(1677, 1677));
     assert_eq!(last.worth.satellites, part(83, 83));
-    let Some(first) = audit(1) else { return };
+    let first = audit(1);
     assert_eq!(first.units, part(1250, 1765));
     assert_eq!(first.reproduction.clean, part(1150, 1154));
     assert_eq!(first.reproduction.clean.percent().as_deref(), Some("99.65"));

@@ -51,15 +51,9 @@ struct Audit {
     pools: Vec<(String, String)>,
 }
 
-/// The last release. If it is missing, prints why and returns `None`.
-fn audit() -> Option<Audit> {
-    let folder = match shared_data("iowa2020") {
-        Ok(folder) => folder,
-        Err(absent) => {
-            absent.skip();
-            return None;
-        }
-    };
+/// The last release.
+fn audit() -> Audit {
+    let folder = shared_data("iowa2020").unwrap();
     let mut audit = Audit {
         night: Night::from_release(&folder).unwrap(),
         codes: BTreeMap::new(),
@@ -68,7 +62,7 @@ fn audit() -> Option<Audit> {
     audit.sheets();
     audit.duplicates();
     audit.published();
-    Some(audit)
+    audit
 }
 
 /// The attendance in a release is taken from the first alignment. So findings that compare the two are not
@@ -218,8 +212,9 @@ const COUNTS: [(FindingCode, usize, [usize; 2]); 31] = [
 
 /// Each line's count is the published one, of units or of precincts.
 #[test]
+#[ignore = "needs the shared data"]
 fn the_contradictions_of_the_night_are_found() {
-    let Some(audit) = audit() else { return };
+    let audit = audit();
     for (code, published, expected) in COUNTS {
         let [precincts, satellites] = audit.units(|found| found == code);
         assert_eq!([precincts, satellites], expected, "{code}");
@@ -246,8 +241,9 @@ fn the_contradictions_of_the_night_are_found() {
 
 /// One unit in eight has an error, and the sums that were compared with the press.
 #[test]
+#[ignore = "needs the shared data"]
 fn errors_and_what_the_press_counted_add_up() {
-    let Some(audit) = audit() else { return };
+    let audit = audit();
     let error = |code: FindingCode| code.severity() == Severity::Error;
     assert_eq!(audit.units(error), [206, 17]);
     let split = |code| {
@@ -278,8 +274,9 @@ fn errors_and_what_the_press_counted_add_up() {
 
 /// Errors by batch, as published: seven of sixteen before the stop, 33 of 1,234 on the first day.
 #[test]
+#[ignore = "needs the shared data"]
 fn errors_came_late() {
-    let Some(audit) = audit() else { return };
+    let audit = audit();
     let mut batches: BTreeMap<&str, [u32; 2]> = BTreeMap::new();
     for (unit, published) in &audit.night.published {
         let [units, errors] = batches.entry(published.batch.as_str()).or_default();

@@ -11,11 +11,9 @@ use testkit::{Contest, Night, Scale, shared_data};
 
 /// Precincts, corrections and votes of each night, from the files' own sums.
 #[test]
+#[ignore = "needs the shared data"]
 fn real_nights_have_every_precinct_and_every_vote() {
-    let nights = match shared_data("nights") {
-        Ok(folder) => folder,
-        Err(absent) => return absent.skip(),
-    };
+    let nights = shared_data("nights").unwrap();
     for (name, precincts, votes) in [
         ("ia-2008-gop", 1_781, 118_691),
         ("ia-2012-gop", 99, 122_120),
@@ -33,11 +31,9 @@ fn real_nights_have_every_precinct_and_every_vote() {
 
 /// The newest report of each precinct, added up here and by a script that shares no code with this project.
 #[test]
+#[ignore = "needs the shared data"]
 fn every_sum_of_a_real_night_is_that_of_an_independent_script() {
-    let nights = match shared_data("nights") {
-        Ok(folder) => folder,
-        Err(absent) => return absent.skip(),
-    };
+    let nights = shared_data("nights").unwrap();
     for name in [
         "ia-2008-gop",
         "ia-2012-gop",

@@ -4,11 +4,9 @@ use caucus::{Basis, OpenSeats, Results, Standing, national};
 use testkit::{Night, shared_data};
 
 #[test]
+#[ignore = "needs the shared data"]
 fn the_national_delegates_are_those_that_were_announced() {
-    let folder = match shared_data("iowa2020") {
-        Ok(folder) => folder,
-        Err(absent) => return absent.skip(),
-    };
+    let folder = shared_data("iowa2020").unwrap();
     let night = Night::from_release(&folder).unwrap();
     let sheets = night.reports.iter();
     let sheets = sheets.map(|report| (night.unit(report), &report.worksheet, Standing::Received));

@@ -103,11 +103,9 @@ fn precincts(folder: &Path, rules: &Rules) -> Vec<Precinct> {
 }
 
 #[test]
+#[ignore = "needs the shared data"]
 fn the_awards_of_2020_are_judged_as_an_independent_script_judges_them() {
-    let folder = match shared_data("nights") {
-        Ok(folder) => folder.join("nv-2020-dem"),
-        Err(absent) => return absent.skip(),
-    };
+    let folder = shared_data("nights").unwrap().join("nv-2020-dem");
     let names = Table::read(&folder.join("alignments-20200224-1830.csv"), &["candidate"]).unwrap();
     let names: BTreeSet<&str> = names.rows().map(|row| row.text("candidate")).collect();
     let mut groups: Vec<String> = names

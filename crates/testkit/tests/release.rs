@@ -20,15 +20,9 @@ use caucus::{
 };
 use testkit::{Night, Report, shared_data};
 
-/// The night of the last release. If it is missing, prints why and returns `None`.
-fn release() -> Option<Night> {
-    match shared_data("iowa2020") {
-        Ok(folder) => Some(Night::from_release(&folder).unwrap()),
-        Err(absent) => {
-            absent.skip();
-            None
-        }
-    }
+/// The night of the last release.
+fn release() -> Night {
+    Night::from_release(&shared_data("iowa2020").unwrap()).unwrap()
 }
 
 fn sheets(night: &Night) -> impl Iterator<Item = (&Unit, &Worksheet, Standing)> {
@@ -53,8 +47,9 @@ fn codes(night: &Night, report: &Report) -> BTreeSet<FindingCode> {
 
 /// R9, R10: every unit with an award is worth what was published, to four decimals.
 #[test]
+#[ignore = "needs the shared data"]
 fn every_unit_is_worth_what_was_published() {
-    let Some(night) = release() else { return };
+    let night = release();
     let totals = totals(&night);
     let (mut precincts, mut satellites) = (0, 0);
     for report in &night.reports {
@@ -92,8 +87,9 @@ fn every_unit_is_worth_what_was_published() {
 /// R9: in six satellites the attendance differed from the alignment, and only their equivalents show it. With
 /// the inferred attendance, every pool has the number by which its published figures were divided.
 #[test]
+#[ignore = "needs the shared data"]
 fn six_satellites_had_another_attendance() {
-    let Some(night) = release() else { return };
+    let night = release();
     let mut other = BTreeMap::new();
     for report in &night.reports {
         let read = Alignments::of(&night.rules, &report.worksheet);
@@ -127,8 +123,9 @@ fn six_satellites_had_another_attendance() {
 
 /// R11: the statewide rows as published.
 #[test]
+#[ignore = "needs the shared data"]
 fn the_state_adds_up() {
-    let Some(night) = release() else { return };
+    let night = release();
     let results = Results::of(Basis::Reported, &night.rules, &night.roster, sheets(&night));
     let results = results.unwrap();
     let row = |id: &str| {
@@ -154,6 +151,7 @@ fn the_state_adds_up() {
 /// (a single delegate counts where a largest group has it), and 1,364 of 1,421 of those with groups
 /// whose totals, alignments and sums of delegates have no contradiction.
 #[test]
+#[ignore = "needs the shared data"]
 fn the_rules_reproduce_as_many_precincts_as_were_counted() {
     const UNCLEAN: [FindingCode; 7] = [
         FindingCode::FinalAboveFirst,
@@ -164,7 +162,7 @@ fn the_rules_reproduce_as_many_precincts_as_were_counted() {
         FindingCode::OverAwarded,
         FindingCode::UnderAwarded,
     ];
-    let Some(night) = release() else { return };
+    let night = release();
     let (mut all, mut clean, mut early) = ([0, 0], [0, 0], [0, 0]);
     for report in &night.reports {
         let (unit, sheet) = (night.unit(report), &report.worksheet);
@@ -197,8 +195,9 @@ fn the_rules_reproduce_as_many_precincts_as_were_counted() {
 
 /// The two implementations agree on every real unit.
 #[test]
+#[ignore = "needs the shared data"]
 fn two_implementations_agree_on_every_real_unit() {
-    let Some(night) = release() else { return };
+    let night = release();
     let mut tied = 0;
     for report in &night.reports {
         let (unit, sheet) = (night.unit(report), &report.worksheet);
@@ -220,8 +219,9 @@ fn two_implementations_agree_on_every_real_unit() {
 
 /// The files made from a release can be parsed, and batches arrive in their order.
 #[test]
+#[ignore = "needs the shared data"]
 fn a_release_makes_files_and_an_order() {
-    let Some(night) = release() else { return };
+    let night = release();
     assert_eq!(
         Roster::parse(&night.roster.to_string()).unwrap(),
         night.roster

@@ -3,7 +3,7 @@
 //! Each namespace has one TUN device, and this process has the device's other end. A thread carries packets between the
 //! devices (`switch`) and applies the faults of the links (`link`): it cuts them one way or both ways, and delays,
 //! drops, duplicates or slows down packets. The kernel needs no packet filter and no queueing discipline for this. Root
-//! and `/dev/net/tun` are required. [`lacking`] checks for them, so that a test can report what is missing.
+//! and `/dev/net/tun` are required.
 
 pub mod link;
 mod namespace;
@@ -32,19 +32,6 @@ pub struct Network {
     links: Arc<Links>,
     namespaces: Vec<Namespace>,
     _switch: Switch,
-}
-
-/// What this machine lacks for a simulated network, or `None`.
-pub fn lacking() -> Option<String> {
-    if !rustix::process::geteuid().is_root() {
-        return Some("root, to make network namespaces".to_owned());
-    }
-    if !std::path::Path::new("/dev/net/tun").exists() {
-        return Some("/dev/net/tun".to_owned());
-    }
-    namespace::ip(&["-V"])
-        .err()
-        .map(|error| format!("the program `ip` of iproute2 ({error:#})"))
 }
 
 impl Network {

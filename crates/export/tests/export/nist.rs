@@ -10,23 +10,16 @@ use testkit::{Night, Scale, shared_data};
 
 use crate::common::{Stage, mixed, publication, whole};
 
-/// The official schema. If it is missing, prints why and returns `None`.
-fn schema() -> Option<jsonschema::Validator> {
-    match shared_data("nist-schema") {
-        Ok(folder) => {
-            let path = folder.join("NIST_V2_election_results_reporting.json");
-            let schema: Value = serde_json::from_slice(&fs::read(path).unwrap()).unwrap();
-            let validator = jsonschema::options()
-                .with_draft(jsonschema::Draft::Draft4)
-                .should_validate_formats(true)
-                .build(&schema);
-            Some(validator.unwrap())
-        }
-        Err(absent) => {
-            absent.skip();
-            None
-        }
-    }
+/// The official schema.
+fn schema() -> jsonschema::Validator {
+    let folder = shared_data("nist-schema").unwrap();
+    let path = folder.join("NIST_V2_election_results_reporting.json");
+    let schema: Value = serde_json::from_slice(&fs::read(path).unwrap()).unwrap();
+    let validator = jsonschema::options()
+        .with_draft(jsonschema::Draft::Draft4)
+        .should_validate_formats(true)
+        .build(&schema);
+    validator.unwrap()
 }
 
 fn valid(schema: &jsonschema::Validator, publication: &Publication) {
@@ -40,8 +33,9 @@ fn valid(schema: &jsonschema::Validator, publication: &Publication) {
 }
 
 #[test]
+#[ignore = "needs the shared data"]
 fn a_whole_generated_night_is_valid_by_the_official_schema() {
-    let Some(schema) = schema() else { return };
+    let schema = schema();
     let night = Night::generate(2030, &Scale::iowa_2020());
     valid(&schema, &mixed(&night));
     valid(&schema, &whole(&Night::small(100)));
@@ -49,18 +43,15 @@ fn a_whole_generated_night_is_valid_by_the_official_schema() {
 }
 
 #[test]
+#[ignore = "needs the shared data"]
 fn the_real_night_of_2020_is_valid_by_the_official_schema() {
-    let Some(schema) = schema() else { return };
-    match shared_data("iowa2020") {
-        Ok(folder) => {
-            let night = Night::from_release(&folder).unwrap();
-            valid(
-                &schema,
-                &publication(&night, |_| Stage::Released(Standing::Received)),
-            );
-        }
-        Err(absent) => absent.skip(),
-    }
+    let schema = schema();
+    let folder = shared_data("iowa2020").unwrap();
+    let night = Night::from_release(&folder).unwrap();
+    valid(
+        &schema,
+        &publication(&night, |_| Stage::Released(Standing::Received)),
+    );
 }
 
 /// A small file of this crate, as values that a test can change.
@@ -200,26 +191,26 @@ fn what_contradicts_itself_is_found() {
     }
 }
 
-/// Forms that other publishers use and that version 2 of the standard allows.
-#[test]
-fn what_other_publishers_write_is_taken_as_the_standard_allows_it() {
-    type Mutation = fn(&mut Value);
-    /// Divides each cell of a selection into two, with these values of a field. The two add up to the old
-    /// cell.
-    fn divided(file: &mut Value, field: &str, values: &[Value; 2]) {
-        let selections = &mut file["Election"][0]["Contest"][0]["ContestSelection"];
-        for selection in selections.as_array_mut().unwrap() {
-            let cells = selection["VoteCounts"].as_array_mut().unwrap();
-            let parts = cells.iter().flat_map(|cell| {
-                let (mut all, mut none) = (cell.clone(), cell.clone());
-                all[field] = values[0].clone();
-                none[field] = values[1].clone();
-                none["Count"] = json!(0);
-                [all, none]
-            });
-            *cells = parts.collect();
-        }
+/// Divides each cell of a selection into two, with these values of a field. The two add up to the old
+/// cell.
+fn divided(file: &mut Value, field: &str, values: &[Value; 2]) {
+    let selections = &mut file["Election"][0]["Contest"][0]["ContestSelection"];
+    for selection in selections.as_array_mut().unwrap() {
+        let cells = selection["VoteCounts"].as_array_mut().unwrap();
+        let parts = cells.iter().flat_map(|cell| {
+            let (mut all, mut none) = (cell.clone(), cell.clone());
+            all[field] = values[0].clone();
+            none[field] = values[1].clone();
+            none["Count"] = json!(0);
+            [all, none]
+        });
+        *cells = parts.collect();
     }
+}
+
+/// Files in forms that other publishers use and that version 2 of the standard allows.
+fn forms_of_other_publishers() -> [Value; 5] {
+    type Mutation = fn(&mut Value);
     let mutations: [Mutation; 5] = [
         |file| file["GeneratedDate"] = json!("2030-02-03T21:15:00-06:00"),
         |file| {
@@ -241,15 +232,26 @@ fn what_other_publishers_write_is_taken_as_the_standard_allows_it() {
             file["GpUnit"].as_array_mut().unwrap().push(device);
         },
     ];
-    let schema = schema();
-    for (number, mutation) in mutations.into_iter().enumerate() {
+    mutations.map(|mutation| {
         let mut file = file();
         mutation(&mut file);
-        assert_eq!(problems(&file), [], "{number}");
-        assert!(
-            schema.as_ref().is_none_or(|schema| schema.is_valid(&file)),
-            "{number}"
-        );
+        file
+    })
+}
+
+#[test]
+#[ignore = "needs the shared data"]
+fn official_schema_accepts_forms_of_other_publishers() {
+    let schema = schema();
+    for (number, file) in forms_of_other_publishers().iter().enumerate() {
+        assert!(schema.is_valid(file), "{number}");
+    }
+}
+
+#[test]
+fn check_nist_accepts_forms_of_other_publishers() {
+    for (number, file) in forms_of_other_publishers().iter().enumerate() {
+        assert_eq!(problems(file), [], "{number}");
     }
     // A repeated part, and a sum that is wrong, are still found.
     let mut file = file();
@@ -302,22 +304,19 @@ fn rounding_is_allowed_for_and_nothing_else_is() {
 /// The example next to the schema counts a unit as reported although its counts are in process. Its ballots
 /// have the attendance of one unit, but not of the other unit and of the county.
 #[test]
+#[ignore = "needs the shared data"]
 fn the_example_beside_the_schema_is_sound_but_for_five_counts() {
-    match shared_data("nist-schema") {
-        Ok(folder) => {
-            let bytes = fs::read(folder.join("example-caucus-report.json")).unwrap();
-            let found = check_nist(&bytes)
-                .into_iter()
-                .map(|problem| (problem.kind, problem.place));
-            let expected = [
-                (ProblemKind::SubUnits, "gp-county-test"),
-                (ProblemKind::SubUnits, "gp-state-ia"),
-                (ProblemKind::SubUnits, "contest-pres-pref"),
-                (ProblemKind::MissingCell, "BallotCounts at gp-county-test"),
-                (ProblemKind::Sum, "gp-ia-test-p2"),
-            ];
-            assert!(found.eq(expected.map(|(kind, place)| (kind, place.to_owned()))));
-        }
-        Err(absent) => absent.skip(),
-    }
+    let folder = shared_data("nist-schema").unwrap();
+    let bytes = fs::read(folder.join("example-caucus-report.json")).unwrap();
+    let found = check_nist(&bytes)
+        .into_iter()
+        .map(|problem| (problem.kind, problem.place));
+    let expected = [
+        (ProblemKind::SubUnits, "gp-county-test"),
+        (ProblemKind::SubUnits, "gp-state-ia"),
+        (ProblemKind::SubUnits, "contest-pres-pref"),
+        (ProblemKind::MissingCell, "BallotCounts at gp-county-test"),
+        (ProblemKind::Sum, "gp-ia-test-p2"),
+    ];
+    assert!(found.eq(expected.map(|(kind, place)| (kind, place.to_owned()))));
 }

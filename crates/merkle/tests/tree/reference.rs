@@ -7,21 +7,17 @@ use std::path::{Path, PathBuf};
 use merkle::{EMPTY_ROOT, Frontier, Hash, LeafHash, Nodes, leaf_hash, node_hash};
 
 /// The folder of test vectors, in the folder `shared` beside the checkout or in the one that `TALLY_SHARED`
-/// names. If it is missing, the test is skipped with a message; in CI it fails.
-pub(crate) fn vectors() -> Option<PathBuf> {
+/// names.
+pub(crate) fn vectors() -> PathBuf {
     let beside = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared");
     let shared = std::env::var_os("TALLY_SHARED").map_or(beside, PathBuf::from);
     let folder = shared.join("data/vectors");
-    if folder.is_dir() {
-        return Some(folder);
-    }
     assert!(
-        std::env::var_os("CI").is_none(),
-        "no test vectors in {}",
+        folder.is_dir(),
+        "no `{}`: set TALLY_SHARED",
         folder.display()
     );
-    println!("skipped: no test vectors in {}", folder.display());
-    None
+    folder
 }
 
 /// Distinct leaves.

@@ -9,9 +9,9 @@ use serde_json::Value;
 
 use crate::reference::{Tree, vectors};
 
-fn read(name: &str) -> Option<Value> {
-    let bytes = std::fs::read(vectors()?.join(name)).unwrap();
-    Some(serde_json::from_slice(&bytes).unwrap())
+fn read(name: &str) -> Value {
+    let bytes = std::fs::read(vectors().join(name)).unwrap();
+    serde_json::from_slice(&bytes).unwrap()
 }
 
 /// The hash in a base64 field. `None` if it does not have 32 bytes, because this crate has no type for such a
@@ -89,10 +89,9 @@ fn verify_consistency(case: &Value) -> bool {
 }
 
 #[test]
+#[ignore = "needs the shared data"]
 fn the_reference_trees_proofs_are_accepted_and_refused_as_there() {
-    let Some(file) = read("rfc6962_merkle.json") else {
-        return;
-    };
+    let file = read("rfc6962_merkle.json");
     // The vectors accept these two only because their hashes need not have 32 bytes.
     let unspeakable = [
         "single-entry/empty-root-and-leaf.json",
@@ -119,10 +118,9 @@ fn the_reference_trees_proofs_are_accepted_and_refused_as_there() {
 }
 
 #[test]
+#[ignore = "needs the shared data"]
 fn the_reference_tree_of_eight_has_these_roots_and_nodes() {
-    let Some(file) = read("rfc6962_merkle.json") else {
-        return;
-    };
+    let file = read("rfc6962_merkle.json");
     let tree = &file["tree"];
     let texts = |name: &str| -> Vec<_> {
         let list = tree[name].as_array().unwrap();
@@ -148,10 +146,9 @@ fn the_reference_tree_of_eight_has_these_roots_and_nodes() {
 /// An entry bundle repeats a 16-bit length and an entry. A checkpoint has the root in its third line. The
 /// tile of level 0 has the leaf hashes.
 #[test]
+#[ignore = "needs the shared data"]
 fn tesseras_golden_log_has_these_tiles_and_roots() {
-    let Some(file) = read("tlog_tiles_tessera_testdata.json") else {
-        return;
-    };
+    let file = read("tlog_tiles_tessera_testdata.json");
     let bytes = |name: &str| base64(file["files_b64"][name].as_str().unwrap());
     for size in 0..=15 {
         let mut leaves = vec![];
@@ -178,10 +175,9 @@ fn tesseras_golden_log_has_these_tiles_and_roots() {
 }
 
 #[test]
+#[ignore = "needs the shared data"]
 fn sigsums_inclusion_lists_are_accepted_and_refused_as_there() {
-    let Some(file) = read("sigsum_real_proof.json") else {
-        return;
-    };
+    let file = read("sigsum_real_proof.json");
     for (list, accepted) in [("inclusion_valid", true), ("inclusion_invalid", false)] {
         let cases = file[list].as_array().unwrap();
         assert!(!cases.is_empty());
@@ -202,10 +198,9 @@ fn sigsums_inclusion_lists_are_accepted_and_refused_as_there() {
 
 /// Every tile and every bundle of Tessera's golden log, byte for byte.
 #[test]
+#[ignore = "needs the shared data"]
 fn tiles_are_those_of_another_program() {
-    let Some(golden) = read("tlog_tiles_tessera_testdata.json") else {
-        return;
-    };
+    let golden = read("tlog_tiles_tessera_testdata.json");
     let files = golden["files_b64"].as_object().unwrap();
     let bytes = |path: &str| base64(files[path].as_str().unwrap());
     let whole = EntryBundle {

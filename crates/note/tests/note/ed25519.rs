@@ -34,10 +34,9 @@ fn field<'a>(value: &'a Value, field: &str) -> &'a str {
 
 /// C2SP CCTV: all combinations of points of low order and encodings that are not canonical.
 #[test]
+#[ignore = "needs the shared data"]
 fn of_914_edge_cases_the_43_that_every_implementation_accepts_are_accepted() {
-    let Some(cases) = vectors("cctv_ed25519vectors.json") else {
-        return;
-    };
+    let cases = vectors("cctv_ed25519vectors.json");
     let cases = cases.as_array().unwrap();
     assert_eq!(cases.len(), 914);
     let (mut accepted, mut enrolled, mut both) = (0, 0, 0);
@@ -66,10 +65,9 @@ fn of_914_edge_cases_the_43_that_every_implementation_accepts_are_accepted() {
 /// The table of "Taming the many EdDSAs": small and mixed order, S out of range, encodings. Cases 6 and 7
 /// would become valid if the feature `legacy_compatibility` were enabled anywhere in the build.
 #[test]
+#[ignore = "needs the shared data"]
 fn of_twelve_disputed_signatures_only_the_fourth_is_accepted() {
-    let Some(cases) = vectors("speccheck_cases.json") else {
-        return;
-    };
+    let cases = vectors("speccheck_cases.json");
     let row: String = cases
         .as_array()
         .unwrap()
@@ -107,10 +105,9 @@ fn a_signature_of_a_sound_key_with_r_of_small_order_is_refused() {
 }
 
 #[test]
+#[ignore = "needs the shared data"]
 fn wycheproof_is_agreed_with_in_all_151_cases() {
-    let Some(file) = vectors("wycheproof_ed25519_test.json") else {
-        return;
-    };
+    let file = vectors("wycheproof_ed25519_test.json");
     let mut cases = 0;
     for group in file["testGroups"].as_array().unwrap() {
         let key = field(&group["publicKey"], "pk");
@@ -139,10 +136,9 @@ fn wycheproof_is_agreed_with_in_all_151_cases() {
 
 /// Each line is secret and public key, public key, message, signature and message, in hex.
 #[test]
+#[ignore = "needs the shared data"]
 fn the_first_128_reference_signatures_are_made_byte_for_byte_and_verify() {
-    let Some(file) = shared("data/vectors/ed25519_sign_input_128.txt") else {
-        return;
-    };
+    let file = shared("data/vectors/ed25519_sign_input_128.txt");
     let file = String::from_utf8(file).unwrap();
     assert_eq!(file.lines().count(), 128);
     for line in file.lines() {

@@ -7,28 +7,19 @@ use note::{Checkpoint, CosignerKey, KeyName, Origin, SignerKey};
 use serde_json::Value;
 
 /// Reads a file from the folder `shared` beside the checkout, or from the folder that `TALLY_SHARED` names.
-/// If the file is missing, the test is skipped with a message; in CI it fails.
-pub(crate) fn shared(path: &str) -> Option<Vec<u8>> {
+pub(crate) fn shared(path: &str) -> Vec<u8> {
     let beside = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared");
     let file = std::env::var_os("TALLY_SHARED")
         .map_or(beside, PathBuf::from)
         .join(path);
-    if let Ok(bytes) = std::fs::read(&file) {
-        return Some(bytes);
-    }
-    assert!(
-        std::env::var_os("CI").is_none(),
-        "cannot read {}",
-        file.display()
-    );
-    println!("skipped: cannot read {}", file.display());
-    None
+    assert!(file.is_file(), "no `{}`: set TALLY_SHARED", file.display());
+    std::fs::read(file).unwrap()
 }
 
 /// A file of test vectors.
-pub(crate) fn vectors(name: &str) -> Option<Value> {
-    let bytes = shared(&format!("data/vectors/{name}"))?;
-    Some(serde_json::from_slice(&bytes).unwrap())
+pub(crate) fn vectors(name: &str) -> Value {
+    let bytes = shared(&format!("data/vectors/{name}"));
+    serde_json::from_slice(&bytes).unwrap()
 }
 
 pub(crate) fn hex(text: &str) -> Vec<u8> {

@@ -26,10 +26,9 @@ fn hashes(list: &Value) -> Vec<Hash> {
 }
 
 #[test]
+#[ignore = "needs the shared data"]
 fn tesseras_17_checkpoints_verify() {
-    let Some(file) = vectors("tlog_tiles_tessera_testdata.json") else {
-        return;
-    };
+    let file = vectors("tlog_tiles_tessera_testdata.json");
     let key = key(&file["vkey"]);
     let mut verified = 0;
     for (path, content) in file["files_b64"].as_object().unwrap() {
@@ -80,10 +79,9 @@ fn policy_keys(policies: &Value, kind: &str) -> BTreeMap<String, [u8; 32]> {
 /// Sigsum signs the same bytes as C2SP, but in another file format. So this test builds a checkpoint from its
 /// proof. The eight witnesses belong to other organisations and run other programs.
 #[test]
+#[ignore = "needs the shared data"]
 fn a_production_proof_of_sigsum_verifies_as_a_checkpoint_with_eight_cosignatures() {
-    let Some(file) = vectors("sigsum_real_proof.json") else {
-        return;
-    };
+    let file = vectors("sigsum_real_proof.json");
     let proof = file["proof"].as_str().unwrap();
     let one = |name: &str| values(proof, name)[0];
     let logs = policy_keys(&file["policies"], "log");
@@ -145,10 +143,9 @@ fn a_production_proof_of_sigsum_verifies_as_a_checkpoint_with_eight_cosignatures
 }
 
 #[test]
+#[ignore = "needs the shared data"]
 fn c2sps_examples_are_read_or_refused_for_what_we_are_stricter_in() {
-    let Some(file) = vectors("c2sp_spec_examples.json") else {
-        return;
-    };
+    let file = vectors("c2sp_spec_examples.json");
     let example = &file["signed_note_example"];
     let key = key(&example["vkey"]);
     let note = SignedNote::parse(example["note"].as_str().unwrap().as_bytes()).unwrap();
@@ -186,10 +183,9 @@ fn c2sps_examples_are_read_or_refused_for_what_we_are_stricter_in() {
 
 /// The checkpoints of the design's own log of 13 leaves, and the proofs between them.
 #[test]
+#[ignore = "needs the shared data"]
 fn the_designs_example_log_verifies_whole() {
-    let Some(fixture) = shared("receipts/examples/fixture.json") else {
-        return;
-    };
+    let fixture = shared("receipts/examples/fixture.json");
     let fixture: Value = serde_json::from_slice(&fixture).unwrap();
     let read = |file: &str| {
         let bytes = shared(&format!("receipts/examples/{file}")).unwrap();
@@ -245,12 +241,11 @@ fn the_designs_example_log_verifies_whole() {
 
 /// The example submission has an older grammar. It is still a valid note, and it is in the tree.
 #[test]
+#[ignore = "needs the shared data"]
 fn the_designs_example_entry_verifies_and_is_in_the_tree() {
-    let Some(fixture) = shared("receipts/examples/fixture.json") else {
-        return;
-    };
+    let fixture = shared("receipts/examples/fixture.json");
     let fixture: Value = serde_json::from_slice(&fixture).unwrap();
-    let bytes = shared("receipts/examples/submission.note").unwrap();
+    let bytes = shared("receipts/examples/submission.note");
     let note = SignedNote::parse_within(&bytes, note::Limits::NOTE).unwrap();
     assert!(key(&fixture["chair_vkey"]).verifies(note.text(), &note.signatures()[0]));
     let leaf = b64::decode_hash(fixture["leaf_hash"].as_str().unwrap()).unwrap();
@@ -271,7 +266,7 @@ fn the_designs_example_entry_verifies_and_is_in_the_tree() {
             .is_err()
     );
 
-    let tile = shared("receipts/examples/log/tile/0/000.p/13").unwrap();
+    let tile = shared("receipts/examples/log/tile/0/000.p/13");
     let (leaves, []) = tile.as_chunks::<32>() else {
         panic!("a tile is whole hashes")
     };

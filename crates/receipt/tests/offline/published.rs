@@ -7,33 +7,24 @@ use merkle::{TreeSize, leaf_hash};
 use note::{SignedCheckpoint, VerifierKey};
 use receipt::{Leaf, Policy, ShortCode, UnverifiedReceipt};
 
-/// The folder of examples. If it is missing, prints why and returns `None`; in CI that is a failure.
-fn examples() -> Option<PathBuf> {
-    let checkout = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared");
-    let root = std::env::var_os("TALLY_SHARED").map_or(checkout, PathBuf::from);
-    let folder = root.join("receipts/examples");
-    if folder.is_dir() {
-        return Some(folder);
-    }
-    let why = format!("`{}` is not there: set TALLY_SHARED", folder.display());
-    let must_run = std::env::var("CI").is_ok_and(|ci| ci == "true");
-    assert!(!must_run, "{why}");
-    println!("skipped: {why}");
-    None
-}
-
-fn read(name: &str) -> Option<String> {
-    Some(std::fs::read_to_string(examples()?.join(name)).unwrap())
+/// Reads an example from the folder `shared` beside the checkout, or from the folder that `TALLY_SHARED` names.
+fn read(name: &str) -> String {
+    let beside = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared");
+    let shared = std::env::var_os("TALLY_SHARED").map_or(beside, PathBuf::from);
+    let file = shared.join("receipts/examples").join(name);
+    assert!(file.is_file(), "no `{}`: set TALLY_SHARED", file.display());
+    std::fs::read_to_string(file).unwrap()
 }
 
 #[test]
+#[ignore = "needs the shared data"]
 fn the_published_receipts_read_back_and_prove_their_leaf() {
     for name in [
         "receipt.tlog-proof",
         "receipt.final.tlog-proof",
         "receipt.weak.tlog-proof",
     ] {
-        let Some(text) = read(name) else { return };
+        let text = read(name);
         let receipt = UnverifiedReceipt::parse(text.as_bytes()).unwrap();
         assert_eq!(receipt.to_bytes(), text.as_bytes(), "{name}");
         let checkpoint = receipt.checkpoint().checkpoint();
@@ -54,6 +45,7 @@ fn the_published_receipts_read_back_and_prove_their_leaf() {
 /// Two of three nodes reach receipt level. All three and the witness reach final level. One node reaches
 /// neither.
 #[test]
+#[ignore = "needs the shared data"]
 fn the_published_policies_judge_the_published_checkpoints() {
     let (Some(receipt), Some(strong)) = (read("policy.receipt.txt"), read("policy.final.txt"))
     else {
@@ -69,7 +61,7 @@ fn the_published_policies_judge_the_published_checkpoints() {
         ("receipt.tlog-proof", [true, false]),
         ("receipt.final.tlog-proof", [true, true]),
     ] {
-        let Some(text) = read(name) else { return };
+        let text = read(name);
         let proof = UnverifiedReceipt::parse(text.as_bytes()).unwrap();
         let satisfied = [&receipt, &strong].map(|policy| policy.satisfied(proof.checkpoint()));
         assert_eq!(satisfied, level, "{name}");
@@ -79,13 +71,12 @@ fn the_published_policies_judge_the_published_checkpoints() {
 
 /// The log at 7 and at 13 leaves: both are receipt level, and neither has all three nodes.
 #[test]
+#[ignore = "needs the shared data"]
 fn the_published_checkpoints_are_of_receipt_level() {
-    let Some(policy) = read("policy.receipt.txt") else {
-        return;
-    };
+    let policy = read("policy.receipt.txt");
     let policy = Policy::parse(&policy).unwrap();
     for (name, size) in [("checkpoint.old", 7), ("checkpoint.new", 13)] {
-        let Some(text) = read(name) else { return };
+        let text = read(name);
         let signed = SignedCheckpoint::parse(text.as_bytes()).unwrap();
         assert_eq!(signed.checkpoint().size, TreeSize::new(size));
         let evaluation = policy.evaluate(&signed);
@@ -97,16 +88,18 @@ fn the_published_checkpoints_are_of_receipt_level() {
 }
 
 #[test]
+#[ignore = "needs the shared data"]
 fn the_older_grammar_is_refused() {
     for name in ["submission.note", "manifest.note"] {
-        let Some(text) = read(name) else { return };
+        let text = read(name);
         assert!(Leaf::parse_entry(text.as_bytes()).is_err(), "{name}");
     }
 }
 
 #[test]
+#[ignore = "needs the shared data"]
 fn the_published_roll_names_sound_keys() {
-    let Some(text) = read("roll.txt") else { return };
+    let text = read("roll.txt");
     let roll = caucus::Roll::parse(&text).unwrap();
     assert_eq!(roll.to_string(), text);
     for (unit, slot, vkey) in roll.keys() {

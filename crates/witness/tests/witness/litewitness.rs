@@ -7,30 +7,22 @@ use note::{Algorithm, CheckpointError, KeyName, NoteError, Origin, UnixSeconds, 
 use serde_json::Value;
 use witness::{AddCheckpoint, Considered, Decline, LastSeen, RequestError, Witness};
 
-/// The vectors next to the checkout, or below `TALLY_SHARED`. If they are missing, the test prints
-/// that it was skipped; in CI it fails.
-fn vectors() -> Option<Value> {
+/// The vectors next to the checkout, or below `TALLY_SHARED`.
+fn vectors() -> Value {
     let beside = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared");
     let shared = std::env::var_os("TALLY_SHARED").map_or(beside, PathBuf::from);
     let file = shared.join("data/vectors/tlog_witness_litewitness.json");
-    if let Ok(bytes) = std::fs::read(&file) {
-        return Some(serde_json::from_slice(&bytes).unwrap());
-    }
-    assert!(
-        std::env::var_os("CI").is_none(),
-        "cannot read {}",
-        file.display()
-    );
-    println!("skipped: cannot read {}", file.display());
-    None
+    assert!(file.is_file(), "no `{}`: set TALLY_SHARED", file.display());
+    serde_json::from_slice(&std::fs::read(file).unwrap()).unwrap()
 }
 
 /// Sends nine requests in a row to one witness that keeps its state. The vectors are from 2025;
 /// since then, the status for an unknown log has become 404. Where the second request's signature
 /// is wrong there, its base64 is already refused here, because it is not canonical.
 #[test]
+#[ignore = "needs the shared data"]
 fn nine_requests_of_another_log_are_answered_as_there() {
-    let Some(file) = vectors() else { return };
+    let file = vectors();
     let origin =
         "sigsum.org/v1/tree/4d6d8825a6bb689d459628312889dfbb0bcd41b5211d9e1ce768b0ff0309e562";
     let public = merkle::Hash::from_hex(file["log_public_key_hex"].as_str().unwrap()).unwrap();
