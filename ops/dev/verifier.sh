@@ -3,22 +3,28 @@
 #
 #   ops/dev/verifier.sh          builds and tests
 #   ops/dev/verifier.sh build    builds only
+#   ops/dev/verifier.sh types    checks types, and builds nothing
+#   ops/dev/verifier.sh lock     checks the lock file against package.json
 set -euo pipefail
-cd "$(dirname "$0")/../../client/verifier"
+cd "$(dirname "$0")/../.."
+if [ "${1:-}" = types ] || [ "${1:-}" = lock ]; then ops/dev/install.sh pages; fi
+cd client/verifier
 
-if [ "${1:-test}" = test ]; then
+if [ "${1:-}" = lock ]; then
     # An existing installation would hide that the lock file no longer matches.
     said=$(npm ls --package-lock-only --all 2>&1) || {
         grep -E 'invalid|missing|extraneous' <<<"$said" >&2
         printf 'package-lock.json does not fit package.json: run npm install in client/verifier\n' >&2
         exit 1
     }
+    exit 0
 fi
 # The packages are installed once for each version of the lock file.
 if [ ! -d node_modules ] || [ package-lock.json -nt node_modules ]; then
     npm ci --ignore-scripts --no-audit --no-fund --silent
     touch node_modules
 fi
+if [ "${1:-}" = types ]; then exec node_modules/.bin/tsc -p tsconfig.json --noEmit; fi
 npm run --silent build
 if [ "${1:-test}" = test ]; then
     npm test --silent
