@@ -8,6 +8,7 @@
 #   ops/dev/install.sh test    all of these, Chromium, HAProxy, Dovecot, libheif, Poppler, systemd-analyze, ip (network
 #                              namespaces), faketime, systemd-nspawn and mmdebstrap (Debian machines)
 #   ops/dev/install.sh ops     all of these, and tools for building the container image
+#   ops/dev/install.sh lint    Node with npm, Python with venv, git and ShellCheck, for the linters
 #   ops/dev/install.sh bench   the packages of `build`, etcd for comparison, and Valgrind for counting instructions
 #
 # On Debian and Ubuntu it installs packages. On other systems it prints their names. It never installs the Rust
@@ -41,8 +42,8 @@ if ! ls /usr/lib/llvm-*/lib/libclang.so* /usr/lib/*/libclang-*.so* >/dev/null 2>
     [ -z "${LIBCLANG_PATH:-}" ]; then
     missing+=(libclang-dev)
 fi
-if [ "$want" = pages ]; then missing=(); fi
-if [ "$want" = test ] || [ "$want" = pages ]; then
+if [ "$want" = pages ] || [ "$want" = lint ]; then missing=(); fi
+if [ "$want" = test ] || [ "$want" = pages ] || [ "$want" = lint ]; then
     command -v node >/dev/null || missing+=(nodejs)
     command -v npm >/dev/null || missing+=(npm)
 fi
@@ -69,6 +70,11 @@ if [ "$want" = test ]; then
 fi
 if [ -n "$image" ]; then
     command -v buildah >/dev/null || missing+=(buildah)
+    python3 -c 'import ensurepip' 2>/dev/null || missing+=(python3-venv)
+fi
+if [ "$want" = lint ]; then
+    command -v git >/dev/null || missing+=(git)
+    command -v shellcheck >/dev/null || missing+=(shellcheck)
     python3 -c 'import ensurepip' 2>/dev/null || missing+=(python3-venv)
 fi
 if [ "$want" = bench ]; then
