@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { load } from "./load.mjs";
 
-const { readCount, readTyped, readScanned, unitOf, isCardKey, codeOf, fingerprintOf, sha256, wordsOf, bestFirst } = await load(`
-  export * from "./desk/unit-search.ts";
+const { readCount, readTyped, readScanned, unitOf, isCardKey, codeOf, fingerprintOf, sha256, wordsOf, bestFirst, readGiven, slipIn } = await load(`
+  export * from "./desk/unit-search.ts"; export * from "./check/given.ts";
   export * from "./report/count.ts"; export * from "./report/card.ts";
   export { codeOf, fingerprintOf } from "../../verifier/src/code.ts"; export { sha256 } from "../../verifier/src/bytes.ts";`);
 
@@ -81,4 +81,19 @@ test("the code of a card opens with whatever a reader made of it", () => {
   }
   assert.equal(readScanned("https://example.org"), null);
   assert.equal(unitOf({ name: "caucus-2028-ia/P-0001/s" }), null);
+});
+
+test("letters, words and both are the same code", () => {
+  const read = (text) => readGiven(new TextEncoder().encode(text));
+  const handle = "G2HPYXPCV819BHS9FA";
+  for (const text of [
+    "golf two hotel papa yankee x-ray papa charlie victor eight one nine bravo hotel sierra nine foxtrot alfa",
+    "Golf, dos, hotel, papa. Yankee, xray, papa, Charlie. Victor, ocho, uno, nueve. Bravo, hotel, sierra, nueve. Foxtrot, alfa.",
+    "golf 2 hotel papa yankee x ray papa charlie victor 8 1 niner bravo hotel sierra 9 foxtrot alpha",
+  ]) assert.deepEqual(read(text), { kind: "handle", handle }, text);
+  assert.equal(read("G2HP-YXPC-V819-BHS9-FB").kind, "misread");
+  assert.equal(read("").kind, "empty");
+  assert.equal(read("PRACTICE").kind, "practice");
+  assert.deepEqual(slipIn("G2HPXYPCV819BHS9FA", "G2HP-YXPC-V819-BHS9-FA"), { kind: "swapped", group: 2, right: "YXPC" });
+  assert.deepEqual(slipIn("G2HPYXPCV19BHS9FA", "G2HP-YXPC-V819-BHS9-FA"), { kind: "missing", group: 3, right: "V819" });
 });
