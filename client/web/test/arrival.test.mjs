@@ -1,7 +1,8 @@
-// Headquarters: the first sign-in. A card chooses its PIN only once, so this file runs before the others.
-import { after, before, test } from "node:test";
+// Headquarters: the first sign-in.
+import { after, before } from "node:test";
 import { DESK, launch, open } from "./browser.mjs";
 import { say } from "./desks.mjs";
+import { test } from "./fixture.mjs";
 import { Person, holdTo } from "./person.mjs";
 
 const desks = JSON.parse(process.env.TALLY_KEPT).headquarters;

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { chromium } from "playwright-core";
-import { PHONE, options } from "./browser.mjs";
+import { PHONE, options, track } from "./browser.mjs";
 
 export async function withoutStorage() {
   const folder = mkdtempSync(join(tmpdir(), "tally-blocked-"));
@@ -12,5 +12,5 @@ export async function withoutStorage() {
   const context = await chromium.launchPersistentContext(folder, { ...options(), viewport: PHONE, locale: "en-US" });
   // Chromium writes to this folder until it exits.
   process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
-  return context;
+  return track(context);
 }

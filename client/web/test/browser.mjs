@@ -1,12 +1,13 @@
 // Starts Debian's Chromium with the screen of a phone or a desk, and checks the rules for every page.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";
 import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { chromium } from "playwright-core";
+import { PATIENCE_MS, installClock } from "./wait.mjs";
 
 const AXE = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 const SCREENSHOTS = process.env.TALLY_SCREENSHOTS;
@@ -15,22 +16,48 @@ export const PHONE = { width: 390, height: 844 };
 export const NARROW = { width: 320, height: 640 };
 export const DESK = { width: 1440, height: 900 };
 
+/** The options of a page with its service worker. */
+export const WORKER = { serviceWorkers: "allow" };
+
+/** The path of the first of these programs that is installed. */
+function installed(...programs) {
+  const { stdout } = spawnSync("sh", ["-c", programs.map((program) => `command -v ${program}`).join(" || ")], { encoding: "utf8" });
+  assert.ok(stdout !== "", "Chromium is not installed: run ops/dev/install.sh test");
+  return stdout.trim();
+}
+
+/** The options of the whole browser, which has a history and settings. */
 export const options = () => ({
-  executablePath: process.env.CHROMIUM ?? execFileSync("sh", ["-c", "command -v chromium"], { encoding: "utf8" }).trim(),
+  executablePath: process.env.CHROMIUM ?? installed("chromium"),
   args: ["--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync"],
 });
 
-export const launch = () => chromium.launch(options());
+/** The contexts that are open. */
+const contexts = new Set();
 
-/** The addresses in the browser's history after this one was opened. */
-export async function historyOf(address) {
+/** Lets `closePages` close this context, and gives its pages the tests' time limit. */
+export function track(context) {
+  context.setDefaultTimeout(PATIENCE_MS);
+  contexts.add(context);
+  return context.on("close", () => contexts.delete(context));
+}
+
+export const closePages = () => Promise.all([...contexts].map((context) => context.close()));
+
+/** Prefers the headless shell. It has the same engine as the whole browser, and opens a page with a third of the work. */
+export const launch = () => chromium.launch({ ...options(), executablePath: process.env.CHROMIUM ?? installed("chromium-headless-shell", "chromium") });
+
+/** The addresses in the browser's history after these were opened. */
+export async function historyOf(addresses) {
   const folder = mkdtempSync(join(tmpdir(), "tally-profile-"));
   const { args, ...others } = options();
   const context = await chromium.launchPersistentContext(folder, { ...others, args: [...args, "--headless=new"] });
   try {
-    const page = await context.newPage();
-    await page.goto(address);
-    await page.getByRole("heading").first().waitFor();
+    const [page] = track(context).pages();
+    for (const address of addresses) {
+      await page.goto(address);
+      await page.getByRole("heading").first().waitFor();
+    }
     await page.goto("chrome://history/");
     const links = page.locator("history-item a[href^=http]");
     await links.first().waitFor();
@@ -43,30 +70,36 @@ export async function historyOf(address) {
 
 /**
  * Opens a page. Script errors and violations of its content security policy are collected in `page.faults`. `others`
- * are options of the browser's context.
+ * are options of the browser's context. The service worker stores about 100 files in each new context, so it only runs
+ * with the options `WORKER`.
  */
 export async function open(browser, address, { size = PHONE, language = "en-US", dark = false, clock = null, ...others } = {}) {
-  const context = await browser.newContext({ viewport: size, locale: language, colorScheme: dark ? "dark" : "light", bypassCSP: false, ...others });
+  const context = track(await browser.newContext({ viewport: size, locale: language, colorScheme: dark ? "dark" : "light", bypassCSP: false, serviceWorkers: "block", ...others }));
   const page = await context.newPage();
   // A route may still wait for a node's answer when its test closes the page.
   const close = context.close.bind(context);
   context.close = async () => {
-    await page.unrouteAll({ behavior: "ignoreErrors" });
+    if (!page.isClosed()) await page.unrouteAll({ behavior: "ignoreErrors" });
     await close();
   };
   page.faults = [];
   page.on("pageerror", (error) => page.faults.push(error.message));
   page.on("console", (message) => { if (message.type() === "error" && /Content Security Policy|TrustedHTML|TrustedScript/.test(message.text())) page.faults.push(message.text()); });
-  if (clock !== null) await page.clock.install({ time: clock });
-  await page.goto(address);
+  if (clock !== null) await installClock(page, clock);
+  if (address !== "about:blank") await page.goto(address);
   return page;
 }
 
-/** The widths of two small phones, a phone, a tablet and a desktop. */
-const WIDTHS = [320, 360, 390, 768, 1440];
+const IS_THOROUGH = Boolean(process.env.TALLY_NIGHTLY) || SCREENSHOTS !== undefined;
+
+/** The widths of a small phone, a tablet and a desktop. The nightly run adds two more phones. */
+const WIDTHS = IS_THOROUGH ? [320, 360, 390, 768, 1440] : [320, 768, 1440];
 
 /** The widths at which text is also checked at double size. */
-const PHONES = [320, 390];
+const PHONES = IS_THOROUGH ? [320, 390] : [320];
+
+/** The rules of axe whose result depends on colours. */
+const COLOUR_RULES = ["color-contrast", "link-in-text-block"];
 
 /** The elements that extend beyond the left or right edge of the screen and are in no part that scrolls. */
 function cutOff() {
@@ -101,9 +134,16 @@ async function holdEnlarged(page, name) {
   await page.setViewportSize(size);
 }
 
+/** The page's content security policy forbids a script element, and `page.evaluate` takes twice as long. */
+async function loadAxe(page) {
+  const devtools = await page.context().newCDPSession(page);
+  await devtools.send("Runtime.evaluate", { expression: AXE });
+  await devtools.detach();
+}
+
 /**
  * Checks a page: axe finds no fault in light or dark colours, no element extends beyond the screen at any width, and
- * there were no errors.
+ * there were no errors. In dark colours, only the nightly run repeats the rules that do not depend on colours.
  */
 export async function hold(page, name) {
   const size = page.viewportSize();
@@ -115,9 +155,11 @@ export async function hold(page, name) {
   }
   await page.setViewportSize(size);
   if (!(await page.locator("html.wall").count())) await holdEnlarged(page, name);
+  if (await page.evaluate(() => window.axe === undefined)) await loadAxe(page);
   for (const colorScheme of ["light", "dark"]) {
     await page.emulateMedia({ colorScheme });
-    const { violations } = await page.evaluate(`(async () => { ${AXE}; return axe.run(); })()`);
+    const rules = colorScheme === "light" || IS_THOROUGH ? {} : { runOnly: COLOUR_RULES };
+    const violations = await page.evaluate(async (rules) => (await axe.run({ ...rules, resultTypes: ["violations"] })).violations, rules);
     assert.deepEqual(violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join(" ")}`), [], `${name}, ${colorScheme}`);
     if (colorScheme === "dark") await picture(page, `${name}-dark`);
   }

@@ -1,18 +1,17 @@
 // The chair's page in different browsers: translated, old, without storage, and in two tabs. Uses three real nodes.
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
+import { after, before } from "node:test";
 import { withoutStorage } from "./blocked.mjs";
-import { NARROW, hold, launch, open } from "./browser.mjs";
+import { NARROW, WORKER, hold, launch, open } from "./browser.mjs";
+import { NIGHTLY, kept, test, unit } from "./fixture.mjs";
 import { load } from "./load.mjs";
 import { old } from "./older.mjs";
 import { Thumb, byRules, cardOf, en, fill } from "./sheet.mjs";
 import { textOn, translated } from "./translator.mjs";
+import { hurry, until } from "./wait.mjs";
 
-const kept = JSON.parse(process.env.TALLY_KEPT);
 const { states, ...say } = en.report;
 const { origin } = new URL(kept.chair);
-const [, unit] = /\+[^/+]+\/([^/]+)\//.exec(kept.chair);
-const PATIENCE = { timeout: 40_000 };
 const { en: practice } = await load('export { en } from "./report/practice-words.ts";');
 let browser;
 
@@ -22,7 +21,7 @@ after(() => browser?.close());
 const sign = (page) => page.getByRole("button", { name: say.send }).click();
 const title = (page, state) => page.getByRole("heading", { name: states[state][0] });
 const code = async (page) => {
-  await page.locator(".panel .code").waitFor(PATIENCE);
+  await page.locator(".panel .code").waitFor();
   return page.locator(".panel .code").textContent();
 };
 
@@ -191,9 +190,9 @@ test("where the whole room elects one delegate people are asked for once", async
   await page.context().close();
 });
 
-test("practice goes from an invented sheet to its end, and asks and keeps nothing", async () => {
-  for (const [kind, answers] of Object.entries({ "": [["48"], ["20", "15", "9", "4"], ["20", "15", "13"], ["2", "1", "1"]], "=count": [["48"], ["20", "15", "9", "4"]] })) {
-    const page = await open(browser, new URL("/report", origin).href);
+for (const [kind, answers, options] of [["", [["48"], ["20", "15", "9", "4"], ["20", "15", "13"], ["2", "1", "1"]], {}], ["=count", [["48"], ["20", "15", "9", "4"]], NIGHTLY]]) {
+  test(`practice${kind} goes from an invented sheet to its end, and asks and keeps nothing`, options, async () => {
+    const page = await open(browser, new URL("/report", origin).href, WORKER);
     const asked = [];
     const keeps = () => page.evaluate(async () => [...Object.entries(localStorage).flat(), ...(await indexedDB.databases()).map(({ name }) => name)]);
     await page.getByLabel(say.groups).waitFor();
@@ -218,11 +217,11 @@ test("practice goes from an invented sheet to its end, and asks and keeps nothin
     assert.deepEqual(await keeps(), kept);
     assert.deepEqual(asked, []);
     await page.context().close();
-  }
-});
+  });
+}
 
 test("a browser of 2021 signs and sends", async () => {
-  const page = await chairs({ prepare: old });
+  const page = await chairs({ prepare: old, ...WORKER });
   assert.equal(await page.evaluate(() => typeof structuredClone), "undefined");
   await fill(page);
   await sign(page);
@@ -258,22 +257,23 @@ test("a signed report survives that the browser closes the page's databases", as
 });
 
 test("a signed report survives that the browser empties its storage", async () => {
-  const page = await chairs();
+  const page = await chairs({ clock: new Date(), ...WORKER });
   await fill(page, { first: "32" });
   await signOffline(page);
   const devtools = await page.context().newCDPSession(page);
   await devtools.send("Storage.clearDataForOrigin", { origin: new URL(kept.chair).origin, storageTypes: "indexeddb,local_storage,cache_storage" });
   // The page writes the report again.
-  await page.waitForFunction(() => new Promise((resolve) => {
+  await hurry(page, until("the report is stored again", () => page.evaluate(() => new Promise((resolve) => {
     const opening = indexedDB.open("tally");
+    // Only the page may create the database.
+    opening.onupgradeneeded = () => opening.transaction.abort();
     opening.onerror = () => resolve(false);
     opening.onsuccess = () => {
       const { result: database } = opening;
-      if (!database.objectStoreNames.contains("reports")) return resolve(false);
       const counting = database.transaction("reports").objectStore("reports").count();
       counting.onsuccess = () => { database.close(); resolve(counting.result > 0); };
     };
-  }), null, PATIENCE);
+  }))));
   await page.context().setOffline(false);
   await code(page);
   await page.context().close();
@@ -281,7 +281,7 @@ test("a signed report survives that the browser empties its storage", async () =
 
 test("with site data blocked the page sends, and says what closing it would lose", async () => {
   const context = await withoutStorage();
-  const page = await begin(await context.newPage());
+  const page = await begin(context.pages()[0]);
   page.faults = [];
   await page.getByText(say.noStorage).waitFor();
   await fill(page, { first: "33" });
@@ -314,9 +314,9 @@ test("two tabs of one card have one sheet, and the second report corrects the fi
   const first = await code(one);
   await sign(other);
   // The page warns her that there is already a report before she signs, unless the other tab's report has arrived here.
-  await other.getByText(say.overtaken).or(other.locator(".panel")).first().waitFor(PATIENCE);
+  await other.getByText(say.overtaken).or(other.locator(".panel")).first().waitFor();
   if (await other.getByText(say.overtaken).isVisible()) await sign(other);
-  await other.waitForFunction((known) => ![known, undefined].includes(document.querySelector(".panel .code")?.textContent), first, PATIENCE);
+  await other.waitForFunction((known) => ![known, undefined].includes(document.querySelector(".panel .code")?.textContent), first);
   assert.equal(await title(other, "rival").count(), 0);
   await one.context().close();
 });
@@ -345,7 +345,7 @@ test("a card of another election is refused when it is opened", async () => {
 });
 
 test("a wish to be called is sent when the network is back, and a photograph comes from the camera or the gallery", async () => {
-  const page = await chairs();
+  const page = await chairs({ clock: new Date() });
   await fill(page);
   await sign(page);
   await code(page);
@@ -360,6 +360,6 @@ test("a wish to be called is sent when the network is back, and a photograph com
   await page.getByText(say.callNotAsked).waitFor();
   await hold(page, "report-call-not-asked");
   await page.context().setOffline(false);
-  await page.getByRole("button", { name: say.noCall }).click(PATIENCE);
+  await hurry(page, page.getByRole("button", { name: say.noCall }).click());
   await page.context().close();
 });

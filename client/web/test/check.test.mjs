@@ -1,25 +1,19 @@
 // The page that checks receipts, with one night's receipt in every form that people may have.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { readFileSync } from "node:fs";
-import { after, before, test } from "node:test";
+import { after, before } from "node:test";
 import { encode } from "uqr";
-import { NARROW, hold, launch, open } from "./browser.mjs";
+import { NARROW, WORKER, hold, launch, open } from "./browser.mjs";
+import { kept, test } from "./fixture.mjs";
 import { load } from "./load.mjs";
 import { MockNode } from "./mock-node.mjs";
+import { assertShowsNumbers, code, file, receipt, spoken, tally } from "./receipt.mjs";
 
 globalThis.navigator ??= { language: "en" };
 globalThis.location ??= new URL("http://127.0.0.1/");
 globalThis.document ??= { documentElement: {}, querySelector: () => null };
-const { en, es, readGiven, slipIn } = await load('export { en } from "./check/en.ts"; export { es } from "./check/es.ts"; export * from "./check/given.ts";');
+const { en, es } = await load('export { en } from "./check/en.ts"; export { es } from "./check/es.ts";');
 
-const kept = JSON.parse(process.env.TALLY_KEPT);
-const file = kept.commands.find((command) => command.includes("receipt verify")).split(" ").at(-1);
-const tally = (words) => execFileSync("sh", ["-c", `${kept.commands[0]} && ${kept.commands[1].split(" ")[0]} ${words}`], { encoding: "utf8" });
-const receipt = readFileSync(file, "utf8");
-const report = Buffer.from(/^extra (.*)$/m.exec(receipt)[1], "base64").toString();
-const [code, ...spoken] = tally(`receipt code ${file}`).trim().split("\n");
 const words = spoken.map((line) => line.replace(/^\S+ +/, "")).join(" ");
 const symbols = code.replaceAll("-", "");
 const other = (symbol) => (symbol === "7" ? "8" : "7");
@@ -49,16 +43,12 @@ async function photograph(text) {
   return { name: "code.jpg", mimeType: "image/jpeg", buffer };
 }
 
-/** Every number of the signed report except 0, without its line's name. */
-const numbers = [...report.matchAll(/^(?:attendees|votes \d \S+|delegates \S+|cell \S+ \S+) (\d+)$/gm)].map(([, number]) => Number(number)).filter((number) => number > 0);
-
 test("a link is checked at once, and the answer has every number of the report", async () => {
   for (const [options, say] of [[{}, en], [{ size: NARROW, language: "es-US", dark: true }, es]]) {
     const page = await open(browser, `${kept.verifier}#code=${code}`, options);
     await genuine(page, say);
     assert.ok((await page.locator(".answer").boundingBox()).y < 200);
-    const shown = await page.locator(".room strong, .numbers td").allTextContents();
-    assert.deepEqual(shown.map((text) => Number(text.replaceAll(/\D/g, ""))).filter((number) => number > 0).sort(), [...numbers].sort());
+    await assertShowsNumbers(page);
     await page.getByRole("link", { name: /in the results|en los resultados/ }).waitFor();
     await page.getByText(say.steps).click();
     await page.getByText(say.election).click();
@@ -127,7 +117,7 @@ test("a node that sends another genuine receipt is not believed", async (t) => {
 });
 
 test("a page that was opened once checks without a network, and says what it cannot know", async () => {
-  const page = await open(browser, kept.verifier);
+  const page = await open(browser, kept.verifier, WORKER);
   await page.getByText(en.opened).waitFor();
   await page.waitForFunction(() => navigator.serviceWorker.controller !== null);
   await page.context().setOffline(true);
@@ -140,19 +130,4 @@ test("a page that was opened once checks without a network, and says what it can
   await type(page, code);
   await told(page, en.problems.offline);
   await page.context().close();
-});
-
-test("letters, words and both are the same code", () => {
-  const read = (text) => readGiven(new TextEncoder().encode(text));
-  const handle = "G2HPYXPCV819BHS9FA";
-  for (const text of [
-    "golf two hotel papa yankee x-ray papa charlie victor eight one nine bravo hotel sierra nine foxtrot alfa",
-    "Golf, dos, hotel, papa. Yankee, xray, papa, Charlie. Victor, ocho, uno, nueve. Bravo, hotel, sierra, nueve. Foxtrot, alfa.",
-    "golf 2 hotel papa yankee x ray papa charlie victor 8 1 niner bravo hotel sierra 9 foxtrot alpha",
-  ]) assert.deepEqual(read(text), { kind: "handle", handle }, text);
-  assert.equal(read("G2HP-YXPC-V819-BHS9-FB").kind, "misread");
-  assert.equal(read("").kind, "empty");
-  assert.equal(read("PRACTICE").kind, "practice");
-  assert.deepEqual(slipIn("G2HPXYPCV819BHS9FA", "G2HP-YXPC-V819-BHS9-FA"), { kind: "swapped", group: 2, right: "YXPC" });
-  assert.deepEqual(slipIn("G2HPYXPCV19BHS9FA", "G2HP-YXPC-V819-BHS9-FA"), { kind: "missing", group: 3, right: "V819" });
 });

@@ -1,11 +1,12 @@
 // A straw poll with seven candidates: the chair's page, the results and a precinct, all from the rule file.
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
-import { DESK, hold, launch, open } from "./browser.mjs";
-import { admit, next, say as atDesk, signIn, unitOf } from "./desks.mjs";
-import { Thumb, en } from "./sheet.mjs";
+import { after, before } from "node:test";
+import { DESK, NARROW, hold, launch, open } from "./browser.mjs";
+import { next, say as atDesk, signIn, unitOf } from "./desks.mjs";
+import { cluster, isolatedTest, kept, test, unit } from "./fixture.mjs";
+import { assertShowsNumbers, code } from "./receipt.mjs";
+import { Thumb, check, en } from "./sheet.mjs";
 
-const kept = JSON.parse(process.env.TALLY_KEPT);
 const { states, ...say } = en.report;
 const CANDIDATES = ["Ann Ames", "Bo Best", "Cy Cole", "Dora Diaz", "Flo Ford", "Hal Hale", "Yara Young"];
 const BALLOTS = 28;
@@ -42,7 +43,7 @@ test("a chair reports a count, and is told what does not add up", async () => {
   await page.getByRole("heading", { name: say.checkTitle }).waitFor();
   await hold(page, "count-check");
   await page.getByRole("button", { name: say.send }).click();
-  await page.locator(".panel .code").waitFor({ timeout: 40_000 });
+  await page.locator(".panel .code").waitFor();
   assert.deepEqual(page.faults, []);
   await page.context().close();
 });
@@ -54,7 +55,6 @@ test("a chair needs few taps for a count, and more ballots than voters are quest
   const page = await open(browser, kept.chair, { hasTouch: true });
   const thumb = new Thumb(page);
   await thumb.tap(say.yes, "link");
-  const [, unit] = new URL(kept.chair).hash.split("/");
   const { voters } = await (await fetch(new URL(`/v1/units/${unit}/sheet`, kept.chair))).json();
   await page.locator("input.count").fill(String(voters + 1));
   await page.getByText(say.overVoters((voters + 1).toLocaleString("en"), voters.toLocaleString("en"))).waitFor();
@@ -66,19 +66,27 @@ test("a chair needs few taps for a count, and more ballots than voters are quest
     await thumb.tap(say.next);
   }
   await thumb.tap(say.send);
-  await page.locator(".panel .code").waitFor({ timeout: 40_000 });
+  await page.locator(".panel .code").waitFor();
   thumb.hold("count", MOST_TAPS);
   await page.context().close();
 });
 
 test("the results are votes, and a precinct shows the columns of its sheet", async () => {
-  const page = await open(browser, kept.board, { size: DESK });
+  const page = await open(browser, kept.chair, { size: DESK });
+  await page.getByRole("link", { name: say.yes }).click();
+  for (const [title, numbers] of [["Ballots cast", [BALLOTS]], ["Early votes", [0, 1, 2, 3, 4, 5, 6]], ["Votes in the room", [0, 0, 0, 0, 0, 0, 7]]]) {
+    await (numbers.length === 1 ? page.getByText(title) : page.getByRole("heading", { name: title })).waitFor();
+    await answer(page, numbers);
+  }
+  await page.getByRole("button", { name: say.send }).click();
+  await page.locator(".panel .code").waitFor();
+  await cluster.settle();
+  await page.goto(kept.board);
   await page.getByText(/leads by [\d,]+ votes/).waitFor();
   const tabs = await page.getByRole("tab").allTextContents();
   assert.deepEqual(tabs, ["Total", "Early votes", "Votes in the room"]);
   await page.getByText(/^Ballots cast: [\d,]+$/).waitFor();
   await hold(page, "count-board");
-  const [, unit] = new URL(kept.chair).hash.split("/");
   await page.goto(new URL(`/#unit=${unit}`, kept.board).href);
   await page.getByText(`Ballots cast: ${BALLOTS}`).waitFor();
   const heads = await page.locator("thead th").allTextContents();
@@ -88,10 +96,9 @@ test("the results are votes, and a precinct shows the columns of its sheet", asy
   await page.context().close();
 });
 
-test("a photograph of a count is read with the keyboard and verifies the report", async () => {
+isolatedTest("a photograph of a count is read with the keyboard and verifies the report", async () => {
   const page = await signIn(browser, kept.headquarters.operators[0], "desk 1");
-  admit();
-  await page.getByText(atDesk.keyWaits).waitFor({ state: "detached", timeout: 20_000 });
+  await page.getByText(atDesk.keyWaits).waitFor({ state: "detached" });
   await next(page, "photos");
   await page.getByRole("img").waitFor();
   const address = new URL(`/v1/units/${await unitOf(page)}`, kept.board);
@@ -108,9 +115,20 @@ test("a photograph of a count is read with the keyboard and verifies the report"
   // Enter on the last figure finishes the sheet.
   await page.locator(".grid input.count").last().focus();
   await page.keyboard.press("Enter");
-  await page.getByText(/your figures are saved next to/).waitFor({ timeout: 20_000 });
+  await page.getByText(/your figures are saved next to/).waitFor();
+  await cluster.settle();
   const { result: read, trail } = await (await fetch(address)).json();
   assert.equal(trail.at(-1).type, "attest");
   assert.notEqual(read.standing, "received");
   await page.context().close();
+});
+
+test("the receipt of a count is checked, and the answer has every number of the report", async () => {
+  const page = await open(browser, `${kept.verifier}#code=${code}`, { size: NARROW });
+  await page.getByRole("heading", { name: `✓ ${check.genuine}` }).waitFor();
+  await assertShowsNumbers(page);
+  await page.getByText(check.steps).click();
+  await page.getByText(check.election).click();
+  assert.equal(await page.locator(".steps li").filter({ hasText: /^✓/ }).count(), 7);
+  await hold(page, "count-receipt");
 });

@@ -1,17 +1,17 @@
 // Headquarters: calls, from the first ring to the code that the chair is told.
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
+import { after, before } from "node:test";
 import { hold, launch, open } from "./browser.mjs";
-import { admit, figuresOf, leave, next, say, signIn as sitDown, type, unitOf, voucherOf } from "./desks.mjs";
+import { figuresOf, next, say, signIn as sitDown, type, unitOf, voucherOf } from "./desks.mjs";
+import { NIGHTLY, cluster, kept, test } from "./fixture.mjs";
 import { Person, holdTo } from "./person.mjs";
 import { en } from "./sheet.mjs";
 
-const kept = JSON.parse(process.env.TALLY_KEPT);
 const desks = kept.headquarters;
 /** The screens of headquarters' laptops, and of a 10-inch tablet in both orientations. */
 const LAPTOP = { width: 1366, height: 768 };
 const TABLETS = [{ width: 1280, height: 800 }, { width: 800, height: 1280 }];
-let browser, ana, jo;
+let browser;
 
 const signIn = (...who) => sitDown(browser, ...who);
 const button = (page, name) => page.getByRole("button", { name, exact: true });
@@ -52,20 +52,20 @@ async function emptyQueue(page) {
   }
 }
 
-before(async () => {
-  browser = await launch();
-  ana = await signIn(desks.operators[0], "desk 1");
-  jo = await signIn(desks.operators[1], "desk 2");
-  admit();
-  for (const page of [ana, jo]) {
-    await page.getByText(say.keyWaits).waitFor({ state: "detached", timeout: 20_000 });
-    await page.setViewportSize(LAPTOP);
-  }
+const operatorAt = (desk) => signIn(desks.operators[desk - 1], `desk ${desk}`, { size: LAPTOP });
+
+/** Two operators, with no call waiting. */
+async function twoOperators() {
+  const [ana, jo] = await Promise.all([1, 2].map(operatorAt));
   await emptyQueue(ana);
-});
-after(async () => { await leave(ana, jo); await browser?.close(); });
+  return [ana, jo];
+}
+
+before(async () => { browser = await launch(); });
+after(() => browser?.close());
 
 test("one call takes an operator at most 150 seconds, and nobody has to listen", async () => {
+  const [ana, jo] = await twoOperators();
   const [unit] = await units();
   const figures = await correctedOf(unit);
   const done = [await doneBy(ana), await doneBy(jo)];
@@ -108,8 +108,9 @@ test("one call takes an operator at most 150 seconds, and nobody has to listen",
   assert.deepEqual(await jo.locator(".grid input.count").evaluateAll((fields) => fields.filter(({ value }) => value !== "")), []);
   await hold(jo, "desk-second");
   await type(jo, figures);
-  await jo.getByText(/ is reported\. Read this code/).waitFor({ timeout: 20_000 });
+  await jo.getByText(/ is reported\. Read this code/).waitFor();
   await hold(jo, "desk-received");
+  await cluster.settle();
   const { trail } = await (await fetch(new URL(`/v1/units/${unit}`, kept.board))).json();
   assert.equal(trail.at(-1).signers.length, 2);
   await ana.getByText(say.myCount(done[0] + 1)).waitFor();
@@ -117,6 +118,7 @@ test("one call takes an operator at most 150 seconds, and nobody has to listen",
 });
 
 test("a difference is settled before anything is recorded, by showing both figures", async () => {
+  const [ana, jo] = await twoOperators();
   const [, unit] = await units();
   const figures = await figuresOf(unit);
   const people = figures.get(say.people);
@@ -134,10 +136,11 @@ test("a difference is settled before anything is recorded, by showing both figur
   await button(jo, say.nextOf.calls).click();
   await next(ana, "calls");
   await ana.getByRole("button", { name: new RegExp(`^${people} \\(`) }).click();
-  await ana.getByText(/ is reported\. Read this code/).waitFor({ timeout: 20_000 });
+  await ana.getByText(/ is reported\. Read this code/).waitFor();
 });
 
 test("a free volunteer listens, and both sign at once", async () => {
+  const [ana, jo] = await twoOperators();
   const [, , unit] = await units();
   const figures = await correctedOf(unit);
   await ring(ana, unit);
@@ -150,24 +153,26 @@ test("a free volunteer listens, and both sign at once", async () => {
   await button(ana, say.signChange).click();
   await ana.getByText(/is finishing the same sheet/).waitFor();
   await type(jo, figures);
-  for (const page of [jo, ana]) await page.getByText(/ is reported\. Read this code/).waitFor({ timeout: 20_000 });
+  for (const page of [jo, ana]) await page.getByText(/ is reported\. Read this code/).waitFor();
   const codes = await Promise.all([jo, ana].map((page) => page.locator(".panel .code").textContent()));
   assert.equal(codes[0], codes[1]);
 });
 
-test("no key loses a call: words and codes that are typed with no field focused change nothing", async () => {
+/** Types `runs` texts during a call, with no field focused. */
+async function typeWithoutFocus(runs) {
+  const ana = await operatorAt(1);
   const all = await units();
   const unit = all[3];
   await ring(ana, unit);
   const code = voucherOf(unit);
   const texts = ["Polk 2", "press", "hang up", "supervisor please", "junk call", "later", code, code.toLowerCase().replaceAll("-", " "), "515 555 0144", "Zoë?"];
   let lost = 0;
-  for (let run = 0; run < 200; run++) {
+  for (let run = 0; run < runs; run++) {
     await ana.evaluate(() => document.activeElement.blur());
     await ana.keyboard.type(texts[run % texts.length]);
     lost += (await ana.locator(".station").isVisible()) ? 0 : 1;
   }
-  holdTo("calls lost to a key", { runs: 200, lost }, { lost: 0 });
+  holdTo("calls lost to a key", { runs, lost }, { lost: 0 });
   assert.equal(await unitOf(ana), unit);
   for (const name of [say.settled, say.junk, say.later, say.supervisor]) {
     await button(ana, name).click();
@@ -176,9 +181,14 @@ test("no key loses a call: words and codes that are typed with no field focused 
     assert.equal(await unitOf(ana), unit);
   }
   await button(ana, say.settled).click();
-});
+  await ana.getByText(say.closed).waitFor();
+}
+
+test("no key loses a call: words and codes that are typed with no field focused change nothing", () => typeWithoutFocus(10));
+test("no key loses a call in 200 attempts", NIGHTLY, () => typeWithoutFocus(200));
 
 test("a call fits on a laptop and on a tablet, with 12 groups and with 30", async () => {
+  const jo = await operatorAt(2);
   for (const groups of [12, 30]) {
     await jo.route("**/v1/units/*/sheet", async (route) => {
       const answer = await route.fetch();
@@ -200,6 +210,7 @@ test("a call fits on a laptop and on a tablet, with 12 groups and with 30", asyn
     await jo.setViewportSize(LAPTOP);
     await hold(jo, `desk-call-${groups}`);
     await button(jo, say.settled).click();
+    await jo.getByText(say.closed).waitFor();
     await jo.unroute("**/v1/units/*/sheet");
   }
 });

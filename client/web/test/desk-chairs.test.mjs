@@ -4,13 +4,14 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, before, test } from "node:test";
+import { after, before } from "node:test";
 import { hold, launch, open } from "./browser.mjs";
-import { admit, leave, next, say as desk, signIn as sitDown } from "./desks.mjs";
+import { next, say as desk, signIn as sitDown, unitOf } from "./desks.mjs";
+import { kept, test, unit } from "./fixture.mjs";
 import { load } from "./load.mjs";
 import { en } from "./sheet.mjs";
+import { hurry } from "./wait.mjs";
 
-const kept = JSON.parse(process.env.TALLY_KEPT);
 const { headquarters: desks } = kept;
 // These texts contain numbers and times, so their modules read the browser's language when they are loaded.
 Object.assign(globalThis, { location: new URL(kept.board), document: { documentElement: {} } });
@@ -18,11 +19,9 @@ globalThis.navigator ??= { language: "en-US" };
 const { en: say, es } = await load('export { en, es } from "./desk/chairs/words.ts";');
 const { en: practice } = await load('export { en } from "./report/practice-words.ts";');
 const { en: hers } = await load('export { en } from "./report/headquarters-words.ts";');
-const [, unit] = /\+[^/+]+\/([^/]+)\//.exec(kept.chair);
-const PATIENCE = { timeout: 40_000 };
 const NUMBER = "515 555 0188";
 const folder = mkdtempSync(join(tmpdir(), "tally-chairs-"));
-let browser, sam, ana, chair;
+let browser;
 
 const list = (page, name) => page.getByRole("button", { name: new RegExp(`^${name} `) });
 const view = (page, words = say) => page.locator(".bar").getByRole("button", { name: words.title }).click();
@@ -49,51 +48,59 @@ function loadList(rows) {
   return execFileSync("sh", ["-c", `${kept.commands[0]} && ${tally} headquarters chairs "${file}" ${key} --ends '2020-02-03 20:10' --yes`], { encoding: "utf8" });
 }
 
-before(async () => {
-  browser = await launch();
-  sam = await sitDown(browser, desks.supervisor, "desk 5");
-  ana = await sitDown(browser, desks.operators[0], "desk 1");
-  admit();
-  for (const page of [sam, ana]) await page.getByText(desk.keyWaits).waitFor({ state: "detached", timeout: 20_000 });
+/** Loads a list with one person for every precinct. Returns the command's output. */
+async function listAllChairs() {
+  const units = await (await fetch(new URL("/v1/units", kept.board))).json();
+  return loadList(units.map((one) => `${one.unit},,Ana,Núñez,${NUMBER}`));
+}
+
+/** The supervisor's desk, with the view of the chairs. */
+async function supervisor() {
+  const sam = await sitDown(browser, desks.supervisor, "desk 5", { clock: new Date() });
   await isMissing(sam);
-});
+  await view(sam);
+  return sam;
+}
+
+before(async () => { browser = await launch(); });
 after(async () => {
   rmSync(folder, { recursive: true });
-  await leave(sam, ana);
   await browser?.close();
 });
 
 test("a registrar's list says whom to call, and who is late becomes a call", async () => {
-  await view(sam);
+  const [sam, ana] = await Promise.all([supervisor(), sitDown(browser, desks.operators[0], "desk 1")]);
   await list(sam, say.lists.missing).click();
   await sam.getByText(say.nobody.missing).waitFor();
-  const units = await (await fetch(new URL("/v1/units", kept.board))).json();
-  const said = loadList(units.map((one) => `${one.unit},,Ana,Núñez,${NUMBER}`));
+  const said = await listAllChairs();
   assert.match(said, /Headquarters has the list/);
   assert.ok(!said.includes("555"), "the command repeats a number");
   await list(sam, say.lists.late).click();
   const row = sam.locator("tr", { hasText: unit });
-  await row.getByText(NUMBER).waitFor(PATIENCE);
-  // Another test may have opened her card.
-  await row.getByText(new RegExp(`${say.unopened}|${say.opened}|${say.practised}`)).waitFor();
+  await hurry(sam, row.getByText(NUMBER).waitFor());
+  await row.getByText(say.unopened).waitFor();
   await row.getByText(/caucus ended/).waitFor();
   await hold(sam, "desk-chairs-late");
-  await row.getByRole("button", { name: say.queue }).or(row.getByText(say.queued)).first().waitFor();
-  if (await row.getByRole("button", { name: say.queue }).isVisible()) await row.getByRole("button", { name: say.queue }).click();
-  await row.getByText(say.queued).waitFor(PATIENCE);
+  await row.getByRole("button", { name: say.queue }).click();
+  await hurry(sam, row.getByText(say.queued).waitFor());
 
   await next(ana, "calls");
   await ana.locator(".chair").getByText(NUMBER).waitFor();
   await hold(ana, "desk-chairs-call");
+  await ana.getByRole("button", { name: desk.settled }).click();
+  await ana.getByText(desk.closed).waitFor();
 });
 
 test("headquarters learns that a chair has opened her card and has practised, and nothing that she typed", async () => {
-  chair = await open(browser, kept.chair);
+  await listAllChairs();
+  const sam = await supervisor();
+  await list(sam, say.lists.late).click();
+  const chair = await open(browser, kept.chair);
   const told = [];
   chair.on("request", (request) => { if (request.method() === "POST") told.push(request.postData()); });
   await chair.getByText(hers.told).waitFor();
   const row = sam.locator("tr", { hasText: unit });
-  await row.getByText(new RegExp(say.opened)).waitFor(PATIENCE);
+  await hurry(sam, row.getByText(new RegExp(say.opened)).waitFor());
   await chair.getByRole("link", { name: en.report.practise }).click();
   await chair.getByRole("button", { name: practice.start }).click();
   for (const numbers of [["48"], ["20", "15", "9", "4"], ["20", "15", "13"], ["2", "1", "1"]]) {
@@ -103,72 +110,74 @@ test("headquarters learns that a chair has opened her card and has practised, an
   await chair.getByRole("button", { name: en.report.send }).click();
   await chair.getByText(practice.told).waitFor();
   await hold(chair, "practice-told");
-  await row.getByText(new RegExp(`· ${say.practised}`)).waitFor(PATIENCE);
+  await hurry(sam, row.getByText(new RegExp(`· ${say.practised}`)).waitFor());
   const wishes = told.map((body) => JSON.parse(JSON.parse(body).chair.note.split("\n")[1]).wish);
   assert.deepEqual(wishes.at(-1), { progress: { practised: true, read: 0 } });
   await chair.getByRole("link", { name: practice.end }).click();
 });
 
 test("a supervisor writes to all chairs, whose pages verify the signature and say that it was read", async () => {
+  const sam = await supervisor();
   const text = "Start at 7 <b>sharp</b>.\nCall 515 555 0100 if the room is closed.";
   await sam.getByLabel(say.text).fill(text);
   await sam.getByRole("button", { name: say.send }).click();
-  await sam.getByText(/read by 0 of/).waitFor(PATIENCE);
+  await hurry(sam, sam.getByText(/read by 0 of/).waitFor());
 
-  // If a node changes the text, the message is not shown.
+  // If a node changes the text, the message is not shown. A true copy follows it, to show when the page has verified
+  // both.
+  const chair = await open(browser, "about:blank", { clock: new Date() });
   await chair.route("**/call", async (route) => {
     const answer = await route.fetch();
     const call = await answer.json();
-    const messages = call.messages.map((one) => ({ ...one, note: one.note.replace("Start at 7", "Start at 9") }));
+    const messages = call.messages.flatMap((one) => [{ ...one, note: one.note.replace("Start at 7", "Start at 9") }, { ...one, number: one.number + 1 }]);
     await route.fulfill({ response: answer, json: { ...call, messages } });
   });
-  const told = chair.waitForResponse(/\/call$/);
-  await chair.reload();
-  await (await told).finished();
-  // Long enough to verify the message if it were valid.
-  await chair.waitForTimeout(3_000);
-  assert.equal(await chair.getByText(/Start at/).count(), 0);
+  await chair.goto(kept.chair);
+  await hurry(chair, chair.getByText("Start at 7 <b>sharp</b>.").waitFor());
+  await hold(chair, "report-message");
+  assert.equal(await chair.getByText(/Start at/).count(), 1);
   await chair.unroute("**/call");
 
   await chair.reload();
-  await chair.getByText("Start at 7 <b>sharp</b>.").waitFor(PATIENCE);
-  await hold(chair, "report-message");
+  await chair.getByText("Start at 7 <b>sharp</b>.").waitFor();
   await chair.getByRole("button", { name: hers.haveRead }).click();
-  await sam.getByText(/read by 1 of/).waitFor(PATIENCE);
+  await hurry(sam, sam.getByText(/read by 1 of/).waitFor());
   await hold(sam, "desk-chairs-messages");
   await chair.getByText(hers.earlierMessages(1)).click();
   await chair.getByText("Start at 7 <b>sharp</b>.").waitFor();
 });
 
 test("a chair's question is answered on her page by the volunteer who took it", async () => {
+  const [chair, ana] = await Promise.all([open(browser, kept.chair, { clock: new Date() }), sitDown(browser, desks.operators[0], "desk 1")]);
   await chair.getByText(en.report.help, { exact: true }).click();
   await chair.getByLabel(hers.question).fill("May we begin late?");
   await chair.getByRole("button", { name: hers.askQuestion }).click();
-  await chair.getByText("May we begin late?").first().waitFor();
+  await hurry(chair, chair.getByText("May we begin late?").first().waitFor());
   await hold(chair, "report-question");
   const question = ana.getByText("May we begin late?");
-  for (let calls = 0; calls < 8 && !(await question.isVisible()); calls++) {
-    await ana.getByRole("button", { name: desk.settled }).or(ana.getByRole("button", { name: desk.nextOf.calls })).first().waitFor();
-    const settled = ana.getByRole("button", { name: desk.settled });
-    if (await settled.isVisible()) await settled.click();
-    else await ana.getByRole("button", { name: desk.nextOf.calls }).click();
-    await ana.waitForTimeout(700);
+  // Other chairs have waited longer, so their calls come first.
+  for (let calls = 0; calls < 8; calls++) {
+    await next(ana, "calls");
+    if ((await unitOf(ana)) === unit) break;
+    await ana.getByRole("button", { name: desk.settled }).click();
+    await ana.getByText(desk.closed).waitFor();
   }
   await question.waitFor();
   await ana.getByLabel(say.answer).fill("Yes, until 7:30.");
   await hold(ana, "desk-chairs-question");
   await ana.getByRole("button", { name: say.send }).click();
-  await chair.getByText("Yes, until 7:30.").waitFor(PATIENCE);
+  await hurry(chair, chair.getByText("Yes, until 7:30.").waitFor());
   await hold(chair, "report-answer");
   await chair.context().close();
 });
 
 test("the chairs' view speaks Spanish, and a page that is not signed in is told nothing", async () => {
   const { es: words } = await load('export { es } from "./desk/es.ts";');
+  await listAllChairs();
   const page = await sitDown(browser, desks.operators[1], "puesto 2", { words, language: "es-US" });
   await view(page, es);
-  await list(page, es.lists.all).click(PATIENCE);
-  await page.getByText(NUMBER).first().waitFor(PATIENCE);
+  await list(page, es.lists.all).click();
+  await page.getByText(NUMBER).first().waitFor();
   await hold(page, "desk-chairs-es");
   await page.context().close();
   const answer = await fetch(new URL("/v1/headquarters/chairs", kept.board));

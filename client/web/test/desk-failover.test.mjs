@@ -1,10 +1,10 @@
-// A node is killed while people work at its desks. This night's later tests have one node less.
+// A node is killed while people work at its desks.
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
+import { after, before } from "node:test";
 import { hold, launch } from "./browser.mjs";
 import { next, say, signIn } from "./desks.mjs";
+import { cluster, kept, isolatedTest as test } from "./fixture.mjs";
 
-const kept = JSON.parse(process.env.TALLY_KEPT);
 const [card] = kept.headquarters.operators;
 /** Browsers do not trust the certificates at the other nodes' own addresses. */
 const OTHERS = { ignoreHTTPSErrors: true };
@@ -14,8 +14,7 @@ before(async () => { browser = await launch(); });
 after(() => browser?.close());
 
 test("a desk whose node dies goes on at the others, and so does its owner at another address", async () => {
-  const statuses = await Promise.all(kept.pages.map(async (node) => (await fetch(`${node}/v1/status`)).json()));
-  const follower = statuses.findIndex(({ leads }) => !leads);
+  const follower = ((await cluster.settle()).leader + 1) % kept.pages.length;
   const at = (place) => card.replace(new URL(card).origin, kept.pages[place]);
   const page = await signIn(browser, at(follower), "desk 1", OTHERS);
   await next(page, "photos");
@@ -24,10 +23,10 @@ test("a desk whose node dies goes on at the others, and so does its owner at ano
   await fields.nth(0).fill("41");
   await page.getByText(say.saved).waitFor();
 
-  process.kill(kept.processes[follower], "SIGKILL");
+  await cluster.kill(follower);
   await fields.nth(1).fill("17");
   await page.getByText(say.notSaved).waitFor();
-  await page.getByText(say.saved).waitFor({ timeout: 30_000 });
+  await page.getByText(say.saved).waitFor();
   assert.equal(await page.getByText(say.signInTitle).count(), 0, "the session was lost");
   await hold(page, "desk-node-died");
 

@@ -1,29 +1,23 @@
 // Headquarters: photographs of sheets.
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
+import { after, before } from "node:test";
 import { hold, launch, open, picture } from "./browser.mjs";
-import { admit, figuresOf, leave, next, read, say, signIn as sitDown, type, unitOf } from "./desks.mjs";
+import { figuresOf, next, read, say, signIn as sitDown, type, unitOf } from "./desks.mjs";
+import { cluster, kept, test } from "./fixture.mjs";
 import { Person, holdTo } from "./person.mjs";
 import { en, fill } from "./sheet.mjs";
+import { until } from "./wait.mjs";
 
-const kept = JSON.parse(process.env.TALLY_KEPT);
 const desks = kept.headquarters;
-let browser, ana, jo;
+let browser;
 
 const signIn = (...who) => sitDown(browser, ...who);
 const button = (page, name) => page.getByRole("button", { name, exact: true });
 
-before(async () => {
-  browser = await launch();
-  ana = await signIn(desks.operators[0], "desk 1");
-  jo = await signIn(desks.operators[1], "desk 2");
-  admit();
-  for (const page of [ana, jo]) {
-    await page.getByText(say.keyWaits).waitFor({ state: "detached", timeout: 20_000 });
-    await page.setViewportSize(LAPTOP);
-  }
-});
-after(async () => { await leave(ana, jo); await browser?.close(); });
+const operatorAt = (desk) => signIn(desks.operators[desk - 1], `desk ${desk}`, { size: LAPTOP });
+
+before(async () => { browser = await launch(); });
+after(() => browser?.close());
 
 /** Adds the metadata of a phone that was held sideways: orientation 6 of EXIF. */
 const heldSideways = (jpeg) => Buffer.concat([
@@ -34,6 +28,7 @@ const LAPTOP = { width: 1366, height: 768 };
 const TABLETS = [{ width: 1280, height: 800 }, { width: 800, height: 1280 }];
 
 test("a reader needs at most 30 seconds for a photograph", async () => {
+  const ana = await operatorAt(1);
   const reader = new Person(ana);
   await ana.locator(".bar button", { hasText: say.queues.photos }).click();
   await reader.click(button(ana, say.nextOf.photos));
@@ -42,13 +37,15 @@ test("a reader needs at most 30 seconds for a photograph", async () => {
   const figures = await figuresOf(unit);
   await ana.locator(".grid").waitFor();
   await read(reader, figures);
-  await ana.getByText(/your figures are saved next to/).waitFor({ timeout: 20_000 });
+  await ana.getByText(/your figures are saved next to/).waitFor();
   holdTo("one photograph, a reader", reader.spent(), { seconds: 30, clicks: 1 });
+  await cluster.settle();
   const { trail } = await (await fetch(new URL(`/v1/units/${unit}`, kept.board))).json();
   assert.ok(trail.some(({ type: kind }) => kind === "attest"), "there is no second entry");
 });
 
 test("a photograph is made legible for everybody and stays beside the row that is typed", async () => {
+  const ana = await operatorAt(1);
   await next(ana, "photos");
   await ana.getByRole("img").waitFor();
   for (const tool of [say.turn, say.brighter, say.contrast, say.larger, say.larger]) await button(ana, tool).click();
@@ -67,7 +64,8 @@ test("a photograph is made legible for everybody and stays beside the row that i
   });
   for (const field of [fields.last(), fields.first()]) {
     await field.focus();
-    await ana.waitForTimeout(50);
+    // The page scrolls in an effect, which runs after the next frame.
+    await ana.evaluate(async () => { for (const wait of [requestAnimationFrame, setTimeout, requestAnimationFrame, setTimeout]) await new Promise((done) => wait(done)); });
     assert.ok(await isInSight(), "the current row is not visible");
   }
   for (const size of [LAPTOP, ...TABLETS]) {
@@ -80,9 +78,15 @@ test("a photograph is made legible for everybody and stays beside the row that i
   }
   await ana.setViewportSize(LAPTOP);
   await hold(ana, "desk-photo");
+  await button(ana, say.settled).click();
+  await ana.getByText(say.closed).waitFor();
 });
 
 test("a mistyped digit costs one figure, and two readers settle what differs", async () => {
+  const [ana, jo] = await Promise.all([1, 2].map(operatorAt));
+  await next(ana, "photos");
+  for (const tool of [say.turn, say.larger, say.larger]) await button(ana, tool).click();
+  await ana.locator(".zoom-triple img.turn-right").waitFor();
   const unit = await unitOf(ana);
   const figures = await figuresOf(unit);
   const people = figures.get(say.people);
@@ -110,16 +114,17 @@ test("a mistyped digit costs one figure, and two readers settle what differs", a
   await next(ana, "photos");
   assert.equal(await unitOf(ana), unit);
   await reader.click(ana.getByRole("button", { name: new RegExp(`^${people} \\(`) }));
-  await ana.getByText(/your figures are saved next to/).waitFor({ timeout: 20_000 });
+  await ana.getByText(/your figures are saved next to/).waitFor();
   holdTo("a mistyped digit", reader.spent(before), { keys: 0, clicks: 1 });
 });
 
 test("a figure that nobody can read is asked of the chair, and her answer completes the sheet", async () => {
+  const [ana, jo] = await Promise.all([1, 2].map(operatorAt));
   await next(ana, "photos");
   const unit = await unitOf(ana);
   const figures = await figuresOf(unit);
   await ana.locator(".grid").waitFor();
-  const [name, figure] = [...figures].find(([, figure]) => figure > 9);
+  const [name, figure] = [say.people, figures.get(say.people)];
   await read(new Person(ana), new Map([...figures, [name, "?"]]));
   await ana.getByText(say.chairAsked(name)).waitFor();
   // Other chairs have waited longer, so their calls come first.
@@ -142,7 +147,7 @@ test("a figure that nobody can read is asked of the chair, and her answer comple
   assert.equal(await unitOf(ana), unit);
   await ana.getByText(say.chairSaid(name, String(figure))).waitFor();
   await button(ana, say.photoDone).click();
-  await ana.getByText(/your figures are saved next to/).waitFor({ timeout: 20_000 });
+  await ana.getByText(/your figures are saved next to/).waitFor();
 });
 
 test("a chair's photograph waits at headquarters, and a file that is none is named", async () => {
@@ -151,7 +156,7 @@ test("a chair's photograph waits at headquarters, and a file that is none is nam
   await page.getByRole("link", { name: en.report.yes, exact: true }).click();
   await fill(page);
   await page.getByRole("button", { name: en.report.send, exact: true }).click();
-  await page.getByText(en.report.photograph).click({ timeout: 30_000 });
+  await page.getByText(en.report.photograph).click();
   const file = page.getByLabel(en.report.gallery);
   await file.setInputFiles({ name: "scan.jpg", mimeType: "image/jpeg", buffer: Buffer.from("%PDF-1.4 a text") });
   await page.getByText(en.report.photographUnreadable.pdf).waitFor();
@@ -161,8 +166,8 @@ test("a chair's photograph waits at headquarters, and a file that is none is nam
   // A PDF like those of scanner apps.
   const scan = Buffer.concat([Buffer.from("%PDF-1.4\n1 0 obj\n<</Filter/DCTDecode>>\nstream\n"), await page.screenshot({ type: "jpeg" }), Buffer.from("\nendstream\nendobj\n%%EOF")]);
   await file.setInputFiles({ name: "scan.pdf", mimeType: "application/pdf", buffer: scan });
-  await page.getByText(en.report.photographDone).waitFor({ timeout: 30_000 });
-  for (let looks = 0; looks < 20 && (await waiting()) === before; looks++) await page.waitForTimeout(100);
+  await page.getByText(en.report.photographDone).waitFor();
+  await until("the photograph is in the queue", async () => (await waiting()) !== before);
   assert.equal(await waiting(), before + 1);
   await hold(page, "report-photograph");
 
@@ -175,11 +180,11 @@ test("a chair's photograph waits at headquarters, and a file that is none is nam
   await page.unroute("**/v1/images/**");
   const sent = page.waitForRequest("**/v1/images/*/from/0");
   await page.reload();
-  await page.getByText(en.report.photographDone).waitFor({ timeout: 30_000 });
+  await page.getByText(en.report.photographDone).waitFor();
   const picture = (await sent).postDataBuffer();
   const [height, width] = [5, 7].map((at) => picture.readUInt16BE(picture.indexOf(Buffer.from([0xff, 0xc0])) + at));
   assert.ok(width > height, `${width} × ${height}: the picture is not upright`);
-  for (let looks = 0; looks < 20 && (await waiting()) === before + 1; looks++) await page.waitForTimeout(100);
+  await until("the second photograph is in the queue", async () => (await waiting()) !== before + 1);
   assert.equal(await waiting(), before + 2);
   await page.context().close();
 });
@@ -190,8 +195,8 @@ test("nothing is called recorded by a receipt that is none", async () => {
   let lies = 1;
   await page.route("**/v1/submissions", (route) => (lies-- > 0 ? route.fulfill({ contentType: "text/plain", body: "c2sp.org/tlog-proof@v1\n" }) : route.continue()));
   await type(page, await figuresOf(await unitOf(page)));
-  await page.getByText(say.notRecordedYet).waitFor({ timeout: 20_000 });
-  await page.getByText(/your figures are saved next to/).waitFor({ timeout: 20_000 });
+  await page.getByText(say.notRecordedYet).waitFor();
+  await page.getByText(/your figures are saved next to/).waitFor();
   await page.context().close();
 });
 
@@ -233,5 +238,6 @@ test("a mail that names no precinct is placed by its reader", async () => {
   await page.getByText(say.sheetOf(2, 2)).waitFor();
   await hold(page, "desk-second-sheet");
   await button(page, say.settled).click();
+  await page.getByText(say.closed).waitFor();
   for (const one of [page, sam]) await one.context().close();
 });

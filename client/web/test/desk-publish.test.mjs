@@ -1,12 +1,13 @@
 // Headquarters: two publishers decide what the results page shows.
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
+import { after, before } from "node:test";
 import { hold, launch } from "./browser.mjs";
 import { figuresOf, next, read, signIn, unitOf } from "./desks.mjs";
+import { kept, test } from "./fixture.mjs";
 import { load } from "./load.mjs";
 import { Person } from "./person.mjs";
+import { hurry, until } from "./wait.mjs";
 
-const kept = JSON.parse(process.env.TALLY_KEPT);
 const { say } = await load('export { en as say } from "./desk/publish/en.ts";');
 let browser;
 
@@ -38,9 +39,8 @@ test("one publisher withholds a county, the other sees what changes and signs, a
     await waiting.getByRole("columnheader", { name: say.then }).waitFor();
     if (kind === "hold") await hold(pedro, "desk-publish-sign");
     await waiting.getByRole("button", { name: say.signToo }).click();
-    await pedro.getByText(say.isDone(what)).waitFor({ timeout: 20_000 });
-    for (const until = Date.now() + 10_000; Date.now() < until && (await released()) !== left;) await pedro.waitForTimeout(100);
-    assert.equal(await released(), left);
+    await pedro.getByText(say.isDone(what)).waitFor();
+    await until(`${left} precincts are published`, async () => (await released()) === left);
     await paula.getByText(say.nothingWaits).waitFor();
   }
   for (const page of [paula, pedro]) { assert.deepEqual(page.faults, []); await page.context().close(); }
@@ -54,13 +54,12 @@ test("one publisher covers the names on a photographed sheet, the other looks, a
   const figures = await figuresOf(unit);
   await olivia.locator(".grid").waitFor();
   await read(new Person(olivia), figures);
-  await olivia.getByText(/your figures are saved next to/).waitFor({ timeout: 20_000 });
+  await olivia.getByText(/your figures are saved next to/).waitFor();
   await olivia.context().close();
 
-  const [paula, pedro] = await Promise.all(kept.headquarters.publishers.map((card, at) => signIn(browser, card, `desk ${at + 1}`)));
-  // An earlier test may have sent another photograph of the same sheet.
+  const [paula, pedro] = await Promise.all(kept.headquarters.publishers.map((card, at) => signIn(browser, card, `desk ${at + 1}`, { clock: new Date() })));
   const sheet = (page) => page.getByRole("listitem").filter({ hasText: unit }).getByRole("button").first();
-  const is = (page, state) => page.getByRole("listitem").filter({ hasText: `${unit} ${say.states[state]}` }).first().waitFor({ timeout: 20_000 });
+  const is = (page, state) => hurry(page, page.getByRole("listitem").filter({ hasText: `${unit} ${say.states[state]}` }).first().waitFor());
   await sheet(paula).click();
   await paula.getByRole("img", { name: say.originalSheet }).waitFor();
   await paula.getByRole("button", { name: say.addCover }).click();
@@ -88,7 +87,7 @@ test("one publisher covers the names on a photographed sheet, the other looks, a
   await pedro.getByRole("button", { name: say.noNameShows }).click();
   await is(pedro, "released");
   const scans = async () => (await (await fetch(new URL(`/v1/units/${unit}`, kept.board))).json()).scans;
-  for (const until = Date.now() + 10_000; Date.now() < until && (await scans()).length === 0;) await pedro.waitForTimeout(100);
+  await until("the copy is published", async () => (await scans()).length > 0);
   const [{ copy }] = await scans();
   const answer = await fetch(new URL(`/v1/scans/${Buffer.from(copy, "base64").toString("hex")}`, kept.board));
   const bytes = Buffer.from(await answer.arrayBuffer());

@@ -1,29 +1,24 @@
 // Headquarters: reviews.
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
+import { after, before } from "node:test";
 import { hold, launch } from "./browser.mjs";
-import { admit, leave, next, say, signIn as sitDown, unitOf } from "./desks.mjs";
+import { next, say, signIn as sitDown, unitOf } from "./desks.mjs";
+import { cluster, kept, isolatedTest as test } from "./fixture.mjs";
 
-const kept = JSON.parse(process.env.TALLY_KEPT);
 const desks = kept.headquarters;
-let browser, rita, ruth;
+let browser;
 
 const button = (page, name) => page.getByRole("button", { name, exact: true });
 const unitSeen = async (unit) => (await fetch(new URL(`/v1/units/${unit}`, kept.board))).json();
 const waiting = async () => (await (await fetch(new URL("/v1/headquarters", kept.board))).json()).queues.find(({ queue }) => queue === "review").waiting;
 
-before(async () => {
-  browser = await launch();
-  [rita, ruth] = await Promise.all([0, 1].map((one) => sitDown(browser, desks.reviewers[one], `desk ${one + 3}`)));
-  admit();
-  for (const page of [rita, ruth]) {
-    await page.getByText(say.keyWaits).waitFor({ state: "detached", timeout: 20_000 });
-    await page.setViewportSize({ width: 1366, height: 768 });
-  }
-});
-after(async () => { await leave(rita, ruth); await browser?.close(); });
+const reviewer = (one) => sitDown(browser, desks.reviewers[one], `desk ${one + 3}`, { size: { width: 1366, height: 768 } });
 
-test("the next review is one of those that are counted, and an acceptance names what is accepted", async () => {
+before(async () => { browser = await launch(); });
+after(() => browser?.close());
+
+test("an acceptance names what is accepted; after the second reviewer disagrees, both sign corrected figures", async () => {
+  const [rita, ruth] = await Promise.all([0, 1].map(reviewer));
   await rita.getByText(say.reviewLede).waitFor();
   assert.ok((await waiting()) > 0, "the queue's number is 0");
   await hold(rita, "desk-held");
@@ -53,10 +48,7 @@ test("the next review is one of those that are counted, and an acceptance names 
   await next(rita, "review");
   assert.equal(await unitOf(rita), unit);
   await rita.getByText(/nine are elected/).waitFor();
-});
 
-test("a reviewer proposes corrected figures, and the second one signs them", async () => {
-  const unit = await unitOf(rita);
   await button(rita, say.correct).click();
   const people = rita.locator(".grid input.count").first();
   const figure = Number(await people.inputValue()) + 1;
@@ -69,13 +61,15 @@ test("a reviewer proposes corrected figures, and the second one signs them", asy
   assert.equal(await unitOf(ruth), unit);
   await ruth.getByText(say.changed(say.people, figure - 1, figure)).waitFor();
   await button(ruth, say.agree).click();
-  await ruth.getByText(say.decisionRecorded).waitFor({ timeout: 20_000 });
+  await ruth.getByText(say.decisionRecorded).waitFor();
+  await cluster.settle();
   const { result, trail } = await unitSeen(unit);
   assert.equal(result.attendees, figure);
   assert.equal(trail.at(-1).signers.length, 2);
 });
 
 test("a question to the chair is a call, and the review waits for her answer", async () => {
+  const rita = await reviewer(0);
   await next(rita, "review");
   const unit = await unitOf(rita);
   await button(rita, say.ask).click();

@@ -1,10 +1,10 @@
 // Headquarters: signing in, and the room.
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
+import { after, before } from "node:test";
 import { DESK, hold, launch, open } from "./browser.mjs";
 import { admit, confirm, enter, es, next, say, signIn as sitDown } from "./desks.mjs";
+import { isolatedTest, kept, test } from "./fixture.mjs";
 
-const kept = JSON.parse(process.env.TALLY_KEPT);
 const desks = kept.headquarters;
 let browser;
 
@@ -13,21 +13,21 @@ const signIn = (...who) => sitDown(browser, ...who);
 before(async () => { browser = await launch(); });
 after(() => browser?.close());
 
-let ana, jo;
+const twoOperators = () => Promise.all(desks.operators.map((card, at) => signIn(card, `desk ${at + 1}`)));
 
 test("a card and a PIN are enough, and what its holder signs counts at once", async () => {
   const stranger = await open(browser, desks.operators[0].replace(/#.*/, ""), { size: DESK });
   await stranger.getByRole("heading", { name: say.signInTitle }).waitFor();
   await hold(stranger, "desk-sign-in");
   await stranger.context().close();
-  ana = await signIn(desks.operators[0], "desk 1");
-  jo = await signIn(desks.operators[1], "desk 2");
+  const [ana, jo] = await twoOperators();
   await hold(ana, "desk-free");
   for (const page of [ana, jo]) assert.ok(!(await page.getByText(say.keyWaits).isVisible()), "the registrars must still confirm a key");
   assert.match(admit(), /there are no new keys/);
 });
 
 test("the code of a card and the PIN stay in the browser, and every act is signed", async () => {
+  const ana = await signIn(desks.operators[0], "desk 1");
   await next(ana, "photos");
   await ana.getByRole("button", { name: say.laterPhoto }).click();
   await ana.getByRole("button", { name: say.nextOf.photos }).waitFor();
@@ -44,7 +44,7 @@ test("a card of the release before signs in as well, and signs when the registra
   await page.getByRole("button", { name: say.nextOf.calls }).waitFor();
   await page.getByText(say.keyWaits).waitFor();
   assert.match(admit(), /1 key can sign/);
-  await page.getByText(say.keyWaits).waitFor({ state: "detached", timeout: 20_000 });
+  await page.getByText(say.keyWaits).waitFor({ state: "detached" });
   await page.getByRole("button", { name: say.signOut }).click();
   await page.getByRole("heading", { name: say.signInTitle }).waitFor();
   await page.context().close();
@@ -80,7 +80,8 @@ test("a person with a security key signs in by touching it", async () => {
   await page.context().close();
 });
 
-test("a supervisor sees the room, moves people, and lets a desk in", async () => {
+isolatedTest("a supervisor sees the room, moves people, and lets a desk in", async () => {
+  const [ana] = await twoOperators();
   const sam = await signIn(desks.supervisor, "desk 5");
   const guest = await open(browser, new URL("/desk", kept.board).href, { size: DESK });
   await guest.getByLabel(say.station).fill("desk 6");
@@ -107,7 +108,7 @@ test("a supervisor sees the room, moves people, and lets a desk in", async () =>
   await sam.getByRole("button", { name: say.letIn.operator }).click();
   await hold(sam, "desk-confirm");
   await confirm(sam, say.letsIn("Zoë =1+1 <b>"));
-  await guest.getByRole("button", { name: say.signOut }).waitFor({ timeout: 20_000 });
+  await guest.getByRole("button", { name: say.signOut }).waitFor();
   await sam.getByRole("button", { name: "Zoë =1+1 <b>", exact: true }).click();
   await sam.getByText(/let in by Sam/).waitFor();
   await guest.waitForFunction(() => localStorage.getItem("tally.cards") !== null);
@@ -126,14 +127,15 @@ test("a supervisor sees the room, moves people, and lets a desk in", async () =>
   await sam.getByRole("button", { name: say.dismiss }).click();
   await guest.getByRole("button", { name: say.signOut }).waitFor();
   await confirm(sam, say.dismisses("Zoë =1+1 <b>"));
-  await guest.getByRole("heading", { name: say.signInTitle }).waitFor({ timeout: 20_000 });
+  await guest.getByRole("heading", { name: say.signInTitle }).waitFor();
   await sam.getByText(say.dismissed).click();
   await sam.getByText(/Zoë.*by Sam/).waitFor();
   await hold(sam, "desk-dismissed");
   for (const page of [sam, guest]) await page.context().close();
 });
 
-test("what one person hands over, a supervisor opens and gives to another", async () => {
+isolatedTest("what one person hands over, a supervisor opens and gives to another", async () => {
+  const [ana, jo] = await twoOperators();
   const sam = await signIn(desks.supervisor, "desk 5");
   await next(ana, "photos");
   await ana.getByRole("img").waitFor();
@@ -181,6 +183,7 @@ test("the room sorts its people, and says when the last report is expected", asy
   const names = async () => (await people.getByRole("rowheader").getByRole("button").allTextContents());
   await people.getByRole("button", { name: say.person }).click();
   const rising = await names();
+  assert.ok(rising.length > 1, "there is nothing to sort");
   assert.deepEqual(rising, [...rising].sort((one, other) => one.localeCompare(other)));
   await people.getByRole("button", { name: say.person }).click();
   assert.deepEqual(await names(), rising.reverse());
@@ -232,6 +235,7 @@ test("a person who leaves a desk finds it locked, with everything that was typed
   await page.getByRole("img").waitFor();
   assert.equal(await field.inputValue(), "41");
   await page.getByRole("button", { name: say.laterPhoto }).click();
+  await page.getByText(say.left).waitFor();
   await page.context().close();
 });
 
@@ -265,7 +269,6 @@ test("the desks hold on every screen in Spanish, too", async () => {
   };
   await next(page, "photos", es);
   await checkAndClose("desk-photos-es");
-  // Earlier tests have emptied the queue of calls, so this call comes in by telephone.
   await page.locator(".bar button", { hasText: es.queues.calls }).click();
   await page.getByRole("button", { name: es.takeCall, exact: true }).click();
   await checkAndClose("desk-calls-es");

@@ -7,9 +7,6 @@ import { load } from "./load.mjs";
 const kept = JSON.parse(process.env.TALLY_KEPT);
 export const { en: say, es } = await load('export { en } from "./desk/en.ts"; export { es } from "./desk/es.ts";');
 
-/** Longer than a change of leader, but short enough to report a missing element soon. */
-const PATIENCE_MS = 12_000;
-
 /** Enters the PIN. The first use of a card requires it twice. */
 export async function enter(page, { words = say, pin = "4711" } = {}) {
   await page.getByLabel(words.pin).fill(pin);
@@ -26,7 +23,6 @@ export async function enter(page, { words = say, pin = "4711" } = {}) {
 /** Signs a person in with a card. The first use chooses the PIN. */
 export async function signIn(browser, card, station, { words = say, language = "en-US", clock = null, ...others } = {}) {
   const page = await open(browser, card, { size: DESK, language, clock, ...others });
-  page.setDefaultTimeout(PATIENCE_MS);
   page.sent = [];
   page.on("request", (request) => page.sent.push(`${request.url()} ${request.headers().authorization} ${request.postData()}`));
   await page.getByLabel(words.station).fill(station);
@@ -93,13 +89,5 @@ export async function read(person, figures) {
     const figure = figures.get(await person.page.evaluate(() => document.activeElement.getAttribute("aria-label"))) ?? 0;
     if (figure !== 0) await person.type(String(figure));
     await person.press("Enter");
-  }
-}
-
-/** Signs people out. Their items return to the queues, and later tests can use the same people. */
-export async function leave(...pages) {
-  for (const page of pages.filter((one) => one !== undefined && !one.isClosed())) {
-    await page.getByRole("button", { name: say.signOut }).click({ timeout: 2_000 })
-      .then(() => page.getByRole("heading", { name: say.signInTitle }).waitFor(), () => undefined);
   }
 }

@@ -5,12 +5,13 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, before, test } from "node:test";
+import { after, before } from "node:test";
 import { fileURLToPath } from "node:url";
-import { launch, open } from "./browser.mjs";
+import { WORKER, launch, open } from "./browser.mjs";
+import { kept, test } from "./fixture.mjs";
 import { fill } from "./sheet.mjs";
+import { until } from "./wait.mjs";
 
-const kept = JSON.parse(process.env.TALLY_KEPT);
 const programs = process.env.TALLY_BIN ?? fileURLToPath(new URL("../../../target/debug", import.meta.url));
 const KINDS = { html: "text/html", js: "text/javascript", css: "text/css", svg: "image/svg+xml", webmanifest: "application/manifest+json" };
 /** No program listens at the first address. A page must continue with the next node. */
@@ -39,32 +40,36 @@ after(async () => {
   if (folder !== undefined) rmSync(join(folder, ".."), { recursive: true, force: true });
 });
 
+/** Checks that the web server was asked for this page, and for nothing but files. */
+function assertOnlyFiles(page) {
+  const paths = asked.splice(0);
+  assert.ok(paths.includes(page));
+  assert.deepEqual(paths.filter((path) => path.startsWith("/v1/")), []);
+}
+
 test("a chair reports on a page that no node has served", async () => {
   const card = new URL(kept.chair).hash;
-  const page = await open(browser, `${site}/report${card}`, { ignoreHTTPSErrors: true });
-  await page.getByText("Is this your precinct?").waitFor({ timeout: 30_000 });
+  const page = await open(browser, `${site}/report${card}`, { ignoreHTTPSErrors: true, ...WORKER });
+  await page.getByText("Is this your precinct?").waitFor();
   assert.ok(!page.url().includes("PRIVATE"), "the key is still in the address");
   await page.getByRole("link", { name: "Yes" }).click();
   await fill(page);
   await page.getByRole("button", { name: "Sign and send" }).click();
-  await page.getByText(/^Received/).waitFor({ timeout: 30_000 });
+  await page.getByText(/^Received/).waitFor();
   assert.deepEqual(page.faults, []);
   // The page's own worker stores it, so it opens without a network.
-  await page.waitForFunction(async () => (await navigator.serviceWorker.ready).active?.state === "activated");
+  await until("the worker is active", () => page.evaluate(async () => (await navigator.serviceWorker.ready).active?.state === "activated"));
   await page.context().setOffline(true);
   await page.goto(`${site}/report`);
   await page.getByText(/^Received/).waitFor();
   await page.context().close();
+  assertOnlyFiles("/report");
 });
 
 test("the results page follows the nodes from elsewhere", async () => {
   const page = await open(browser, `${site}/`, { ignoreHTTPSErrors: true });
-  await page.getByText(/leads by|lleva/).waitFor({ timeout: 30_000 });
+  await page.getByText(/leads by|lleva/).waitFor();
   assert.deepEqual(page.faults, []);
   await page.context().close();
-});
-
-test("nothing but files was asked of the web server", () => {
-  assert.ok(asked.includes("/report") && asked.includes("/"));
-  assert.deepEqual(asked.filter((path) => path.startsWith("/v1/")), []);
+  assertOnlyFiles("/");
 });

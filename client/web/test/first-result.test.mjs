@@ -1,8 +1,8 @@
 // Measures when a reader on a slow network sees the first result. The network has 400 kbit/s and a delay of two seconds
 // for each request.
 import assert from "node:assert/strict";
-import { test } from "node:test";
-import { launch } from "./browser.mjs";
+import { launch, track } from "./browser.mjs";
+import { test } from "./fixture.mjs";
 
 const { board } = JSON.parse(process.env.TALLY_KEPT);
 const NETWORK = { offline: false, latency: 2_000, downloadThroughput: 400_000 / 8, uploadThroughput: 400_000 / 8 };
@@ -13,7 +13,7 @@ const MOST_REQUESTS = 12;
 test("the first result comes after few requests on a slow network", async () => {
   const browser = await launch();
   try {
-    const page = await (await browser.newContext({ viewport: { width: 360, height: 640 } })).newPage();
+    const page = await track(await browser.newContext({ viewport: { width: 360, height: 640 } })).newPage();
     const network = await page.context().newCDPSession(page);
     await network.send("Network.enable");
     await network.send("Network.setCacheDisabled", { cacheDisabled: true });

@@ -1,15 +1,14 @@
 // One node lies, refuses or does not answer, and the chair's page and the desk must still be right. Uses three real
 // nodes.
 import assert from "node:assert/strict";
-import { after, afterEach, before, test } from "node:test";
+import { after, afterEach, before } from "node:test";
 import { hold, launch, open } from "./browser.mjs";
+import { NIGHTLY, cluster, kept, test, unit } from "./fixture.mjs";
 import { MockNode, SILENCE, reach, refusal } from "./mock-node.mjs";
 import { en, fill } from "./sheet.mjs";
+import { hurry, until } from "./wait.mjs";
 
-const kept = JSON.parse(process.env.TALLY_KEPT);
 const { states, ...say } = en.report;
-const [, unit] = /\+[^/+]+\/([^/]+)\//.exec(kept.chair);
-const PATIENCE = { timeout: 40_000 };
 let browser, nodes;
 
 before(async () => {
@@ -21,7 +20,7 @@ after(() => { for (const node of nodes) node.close(); return browser?.close(); }
 
 /** The chair's page, served by the first node. It can reach all nodes. */
 async function chairs(options) {
-  const page = await open(browser, "about:blank", options);
+  const page = await open(browser, "about:blank", { clock: new Date(), ...options });
   await reach(page, nodes, kept.apis);
   await page.goto(kept.chair.replace(new URL(kept.board).origin, nodes[0].address));
   await page.getByRole("link", { name: say.yes, exact: true }).click();
@@ -32,12 +31,13 @@ const sign = (page) => page.getByRole("button", { name: say.send, exact: true })
 const title = (page, state) => page.getByRole("heading", { name: states[state][0] });
 
 /** Waits for a receipt, whatever the heading is. */
-const received = (page) => page.locator(".panel .code").waitFor(PATIENCE);
+const received = (page) => hurry(page, page.locator(".panel .code").waitFor());
 
-test("what one node refuses, or cannot take, the next one records", async () => {
+/** Sends one report for each of these answers of the first node. */
+async function reportDespite(answers) {
   const page = await chairs();
   let people = 30;
-  for (const answer of [refusal(403, "revoked-key"), refusal(422, "unknown-unit"), { status: 410, text: "retired" }, { status: 429, text: "busy" }, { status: 503, text: "draining" }, SILENCE]) {
+  for (const answer of answers) {
     nodes[0].honest();
     nodes[0].says(/^\/v1\/submissions/, answer);
     await page.evaluate(() => { location.hash = "people"; });
@@ -48,7 +48,10 @@ test("what one node refuses, or cannot take, the next one records", async () => 
     assert.ok(nodes[0].asked.some((asked) => asked.endsWith("/v1/submissions")), "the first node was not asked");
   }
   await page.context().close();
-});
+}
+
+test("what one node refuses, or cannot take, the next one records", () => reportDespite([refusal(403, "revoked-key"), { status: 503, text: "draining" }, SILENCE]));
+test("the next node also records after the statuses 422, 410 and 429", NIGHTLY, () => reportDespite([refusal(422, "unknown-unit"), { status: 410, text: "retired" }, { status: 429, text: "busy" }]));
 
 test("a busy node is left alone for as long as it asks, and the report goes to another", async () => {
   const page = await chairs();
@@ -59,8 +62,8 @@ test("a busy node is left alone for as long as it asks, and the report goes to a
   nodes[2].says(/^\/v1\/submissions/, { status: 410, text: "retired" });
   const handed = (node) => node.asked.filter((asked) => asked === "POST /v1/submissions").length;
   await sign(page);
-  await title(page, "unconfirmed").waitFor(PATIENCE);
-  while (handed(nodes[1]) < 3) await page.waitForRequest((request) => request.url().endsWith("/v1/submissions"), PATIENCE);
+  await title(page, "unconfirmed").waitFor();
+  await hurry(page, until("the page has tried three times", () => handed(nodes[1]) >= 3));
   // Two calls are possible: one at the page's own address, and one at the node's address.
   assert.ok(handed(nodes[0]) <= 2, `${handed(nodes[0])} calls`);
   nodes[1].honest();
@@ -75,10 +78,10 @@ test("a report that a majority refuses is not accepted, and one that too few ref
   nodes[2].says(/^\/v1\/submissions/, SILENCE);
   nodes[1].says(/^\/v1\/submissions/, { status: 503, text: "draining" });
   await sign(page);
-  await page.getByText(say.refusedByFew.split(" ☎")[0]).waitFor(PATIENCE);
+  await hurry(page, page.getByText(say.refusedByFew.split(" ☎")[0]).waitFor());
   await hold(page, "report-refused-by-few");
   nodes[1].says(/^\/v1\/submissions/, refusal(422, "unknown-unit"));
-  await title(page, "refused").waitFor(PATIENCE);
+  await hurry(page, title(page, "refused").waitFor());
   await hold(page, "report-refused");
   await page.context().close();
 });
@@ -89,7 +92,7 @@ test("a receipt that does not verify is none", async () => {
   for (const node of nodes) node.says(/^\/v1\/submissions/, (receipt) => receipt.replace(/^index \d+$/m, "index 1"));
   await sign(page);
   await title(page, "unconfirmed").waitFor();
-  await page.waitForRequest((request) => request.url().includes(kept.apis[2]) && request.url().endsWith("/v1/submissions"), PATIENCE);
+  await hurry(page, page.waitForRequest((request) => request.url().includes(kept.apis[2]) && request.url().endsWith("/v1/submissions")));
   assert.equal(await page.locator(".panel .code").count(), 0);
   nodes[1].honest();
   await received(page);
@@ -98,6 +101,7 @@ test("a receipt that does not verify is none", async () => {
 
 /** The standing of the newest report according to the real nodes. */
 async function standing() {
+  await cluster.settle();
   const { standing: now } = await (await fetch(`${kept.pages[0]}/v1/units/${unit}/head`)).json();
   return now === "held" ? "review" : now === "verified" ? "verified" : "counts";
 }
@@ -108,10 +112,10 @@ test("the page says whether a report counts as a majority does, and nothing wher
   nodes[0].says(/\/head$/, (current) => JSON.stringify({ ...JSON.parse(current), leaf_hash: "00".repeat(32), figures_leaf: 0 }));
   nodes[1].says(/\/head$/, SILENCE);
   await sign(page);
-  await title(page, "unknown").waitFor(PATIENCE);
+  await hurry(page, title(page, "unknown").waitFor());
   await hold(page, "report-unknown");
   nodes[1].honest();
-  await title(page, await standing()).waitFor({ timeout: 90_000 });
+  await hurry(page, title(page, await standing()).waitFor());
   await hold(page, "report-standing");
   await page.context().close();
 });
@@ -126,14 +130,13 @@ test("a phone whose clock was a day ahead shows its newest report", async () => 
   await page.getByRole("button", { name: say.corrected }).click();
   await fill(page, { first: "48" });
   await sign(page);
-  await page.waitForFunction((code) => ![code, undefined].includes(document.querySelector(".panel .code")?.textContent), first, PATIENCE);
+  await page.waitForFunction((code) => ![code, undefined].includes(document.querySelector(".panel .code")?.textContent), first);
   await page.reload();
   await received(page);
   assert.notEqual(await page.locator(".code").textContent(), first);
   await page.context().close();
 });
 
-// The last test with the chair's report, because the unit is under review after it.
 test("of two phones that send other figures the second is told that another report counts", async () => {
   const one = await chairs();
   const other = await chairs();
@@ -144,16 +147,15 @@ test("of two phones that send other figures the second is told that another repo
   // Only the node that records the report says so. The others do not answer until later.
   for (const node of nodes) node.says(/\/head$/, SILENCE);
   await sign(other);
-  await title(other, "rival").waitFor({ timeout: 60_000 });
+  await title(other, "rival").waitFor();
   for (const node of nodes) node.honest();
   await hold(other, "report-rival");
-  // Her correction replaces the report that counts, although the page has not yet learnt which one that is. Whether
-  // headquarters checks it depends on photographs of earlier tests.
+  // Her correction replaces the report that counts, although the page has not yet learnt which one that is.
   await other.getByRole("button", { name: say.corrected }).click();
   await fill(other, { first: "53" });
   await sign(other);
   await received(other);
-  await title(other, "counts").or(title(other, "review")).waitFor(PATIENCE);
+  await hurry(other, title(other, "counts").or(title(other, "review")).waitFor());
   await hold(other, "report-review");
   assert.equal(await title(other, "rival").count(), 0);
   await one.context().close();

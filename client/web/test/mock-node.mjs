@@ -29,6 +29,9 @@ export class MockNode {
   /** Replaces answers. `path` is a pattern; `lie` is an answer, `SILENCE`, or a function that changes the real one. */
   says(path, lie) { this.lies.unshift({ path, lie }); return this; }
 
+  /** Whether a request for this path gets no answer. */
+  isSilent(path) { return this.lies.find((one) => one.path.test(path))?.lie === SILENCE; }
+
   honest() { this.lies = []; this.asked = []; this.isOlder = false; }
 
   async answer(real, request, response) {
@@ -63,6 +66,10 @@ export class MockNode {
  * certificates.
  */
 export async function reach(page, nodes, apis) {
+  page.isUnanswered = (request) => {
+    const { host, origin, pathname } = new URL(request.url());
+    return nodes.some((node, at) => (host === apis[at] || origin === node.address) && node.isSilent(pathname));
+  };
   for (const [at, api] of apis.entries()) {
     await page.route(`https://${api}/**`, async (route) => {
       const { pathname, search } = new URL(route.request().url());

@@ -1,13 +1,13 @@
 // Pages that are open, or in a browser's cache, while the nodes are upgraded. Uses three real nodes.
 import assert from "node:assert/strict";
-import { after, afterEach, before, test } from "node:test";
-import { launch, open } from "./browser.mjs";
+import { after, afterEach, before } from "node:test";
+import { WORKER, launch, open } from "./browser.mjs";
+import { kept, test } from "./fixture.mjs";
 import { MockNode, reach } from "./mock-node.mjs";
 import { check, en, fill } from "./sheet.mjs";
+import { until } from "./wait.mjs";
 
-const kept = JSON.parse(process.env.TALLY_KEPT);
 const say = en.report;
-const PATIENCE = { timeout: 40_000 };
 let browser, node;
 
 before(async () => {
@@ -21,7 +21,7 @@ const chair = () => kept.chair.replace(new URL(kept.board).origin, node.address)
 const script = (page) => page.evaluate(() => document.querySelector("script[type=module]").getAttribute("src"));
 
 /** Waits until the page's first script differs from this one. */
-const isRenewed = (page, old) => page.waitForFunction((before) => ![before, undefined].includes(document.querySelector("script[type=module]")?.getAttribute("src")), old, PATIENCE);
+const isRenewed = (page, old) => page.waitForFunction((before) => ![before, undefined].includes(document.querySelector("script[type=module]")?.getAttribute("src")), old);
 
 /** Tells the page that a person has returned to it. */
 const comeBack = (page) => page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
@@ -36,13 +36,13 @@ test("a report that was typed before an upgrade is received, also without a serv
   await comeBack(page);
   assert.equal(await script(page), old, "the page was reloaded, and the form is lost");
   await page.getByRole("button", { name: say.send, exact: true }).click();
-  await page.locator(".panel .code").waitFor(PATIENCE);
+  await page.locator(".panel .code").waitFor();
   await page.context().close();
 });
 
 test("the next load after an upgrade gives the new page, and an open form stays", async () => {
   node.isOlder = true;
-  const page = await open(browser, chair());
+  const page = await open(browser, chair(), WORKER);
   await page.getByRole("link", { name: say.yes, exact: true }).click();
   await page.waitForFunction(() => navigator.serviceWorker.controller !== null);
   const old = await script(page);
@@ -50,7 +50,7 @@ test("the next load after an upgrade gives the new page, and an open form stays"
   node.isOlder = false;
   await comeBack(page);
   // The new worker has stored everything, and the form is unchanged.
-  await page.waitForFunction(async () => (await caches.keys()).length === 2, undefined, PATIENCE);
+  await until("the new worker has its cache", () => page.evaluate(async () => (await caches.keys()).length === 2));
   assert.equal(await page.getByLabel(say.peopleHere).inputValue(), "77");
   assert.equal(await script(page), old);
   await page.goto(`${node.address}/report`);
@@ -70,19 +70,28 @@ test("a results page that was left open loads the new version by itself, once", 
   await page.clock.fastForward("00:20:00");
   await isRenewed(page, old);
   // The page requests the map last.
-  await page.locator("svg.map").waitFor(PATIENCE);
+  await page.locator("svg.map").waitFor();
   // A proxy may lead to a node that is not upgraded yet.
   node.isOlder = true;
   const now = await script(page);
-  await comeBack(page);
-  await page.waitForTimeout(1_000);
+  // The page decides as soon as it has read the node's HTML. It writes the time of a reload into the history.
+  const [renewed, renewedLater] = await page.evaluate(() => new Promise((resolve) => {
+    const [{ text }, { renewed }] = [Response.prototype, history.state];
+    Response.prototype.text = async function () {
+      const body = await text.call(this);
+      if (this.url === location.href) setTimeout(() => resolve([renewed, history.state.renewed]));
+      return body;
+    };
+    document.dispatchEvent(new Event("visibilitychange"));
+  }));
+  assert.equal(renewedLater, renewed, "the page reloads again");
   assert.equal(await script(page), now);
   await page.context().close();
 });
 
 test("the verifier keeps its election over an upgrade, and opens without a network", async () => {
   node.isOlder = true;
-  const page = await open(browser, `${node.address}/check`);
+  const page = await open(browser, `${node.address}/check`, WORKER);
   await page.getByText(check.opened).waitFor();
   await page.waitForFunction(() => navigator.serviceWorker.controller !== null);
   const old = await script(page);

@@ -1,23 +1,22 @@
 // The results page, the verifier and the desk in different browsers, and with nodes that fail. Uses three real nodes.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { after, afterEach, before, test } from "node:test";
+import { after, afterEach, before } from "node:test";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { withoutStorage } from "./blocked.mjs";
-import { DESK, launch, open } from "./browser.mjs";
+import { DESK, launch, open, track } from "./browser.mjs";
+import { kept, test } from "./fixture.mjs";
 import { load } from "./load.mjs";
 import { MockNode, SILENCE } from "./mock-node.mjs";
 import { old } from "./older.mjs";
 import { check, en } from "./sheet.mjs";
 import { textOn, translated } from "./translator.mjs";
 
-const kept = JSON.parse(process.env.TALLY_KEPT);
 const desks = kept.headquarters;
 const run = promisify(execFile);
 const { en: say } = await load('export { en } from "./desk/en.ts";');
 const { en: feeds } = await load('export { en } from "./feeds/en.ts";');
-const PATIENCE = { timeout: 60_000 };
 /** Browsers do not trust the certificates at the other nodes' own addresses. */
 const OTHERS = { ignoreHTTPSErrors: true };
 let browser, node;
@@ -29,16 +28,23 @@ before(async () => {
 afterEach(() => node.honest());
 after(() => { node.close(); return browser?.close(); });
 
-const leads = (page) => page.getByText(/leads by/).waitFor(PATIENCE);
+const leads = (page) => page.getByText(/leads by/).waitFor();
 const isAtAnother = (path) => (request) => request.url().endsWith(path) && kept.apis.some((api) => request.url().includes(api));
 
 test("a results page leaves a node that is retired, busy, draining or silent", async () => {
   for (const lie of [{ status: 410, text: "retired" }, { status: 429, text: "busy" }, { status: 503, text: "draining" }, SILENCE]) {
     node.says(/^\/v1\/results/, lie);
-    const page = await open(browser, "about:blank", OTHERS);
-    const [stream] = await Promise.all([page.waitForRequest(isAtAnother("/v1/results/events"), PATIENCE), page.goto(node.address)]);
+    const page = await open(browser, "about:blank", { ...OTHERS, clock: new Date() });
+    const load = async () => {
+      await page.goto(node.address, { waitUntil: "domcontentloaded" });
+      if (lie !== SILENCE) return;
+      await page.waitForFunction(() => localStorage.getItem("tally.nodes") !== null);
+      // The page waits 11 seconds for an event, and 12 for an answer.
+      await page.clock.fastForward(12_000);
+    };
+    await Promise.all([page.waitForRequest(isAtAnother("/v1/results/events")), load()]);
     await leads(page);
-    assert.equal(await page.getByText(/^These figures are/).count(), 0, stream.url());
+    await page.getByText(/^These figures are/).waitFor({ state: "detached" });
     assert.deepEqual(page.faults, []);
     node.honest();
     await page.context().close();
@@ -52,14 +58,14 @@ test("a page with an old list of nodes finds the new ones from any that answers"
   node.says(/^\/v1\//, { status: 503, text: "draining" });
   await page.goto(node.address);
   await leads(page);
-  await page.waitForFunction((nodes) => nodes.every((one) => localStorage.getItem("tally.nodes").includes(one)), kept.apis, PATIENCE);
+  await page.waitForFunction((nodes) => nodes.every((one) => localStorage.getItem("tally.nodes").includes(one)), kept.apis);
   await page.context().close();
 });
 
 test("times are those of the election, and say so", async () => {
   node.says(/^\/v1\/status/, (status) => JSON.stringify({ ...JSON.parse(status), time_zone: "America/Chicago" }));
   const page = await open(browser, node.address, { timezoneId: "Europe/Berlin" });
-  await page.getByText(/^as of \d\d:\d\d:\d\d C[SD]T/).waitFor(PATIENCE);
+  await page.getByText(/^as of \d\d:\d\d:\d\d C[SD]T/).waitFor();
   await page.context().close();
 });
 
@@ -86,15 +92,14 @@ test("a translated results page and desk say what is true now", async () => {
 /** Functions that prepare each kind of browser before a page is opened. */
 const BROWSERS = {
   "keeps nothing": withoutStorage,
-  "is of 2021": async () => { const context = await browser.newContext(); await old(context); return context; },
+  "is of 2021": async () => { const context = track(await browser.newContext()); await old(context); return context; },
 };
 
 for (const [at, [name, begin]] of Object.entries(BROWSERS).entries()) {
   test(`every page works in a browser that ${name}, and its desk can sign`, async () => {
     const context = await begin();
-    const page = await context.newPage();
+    const page = context.pages()[0] ?? await context.newPage();
     await page.setViewportSize(DESK);
-    page.setDefaultTimeout(PATIENCE.timeout);
     const faults = [];
     page.on("pageerror", (error) => faults.push(error.message));
     await page.goto(kept.board);
@@ -123,12 +128,12 @@ for (const [at, [name, begin]] of Object.entries(BROWSERS).entries()) {
   });
 }
 
-test("the published example goes on with the next node", async () => {
+test("the published example goes on with the next node", async (t) => {
   const busy = await MockNode.before(kept.pages[1]);
+  t.after(() => busy.close());
   busy.says(/^\/v1\/feed/, { status: 503, text: "draining" });
   const example = fileURLToPath(new URL("../examples/follow.py", import.meta.url));
   const { stdout, stderr } = await run("python3", [example, "http://127.0.0.1:1", busy.address, kept.pages[2], "--once"], { maxBuffer: 1 << 26 });
   assert.ok(stdout.trim().split("\n").length >= 200);
   assert.match(stderr, /503/);
-  busy.close();
 });

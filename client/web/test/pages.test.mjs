@@ -2,15 +2,14 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readFileSync, readdirSync } from "node:fs";
-import { after, before, test } from "node:test";
-import { setTimeout } from "node:timers/promises";
+import { after, before } from "node:test";
 import { fileURLToPath } from "node:url";
-import { DESK, NARROW, PHONE, Typist, historyOf, hold, launch, open, wire } from "./browser.mjs";
+import { DESK, NARROW, PHONE, Typist, WORKER, historyOf, hold, launch, open, track, wire } from "./browser.mjs";
+import { NIGHTLY, cluster, isolatedTest, kept, test, unit } from "./fixture.mjs";
 import { byRules, en, es, fill } from "./sheet.mjs";
+import { hurry, until } from "./wait.mjs";
 
-const kept = JSON.parse(process.env.TALLY_KEPT);
 const here = (path) => fileURLToPath(new URL(path, import.meta.url));
-const [, unit] = /\+[^/+]+\/([^/]+)\//.exec(kept.chair);
 let browser;
 
 before(async () => { browser = await launch(); });
@@ -77,14 +76,14 @@ test("every number leads to its unit, and the unit to its receipt", async () => 
 });
 
 test("a chair reports from her card and holds a verified receipt", async () => {
-  const page = await open(browser, kept.chair);
+  const page = await open(browser, kept.chair, WORKER);
   await page.getByText("Is this your precinct?").waitFor();
   assert.ok(!page.url().includes("PRIVATE"), "the key is still in the address");
   await hold(page, "report-place");
   await page.getByRole("link", { name: "Yes" }).click();
   await fill(page);
   await page.getByRole("button", { name: "Sign and send" }).click();
-  await page.getByText(/^Received/).waitFor({ timeout: 30_000 });
+  await page.getByText(/^Received/).waitFor();
   await hold(page, "report-received");
   const code = await page.locator(".code").textContent();
   await page.context().close();
@@ -95,29 +94,31 @@ test("a chair reports from her card and holds a verified receipt", async () => {
 });
 
 test("the browser's history lists no card", async () => {
-  for (const card of [kept.chair, new URL("/desk#card=ABCD-EFGH", kept.board).href]) {
-    const visited = await historyOf(card);
-    assert.ok(visited.length > 0 && !visited.some((address) => address.includes("#")), visited.join(" "));
-  }
+  const visited = await historyOf([kept.chair, new URL("/desk#card=ABCD-EFGH", kept.board).href]);
+  assert.deepEqual([...new Set(visited.map((address) => new URL(address).pathname))].sort(), ["/desk", "/report"]);
+  assert.ok(!visited.some((address) => address.includes("#")), visited.join(" "));
 });
 
-test("every question of the chair's page holds on every screen, in both languages", async () => {
-  for (const [language, { report: say }] of Object.entries({ "en-US": en, "es-US": es })) {
+// The Spanish texts are longer. The test of practice shows the same questions in English.
+for (const [language, { report: say }, options] of [["es-US", es, {}], ["en-US", en, NIGHTLY]]) {
+  test(`every question of the chair's page holds on every screen, in ${language}`, options, async () => {
     const page = await open(browser, kept.chair, { language });
     await page.getByRole("link", { name: say.yes, exact: true }).click();
     await fill(page, { say, look: (question) => hold(page, `report-${question}-${language}`) });
     await hold(page, `report-check-${language}`);
     await page.context().close();
-  }
-});
+  });
+}
 
-test("the board tells of a correction with the figures before and after it", async () => {
-  const told = async () => (await (await fetch(new URL("/v1/timeline", kept.board))).json()).changes.length > 0;
-  for (let seconds = 0; !(await told()); seconds++) {
-    assert.ok(seconds < 30, "the timeline has no correction");
-    await setTimeout(1_000);
-  }
-  const page = await open(browser, kept.board);
+isolatedTest("the board tells of a correction with the figures before and after it", async () => {
+  const page = await open(browser, kept.chair);
+  await page.getByRole("link", { name: "Yes" }).click();
+  await fill(page);
+  await page.getByRole("button", { name: "Sign and send" }).click();
+  await page.getByText(/^Received/).waitFor();
+  await cluster.settle();
+  await until("the timeline has a correction", async () => (await (await fetch(new URL("/v1/timeline", kept.board))).json()).changes.length > 0);
+  await page.goto(kept.board);
   const sentence = page.locator(".changes li").filter({ hasText: "corrected its report: people present" }).first();
   await sentence.waitFor();
   assert.match(await sentence.textContent(), /people present \d+ → \d+; /);
@@ -163,45 +164,42 @@ test("a sheet is typed from paper without a mouse, in less than three minutes at
   read *= 2;
   await typist.reach(say.send);
   await typist.press("Enter");
-  await page.getByText(/^Received/).waitFor({ timeout: 30_000 });
+  await page.getByText(/^Received/).waitFor();
   const seconds = Math.round(typist.keys * KEY_SECONDS + read * READ_SECONDS);
   console.log(`figures {"keys":${typist.keys},"numbers_read":${read},"seconds_at_human_speed":${seconds}}`);
   assert.ok(seconds < 180, `${seconds} seconds`);
   await page.context().close();
 });
 
-test("a wall says how old its figures are while the network is cut, and goes on by itself", async () => {
+test("a wall says how old its figures are while the network is cut, and goes on by itself", async (t) => {
   const way = await wire(kept.board);
-  const page = await open(browser, `${way.address}/?wall`, { size: DESK });
+  t.after(() => way.close());
+  const page = await open(browser, `${way.address}/?wall`, { size: DESK, clock: new Date() });
   const old = page.getByText(/^These figures are \d+ \w+ old$/);
   await page.getByText(/leads by/).waitFor();
   await hold(page, "wall");
   assert.ok(await page.evaluate(() => document.documentElement.scrollHeight <= innerHeight), "the wall display is higher than the screen");
   for (let cuts = 0; cuts < 2; cuts++) {
     way.cut();
-    await old.waitFor({ timeout: 30_000 });
+    await hurry(page, old.waitFor());
     way.repair();
-    await old.waitFor({ state: "detached", timeout: 30_000 });
+    await hurry(page, old.waitFor({ state: "detached" }));
   }
-  way.close();
   await page.context().close();
 });
 
 test("a results page that gets no stream of events asks for the figures, and says how old they are", async () => {
-  const page = await open(browser, "about:blank", { size: DESK });
+  const page = await open(browser, "about:blank", { size: DESK, clock: new Date() });
   let [streams, answers] = [0, 0];
   await page.route("**/v1/results/events", (route) => { streams += 1; return route.fulfill({ status: 429, body: "no place" }); });
   page.on("response", (answer) => { if (new URL(answer.url()).pathname === "/v1/results") answers += 1; });
   await page.goto(kept.board);
   await page.getByText(/leads by/).waitFor();
-  for (let seconds = 0; answers < 4; seconds++) {
-    assert.ok(seconds < 60, `${answers} answers`);
-    await setTimeout(1_000);
-  }
+  await hurry(page, until("the page has four answers", () => answers >= 4));
   // The page tries each node once, and then pauses.
   assert.ok(streams <= 2 * (kept.apis.length + 1), `${streams} streams were asked for`);
   await page.route(/\/v1\/results(\?|$)/, (route) => route.abort());
-  await page.getByText(/^These figures are \d+ \w+ old$/).waitFor();
+  await hurry(page, page.getByText(/^These figures are \d+ \w+ old$/).waitFor());
   await page.context().close();
 });
 
@@ -211,16 +209,16 @@ test("a wall that was on for hours is dimmed at night, and shows what is true no
   assert.equal(await page.locator("html.night").count(), 0);
   await page.clock.fastForward("04:00:00");
   await page.locator("html.night").waitFor();
-  await page.getByText(/^These figures are/).waitFor({ state: "detached", timeout: 20_000 });
+  await page.getByText(/^These figures are/).waitFor({ state: "detached" });
   await page.getByText("as of 02:", { exact: false }).waitFor();
   await page.context().close();
 });
 
 test("without a network the page opens, keeps what is typed, and sends it later", async () => {
-  const page = await open(browser, kept.chair);
+  const page = await open(browser, kept.chair, WORKER);
   await page.getByText("Is this your precinct?").waitFor();
   await page.evaluate(() => navigator.serviceWorker.ready);
-  await page.waitForFunction(async () => (await caches.keys()).length > 0);
+  await page.waitForFunction(() => navigator.serviceWorker.controller !== null);
   await page.context().setOffline(true);
   await page.reload();
   await page.getByRole("link", { name: "Yes" }).click();
@@ -231,7 +229,7 @@ test("without a network the page opens, keeps what is typed, and sends it later"
   await page.getByRole("heading", { name: en.report.states.waiting[0] }).waitFor();
   await hold(page, "report-waiting");
   await page.context().setOffline(false);
-  await page.getByText(/^Received/).waitFor({ timeout: 30_000 });
+  await page.getByText(/^Received/).waitFor();
   await page.context().close();
 });
 
@@ -262,7 +260,7 @@ async function recorded() {
  * limited.
  */
 async function leaves() {
-  return (await (await fetch(new URL("/v1/status", kept.board))).json()).tree_size;
+  return (await cluster.settle()).records;
 }
 
 /** Signs the same figures again. */
@@ -272,10 +270,9 @@ async function correct(page) {
   await page.getByRole("button", { name: "Sign and send" }).click();
 }
 
-const RUNS = process.env.TALLY_NIGHTLY === undefined ? 12 : 200;
-
-test("wherever the connection breaks, a report is recorded once and its receipt comes", async () => {
-  const page = await open(browser, kept.chair);
+/** Sends `runs` corrections, and breaks the connection once for each. The four kinds of break take turns. */
+async function breakConnections(runs) {
+  const page = await open(browser, kept.chair, { clock: new Date() });
   await page.getByRole("link", { name: "Yes" }).click();
   await fill(page, { first: "52" });
   await page.getByRole("button", { name: "Sign and send" }).click();
@@ -295,22 +292,22 @@ test("wherever the connection breaks, a report is recorded once and its receipt 
     return route.fulfill({ response: answer });
   });
   await page.route("**/v1/manifests**", (route) => (breaks("at the manifests") ? route.abort("connectionreset") : route.continue()));
-  for (let run = 0; run < RUNS; run++) {
+  for (let run = 0; run < runs; run++) {
     way = ways[run % ways.length];
     await correct(page);
+    await until(`the connection breaks ${way}`, () => way === null);
     // The page may have sent it again before this test looks.
     await page.getByRole("heading", { name: en.report.states.unconfirmed[0] }).or(page.getByText(/^Received/)).first().waitFor();
-    for (let tries = 0; !(await page.getByText(/^Received/).isVisible()); tries++) {
-      assert.ok(tries < 100, `no receipt after the connection broke ${Object.keys(broken)[run % ways.length]}`);
-      await page.evaluate(() => dispatchEvent(new Event("online")));
-      await page.waitForTimeout(200);
-    }
+    await hurry(page, page.getByText(/^Received/).waitFor());
   }
-  assert.equal(await leaves(), before + RUNS);
-  assert.deepEqual(Object.values(broken), ways.map(() => RUNS / ways.length), JSON.stringify(broken));
-  console.log(`figures {"broken_connections":${RUNS},"recorded":${(await leaves()) - before}}`);
+  assert.equal(await leaves(), before + runs);
+  assert.deepEqual(Object.values(broken), ways.map(() => runs / ways.length), JSON.stringify(broken));
+  console.log(`figures {"broken_connections":${runs},"recorded":${(await leaves()) - before}}`);
   await page.context().close();
-});
+}
+
+test("wherever the connection breaks, a report is recorded once and its receipt comes", () => breakConnections(4));
+test("200 broken connections record 200 reports, each with its receipt", NIGHTLY, () => breakConnections(200));
 
 test("the feeds page shows examples, and they run", async () => {
   const page = await open(browser, new URL("/feeds", kept.board).href);
@@ -326,6 +323,7 @@ test("pages are small: what is loaded before the first report", async () => {
   const most = { board: 60, report: 40 };
   for (const [name, kilobytes] of Object.entries(most)) {
     const page = await browser.newPage();
+    track(page.context());
     const scripts = [];
     page.on("response", (answer) => { if (/\.js$/.test(new URL(answer.url()).pathname) && !answer.url().endsWith("worker.js")) scripts.push(answer.url()); });
     await page.goto(new URL(name === "board" ? "/" : "/report", kept.board).href, { waitUntil: "load" });
@@ -339,24 +337,19 @@ test("pages are small: what is loaded before the first report", async () => {
   }
 });
 
-// The last test, because it kills a node.
-test("the leader is killed while a chair sends, and her receipt comes from the others", async () => {
-  const statuses = await Promise.all(kept.pages.map(async (node) => (await fetch(`${node}/v1/status`)).json()));
-  const leader = statuses.findIndex(({ leads }) => leads);
+isolatedTest("the leader is killed while a chair sends, and her receipt comes from the others", async () => {
+  const { leader } = await cluster.settle();
   const own = kept.pages[(leader + 1) % kept.pages.length];
   const before = await recorded();
   const page = await open(browser, kept.chair.replace(new URL(kept.board).origin, own));
   await page.getByRole("link", { name: "Yes" }).click();
   await fill(page, { first: "60" });
-  process.kill(kept.processes[leader], "SIGKILL");
+  await cluster.kill(leader);
   await page.getByRole("button", { name: "Sign and send" }).click();
-  await page.getByText(/^Received/).waitFor({ timeout: 30_000 });
+  await page.getByText(/^Received/).waitFor();
   // Another node may have issued the receipt, and this node records the report a moment later.
-  let sent;
-  for (const until = Date.now() + 10_000; Date.now() < until && (sent === undefined || sent === before);) {
-    const { trail } = await (await fetch(`${own}/v1/units/${unit}`)).json();
-    sent = trail.filter(({ type }) => type === "submission").length;
-  }
-  assert.equal(sent, before + 1);
+  await cluster.settle();
+  const { trail } = await (await fetch(`${own}/v1/units/${unit}`)).json();
+  assert.equal(trail.filter(({ type }) => type === "submission").length, before + 1);
   await page.context().close();
 });

@@ -4,10 +4,10 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, before, test } from "node:test";
+import { after, before } from "node:test";
 import { DESK, PHONE, hold, launch, open } from "./browser.mjs";
+import { cluster, kept, isolatedTest as test } from "./fixture.mjs";
 
-const kept = JSON.parse(process.env.TALLY_KEPT);
 const [, election] = /^\. (.+)\/tally\.env$/.exec(kept.commands[0]);
 const [program] = kept.commands[1].split(" ");
 const folder = mkdtempSync(join(tmpdir(), "tally-results-"));
@@ -22,11 +22,7 @@ after(async () => {
   rmSync(folder, { recursive: true });
 });
 
-/** A page of a node that is still running. */
-async function board(path = "/") {
-  const alive = await Promise.all(kept.pages.map((node) => fetch(`${node}/v1/status`).then(() => node, () => null)));
-  return new URL(path, alive.find((node) => node !== null)).href;
-}
+const board = (path = "/") => new URL(path, kept.board).href;
 
 /** A picture of a text, drawn by the browser. */
 async function picture(name, text) {
@@ -40,25 +36,27 @@ async function picture(name, text) {
 test("results are certified when two publishers have signed the totals", async () => {
   tally("close", "--reason", "all sites have reported", ...publishers, "--yes");
   for (const [name, options] of Object.entries({ "board-final": { size: PHONE }, "board-final-es": { size: DESK, language: "es-US", dark: true } })) {
-    const page = await open(browser, await board(), options);
+    const page = await open(browser, board(), options);
     await page.getByText(/not certified|no están certificados/).waitFor();
     await hold(page, name);
     await page.context().close();
   }
   tally("certify", ...publishers, "--yes");
   for (const [name, options] of Object.entries({ "board-certified": { size: PHONE }, "board-certified-es": { size: DESK, language: "es-US", dark: true } })) {
-    const page = await open(browser, await board(), options);
+    const page = await open(browser, board(), options);
     await page.getByText(/^(Certified on|Resultados certificados el) .+ \d{4}\.$/).waitFor();
     await hold(page, name);
     await page.context().close();
   }
   assert.match(tally("results"), /^certified \d{4}-\d\d-\d\dT/m);
-  const table = await (await fetch(await board("/v1/exports/csv-wide"))).text();
+  const table = await (await fetch(board("/v1/exports/csv-wide"))).text();
   assert.match(table.split("\r\n")[1], /,certified,\d{4}-\d\d-\d\dT[\d:]+Z$/);
 });
 
 test("a paper sheet is shown once two people have released a copy, and vanishes when one takes it back", async () => {
-  const units = await (await fetch(await board("/v1/units?standing=received"))).json();
+  tally("close", "--reason", "all sites have reported", ...publishers, "--yes");
+  tally("certify", ...publishers, "--yes");
+  const units = await (await fetch(board("/v1/units?standing=received"))).json();
   const [{ unit }] = units;
   const [photograph, copy] = [await picture("photo.png", "Ana Lopez, chair"), await picture("covered.png", "██████████, chair")];
   const blank = JSON.parse(tally("sheet", unit, "--json")).toml;
@@ -68,18 +66,20 @@ test("a paper sheet is shown once two people have released a copy, and vanishes 
   const about = [unit, "--of", photograph];
   tally("scan", ...about, "--copy", copy, ...key("publisher", 1), "--sign-only", "scan.note", "--yes");
   tally("scan", "--note", "scan.note", "--copy", copy, ...key("publisher", 2), "--yes");
-  const { scans } = await (await fetch(await board(`/v1/units/${unit}`))).json();
+  await cluster.settle();
+  const { scans } = await (await fetch(board(`/v1/units/${unit}`))).json();
   const hex = (hash) => Buffer.from(hash, "base64").toString("hex");
-  const shown = await fetch(await board(`/v1/scans/${hex(scans[0].copy)}`));
+  const shown = await fetch(board(`/v1/scans/${hex(scans[0].copy)}`));
   assert.deepEqual([shown.status, shown.headers.get("content-type"), shown.headers.get("cache-control")], [200, "image/jpeg", "public, max-age=3600"]);
-  assert.equal((await fetch(await board(`/v1/scans/${hex(scans[0].original)}`))).status, 404, "the photograph must not be public");
+  assert.equal((await fetch(board(`/v1/scans/${hex(scans[0].original)}`))).status, 404, "the photograph must not be public");
   for (const [name, options] of Object.entries({ "unit-scan": { size: PHONE }, "unit-scan-es": { size: DESK, language: "es-US", dark: true } })) {
-    const page = await open(browser, await board(`/#unit=${unit}`), options);
+    const page = await open(browser, board(`/#unit=${unit}`), options);
     await page.getByRole("img", { name: /Paper sheet|Hoja de papel/ }).waitFor();
     await page.waitForFunction(() => document.querySelector(".scan img").naturalWidth > 0);
     await hold(page, name);
     await page.context().close();
   }
   tally("scan", ...about, "--take-back", ...key("reviewer", 1), "--yes");
-  assert.equal((await fetch(await board(`/v1/scans/${hex(scans[0].copy)}`))).status, 404);
+  await cluster.settle();
+  assert.equal((await fetch(board(`/v1/scans/${hex(scans[0].copy)}`))).status, 404);
 });
