@@ -1,0 +1,41 @@
+//! Checks this build against every release in `releases.txt`: its data opens, and its commands, routes, metrics and
+//! library paths still exist. `docs/releases.md` says what a release promises and how to add the next one.
+//!
+//! ```text
+//! data/COMMIT/surface.json       commands, flags, exit codes, variables, settings, wire fields, metrics
+//! data/COMMIT/openapi.json       the HTTP routes, if the release described them
+//! data/COMMIT/KIND/              a short night of that release:
+//!     night.tar.xz               the election's folder with three stopped nodes, and the chairs' outbox
+//!     backup.tar                 a backup of its log
+//!     answers.json               what `tally --json` printed, by command
+//!     results.csv.xz             what `tally export` printed
+//!     cards.json                 cards, PINs and the lengths of headquarters' queues
+//!     sheet.toml                 a correction that the tests send
+//! gen/library_paths.rs           the public paths of the libraries, each with its first release
+//! ```
+//!
+//! The keys in the data belong to rehearsals and protect nothing. No test here runs a program of an earlier release;
+//! `cluster/membership/upgrade.rs` does.
+
+#[cfg(test)]
+mod cards;
+#[cfg(test)]
+mod cluster;
+#[cfg(test)]
+mod help;
+#[cfg(test)]
+mod library;
+#[cfg(test)]
+mod night;
+#[cfg(test)]
+mod receipts;
+#[cfg(test)]
+mod record;
+#[cfg(test)]
+mod release;
+#[cfg(test)]
+mod restart;
+#[cfg(test)]
+mod surface;
+#[cfg(test)]
+mod wire;

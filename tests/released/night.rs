@@ -1,0 +1,112 @@
+//! A stored night, unpacked into a temporary folder.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Output};
+
+use anyhow::{Context, ensure};
+use receipt::{Election, Fingerprint};
+use tempfile::TempDir;
+use tests::cluster::beside_this_program;
+
+use super::release::files_below;
+
+/// A copy of a night that a test may change.
+#[derive(Debug)]
+pub(super) struct StoredNight {
+    /// The folder of the night in `data`.
+    pub(super) source: PathBuf,
+    /// The election's fingerprint, as its release printed it.
+    pub(super) fingerprint: String,
+    copy: TempDir,
+}
+
+impl StoredNight {
+    pub(super) fn unpack(source: &Path) -> anyhow::Result<Self> {
+        let copy = tempfile::Builder::new().prefix("tally-test-").tempdir()?;
+        let mut tar = Command::new("tar");
+        tar.args(["--extract", "--xz", "--file"])
+            .arg(source.join("night.tar.xz"))
+            .current_dir(copy.path());
+        output_of(&mut tar)?;
+        Ok(Self {
+            source: source.to_owned(),
+            fingerprint: variable(copy.path(), "TALLY_FINGERPRINT")?,
+            copy,
+        })
+    }
+
+    /// A path in the copy.
+    pub(super) fn path(&self, relative: &str) -> PathBuf {
+        self.copy.path().join(relative)
+    }
+
+    pub(super) fn election(&self) -> anyhow::Result<Election> {
+        let bundle = client::bundle::read_folder(&self.path("election/bundle"))?;
+        let fingerprint = Fingerprint::parse(&self.fingerprint)?;
+        Ok(Election::open(&bundle, fingerprint)?)
+    }
+
+    /// The receipts in the outboxes of chairs and publishers.
+    pub(super) fn receipts(&self) -> anyhow::Result<Vec<PathBuf>> {
+        let receipts = files_below(self.copy.path(), "receipt")?;
+        ensure!(!receipts.is_empty(), "the night has no receipts");
+        Ok(receipts)
+    }
+
+    /// The program `tally`, set up for this night's election.
+    pub(super) fn tally(&self) -> anyhow::Result<Command> {
+        tally_in(self.copy.path())
+    }
+}
+
+/// The program `tally`, set up for the election below `folder`.
+pub(super) fn tally_in(folder: &Path) -> anyhow::Result<Command> {
+    let mut command = Command::new(beside_this_program("tally")?);
+    for name in ["TALLY_NODES", "TALLY_FINGERPRINT"] {
+        command.env(name, variable(folder, name)?);
+    }
+    command
+        .current_dir(folder)
+        .env("TALLY_BUNDLE", "election/bundle")
+        .env("TALLY_CA", "election/ca.crt")
+        .env("TALLY_OUTBOX", "election/outbox")
+        .env_remove("TALLY_KEY");
+    Ok(command)
+}
+
+/// A variable from `tally.env` of the election below `folder`.
+pub(super) fn variable(folder: &Path, name: &str) -> anyhow::Result<String> {
+    let text = fs::read_to_string(folder.join("election/tally.env"))?;
+    let prefix = format!("export {name}=");
+    let value = text.lines().find_map(|line| line.strip_prefix(&prefix));
+    let value = value.with_context(|| format!("`tally.env` does not set `{name}`"))?;
+    Ok(value.trim_matches('\'').to_owned())
+}
+
+/// Runs a command and returns its standard output. Fails unless the exit code is 0.
+pub(super) fn output_of(command: &mut Command) -> anyhow::Result<String> {
+    let words = [command.get_program()].into_iter();
+    let words = words.chain(command.get_args().take(4));
+    let words: Vec<_> = words.map(|word| word.to_string_lossy()).collect();
+    let name = words.join(" ");
+    let output = command.output().with_context(|| format!("run `{name}`"))?;
+    printed_by(&name, output)
+}
+
+/// The standard output of the command `name`. Fails unless the exit code is 0.
+pub(super) fn printed_by(name: &str, output: Output) -> anyhow::Result<String> {
+    let printed = String::from_utf8(output.stdout)?;
+    ensure!(
+        output.status.success(),
+        "`{name}` ended with {}: {} {printed:.2000}",
+        output.status,
+        String::from_utf8_lossy(&output.stderr)
+    );
+    Ok(printed)
+}
+
+/// Runs `tally` with `--json` and returns its answer. Fails unless the exit code is 0.
+pub(super) fn json_of(tally: &mut Command) -> anyhow::Result<serde_json::Value> {
+    Ok(serde_json::from_str(&output_of(tally.arg("--json"))?)?)
+}

@@ -1,0 +1,164 @@
+//! The nodes of every release's nights restart with this build. They show the same figures, serve the same routes and
+//! metrics, accept the stored cards and take new reports.
+
+use std::collections::BTreeMap;
+use std::fs::{self, File};
+use std::path::Path;
+use std::process::Command;
+
+use anyhow::{Context, bail, ensure};
+use serde_json::Value;
+
+use super::cards::Cards;
+use super::cluster::StoredCluster;
+use super::night::{StoredNight, json_of, output_of};
+use super::release::{Release, read_json};
+use super::surface::{Surface, check_kept, metric_names, route_names};
+
+/// Fields of an answer that describe the answering node, not the election.
+const FIELDS_OF_NODE: [&str; 3] = ["node", "leader_heard_ms_ago", "confirmed_by_majority"];
+
+/// Routes of the first release, which had no `openapi.json`. Every stored log has at least 243 leaves.
+const FIRST_ROUTES: [&str; 8] = [
+    "/checkpoint",
+    "/tile/0/000.p/243",
+    "/tile/entries/000.p/243",
+    "/v1/consistency?from=10&to=243",
+    "/v1/manifests",
+    "/v1/manifests/1",
+    "/v1/units/c01-001/head",
+    "/livez",
+];
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn nodes_of_every_release_restart_with_same_figures_and_take_reports() -> anyhow::Result<()> {
+    for release in Release::all() {
+        check_release(&release).await?;
+    }
+    Ok(())
+}
+
+pub(super) async fn check_release(release: &Release) -> anyhow::Result<()> {
+    for night in release.nights()? {
+        let checked = check_night(release, &night).await;
+        checked.with_context(|| format!("check `{}`", night.display()))?;
+    }
+    Ok(())
+}
+
+async fn check_night(release: &Release, source: &Path) -> anyhow::Result<()> {
+    let cards: Cards = read_json(&source.join("cards.json"))?;
+    let mut cluster = StoredCluster::start(StoredNight::unpack(source)?).await?;
+    check_answers(&cluster)?;
+    check_export(&cluster)?;
+    check_routes(release, &cluster).await?;
+    cards.check_headquarters(&cluster).await?;
+    check_metrics(release, &cluster).await?;
+    check_new_reports(&cluster, &cards)?;
+    cluster.wait_until_healthy().await
+}
+
+/// The stored answers are the first node's. Other nodes are only asked for the results, because their receipts may have
+/// other cosignatures.
+fn check_answers(cluster: &StoredCluster) -> anyhow::Result<()> {
+    let answers: BTreeMap<String, serde_json::Map<String, Value>> =
+        read_json(&cluster.night.source.join("answers.json"))?;
+    for (words, mut released) in answers {
+        released.retain(|field, _| !FIELDS_OF_NODE.contains(&field.as_str()));
+        let released = Value::Object(released);
+        let mut nodes = cluster.stored_api_addresses();
+        if words != "results" {
+            nodes.truncate(1);
+        }
+        for node in nodes {
+            let current = cluster.read(&format!("{words} --json --nodes {node}"))?;
+            check_contains(&serde_json::from_str(&current)?, &released, "")
+                .with_context(|| format!("compare `tally {words}` from {node}"))?;
+        }
+    }
+    Ok(())
+}
+
+/// Every released value must be at the same place. Objects may gain fields; lists keep their length and order.
+fn check_contains(current: &Value, released: &Value, path: &str) -> anyhow::Result<()> {
+    match (current, released) {
+        (Value::Object(current), Value::Object(released)) => {
+            for (field, value) in released {
+                let path = format!("{path}.{field}");
+                let Some(current) = current.get(field) else {
+                    bail!("`{path}` is missing");
+                };
+                check_contains(current, value, &path)?;
+            }
+        }
+        (Value::Array(current), Value::Array(released)) => {
+            let (now, before) = (current.len(), released.len());
+            ensure!(now == before, "`{path}` had {before} items and has {now}");
+            for (index, (current, value)) in current.iter().zip(released).enumerate() {
+                check_contains(current, value, &format!("{path}[{index}]"))?;
+            }
+        }
+        _ => ensure!(
+            current == released,
+            "`{path}` was {released} and is {current}"
+        ),
+    }
+    Ok(())
+}
+
+/// New columns may follow the released ones.
+fn check_export(cluster: &StoredCluster) -> anyhow::Result<()> {
+    let file = cluster.night.source.join("results.csv.xz");
+    let released = output_of(Command::new("xz").arg("-dc").arg(file))?;
+    let current = cluster.read("export --format csv")?;
+    for (current, released) in current.lines().zip(released.lines()) {
+        let added = current.strip_prefix(released);
+        ensure!(
+            added.is_some_and(|added| added.is_empty() || added.starts_with(',')),
+            "the exported row `{released}` became `{current}`"
+        );
+    }
+    let (now, before) = (current.lines().count(), released.lines().count());
+    ensure!(now == before, "the export had {before} rows and has {now}");
+    Ok(())
+}
+
+async fn check_routes(release: &Release, cluster: &StoredCluster) -> anyhow::Result<()> {
+    for route in FIRST_ROUTES {
+        cluster.get("api", route).await?;
+    }
+    let file = release.folder.join("openapi.json");
+    if file.exists() {
+        let current = serde_json::from_slice(&cluster.get("pages", "/v1/openapi.json").await?)?;
+        let released = route_names(&read_json(&file)?);
+        check_kept(release, &released, &route_names(&current))?;
+    }
+    Ok(())
+}
+
+async fn check_metrics(release: &Release, cluster: &StoredCluster) -> anyhow::Result<()> {
+    let page = String::from_utf8(cluster.get("operations", "/metrics").await?)?;
+    let released = Surface::of(release)?.metrics;
+    check_kept(release, &released, &metric_names(&page))
+}
+
+/// A chair signs a correction with the printed card, and the secretary confirms it with a key file. `tally` verifies
+/// both receipts.
+fn check_new_reports(cluster: &StoredCluster, cards: &Cards) -> anyhow::Result<()> {
+    let (night, unit) = (&cluster.night, &cards.chair.unit);
+    let (sheet, typed) = (night.source.join("sheet.toml"), night.path("typed.txt"));
+    fs::write(&typed, &cards.chair.groups)?;
+    let mut correct = cluster.tally()?;
+    correct.args(["correct", "--yes", "--card", unit]);
+    let corrected = json_of(correct.arg(&sheet).stdin(File::open(typed)?))?;
+    let key = night.path(&format!("election/chairs/{unit}.s.key"));
+    let mut attest = cluster.tally()?;
+    json_of(attest.args(["attest", "--yes", "--key"]).args([key, sheet]))?;
+    let trace: Value = serde_json::from_str(&cluster.read(&format!("trace {unit} --json"))?)?;
+    ensure!(
+        trace["figures_leaf"].as_u64().is_some()
+            && trace["figures_leaf"] == corrected["leaf_index"],
+        "the correction {corrected} is not the current report: {trace}"
+    );
+    Ok(())
+}
