@@ -1,13 +1,28 @@
 #!/usr/bin/env bash
-# Builds the node of the previous release, for upgrade tests, once on each machine. Prints its path.
+# Builds the node of a release for the upgrade tests, once on each machine, and prints its path.
+#
+#   ops/dev/released.sh COMMIT          builds the node unless the cache has it
+#   ops/dev/released.sh --path COMMIT   only prints the path, whether or not the node is built
+#
+# COMMIT is a line of tests/released/releases.txt.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-released=4fd1df8
+
+only_path=false
+if [ "${1:-}" = --path ]; then
+    only_path=true
+    shift
+fi
+if [ $# -ne 1 ] || ! grep -qxF -- "$1" tests/released/releases.txt; then
+    printf 'usage: ops/dev/released.sh [--path] COMMIT\nreleases: %s\n' "$(xargs <tests/released/releases.txt)" >&2
+    exit 64
+fi
+released=$1
 
 folder=${TALLY_CACHE_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/tally}/node-$released
-if [ ! -x "$folder/tally-node" ]; then
+if [ "$only_path" = false ] && [ ! -x "$folder/tally-node" ]; then
     git cat-file -e "$released^{commit}" 2>/dev/null || {
-        printf 'the history lacks %s: run `git fetch --unshallow`\n' "$released" >&2
+        printf '%s\n' "the history lacks $released: run \`git fetch --unshallow\`" >&2
         exit 69
     }
     environment=$(ops/dev/rocksdb-cache.sh ensure)

@@ -56,6 +56,8 @@ mod recovery;
 #[cfg(test)]
 mod refusals;
 #[cfg(test)]
+mod released_node;
+#[cfg(test)]
 mod rule_level;
 #[cfg(test)]
 mod soak;

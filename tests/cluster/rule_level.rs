@@ -1,6 +1,5 @@
 //! A new rule level takes effect at one entry of the log, once every node supports it.
 
-use std::path::PathBuf;
 use std::time::Duration;
 
 use ledger::RuleLevel;
@@ -10,6 +9,7 @@ use tests::ports;
 use tests::stage::Stage;
 
 use crate::levels::witness_at;
+use crate::released_node;
 
 /// A configuration with which a new rule level takes effect as soon as every node supports it.
 const AT_ONCE: &str = "\n[upgrade]\nway_back_seconds = 0\n";
@@ -37,13 +37,11 @@ async fn a_new_cluster_begins_with_the_newest_rules() {
     stage.report(0).await.unwrap();
 }
 
-/// Set `TALLY_NODE_RELEASED` to the `tally-node` of a release without rule levels. Without it, this test is skipped.
+/// The cluster starts with the first release, which has no rule levels.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "runs with ./ops/test --only ops"]
 async fn an_upgraded_cluster_changes_its_rules_when_every_node_knows_them() {
-    let Some(released) = std::env::var_os("TALLY_NODE_RELEASED").map(PathBuf::from) else {
-        println!("skipped: TALLY_NODE_RELEASED names no `tally-node` of the release before");
-        return;
-    };
+    let released = released_node::first();
     let this = beside_this_program("tally-node").unwrap();
     let nobody = witness_at(ports::free(1).unwrap()[0]);
     let stage = Stage::prepare_released(4, nobody, released.clone()).unwrap();

@@ -1,11 +1,11 @@
-//! A cluster is upgraded from the previous release to this one, node by node, while chairs report, and then downgraded
-//! again.
+//! A cluster is upgraded from a release to this build, node by node, while chairs report, and then downgraded again.
 //!
-//! Set `TALLY_NODE_RELEASED` to the `tally-node` of the previous release, built with `ops/dev/released.sh`. Without it,
-//! these tests are skipped.
+//! The tests in this file start with the first release, and the one in `desks` with the newest.
+
+mod desks;
 
 use std::os::unix::process::ExitStatusExt as _;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use caucus::{Cell, Chance, ColumnId, Tie, TieKind, Unit, Worksheet};
 use client::answer::Outcome;
@@ -28,6 +28,7 @@ use tests::stage::Stage;
 use super::{controls, every_receipt_verifies, follower, under_load, voters, with_spares};
 use crate::doors::carry;
 use crate::levels::witness_at;
+use crate::released_node;
 
 /// Replaces the program of every node, the leader's last.
 async fn go_over(stage: &Stage, program: &Path, this: &Path) {
@@ -47,11 +48,9 @@ async fn go_over(stage: &Stage, program: &Path, this: &Path) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "runs with ./ops/test --only ops"]
 async fn the_released_version_goes_over_to_this_one_and_back() {
-    let Some(released) = std::env::var_os("TALLY_NODE_RELEASED").map(PathBuf::from) else {
-        println!("skipped: TALLY_NODE_RELEASED names no `tally-node` of the release before");
-        return;
-    };
+    let released = released_node::first();
     let this = beside_this_program("tally-node").unwrap();
     let nobody = witness_at(ports::free(1).unwrap()[0]);
     let stage = Stage::prepare_released(24, nobody, released.clone()).unwrap();
@@ -137,11 +136,9 @@ fn unread(stage: &Stage) -> Vec<Vec<u8>> {
 
 /// No node records a note that some of the others cannot read, whichever version leads or receives it.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "runs with ./ops/test --only ops"]
 async fn nodes_of_both_versions_refuse_the_same_lines() {
-    let Some(released) = std::env::var_os("TALLY_NODE_RELEASED").map(PathBuf::from) else {
-        println!("skipped: TALLY_NODE_RELEASED names no `tally-node` of the release before");
-        return;
-    };
+    let released = released_node::first();
     let this = beside_this_program("tally-node").unwrap();
     let nobody = witness_at(ports::free(1).unwrap()[0]);
     let stage = Stage::prepare_released(4, nobody, released).unwrap();
@@ -175,11 +172,9 @@ async fn nodes_of_both_versions_refuse_the_same_lines() {
 
 /// The leader's release does not change the voters by itself, so the administrator orders each step.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "runs with ./ops/test --only ops"]
 async fn a_node_of_the_released_version_is_replaced() {
-    let Some(released) = std::env::var_os("TALLY_NODE_RELEASED").map(PathBuf::from) else {
-        println!("skipped: TALLY_NODE_RELEASED names no `tally-node` of the release before");
-        return;
-    };
+    let released = released_node::first();
     let nobody = witness_at(ports::free(1).unwrap()[0]);
     let stage = Stage::prepare_released(4, nobody, released).unwrap();
     let stage = stage.run().await.unwrap();

@@ -1,0 +1,30 @@
+//! Finds the nodes of earlier releases, which `ops/dev/released.sh` builds.
+
+use std::path::PathBuf;
+use std::process::Command;
+
+/// The commits of the releases, the oldest first.
+const RELEASES: &str = include_str!("../released/releases.txt");
+
+/// The `tally-node` of the first release. It has no rule levels and no headquarters.
+pub(crate) fn first() -> PathBuf {
+    of_commit(RELEASES.lines().next().unwrap())
+}
+
+/// The `tally-node` of the newest release.
+pub(crate) fn newest() -> PathBuf {
+    of_commit(RELEASES.lines().next_back().unwrap())
+}
+
+/// Does not build the node, because that takes longer than a test may run.
+fn of_commit(commit: &str) -> PathBuf {
+    let mut script = Command::new(xtask::root().join("ops/dev/released.sh"));
+    let output = script.args(["--path", commit]).output().unwrap();
+    assert!(output.status.success(), "{output:?}");
+    let program = PathBuf::from(String::from_utf8(output.stdout).unwrap().trim_end());
+    assert!(
+        program.is_file(),
+        "the node of release {commit} is not built: run `ops/dev/released.sh {commit}`"
+    );
+    program
+}
