@@ -188,7 +188,7 @@ fn the_designs_example_log_verifies_whole() {
     let fixture = shared("receipts/examples/fixture.json");
     let fixture: Value = serde_json::from_slice(&fixture).unwrap();
     let read = |file: &str| {
-        let bytes = shared(&format!("receipts/examples/{file}")).unwrap();
+        let bytes = shared(&format!("receipts/examples/{file}"));
         let signed = SignedCheckpoint::parse(&bytes).unwrap();
         assert_eq!(signed.to_bytes(), bytes);
         signed

@@ -47,10 +47,7 @@ fn the_published_receipts_read_back_and_prove_their_leaf() {
 #[test]
 #[ignore = "needs the shared data"]
 fn the_published_policies_judge_the_published_checkpoints() {
-    let (Some(receipt), Some(strong)) = (read("policy.receipt.txt"), read("policy.final.txt"))
-    else {
-        return;
-    };
+    let (receipt, strong) = (read("policy.receipt.txt"), read("policy.final.txt"));
     let [receipt, strong] = [receipt, strong].map(|text| {
         let policy = Policy::parse(&text).unwrap();
         assert_eq!(policy.to_string(), text);
