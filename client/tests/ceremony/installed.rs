@@ -3,7 +3,7 @@
 use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _};
 use std::path::Path;
 
-use crate::ceremony::Stage;
+use crate::ceremony::steps::Stage;
 
 const INSTALL: &str = "node install n2 --root root --from n2 --bundle bundle --host n2.example";
 

@@ -10,8 +10,8 @@ use merkle::{EntryBundle, Tile, TreeSize};
 use receipt::Election;
 use testkit::Fixture;
 
-use crate::made::{Writer, election, fixture, leaves, publish};
-use crate::serve::{Served, serve};
+use crate::log::made::{Writer, election, fixture, leaves, publish};
+use crate::log::serve::{Served, serve};
 
 fn open(path: &Path) -> Archive {
     Archive::open(Folder::at(path)).unwrap()

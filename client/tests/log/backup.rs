@@ -10,7 +10,7 @@ use merkle::TreeSize;
 use note::UnixSeconds;
 use testkit::Fixture;
 
-use crate::made::{election, fixture, publish};
+use crate::log::made::{election, fixture, publish};
 
 /// Creates a log with this many leaves and a backup of it, in one folder.
 fn saved(fixture: &Fixture, leaves: u64) -> (tempfile::TempDir, PathBuf, Inventory) {

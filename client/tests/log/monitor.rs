@@ -10,8 +10,8 @@ use note::{SignedCheckpoint, UnixSeconds};
 use receipt::LeafKind;
 use testkit::Fixture;
 
-use crate::made::{Writer, election, fixture, leaves, publish};
-use crate::serve::{Served, serve};
+use crate::log::made::{Writer, election, fixture, leaves, publish};
+use crate::log::serve::{Served, serve};
 
 fn watch(path: &Path, fixture: &Fixture, nodes: &[&Served], witnesses: &[&Served]) -> Monitor {
     watch_for(path, fixture, nodes, witnesses, Interest::default())
@@ -146,7 +146,7 @@ async fn what_a_witness_saw_is_compared() {
     let foreign = Fixture::small().checkpoint(
         seen.checkpoint().size,
         seen.checkpoint().root,
-        &crate::made::COSIGNERS,
+        &crate::log::made::COSIGNERS,
     );
     let node = serve(node.path()).await;
     let origin = seen.checkpoint().origin.as_str().as_bytes();

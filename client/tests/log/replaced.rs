@@ -16,7 +16,7 @@ use receipt::{Bundle, BundledManifest, Effect, Election, Leaf, Manifest, Policy}
 use serde_json::Value;
 use testkit::{Fixture, Night, Person, Scale};
 
-use crate::made::Writer;
+use crate::log::made::Writer;
 
 /// Version 1 has four nodes. In version 2, n4 is a spare. In version 3, it replaces n3.
 struct Replaced {

@@ -11,7 +11,7 @@ use receipt::Leaf;
 use receipt::leaf::{Close, Reason, Role};
 use testkit::{Fixture, Person};
 
-use crate::made::{Writer, fixture, leaves, publish};
+use crate::log::made::{Writer, fixture, leaves, publish};
 
 fn judge(path: &Path, fixture: &Fixture) -> Result<Verified, VerifyError> {
     let folder = Folder::at(path);

@@ -8,9 +8,9 @@ use note::SignedNote;
 use receipt::Leaf;
 use receipt::leaf::{Channel, Decision, Role, Scope};
 
-use crate::night::{Night, night};
-use crate::node::{Manner, Node, authority, start};
-use crate::wire::tally;
+use crate::night::fixture::{Night, night};
+use crate::night::node::{Manner, Node, authority, start};
+use crate::night::wire::tally;
 
 /// A night with a node, and a folder with the keys of all people.
 struct Desk {

@@ -6,7 +6,7 @@
 //! tests/cmd/receipt.in/   an election of the first release: each node has its own log key, and the policy
 //!                         for final results has no quorum; the tests of commands use it too
 //! ```
-//! `UPDATE_GOLDEN=1 cargo test -p client --test night golden` rewrites the first folder. Before that, copy the
+//! `UPDATE_GOLDEN=1 cargo test -p client night::golden` rewrites the first folder. Before that, copy the
 //! files of a released version to a folder of their own, which is only read.
 
 use std::path::{Path, PathBuf};
@@ -15,7 +15,7 @@ use ledger::View;
 use merkle::LeafIndex;
 use receipt::{Election, Fingerprint, UnverifiedReceipt, Verdict};
 
-use crate::night::night;
+use crate::night::fixture::night;
 
 /// The fingerprints of the stored elections.
 const FIRST_RELEASE: &str = "FAPA-QM7F-ERB2-6SK6-T6";

@@ -5,9 +5,9 @@ use std::sync::{Arc, Mutex};
 
 use receipt::leaf::Role;
 
-use crate::night::{Night, night};
-use crate::node::{Manner, Node, authority, start_three};
-use crate::wire::tally;
+use crate::night::fixture::{Night, night};
+use crate::night::node::{Manner, Node, authority, start_three};
+use crate::night::wire::tally;
 
 /// Starts three mock nodes, and writes an administrator's key, the bundle and the authority's certificate into a
 /// folder.

@@ -29,7 +29,7 @@ use rustls::crypto::aws_lc_rs::default_provider;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 
-use crate::night::Night;
+use crate::night::fixture::Night;
 
 /// How a node answers its callers.
 #[derive(Debug, Clone)]

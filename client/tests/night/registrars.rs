@@ -8,9 +8,9 @@ use note::{KeyName, SignerKey};
 use receipt::leaf::Role as Place;
 use serde_json::Value;
 
-use crate::night::{Night, night};
-use crate::node::{Manner, Node, authority, start_three};
-use crate::wire::tally;
+use crate::night::fixture::{Night, night};
+use crate::night::node::{Manner, Node, authority, start_three};
+use crate::night::wire::tally;
 
 /// Starts three mock nodes, and writes two registrars' keys, the bundle and the authority's
 /// certificate into a folder.

@@ -7,7 +7,6 @@
 use std::io::{BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdout, Command, Stdio};
-use std::sync::Once;
 
 use caucus::{Roster, Rules, Unit};
 use client::election::small_roster;
@@ -16,7 +15,7 @@ use note::b64;
 use receipt::{CheckResult, Election, Fingerprint, Reason, UnverifiedReceipt, Verdict};
 use serde_json::{Value, json};
 
-use crate::night::{Night, night, night_with};
+use crate::night::fixture::{Night, night, night_with};
 
 /// Number of requests that are sent before their answers are read. It is small enough that no pipe becomes full.
 const BATCH: usize = 16;
@@ -26,33 +25,9 @@ fn folder() -> PathBuf {
 }
 
 fn build() {
-    static ONCE: Once = Once::new();
-    ONCE.call_once(|| {
-        // Each test may be a separate process, but one build is enough.
-        let lock = Path::new(env!("CARGO_TARGET_TMPDIR")).join("second-verifier.lock");
-        let lock = std::fs::File::create(lock).unwrap();
-        lock.lock().unwrap();
-        if is_fresh() {
-            return;
-        }
-        let script = folder().join("../../ops/dev/verifier.sh");
-        let done = Command::new(script).arg("build").status();
-        assert!(
-            done.unwrap().success(),
-            "the second verifier does not build"
-        );
-    });
-}
-
-/// Whether the built verifier is at least as new as all its sources.
-fn is_fresh() -> bool {
-    let changed = |path: &Path| path.metadata().and_then(|file| file.modified()).ok();
-    let Some(built) = changed(&folder().join("dist/index.js")) else {
-        return false;
-    };
-    let sources = std::fs::read_dir(folder().join("src")).unwrap();
-    let mut sources = sources.map(|source| source.unwrap().path());
-    sources.all(|source| changed(&source).is_some_and(|changed| changed <= built))
+    let script = folder().join("../../ops/dev/verifier.sh");
+    let done = Command::new(script).arg("build").status().unwrap();
+    assert!(done.success(), "the second verifier does not build");
 }
 
 /// The second verifier, as a process that answers one line for each request.

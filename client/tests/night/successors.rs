@@ -14,8 +14,8 @@ use receipt::{
     UnverifiedReceipt, Verdict,
 };
 
-use crate::night::{Night, OPENS, night};
-use crate::second::Second;
+use crate::night::fixture::{Night, OPENS, night};
+use crate::night::second::Second;
 
 /// A night with two spares, and two manifest versions. They replace n3 and then n2 with the spares.
 struct Scene {

@@ -16,8 +16,8 @@ use client::{Client, answer::Effect};
 use note::UnixSeconds;
 use receipt::Leaf;
 
-use crate::night::{Night, night, night_of};
-use crate::node::{Manner, authority, now, start, start_at};
+use crate::night::fixture::{Night, night, night_of};
+use crate::night::node::{Manner, authority, now, start, start_at};
 
 /// No program listens on this address: port 1 is reserved and unused.
 const NOBODY: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(std::net::Ipv4Addr::LOCALHOST), 1);

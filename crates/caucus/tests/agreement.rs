@@ -6,10 +6,9 @@
     reason = "a test fails by panicking, in its helpers too"
 )]
 
-mod second;
-
 use caucus::{Alignments, Award, GroupId, People, Rules, TieKind, Unit, Worksheet, award};
-use second::{IOWA, Numbers, Outcome, in_these_words, outcome};
+
+use crate::second::{IOWA, Numbers, Outcome, in_these_words, outcome};
 
 /// Rules as a file and as the numbers that the second implementation takes.
 struct Contest {

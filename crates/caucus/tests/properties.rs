@@ -6,8 +6,6 @@
     reason = "a test fails by panicking, in its helpers too"
 )]
 
-mod second;
-
 use std::collections::BTreeMap;
 
 use caucus::{
@@ -16,7 +14,8 @@ use caucus::{
     award, delegates_to_elect, findings, permitted, recomputed, unit_sdes,
 };
 use proptest::prelude::*;
-use second::{IOWA, Outcome, in_these_words, outcome};
+
+use crate::second::{IOWA, Outcome, in_these_words, outcome};
 
 fn people(count: u64) -> People {
     People::new(count).unwrap()

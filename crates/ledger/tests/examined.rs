@@ -2,9 +2,6 @@
 //! of `apply` on the bytes alone.
 
 #[cfg(test)]
-mod common;
-
-#[cfg(test)]
 mod tests {
     use std::collections::BTreeSet;
     use std::sync::Arc;

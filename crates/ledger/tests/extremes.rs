@@ -1,9 +1,6 @@
 //! The largest figures that a sheet may state: they are recorded and added up, and the log can still be read.
 
 #[cfg(test)]
-mod common;
-
-#[cfg(test)]
 mod tests {
     use core::cell::Cell;
 

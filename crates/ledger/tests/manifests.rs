@@ -1,9 +1,6 @@
 //! Later manifest versions: only their differences take effect, and changes by other leaves persist.
 
 #[cfg(test)]
-mod common;
-
-#[cfg(test)]
 mod tests {
     use caucus::{Slot, UnitId};
     use ledger::{Command, Outcome, ReplayError, Table, View, replay};

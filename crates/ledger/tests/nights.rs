@@ -1,15 +1,12 @@
 //! Night scripts, each a file under `nights/`: one command a line, its outcome at the end.
 
 #[cfg(test)]
-mod common;
-
-#[cfg(test)]
 mod tests {
     use std::path::Path;
 
     use caucus::Refusal;
 
-    use super::common::script;
+    use crate::common::script;
 
     /// Every script has the outcomes that it states, and all invariants are checked after every line.
     #[test]

@@ -1,9 +1,6 @@
 //! What publishers see before they sign: the state with a release or hold that nobody has signed yet.
 
 #[cfg(test)]
-mod common;
-
-#[cfg(test)]
 mod tests {
     use caucus::CountyId;
     use ledger::{Effect, Release, View, as_if_decided};

@@ -1,9 +1,6 @@
 //! Properties of every sequence of commands, one test each.
 
 #[cfg(test)]
-mod common;
-
-#[cfg(test)]
 mod tests {
     use std::sync::Arc;
 

@@ -2,9 +2,6 @@
 //! is refused.
 
 #[cfg(test)]
-mod common;
-
-#[cfg(test)]
 mod tests {
     use std::collections::BTreeSet;
 

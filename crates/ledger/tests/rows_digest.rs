@@ -1,6 +1,5 @@
-//! Prints a digest of all rows that 400 random nights write, to compare it before and after a change.
-#[cfg(test)]
-mod common;
+//! Nodes of different versions compare their states, so the same commands must give the same rows in every version.
+
 #[cfg(test)]
 mod tests {
     use crate::common::cast::{Cast, actions};
@@ -8,12 +7,14 @@ mod tests {
     use proptest::strategy::{Strategy, ValueTree};
     use proptest::test_runner::TestRunner;
 
+    /// If only the generator of the nights has changed, record the new digest.
+    const DIGEST: &str = "9jEiSR2/I6Tqso6mtyH5JI0oF+p4OiDnKvoWydTer04=";
+
     #[test]
-    fn digest_of_all_rows() {
+    fn apply_writes_the_recorded_rows_for_40_nights() {
         let mut runner = TestRunner::deterministic();
         let mut all = Vec::new();
-        let mut counts = std::collections::BTreeMap::new();
-        for _ in 0..400 {
+        for _ in 0..40 {
             let actions = actions().new_tree(&mut runner).unwrap().current();
             let (_, commands) = Cast::new().play(&actions);
             let mut state = Memory::new();
@@ -24,7 +25,6 @@ mod tests {
                 // Add every row of the state after every command.
                 for table in Table::ALL {
                     for (key, value) in state.rows(*table) {
-                        *counts.entry(*table).or_insert(0_u64) += 1;
                         bytes.push(table.id());
                         bytes.extend(key);
                         bytes.push(0xff);
@@ -34,7 +34,6 @@ mod tests {
             }
             all.extend_from_slice(merkle::sha256(&bytes).as_bytes());
         }
-        println!("{counts:?}");
-        println!("ALL ROWS {:?}", merkle::sha256(&all));
+        assert_eq!(note::b64::encode_hash(&merkle::sha256(&all)), DIGEST);
     }
 }

@@ -9,6 +9,7 @@
     reason = "a test"
 )]
 
+#[path = "links/mod.rs"]
 mod links;
 
 use std::collections::BTreeMap;

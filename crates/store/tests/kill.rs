@@ -43,14 +43,9 @@ fn entry(index: u64) -> Entry {
     }
 }
 
-/// Not a test by itself. In a child process it appends entries until it is killed, and prints what
-/// is durable. Without the environment variable it does nothing.
-#[test]
-fn child_that_writes_until_it_is_killed() {
-    let Some(folder) = std::env::var_os(FOLDER) else {
-        return;
-    };
-    let (log, _directory) = open(Path::new(&folder));
+/// In the child process: appends entries until it is killed, and prints what is durable.
+fn write_until_killed(folder: &Path) {
+    let (log, _directory) = open(folder);
     let start = log.flushed_end();
     for index in start.. {
         log.append(
@@ -68,6 +63,10 @@ fn child_that_writes_until_it_is_killed() {
 
 #[test]
 fn nothing_acknowledged_is_missing_after_sigkill() {
+    // The child process is this test again.
+    if let Some(folder) = std::env::var_os(FOLDER) {
+        return write_until_killed(Path::new(&folder));
+    }
     let folder = tempfile::tempdir().expect("folder");
     let mut acknowledged = None;
     for lines in [50, 300, 1] {
@@ -105,7 +104,7 @@ fn start(folder: &Path) -> Child {
     Command::new(program)
         .args([
             "--exact",
-            "child_that_writes_until_it_is_killed",
+            "kill::nothing_acknowledged_is_missing_after_sigkill",
             "--nocapture",
         ])
         .env(FOLDER, folder)

@@ -9,7 +9,7 @@ use headquarters::Desk;
 use note::b64;
 
 use super::Api;
-use crate::night::Night;
+use crate::night::fixture::Night;
 
 /// Headquarters without signed-in people, with the fields of the first release that had it.
 pub(super) fn empty(night: &Night) -> Desk {

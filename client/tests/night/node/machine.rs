@@ -9,7 +9,7 @@ use proto::v1::node_status::Member;
 use tonic::{Request, Response, Status};
 
 use super::{Api, now};
-use crate::night::Night;
+use crate::night::fixture::Night;
 
 /// The status of a healthy node. There are three nodes, and n1 is the leader.
 pub(super) fn status(night: &Night, ordinal: u64) -> v1::NodeStatus {

@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Alignments, Delegates, ElectionId, Kind, People, Reported, Roster, Rules, Slot, SubmissionId,
-    UnitId, Worksheet,
+    Alignments, Delegates, ElectionId, People, Reported, Roster, Rules, Slot, SubmissionId, UnitId,
+    Worksheet,
 };
 use ledger::{Command, UnixMillis};
 use merkle::{Hash, sha256};
@@ -257,10 +257,6 @@ pub(crate) fn note_id(word: &str) -> SubmissionId {
 
 pub(crate) fn channel(word: &str) -> Channel {
     Channel::parse(word).unwrap()
-}
-
-pub(crate) fn is_satellite(unit: &caucus::Unit) -> bool {
-    matches!(unit.kind, Kind::Satellite { .. })
 }
 
 fn seed(words: &str) -> [u8; 32] {

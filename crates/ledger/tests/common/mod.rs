@@ -1,7 +1,5 @@
 //! Shared parts of the ledger's tests: a made-up election, and a state that is checked at every step.
 
-#![expect(dead_code, reason = "each test binary uses its part")]
-
 pub(crate) mod cast;
 pub(crate) mod election;
 pub(crate) mod script;

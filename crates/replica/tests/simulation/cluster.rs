@@ -8,9 +8,9 @@ use replica::{
     BlockingExecutor, Error, PeerNode, Replica, ReplicaConfig, Role, fetch_missing_state,
 };
 
-use crate::sim::disk::{SimDisk, SimState};
-use crate::sim::luck::Luck;
-use crate::sim::net::{self, SimTransport, host};
+use super::sim::disk::{SimDisk, SimState};
+use super::sim::luck::Luck;
+use super::sim::net::{self, SimTransport, host};
 
 pub(crate) const NODES: std::ops::RangeInclusive<u64> = 1..=3;
 

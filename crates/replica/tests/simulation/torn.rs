@@ -5,11 +5,11 @@ use std::sync::{Arc, Mutex};
 use replica::Role;
 use replica::seams::Fact;
 
-use crate::cluster::{Cluster, Fault, Place, cluster, plan};
-use crate::sim::disk::SimDisk;
-use crate::sim::election;
-use crate::sim::net::host;
-use crate::{agreed, check, run_client};
+use super::sim::disk::SimDisk;
+use super::sim::election;
+use super::sim::net::host;
+use crate::simulation::cluster::{Cluster, Fault, Place, cluster, plan};
+use crate::simulation::{agreed, check, run_client};
 
 /// Reports that are recorded before the first fault.
 const BEFORE: usize = 12;

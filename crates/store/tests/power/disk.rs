@@ -5,7 +5,7 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use crate::journal::Record;
+use crate::power::journal::Record;
 
 /// A torn write is cut at the boundary of a sector.
 const SECTOR: usize = 512;

@@ -5,18 +5,15 @@ use std::path::{Path, PathBuf};
 
 use store::Recovery;
 
-use crate::disk::{Disk, Left};
-use crate::journal::{Journal, Record};
-use crate::{FOLDER, journal_of, open, record};
+use crate::power::disk::{Disk, Left};
+use crate::power::journal::{Journal, Record};
+use crate::power::{FOLDER, journal_of, open, record};
 
-/// Not a test by itself. In a child process it opens the log after a power cut, and closes it.
-#[test]
-fn child_that_opens() {
-    if let Some(folder) = std::env::var_os(FOLDER) {
-        let (log, _directory) = open(Path::new(&folder), "after").expect("open");
-        assert_eq!(log.recovery(), Recovery::TornTail);
-        log.close().expect("close");
-    }
+/// In the child process: opens the log after a power cut, and closes it.
+fn open_and_close(folder: &Path) {
+    let (log, _directory) = open(folder, "after").expect("open");
+    assert_eq!(log.recovery(), Recovery::TornTail);
+    log.close().expect("close");
 }
 
 /// Writes to `to` the first disk of the journal whose log opens as torn.
@@ -51,12 +48,19 @@ fn flaw(image: &Path, boot: &str) -> Option<String> {
 
 #[test]
 fn a_torn_log_stays_torn_wherever_its_opening_was_stopped() {
+    // The child process is this test again.
+    if let Some(folder) = std::env::var_os(FOLDER) {
+        return open_and_close(Path::new(&folder));
+    }
     let (journal, data, _folder) = record();
     let folder = tempfile::tempdir().expect("folder");
     let torn: PathBuf = folder.path().join("data");
     tear(&journal, &data, &torn);
     let mut disk = Disk::holding(&torn).expect("read");
-    let (opening, _) = journal_of("opening::child_that_opens", folder.path());
+    let (opening, _) = journal_of(
+        "power::opening::a_torn_log_stays_torn_wherever_its_opening_was_stopped",
+        folder.path(),
+    );
     let synced = |record: &Record| matches!(record, Record::Synced(_));
     assert!(
         opening.records.iter().any(synced),

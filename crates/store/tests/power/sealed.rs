@@ -6,8 +6,8 @@ use std::path::Path;
 
 use store::DurableFile;
 
-use crate::disk::{Disk, Left};
-use crate::{FOLDER, acknowledged, journal_of};
+use crate::power::disk::{Disk, Left};
+use crate::power::{FOLDER, acknowledged, journal_of};
 
 const STATES: u64 = 30;
 
@@ -17,14 +17,10 @@ fn text(state: u64) -> String {
     format!("signed {state:0width$}\n")
 }
 
-/// Not a test by itself. In a child process it writes one state after the other, and prints which is durable.
-#[test]
-fn child_that_seals() {
-    let Some(folder) = std::env::var_os(FOLDER) else {
-        return;
-    };
-    std::fs::create_dir_all(&folder).expect("folder");
-    let file = DurableFile::new(Path::new(&folder).join("state"));
+/// In the child process: writes one state after the other, and prints which is durable.
+fn write_states(folder: &Path) {
+    std::fs::create_dir_all(folder).expect("folder");
+    let file = DurableFile::new(folder.join("state"));
     for state in 1..=STATES {
         file.overwrite_sealed(&text(state)).expect("overwrite");
         std::io::stdout()
@@ -46,8 +42,15 @@ fn flaw(image: &Path, acked: u64) -> Option<String> {
 
 #[test]
 fn a_state_written_over_in_place_outlives_a_power_cut_at_any_moment() {
+    // The child process is this test again.
+    if let Some(folder) = std::env::var_os(FOLDER) {
+        return write_states(Path::new(&folder));
+    }
     let folder = tempfile::tempdir().expect("folder");
-    let (journal, data) = journal_of("sealed::child_that_seals", folder.path());
+    let (journal, data) = journal_of(
+        "power::sealed::a_state_written_over_in_place_outlives_a_power_cut_at_any_moment",
+        folder.path(),
+    );
     let scratch = tempfile::tempdir().expect("folder");
     let (mut disk, mut acked) = (Disk::default(), 0);
     let mut flaws = Vec::new();

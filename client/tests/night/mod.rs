@@ -9,9 +9,9 @@
 )]
 
 mod acts;
+mod fixture;
 mod golden;
 mod machines;
-mod night;
 mod node;
 mod registrars;
 mod second;

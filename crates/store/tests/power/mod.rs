@@ -92,19 +92,14 @@ impl LogObserver for Noted {
     }
 }
 
-/// Not a test by itself. In a child process it appends group after group, prints what is durable, and writes some notes
-/// that may be lost. Half-way it opens the log again, as after a restart. Without the environment variable it does
-/// nothing.
-#[test]
-fn child_that_writes() {
-    let Some(folder) = std::env::var_os(FOLDER) else {
-        return;
-    };
+/// In the child process: appends group after group, prints what is durable, and writes some notes that may be lost.
+/// Half-way it opens the log again, as after a restart.
+fn write_groups(folder: &Path) {
     let mut next = 0;
     for _life in 0..2 {
         let (noted, notes) = channel();
         let observer = Arc::new(Noted(Mutex::new(noted)));
-        let (log, _directory) = open_with(Path::new(&folder), "before", observer).expect("open");
+        let (log, _directory) = open_with(folder, "before", observer).expect("open");
         for group in 0..GROUPS / 2 {
             let entries: Vec<Entry> = (next..next + 1 + group % 4).map(entry).collect();
             next += 1 + group % 4;
@@ -160,7 +155,10 @@ fn journal_of(child: &str, folder: &Path) -> (Journal, PathBuf) {
 /// The journal of a child that writes, and its data directory.
 fn record() -> (Journal, PathBuf, tempfile::TempDir) {
     let folder = tempfile::tempdir().expect("folder");
-    let (journal, data) = journal_of("child_that_writes", folder.path());
+    let (journal, data) = journal_of(
+        "power::nothing_acknowledged_is_missing_after_a_power_cut_at_any_moment",
+        folder.path(),
+    );
     (journal, data, folder)
 }
 
@@ -236,6 +234,10 @@ fn check(journal: &Journal, data: &Path, moments: usize) -> (usize, Vec<String>)
 
 #[test]
 fn nothing_acknowledged_is_missing_after_a_power_cut_at_any_moment() {
+    // The child process is this test again.
+    if let Some(folder) = std::env::var_os(FOLDER) {
+        return write_groups(Path::new(&folder));
+    }
     let (journal, data, _folder) = record();
     let said = journal
         .records

@@ -3,8 +3,8 @@
 #[cfg(test)]
 mod calendar;
 #[cfg(test)]
-mod ceremony;
-#[cfg(test)]
 mod installed;
 #[cfg(test)]
 mod pasted;
+#[cfg(test)]
+mod steps;

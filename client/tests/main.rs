@@ -1,0 +1,7 @@
+//! Tests of the library and the programs that need no running node.
+
+mod ceremony;
+mod conversations;
+mod log;
+mod night;
+mod releases;

@@ -1,0 +1,12 @@
+//! Tests of the state machine through the public interface.
+
+#[cfg(test)]
+mod common;
+mod examined;
+mod extremes;
+mod manifests;
+mod nights;
+mod preview;
+mod properties;
+mod refusals;
+mod rows_digest;
