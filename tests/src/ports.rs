@@ -1,17 +1,81 @@
-//! Free ports on the loopback address.
+//! Ports on the loopback address that stay free while other tests run.
+//!
+//! A port that the kernel chooses can go to another test's listener or connection while its node is down. So ports come
+//! from below the kernel's range, in blocks. A process reserves a block until it ends, by binding the UDP port with the
+//! block's first number.
 
-use std::net::{Ipv4Addr, SocketAddr, TcpListener};
+use std::net::{Ipv4Addr, SocketAddr, TcpListener, UdpSocket};
+use std::ops::Range;
+use std::sync::{Mutex, PoisonError};
 
 use anyhow::Context;
 
-/// Finds `count` different ports that are free at the moment. All are bound before any is released, so that they
-/// differ. Another program may still take one before a node does.
+/// Linux chooses ports from 32768, and Tally's own defaults are below 10000.
+const FIRST_PORT: u16 = 12_000;
+const BLOCKS: u16 = 600;
+const BLOCK_SIZE: u16 = 32;
+
+static RESERVED: Mutex<Reserved> = Mutex::new(Reserved {
+    locks: Vec::new(),
+    unused: 0..0,
+});
+
+/// The blocks of this process.
+struct Reserved {
+    locks: Vec<UdpSocket>,
+    /// The rest of the newest block.
+    unused: Range<u16>,
+}
+
+/// Reserves `count` different free ports for this process.
 pub fn free(count: usize) -> anyhow::Result<Vec<SocketAddr>> {
-    let listeners: Vec<TcpListener> = (0..count)
-        .map(|_| TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).context("bind a free port"))
-        .collect::<anyhow::Result<_>>()?;
-    listeners
-        .iter()
-        .map(|listener| listener.local_addr().context("read the port"))
-        .collect()
+    let mut reserved = RESERVED.lock().unwrap_or_else(PoisonError::into_inner);
+    (0..count).map(|_| reserved.next_free()).collect()
+}
+
+impl Reserved {
+    fn next_free(&mut self) -> anyhow::Result<SocketAddr> {
+        loop {
+            let mut addresses = self.unused.by_ref().map(loopback);
+            if let Some(address) = addresses.find(|address| TcpListener::bind(address).is_ok()) {
+                return Ok(address);
+            }
+            self.reserve_block()?;
+        }
+    }
+
+    /// Each process starts at another block, because nodes of `demo --keep` outlive their reservation.
+    fn reserve_block(&mut self) -> anyhow::Result<()> {
+        let start = u16::try_from(std::process::id() % u32::from(BLOCKS))?;
+        let mut firsts = (0..BLOCKS).map(|n| FIRST_PORT + (start + n) % BLOCKS * BLOCK_SIZE);
+        let (lock, first) = firsts
+            .find_map(|first| Some((UdpSocket::bind(loopback(first)).ok()?, first)))
+            .context("no block of ports is free")?;
+        self.locks.push(lock);
+        self.unused = first..first + BLOCK_SIZE;
+        Ok(())
+    }
+}
+
+fn loopback(port: u16) -> SocketAddr {
+    (Ipv4Addr::LOCALHOST, port).into()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn next_free_gives_two_reservations_no_common_port() {
+        let mut both = [(); 2].map(|()| Reserved {
+            locks: Vec::new(),
+            unused: 0..0,
+        });
+        let mut seen = std::collections::BTreeSet::new();
+        for _ in 0..3 * BLOCK_SIZE {
+            for reserved in &mut both {
+                assert!(seen.insert(reserved.next_free().unwrap()));
+            }
+        }
+    }
 }
