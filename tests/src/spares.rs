@@ -8,7 +8,9 @@ use anyhow::{Context, ensure};
 use client::certificate::{Authority, Pair};
 use client::clock::{Clock, SystemClock};
 use client::connection::{Connections, NodeAddress};
-use client::election::{Before, Desk, NodeKeys, NodePlan, make_node_of, successors, write_node};
+use client::election::{
+    Before, Desk, NodeKeys, NodePlan, make_node, make_node_of, successors, write_node,
+};
 use client::members::View;
 use client::members::replace::{Successor, succeed};
 use client::random::{Random, SeededRandom, SystemRandom};
@@ -65,7 +67,12 @@ impl Spares {
                 peers: port()?,
                 operations: port()?,
             };
-            let keys = make_node_of(log, &plan, &mut random)?;
+            // A manifest is valid only if all nodes share the log key, or if each has its own.
+            let keys = if cluster.made.content.log_key().is_some() {
+                make_node_of(log, &plan, &mut random)?
+            } else {
+                make_node(&cluster.made.plan.origin, &plan, &mut random)?
+            };
             let config = write_node(&folder.join(plan.id.as_str()), &desk, &plan, &keys, now)?;
             nodes.push(Spare {
                 keys,
