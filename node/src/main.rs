@@ -14,13 +14,13 @@ use node::{Node, Parts, StartError};
 use printable::journal::{self, Priority};
 use telemetry::logging::{self, Levels};
 use telemetry::traces::Traces;
-use tikv_jemallocator::Jemalloc;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
 /// Each report allocates and frees thousands of small objects on several threads. The system's allocator takes a
 /// tenth more processor time for that (`docs/performance.md`).
+#[cfg(feature = "jemalloc")]
 #[global_allocator]
-static ALLOCATOR: Jemalloc = Jemalloc;
+static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 
 /// Run one node of a Tally cluster. The nodes record signed reports together and issue receipts that anyone can
 /// check.

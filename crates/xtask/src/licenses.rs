@@ -21,7 +21,7 @@ const DEEP: usize = 2;
 /// One text with each licence once, and the crates that have it.
 pub fn text(root: &Path) -> anyhow::Result<String> {
     let target = format!("{}-unknown-linux-gnu", std::env::consts::ARCH);
-    let metadata = metadata(root, &["--filter-platform", &target])?;
+    let metadata = metadata(root, &["--all-features", "--filter-platform", &target])?;
     let mut texts: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
     for package in built(&metadata)? {
         let name = format!("{} {}", string(package, "name"), string(package, "version"));
