@@ -9,6 +9,7 @@
 # The version and the dependencies of the crate are taken from Cargo.lock, and its features from Cargo.toml. The library
 # is in
 #   ${TALLY_CACHE_DIR:-${XDG_CACHE_HOME:-~/.cache}/tally}/rocksdb-<version>-<codecs>-<processor>-<compiler>/
+# For plain `cargo` commands, `ensure` also writes the environment to .cargo/local.toml.
 # Another version, codec, processor or compiler gives another library. No library is ever overwritten. Standard output
 # has only the environment. Messages go to standard error.
 set -euo pipefail
@@ -176,10 +177,10 @@ build() {
     write_no_bindgen "$folder"
     if [[ $(codecs) == *lz4* ]]; then write_no_lz4 "$folder"; fi
 
-    # With the environment that this script prints, the build would look for its own result.
-    env -u ROCKSDB_LIB_DIR -u ROCKSDB_STATIC -u CARGO_TARGET_DIR -u CARGO_BUILD_TARGET_DIR \
+    # With the environment that this script prints, or with .cargo/local.toml, the build would look for its own result.
+    (cd / && exec env -u ROCKSDB_LIB_DIR -u ROCKSDB_STATIC -u CARGO_TARGET_DIR -u CARGO_BUILD_TARGET_DIR \
         CXXFLAGS="${CXXFLAGS:-} $level $(collect_garbage_later)" \
-        cargo build --manifest-path "$folder/Cargo.toml" --target-dir "$folder/target" --package librocksdb-sys \
+        cargo build --manifest-path "$folder/Cargo.toml" --target-dir "$folder/target" --package librocksdb-sys) \
         >"$log" 2>&1 &
     process=$!
     trap 'kill "$process" 2>/dev/null || true' EXIT
@@ -208,6 +209,10 @@ ensure() {
         flock -n 9 || { say "another run is compiling RocksDB; waiting for it" && flock 9; }
         if [ ! -s "$library/librocksdb.a" ]; then build "$library" "$library.build" "$version" 9>&-; fi
         exec 9>&-
+    fi
+    if [ -z "$level" ]; then
+        printf '[env]\nROCKSDB_LIB_DIR = "%s"\nROCKSDB_STATIC = "1"\n' "$library" >".cargo/local.toml.$$"
+        mv ".cargo/local.toml.$$" .cargo/local.toml
     fi
     printf 'export ROCKSDB_LIB_DIR=%q\nexport ROCKSDB_STATIC=1\n' "$library"
 }

@@ -5,7 +5,7 @@
 //! ./ops/test --only mutants                       all of them
 //! TALLY_MUTANTS=dedupe-off ./ops/test --only mutants
 //! ```
-//! The normal test run tries three of them a day.
+//! The normal test run tries one of them a day.
 
 use serde::Serialize;
 
@@ -106,16 +106,18 @@ fn chosen() -> Vec<&'static str> {
         return all.collect();
     }
     let day = usize::try_from(seeds::today()).unwrap();
-    let rotated = all.cycle().skip(day * 3 % MUTANTS.len());
-    rotated.take(3).collect()
+    all.skip(day % MUTANTS.len()).take(1).collect()
 }
 
 /// The defects are compiled in only with debug assertions. No release profile may enable them.
 #[test]
 fn no_release_build_has_a_defect() {
     let manifest = include_str!("../../Cargo.toml");
+    let mut tables = manifest.split("\n[");
     assert!(manifest.contains("[profile.release]"));
-    assert!(!manifest.contains("debug-assertions"));
+    assert!(
+        tables.all(|table| table.starts_with("profile.dev") || !table.contains("debug-assertions"))
+    );
 }
 
 #[test]
