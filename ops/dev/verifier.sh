@@ -2,7 +2,7 @@
 # Builds the second verifier (client/verifier) and runs its tests.
 #
 #   ops/dev/verifier.sh          builds and tests
-#   ops/dev/verifier.sh build    builds only
+#   ops/dev/verifier.sh build    only builds it, if a source has changed
 #   ops/dev/verifier.sh types    checks types, and builds nothing
 #   ops/dev/verifier.sh lock     checks the lock file against package.json
 set -euo pipefail
@@ -19,13 +19,20 @@ if [ "${1:-}" = lock ]; then
     }
     exit 0
 fi
+# Tests that run at the same time call this script.
+exec 9<package.json
+flock 9
 # The packages are installed once for each version of the lock file.
 if [ ! -d node_modules ] || [ package-lock.json -nt node_modules ]; then
     npm ci --ignore-scripts --no-audit --no-fund --silent
     touch node_modules
 fi
 if [ "${1:-}" = types ]; then exec node_modules/.bin/tsc -p tsconfig.json --noEmit; fi
-npm run --silent build
+if [ ! -e dist/.built ] || [ -n "$(find src page/*.mjs page/main.js tsconfig.json package-lock.json -newer dist/.built -print -quit 2>&1)" ]; then
+    npm run --silent build
+    touch dist/.built
+fi
+flock --unlock 9
 if [ "${1:-test}" = test ]; then
     npm test --silent
 fi
