@@ -8,7 +8,6 @@ use caucus::ElectionId;
 use client::certificate::{Authority, NodeName, Pair};
 use client::clock::{Clock, SystemClock};
 use note::UnixSeconds;
-use tests::figures;
 use tests::metrics::metric;
 use tests::stage::Stage;
 
@@ -83,9 +82,6 @@ async fn a_new_api_certificate_is_shown_and_a_broken_one_is_not() {
         .wait("the fault", PATIENCE, async || counted(1).await);
     seen.await.unwrap();
     assert!(trusts(&stage, &new).await);
-    if figures::times(0, 1) == 0 {
-        return;
-    }
     put(&folder, "api", &pair);
     let repaired = stage
         .cluster
@@ -97,10 +93,8 @@ async fn a_new_api_certificate_is_shown_and_a_broken_one_is_not() {
 /// The nodes move to certificates of a new authority in the steps that an operator would use: first
 /// all nodes trust both authorities, then each uses its new certificate, then the old authority is
 /// removed. A restart at the end forces new connections that use only the new certificates. A
-/// certificate of another node is rejected. The test waits for four checks of the files, which takes
-/// 40 seconds.
+/// certificate of another node is rejected.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "runs with ./ops/test --nightly"]
 async fn the_nodes_change_over_to_a_new_authority_without_a_restart() {
     let mut stage = Stage::open(4).await.unwrap();
     let election = stage.cluster.made.plan.election.clone();

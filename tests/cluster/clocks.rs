@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use tests::figures::Figures;
+use tests::figures::{self, Figures};
 use tests::load::Load;
 use tests::stage::Stage;
 
@@ -40,12 +40,11 @@ async fn a_node_in_another_time(
         stage.cluster.start_behind(node, words).unwrap();
     }
     stage.cluster.initialize().await.unwrap();
-    let ((), seen) = Load::STEADY
+    let ((), seen) = Load::steady()
         .during(&stage, async |tally| {
             let before = stage.cluster.leadership().await.context("no leader")?;
-            for _round in 0..4 {
+            for _round in 0..figures::times(3, 20) {
                 ensure!(tally.wait_for(GOES_ON, NEVER).await, "nothing is reported");
-                tokio::time::sleep(Duration::from_millis(500)).await;
             }
             work(&stage).await?;
             let after = stage.cluster.leadership().await.context("no leader")?;

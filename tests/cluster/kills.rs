@@ -30,7 +30,7 @@ async fn kill_again_and_again(
     rounds: usize,
     leaders: bool,
 ) -> anyhow::Result<(Times, usize, usize)> {
-    let ((gaps, changes), seen) = Load::STEADY
+    let ((gaps, changes), seen) = Load::steady()
         .during(stage, async |tally| {
             let (mut gaps, mut changes) = (Times::default(), 0);
             for _round in 0..rounds {
@@ -72,7 +72,7 @@ async fn kill_in_many_clusters(nodes: u64, rounds: usize, leaders: bool) -> (Tim
 }
 
 async fn leaders_die(scenario: &'static str, nodes: u64) {
-    let rounds = figures::times(5, 200);
+    let rounds = figures::times(2, 200);
     let (gaps, changes, receipts) = kill_in_many_clusters(nodes, rounds, true).await;
     assert!(
         changes >= rounds,
@@ -96,7 +96,7 @@ async fn the_gap_after_a_killed_leader_of_five() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_killed_follower_changes_no_leader() {
-    let rounds = figures::times(5, 50);
+    let rounds = figures::times(2, 50);
     let (gaps, changes, receipts) = kill_in_many_clusters(3, rounds, false).await;
     assert_eq!(changes, 0, "a follower's death changed the leader");
     Figures::of("follower_killed")
@@ -110,7 +110,7 @@ async fn a_killed_follower_changes_no_leader() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_leader_that_stood_still_is_replaced_and_comes_back_as_a_follower() {
     let stage = stage(3).await;
-    let (gap, seen) = Load::STEADY
+    let (gap, seen) = Load::steady()
         .during(&stage, async |tally| {
             anyhow::ensure!(tally.wait_for(GOES_ON, NEVER).await, "nothing is reported");
             let (leader, term) = stage.cluster.leadership().await.context("no leader")?;
@@ -144,30 +144,31 @@ async fn a_leader_that_stood_still_is_replaced_and_comes_back_as_a_follower() {
     Figures::of("leader_frozen").time("write_gap", gap).print();
 }
 
-/// The leader is killed every 400 milliseconds. No report is lost, and some get through in between.
+/// Each leader is killed as soon as there is one, at most every 400 milliseconds. No report is lost, and some get through in between.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn leaders_that_die_one_after_the_other_lose_nothing() {
     let stage = stage(3).await;
-    let rounds = figures::times(15, 150);
-    let (killed, seen) = Load::STEADY
+    let rounds = figures::times(6, 150);
+    let (killed, seen) = Load::steady()
         .during(&stage, async |tally| {
             let before = tally.count();
             let mut killed = 0;
-            for _round in 0..rounds {
-                if let Some((leader, _)) = stage.cluster.leadership().await {
-                    stage.cluster.kill(leader).await?;
-                    stage.cluster.start_node(leader)?;
-                    killed += 1;
-                }
+            while killed < rounds || tally.count() == before {
+                anyhow::ensure!(killed < 5 * rounds, "nothing got through");
+                killed += 1;
+                let led = stage
+                    .cluster
+                    .wait("a leader", NEVER, async || stage.cluster.leadership().await);
+                let (leader, _) = led.await?;
+                stage.cluster.kill(leader).await?;
+                stage.cluster.start_node(leader)?;
                 tokio::time::sleep(Duration::from_millis(400)).await;
             }
-            anyhow::ensure!(tally.count() > before, "nothing got through");
             anyhow::ensure!(tally.wait_for(GOES_ON, NEVER).await, "it did not recover");
             Ok(killed)
         })
         .await
         .unwrap();
-    assert!(killed > rounds / 3, "only {killed} leaders were killed");
     nothing_is_lost(&stage, seen.receipts.len()).await;
     Figures::of("crash_loop")
         .count("killed", killed)
@@ -193,14 +194,14 @@ async fn starve(stage: &Stage, ordinal: u64, rounds: usize) -> anyhow::Result<()
 
 async fn a_starved_node(scenario: &'static str, leads: bool) {
     let stage = stage(3).await;
-    let (terms, seen) = Load::STEADY
+    let (terms, seen) = Load::steady()
         .during(&stage, async |tally| {
             anyhow::ensure!(tally.wait_for(GOES_ON, NEVER).await, "nothing is reported");
             let (leader, before) = stage.cluster.leadership().await.context("no leader")?;
             let mut nodes = stage.cluster.ordinals().into_iter();
             let starved = nodes.find(|one| (*one == leader) == leads);
             let reported = tally.count();
-            starve(&stage, starved.context("a node")?, 50).await?;
+            starve(&stage, starved.context("a node")?, figures::times(30, 50)).await?;
             anyhow::ensure!(tally.count() > reported, "nothing got through");
             anyhow::ensure!(tally.wait_for(GOES_ON, NEVER).await, "it did not recover");
             let (_, after) = stage.cluster.leadership().await.context("no leader")?;

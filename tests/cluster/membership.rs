@@ -19,11 +19,6 @@ use tests::load::{Load, Seen, Tally};
 use tests::spares::{Spares, named};
 use tests::stage::Stage;
 
-/// How often a test repeats something: `few` times in the normal test run, `many` if `TALLY_NIGHTLY` is set.
-fn times(few: usize, many: usize) -> usize {
-    std::env::var_os("TALLY_NIGHTLY").map_or(few, |_| many)
-}
-
 pub(super) fn controls<'d>(
     stage: &'d Stage,
     connections: &'d Connections,
@@ -45,7 +40,7 @@ async fn under_load<T>(
 ) -> (T, Seen) {
     let load = Load {
         chairs,
-        ..Load::STEADY
+        ..Load::steady()
     };
     let during = load.during(stage, async |tally| Ok(work(tally).await));
     during.await.unwrap()

@@ -37,7 +37,7 @@ impl Lab {
 
     /// Runs `work` while chairs report, then removes all network faults and checks that no report is lost.
     async fn under_load<T>(&self, work: impl AsyncFnOnce(&Tally) -> anyhow::Result<T>) -> T {
-        let (done, seen) = Load::STEADY
+        let (done, seen) = Load::steady()
             .during(&self.stage, async |tally| {
                 ensure!(tally.wait_for(GOES_ON, NEVER).await, "nothing is reported");
                 let done = work(tally).await?;
@@ -120,7 +120,7 @@ async fn a_follower_isolated_and_healed_changes_no_leader() {
             let mut nodes = lab.stage.cluster.ordinals().into_iter();
             let follower = nodes.find(|one| *one != before.0).context("one node")?;
             let (mut cut, mut healed) = (Times::default(), Times::default());
-            for _round in 0..figures::times(4, 50) {
+            for _round in 0..figures::times(2, 50) {
                 let from = lab.now();
                 lab.network.isolate(follower);
                 tokio::time::sleep(Duration::from_millis(1_500)).await;
@@ -210,7 +210,10 @@ async fn five_nodes_joined_by_one_stay_a_cluster() {
     let gaps = lab
         .under_load(async |tally| {
             let mut gaps = Times::default();
-            for bridge in lab.stage.cluster.ordinals() {
+            // The bridge is first the leader, then the nodes after it.
+            let mut bridges = lab.stage.cluster.ordinals();
+            bridges.rotate_left(usize::try_from(lab.leadership().await?.0 - 1)?);
+            for bridge in bridges.into_iter().take(figures::times(2, 5)) {
                 let from = lab.now();
                 let rest: Vec<u64> = lab
                     .stage
@@ -244,7 +247,7 @@ async fn five_nodes_joined_by_one_stay_a_cluster() {
 async fn nodes_that_drop_out_in_turn_and_come_back_in_another_lose_nothing() {
     let lab = Lab::open(3).await;
     lab.under_load(async |tally| {
-        for round in 0..figures::times(3, 30) {
+        for round in 0..figures::times(2, 30) {
             let mut nodes = lab.stage.cluster.ordinals();
             nodes.rotate_left(round % 3);
             for out in &nodes {
@@ -275,7 +278,7 @@ async fn links_that_come_and_go_do_not_stop_reporting() {
         .under_load(async |tally| {
             let (leader, before) = lab.leadership().await?;
             let began = tally.count();
-            for round in 0..figures::times(30, 300) {
+            for round in 0..figures::times(15, 300) {
                 let other = 1 + (leader + u64::try_from(round)?) % 3;
                 if other != leader {
                     lab.network.set_both(leader, other, Link::CUT);

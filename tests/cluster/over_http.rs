@@ -209,7 +209,7 @@ async fn the_status_is_answered_however_often_it_is_asked_for() {
     let leader = stage.cluster.leader().await.unwrap();
     let door = Door::of(&stage, leader);
     let asked = async {
-        for _ in 0..2_000 {
+        for _ in 0..tests::figures::times(500, 2_000) {
             let answers = [(); 4].map(|()| door.get("/v1/status"));
             for said in futures::future::join_all(answers).await {
                 assert_eq!(said.json()["leads"], true);

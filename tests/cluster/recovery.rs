@@ -246,6 +246,7 @@ async fn an_old_node_that_comes_back_is_retired() {
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.start_node(ordinal).unwrap();
     }
+    stage.cluster.answering().await.unwrap();
     stage.report(COPIED + LATER).await.unwrap();
     for (address, answer) in cluster::retire(&stage.cluster.connections, &succession.bundle).await {
         answer.unwrap_or_else(|trouble| panic!("{address}: {trouble}"));
@@ -270,13 +271,6 @@ async fn an_old_node_that_comes_back_is_retired() {
             stage.cluster.stop(ordinal).await.unwrap();
             stage.cluster.start_node(ordinal).unwrap();
         }
-        stage
-            .cluster
-            .wait("the nodes to answer", Duration::from_secs(10), async || {
-                let statuses = stage.cluster.statuses().await;
-                statuses.iter().all(Option::is_some).then_some(())
-            })
-            .await
-            .unwrap();
+        stage.cluster.answering().await.unwrap();
     }
 }

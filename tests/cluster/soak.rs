@@ -6,7 +6,7 @@ use std::time::Duration;
 use anyhow::Context;
 use client::clock::Clock;
 use tests::figures::{self, Figures};
-use tests::load::Load;
+use tests::load::{Load, NEVER};
 use tests::stage::Stage;
 use tests::trace;
 
@@ -15,9 +15,6 @@ use super::traces::{have_traces, lines};
 
 /// Number of chairs: enough to keep the nodes and the disk busy.
 const CHAIRS: usize = 48;
-
-/// How long the full load is measured.
-const FULL: Duration = Duration::from_secs(5);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn four_fifths_of_the_load_it_can_take_change_no_leader() {
@@ -28,8 +25,12 @@ async fn four_fifths_of_the_load_it_can_take_change_no_leader() {
         rest: Duration::ZERO,
     };
     let ((), at_full) = full
-        .during(&stage, async |_tally| {
-            tokio::time::sleep(FULL).await;
+        .during(&stage, async |tally| {
+            let measured = figures::times(4, 16) * CHAIRS;
+            anyhow::ensure!(
+                tally.wait_for(measured, 3 * NEVER).await,
+                "nothing is reported"
+            );
             Ok(())
         })
         .await
@@ -42,7 +43,7 @@ async fn four_fifths_of_the_load_it_can_take_change_no_leader() {
         chairs: CHAIRS,
         rest: turn / 4,
     };
-    let seconds = u64::try_from(figures::times(8, 600)).unwrap();
+    let seconds = u64::try_from(figures::times(5, 600)).unwrap();
     let stage = Stage::prepare(units, 3).unwrap();
     have_traces(&stage);
     let stage = stage.run().await.unwrap();

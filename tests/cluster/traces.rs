@@ -50,7 +50,7 @@ async fn the_traces_of_nodes_that_are_killed_keep_the_rules() {
     have_traces(&stage);
     let stage = stage.run().await.unwrap();
     let rounds = figures::times(2, 20);
-    let ((), seen) = Load::STEADY
+    let ((), seen) = Load::steady()
         .during(&stage, async |tally| {
             for _round in 0..rounds {
                 for of_leader in [true, false] {

@@ -9,13 +9,14 @@ use headquarters::{Act, Desk, ItemId, Mail, Queue, Role};
 use merkle::sha256;
 use note::b64;
 use tests::desks::{Headquarters, Person};
+use tests::figures::times;
 use tests::stage::Stage;
 
 /// The number of desks on the night of 2020.
 const DESKS: usize = 24;
 
-/// All calls and mails of that night at the same time.
-const WAITING: usize = 1_765 + 700;
+/// The mails of that night at the same time. With `TALLY_NIGHTLY`, its calls too.
+const WAITING: (usize, usize) = (700, 700 + 1_765);
 
 /// Length of a measurement. The nodes and the desks share two cores here.
 const LASTS: Duration = Duration::from_secs(4);
@@ -66,14 +67,15 @@ async fn what_waits_slows_nobody_who_works() {
         let item = held(&person.next(Queue::Photos).await.unwrap()).unwrap();
         desks.push((person, item));
     }
+    let waiting = times(WAITING.0, WAITING.1);
     let before = keystrokes(&desks).await;
     // Eight requests at a time are faster than one after the other.
-    let mails = stream::iter(DESKS..DESKS + WAITING).map(|number| mailbox.act(mail(number)));
+    let mails = stream::iter(DESKS..DESKS + waiting).map(|number| mailbox.act(mail(number)));
     let brought: Vec<_> = mails.buffer_unordered(8).try_collect().await.unwrap();
-    assert_eq!(brought.len(), WAITING);
+    assert_eq!(brought.len(), waiting);
     let beside = keystrokes(&desks).await;
     println!(
-        "figures {{\"desks\":{DESKS},\"waiting\":{WAITING},\"kept\":{before},\"kept_while_all_waits\":{beside}}}"
+        "figures {{\"desks\":{DESKS},\"waiting\":{waiting},\"kept\":{before},\"kept_while_all_waits\":{beside}}}"
     );
     assert!(beside * 2 > before, "{before}, then {beside}");
 }

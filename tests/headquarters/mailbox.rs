@@ -9,7 +9,7 @@ use image::{ImageFormat, Rgb, RgbImage};
 use note::b64;
 use rustix::process::Signal;
 use tests::desks::Headquarters;
-use tests::figures::Figures;
+use tests::figures::{Figures, is_nightly};
 use tests::process::NodeProcess;
 use tests::program;
 use tests::stage::Stage;
@@ -17,13 +17,9 @@ use tokio::process::Command;
 
 use super::dovecot::Dovecot;
 
-/// Number of mails: all 700 with `TALLY_NIGHTLY`, otherwise a tenth.
+/// Number of mails: all 700 with `TALLY_NIGHTLY`, otherwise enough for every special one.
 fn mails() -> u32 {
-    if std::env::var_os("TALLY_NIGHTLY").is_some() {
-        700
-    } else {
-        70
-    }
+    if is_nightly() { 700 } else { 50 }
 }
 
 /// A unique photograph.

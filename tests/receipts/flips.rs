@@ -156,7 +156,7 @@ fn every_bit_of_one_tile_and_one_entry_bundle() {
 /// valid, but reports one signer less.
 #[test]
 fn sampled_bits_of_a_nights_receipts() {
-    let receipts = u64::try_from(times(100, 300)).unwrap();
+    let receipts = u64::try_from(times(30, 300)).unwrap();
     let log = Log::of_night(receipts, 3);
     let (mut refused, mut weakened) = (0, 0);
     for index in 1..=receipts {

@@ -274,7 +274,7 @@ pub fn gate() -> Total {
     ) {
         (Ok(many), _) => many.parse().unwrap(),
         (Err(_), Ok(_)) => 3_000,
-        (Err(_), Err(_)) => 20,
+        (Err(_), Err(_)) => 8,
     };
     let first = first_fresh();
     let mut total = Total {

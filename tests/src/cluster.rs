@@ -26,8 +26,10 @@ use crate::process::NodeProcess;
 
 /// A cluster must answer within this time after its start.
 const START: Duration = Duration::from_secs(20);
-/// Pause between two checks of a condition that a test waits for.
-const LOOK_AGAIN: Duration = Duration::from_millis(10);
+/// The pause between two checks of a condition is a tenth of the wait so far, within these limits. Checks every 10 ms
+/// would keep half a core busy.
+const SHORTEST_PAUSE: Duration = Duration::from_millis(10);
+const LONGEST_PAUSE: Duration = Duration::from_millis(200);
 /// How long one node may take to answer a request.
 const PATIENCE: Duration = Duration::from_secs(2);
 
@@ -191,6 +193,7 @@ impl Cluster {
 
     /// Opens the log with the manifest and waits until every node has it.
     pub async fn initialize(&self) -> anyhow::Result<()> {
+        self.answering().await?;
         let start = self.founding()?;
         let clock = SystemClock::start();
         let starting = start.initialize(&clock);
@@ -198,6 +201,15 @@ impl Cluster {
         self.wait("a leader", START, async || self.leader().await)
             .await?;
         Ok(())
+    }
+
+    /// Waits until every running node answers. On a busy machine a node listens some seconds before that.
+    pub async fn answering(&self) -> anyhow::Result<()> {
+        self.wait("the nodes to answer", START, async || {
+            let answers = self.statuses().await.into_iter().flatten().count();
+            (answers >= self.running()).then_some(())
+        })
+        .await
     }
 
     /// The call that opens the log, signed by one of the administrators.
@@ -353,11 +365,7 @@ impl Cluster {
 
     /// Waits until every running node has applied the same tree, of at least `size` leaves.
     pub async fn settled(&self, size: u64) -> anyhow::Result<Vec<v1::NodeStatus>> {
-        let running = self
-            .nodes
-            .iter()
-            .filter(|node| node.process().is_some())
-            .count();
+        let running = self.running();
         self.wait("every node to have the same tree", START, async || {
             let statuses: Vec<_> = self.statuses().await.into_iter().flatten().collect();
             let first = statuses.first()?;
@@ -407,15 +415,15 @@ impl Cluster {
         patience: Duration,
         mut ask: impl AsyncFnMut() -> Option<T>,
     ) -> anyhow::Result<T> {
-        let deadline = Instant::now() + patience;
+        let begun = Instant::now();
         loop {
             if let Some(answer) = ask().await {
                 return Ok(answer);
             }
-            if Instant::now() > deadline {
+            if begun.elapsed() > patience {
                 bail!("waited {} s for {what}", patience.as_secs());
             }
-            tokio::time::sleep(LOOK_AGAIN).await;
+            tokio::time::sleep((begun.elapsed() / 10).clamp(SHORTEST_PAUSE, LONGEST_PAUSE)).await;
         }
     }
 
@@ -426,6 +434,11 @@ impl Cluster {
             .filter_map(|node| node.process().take())
             .map(NodeProcess::leave_running)
             .collect()
+    }
+
+    fn running(&self) -> usize {
+        let nodes = self.nodes.iter();
+        nodes.filter(|node| node.process().is_some()).count()
     }
 
     fn take(&self, ordinal: u64) -> anyhow::Result<NodeProcess> {
@@ -505,7 +518,9 @@ pub fn beside_this_program(name: &str) -> anyhow::Result<PathBuf> {
         .take(2)
         .map(|folder| folder.join(name))
         .find(|path| is_file(path));
-    found.with_context(|| format!("`{name}` is not built: run `cargo build --workspace --bins`"))
+    found.with_context(|| {
+        format!("`{name}` is not built: run `cargo build --workspace --bins --tests`")
+    })
 }
 
 fn is_file(path: &Path) -> bool {

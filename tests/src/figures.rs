@@ -62,9 +62,10 @@ impl Figures {
 /// How often a test repeats something: `few` times in the normal test run, `many` if
 /// `TALLY_NIGHTLY` is set.
 pub fn times(few: usize, many: usize) -> usize {
-    if std::env::var_os("TALLY_NIGHTLY").is_some() {
-        many
-    } else {
-        few
-    }
+    if is_nightly() { many } else { few }
+}
+
+/// Whether tests run in their long forms.
+pub fn is_nightly() -> bool {
+    std::env::var_os("TALLY_NIGHTLY").is_some()
 }

@@ -11,6 +11,7 @@ use client::clock::Clock;
 use futures::stream::{FuturesUnordered, StreamExt};
 use merkle::LeafHash;
 
+use crate::figures::is_nightly;
 use crate::stage::Stage;
 
 /// The seed for the ids of these reports.
@@ -31,11 +32,15 @@ pub struct Load {
 }
 
 impl Load {
-    /// Enough receipts to measure a pause of some milliseconds, but not enough to keep two cores busy.
-    pub const STEADY: Self = Self {
-        chairs: 8,
-        rest: Duration::from_millis(25),
-    };
+    /// About 15 receipts a second, so that other tests can run at the same time. With `TALLY_NIGHTLY`, enough receipts
+    /// to measure a pause of some milliseconds.
+    pub fn steady() -> Self {
+        let (chairs, rest_ms) = if is_nightly() { (8, 25) } else { (4, 200) };
+        Self {
+            chairs,
+            rest: Duration::from_millis(rest_ms),
+        }
+    }
 }
 
 /// The receipts of a run.

@@ -201,8 +201,18 @@ mod tests {
     }
 
     #[test]
-    fn a_large_photograph_becomes_a_small_file() {
-        let large = saved(&picture(8_000, 6_250), ImageFormat::Jpeg);
+    fn upright_shrinks_a_wide_photograph() {
+        check_becomes_a_small_file(8_000, 400);
+    }
+
+    #[test]
+    #[ignore = "runs with ./ops/test --nightly"]
+    fn upright_shrinks_a_photograph_of_50_megapixels() {
+        check_becomes_a_small_file(8_000, 6_250);
+    }
+
+    fn check_becomes_a_small_file(width: u32, height: u32) {
+        let large = saved(&picture(width, height), ImageFormat::Jpeg);
         let shown = upright(&large).unwrap();
         let image = image::load_from_memory(&shown).unwrap();
         assert_eq!(image.width(), LONGER_SIDE);

@@ -6,17 +6,18 @@ use client::clock::Clock;
 use client::members::restart::{self, Restart};
 use client::members::{Error, View};
 use tests::cluster::beside_this_program;
+use tests::figures::times;
 use tests::load::Times;
 use tests::stage::Stage;
 
-use super::{controls, every_receipt_verifies, times, under_load};
+use super::{controls, every_receipt_verifies, under_load};
 
 /// Leadership is transferred repeatedly while chairs report.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_hand_over_is_hardly_seen() {
     let stage = Stage::open(24).await.unwrap();
     let connections = stage.cluster.connections.clone();
-    let rounds = times(6, 100);
+    let rounds = times(3, 100);
     let desk = controls(&stage, &connections, 0);
     let (gaps, seen) = under_load(&stage, 8, async |tally| {
         let (mut gaps, mut tries) = (Times::default(), 0);

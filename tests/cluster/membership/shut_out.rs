@@ -65,9 +65,14 @@ async fn an_old_copy_of_a_directory_is_shut_out() {
     let copied = stage.folder().join("copy");
     copy(&data, &copied);
     stage.cluster.start_node(follower).unwrap();
+    // Without the third node, the receipts need this follower's signatures.
+    let third = follower % 3 + 1;
+    stage.cluster.caught_up(follower).await.unwrap();
+    stage.cluster.stop(third).await.unwrap();
     for n in 4..16 {
         stage.report(n).await.unwrap();
     }
+    stage.cluster.start_node(third).unwrap();
     stage.cluster.settled(17).await.unwrap();
     stage.cluster.stop(follower).await.unwrap();
     std::fs::remove_dir_all(&data).unwrap();
