@@ -60,6 +60,8 @@ if [ "$want" = test ]; then
     command -v systemd-nspawn >/dev/null || missing+=(systemd-container)
     command -v mmdebstrap >/dev/null || missing+=(mmdebstrap debian-archive-keyring)
     command -v chromium >/dev/null || missing+=(chromium)
+    command -v chromium-headless-shell >/dev/null || missing+=(chromium-headless-shell)
+    command -v xz >/dev/null || missing+=(xz-utils)
     command -v haproxy >/dev/null || missing+=(haproxy)
     command -v dovecot >/dev/null || missing+=(dovecot-imapd)
     command -v heif-convert >/dev/null || missing+=(libheif-examples)
@@ -85,7 +87,7 @@ fi
 
 if ! command -v apt-get >/dev/null; then
     say "missing: ${missing[*]} (Debian's names). Install their equivalents and run this again:"
-    say "  build-essential = a C++20 compiler; libclang-dev = libclang 14 or newer; prometheus = promtool 2.42 or newer; prometheus-alertmanager = amtool 0.25 or newer; nodejs = Node 18 or newer"
+    say "  build-essential = a C++20 compiler; libclang-dev = libclang 14 or newer; prometheus = promtool 2.42 or newer; prometheus-alertmanager = amtool 0.25 or newer; nodejs = Node 18 or newer, for browser tests 20"
     exit 69
 fi
 as_root=()

@@ -2,6 +2,7 @@
 # Verifies receipts and the public log with programs by other authors, and prints what each accepts and refuses.
 #
 #   ops/dev/interop.sh FOLDER     N.VERSION.receipt, policy.VERSION.txt, nodes.txt and authority.pem, as `tests/interop` writes them
+#   ops/dev/interop.sh --python   only checks that a suitable Python is installed
 #
 # The programs come from PyPI with pinned versions, and are installed only in the target directory. Python 3.12 or newer
 # is required. Set `PYTHON` to choose one; otherwise the script looks for it.
@@ -23,8 +24,9 @@ if [ ! -x "$place/bin/python" ] || ! "$place/bin/python" -c "$is_new_enough"; th
         echo "Python 3.12 or newer is missing: install it, or name one with PYTHON=" >&2
         exit 69
     fi
-    "$found" -m venv --clear "$place"
+    if [ "$folder" != --python ]; then "$found" -m venv --clear "$place"; fi
 fi
+if [ "$folder" = --python ]; then exit 0; fi
 "$place/bin/pip" install --quiet --disable-pip-version-check \
     aics-tlog==0.2.1 proofbundle==6.3.1 sigstore==4.5.1
 exec "$place/bin/python" tests/interop/check.py "$folder"

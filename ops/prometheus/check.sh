@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Checks with promtool and amtool the scrape configuration, the alert rules with their tests, the
-# routes of the alerts, and the syntax of every query in the dashboards. `cargo test --package tests
-# --test ops` checks that the metrics in the queries exist.
+# routes of the alerts, and the syntax of every query in the dashboards. tests/ops/alerts.rs
+# runs this script, and checks that the metrics in the queries exist.
 set -euo pipefail
 cd "$(dirname "$0")"
 
@@ -36,5 +36,8 @@ hears desk alertname=TallyNodeDown severity=ticket
 hears dead-mans-switch alertname=Watchdog severity=none
 
 mkdir "$folder/boards"
-cargo xtask dashboard-rules "$folder/boards"
+# ./ops/test sets XTASK to the program that it has built.
+xtask=(cargo xtask)
+if [ -n "${XTASK:-}" ]; then xtask=("$XTASK"); fi
+"${xtask[@]}" dashboard-rules "$folder/boards"
 promtool check rules "$folder"/boards/*.yml

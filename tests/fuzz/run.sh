@@ -12,4 +12,4 @@ seconds=${1:?usage: run.sh SECONDS [SEED]}
 seed=${2:-$(date +%s)}
 eval "$(ops/dev/rocksdb-cache.sh ensure)"
 export TALLY_FUZZ_SECONDS=$seconds TALLY_FUZZ_SEED=$seed
-exec cargo test --locked --quiet --package tests --test fuzz -- --nocapture no_mutation
+exec cargo test --locked --quiet --workspace --test fuzz -- --nocapture no_mutation

@@ -1,6 +1,8 @@
 //! Whole evenings from the chair's report to the press, with the commands that people use.
 
 #[cfg(test)]
+mod demo;
+#[cfg(test)]
 mod evening;
 #[cfg(test)]
 mod headquarters;

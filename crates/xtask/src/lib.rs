@@ -8,6 +8,7 @@ pub mod licenses;
 pub mod manual;
 mod metadata;
 mod panels;
+pub mod testing;
 pub mod tidy;
 
 use std::path::{Path, PathBuf};

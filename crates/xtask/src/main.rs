@@ -4,9 +4,9 @@
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use anyhow::{Context, bail};
+use anyhow::{Context, bail, ensure};
 
-use xtask::{dashboards, diagrams, tidy};
+use xtask::{dashboards, diagrams, testing, tidy};
 
 const USAGE: &str = "\
 usage: cargo xtask <task>
@@ -16,7 +16,9 @@ usage: cargo xtask <task>
   dashboards         write the dashboards into ops/grafana/dashboards
   diagrams           draw the pictures in docs/images from their texts
   licenses FILE      write the licences of all crates that the programs contain
-  dashboard-rules D  write every expression of the dashboards into D as rules, for promtool to parse";
+  dashboard-rules D  write every expression of the dashboards into D as rules, for promtool to parse
+  test [SELECTOR]... run the Rust tests whose prerequisites are met, for ./ops/test
+  summary FILE       count the results in the output of ./ops/test";
 
 fn main() -> ExitCode {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
@@ -55,6 +57,18 @@ fn run(arguments: &[String]) -> anyhow::Result<()> {
         ["diagrams"] => diagrams::write(&xtask::root()),
         ["dashboard-rules", folder] => {
             dashboards::write_rules(&xtask::root(), &PathBuf::from(folder))
+        }
+        ["test", words @ ..] => {
+            ensure!(testing::run(&xtask::root(), words)?, "tests failed");
+            Ok(())
+        }
+        ["summary", file] => {
+            let output = std::fs::read(file).with_context(|| format!("read `{file}`"))?;
+            anstream::println!(
+                "{}",
+                testing::Summary::of(&String::from_utf8_lossy(&output))
+            );
+            Ok(())
         }
         _ => bail!("{USAGE}"),
     }

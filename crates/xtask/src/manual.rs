@@ -9,7 +9,7 @@ use anyhow::{Context, ensure};
 
 /// Most words on a page, without blocks of code and generated parts. A page that needs more answers
 /// two questions.
-const LONGEST: [(&str, usize); 24] = [
+const LONGEST: [(&str, usize); 25] = [
     ("docs/api.md", 900),
     ("docs/architecture.md", 1_300),
     ("docs/chairs.md", 350),
@@ -26,6 +26,7 @@ const LONGEST: [(&str, usize); 24] = [
     ("docs/performance.md", 1_400),
     ("docs/quickstart.md", 400),
     ("docs/recovery.md", 800),
+    ("docs/releases.md", 450),
     ("docs/results.md", 600),
     ("docs/testing.md", 1_800),
     ("docs/verifying.md", 800),

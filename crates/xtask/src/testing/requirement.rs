@@ -1,0 +1,169 @@
+//! The reasons that an `#[ignore]` may give, and whether this run meets them. Any other reason is an error, so every
+//! test is run by some mode of `./ops/test`.
+
+use std::collections::BTreeSet;
+use std::env;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use anyhow::{bail, ensure};
+
+use super::catalog::Test;
+
+/// The test takes long, or needs programs that only this mode builds.
+pub(super) const OPS: &str = "runs with ./ops/test --only ops";
+/// The test is the long form of another one.
+const NIGHTLY: &str = "runs with ./ops/test --nightly";
+
+/// Something outside the checkout that a test needs.
+struct Prerequisite {
+    reason: &'static str,
+    /// What a contributor does to run the skipped tests.
+    remedy: &'static str,
+    /// Gets the root of the workspace.
+    is_met: fn(&Path) -> bool,
+}
+
+const PREREQUISITES: [Prerequisite; 6] = [
+    Prerequisite {
+        reason: "needs the tools that ./ops/test installs",
+        remedy: "run ./ops/test",
+        is_met: |_| true,
+    },
+    Prerequisite {
+        reason: "needs the shared data",
+        remedy: "put it in ../shared, or set TALLY_SHARED to its folder",
+        is_met: |root| {
+            let shared = env::var_os("TALLY_SHARED");
+            let shared = shared.map_or_else(|| root.join("../shared"), PathBuf::from);
+            shared.join("data").is_dir()
+        },
+    },
+    Prerequisite {
+        reason: "needs Python 3.12",
+        remedy: "install it, or set PYTHON to its path",
+        is_met: |root| succeeds(Command::new(root.join("ops/dev/interop.sh")).arg("--python")),
+    },
+    Prerequisite {
+        reason: "needs root and network namespaces",
+        remedy: "run ./ops/test as root on Linux with /dev/net/tun",
+        is_met: |_| Path::new("/dev/net/tun").exists() && can_unshare("--net"),
+    },
+    Prerequisite {
+        reason: "needs root and a loop device",
+        remedy: "run ./ops/test as root on Linux with /dev/loop-control",
+        is_met: |_| Path::new("/dev/loop-control").exists() && can_unshare("--mount"),
+    },
+    Prerequisite {
+        reason: "needs root to run containers",
+        remedy: "run ./ops/test as root on Linux",
+        is_met: |_| can_unshare("--mount"),
+    },
+];
+
+/// The mode of this run, and what its machine lacks.
+#[derive(Debug, Default)]
+pub(super) struct Environment {
+    pub(super) is_ops: bool,
+    pub(super) is_nightly: bool,
+    is_ci: bool,
+    /// The reasons of the prerequisites that are not met.
+    unmet: BTreeSet<&'static str>,
+}
+
+impl Environment {
+    pub(super) fn probe(root: &Path, is_ops: bool) -> Self {
+        let unmet = PREREQUISITES.iter().filter(|one| !(one.is_met)(root));
+        Self {
+            is_ops,
+            is_nightly: env::var_os("TALLY_NIGHTLY").is_some(),
+            is_ci: env::var("CI").is_ok_and(|ci| ci == "true"),
+            unmet: unmet.map(|one| one.reason).collect(),
+        }
+    }
+
+    /// Why this run skips a test, or `None` if it runs the test. In CI a missing prerequisite is an error.
+    pub(super) fn reason_to_skip<'t>(&self, test: &'t Test) -> anyhow::Result<Option<&'t str>> {
+        let id = &test.id;
+        for reason in test.reasons() {
+            ensure!(
+                [OPS, NIGHTLY].contains(&reason) || remedy(reason).is_some(),
+                "no mode runs {id}: its #[ignore] must give a reason from {}, not `{reason}`",
+                file!()
+            );
+        }
+        let is_other_mode = |reason: &&str| {
+            (*reason == OPS && !self.is_ops) || (*reason == NIGHTLY && !self.is_nightly)
+        };
+        if let Some(mode) = test.reasons().find(is_other_mode) {
+            return Ok(Some(mode));
+        }
+        match test.reasons().find(|reason| self.unmet.contains(reason)) {
+            Some(reason) if self.is_ci => {
+                let remedy = remedy(reason).unwrap_or_default();
+                bail!("{id} {reason}, and CI skips no such test: {remedy}")
+            }
+            reason => Ok(reason),
+        }
+    }
+}
+
+/// How to meet the prerequisite that a reason names.
+pub(super) fn remedy(reason: &str) -> Option<&'static str> {
+    let prerequisite = PREREQUISITES.iter().find(|one| one.reason == reason);
+    prerequisite.map(|one| one.remedy)
+}
+
+/// Whether this process may create a namespace. That needs root, and some containers forbid it even then.
+fn can_unshare(kind: &str) -> bool {
+    succeeds(Command::new("unshare").args([kind, "true"]))
+}
+
+fn succeeds(command: &mut Command) -> bool {
+    let status = command.stdout(Stdio::null()).stderr(Stdio::null()).status();
+    status.is_ok_and(|status| status.success())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const SHARED: &str = "needs the shared data";
+
+    fn reason(environment: &Environment, ignore: &str) -> anyhow::Result<Option<String>> {
+        let test = Test::new("tests::ops", "image", Some(ignore));
+        Ok(environment.reason_to_skip(&test)?.map(str::to_owned))
+    }
+
+    fn without_shared_data(is_ci: bool) -> Environment {
+        Environment {
+            is_ci,
+            unmet: BTreeSet::from([SHARED]),
+            ..Environment::default()
+        }
+    }
+
+    #[test]
+    fn reason_to_skip_is_the_unmet_prerequisite() {
+        assert_eq!(reason(&Environment::default(), SHARED).unwrap(), None);
+        let skipped = reason(&without_shared_data(false), SHARED).unwrap();
+        assert_eq!(skipped.as_deref(), Some(SHARED));
+    }
+
+    #[test]
+    fn reason_to_skip_fails_in_ci_only_for_tests_of_this_mode() {
+        let mut ci = without_shared_data(true);
+        let both = format!("{OPS}; {SHARED}");
+        assert!(reason(&ci, SHARED).is_err());
+        assert_eq!(reason(&ci, &both).unwrap().as_deref(), Some(OPS));
+        ci.is_ops = true;
+        assert!(reason(&ci, &both).is_err());
+    }
+
+    #[test]
+    fn reason_to_skip_rejects_a_test_that_no_mode_runs() {
+        for ignore in ["", "flaky", &format!("{NIGHTLY}; flaky")] {
+            assert!(reason(&Environment::default(), ignore).is_err(), "{ignore}");
+        }
+    }
+}
