@@ -1,6 +1,6 @@
 //! Runs the commands in the files under `cmd/` and compares the output.
 //!
-//! To update the files, run `TRYCMD=overwrite cargo test -p client conversations`.
+//! To update the files, run `TRYCMD=overwrite cargo test conversations`.
 
 #[test]
 fn the_program_says_what_the_conversations_say() {

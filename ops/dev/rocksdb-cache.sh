@@ -169,7 +169,7 @@ build() {
     local library=$1 folder=$2 version=$3
     local log=$folder/build.log process made
     require_libclang
-    say "RocksDB $version is not compiled on this machine yet. This takes 3 minutes on two cores,"
+    say "RocksDB $version is not compiled on this machine yet. This takes some minutes,"
     say "once: later builds, other profiles and other checkouts use $library"
     write_project "$folder"
     cargo fetch --quiet --manifest-path "$folder/Cargo.toml" >&2

@@ -1,6 +1,6 @@
 //! Fuzz tests for the parsers of untrusted bytes. Their inputs are the files in `corpus/` and mutations of these.
 //!
-//! Set `TALLY_FUZZ_SEED` to repeat a run: `TALLY_FUZZ_SEED=7 cargo test -p tests --test fuzz`. With `TALLY_NIGHTLY=1`
+//! Set `TALLY_FUZZ_SEED` to repeat a run: `TALLY_FUZZ_SEED=7 cargo test --test fuzz`. With `TALLY_NIGHTLY=1`
 //! there are 200 times as many mutations. `run.sh` runs for a given time, with a new seed each time.
 #![expect(
     clippy::expect_used,

@@ -1,7 +1,7 @@
 //! Verifies receipts of a real cluster with programs by other authors from a package registry. One of them also reads
 //! the public log over HTTPS.
 //!
-//! `cargo test -p tests --test interop -- --nocapture` prints what each program accepts and refuses. The test needs
+//! `./ops/test --only interop` prints what each program accepts and refuses. The test needs
 //! Python 3.12 and, on its first run, the package registry. `ops/dev/interop.sh` has the pinned versions. `check.py`
 //! calls the programs and makes the changes that they must refuse.
 #![expect(

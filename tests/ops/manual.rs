@@ -1,6 +1,6 @@
 //! Checks the manual. Some lists are generated from the code, and the commands of some pages are run as they are.
 //!
-//! `UPDATE_GEN=1 cargo nextest run -p tests -E 'test(manual::)'` writes the lists.
+//! `UPDATE_GEN=1 cargo nextest run manual::` writes the lists.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;

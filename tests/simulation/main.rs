@@ -5,7 +5,7 @@
 //! This command repeats run n exactly:
 //!
 //! ```text
-//! TALLY_SIMULATION_SEED=n cargo test -p tests --test simulation -- one_seed --nocapture
+//! TALLY_SIMULATION_SEED=n cargo test --test simulation -- one_seed --nocapture
 //! ```
 //!
 //! `fresh_seeds` starts at the seed in `TALLY_SIMULATION_FIRST`, or at one derived from the date.

@@ -6,7 +6,7 @@
 //! tests/cmd/receipt.in/   an election of the first release: each node has its own log key, and the policy
 //!                         for final results has no quorum; the tests of commands use it too
 //! ```
-//! `UPDATE_GOLDEN=1 cargo test -p client night::golden` rewrites the first folder. Before that, copy the
+//! `UPDATE_GOLDEN=1 cargo test night::golden` rewrites the first folder. Before that, copy the
 //! files of a released version to a folder of their own, which is only read.
 
 use std::path::{Path, PathBuf};

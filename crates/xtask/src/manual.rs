@@ -28,7 +28,7 @@ const LONGEST: [(&str, usize); 25] = [
     ("docs/recovery.md", 800),
     ("docs/releases.md", 450),
     ("docs/results.md", 600),
-    ("docs/testing.md", 1_800),
+    ("docs/testing.md", 2_200),
     ("docs/verifying.md", 800),
     ("client/verifier/README.md", 250),
     ("client/web/README.md", 250),
