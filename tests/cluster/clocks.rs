@@ -34,7 +34,7 @@ async fn a_node_in_another_time(
     words: &[&str],
     work: impl AsyncFnOnce(&Stage) -> anyhow::Result<()>,
 ) {
-    let stage = Stage::prepare(16, 3).unwrap();
+    let stage = Stage::prepare_patient(16).unwrap();
     for node in stage.cluster.ordinals() {
         let words = if node == ordinal { words } else { &[] };
         stage.cluster.start_behind(node, words).unwrap();

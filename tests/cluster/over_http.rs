@@ -205,7 +205,7 @@ const STOPPED: &str = "stopped for a test of receipts that are not there yet\nch
 /// can deadlock with a change in between, and the node would never answer again.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_status_is_answered_however_often_it_is_asked_for() {
-    let stage = Stage::open(40).await.unwrap();
+    let stage = Stage::prepare_patient(40).unwrap().run().await.unwrap();
     let leader = stage.cluster.leader().await.unwrap();
     let door = Door::of(&stage, leader);
     let asked = async {

@@ -35,10 +35,6 @@ const REST: Duration = Duration::from_millis(60);
 const PHASE: (usize, usize) = (4, 20);
 /// Interval between two batches of junk.
 const TICK: Duration = Duration::from_millis(20);
-/// Consensus settings for the normal test run, where other tests use the same cores. An election would then be caused
-/// by these tests rather than by the junk. With `TALLY_NIGHTLY` the defaults are used.
-const PATIENT: &str =
-    "\n[raft]\nheartbeat_ms = 200\nelection_min_ms = 1500\nelection_max_ms = 2000\n";
 /// Number of notes of unknown keys sent at once from one address. This exceeds the node's limits for one source.
 const BURST: usize = 300;
 /// The most junk requests that wait for an answer.
@@ -329,14 +325,6 @@ async fn terms(stage: &Stage) -> Vec<u64> {
     waited.await.unwrap()
 }
 
-async fn stage() -> Stage {
-    let stage = Stage::prepare(64, 3).unwrap();
-    if figures::times(1, 0) == 1 {
-        stage.configure(PATIENT).unwrap();
-    }
-    stage.run().await.unwrap()
-}
-
 /// The measurements of both phases and of the burst after them.
 struct Seen {
     quiet: Phase,
@@ -351,7 +339,7 @@ struct Seen {
 /// election. No junk note becomes a leaf.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn ten_times_as_much_junk_does_not_keep_chairs_waiting() {
-    let stage = stage().await;
+    let stage = Stage::prepare_patient(64).unwrap().run().await.unwrap();
     let junk = Arc::new(Junk::make(&stage).unwrap());
     let mut chairs = Chairs::new(&stage);
     // The first reports also open the connections.

@@ -5,6 +5,7 @@ use std::time::Duration;
 use serde_json::{Map, Value, json};
 
 use crate::load::Times;
+use crate::nightly::is_nightly;
 
 /// The measurements of one scenario.
 #[derive(Debug)]
@@ -63,9 +64,4 @@ impl Figures {
 /// `TALLY_NIGHTLY` is set.
 pub fn times(few: usize, many: usize) -> usize {
     if is_nightly() { many } else { few }
-}
-
-/// Whether tests run in their long forms.
-pub fn is_nightly() -> bool {
-    std::env::var_os("TALLY_NIGHTLY").is_some()
 }

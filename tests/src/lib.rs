@@ -16,6 +16,7 @@ pub mod load;
 pub mod manual;
 pub mod metrics;
 pub mod net;
+pub mod nightly;
 pub mod paper;
 pub mod ports;
 pub mod process;

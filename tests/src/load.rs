@@ -11,7 +11,7 @@ use client::clock::Clock;
 use futures::stream::{FuturesUnordered, StreamExt};
 use merkle::LeafHash;
 
-use crate::figures::is_nightly;
+use crate::nightly::is_nightly;
 use crate::stage::Stage;
 
 /// The seed for the ids of these reports.

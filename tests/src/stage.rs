@@ -18,6 +18,7 @@ use testkit::{Night, Scale};
 use crate::chairs::{Desk, Receipted, Sent};
 use crate::cluster::{Cluster, LogKeys, Spec, beside_this_program};
 use crate::net::Network;
+use crate::nightly::is_nightly;
 
 /// The seed of every small night. All tests have the same units and reports.
 const SEED: u64 = 7;
@@ -73,6 +74,18 @@ impl Stage {
     /// Prepares nodes without outside witnesses. Starts none of them.
     pub fn prepare(units: u64, nodes: u64) -> anyhow::Result<Self> {
         Self::prepare_with(units, nodes, Vec::new(), None, LogKeys::Shared)
+    }
+
+    /// Prepares three nodes for a test that needs the same leader throughout. They wait longer before an election, so
+    /// that other tests on the same cores cause none. With `TALLY_NIGHTLY` a test runs alone, and they have the defaults.
+    pub fn prepare_patient(units: u64) -> anyhow::Result<Self> {
+        let stage = Self::prepare(units, 3)?;
+        if !is_nightly() {
+            stage.configure(
+                "\n[raft]\nheartbeat_ms = 200\nelection_min_ms = 1500\nelection_max_ms = 2000\n",
+            )?;
+        }
+        Ok(stage)
     }
 
     /// Prepares three nodes that run the first release. Starts none of them. These nodes recognize an election's final

@@ -85,10 +85,10 @@ fn runner(is_nightly: bool, shows_output: bool) -> Command {
             "--success-output",
             if shows_output { "final" } else { "never" },
         ]);
-        // Cluster tests wait for half of their time, so two tests keep one core busy.
+        // Cluster tests wait for part of their time, so three tests keep two cores busy.
         if std::env::var_os("NEXTEST_TEST_THREADS").is_none() {
             let cores = std::thread::available_parallelism().map_or(1, usize::from);
-            command.args(["--test-threads", &(2 * cores).to_string()]);
+            command.args(["--test-threads", &(cores + cores.div_ceil(2)).to_string()]);
         }
         command.args(["--run-ignored", "all", "--"]);
     } else {
