@@ -39,13 +39,13 @@ fn heic(picture: &[u8]) -> Vec<u8> {
     std::fs::read(&heic).unwrap()
 }
 
-/// A PDF whose pages are empty, each of another height. Narrow pages are converted faster.
+/// A PDF whose pages are empty, each of another width. Narrow pages are converted faster.
 fn pdf(pages: usize) -> Vec<u8> {
     let numbers = 3..3 + pages;
     let kids: Vec<String> = numbers.clone().map(|page| format!("{page} 0 R")).collect();
     let kids = kids.join(" ");
     let page = |page: usize| {
-        let size = format!("0 0 150 {}", 700 + page);
+        let size = format!("0 0 {} 700", 150 + page);
         format!("{page} 0 obj <</Type/Page/Parent 2 0 R/MediaBox[{size}]>> endobj\n")
     };
     let pages_text: Vec<String> = numbers.map(page).collect();
