@@ -25,7 +25,7 @@ use super::night::{StoredNight, output_of, printed_by};
 use super::release::{entries, source_folder};
 
 /// The nodes must be healthy within this time, also on a busy machine.
-const PATIENCE: Duration = Duration::from_secs(60);
+const PATIENCE: Duration = Duration::from_mins(1);
 
 /// Pause before a question is repeated.
 const PAUSE: Duration = Duration::from_millis(100);

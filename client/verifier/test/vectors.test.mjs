@@ -9,7 +9,7 @@ import * as tally from "../dist/index.js";
 
 const HERE = fileURLToPath(new URL(".", import.meta.url));
 const SHARED = process.env.TALLY_SHARED || join(HERE, "../../../../shared");
-const skip = existsSync(join(SHARED, "data/vectors")) || process.env.CI === "true" ? false : "needs the shared data: set TALLY_SHARED";
+const skip = existsSync(join(SHARED, "data/vectors")) || process.env.CI === "true" ? false : "needs the shared data";
 const json = (name) => JSON.parse(readFileSync(join(SHARED, "data/vectors", name), "utf8"));
 const fromHex = (text) => Uint8Array.from(text.match(/../g) ?? [], (pair) => parseInt(pair, 16));
 

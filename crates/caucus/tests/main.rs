@@ -7,4 +7,5 @@ mod outlook;
 mod precincts;
 mod properties;
 mod published;
+#[cfg(test)]
 mod second;
