@@ -144,7 +144,8 @@ async fn a_leader_that_stood_still_is_replaced_and_comes_back_as_a_follower() {
     Figures::of("leader_frozen").time("write_gap", gap).print();
 }
 
-/// Each leader is killed as soon as there is one, at most every 400 milliseconds. No report is lost, and some get through in between.
+/// Each leader is killed as soon as there is one, at most every 400 milliseconds. No report is lost, and some
+/// get through in between.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn leaders_that_die_one_after_the_other_lose_nothing() {
     let stage = stage(3).await;
