@@ -193,13 +193,10 @@ async fn garbage_at_every_port_changes_nothing() {
     assert_eq!(statuses.len(), 3);
 }
 
-/// The node closes connections whose handshake, header or body stalls, on each port. A chair reports in the meantime.
-/// Headers and bodies have a deadline of half a minute, so they are tested only with `TALLY_NIGHTLY`.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_never_ends_is_ended() {
+async fn a_stalled_handshake_is_closed() {
     let stage = Stage::open(2).await.unwrap();
     let node = &stage.cluster.made.plan.nodes[0];
-    let (plain, began) = (connector(&stage, b"http/1.1"), Instant::now());
     let mut stalled: Vec<(&str, Box<dyn Stalled>)> = Vec::new();
     for (port, what) in [
         (node.api, "a handshake"),
@@ -209,27 +206,38 @@ async fn what_never_ends_is_ended() {
         stream.write_all(&[0x16, 3, 1]).await.unwrap();
         stalled.push((what, Box::new(stream)));
     }
-    let slow = figures::times(0, 2);
+    assert_closed(&stage, stalled).await;
+}
+
+/// Headers and bodies have longer deadlines than handshakes, so this test waits half a minute.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "runs with ./ops/test --nightly"]
+async fn a_stalled_header_or_body_is_closed() {
+    let stage = Stage::open(2).await.unwrap();
+    let node = &stage.cluster.made.plan.nodes[0];
+    let plain = connector(&stage, b"http/1.1");
+    let mut stalled: Vec<(&str, Box<dyn Stalled>)> = Vec::new();
     for (head, what) in [
         ("GET /checkpoint HTTP/1.1\r\nHost: a\r\nX: ", "headers"),
         (
             "POST /v1/submissions HTTP/1.1\r\nHost: a\r\nContent-Length: 8000\r\n\r\nprecinct",
             "a body",
         ),
-    ]
-    .into_iter()
-    .take(slow)
-    {
+    ] {
         let mut stream = shaken(&plain, 4, node.api).await.unwrap();
         stream.write_all(head.as_bytes()).await.unwrap();
         stalled.push((what, Box::new(stream)));
     }
-    if slow > 0 {
-        let mut stream = from(5, node.operations).await.unwrap();
-        let head = b"GET /metrics HTTP/1.1\r\nHost: ";
-        stream.write_all(head).await.unwrap();
-        stalled.push(("an operator's headers", Box::new(stream)));
-    }
+    let mut stream = from(5, node.operations).await.unwrap();
+    let head = b"GET /metrics HTTP/1.1\r\nHost: ";
+    stream.write_all(head).await.unwrap();
+    stalled.push(("an operator's headers", Box::new(stream)));
+    assert_closed(&stage, stalled).await;
+}
+
+/// Asserts that the node closes each stalled connection, and that chairs get receipts before and after that.
+async fn assert_closed(stage: &Stage, stalled: Vec<(&str, Box<dyn Stalled>)>) {
+    let began = Instant::now();
     stage.report(0).await.unwrap();
     for (what, mut stream) in stalled {
         // The longest of these deadlines is twenty seconds, but the machine may be busy.
