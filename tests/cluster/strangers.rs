@@ -110,14 +110,7 @@ async fn a_call_that_says_nothing_does_not_hold_the_start() {
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.start_node(ordinal).unwrap();
     }
-    let up = async || {
-        let statuses = stage.cluster.statuses().await;
-        statuses.iter().all(Option::is_some).then_some(())
-    };
-    let waited = stage
-        .cluster
-        .wait("the nodes to answer", Duration::from_secs(20), up);
-    waited.await.unwrap();
+    stage.cluster.answering().await.unwrap();
     let mut silent = Vec::new();
     for ordinal in stage.cluster.ordinals() {
         let mut door = election(&stage, ordinal);
@@ -194,17 +187,7 @@ async fn a_revoked_administrator_is_obeyed_only_where_nobody_can_know() {
 
 /// Orders a node to resume normal work, which it is already doing.
 async fn resume(stage: &Stage, ordinal: u64, key: &SignerKey) -> Result<v1::Obeyed, Error> {
-    let answers = async || {
-        let statuses = stage.cluster.statuses().await;
-        let mut statuses = statuses.iter().flatten();
-        statuses
-            .any(|status| status.ordinal == ordinal)
-            .then_some(())
-    };
-    let up = stage
-        .cluster
-        .wait("the node to answer", Duration::from_secs(20), answers);
-    up.await.unwrap();
+    stage.cluster.answering().await.unwrap();
     let controls = Controls {
         connections: &stage.cluster.connections,
         election: &stage.cluster.election,

@@ -16,6 +16,8 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use tests::nightly::is_nightly;
+
 use crate::mutate::Mutator;
 use crate::targets::{TARGETS, Target};
 
@@ -94,10 +96,9 @@ enum Enough {
 
 impl Enough {
     fn asked() -> Enough {
-        let nightly = std::env::var_os("TALLY_NIGHTLY").is_some();
         match number("TALLY_FUZZ_SECONDS") {
             Some(seconds) => Enough::Seconds(seconds),
-            None if nightly => Enough::Runs(NIGHTLY),
+            None if is_nightly() => Enough::Runs(NIGHTLY),
             None => Enough::Runs(ORDINARY),
         }
     }

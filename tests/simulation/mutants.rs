@@ -8,6 +8,7 @@
 //! The normal test run tries one of them a day.
 
 use serde::Serialize;
+use tests::nightly::is_nightly;
 
 use crate::seeds;
 
@@ -102,7 +103,7 @@ fn chosen() -> Vec<&'static str> {
             .filter(|name| names.split(',').any(|one| one == *name))
             .collect();
     }
-    if std::env::var("TALLY_NIGHTLY").is_ok() {
+    if is_nightly() {
         return all.collect();
     }
     let day = usize::try_from(seeds::today()).unwrap();

@@ -8,6 +8,7 @@ use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
 use serde::Serialize;
+use tests::nightly::is_nightly;
 
 use crate::nemesis::Kind;
 use crate::run::Report;
@@ -268,13 +269,10 @@ pub fn today() -> u64 {
 
 /// Runs the known and the fresh seeds.
 pub fn gate() -> Total {
-    let many: u64 = match (
-        std::env::var("TALLY_SIMULATION_SEEDS"),
-        std::env::var("TALLY_NIGHTLY"),
-    ) {
-        (Ok(many), _) => many.parse().unwrap(),
-        (Err(_), Ok(_)) => 3_000,
-        (Err(_), Err(_)) => 8,
+    let many: u64 = match std::env::var("TALLY_SIMULATION_SEEDS") {
+        Ok(many) => many.parse().unwrap(),
+        Err(_) if is_nightly() => 3_000,
+        Err(_) => 8,
     };
     let first = first_fresh();
     let mut total = Total {

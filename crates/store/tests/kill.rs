@@ -43,7 +43,7 @@ fn entry(index: u64) -> Entry {
     }
 }
 
-/// In the child process: appends entries until it is killed, and prints what is durable.
+/// In the child process: appends entries until it is killed, and prints the durable index.
 fn write_until_killed(folder: &Path) {
     let (log, _directory) = open(folder);
     let start = log.flushed_end();

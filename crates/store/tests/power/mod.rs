@@ -92,7 +92,7 @@ impl LogObserver for Noted {
     }
 }
 
-/// In the child process: appends group after group, prints what is durable, and writes some notes that may be lost.
+/// In the child process: appends group after group, prints the durable index, and writes some notes that may be lost.
 /// Half-way it opens the log again, as after a restart.
 fn write_groups(folder: &Path) {
     let mut next = 0;
