@@ -20,7 +20,7 @@ pub use summary::Summary;
 ///
 /// A selector is the start of a test's full name, `PACKAGE::PROGRAM::NAME`, where `PROGRAM` is `lib` for unit tests.
 /// After a `!` it excludes these tests. With `--ops`, the tests that run only with `./ops/test --only ops` are added.
-/// `--show-output` prints the output of tests that pass.
+/// `--show-output` prints the output of tests that pass, and runs one cluster at a time.
 pub fn run(root: &Path, words: &[&str]) -> anyhow::Result<bool> {
     let (options, selectors): (Vec<&str>, Vec<&str>) =
         words.iter().partition(|word| word.starts_with("--"));
@@ -80,7 +80,9 @@ fn runner(is_nightly: bool, shows_output: bool) -> Command {
     let mut command = Command::new("cargo");
     if version.is_ok_and(|status| status.success()) {
         command.args(["nextest", "run", "--locked", "--workspace"]);
-        command.args(["--profile", if is_nightly { "nightly" } else { "default" }]);
+        // Figures are comparable only if no other cluster ran at the same time.
+        let is_alone = is_nightly || shows_output;
+        command.args(["--profile", if is_alone { "alone" } else { "default" }]);
         command.args([
             "--success-output",
             if shows_output { "final" } else { "never" },
