@@ -125,7 +125,18 @@ test("a figure that nobody can read is asked of the chair, and her answer comple
   const figures = await figuresOf(unit);
   await ana.locator(".grid").waitFor();
   const [name, figure] = [say.people, figures.get(say.people)];
-  await read(new Person(ana), new Map([...figures, [name, "?"]]));
+  // The nodes save a draft during a pause. The figures that follow it without another pause must be saved too.
+  const drafted = ana.waitForResponse((response) => response.request().postData()?.includes("keep") ?? false);
+  await ana.getByLabel(name, { exact: true }).press("?");
+  await drafted;
+  await ana.locator(".grid input.count").evaluateAll(async (fields, values) => {
+    for (const field of fields.slice(1)) {
+      field.value = values[field.getAttribute("aria-label")] || "";
+      field.dispatchEvent(new Event("input", { bubbles: true }));
+      await new Promise((rendered) => setTimeout(rendered));
+    }
+    fields.at(-1).dispatchEvent(new KeyboardEvent("keydown", { key: "Enter", bubbles: true }));
+  }, Object.fromEntries(figures));
   await ana.getByText(say.chairAsked(name)).waitFor();
   // Other chairs have waited longer, so their calls come first.
   const answer = jo.getByText(say.asksCell(name));
@@ -146,6 +157,8 @@ test("a figure that nobody can read is asked of the chair, and her answer comple
   await next(ana, "photos");
   assert.equal(await unitOf(ana), unit);
   await ana.getByText(say.chairSaid(name, String(figure))).waitFor();
+  const shown = await ana.locator(".grid input.count").evaluateAll((fields) => fields.map((field) => [field.getAttribute("aria-label"), Number(field.value)]));
+  assert.deepEqual(shown, shown.map(([label]) => [label, figures.get(label) ?? 0]));
   await button(ana, say.photoDone).click();
   await ana.getByText(/your figures are saved next to/).waitFor();
 });

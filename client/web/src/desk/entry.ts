@@ -20,6 +20,8 @@ export interface Entry {
   change: (cells: Cells) => void;
   /** Whether the nodes have everything that was typed. */
   isKept: boolean;
+  /** Sends the unsaved figures now, instead of after a pause. False if the nodes did not take them. */
+  keep: () => Promise<boolean>;
   sheet: () => Sheet;
   /** Why the last signed note is not recorded. */
   problem: string | null;
@@ -39,13 +41,19 @@ export function useEntry({ item, own, does }: CurrentItem, unit: SheetOfUnit, re
   typed.current = cells;
   const recorder = useRecorder(unit.genesis, tell);
 
+  const keeping = useRef<ReturnType<typeof setTimeout> | undefined>(undefined);
+  const keep = async (): Promise<boolean> => {
+    clearTimeout(keeping.current);
+    if (isKept) return true;
+    const kept = typed.current;
+    if ((await does({ keep: { item: item.id, cells: kept } })) === null) return false;
+    if (typed.current === kept) setKept(true);
+    return true;
+  };
   useEffect(() => {
     if (isKept) return;
-    const keeping = setTimeout(() => {
-      const kept = typed.current;
-      void does({ keep: { item: item.id, cells: kept } }).then((desk) => { if (desk !== null && typed.current === kept) setKept(true); });
-    }, KEPT_AFTER_MS);
-    return () => clearTimeout(keeping);
+    keeping.current = setTimeout(() => void keep(), KEPT_AFTER_MS);
+    return () => clearTimeout(keeping.current);
   }, [cells, isKept]);
 
   const hand = async (note: string): Promise<void> => {
@@ -87,5 +95,5 @@ export function useEntry({ item, own, does }: CurrentItem, unit: SheetOfUnit, re
     addEventListener("keydown", undo);
     return () => removeEventListener("keydown", undo);
   }, []);
-  return { rules, cells, change, isKept, sheet, problem, tell, hand, isBusy: recorder.isBusy };
+  return { rules, cells, change, isKept, keep, sheet, problem, tell, hand, isBusy: recorder.isBusy };
 }
