@@ -42,6 +42,13 @@ export function track(context) {
   return context.on("close", () => contexts.delete(context));
 }
 
+/** The visible text of every open page, to explain a failure. */
+export async function textOfPages() {
+  const pages = [...contexts].flatMap((context) => context.pages());
+  const texts = await Promise.all(pages.map((page) => page.locator("body").innerText({ timeout: 2_000 }).catch(() => "(no text)")));
+  return texts.map((text, at) => `${pages[at].url().split("#")[0]} shows: ${text.replace(/\s+/g, " ").slice(0, 1_500)}`);
+}
+
 export const closePages = () => Promise.all([...contexts].map((context) => context.close()));
 
 /** Prefers the headless shell. It has the same engine as the whole browser, and opens a page with a third of the work. */

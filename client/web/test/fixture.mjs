@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test as nodeTest } from "node:test";
-import { closePages } from "./browser.mjs";
+import { closePages, textOfPages } from "./browser.mjs";
 import { Cluster, electionFolder } from "./night.mjs";
 
 /** The demo's description of its cluster. During a test, `kept.chair` opens the card of `unit`. */
@@ -47,6 +47,9 @@ async function run({ body, precinct, isIsolated }, context) {
   try {
     await body(context);
     isClusterReusable = !isIsolated;
+  } catch (error) {
+    for (const text of await textOfPages()) context.diagnostic(text);
+    throw error;
   } finally {
     await closePages();
   }
