@@ -6,7 +6,8 @@ use std::path::{Path, PathBuf};
 use std::process::{ExitStatus, Stdio};
 
 use anyhow::{Context, ensure};
-use rustix::process::{Pid, Signal, kill_process};
+use rustix::io::retry_on_intr;
+use rustix::process::{Pid, Signal, WaitId, WaitIdOptions, kill_process, waitid};
 use tokio::process::{Child, Command};
 
 use crate::usage::Usage;
@@ -85,9 +86,17 @@ impl NodeProcess {
         Ok(self.child.try_wait()?)
     }
 
-    /// Sends `signal` to the process.
+    /// Sends `signal` to the process. After SIGSTOP it waits until every thread has stopped, because on a busy machine
+    /// the others still answer requests while one thread waits to receive the signal.
     pub fn signal(&self, signal: Signal) -> anyhow::Result<()> {
-        kill_process(self.pid()?, signal).context("signal the node")
+        let pid = self.pid()?;
+        kill_process(pid, signal).context("signal the node")?;
+        if signal == Signal::STOP {
+            let changes = WaitIdOptions::STOPPED | WaitIdOptions::EXITED | WaitIdOptions::NOWAIT;
+            retry_on_intr(|| waitid(WaitId::Pid(pid), changes))
+                .context("wait for the node to stop")?;
+        }
+        Ok(())
     }
 
     /// Memory in RAM, in KiB (`VmRSS` of proc(5)).
@@ -114,5 +123,24 @@ impl NodeProcess {
         let pid = i32::try_from(id).ok().and_then(Pid::from_raw);
         ensure!(pid.is_some(), "{id} is no process id");
         pid.context("no process id")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn signal_returns_after_the_process_has_stopped() {
+        let mut sleep = Command::new("sleep");
+        sleep.arg("60");
+        let process = NodeProcess::spawn(sleep, Path::new("/dev/null")).unwrap();
+        let status_file = format!("/proc/{}/status", process.id().unwrap());
+        for _round in 0..200 {
+            process.signal(Signal::STOP).unwrap();
+            let status = fs::read_to_string(&status_file).unwrap();
+            assert!(status.contains("(stopped)"), "{status}");
+            process.signal(Signal::CONT).unwrap();
+        }
     }
 }
