@@ -77,11 +77,11 @@ fn runner(is_nightly: bool, shows_output: bool) -> Command {
     let mut version = Command::new("cargo");
     version.args(["nextest", "--version"]);
     let version = version.stdout(Stdio::null()).stderr(Stdio::null()).status();
+    // Figures are comparable only if no other cluster ran at the same time.
+    let is_alone = is_nightly || shows_output;
     let mut command = Command::new("cargo");
     if version.is_ok_and(|status| status.success()) {
         command.args(["nextest", "run", "--locked", "--workspace"]);
-        // Figures are comparable only if no other cluster ran at the same time.
-        let is_alone = is_nightly || shows_output;
         command.args(["--profile", if is_alone { "alone" } else { "default" }]);
         command.args([
             "--success-output",
@@ -103,6 +103,7 @@ fn runner(is_nightly: bool, shows_output: bool) -> Command {
         ]);
         command.args(["--quiet", "--", "--include-ignored"]);
         command.args(shows_output.then_some("--show-output"));
+        command.args(is_alone.then_some("--test-threads=1"));
     }
     command
 }
