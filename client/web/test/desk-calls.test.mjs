@@ -184,6 +184,25 @@ async function typeWithoutFocus(runs) {
   await ana.getByText(say.closed).waitFor();
 }
 
+test("a call that is left right after a keystroke keeps that figure", async () => {
+  const ana = await operatorAt(1);
+  await ring(ana, (await units())[3]);
+  const people = ana.getByLabel(say.people, { exact: true });
+  for (const [name, figure] of [[say.later, "71"], [say.supervisor, "72"], [say.settled, "73"]]) {
+    // Both happen within the pause after which the page saves a draft by itself.
+    await people.evaluate(async (field, [value, leave]) => {
+      field.value = value;
+      field.dispatchEvent(new Event("input", { bubbles: true }));
+      await new Promise((rendered) => setTimeout(rendered));
+      leave.click();
+    }, [figure, await button(ana, name).elementHandle()]);
+    await button(ana, say.reopen).click();
+    assert.equal(await people.inputValue(), figure);
+  }
+  await button(ana, say.settled).click();
+  await ana.getByText(say.closed).waitFor();
+});
+
 test("no key loses a call: words and codes that are typed with no field focused change nothing", () => typeWithoutFocus(10));
 test("no key loses a call in 200 attempts", NIGHTLY, () => typeWithoutFocus(200));
 

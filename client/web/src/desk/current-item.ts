@@ -7,12 +7,17 @@ import type { Act, Desk, Item } from "./session.ts";
 /** Sends an act. Null if it was refused. `tell` receives the reason; without it, the reason appears below the bar. */
 export type Does = (act: Act, tell?: (why: string) => void) => Promise<Desk | null>;
 
+/** Sends unsaved figures now, instead of after a pause. False if the nodes did not take them. */
+export type KeepDraft = (tell?: (why: string) => void) => Promise<boolean>;
+
 export interface CurrentItem {
   desk: Desk;
   item: Item;
   /** The person's key, if its signatures count. */
   own: SigningKey | null;
   does: Does;
+  /** Set while a sheet is open. `does` calls it before an act with which the item may leave this person. */
+  keepDraft: { current: KeepDraft | null };
   /**
    * Reports that the item has ended with this leaf; null for a second entry. `place` is shown with the code for the
    * caller.

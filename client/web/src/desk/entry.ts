@@ -2,14 +2,14 @@
  * Figures that a person types from a call or a photograph. The nodes store them while they are typed. The finished
  * report is signed and submitted.
  */
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { SheetOfUnit } from "../api.ts";
 import { type Rules, type Sheet, parseRules } from "../caucus/rules.ts";
 import { type Cells, sheetOf } from "./grid.tsx";
 import { alsoSigned } from "./keys.ts";
 import { agree, reportText } from "./notes.ts";
 import { endRecorded, useRecorder } from "./recorder.ts";
-import type { CurrentItem } from "./current-item.ts";
+import type { CurrentItem, KeepDraft } from "./current-item.ts";
 
 /** Keystrokes are sent to the nodes after this pause in typing. */
 const KEPT_AFTER_MS = 600;
@@ -20,8 +20,6 @@ export interface Entry {
   change: (cells: Cells) => void;
   /** Whether the nodes have everything that was typed. */
   isKept: boolean;
-  /** Sends the unsaved figures now, instead of after a pause. False if the nodes did not take them. */
-  keep: () => Promise<boolean>;
   sheet: () => Sheet;
   /** Why the last signed note is not recorded. */
   problem: string | null;
@@ -32,7 +30,7 @@ export interface Entry {
 }
 
 /** `recorded` receives the leaf of a note that is on record. */
-export function useEntry({ item, own, does }: CurrentItem, unit: SheetOfUnit, recorded: (leaf: string) => void): Entry {
+export function useEntry({ item, own, does, keepDraft }: CurrentItem, unit: SheetOfUnit, recorded: (leaf: string) => void): Entry {
   const rules = parseRules(unit.rules);
   const [cells, setCells] = useState<Cells>(item.typed?.cells ?? {});
   const [isKept, setKept] = useState(true);
@@ -42,15 +40,19 @@ export function useEntry({ item, own, does }: CurrentItem, unit: SheetOfUnit, re
   const recorder = useRecorder(unit.genesis, tell);
 
   const keeping = useRef<ReturnType<typeof setTimeout> | undefined>(undefined);
-  const keep = async (): Promise<boolean> => {
+  const keep: KeepDraft = async (tellWhy) => {
     clearTimeout(keeping.current);
     if (isKept) return true;
     const kept = typed.current;
-    if ((await does({ keep: { item: item.id, cells: kept } })) === null) return false;
+    if ((await does({ keep: { item: item.id, cells: kept } }, tellWhy)) === null) return false;
     if (typed.current === kept) setKept(true);
     return true;
   };
-  useEffect(() => {
+  useLayoutEffect(() => {
+    keepDraft.current = keep;
+    return () => { keepDraft.current = null; };
+  });
+  useLayoutEffect(() => {
     if (isKept) return;
     keeping.current = setTimeout(() => void keep(), KEPT_AFTER_MS);
     return () => clearTimeout(keeping.current);
@@ -95,5 +97,5 @@ export function useEntry({ item, own, does }: CurrentItem, unit: SheetOfUnit, re
     addEventListener("keydown", undo);
     return () => removeEventListener("keydown", undo);
   }, []);
-  return { rules, cells, change, isKept, keep, sheet, problem, tell, hand, isBusy: recorder.isBusy };
+  return { rules, cells, change, isKept, sheet, problem, tell, hand, isBusy: recorder.isBusy };
 }

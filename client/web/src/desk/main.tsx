@@ -16,7 +16,7 @@ import { Call } from "./call.tsx";
 import { Chairs } from "./chairs/board.tsx";
 import { Confirm, type Question } from "./confirm.tsx";
 import { Enter } from "./enter.tsx";
-import type { Does, CurrentItem } from "./current-item.ts";
+import type { Does, CurrentItem, KeepDraft } from "./current-item.ts";
 import { type SigningKey, ownKey } from "./keys.ts";
 import { Photo } from "./photo.tsx";
 import { Publish } from "./publish/publish.tsx";
@@ -51,6 +51,9 @@ function undoable(what: Act): { item: number; says: string } | null {
   return "hand_over" in what ? { item: what.hand_over.item, says: say.handedOver } : null;
 }
 
+/** Whether the item may come back after this act. The page then shows the draft, so the draft must be complete. */
+const needsDraft = (what: Act): boolean => undoable(what) !== null || (typeof what === "object" && "read" in what);
+
 /** Whether an act concerns other people or a precinct. It changes neither the current item nor the view. */
 const isAboutOthers = (what: Act): boolean => typeof what === "object" && ["assign", "give", "comment", "admit", "unlock", "dismiss"].some((name) => name in what);
 
@@ -78,6 +81,7 @@ function App() {
   const touched = useRef(Date.now());
   const read = useRef<string | null>(null);
   const owner = useRef<Me | null>(null);
+  const keepDraft = useRef<KeepDraft | null>(null);
 
   const take = (seen: Desk, hasEnded = false): void => {
     setSilence(null);
@@ -102,6 +106,7 @@ function App() {
     touched.current = Date.now();
     setRefusal(null);
     setOutcome(null);
+    if (needsDraft(what) && (await keepDraft.current?.(tell)) === false) return null;
     try {
       const seen = await act(what);
       take(seen, typeof what === "object" && ("end" in what || "later" in what || "hand_over" in what));
@@ -162,7 +167,7 @@ function App() {
   const leave = (): void => void signOut().then(look).then((seen) => { owner.current = null; setLocked(false); choose(null); take(seen); });
   const counting = me.keys.some(({ vkey, in_force: counts }) => counts && vkey === own?.vkey) ? own : null;
   const current: CurrentItem | null = item === null ? null : {
-    desk, item, own: counting, does, ended: (leaf, place) => setCode({ code: leaf === null ? "" : codeOfHex(leaf), place: place ?? null }), wrote: (text) => inTab.write(WRITTEN, text),
+    desk, item, own: counting, does, keepDraft, ended: (leaf, place) => setCode({ code: leaf === null ? "" : codeOfHex(leaf), place: place ?? null }), wrote: (text) => inTab.write(WRITTEN, text),
     told: (sentence) => { setClosed(null); setOutcome(sentence); },
   };
   const asked = isAsked(location.search) && viewsOf(me).includes("sheets") ? "sheets" : null;

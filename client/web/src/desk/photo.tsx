@@ -99,11 +99,7 @@ function Read({ current, unit, reported, album, see }: { current: CurrentItem; u
     const text = reportText(unit, rules, entry.sheet(), { channel: "photo", voucher: null, evidence: images });
     const unread = figures.filter(({ name }) => cells[name] === UNREAD);
     const typed = { ...figuresOf(text), ...Object.fromEntries(unread.map(({ name }) => [name, UNREAD])) };
-    const read = async (note: string | null): Promise<Item | null> => {
-      // If the photograph comes back to this reader, the page shows the draft, so the draft must be complete.
-      if (!(await entry.keep())) return null;
-      return (await does({ read: { item: item.id, figures: typed, note } }, tell))?.item ?? null;
-    };
+    const read = async (note: string | null): Promise<Item | null> => (await does({ read: { item: item.id, figures: typed, note } }, tell))?.item ?? null;
     if (unread.length > 0) {
       const named = unread.map(({ label }) => label).join("; ");
       if ((await read(null)) === null) return;
