@@ -10,6 +10,8 @@ cd "$(dirname "$0")/../.."
 
 libraries=(caucus merkle note receipt witness ledger export client proto)
 
+usage() { sed -n '2,6s/^# \{0,1\}//p' ops/dev/add-release.sh; }
+
 fail() {
     printf '%s\n' "$1" >&2
     exit 64
@@ -32,7 +34,8 @@ public_paths() {
 }
 
 case "${1:-}" in
-    -*) fail "$(sed -n '2,6s/^# \{0,1\}//p' ops/dev/add-release.sh)" ;;
+    -h | --help) usage && exit 0 ;;
+    -*) fail "$(usage)" ;;
 esac
 commit=$(git rev-parse HEAD | cut -c1-7)
 if grep -qxF "$commit" tests/released/releases.txt; then fail "$commit is already a release"; fi

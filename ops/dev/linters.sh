@@ -9,6 +9,8 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
+usage() { sed -n '2,/^set -euo/s/^# \{0,1\}//p' ops/dev/linters.sh; }
+
 declare -A versions=([biome]=2.6.11 [ruff]=0.17.8 [ty]=1.5.0)
 cache=${TALLY_CACHE_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/tally}
 
@@ -53,10 +55,8 @@ export RUFF_NO_CACHE=true
 
 case ${1:-} in
     biome | ruff | shellcheck | ty | fix) ops/dev/install.sh lint ;;
-    *)
-        sed -n '2,/^set -euo/s/^# \{0,1\}//p' ops/dev/linters.sh >&2
-        exit 64
-        ;;
+    -h | --help) usage && exit 0 ;;
+    *) usage >&2 && exit 64 ;;
 esac
 
 status=0
