@@ -37,6 +37,9 @@ const PIN: &str = "4711";
 /// A node must end within this time after SIGTERM.
 const SHUTDOWN: Duration = Duration::from_secs(30);
 
+/// A node shows the same queues for half a second. After this time they include the demo's last photograph.
+const QUEUE_DELAY: Duration = Duration::from_secs(1);
+
 /// Keeps the data if `TALLY_RECORD_FOLDER` names a new folder.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "runs with ./ops/test --only ops"]
@@ -122,6 +125,7 @@ impl Demo {
             unit: UNIT.to_owned(),
             groups: keyfile::typed(&seed, election.genesis().as_bytes()).join(" "),
         };
+        tokio::time::sleep(QUEUE_DELAY).await;
         Ok(Cards {
             chair,
             staff,
