@@ -41,7 +41,6 @@ commit=$(git rev-parse HEAD | cut -c1-7)
 if grep -qxF "$commit" tests/released/releases.txt; then fail "$commit is already a release"; fi
 if [ -n "$trial" ]; then
     if [ -e "$trial" ]; then fail "$trial exists: name a new folder"; fi
-    cp -r tests/released "$trial"
 elif [ -n "$(git status --porcelain)" ]; then
     fail "the work tree has changes: commit them, so that the data is that of $commit"
 fi
@@ -63,6 +62,7 @@ cargo build --locked --workspace --bins --tests --examples
 TALLY_RECORD_FOLDER=$scratch/data cargo test --locked --quiet --workspace --test released -- --ignored record_release
 
 # Nothing is added before every step has passed. A path keeps the first release that had it.
+if [ -n "$trial" ]; then mkdir -p "$trial" && cp -r tests/released/. "$trial"; fi
 mv "$scratch/data" "$folder/data/$commit"
 LC_ALL=C sort --stable --unique --key=2,2 --output="$folder/gen/library_paths.rs" \
     "$folder/gen/library_paths.rs" "$scratch/new.rs"
