@@ -85,6 +85,16 @@ async fn the_next_leader_finishes_a_replacement() {
     desk.caught_up("n4", Duration::from_secs(20)).await.unwrap();
     // While the spare is unreachable, the voters do not change.
     spares.kill(4).await.unwrap();
+    let missed = async || {
+        let view = View::of(&connections).await;
+        let says = view.leader().ok()?.says;
+        (!view::answers(says, view::member(says, 4)?)).then_some(())
+    };
+    let patience = Duration::from_secs(30);
+    let waited = stage
+        .cluster
+        .wait("the leader to miss the spare", patience, missed);
+    waited.await.unwrap();
     let leader = stage.cluster.leader().await.unwrap();
     let out = leader % 3 + 1;
     let mut lines = second.nodes.clone();
@@ -104,7 +114,6 @@ async fn the_next_leader_finishes_a_replacement() {
         let says = view.leader().ok()?.says;
         (!says.joint && view::voters(says) == named).then_some(())
     };
-    let patience = Duration::from_secs(30);
     let waited = stage.cluster.wait("the spare to vote", patience, moved);
     waited.await.unwrap();
     stage.report(0).await.unwrap();
