@@ -64,13 +64,14 @@ test("the next load after an upgrade gives the new page, and an open form stays"
 test("a results page that was left open loads the new version by itself, once", async () => {
   node.isOlder = true;
   const page = await open(browser, node.address, { clock: new Date() });
-  await page.getByText(/leads by/).waitFor();
+  // The map is the page's last script. If it were requested after the upgrade, the node's answer would reload the page.
+  const map = page.locator("svg.map");
+  await map.waitFor();
   const old = await script(page);
   node.isOlder = false;
   await page.clock.fastForward("00:20:00");
   await isRenewed(page, old);
-  // The page requests the map last.
-  await page.locator("svg.map").waitFor();
+  await map.waitFor();
   // A proxy may lead to a node that is not upgraded yet.
   node.isOlder = true;
   const now = await script(page);
