@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { hold, launch, open } from "./browser.mjs";
-import { figuresOf, next, say, signIn as sitDown, type, unitOf, voucherOf } from "./desks.mjs";
+import { figuresOf, gridIsReady, next, say, signIn as sitDown, type, unitOf, voucherOf } from "./desks.mjs";
 import { NIGHTLY, cluster, kept, test } from "./fixture.mjs";
 import { Person, holdTo } from "./person.mjs";
 import { en } from "./sheet.mjs";
@@ -81,7 +81,7 @@ test("one call takes an operator at most 150 seconds, and nobody has to listen",
   // The key press that leads to the figures belongs to the call.
   const codes = operator.spent(before);
   await operator.press("Enter");
-  await ana.locator(".grid").waitFor();
+  await gridIsReady(ana);
   for (let steps = 0; steps < figures.size; steps++) {
     const name = await ana.evaluate(() => document.activeElement.getAttribute("aria-label"));
     const figure = figures.get(name) ?? 0;

@@ -35,7 +35,6 @@ test("a reader needs at most 30 seconds for a photograph", async () => {
   await ana.getByRole("img").waitFor();
   const unit = await unitOf(ana);
   const figures = await figuresOf(unit);
-  await ana.locator(".grid").waitFor();
   await read(reader, figures);
   await ana.getByText(/your figures are saved next to/).waitFor();
   holdTo("one photograph, a reader", reader.spent(), { seconds: 30, clicks: 1 });
@@ -205,10 +204,11 @@ test("a chair's photograph waits at headquarters, and a file that is none is nam
 test("nothing is called recorded by a receipt that is none", async () => {
   const page = await signIn(desks.operators[1], "desk 8");
   await next(page, "photos");
-  let lies = 1;
-  await page.route("**/v1/submissions", (route) => (lies-- > 0 ? route.fulfill({ contentType: "text/plain", body: "c2sp.org/tlog-proof@v1\n" }) : route.continue()));
+  let isLying = true;
+  await page.route("**/v1/submissions", (route) => (isLying ? route.fulfill({ contentType: "text/plain", body: "c2sp.org/tlog-proof@v1\n" }) : route.continue()));
   await type(page, await figuresOf(await unitOf(page)));
   await page.getByText(say.notRecordedYet).waitFor();
+  isLying = false;
   await page.getByText(/your figures are saved next to/).waitFor();
   await page.context().close();
 });

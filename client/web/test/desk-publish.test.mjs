@@ -52,7 +52,6 @@ test("one publisher covers the names on a photographed sheet, the other looks, a
   await olivia.getByRole("img").first().waitFor();
   const unit = await unitOf(olivia);
   const figures = await figuresOf(unit);
-  await olivia.locator(".grid").waitFor();
   await read(new Person(olivia), figures);
   await olivia.getByText(/your figures are saved next to/).waitFor();
   await olivia.context().close();

@@ -58,9 +58,13 @@ export async function figuresOf(unit) {
   return new Map([[say.people, result.attendees], ...cells]);
 }
 
+/** Waits for the grid of figures. It takes the focus one frame after it appears. */
+export const gridIsReady = (page) => page.locator(".grid input:focus").waitFor();
+
 /** Types a sheet with only the keyboard, column by column like the grid. */
 export async function type(page, figures) {
   const fields = page.locator(".grid input.count");
+  await fields.first().waitFor();
   const names = await fields.evaluateAll((inputs) => inputs.map((input) => input.getAttribute("aria-label")));
   const order = [0, ...[0, 1, 2].flatMap((column) => names.slice(1).flatMap((_, at) => (at % 3 === column ? [at + 1] : [])))];
   await fields.first().focus();
@@ -85,6 +89,7 @@ export async function next(page, queue, words = say) {
 
 /** Types one figure in each step, in the order in which Enter moves. */
 export async function read(person, figures) {
+  await gridIsReady(person.page);
   for (let steps = 0; steps < figures.size; steps++) {
     const figure = figures.get(await person.page.evaluate(() => document.activeElement.getAttribute("aria-label"))) ?? 0;
     if (figure !== 0) await person.type(String(figure));

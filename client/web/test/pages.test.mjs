@@ -138,6 +138,7 @@ test("a sheet is typed from paper without a mouse, in less than three minutes at
   const typist = new Typist(page);
   const sizes = ["40", "35", "25", "20", "3"];
   let read = 1;
+  await page.getByRole("link", { name: say.yes, exact: true }).waitFor();
   await typist.reach(say.yes);
   await typist.press("Enter");
   await page.getByRole("heading", { name: say.people }).waitFor();
