@@ -60,6 +60,7 @@ pub use fetch::{fetch_missing_state, other_members};
 pub use inbound::Inbound;
 pub use membership::Members;
 pub use peer_node::PeerNode;
+pub use propose::deadline_for;
 pub use read_index::CoalescedReadIndex;
 pub use status::{ReplicaStatus, Role};
 pub use verified_lines::VerifiedLines;

@@ -1,5 +1,7 @@
 //! Proposing commands to the log.
 
+use std::time::Duration;
+
 use bytes::Bytes;
 use headquarters::Answer;
 use ledger::{Command, Outcome, RuleLevel, UnixMillis};
@@ -16,6 +18,13 @@ use crate::{Error, Replica, codec};
 /// The result of a write to the Raft log.
 type Written =
     Result<ClientWriteResponse<TypeConfig>, RaftError<TypeConfig, ClientWriteError<TypeConfig>>>;
+
+/// Extends the deadline of a command with this many bytes by three seconds for each whole MiB. The manifest of a large
+/// election takes seconds to apply. If it were proposed again meanwhile, its copies would delay the heartbeats.
+pub fn deadline_for(bytes: usize, usual: Duration) -> Duration {
+    let mebibytes = u32::try_from(bytes >> 20).unwrap_or(u32::MAX);
+    usual.saturating_add(Duration::from_secs(3).saturating_mul(mebibytes))
+}
 
 impl<S: State> Replica<S> {
     /// Proposes a command and returns its outcome once a majority has the command on disk. The
@@ -58,9 +67,9 @@ impl<S: State> Replica<S> {
         let bytes = bytes.map_err(|error| Error::Invalid {
             what: error.to_string(),
         })?;
+        let deadline = deadline_for(bytes.len(), self.inner.config.proposal_deadline);
         let (command, raft) = (CommandBytes(bytes), &self.inner.raft);
         let writing = Box::pin(self.write(|| raft.client_write(command.clone())));
-        let deadline = self.inner.config.proposal_deadline;
         let Ok(written) = timeout(deadline, writing).await else {
             return Err(Error::Unavailable {
                 what: "no outcome within the proposal's deadline",

@@ -59,8 +59,9 @@ pub struct RocksState {
 }
 
 impl RocksState {
-    /// Opens the state in `directory`, or makes an empty one. Images of an earlier run are deleted:
-    /// consensus has new ones made when it needs them.
+    /// Opens the state in `directory`, or makes an empty one. Images of an earlier run are deleted,
+    /// so openraft makes a new one at the start if the log was purged. It would keep an old image,
+    /// even one that ends before the log begins, and a follower could not catch up from that.
     pub fn open(directory: &DataDir) -> Result<Self, store::Error> {
         let mut tables: Vec<&'static str> = Table::ALL.iter().map(|table| table.name()).collect();
         tables.push(REPLICA);
@@ -134,6 +135,18 @@ impl RocksState {
 
     fn current(&self) -> MutexGuard<'_, Option<RocksImage>> {
         self.current.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Makes `image` the current one, unless a newer state was installed while it was made.
+    fn offer(&self, image: &RocksImage) {
+        let end = |image: &RocksImage| {
+            let position = read_position(image.applied.clone());
+            position.ok().and_then(|position| position.last_log_id)
+        };
+        let mut current = self.current();
+        if current.as_ref().and_then(end) <= end(image) {
+            *current = Some(image.clone());
+        }
     }
 
     /// An unused path for an image. Deleting an image of an earlier run may have failed.
@@ -303,6 +316,8 @@ impl State for RocksState {
     fn freeze(&self) -> io::Result<RocksImage> {
         self.write()?;
         let path = self.new_path();
+        // RocksDB flushes all tables for a checkpoint. That makes the state durable, so the log
+        // may be purged afterwards.
         let files = self.store.checkpoint(&path)?;
         let folder = Folder::temporary(path);
         // Commits go on while a checkpoint is made, so its position must be read from the copy
@@ -313,7 +328,7 @@ impl State for RocksState {
             files: files.into_iter().map(image_file).collect(),
             applied,
         };
-        *self.current() = Some(image.clone());
+        self.offer(&image);
         Ok(image)
     }
 
@@ -458,5 +473,42 @@ impl Incoming for RocksIncoming {
             files: self.files.into(),
             applied: Some(applied),
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::types::{LeaderId, LogId, SnapshotMeta};
+
+    fn image_at(state: &RocksState, index: u64) -> RocksImage {
+        let leader = LeaderId {
+            term: 1,
+            node_id: 1,
+        };
+        let position = SnapshotMeta {
+            last_log_id: Some(LogId::new(leader, index)),
+            ..SnapshotMeta::default()
+        };
+        let applied = wire::applied_to_bytes(&position);
+        state.commit(Changes { rows: Vec::new() }, applied).unwrap();
+        state.freeze().unwrap()
+    }
+
+    #[test]
+    fn offer_keeps_the_newer_image() {
+        let folder = tempfile::tempdir().unwrap();
+        let state = RocksState::open(&DataDir::lock(folder.path()).unwrap()).unwrap();
+        let (slow, newer) = (image_at(&state, 5), image_at(&state, 9));
+        state.offer(&slow);
+        assert_eq!(state.image().unwrap().unwrap().applied, newer.applied);
+    }
+
+    #[test]
+    fn open_offers_no_image_of_an_earlier_run() {
+        let folder = tempfile::tempdir().unwrap();
+        let open = || RocksState::open(&DataDir::lock(folder.path()).unwrap()).unwrap();
+        image_at(&open(), 5).folder.keep();
+        assert!(open().image().unwrap().is_none());
     }
 }
