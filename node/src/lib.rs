@@ -57,7 +57,9 @@ use crate::front::request_id::RequestIds;
 use crate::identity::whoami::Whoami;
 use crate::operations::observed::Observed;
 use crate::orders::seen_orders::SeenOrders;
+use crate::process::blocking;
 use crate::process::clock::Clock;
+use crate::process::disk_turns::DiskTurns;
 use crate::process::fatal_error::FatalError;
 use crate::process::lock;
 use crate::process::start_error::in_full;
@@ -134,6 +136,10 @@ pub(crate) struct Core {
     pub(crate) fatal: Arc<FatalError>,
     /// Whether other members expect an earlier data directory of this node.
     pub(crate) lost_directory: Arc<AtomicBool>,
+    /// Lets one request to cosign at a time wait for the disk.
+    pub(crate) signing: DiskTurns,
+    /// Limits the threads that read and write photographs.
+    pub(crate) image_turns: DiskTurns,
     /// Limits concurrent reads for the public.
     public_reads: Semaphore,
     /// Limits concurrent reads for chairs and desks, so that many public readers cannot delay them.
@@ -150,6 +156,9 @@ pub(crate) struct Core {
 /// Concurrent reads for each kind of caller: a quarter of the threads that may block (`READERS` in `main.rs`), and at
 /// most two for each core of a small machine.
 const READS: usize = 4;
+
+/// Threads for photographs. Other nodes send them on the runtime of consensus, which has eight threads that may block.
+const IMAGE_THREADS: usize = 3;
 
 /// The kind of caller that a read is for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -212,6 +221,8 @@ impl Core {
             fatal: Arc::clone(&disk.fatal),
             lost_directory: Arc::default(),
             disk,
+            signing: DiskTurns::new(1),
+            image_turns: DiskTurns::new(IMAGE_THREADS),
             public_reads: Semaphore::new(READS),
             chair_reads: Semaphore::new(READS),
             started: Instant::now(),
@@ -295,7 +306,7 @@ impl Core {
                 ReadFor::Public => core.public_reads.acquire().await.ok(),
             };
             let reader = Arc::clone(&core);
-            let reading = process::blocking::run(move || reader.read_here(work));
+            let reading = blocking::run(move || reader.read_here(work));
             let read = reading.await.map_err(|_cut_short| ReadError::CutShort)?;
             read.map_err(ReadError::Fault)
         })
@@ -365,6 +376,16 @@ impl Core {
             self.disk_failed(&error);
             tonic::Status::internal("the admission could not be saved on this node's disk")
         })
+    }
+
+    /// For how long the disk has finished no write although the log or a signature waits for one.
+    pub(crate) fn disk_stall(&self) -> Duration {
+        let accepted = self.replica.last_log_index();
+        let accepted = accepted.map_or(0, |index| index.saturating_add(1));
+        let (flushed, now) = (self.disk.log.flushed_end(), self.uptime());
+        let since = self.observed().unflushed.look(accepted, flushed, now);
+        let log = since.map_or(Duration::ZERO, |since| now.saturating_sub(since));
+        log.max(self.disk.cosigner.flushing_for())
     }
 
     /// Whether this node belongs to a cluster.
@@ -471,7 +492,8 @@ impl Core {
     /// Stops cosigning permanently, logs the reason and keeps it on disk.
     pub(crate) fn stop_cosigning(&self, kind: StopKind, reason: &str) {
         self.metrics.cosigning_stopped.set(1);
-        match self.disk.cosigner.stop(CosigningStop::new(kind, reason)) {
+        let stop = CosigningStop::new(kind, reason);
+        match blocking::in_place(|| self.disk.cosigner.stop(stop)) {
             Ok(false) => {}
             Ok(true) => {
                 let kind = kind.name();

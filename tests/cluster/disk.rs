@@ -10,8 +10,7 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::ops::Range;
-use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
@@ -23,50 +22,13 @@ use tests::stage::Stage;
 use tests::volume::Volume;
 
 use super::membership::controls;
+use super::switched::Switched;
 
 /// With less free space than this, a node accepts no notes. This is the default of its configuration.
 const FLOOR: u64 = 64 << 20;
 
 /// After this time, the cluster counts as failed.
 const END: Duration = Duration::from_secs(20);
-
-/// Three nodes whose fsyncs can be made to fail.
-struct Switched {
-    stage: Stage,
-    shim: PathBuf,
-}
-
-impl Switched {
-    async fn set_up(units: u64) -> Switched {
-        let stage = Stage::prepare(units, 3).unwrap();
-        let shim = stage.folder().join("fsync.so");
-        let source = xtask::root().join("tests/cluster/faults/fsync.c");
-        let compiled = Command::new("cc")
-            .args(["-shared", "-fPIC", "-O1", "-Wall", "-Werror", "-o"])
-            .arg(&shim)
-            .arg(source)
-            .status()
-            .expect("this test needs a C compiler as `cc`");
-        assert!(compiled.success(), "the shim does not compile");
-        let switched = Switched { stage, shim };
-        for ordinal in switched.stage.cluster.ordinals() {
-            switched.start(ordinal);
-        }
-        switched.stage.cluster.initialize().await.unwrap();
-        switched
-    }
-
-    fn start(&self, ordinal: u64) {
-        let preload = format!("LD_PRELOAD={}", self.shim.display());
-        let switch = format!("TALLY_FAULT_SWITCH={}", self.switch(ordinal).display());
-        let words = ["env", &preload, &switch];
-        self.stage.cluster.start_behind(ordinal, &words).unwrap();
-    }
-
-    fn switch(&self, ordinal: u64) -> PathBuf {
-        self.stage.folder().join(format!("fail-{ordinal}"))
-    }
-}
 
 /// Waits until the nodes with these indexes have the same tree, with at least `size` leaves.
 async fn agree(cluster: &Cluster, nodes: &[usize], size: u64) {
@@ -127,7 +89,7 @@ async fn ended_while(stage: &Stage, ordinal: u64, reports: Range<usize>) -> Stri
 /// fails for each file.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_whose_fsync_fails_ends_and_acknowledges_nothing_more() {
-    let switched = Switched::set_up(24).await;
+    let switched = Switched::set_up(Stage::prepare(24, 3).unwrap(), "fsync.c").await;
     let mut reported = 0;
     for leads in [true, false] {
         for _ in 0..3 {

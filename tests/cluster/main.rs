@@ -62,7 +62,11 @@ mod rule_level;
 #[cfg(test)]
 mod soak;
 #[cfg(test)]
+mod stall;
+#[cfg(test)]
 mod strangers;
+#[cfg(test)]
+mod switched;
 #[cfg(test)]
 mod traces;
 #[cfg(test)]

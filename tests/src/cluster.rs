@@ -154,9 +154,15 @@ impl Cluster {
 
     /// Creates the election and its files. Starts no node.
     pub fn prepare(spec: Spec) -> anyhow::Result<Self> {
+        Self::prepare_changed(spec, |_| {})
+    }
+
+    /// As [`Self::prepare`], with a change of the election's plan.
+    pub fn prepare_changed(spec: Spec, change: fn(&mut Plan)) -> anyhow::Result<Self> {
         let now = SystemClock::start().unix();
         let mut random = SeededRandom::new(spec.seed);
-        let plan = plan(&spec, now)?;
+        let mut plan = plan(&spec, now)?;
+        change(&mut plan);
         let made = election::make(plan, &mut random, now)?;
         let made = Arc::new(match spec.log_keys {
             LogKeys::Shared => made,

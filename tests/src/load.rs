@@ -179,6 +179,14 @@ impl Load {
 #[derive(Debug, Clone, Default)]
 pub struct Times(Vec<Duration>);
 
+impl FromIterator<Duration> for Times {
+    fn from_iter<I: IntoIterator<Item = Duration>>(times: I) -> Self {
+        let mut times: Vec<Duration> = times.into_iter().collect();
+        times.sort_unstable();
+        Self(times)
+    }
+}
+
 impl Times {
     /// Adds a time.
     pub fn push(&mut self, time: Duration) {

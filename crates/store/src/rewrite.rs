@@ -98,7 +98,8 @@ mod tests {
             if path.is_dir() {
                 return holds_secret(&path);
             }
-            let bytes = fs::read(path).unwrap();
+            // RocksDB may delete a file after it was listed.
+            let bytes = fs::read(path).unwrap_or_default();
             bytes
                 .windows(SECRET.len())
                 .any(|part| part == SECRET.as_bytes())

@@ -148,6 +148,8 @@ metrics! { |names|
         "Files of results that failed their check and are not offered, by format.";
     store_free: Gauge = gauge("tally_store_free_bytes"),
         "Bytes free on the file system of the data directory.";
+    disk_stall: Seconds = seconds("tally_disk_stall_seconds"),
+        "How long the disk has finished no write although one waits.";
     certificate_expiry: GaugeBy<CertificateUse> = gauge_by("tally_certificate_expiry_timestamp_seconds", "use"),
         "When the certificate of a listener expires.";
     certificate_reload_failed: GaugeBy<CertificateUse> = gauge_by("tally_certificate_reload_failed", "use"),

@@ -82,7 +82,8 @@ impl PeerCalls {
             Ok(command) => command,
             Err(error) => return Forwarded::Lost(error.to_string()),
         };
-        let answer = self.ask(peer, FORWARD, |mut client| async move {
+        let deadline = replica::deadline_for(command.len(), FORWARD);
+        let answer = self.ask(peer, deadline, |mut client| async move {
             let mut request = Request::new(ForwardRequest { command, authentic });
             let parent = traces::parent().and_then(|parent| parent.parse().ok());
             if let Some(parent) = parent {

@@ -18,7 +18,8 @@ use crate::Core;
 use crate::cosigning::cosigner::{self, Answer};
 use crate::cosigning::stop::StopKind;
 
-/// How long a node waits until its own disk has stored the tree that it should sign: a few fsyncs.
+/// How long a node waits until its own disk has stored the tree that it should sign, and then the signature before: a
+/// few fsyncs.
 const DISK_PATIENCE: Duration = Duration::from_millis(250);
 
 /// The answer to a request: the node's line, or why it does not sign now.
@@ -47,8 +48,11 @@ async fn consider(core: &Arc<Core>, from: u64, asked: Asked) -> Said {
     if !disk_holds(core, asked.size).await {
         return Err(Refusal::NotYet);
     }
+    let Ok(Ok(turn)) = timeout(DISK_PATIENCE, core.signing.take()).await else {
+        return Err(Refusal::NotYet);
+    };
     let core_too = Arc::clone(core);
-    let deciding = crate::process::blocking::run(move || {
+    let deciding = turn.run(move || {
         let state = core_too.replica.state();
         state.read_at_once(|tables| decide(&core_too, &View::new(tables), from, asked))
     });

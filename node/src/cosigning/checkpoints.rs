@@ -9,13 +9,13 @@
 //! ```
 //! A checkpoint that gained lines is written again as a whole. The newest record of a size counts.
 //!
-//! Nothing waits for the disk here. A power failure can lose the last second of records, and the next start cuts off
-//! the damaged end. This loses nothing: the checkpoint is signed again or received from a peer, issued receipts contain
-//! it, and the cosigner's own file records what it signed.
+//! Nothing waits for the disk here: records stay in memory until a task has written them. A power failure can lose the
+//! last second of records, and the next start cuts off the damaged end. This loses nothing: the checkpoint is signed
+//! again or received from a peer, issued receipts contain it, and the cosigner's own file records what it signed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
-use std::io::{self, BufReader, Read, Seek, SeekFrom, Write};
+use std::io::{self, BufReader, Read};
 use std::os::unix::fs::FileExt;
 use std::path::Path;
 use std::sync::{Arc, Mutex};
@@ -25,6 +25,10 @@ use note::SignedCheckpoint;
 use tokio::sync::{Notify, watch};
 
 use crate::process::lock;
+
+mod times;
+
+pub(crate) use times::cosigned_at;
 
 /// The largest record content: a grade and the largest checkpoint.
 const MAX_RECORD: usize = 1 + note::Limits::CHECKPOINT.bytes;
@@ -67,14 +71,20 @@ impl Grade {
 pub(crate) struct Checkpoints {
     shelf: Mutex<Shelf>,
     newest: watch::Sender<Option<Arc<SignedCheckpoint>>>,
-    /// A second handle of the file. It can be flushed while the first is used for reading and writing.
-    flushing: File,
+    /// A second handle of the file, for writing and flushing. The first is used only for reading.
+    writer: File,
+    /// Locked during a write.
+    writing: Mutex<()>,
     unflushed: Notify,
 }
 
 #[derive(Debug)]
 struct Shelf {
     file: File,
+    /// The end of the records in the file.
+    written: u64,
+    /// The records that follow them.
+    unwritten: Vec<u8>,
     end: u64,
     /// The position of the newest record for each covered size.
     places: BTreeMap<TreeSize, Place>,
@@ -126,12 +136,15 @@ impl Checkpoints {
         let length = file.metadata()?.len();
         let mut shelf = Shelf {
             file,
+            written: 0,
+            unwritten: Vec::new(),
             end: 0,
             places: BTreeMap::new(),
             finals: BTreeSet::new(),
             strong: TreeSize::ZERO,
         };
         shelf.scan(length)?;
+        shelf.written = shelf.end;
         if shelf.end < length {
             let bytes = length.saturating_sub(shelf.end);
             tracing::warn!(
@@ -143,7 +156,8 @@ impl Checkpoints {
         }
         let newest = shelf.newest()?.map(Arc::new);
         Ok(Self {
-            flushing: shelf.file.try_clone()?,
+            writer: shelf.file.try_clone()?,
+            writing: Mutex::new(()),
             unflushed: Notify::new(),
             shelf: Mutex::new(shelf),
             newest: watch::Sender::new(newest),
@@ -197,9 +211,24 @@ impl Checkpoints {
         self.unflushed.notified().await;
     }
 
+    /// Writes the kept checkpoints to the file, so that they survive the end of the process.
+    pub(crate) fn write(&self) -> io::Result<()> {
+        let _alone = lock(&self.writing);
+        let (records, offset, end) = {
+            let shelf = lock(&self.shelf);
+            (shelf.unwritten.clone(), shelf.written, shelf.end)
+        };
+        self.writer.write_all_at(&records, offset)?;
+        let mut shelf = lock(&self.shelf);
+        shelf.unwritten.drain(..records.len());
+        shelf.written = end;
+        Ok(())
+    }
+
     /// Makes the kept checkpoints durable. Blocks for one fsync.
     pub(crate) fn flush(&self) -> io::Result<()> {
-        self.flushing.sync_data()
+        self.write()?;
+        self.writer.sync_data()
     }
 
     /// Watches the newest checkpoint.
@@ -278,6 +307,13 @@ impl Checkpoints {
     }
 }
 
+impl Drop for Checkpoints {
+    fn drop(&mut self) {
+        // If this fails, the checkpoints are signed again or received from a peer.
+        let _ = self.write();
+    }
+}
+
 impl Shelf {
     /// Finds the records of a file of `length` bytes, up to the first incomplete one. A node with a million reports has
     /// hundreds of thousands of records and reads them before it answers. So this only checks each record's sum and
@@ -305,12 +341,9 @@ impl Shelf {
         if content.len() > MAX_RECORD {
             return Err(too_large());
         }
-        let mut record = Vec::with_capacity(content.len().saturating_add(12));
-        record.extend_from_slice(&length.to_be_bytes());
-        record.extend_from_slice(&check(&content));
-        record.extend_from_slice(&content);
-        self.file.seek(SeekFrom::Start(self.end))?;
-        self.file.write_all(&record)?;
+        self.unwritten.extend_from_slice(&length.to_be_bytes());
+        self.unwritten.extend_from_slice(&check(&content));
+        self.unwritten.extend_from_slice(&content);
         let end = self
             .end
             .saturating_add(HEAD)
@@ -357,7 +390,14 @@ impl Shelf {
             return Ok(None);
         };
         let mut bytes = vec![0; place.length];
-        self.file.read_exact_at(&mut bytes, place.offset)?;
+        match place.offset.checked_sub(self.written) {
+            None => self.file.read_exact_at(&mut bytes, place.offset)?,
+            Some(offset) => {
+                let mut unwritten = io::Cursor::new(&self.unwritten);
+                unwritten.set_position(offset);
+                unwritten.read_exact(&mut bytes)?;
+            }
+        }
         SignedCheckpoint::parse(&bytes)
             .map(Some)
             .map_err(io::Error::other)

@@ -1,52 +1,87 @@
-//! Which nodes have completed a checkpoint themselves, so that the leader need not send it at once.
+//! Which nodes need not be sent a checkpoint at once: those without callers, and those that have completed it
+//! themselves.
 //!
 //! In a cluster of three, a request to cosign that contains the leader's line lets the other node complete the
 //! checkpoint with its own line ([`gossip::complete`](crate::cosigning::gossip::complete)).
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard};
+use std::time::Duration;
 
+use bytes::Bytes;
 use merkle::TreeSize;
+use note::SignatureLine;
 
 use crate::process::lock;
 
-/// The leader's record of its requests that contained its own line.
+/// A node has callers for this long after it forwarded a note. A caller waits no longer for its receipt.
+const CALLER_WAITS: Duration = Duration::from_secs(10);
+
+/// The leader's record of the other nodes, and a follower's request that it has not completed.
 #[derive(Debug, Default)]
-pub(crate) struct Completions(Mutex<Sizes>);
+pub(crate) struct Completions(Mutex<Record>);
 
 #[derive(Debug, Default)]
-struct Sizes {
-    /// The tree of the last such request.
+struct Record {
+    /// The tree of the last request that contained this node's line.
     asked: TreeSize,
     /// The largest tree that each node has signed in answer to such a request, by the node's name.
     signed: BTreeMap<String, TreeSize>,
+    /// When each node last forwarded a note, by its ordinal.
+    forwarded: BTreeMap<u64, Duration>,
+    /// The checkpoint of the last request that this node signed without completing it, and its line.
+    deferred: Option<(Bytes, SignatureLine)>,
 }
 
 impl Completions {
     /// Records that the other nodes are asked about this tree, with this node's line.
     pub(crate) fn ask(&self, size: TreeSize) {
-        self.sizes().asked = size;
+        self.record().asked = size;
     }
 
     /// Records that a node has answered such a request with its line.
     pub(crate) fn sign(&self, node: &str, size: TreeSize) {
-        let mut sizes = self.sizes();
-        let signed = sizes.signed.entry(node.to_owned()).or_default();
+        let mut record = self.record();
+        let signed = record.signed.entry(node.to_owned()).or_default();
         *signed = size.max(*signed);
     }
 
     /// Whether the other nodes were asked about this tree or a later one, with this node's line.
     pub(crate) fn were_asked(&self, size: TreeSize) -> bool {
-        self.sizes().asked >= size
+        self.record().asked >= size
     }
 
     /// Whether a node has completed a checkpoint of at least this size.
     pub(crate) fn has_completed(&self, node: &str, size: TreeSize) -> bool {
-        let sizes = self.sizes();
-        sizes.signed.get(node).is_some_and(|signed| *signed >= size)
+        let record = self.record();
+        record
+            .signed
+            .get(node)
+            .is_some_and(|signed| *signed >= size)
     }
 
-    fn sizes(&self) -> MutexGuard<'_, Sizes> {
+    /// Records that a node has forwarded a note.
+    pub(crate) fn note_caller(&self, node: u64, now: Duration) {
+        self.record().forwarded.insert(node, now);
+    }
+
+    /// Whether a caller may be waiting for a receipt at a node.
+    pub(crate) fn has_callers(&self, node: u64, now: Duration) -> bool {
+        let forwarded = self.record().forwarded.get(&node).copied();
+        forwarded.is_some_and(|at| now.saturating_sub(at) <= CALLER_WAITS)
+    }
+
+    /// Keeps a signed request in place of the one before. The leader may die before it sends the checkpoint.
+    pub(crate) fn defer(&self, checkpoint: Bytes, line: SignatureLine) {
+        self.record().deferred = Some((checkpoint, line));
+    }
+
+    /// Removes and returns that request.
+    pub(crate) fn take_deferred(&self) -> Option<(Bytes, SignatureLine)> {
+        self.record().deferred.take()
+    }
+
+    fn record(&self) -> MutexGuard<'_, Record> {
         lock(&self.0)
     }
 }

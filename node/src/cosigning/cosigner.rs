@@ -60,18 +60,26 @@ impl Sealed for DurableFile {
 pub struct Cosigner<F = DurableFile> {
     key: CosignerKey,
     origin: Origin,
-    memory: Mutex<Memory<F>>,
-    /// How long the last flush took. It has its own lock, because `memory` is locked during a flush.
-    last_flush: Mutex<Duration>,
+    /// Locked from a decision to the end of its flush, and always before `memory`.
+    files: Mutex<Files<F>>,
+    // INVARIANT: never locked during disk work, because threads that serve clients and consensus read it.
+    memory: Mutex<Memory>,
 }
 
 #[derive(Debug)]
-struct Memory<F> {
+struct Files<F> {
     state: F,
+    stop: F,
+}
+
+#[derive(Debug)]
+struct Memory {
+    /// The tree head that is on disk as signed last.
     last: Option<LastSigned>,
     /// The newest line that this process has signed, with its content.
     line: Option<(LastSigned, SignatureLine)>,
-    stop: F,
+    /// When the flush began that is in progress.
+    flushing: Option<Instant>,
     /// Why this node no longer signs.
     stopped: Option<CosigningStop>,
 }
@@ -135,14 +143,13 @@ impl<F: Sealed> Cosigner<F> {
         Ok(Self {
             key,
             origin,
+            files: Mutex::new(Files { state, stop }),
             memory: Mutex::new(Memory {
-                state,
                 last,
                 line: None,
-                stop,
+                flushing: None,
                 stopped,
             }),
-            last_flush: Mutex::default(),
         })
     }
 
@@ -162,10 +169,11 @@ impl<F: Sealed> Cosigner<F> {
         clocks: Clocks,
         signs: impl FnOnce(&Event),
     ) -> Result<Answer, CosignError> {
-        let mut memory = lock(&self.memory);
-        if memory.stopped.is_some() {
+        let files = lock(&self.files);
+        if self.stopped().is_some() {
             return Ok(Answer::Stopped);
         }
+        let last = lock(&self.memory).last;
         let own_root = |size: TreeSize| {
             if size <= durable {
                 root_at(size)
@@ -173,25 +181,27 @@ impl<F: Sealed> Cosigner<F> {
                 Ok(None)
             }
         };
-        let at_last = memory.last.map_or(Ok(None), |last| own_root(last.size))?;
+        let at_last = last.map_or(Ok(None), |last| own_root(last.size))?;
         let own = OwnRoots {
             at_asked: own_root(asked.size)?,
             at_last,
         };
-        match gate::consider(memory.last.as_ref(), &asked, &own, &clocks) {
+        match gate::consider(last.as_ref(), &asked, &own, &clocks) {
             Decision::Sign { state, clock } | Decision::SignAgain { state, clock } => {
                 warn_of_clock(clock);
                 // Without this flush, a power failure could erase the record of this signature. If the log or the
                 // directory was then replaced, the node could sign another root for the same size.
-                if memory.last != Some(state) {
-                    let began = Instant::now();
-                    memory.state.overwrite_sealed(&state.to_text())?;
-                    *lock(&self.last_flush) = began.elapsed();
-                    memory.last = Some(state);
+                if last != Some(state) {
+                    lock(&self.memory).flushing = Some(Instant::now());
+                    let flushed = files.state.overwrite_sealed(&state.to_text());
+                    lock(&self.memory).flushing = None;
+                    flushed?;
                 }
                 // From here on, the disk records the signature. If the process crashes before the signature leaves it,
                 // one round is lost, but there is never a second root for this size.
                 signs(&Event::cosigned(asked.size, &asked.root, durable));
+                let mut memory = lock(&self.memory);
+                memory.last = Some(state);
                 Ok(Answer::Signed(self.line(&mut memory, &state)))
             }
             decision @ (Decision::NotYet
@@ -204,29 +214,35 @@ impl<F: Sealed> Cosigner<F> {
 
     /// Stops signing until [`Cosigner::resume`], or until an operator removes `cosigning.stopped` and restarts the
     /// node. The first reason is kept, unless an order could lift it and cannot lift the new one. Returns whether the
-    /// reason is new.
+    /// reason is new. Blocks for an fsync if it is.
     pub fn stop(&self, stop: CosigningStop) -> Result<bool, store::Error> {
         let mut memory = lock(&self.memory);
         let outweighs = |known: &CosigningStop| known.kind.is_lifted() && !stop.kind.is_lifted();
         let is_news = memory.stopped.as_ref().is_none_or(outweighs);
-        if is_news {
-            let text = stop.to_text();
-            memory.stopped = Some(stop);
-            memory.stop.replace_sealed(&text)?;
+        if !is_news {
+            return Ok(false);
         }
-        Ok(is_news)
+        memory.stopped = Some(stop);
+        drop(memory);
+        let files = lock(&self.files);
+        // Another reason may have replaced this one meanwhile.
+        if let Some(newest) = self.stopped() {
+            files.stop.replace_sealed(&newest.to_text())?;
+        }
+        Ok(true)
     }
 
     /// Signs again if it has stopped for exactly this reason. Returns whether it resumed.
     pub fn resume(&self, after: &CosigningStop) -> Result<bool, store::Error> {
-        let mut memory = lock(&self.memory);
-        if memory.stopped.as_ref() != Some(after) {
+        let files = lock(&self.files);
+        if self.stopped().as_ref() != Some(after) {
             return Ok(false);
         }
         // This comes before the next signature. After a crash, the node is either still stopped or has resumed.
-        memory.stop.remove_sealed()?;
-        memory.stopped = None;
-        Ok(true)
+        files.stop.remove_sealed()?;
+        // A new reason that came during the removal stays. Its caller waits to write it.
+        let lifted = lock(&self.memory).stopped.take_if(|known| known == after);
+        Ok(lifted.is_some())
     }
 
     /// Why this node has stopped cosigning, if it has.
@@ -235,9 +251,10 @@ impl<F: Sealed> Cosigner<F> {
         memory.stopped.clone()
     }
 
-    /// How long the disk took to store the last signature; zero before the first.
-    pub fn last_flush(&self) -> Duration {
-        *lock(&self.last_flush)
+    /// For how long a signature has been waiting for the disk; zero if none waits.
+    pub fn flushing_for(&self) -> Duration {
+        let began = lock(&self.memory).flushing;
+        began.map_or(Duration::ZERO, |began| began.elapsed())
     }
 
     /// The size of the tree that was signed last; zero before the first signature.
@@ -254,7 +271,7 @@ impl<F: Sealed> Cosigner<F> {
     }
 
     /// The signature line for `state`. It is computed only once.
-    fn line(&self, memory: &mut Memory<F>, state: &LastSigned) -> SignatureLine {
+    fn line(&self, memory: &mut Memory, state: &LastSigned) -> SignatureLine {
         if let Some((_, line)) = memory.line.as_ref().filter(|(made, _)| made == state) {
             return line.clone();
         }

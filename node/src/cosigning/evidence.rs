@@ -11,7 +11,7 @@ use std::sync::{Mutex, MutexGuard};
 
 use telemetry::Counter;
 
-use crate::process::lock;
+use crate::process::{blocking, lock};
 
 /// The kind whose `about` has the nodes that signed both sides after the size: `40-n1-n3`.
 const SPLIT_VIEW: &str = "split-view";
@@ -57,11 +57,10 @@ impl Evidence {
             return;
         }
         self.counted.increment();
-        let kept = std::fs::create_dir_all(&self.folder)
-            .map_err(|error| error.to_string())
-            .and_then(|()| {
-                store::write_durably(&path, text.as_bytes()).map_err(|error| error.to_string())
-            });
+        let kept = blocking::in_place(|| {
+            std::fs::create_dir_all(&self.folder).map_err(|error| error.to_string())?;
+            store::write_durably(&path, text.as_bytes()).map_err(|error| error.to_string())
+        });
         match kept {
             Ok(()) => tracing::error!(evidence = %path.display(), "two views of the log differ"),
             Err(error) => {

@@ -36,6 +36,7 @@ pub(crate) async fn run(core: Arc<Core>) {
     let mut tick = every(PERIOD);
     loop {
         tick.tick().await;
+        complete_deferred(&core);
         round(&core).await;
         // If the state cannot be read, the read itself ends the node.
         drop(rule_level::raise_when_due(&core).await);
@@ -227,6 +228,18 @@ pub(crate) async fn complete(
         active.verify_ahead(&signed);
     }
     if let Ok(line) = own_line.await {
+        let signed = signed.with_line(line);
+        // If the state cannot be read, the read itself ends the node.
+        drop(core.read_here(|core, tables| learn(core, &View::new(tables), signed)));
+    }
+}
+
+/// Completes the last request that this node has signed, unless a checkpoint has followed it.
+fn complete_deferred(core: &Core) {
+    if let Some((asked, line)) = core.completions.take_deferred()
+        && let Ok(signed) = SignedCheckpoint::parse(&asked)
+        && signed.checkpoint().size > core.disk.checkpoints.newest_size()
+    {
         let signed = signed.with_line(line);
         // If the state cannot be read, the read itself ends the node.
         drop(core.read_here(|core, tables| learn(core, &View::new(tables), signed)));

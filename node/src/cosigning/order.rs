@@ -14,6 +14,7 @@ use crate::cosigning::gossip;
 use crate::cosigning::state_digests::EqualAt;
 use crate::front::TurnedAway;
 use crate::orders::{Disobeyed, NotDone};
+use crate::process::blocking;
 
 /// How long it may take to compare the state with a majority. This allows for several rounds, and is shorter than an
 /// administrator's program waits for an answer.
@@ -44,7 +45,7 @@ pub(crate) async fn resume(core: &Arc<Core>) -> Result<(), NotDone> {
         .into());
     }
     compare_again(core).await?;
-    match core.disk.cosigner.resume(&stop) {
+    match blocking::in_place(|| core.disk.cosigner.resume(&stop)) {
         Ok(true) => {}
         Ok(false) => {
             return Err(Disobeyed::new(

@@ -1,24 +1,27 @@
 //! The leader sends the newest published checkpoint to every other node, so that each can issue receipts. A node that
 //! was slow or unreachable gets only the newest one, not all that it missed.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
 use merkle::TreeSize;
 use note::SignedCheckpoint;
 use replica::Role;
+use tokio::sync::Notify;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until};
 
 use crate::Core;
+use crate::cosigning::checkpoints::Checkpoints;
 use crate::process::blocking;
 
 /// The pause before a checkpoint is sent again to a node that did not accept it.
 const RETRY: Duration = Duration::from_millis(200);
 
-/// The pause between two checkpoints for a node that could complete the newest one itself
-/// ([`gossip::complete`](crate::cosigning::gossip::complete)). It has done so if it has callers.
+/// The pause between two checkpoints for a node that has no callers, or that could complete the newest one itself
+/// ([`gossip::complete`](crate::cosigning::gossip::complete)).
 const PAUSE: Duration = Duration::from_millis(200);
 
 /// How long a node that was asked to cosign gets to complete the checkpoint itself, before it is sent the leader's.
@@ -46,20 +49,35 @@ pub(crate) async fn run(core: Arc<Core>) {
     }
 }
 
-/// The pause between two flushes. A power failure can lose the checkpoints published in this time.
+/// The pause before a flush. A power failure can lose the checkpoints published in this time.
 const FLUSH: Duration = Duration::from_secs(1);
 
-/// Makes published checkpoints durable. Nothing waits for this; `checkpoints.rs` explains why.
+/// Writes published checkpoints at once, and makes them durable after a pause. Nothing waits for this; `checkpoints.rs`
+/// explains why.
 pub(crate) async fn flush(core: Arc<Core>) {
-    loop {
-        core.disk.checkpoints.kept().await;
-        let core_too = Arc::clone(&core);
-        let flushing = blocking::run(move || core_too.disk.checkpoints.flush());
-        if let Ok(Err(error)) = flushing.await {
-            tracing::error!(%error, "the published checkpoints could not be written to disk");
-            core.disk_failed(&error);
+    let written = Notify::new();
+    let writing = async {
+        loop {
+            core.disk.checkpoints.kept().await;
+            on_disk(&core, Checkpoints::write).await;
+            written.notify_one();
         }
-        sleep(FLUSH).await;
+    };
+    let flushing = async {
+        loop {
+            written.notified().await;
+            sleep(FLUSH).await;
+            on_disk(&core, Checkpoints::flush).await;
+        }
+    };
+    tokio::select! { () = writing => {}, () = flushing => {} }
+}
+
+async fn on_disk(core: &Arc<Core>, work: fn(&Checkpoints) -> io::Result<()>) {
+    let core_too = Arc::clone(core);
+    if let Ok(Err(error)) = blocking::run(move || work(&core_too.disk.checkpoints)).await {
+        tracing::error!(%error, "the published checkpoints could not be written to disk");
+        core.disk_failed(&error);
     }
 }
 
@@ -70,6 +88,8 @@ struct Board {
     nodes: BTreeMap<u64, Delivery>,
     /// For each node: the oldest tree that it has not completed yet, and the end of its [`GRACE`].
     awaited: BTreeMap<u64, (TreeSize, Instant)>,
+    /// The nodes whose last transfer failed.
+    unreached: BTreeSet<u64>,
 }
 
 enum Delivery {
@@ -88,6 +108,10 @@ impl Board {
         let small = others.len() < SMALL;
         let now = Instant::now();
         let size = checkpoint.checkpoint().size;
+        // If a node is unreachable, the other could be the last survivor, so it gets every checkpoint at once.
+        let all_reached = others
+            .iter()
+            .all(|(peer, _)| !self.unreached.contains(peer));
         for (peer, node) in others {
             let completed = |size| small && core.completions.has_completed(&node.name, size);
             if self
@@ -107,6 +131,11 @@ impl Board {
                         *since + PAUSE
                     } else if small && core.completions.were_asked(size) {
                         self.awaited.entry(peer).or_insert((size, now + GRACE)).1
+                    } else if small
+                        && all_reached
+                        && !core.completions.has_callers(peer, core.uptime())
+                    {
+                        *since + PAUSE
                     } else {
                         now
                     };
@@ -133,6 +162,11 @@ impl Board {
 
     fn sent(&mut self, done: Result<(u64, Option<Arc<SignedCheckpoint>>), tokio::task::JoinError>) {
         if let Ok((peer, newest)) = done {
+            if newest.is_some() {
+                self.unreached.remove(&peer);
+            } else {
+                self.unreached.insert(peer);
+            }
             let since = Instant::now();
             self.nodes.insert(peer, Delivery::Has { newest, since });
         }

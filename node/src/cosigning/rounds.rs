@@ -29,13 +29,10 @@ const PAUSE: Duration = Duration::from_millis(25);
 /// to wait until they receive the published checkpoint.
 const OWN_FIRST: Duration = Duration::from_millis(50);
 
-/// For at most this many new leaves, a leader with a slow disk asks all nodes at the same time. Chairs then wait for one
-/// disk flush instead of two. Sending the published checkpoint to the other nodes costs little while so few reports
-/// arrive.
+/// For at most this many new leaves, the leader and the other nodes flush their cosignatures at the same time, so that
+/// chairs wait for one flush instead of two. With more, processor time is short: the leader signs first, and the others
+/// complete the checkpoint themselves.
 const FEW: u64 = 4;
-
-/// A disk is slow if its last flush took longer. Sending a published checkpoint takes about as long.
-const SLOW_FLUSH: Duration = Duration::from_millis(2);
 
 /// How long to wait before asking about the newest tree again if there is nothing new to sign.
 const COMPLETION: Duration = Duration::from_secs(2);
@@ -239,7 +236,7 @@ impl Round {
         let new = size
             .get()
             .saturating_sub(core.disk.checkpoints.newest_size().get());
-        let patience = if new <= FEW && core.disk.cosigner.last_flush() > SLOW_FLUSH {
+        let patience = if new <= FEW {
             Duration::ZERO
         } else {
             OWN_FIRST
@@ -259,15 +256,21 @@ impl Round {
             let mut answering =
                 tokio::spawn(async move { answer::answer(&core_too, ordinal, asked).await });
             let (name, key) = (own.id.to_string(), own.cosigner.clone());
-            match timeout(patience, &mut answering).await {
-                Ok(Ok(said)) => {
+            // A timeout of zero would still wait for the timer's next millisecond.
+            let first = if patience.is_zero() {
+                None
+            } else {
+                timeout(patience, &mut answering).await.ok()
+            };
+            match first {
+                Some(Ok(said)) => {
                     if self.take(core, (name, key, Ok(said))) {
                         self.own_line = OwnLine::InRequests;
                         core.completions.ask(asked.size);
                     }
                 }
-                Ok(Err(_cut_short)) => {}
-                Err(_slow) => {
+                Some(Err(_cut_short)) => {}
+                None => {
                     let late = async { answering.await.map_err(|error| error.to_string()) };
                     self.replies.spawn(async { (name, key, late.await) });
                 }

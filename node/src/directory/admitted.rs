@@ -25,8 +25,8 @@ use note::b64;
 use replica::grpc::CertificateCheck;
 use store::DurableFile;
 
-use crate::process::lock;
 use crate::process::start_error::StartError;
+use crate::process::{blocking, lock};
 
 /// The text of the file for a directory that was admitted before the cluster started.
 const BEFORE: &str = "admitted to its cluster before the first leaf\n";
@@ -40,7 +40,8 @@ const SHUT_OUT: &str = "shut out of its cluster\n";
 /// Whether and how the directory takes part in its cluster.
 #[derive(Debug)]
 pub(crate) struct Admitted {
-    file: DurableFile,
+    /// Locked during a change. The thread of consensus reads only `place`.
+    file: Mutex<DurableFile>,
     place: Mutex<Place>,
 }
 
@@ -85,7 +86,7 @@ impl Admitted {
                          replace`",
             })?,
         };
-        let place = Mutex::new(place);
+        let (file, place) = (Mutex::new(file), Mutex::new(place));
         Ok(Self { file, place })
     }
 
@@ -93,7 +94,13 @@ impl Admitted {
     /// disk.
     pub(crate) fn shut_out(&self, reason: &str) -> StartError {
         *lock(&self.place) = Place::Outside;
-        if let Err(error) = self.file.replace_sealed(&format!("{SHUT_OUT}{reason}\n")) {
+        let saved = blocking::in_place(|| {
+            let file = lock(&self.file);
+            // A change that was in progress must not admit it again.
+            *lock(&self.place) = Place::Outside;
+            file.replace_sealed(&format!("{SHUT_OUT}{reason}\n"))
+        });
+        if let Err(error) = saved {
             tracing::error!(%error, "the directory was shut out, but this could not be saved to disk");
         }
         shut_out(reason)
@@ -107,9 +114,8 @@ impl Admitted {
     /// Admits the directory to a new cluster with these members, given by their hash. The members can be changed until
     /// the directory has agreed to them.
     pub(crate) fn admit(&self, members: Hash) -> Result<(), NotAdmitted> {
-        let mut place = lock(&self.place);
-        match *place {
-            Place::Before { members: known, .. } if known == members => Ok(()),
+        self.change(|place| match place {
+            Place::Before { members: known, .. } if known == members => Ok(place),
             Place::Before { agreed: true, .. } => Err(NotAdmitted::Otherwise(
                 "this node has already agreed to start with other members; to start with these, \
                  empty its data directory",
@@ -117,50 +123,49 @@ impl Admitted {
             Place::Joined => Err(NotAdmitted::Otherwise(
                 "this node was already admitted to a running cluster",
             )),
-            Place::Outside | Place::Before { .. } => self.keep(
-                &mut place,
-                Place::Before {
-                    members,
-                    agreed: false,
-                },
-            ),
-        }
+            Place::Outside | Place::Before { .. } => Ok(Place::Before {
+                members,
+                agreed: false,
+            }),
+        })
     }
 
     /// Agrees to start with these members, and from now on with no others.
     pub(crate) fn agree(&self, members: Hash) -> Result<(), NotAdmitted> {
-        let mut place = lock(&self.place);
-        match *place {
-            Place::Before {
-                members: known,
-                agreed,
-            } if known == members => {
-                if agreed {
-                    return Ok(());
-                }
-                let agreed = true;
-                self.keep(&mut place, Place::Before { members, agreed })
-            }
+        self.change(|place| match place {
+            Place::Before { members: known, .. } if known == members => Ok(Place::Before {
+                members,
+                agreed: true,
+            }),
             Place::Before { .. } | Place::Joined | Place::Outside => Err(NotAdmitted::Otherwise(
                 "this node was not admitted to a cluster of these members",
             )),
-        }
+        })
     }
 
     /// Admits a directory that an order has added to a running cluster.
     pub(crate) fn join(&self) -> Result<(), store::Error> {
-        let mut place = lock(&self.place);
-        if *place == Place::Outside {
-            self.file.replace_sealed(JOINED)?;
-            *place = Place::Joined;
-        }
-        Ok(())
+        self.change(|place| match place {
+            Place::Outside => Ok(Place::Joined),
+            Place::Before { .. } | Place::Joined => Ok(place),
+        })
     }
 
-    fn keep(&self, place: &mut Place, new: Place) -> Result<(), NotAdmitted> {
-        self.file.replace_sealed(&new.text())?;
-        *place = new;
-        Ok(())
+    /// Saves the place that `decide` gives, and only then takes it.
+    fn change<E: From<store::Error>>(
+        &self,
+        decide: impl FnOnce(Place) -> Result<Place, E>,
+    ) -> Result<(), E> {
+        blocking::in_place(|| {
+            let file = lock(&self.file);
+            let old = *lock(&self.place);
+            let new = decide(old)?;
+            if new != old {
+                file.replace_sealed(&new.text())?;
+                *lock(&self.place) = new;
+            }
+            Ok(())
+        })
     }
 }
 

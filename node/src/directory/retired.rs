@@ -5,6 +5,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use store::DurableFile;
 
+use crate::process::blocking;
+
 /// The mark of a log that a recovery has replaced.
 #[derive(Debug)]
 pub(crate) struct Retired {
@@ -28,7 +30,7 @@ impl Retired {
     /// cannot be saved to disk.
     pub(crate) fn retire(&self, sentence: &str) -> Result<(), store::Error> {
         self.is.store(true, Ordering::Release);
-        self.file.replace_sealed(&format!("{sentence}\n"))
+        blocking::in_place(|| self.file.replace_sealed(&format!("{sentence}\n")))
     }
 }
 

@@ -23,7 +23,6 @@ use tokio_util::sync::CancellationToken;
 use tonic::{Request, Response, Status};
 use tracing::{Instrument as _, trace_span};
 
-use crate::Core;
 use crate::cluster::bootstrap;
 use crate::cosigning::answer;
 use crate::cosigning::gossip;
@@ -31,9 +30,11 @@ use crate::front::listeners::{ANSWER, ASK, HEADERS, STREAMS};
 use crate::front::peers::incoming;
 use crate::grpc::status;
 use crate::identity::tls::TlsIdentity;
+use crate::process::blocking;
 use crate::submission;
 use crate::work;
 use crate::work::images;
+use crate::{Core, ReadError};
 
 /// Serves consensus and the other calls between nodes.
 pub(crate) async fn serve(
@@ -82,7 +83,8 @@ impl Peer for Service {
         &self,
         request: Request<ForwardRequest>,
     ) -> Result<Response<ForwardResponse>, Status> {
-        self.guard.check(&request)?;
+        let from = self.guard.check(&request)?;
+        self.core.completions.note_caller(from, self.core.uptime());
         let _place = self.core.admission.forwarded().map_err(status::rejected)?;
         let span = trace_span!(target: traces::TARGET, "forwarded", otel.kind = "server");
         let parent = request.metadata().get(traces::HEADER);
@@ -117,15 +119,21 @@ impl Peer for Service {
         let asked =
             answer::asked(&request).ok_or_else(|| status::invalid("a root has 32 bytes"))?;
         let (own_line, signed) = oneshot::channel();
-        // Without callers, it is enough to get one of the leader's checkpoints now and then.
+        // Without callers, it is enough to complete the last request if no checkpoint follows it.
         if self.core.awaited.has_callers() {
             let (core, checkpoint) = (Arc::clone(&self.core), request.checkpoint.clone());
             self.clients
                 .spawn(gossip::complete(core, checkpoint, signed));
+        } else {
+            drop(signed);
         }
         let answer = answer::answer(&self.core, from, asked).await;
         match &answer {
-            Ok(line) => drop(own_line.send(line.clone())),
+            Ok(line) => {
+                if let Err(line) = own_line.send(line.clone()) {
+                    self.core.completions.defer(request.checkpoint, line);
+                }
+            }
             Err(Refusal::Mismatch) => {
                 let core = Arc::clone(&self.core);
                 tokio::spawn(gossip::hear_asked(core, from, request.checkpoint));
@@ -224,7 +232,9 @@ impl Peer for Service {
         let from = self.guard.check(&request)?;
         let members = <[u8; 32]>::try_from(request.into_inner().members.as_ref())
             .map_err(|_| status::invalid("a hash has 32 bytes"))?;
-        bootstrap::agree(&self.core, Hash::from_bytes(members))?;
+        let core = Arc::clone(&self.core);
+        let agreeing = blocking::run(move || bootstrap::agree(&core, Hash::from_bytes(members)));
+        agreeing.await.map_err(|_cut_short| ReadError::CutShort)??;
         tracing::info!(
             peer = from,
             "agreed to start with the members that it names"

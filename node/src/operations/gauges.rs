@@ -20,6 +20,7 @@ pub(crate) async fn measure(core: &Arc<Core>) {
     let status = core.replica.status();
     consensus(core, &status);
     core.metrics.store_free.set(free_bytes(core));
+    core.metrics.disk_stall.set(core.disk_stall());
     let applied = core.applied_size().get();
     let published = core.disk.checkpoints.newest_size().get();
     core.metrics.tree_size.set(applied);

@@ -96,13 +96,17 @@ async fn livez(State(served): State<Served>) -> Response {
 }
 
 /// `?verbose` lists every check. Without it, the answer lists the checks only if one has failed. A caller without the
-/// token, such as Kubernetes, learns only whether the node is ready.
+/// token, such as Kubernetes, learns only whether the node is ready. `?alone` does not ask for a majority.
 async fn readyz(
     State(served): State<Served>,
     Query(options): Query<BTreeMap<String, String>>,
     headers: HeaderMap,
 ) -> Response {
-    let checks = readiness::look(&served.core).await;
+    let checks = if options.contains_key("alone") {
+        readiness::alone(readiness::checks(&served.core))
+    } else {
+        readiness::look(&served.core).await
+    };
     let ready = readiness::passed(&checks);
     let status = if ready {
         StatusCode::OK

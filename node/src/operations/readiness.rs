@@ -24,6 +24,9 @@ const LAG: u64 = 1_000;
 /// Reports that wait longer for their receipt cause a warning. A round of cosigning takes a fraction of this time.
 const WAIT: Duration = Duration::from_secs(10);
 
+/// A disk that finishes no write for this long has stalled. `TallyDiskStalled` has the same limit.
+const STALL: Duration = Duration::from_secs(3);
+
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct ReadinessCheck {
     pub(crate) name: NodeCheck,
@@ -143,6 +146,17 @@ pub(crate) fn passed(checks: &[ReadinessCheck]) -> bool {
     checks.iter().all(|check| check.problem().is_none())
 }
 
+/// Removes the checks that need other nodes. A node that passes the rest can serve the pages and its last results.
+pub(crate) fn alone(mut checks: Vec<ReadinessCheck>) -> Vec<ReadinessCheck> {
+    let needs_others = [
+        NodeCheck::Leader,
+        NodeCheck::LinearizableRead,
+        NodeCheck::Build,
+    ];
+    checks.retain(|check| !needs_others.contains(&check.name));
+    checks
+}
+
 /// One line for each check: `[+]store ok`, `[!]clock warning: …` or `[-]leader failed: no leader is known`.
 pub(crate) fn report(checks: &[ReadinessCheck]) -> String {
     let line = |check: &ReadinessCheck| {
@@ -168,12 +182,16 @@ fn has_begun(initialized: bool, lost_directory: bool, id: &str) -> Readiness {
     }
 }
 
-/// A node with a full disk still serves reads, so it stays ready.
+/// A node with a full or stalled disk still serves reads, so it stays ready.
 fn store(core: &Core) -> Readiness {
+    let stall = core.disk_stall();
     if core.disk.log.stopped().is_some() {
         Readiness::Failed("the disk failed".to_owned())
     } else if core.admission.lacks_room() {
         Readiness::Warning("the disk is nearly full; reports are refused".to_owned())
+    } else if stall >= STALL {
+        let seconds = stall.as_secs();
+        Readiness::Warning(format!("the disk has finished no write for {seconds} s"))
     } else {
         Readiness::Passed
     }

@@ -11,13 +11,14 @@ use note::SignedNote;
 use receipt::BuildFreeze;
 use store::DurableFile;
 
-use crate::process::lock;
 use crate::process::start_error::StartError;
+use crate::process::{blocking, lock};
 
 /// The newest freeze, if there is one.
 #[derive(Debug)]
 pub(crate) struct KeptFreeze {
-    file: DurableFile,
+    /// Locked during a write. Readers need only `newest`.
+    file: Mutex<DurableFile>,
     newest: Mutex<Option<Signed>>,
     /// Whether another member has sent its freeze in this run.
     heard: AtomicBool,
@@ -56,7 +57,7 @@ impl KeptFreeze {
             }
         };
         Ok(Self {
-            file,
+            file: Mutex::new(file),
             newest: Mutex::new(kept),
             heard: AtomicBool::new(false),
             served: AtomicBool::new(false),
@@ -121,16 +122,14 @@ impl KeptFreeze {
 
     /// Saves a freeze if it replaces the known one.
     pub(crate) fn keep(&self, signed: Signed) -> Result<(), store::Error> {
-        let mut newest = lock(&self.newest);
-        if newest
-            .as_ref()
-            .is_none_or(|kept| signed.freeze.replaces(&kept.freeze))
-        {
-            let text = String::from_utf8_lossy(signed.note.bytes());
-            self.file.replace_sealed(&text)?;
-            *newest = Some(signed);
-        }
-        Ok(())
+        blocking::in_place(|| {
+            let file = lock(&self.file);
+            if self.is_news(&signed.freeze) {
+                file.replace_sealed(&String::from_utf8_lossy(signed.note.bytes()))?;
+                *lock(&self.newest) = Some(signed);
+            }
+            Ok(())
+        })
     }
 }
 

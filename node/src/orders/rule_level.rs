@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use ledger::{Command, RuleLevel, View};
 
+use crate::process::blocking;
 use crate::{Core, ReadError};
 
 /// Whether the members support a higher level than the active one.
@@ -48,7 +49,7 @@ pub(crate) async fn raise_when_due(core: &Arc<Core>) -> Result<(), ReadError> {
         .fetch_max(current.get(), Ordering::AcqRel)
         < current.get()
     {
-        let required = core.disk.directory.require_rule_level(current.get());
+        let required = blocking::in_place(|| core.disk.directory.require_rule_level(current.get()));
         required.unwrap_or_else(|error| core.disk_failed(&error));
     }
     let NextLevel::In(level, Duration::ZERO) = next(core, current) else {

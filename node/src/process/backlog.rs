@@ -1,6 +1,6 @@
-//! Measures since when work has waited without progress: recorded reports for their receipts, or published leaves for
-//! an outside witness. The amount of waiting work says little, because in a busy hour some always waits. No progress at
-//! all means that something is wrong.
+//! Measures since when work has waited without progress: log entries for the disk, recorded reports for their
+//! receipts, or published leaves for an outside witness. The amount of waiting work says little, because in a busy hour
+//! some always waits. No progress at all means that something is wrong.
 
 use std::time::Duration;
 

@@ -3,6 +3,7 @@
 //! Tokio's code for a blocking task is compiled again for every type of closure. This crate has dozens of them, so all
 //! are boxed into one type, which shortens compilation considerably.
 
+use tokio::runtime::{Handle, RuntimeFlavor};
 use tokio::sync::oneshot;
 
 /// The work panicked, or the node is shutting down.
@@ -22,6 +23,17 @@ pub(crate) async fn run<T: Send + 'static>(
     done.await.map_err(|_dropped| CutShort)
 }
 
+/// Does rare disk work for a caller that cannot await. If this thread serves calls, another thread takes them over
+/// first. Not for the thread of consensus, whose successor would lack its priority.
+pub(crate) fn in_place<T>(work: impl FnOnce() -> T) -> T {
+    let flavor = Handle::try_current().map(|runtime| runtime.runtime_flavor());
+    if matches!(flavor, Ok(RuntimeFlavor::MultiThread)) {
+        tokio::task::block_in_place(work)
+    } else {
+        work()
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -31,6 +43,16 @@ mod tests {
         assert_eq!(run(|| 7).await, Ok(7));
         let broken = run(|| std::panic::resume_unwind(Box::new("on purpose")));
         assert_eq!(broken.await.map(|()| 0), Err(CutShort));
+    }
+
+    #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+    async fn in_place_lets_other_tasks_of_the_only_worker_run() {
+        let waiting = tokio::spawn(async {
+            let (sender, done) = std::sync::mpsc::channel();
+            tokio::spawn(async move { sender.send(7) });
+            in_place(|| done.recv())
+        });
+        assert_eq!(waiting.await.unwrap(), Ok(7));
     }
 
     #[tokio::test]

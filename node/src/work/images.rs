@@ -15,7 +15,6 @@ use tokio::task::JoinSet;
 
 use super::{Left, carry, next_look, read};
 use crate::consensus::barrier;
-use crate::process::blocking;
 use crate::process::start_error::in_full;
 use crate::submission::NotRecorded;
 use crate::{Core, ReadError};
@@ -90,7 +89,7 @@ async fn on_disk<T: Send + 'static>(
     work: impl FnOnce(&HashedFiles) -> Result<T, store::Error> + Send + 'static,
 ) -> Result<T, NotTaken> {
     let owner = Arc::clone(core);
-    match blocking::run(move || work(&owner.disk.images)).await {
+    match core.image_turns.run(move || work(&owner.disk.images)).await {
         Ok(Ok(done)) => Ok(done),
         Ok(Err(error)) => {
             core.metrics.images_refused.increment(ImageRefusal::Disk);

@@ -238,6 +238,17 @@ groups:
           runbook: ops/runbooks/TallyDiskSlow.md
           runbook_url: "{{ $externalURL }}/user/runbooks/TallyDiskSlow.md"
 
+      # A stall of ten seconds is seen by one scrape, so the alert stays for a minute.
+      - alert: TallyDiskStalled
+        expr: max by (instance) (max_over_time(tally_disk_stall_seconds{job="tally"}[1m])) >= 3
+        labels:
+          severity: page
+        annotations:
+          summary: "The disk of {{ $labels.instance }} finished no write for {{ $value | humanizeDuration }}."
+          description: "The other nodes give the receipts meanwhile. In a cluster of three, one more failure stops reporting."
+          runbook: ops/runbooks/TallyDiskStalled.md
+          runbook_url: "{{ $externalURL }}/user/runbooks/TallyDiskStalled.md"
+
       - alert: TallyDiskFilling
         expr: min by (instance) (tally_store_free_bytes{job="tally"} < 1073741824 or tally_store_free_bytes{job="tally"} < 10737418240 and predict_linear(tally_store_free_bytes{job="tally"}[30m], 14400) < 67108864)
         for: 1m

@@ -914,6 +914,27 @@ tests:
               runbook: ops/runbooks/TallyDiskSlow.md
               runbook_url: "/user/runbooks/TallyDiskSlow.md"
 
+  - name: a disk stalls for ten seconds, another is busy
+    interval: 5s
+    input_series:
+      - series: tally_disk_stall_seconds{job="tally", instance="n1"}
+        values: 0 0 1 6 0x30
+      - series: tally_disk_stall_seconds{job="tally", instance="n2"}
+        values: 1x34
+    alert_rule_test:
+      - eval_time: 20s
+        alertname: TallyDiskStalled
+        exp_alerts:
+          - exp_labels: { severity: page, instance: n1 }
+            exp_annotations:
+              summary: "The disk of n1 finished no write for 6s."
+              description: "The other nodes give the receipts meanwhile. In a cluster of three, one more failure stops reporting."
+              runbook: ops/runbooks/TallyDiskStalled.md
+              runbook_url: "/user/runbooks/TallyDiskStalled.md"
+      - eval_time: 90s
+        alertname: TallyDiskStalled
+        exp_alerts: []
+
   - name: a disk fills, another is small and stays as it is, a third is large
     interval: 15s
     input_series:

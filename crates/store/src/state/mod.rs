@@ -15,7 +15,7 @@ mod database;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::{Arc, Mutex, PoisonError, RwLock};
 
 use crate::directory::{DataDir, make_directory};
 use crate::error::Error;
@@ -35,15 +35,12 @@ pub struct StateStore {
     pointer: DurableFile,
     tables: Vec<&'static str>,
     memory: Memory,
-    current: RwLock<Current>,
+    // INVARIANT: never locked during disk work, because every read takes it.
+    current: RwLock<Arc<StateDb>>,
+    /// The generation of the current state. It is locked during an installation.
+    generation: Mutex<u64>,
     /// How many snapshots have begun to arrive.
     received: AtomicU64,
-}
-
-#[derive(Debug, Clone)]
-struct Current {
-    generation: u64,
-    database: Arc<StateDb>,
 }
 
 impl StateStore {
@@ -82,17 +79,15 @@ impl StateStore {
             pointer,
             tables: tables.to_vec(),
             memory,
-            current: RwLock::new(Current {
-                generation,
-                database: Arc::new(database),
-            }),
+            current: RwLock::new(Arc::new(database)),
+            generation: Mutex::new(generation),
             received: AtomicU64::new(0),
         })
     }
 
     /// The current state. A caller that keeps it reads the same state to the end, even while another is installed.
     pub fn current(&self) -> Arc<StateDb> {
-        self.read_current().database
+        Arc::clone(&self.current.read().unwrap_or_else(PoisonError::into_inner))
     }
 
     /// Writes a checkpoint of the current state into `path`, which must not exist, and lists its files.
@@ -123,8 +118,11 @@ impl StateStore {
     /// When this returns, the new state survives a power cut. If it fails, the old one is still current. The old one is
     /// deleted when its last user drops it.
     pub fn install(&self, incoming: &Path) -> Result<Arc<StateDb>, Error> {
-        let mut current = self.current.write().unwrap_or_else(PoisonError::into_inner);
-        let generation = current.generation.saturating_add(1);
+        let mut installed = self
+            .generation
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner);
+        let generation = installed.saturating_add(1);
         let path = generation_path(&self.folder, generation);
         files::sync_tree(incoming)?;
         files::remove_tree(&path)?;
@@ -140,23 +138,12 @@ impl StateStore {
         };
         // A crash before this write leaves the old state, a crash after it the new one.
         write_pointer(&self.pointer, generation)?;
-        let old = std::mem::replace(
-            &mut *current,
-            Current {
-                generation,
-                database: Arc::clone(&database),
-            },
-        );
+        *installed = generation;
+        let mut current = self.current.write().unwrap_or_else(PoisonError::into_inner);
+        let old = std::mem::replace(&mut *current, Arc::clone(&database));
         drop(current);
-        old.database.delete_when_released();
+        old.delete_when_released();
         Ok(database)
-    }
-
-    fn read_current(&self) -> Current {
-        self.current
-            .read()
-            .unwrap_or_else(PoisonError::into_inner)
-            .clone()
     }
 }
 

@@ -78,6 +78,23 @@ fn the_newest_within_a_size_is_the_largest_that_fits() {
 }
 
 #[test]
+fn keep_leaves_the_file_alone_and_reads_written_and_unwritten_records() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("checkpoints.log");
+    let checkpoints = Checkpoints::open(&path).unwrap();
+    keep(&checkpoints, signed(3, &[1, 2])).unwrap();
+    assert_eq!(path.metadata().unwrap().len(), 0);
+    checkpoints.write().unwrap();
+    for size in [5, 9] {
+        keep(&checkpoints, signed(size, &[1, 2])).unwrap();
+    }
+    for size in [3, 5, 9] {
+        let found = checkpoints.of_size(TreeSize::new(size)).unwrap();
+        assert_eq!(found, Some(signed(size, &[1, 2])));
+    }
+}
+
+#[test]
 fn a_checkpoint_only_gains_lines() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("checkpoints.log");
@@ -143,6 +160,7 @@ fn an_unfinished_record_is_cut_off() {
     let path = folder.path().join("checkpoints.log");
     let checkpoints = Checkpoints::open(&path).unwrap();
     keep(&checkpoints, signed(3, &[1])).unwrap();
+    checkpoints.write().unwrap();
     let kept = std::fs::read(&path).unwrap();
     keep(&checkpoints, signed(4, &[1])).unwrap();
     drop(checkpoints);
@@ -163,6 +181,7 @@ fn a_flipped_bit_ends_what_is_believed() {
     let path = folder.path().join("checkpoints.log");
     let checkpoints = Checkpoints::open(&path).unwrap();
     keep(&checkpoints, signed(3, &[1])).unwrap();
+    checkpoints.write().unwrap();
     let end = std::fs::metadata(&path).unwrap().len();
     keep(&checkpoints, signed(4, &[1])).unwrap();
     drop(checkpoints);

@@ -1,10 +1,11 @@
 //! `tally backup save`: saves a backup over the public API. The nodes run on as usual.
 
 use std::path::{Path, PathBuf};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use clap::Args;
 use note::SignedCheckpoint;
+use proto::v1::NodeStatus;
 use receipt::Election;
 
 use super::{describe, inside};
@@ -12,18 +13,22 @@ use crate::backup::{Facts, Inventory, WriteError, write};
 use crate::cli::auditor::log::place::InForce;
 use crate::cli::auditor::log::{archive, place};
 use crate::cli::shared::args::Remote;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, warn};
 use crate::clock::{Clock as _, SystemClock};
 use crate::log::source::Source;
 use crate::log::verify::{Level, judge};
+use crate::members::{View, look_until};
+
+/// A node completes a checkpoint that it has cosigned within a second.
+const CHECKPOINT: Duration = Duration::from_millis(1_500);
 
 /// Save the log of a running cluster in one file.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 The command asks every node for its newest checkpoint. It saves the log from the node with the
 most leaves, if possible from one whose checkpoint has the final level. Leaves after the
-checkpoint are not in the backup. The file gets its name only after it was written to disk and
-read back.
+checkpoint are not in the backup, and the command says how many they are. The file gets its name
+only after it was written to disk and read back.
 
 A backup has no secrets: give copies to several people, and keep them away from the nodes.
 
@@ -41,9 +46,21 @@ pub(crate) struct Save {
 impl Save {
     pub(super) async fn run(self, output: Output) -> Outcome {
         let begun = Instant::now();
+        // Asked first, so that reports that arrive meanwhile do not count as lacking.
+        let recorded = recorded_leaves(&self.remote).await?;
         let inventory = save(&self.out, &self.remote).await?;
         output.say(&format!("in {} ms", begun.elapsed().as_millis()));
-        let inside = inside(&self.out, &inventory);
+        let lacks = recorded.saturating_sub(inventory.size.get());
+        if lacks > 0 {
+            warn(&format!(
+                "the backup lacks the last {lacks} of {recorded} recorded leaves: no node that answers has a checkpoint \
+                 with them. If the cluster is lost, collect the chairs' receipts and outboxes for them"
+            ));
+        }
+        let mut inside = inside(&self.out, &inventory);
+        if let Some(fields) = inside.as_object_mut() {
+            fields.insert("leaves_lacking".to_owned(), lacks.into());
+        }
         output.result("tally.backup-saved/v1", &inside, || {
             format!(
                 "{}\nsaved in `{}`; `tally backup verify` proves it without the cluster",
@@ -52,6 +69,23 @@ impl Save {
             )
         })
     }
+}
+
+/// The most leaves that a node has recorded. Waits briefly until a checkpoint has them.
+async fn recorded_leaves(remote: &Remote) -> Outcome<u64> {
+    let connections = remote.network.connect()?;
+    let most = async |size: fn(&NodeStatus) -> u64| {
+        let view = View::of(&connections).await;
+        view.seen().map(|node| size(node.says)).max().unwrap_or(0)
+    };
+    let recorded = most(|node| node.tree_size).await;
+    let covered = async || {
+        let published = most(|node| node.checkpoint_size).await;
+        (published >= recorded).then_some(()).ok_or(())
+    };
+    // If none comes, the backup is saved without these leaves.
+    let _ = look_until(&SystemClock::start(), CHECKPOINT, covered).await;
+    Ok(recorded)
 }
 
 /// Saves the current log in a new file.

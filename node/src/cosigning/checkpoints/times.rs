@@ -1,0 +1,36 @@
+//! When leaves were recorded, by the nodes' clocks. The log has no such time; the cosignatures have.
+
+use merkle::{LeafIndex, TreeSize};
+use note::{SignatureLine, SignedCheckpoint, UnixSeconds};
+
+use super::Checkpoints;
+
+/// The time at which the nodes cosigned a checkpoint: the upper median of their clocks.
+pub(crate) fn cosigned_at(signed: &SignedCheckpoint) -> UnixSeconds {
+    let lines = signed.lines().iter();
+    let mut times: Vec<_> = lines.filter_map(SignatureLine::claimed_time).collect();
+    witness::gate::upper_median(&mut times).unwrap_or_default()
+}
+
+impl Checkpoints {
+    /// The time of the first checkpoint that contains a leaf; `None` if there is none, or it cannot be read.
+    pub(crate) fn time_of(&self, leaf: LeafIndex) -> Option<UnixSeconds> {
+        self.covering(leaf).ok()?.as_ref().map(cosigned_at)
+    }
+
+    /// The size of the first checkpoint that was cosigned at `time` or later.
+    pub(crate) fn first_since(&self, time: UnixSeconds) -> Option<TreeSize> {
+        let (mut from, mut to) = (0, self.newest_size().get());
+        while from < to {
+            let middle = from.midpoint(to);
+            let cosigned = self.time_of(LeafIndex::new(middle));
+            if cosigned.is_some_and(|cosigned| cosigned < time) {
+                from = middle.saturating_add(1);
+            } else {
+                to = middle;
+            }
+        }
+        let first = self.covering(LeafIndex::new(from)).ok()??;
+        Some(first.checkpoint().size)
+    }
+}

@@ -1,0 +1,168 @@
+//! The disk of one node stalls while reports come in: from the flush of one file on, no flush and no write of that node
+//! returns. Every report gets its receipt before the disk is back, the node answers, and its metric raises the alert.
+//!
+//! The long form stalls for ten seconds at every file that a running node flushes, and also checks the times.
+
+use std::fs;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Duration;
+
+use futures::future::join_all;
+use tests::figures::{Figures, times};
+use tests::load::Times;
+use tests::metrics::metric;
+use tests::nightly::is_nightly;
+use tests::stage::Stage;
+use tokio::time::{Instant, sleep, sleep_until};
+
+use super::switched::Switched;
+
+/// Parts of the paths of the files that a node flushes while reports come in. The state is flushed for a snapshot.
+const FILES: [&str; 6] = [
+    "/data/log/",
+    "cosigner.state",
+    "log.mark",
+    "checkpoints.log",
+    "/data/state/",
+    "/data/snapshots/",
+];
+
+const REPORTS: usize = 32;
+const QUICK: Duration = Duration::from_secs(2);
+const END: Duration = Duration::from_secs(30);
+
+/// The limit of `TallyDiskStalled`, in seconds.
+const ALERT: u64 = 3;
+
+struct Night {
+    switched: Switched,
+    reported: AtomicUsize,
+}
+
+impl Night {
+    async fn open(stage: Stage) -> Night {
+        let switched = Switched::set_up(stage, "stall.c").await;
+        let reported = AtomicUsize::new(0);
+        Night { switched, reported }
+    }
+
+    /// Sends the next report, and returns the time until its receipt.
+    async fn report(&self) -> Duration {
+        let next = self.reported.fetch_add(1, Ordering::Relaxed);
+        let receipted = self.switched.stage.report(next).await.unwrap();
+        receipted.receipted.saturating_sub(receipted.sent)
+    }
+
+    /// Reports until the leader or a follower flushes `file` and stalls. Returns that node.
+    async fn stall(&self, leads: bool, file: &str) -> u64 {
+        let cluster = &self.switched.stage.cluster;
+        let leader = cluster.wait("a leader", END, async || cluster.leadership().await);
+        let (leader, _) = leader.await.unwrap();
+        let mut ordinals = cluster.ordinals().into_iter();
+        let victim = ordinals.find(|one| (*one == leader) == leads).unwrap();
+        let switch = self.switched.switch(victim);
+        fs::write(&switch, file).unwrap();
+        let begun = cluster.wait(file, END, async || {
+            self.report().await;
+            fs::remove_file(switch.with_extension("begun")).ok()
+        });
+        begun.await.unwrap();
+        victim
+    }
+
+    /// Checks that the stalled node answers and shows the stall. Then gives its disk back.
+    async fn recover(&self, victim: u64) {
+        let stage = &self.switched.stage;
+        let (cluster, operations) = (&stage.cluster, stage.cluster.operations(victim).unwrap());
+        let livez = reqwest::get(format!("http://{operations}/livez"));
+        let livez = tokio::time::timeout(END, livez).await;
+        assert_eq!(livez.expect("`/livez` hangs").unwrap().status(), 200);
+        let shown = cluster.wait("the stall's metric", END, async || {
+            let seconds = metric(stage, victim, "tally_disk_stall_seconds").await;
+            (seconds.unwrap() >= ALERT).then_some(())
+        });
+        shown.await.unwrap();
+        fs::remove_file(self.switched.switch(victim)).unwrap();
+        let leaves = u64::try_from(self.reported.load(Ordering::Relaxed)).unwrap() + 1;
+        cluster.settled(leaves).await.unwrap();
+        let _ = fs::remove_file(self.switched.switch(victim).with_extension("begun"));
+    }
+
+    async fn check(&self, leads: bool, file: &str) {
+        let victim = self.stall(leads, file).await;
+        let begun = Instant::now();
+        let pause = Duration::from_millis(u64::try_from(times(80, 250)).unwrap());
+        let reports = (0..REPORTS).map(async |turn| {
+            sleep(pause * u32::try_from(turn).unwrap()).await;
+            self.report().await
+        });
+        let took = join_all(reports).await;
+        if is_nightly() {
+            sleep_until(begun + Duration::from_secs(10)).await;
+        }
+        self.recover(victim).await;
+        let quick = took.iter().filter(|took| **took <= QUICK).count();
+        let who = if leads { "leader" } else { "follower" };
+        Figures::of("stall")
+            .count(&format!("{who} at {file}: receipts within 2 s"), quick)
+            .times("receipt", &took.into_iter().collect::<Times>())
+            .print();
+        assert!(quick >= 28 || !is_nightly(), "{who} at {file}: {quick}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn stalled_disk_of_leader_or_follower_costs_no_receipt() {
+    let stage = Stage::prepare(u64::try_from(times(150, 1_500)).unwrap(), 3).unwrap();
+    if is_nightly() {
+        stage.configure("\n[raft]\nkeep_entries = 40\n").unwrap();
+    }
+    let night = Night::open(stage).await;
+    let files = if is_nightly() { &FILES } else { &FILES[1..2] };
+    for file in files {
+        night.check(true, file).await;
+        night.check(false, file).await;
+    }
+}
+
+/// The state keeps some hundred reports in memory. After that the leader cannot apply entries without its disk.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "runs with ./ops/test --nightly"]
+async fn stalled_leader_that_cannot_apply_hands_over() {
+    let night = Night::open(Stage::prepare(1_700, 3).unwrap()).await;
+    let victim = night.stall(true, "cosigner.state").await;
+    let chairs = (0..16).map(async |_| {
+        let mut took = Vec::new();
+        for _ in 0..100 {
+            took.push(night.report().await);
+        }
+        took
+    });
+    let took = join_all(chairs).await.into_iter().flatten();
+    let (leader, _) = night.switched.stage.cluster.leadership().await.unwrap();
+    assert_ne!(leader, victim);
+    night.recover(victim).await;
+    Figures::of("stall: a busy leader")
+        .times("receipt", &took.collect::<Times>())
+        .print();
+}
+
+/// The other follower is dead, so the survivor has cosigned every receipt.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn backup_of_a_lone_survivor_has_every_cosigned_report_or_counts_the_rest() {
+    let stage = Stage::open(24).await.unwrap();
+    let (cluster, leader) = (&stage.cluster, stage.cluster.leader().await.unwrap());
+    let follower = cluster.ordinals().into_iter().find(|one| *one != leader);
+    cluster.kill(follower.unwrap()).await.unwrap();
+    for report in join_all((0..24).map(|unit| stage.report(unit))).await {
+        report.unwrap();
+    }
+    cluster.kill(leader).await.unwrap();
+
+    let mut save = tests::program::for_election_of(cluster).unwrap();
+    let file = stage.folder().join("survivor.tar");
+    let saved = save.args(["--json", "backup", "save", "--out"]).arg(file);
+    let saved: serde_json::Value = serde_json::from_slice(&saved.output().unwrap().stdout).unwrap();
+    let number = |name: &str| saved[name].as_u64().unwrap_or_else(|| panic!("{saved}"));
+    assert_eq!(number("leaves") + number("leaves_lacking"), 25, "{saved}");
+}

@@ -1,0 +1,43 @@
+//! Nodes with a preloaded library of `faults/`, whose fault begins when a file is written.
+
+use std::path::PathBuf;
+use std::process::Command;
+
+use tests::stage::Stage;
+
+/// Running nodes, each with its own switch.
+pub(super) struct Switched {
+    pub(super) stage: Stage,
+    shim: PathBuf,
+}
+
+impl Switched {
+    /// Compiles the library from `source`, and starts the nodes of a prepared stage with it.
+    pub(super) async fn set_up(stage: Stage, source: &str) -> Switched {
+        let shim = stage.folder().join("fault.so");
+        let compiled = Command::new("cc")
+            .args(["-shared", "-fPIC", "-O1", "-Wall", "-Werror", "-o"])
+            .arg(&shim)
+            .arg(xtask::root().join("tests/cluster/faults").join(source))
+            .status()
+            .expect("this test needs a C compiler as `cc`");
+        assert!(compiled.success(), "the shim does not compile");
+        let switched = Switched { stage, shim };
+        for ordinal in switched.stage.cluster.ordinals() {
+            switched.start(ordinal);
+        }
+        switched.stage.cluster.initialize().await.unwrap();
+        switched
+    }
+
+    pub(super) fn start(&self, ordinal: u64) {
+        let preload = format!("LD_PRELOAD={}", self.shim.display());
+        let switch = format!("TALLY_FAULT_SWITCH={}", self.switch(ordinal).display());
+        let words = ["env", &preload, &switch];
+        self.stage.cluster.start_behind(ordinal, &words).unwrap();
+    }
+
+    pub(super) fn switch(&self, ordinal: u64) -> PathBuf {
+        self.stage.folder().join(format!("fail-{ordinal}"))
+    }
+}
