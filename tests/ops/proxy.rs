@@ -37,7 +37,7 @@ async fn event_streams_end_when_their_node_freezes() {
     let stage = stage.run().await.unwrap();
     let places = ports::free(3).unwrap();
     let nodes = &stage.cluster.made.plan.nodes;
-    let haproxy = start(&stage, &places, [0, 1, 2].map(|node| nodes[node].api));
+    let haproxy = start(&stage, &places, &[0, 1, 2].map(|node| nodes[node].api));
     for place in &places[..2] {
         let client = browser(&stage, Ipv4Addr::LOCALHOST);
         let answer = answer_of(&stage, &client, *place).await;
@@ -73,7 +73,7 @@ async fn a_node_tells_the_callers_of_a_proxy_apart() {
     let stage = stage.run().await.unwrap();
     let places = ports::free(3).unwrap();
     let first = stage.cluster.made.plan.nodes[0].api;
-    let haproxy = start(&stage, &places, [first; 3]);
+    let haproxy = start(&stage, &places, &[first; 3]);
     let client = browser(&stage, Ipv4Addr::LOCALHOST);
     let answer = answer_of(&stage, &client, places[1]).await;
     let answer = answer.unwrap_or_else(|| panic!("{}", haproxy.printed().unwrap()));
@@ -98,6 +98,60 @@ async fn a_node_tells_the_callers_of_a_proxy_apart() {
     assert_eq!(open, 2 * OF_EACH, "callers were taken for one");
 }
 
+/// The third node's name does not resolve, so HAProxy must start without it.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs the tools that ./ops/test installs"]
+async fn survivor_without_a_majority_serves_both_pages() {
+    let stage = Stage::prepare(3, 3).unwrap();
+    trust_the_proxy(&stage);
+    let stage = stage.run().await.unwrap();
+    let (cluster, places) = (&stage.cluster, ports::free(3).unwrap());
+    let [first, second] = [0, 1].map(|node| cluster.made.plan.nodes[node].api.to_string());
+    for ordinal in [2, 3] {
+        cluster.kill(ordinal).await.unwrap();
+    }
+    let readyz = format!("http://{}/readyz", cluster.operations(1).unwrap());
+    let status = async |query| {
+        reqwest::get(format!("{readyz}{query}"))
+            .await
+            .unwrap()
+            .status()
+    };
+    let unready = cluster.wait("the loss of the majority", PATIENCE, async || {
+        (status("").await == 503).then_some(())
+    });
+    unready.await.unwrap();
+    assert_eq!(
+        status("?alone").await,
+        200,
+        "Kubernetes would drop the survivor"
+    );
+
+    // A label of this length is refused without a question to any name server.
+    let unknown = format!("{}.invalid:7100", "n".repeat(70));
+    let haproxy = start(&stage, &places, &[first, second, unknown]);
+    let client = browser(&stage, Ipv4Addr::LOCALHOST);
+    for (place, path) in [
+        (places[0], "/report"),
+        (places[1], "/"),
+        (places[1], "/v1/results"),
+    ] {
+        let served = cluster.wait(path, PATIENCE, async || {
+            let answer = client
+                .get(format!("https://{place}{path}"))
+                .send()
+                .await
+                .ok()?;
+            answer.status().is_success().then_some(())
+        });
+        assert!(
+            served.await.is_ok(),
+            "{path}: {}",
+            haproxy.printed().unwrap()
+        );
+    }
+}
+
 /// Configures the nodes to trust the callers' addresses that HAProxy sends.
 fn trust_the_proxy(stage: &Stage) {
     for config in &stage.cluster.written.node_configs {
@@ -108,7 +162,7 @@ fn trust_the_proxy(stage: &Stage) {
 }
 
 /// Starts HAProxy for reports, results and metrics at these addresses.
-fn start(stage: &Stage, places: &[SocketAddr], nodes: [SocketAddr; 3]) -> NodeProcess {
+fn start(stage: &Stage, places: &[SocketAddr], nodes: &[impl std::fmt::Display; 3]) -> NodeProcess {
     let example = xtask::root().join("ops/haproxy/haproxy.cfg");
     let text = std::fs::read_to_string(example).unwrap();
     // This machine may not allow as many open files as a real night needs.

@@ -1,8 +1,9 @@
 //! The status of this node for pages and proxies: its identity, and whether it accepts reports.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use axum::extract::State;
+use axum::extract::{Query, State};
 use axum::http::StatusCode;
 use axum::response::Response;
 use note::b64;
@@ -43,9 +44,17 @@ struct NodeJson {
     time_zone: Option<ZoneName>,
 }
 
-/// `GET /readyz`: whether a proxy should send callers to this node. The operations port gives the details.
-pub(super) async fn readyz(State(core): State<Arc<Core>>) -> (StatusCode, &'static str) {
-    if readiness::passed(&readiness::checks(&core)) {
+/// `GET /readyz`: whether a proxy should send callers to this node. The operations port gives the details. With
+/// `?alone`: whether it should if no node has a majority.
+pub(super) async fn readyz(
+    State(core): State<Arc<Core>>,
+    Query(options): Query<BTreeMap<String, String>>,
+) -> (StatusCode, &'static str) {
+    let mut checks = readiness::checks(&core);
+    if options.contains_key("alone") {
+        checks = readiness::alone(checks);
+    }
+    if readiness::passed(&checks) {
         (StatusCode::OK, "ok\n")
     } else {
         (StatusCode::SERVICE_UNAVAILABLE, "not ready\n")

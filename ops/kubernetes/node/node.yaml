@@ -55,8 +55,9 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+          # Without a majority no node is ready, but each can still serve the results page and the chairs' page.
           readinessProbe:
-            httpGet: { path: /readyz, port: operations }
+            httpGet: { path: "/readyz?alone", port: operations }
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 2
