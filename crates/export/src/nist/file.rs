@@ -75,6 +75,7 @@ pub(super) struct GpUnit<'a> {
     pub(super) sub_units_reported: Option<u64>,
     pub(super) total_sub_units: Option<u64>,
     pub(super) voters_participated: Option<u64>,
+    pub(super) voters_registered: Option<u64>,
     #[serde(default)]
     pub(super) count_status: Vec<Status<'a>>,
     #[serde(default)]
@@ -136,6 +137,8 @@ pub(super) struct BallotCounts<'a> {
     pub(super) device_class: Option<DeviceClass<'a>>,
     #[serde(borrow)]
     pub(super) ballots_cast: Option<&'a RawValue>,
+    #[serde(borrow)]
+    pub(super) ballots_rejected: Option<&'a RawValue>,
 }
 
 /// The devices that a count comes from.

@@ -10,9 +10,12 @@
 //! VoteCounts    Type other and an OtherType, one cell a group, place and set:
 //!                 first-alignment (Round 1), final-alignment (Round 2), county-delegates: whole
 //!                 numbers; state-delegate-equivalents: four decimals. In a count the OtherTypes are the
-//!                 columns of the form, and one cell more of Type total has the result
-//! BallotCounts  Type other, OtherType attendees, also in a unit's VotersParticipated; in other
-//!               forms one for each number of the room
+//!                 columns of the form, except that `early` is a Type; one cell more of Type total has
+//!                 the result
+//! BallotCounts  Type total has the room's `ballots` as BallotsCast and `rejected` as BallotsRejected;
+//!               `early` is a Type. Every other number of the room has Type other, such as attendees,
+//!               which is also in a unit's VotersParticipated
+//! VotersRegistered  the room's `registered`; of an area, the sum of its units with figures
 //! CountStatus   of a unit: total and the four sets are completed when its figures are in the file,
 //!               not-processed before it has reported, in-process while they are withheld, when
 //!               `withheld` is added; second-entry is completed when it is verified; under-review is
@@ -44,6 +47,12 @@ pub(crate) use read::read;
 pub(crate) use write::write;
 
 use caucus::ColumnId;
+
+/// Columns for which the standard has fields of its own.
+const BALLOTS: &str = "ballots";
+const REJECTED: &str = "rejected";
+const REGISTERED: &str = "registered";
+const EARLY: &str = "early";
 
 const RECEIPT: &str = "submission-receipt-sha256";
 const LEAF: &str = "log-leaf-index";

@@ -4,6 +4,7 @@
 use caucus::{Basis, ColumnId};
 
 use super::file::{Contest, Election, File, GpUnit, Status, identified};
+use super::{BALLOTS, EARLY, REGISTERED, REJECTED};
 use super::{
     ELECTION, LEAF, LOG_ROOT, LOG_SIZE, POOL, RECEIPT, REHEARSAL, SATELLITE, SEQ, column_of,
 };
@@ -121,6 +122,10 @@ impl Meet<'_, '_> {
             Fact::Marks,
             Some(marks).filter(|marks| !marks.is_empty()),
         )?;
+        if let Some(registered) = gp_unit.voters_registered {
+            self.0
+                .repeat(place, of_room(REGISTERED)?, &registered.to_string())?;
+        }
         // The ballots cast have the same number. Both must be the published one.
         if let Some(attendees) = gp_unit.voters_participated {
             self.0.repeat(place, ATTENDED, &attendees.to_string())?;
@@ -145,12 +150,20 @@ impl Meet<'_, '_> {
         }
         for ballots in &election.ballot_counts {
             let place = named(&ballots.gp_unit_id)?;
-            let column = ColumnId::parse(&ballots.other_type);
-            let column = column.ok_or_else(|| stranger(&ballots.other_type))?;
-            // The numbers of areas are sums. The checker adds them up.
-            if let (Level::Unit, Some(cast)) = (place.level, ballots.ballots_cast) {
-                let column = Column::Cell(Basis::Reported, column, "");
-                self.0.repeat(place, column, cast.get())?;
+            let cast = match ballots.r#type.as_ref() {
+                "total" => BALLOTS,
+                EARLY => EARLY,
+                _ => &ballots.other_type,
+            };
+            for (name, number) in [
+                (cast, ballots.ballots_cast),
+                (REJECTED, ballots.ballots_rejected),
+            ] {
+                let column = of_room(name)?;
+                // The numbers of areas are sums. The checker adds them up.
+                if let (Level::Unit, Some(number)) = (place.level, number) {
+                    self.0.repeat(place, column, number.get())?;
+                }
             }
         }
         election
@@ -169,8 +182,12 @@ impl Meet<'_, '_> {
                 let column = if cell.r#type == "total" {
                     Column::Total(group)
                 } else {
-                    let column = column_of(&cell.other_type);
-                    let column = column.ok_or_else(|| stranger(&cell.other_type))?;
+                    let name = if cell.r#type == EARLY {
+                        EARLY
+                    } else {
+                        &cell.other_type
+                    };
+                    let column = column_of(name).ok_or_else(|| stranger(name))?;
                     Column::Cell(Basis::Reported, column, group)
                 };
                 self.0
@@ -179,6 +196,12 @@ impl Meet<'_, '_> {
         }
         Ok(())
     }
+}
+
+/// A number of the room.
+fn of_room(name: &str) -> Result<Column<'static>, ExportFault> {
+    let column = ColumnId::parse(name).ok_or_else(|| stranger(name))?;
+    Ok(Column::Cell(Basis::Reported, column, ""))
 }
 
 /// The people counted at a unit of Iowa 2020.

@@ -88,6 +88,8 @@ pub(super) struct GpUnit<'a> {
     pub(super) total_sub_units: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) voters_participated: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) voters_registered: Option<u64>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) count_status: Vec<Status>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -161,8 +163,12 @@ pub(super) struct Candidate<'a> {
 pub(super) struct BallotCounts {
     pub(super) gp_unit_id: String,
     pub(super) r#type: &'static str,
-    pub(super) other_type: String,
-    pub(super) ballots_cast: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) other_type: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) ballots_cast: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) ballots_rejected: Option<u64>,
 }
 
 #[derive(Serialize)]

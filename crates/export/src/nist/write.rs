@@ -2,12 +2,15 @@
 
 use std::borrow::Cow;
 
+use std::collections::BTreeMap;
+
 use caucus::{Basis, ColumnId, GroupId, Kind, Rules, Standing, Unit};
 
 use super::shape::{
     BallotCounts, Candidate, Contest, Election, GpUnit, Identifier, Party, Report, Selection,
     Status, Text, VoteCounts, Words,
 };
+use super::{BALLOTS, EARLY, REGISTERED, REJECTED};
 use super::{
     ELECTION, LEAF, LOG_ROOT, LOG_SIZE, POOL, RECEIPT, REHEARSAL, SATELLITE, SEQ, other_type,
 };
@@ -24,6 +27,7 @@ const PARTY: &str = "party";
 pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Error> {
     let areas = areas(publication);
     let whole = areas.first().map(|area| area.counts).unwrap_or_default();
+    let registered = BTreeMap::from_iter(of_room(publication, &areas, REGISTERED));
     let (prefix, test_type) = match publication.mode {
         Mode::Live => ("", None),
         Mode::Rehearsal => (REHEARSAL, Some("rehearsal")),
@@ -55,6 +59,10 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
             .iter()
             .map(|area| area_unit(publication, &areas, area))
             .chain(units)
+            .map(|unit| GpUnit {
+                voters_registered: registered.get(&unit.id).copied(),
+                ..unit
+            })
             .collect(),
         party: [Party {
             id: PARTY,
@@ -290,16 +298,61 @@ fn election<'a>(publication: &'a Publication, areas: &[Area<'a>]) -> Election<'a
 
 /// The numbers of the room for the released units, and their sums for areas.
 fn ballots(publication: &Publication, areas: &[Area<'_>]) -> Vec<BallotCounts> {
+    let numbers = |name| of_room(publication, areas, name);
+    let mut totals: BTreeMap<String, (Option<u64>, Option<u64>)> = BTreeMap::new();
+    for (place, cast) in numbers(BALLOTS) {
+        totals.entry(place).or_default().0 = Some(cast);
+    }
+    for (place, rejected) in numbers(REJECTED) {
+        totals.entry(place).or_default().1 = Some(rejected);
+    }
+    let totals = totals
+        .into_iter()
+        .map(|(gp_unit_id, (cast, rejected))| BallotCounts {
+            gp_unit_id,
+            r#type: "total",
+            other_type: None,
+            ballots_cast: cast,
+            ballots_rejected: rejected,
+        });
     let room = publication.rules.form().room().iter();
-    room.flat_map(|column| of_room(publication, areas, column.id))
-        .collect()
+    let others = room.map(|column| column.id.as_str());
+    let others = others.filter(|name| ![BALLOTS, REJECTED, REGISTERED].contains(name));
+    let others = others.flat_map(|name| {
+        numbers(name).into_iter().map(move |(gp_unit_id, cast)| {
+            let (r#type, other_type) = count_type(name);
+            BallotCounts {
+                gp_unit_id,
+                r#type,
+                other_type,
+                ballots_cast: Some(cast),
+                ballots_rejected: None,
+            }
+        })
+    });
+    totals.chain(others).collect()
 }
 
-fn of_room(
-    publication: &Publication,
-    areas: &[Area<'_>],
-    column: ColumnId,
-) -> impl Iterator<Item = BallotCounts> {
+/// The `Type` and `OtherType` of a column.
+fn count_type(name: &str) -> (&'static str, Option<String>) {
+    if name == EARLY {
+        (EARLY, None)
+    } else {
+        ("other", Some(name.to_owned()))
+    }
+}
+
+/// A number of the room for areas and units, by their ids. Empty if the form does not have it.
+fn of_room(publication: &Publication, areas: &[Area<'_>], name: &str) -> Vec<(String, u64)> {
+    let mut room = publication
+        .rules
+        .form()
+        .room()
+        .iter()
+        .map(|column| column.id);
+    let Some(column) = room.find(|column| column.as_str() == name) else {
+        return Vec::new();
+    };
     let mut sums: Vec<(String, Place<'_>, u64)> = areas
         .iter()
         .filter(|area| area.counts.reported > 0)
@@ -320,14 +373,8 @@ fn of_room(
             *sum = sum.saturating_add(number);
         }
     }
-    let sums: Vec<_> = sums.into_iter().map(|(id, _, sum)| (id, sum)).collect();
-    let all = sums.into_iter().chain(units);
-    all.map(move |(gp_unit_id, ballots_cast)| BallotCounts {
-        gp_unit_id,
-        r#type: "other",
-        other_type: column.to_string(),
-        ballots_cast,
-    })
+    let sums = sums.into_iter().map(|(id, _, sum)| (id, sum));
+    sums.chain(units).collect()
 }
 
 fn selection(publication: &Publication, areas: &[Area<'_>], group: &GroupId) -> Selection {
@@ -336,16 +383,19 @@ fn selection(publication: &Publication, areas: &[Area<'_>], group: &GroupId) -> 
         let reported = cells
             .into_iter()
             .filter(|(basis, ..)| *basis == Basis::Reported);
-        vote_counts.extend(reported.map(|(_, column, count)| VoteCounts {
-            gp_unit_id: gp_id(place),
-            r#type: "other",
-            other_type: Some(other_type(&column).to_owned()),
-            round: match column {
-                ColumnId::FIRST => Some(1),
-                ColumnId::FINAL => Some(2),
-                _ => None,
-            },
-            count: Decimal(count),
+        vote_counts.extend(reported.map(|(_, column, count)| {
+            let (r#type, other_type) = count_type(other_type(&column));
+            VoteCounts {
+                gp_unit_id: gp_id(place),
+                r#type,
+                other_type,
+                round: match column {
+                    ColumnId::FIRST => Some(1),
+                    ColumnId::FINAL => Some(2),
+                    _ => None,
+                },
+                count: Decimal(count),
+            }
         }));
         vote_counts.extend(result.map(|count| VoteCounts {
             gp_unit_id: gp_id(place),

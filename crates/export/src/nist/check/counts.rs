@@ -72,10 +72,24 @@ fn counted(kind: Kind<'_>) -> Counted {
 
 /// Checks attendance.
 pub(super) fn ballots(tree: &Tree<'_>, election: &Election<'_>, problems: &mut Vec<Problem>) {
-    let mut cells = Cells::default();
+    let (mut cells, mut rejected) = (Cells::default(), Cells::default());
     for ballots in &election.ballot_counts {
         let kind = (ballots.r#type.as_ref(), ballots.other_type.as_ref());
         let part = Part::of(ballots.round, ballots.device_class.as_ref());
+        if let Some(number) = ballots.ballots_rejected {
+            let place = (
+                &*ballots.gp_unit_id,
+                kind,
+                Part::of(ballots.round, ballots.device_class.as_ref()),
+            );
+            add(
+                &mut rejected,
+                "BallotsRejected",
+                place,
+                number.get(),
+                problems,
+            );
+        }
         if let Some(cast) = ballots.ballots_cast {
             add(
                 &mut cells,
@@ -87,6 +101,7 @@ pub(super) fn ballots(tree: &Tree<'_>, election: &Election<'_>, problems: &mut V
         }
     }
     add_up(tree, "BallotCounts", &cells, problems);
+    add_up(tree, "BallotsRejected", &rejected, problems);
     for unit in tree.units() {
         let Some(participated) = unit.voters_participated else {
             continue;
