@@ -18,6 +18,15 @@ use crate::disk::files_ending;
 /// The exit code of `timeout` if there is no such program.
 const NO_PROGRAM: i32 = 127;
 
+/// The file with a program's error messages.
+const ERRORS: &str = "errors";
+
+/// The most characters of such a message that an item shows.
+const LONGEST_COMPLAINT: usize = 120;
+
+/// The first libheif that reads the HDR photographs of iOS 18.
+const LIBHEIF: (u32, u32) = (1, 18);
+
 /// A kind of file that another program has to read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Foreign {
@@ -57,19 +66,28 @@ impl Foreign {
         }
     }
 
-    /// Converts a file to JPEG pictures, at most this many. Gives up after `most`.
+    /// Converts a file to JPEG pictures, at most this many. Gives up after `most`. The error completes a sentence that
+    /// begins with the file's name.
     pub(super) fn pictures(
         self,
         bytes: &[u8],
         pictures: usize,
         most: Duration,
-    ) -> Result<Vec<Vec<u8>>, Unfit> {
-        let folder = private_folder().map_err(|_| Unfit::Unread(self.name()))?;
+    ) -> Result<Vec<Vec<u8>>, String> {
+        let unread = Unfit::Unread(self.name());
+        let folder = private_folder().map_err(|_| unread.to_string())?;
         let converted = self.convert(folder.path(), bytes, pictures, most);
-        match converted.map_err(|_| Unfit::Unread(self.name()))? {
+        match converted.map_err(|_| unread.to_string())? {
             Some(files) if !files.is_empty() => Ok(files),
-            Some(_) => Err(Unfit::Unread(self.name())),
-            None => Err(Unfit::NeedsProgram(self.name(), self.package())),
+            Some(_) => {
+                let is_old = self == Self::Heif && heic_problem().is_some();
+                let hint = is_old.then(|| "newer iPhones need libheif 1.18".to_owned());
+                let causes = complaint(folder.path()).into_iter().chain(hint);
+                Err(causes.fold(unread.to_string(), |said, cause| {
+                    format!("{said} ({cause})")
+                }))
+            }
+            None => Err(Unfit::NeedsProgram(self.name(), self.package()).to_string()),
         }
     }
 
@@ -93,10 +111,11 @@ impl Foreign {
         ];
         let pdf = ["-jpeg", "-scale-to", "2600", "-l", &most_pages].map(OsStr::new);
         let pdf = [&pdf[..], &[input.as_ref(), output.as_ref()]].concat();
+        let run = |program, words| run(program, words, most, &folder.join(ERRORS));
         let is_there = match self {
             // Newer releases of libheif call it `heif-dec`.
-            Self::Heif => run("heif-dec", &heif, most)? || run("heif-convert", &heif, most)?,
-            Self::Pdf => run("pdftoppm", &pdf, most)?,
+            Self::Heif => run("heif-dec", &heif[..])? || run("heif-convert", &heif[..])?,
+            Self::Pdf => run("pdftoppm", &pdf[..])?,
         };
         if !is_there {
             return Ok(None);
@@ -109,7 +128,7 @@ impl Foreign {
 
 /// Runs a program for at most this time. Returns false if it is not installed. The files that it has
 /// written show whether it succeeded.
-fn run(program: &str, words: &[&OsStr], most: Duration) -> io::Result<bool> {
+fn run(program: &str, words: &[&OsStr], most: Duration, errors: &Path) -> io::Result<bool> {
     let ended = Command::new("timeout")
         .args([
             "--kill-after=1",
@@ -119,9 +138,53 @@ fn run(program: &str, words: &[&OsStr], most: Duration) -> io::Result<bool> {
         .args(words)
         .stdin(Stdio::null())
         .stdout(Stdio::null())
-        .stderr(Stdio::null())
+        .stderr(fs::File::create(errors)?)
         .status()?;
     Ok(ended.code() != Some(NO_PROGRAM))
+}
+
+/// The last error message of a program that worked in this folder.
+fn complaint(folder: &Path) -> Option<String> {
+    let errors = fs::read(folder.join(ERRORS)).ok()?;
+    let errors = String::from_utf8_lossy(&errors);
+    let last = errors.lines().rfind(|line| !line.trim().is_empty())?;
+    let shown = last.trim().chars().filter(|it| !it.is_control());
+    Some(shown.take(LONGEST_COMPLAINT).collect())
+}
+
+/// Why photographs of iPhones may not be shown on this machine; `None` if the installed libheif reads them.
+pub(crate) fn heic_problem() -> Option<String> {
+    let version = ["heif-dec", "heif-convert"]
+        .into_iter()
+        .find_map(|program| {
+            // Older releases do not know the flag, and print their version with the usage.
+            let mut command = Command::new(program);
+            let output = command
+                .arg("--version")
+                .stdin(Stdio::null())
+                .output()
+                .ok()?;
+            version_in(&String::from_utf8_lossy(
+                &[output.stdout, output.stderr].concat(),
+            ))
+        });
+    let remedy = "install `libheif-examples` 1.18 or newer, from bookworm-backports or Debian 13";
+    match version {
+        Some(version) if version >= LIBHEIF => None,
+        Some((major, minor)) => Some(format!(
+            "libheif {major}.{minor} cannot read the photographs of iPhone 15 and later; {remedy}"
+        )),
+        None => Some(format!(
+            "photographs of iPhones (HEIC) cannot be shown; {remedy}"
+        )),
+    }
+}
+
+fn version_in(output: &str) -> Option<(u32, u32)> {
+    output.split_whitespace().find_map(|word| {
+        let mut numbers = word.split('.').map(str::parse);
+        Some((numbers.next()?.ok()?, numbers.next()?.ok()?))
+    })
 }
 
 /// A private folder of this process, which is removed when it is dropped.
@@ -130,4 +193,17 @@ fn private_folder() -> io::Result<TempDir> {
         .prefix("tally-picture-")
         .permissions(fs::Permissions::from_mode(0o700))
         .tempdir()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn version_in_reads_old_and_new_programs() {
+        let old = "heif-convert: unrecognized option '--version'\n\n heif-convert  libheif version: 1.15.1\n";
+        assert_eq!(version_in(old), Some((1, 15)));
+        assert_eq!(version_in("1.19.8\nlibheif: 1.19.8\n"), Some((1, 19)));
+        assert_eq!(version_in("no such option"), None);
+    }
 }

@@ -110,7 +110,7 @@ impl Pictures {
         }
     }
 
-    fn cannot_show(&mut self, name: &str, unfit: &Unfit) {
+    fn cannot_show(&mut self, name: &str, unfit: &impl std::fmt::Display) {
         self.remarks.push(format!(
             "“{name}” {unfit}; open it in the mailbox, or ask the sender for a photograph"
         ));

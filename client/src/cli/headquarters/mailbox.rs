@@ -15,8 +15,8 @@ use crate::certificate::platform_config;
 use crate::cli::on_network;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, causes, secrets, warn};
-use crate::headquarters::NotDone;
 use crate::headquarters::mailbox::{Address, Mailbox, Marks, SignIn, TokenFile};
+use crate::headquarters::{NotDone, heic_problem};
 use poll::{Poller, Stopped};
 
 /// The pause between two checks of the mailbox.
@@ -99,8 +99,12 @@ impl Mail {
     async fn bring(&self, delivery: &Delivery, secret: &Secret, output: Output) -> Outcome {
         let tls = platform_config().or_fail(Exit::Failed, "cannot set up an encrypted connection");
         let tls = Arc::new(tls?);
-        let mut poller = Poller::default();
+        let mut poller = Poller::new(&self.mailbox.host);
+        if let Some(problem) = heic_problem() {
+            warn(&problem);
+        }
         loop {
+            let mut pause = LOOKS;
             let looked = async {
                 let sign_in = secret.show().await?;
                 let marks = Marks::of(&delivery.election);
@@ -139,11 +143,15 @@ impl Mail {
                 // has were marked.
                 Err(Stopped::Mail(error)) => {
                     let why = causes(&error).join(": ");
-                    warn(&format!("cannot read the mailbox: {why}; trying again"));
+                    pause = pause.max(error.pause().unwrap_or_default());
+                    let seconds = pause.as_secs();
+                    warn(&format!(
+                        "cannot read the mailbox: {why}; trying again in {seconds} s"
+                    ));
                 }
                 Err(Stopped::Desk(error)) => warn(&format!("{error}; trying again")),
             }
-            tokio::time::sleep(LOOKS).await;
+            tokio::time::sleep(pause).await;
         }
     }
 }

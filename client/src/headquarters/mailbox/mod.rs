@@ -100,6 +100,31 @@ pub enum MailboxError {
     Server(#[from] async_imap::error::Error),
 }
 
+/// The longest pause that a server can ask for.
+const LONGEST_PAUSE: Duration = Duration::from_mins(15);
+
+/// The pause if a server throttles without naming one.
+const THROTTLED: Duration = Duration::from_mins(1);
+
+impl MailboxError {
+    /// How long to leave the server alone, if it has throttled this program. That is no fault of a message.
+    pub(crate) fn pause(&self) -> Option<Duration> {
+        let (Self::Refused { said, .. } | Self::Closed(said) | Self::SignIn(said)) = self else {
+            return None;
+        };
+        let said = said.to_lowercase();
+        // Exchange Online: `Request is throttled. Suggested Backoff Time: 299910 milliseconds`
+        let suggested = said.split_once("backoff time:").and_then(|(_, rest)| {
+            let milliseconds = rest.split_whitespace().next()?.parse().ok()?;
+            Some(Duration::from_millis(milliseconds).min(LONGEST_PAUSE))
+        });
+        let is_throttled = ["throttled", "bandwidth limits", "[overquota]"]
+            .iter()
+            .any(|words| said.contains(words));
+        suggested.or_else(|| is_throttled.then_some(THROTTLED))
+    }
+}
+
 /// How a server marks messages.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum MarkedBy {

@@ -45,6 +45,30 @@ async fn take_all(
     Ok(untaken.len())
 }
 
+#[tokio::test]
+async fn pause_is_the_time_that_exchange_suggests() {
+    let server = MailServer::start(MailKind::Exchange, TOKEN, mails(1)).unwrap();
+    let token = SignIn::Token(TOKEN.to_owned());
+    for (said, seconds) in [
+        (
+            "Request is throttled. Suggested Backoff Time: 299910 milliseconds",
+            Some(299),
+        ),
+        ("Request is throttled.", Some(60)),
+        ("The requested message could not be converted", None),
+    ] {
+        server.fail("UID FETCH", Trouble::Refuses(said));
+        let error = take_all(&server, Marks::default(), &token)
+            .await
+            .unwrap_err();
+        assert_eq!(
+            error.pause().map(|pause| pause.as_secs()),
+            seconds,
+            "{said}"
+        );
+    }
+}
+
 fn recovered() -> Marks {
     let origin = note::Origin::parse_election("tally.example/night/r2").unwrap();
     Marks::default().recovered_as(&origin)

@@ -105,7 +105,7 @@ fn what_cannot_be_shown_is_named_and_asked_for_again() {
         (
             "scan.pdf",
             b"%PDF-1.4 a scan",
-            "is a PDF that cannot be read",
+            "is a PDF that cannot be read (Syntax Error",
         ),
         (
             "winmail.dat",

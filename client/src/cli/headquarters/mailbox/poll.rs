@@ -40,9 +40,39 @@ pub(super) struct Poller {
     unmarked: BTreeSet<MessageKey>,
     /// Failed attempts for each message that the server did not deliver.
     failed: BTreeMap<MessageKey, u32>,
+    /// The bytes that may still be downloaded before a warning, if the server has a daily limit.
+    until_warning: Option<usize>,
 }
 
+/// Gmail lets a mailbox download 2,500 MB a day.
+const GMAIL_WARNING: usize = 2_000_000_000;
+
 impl Poller {
+    /// A poller for a mailbox on this server.
+    pub(super) fn new(host: &str) -> Self {
+        let is_gmail =
+            ["imap.gmail.com", "imap.googlemail.com"].contains(&host.to_lowercase().as_str());
+        Self {
+            until_warning: is_gmail.then_some(GMAIL_WARNING),
+            ..Self::default()
+        }
+    }
+
+    /// Warns once if the downloads come near the server's limit. Returns whether it has warned now.
+    fn count_download(&mut self, bytes: usize) -> bool {
+        let Some(left) = self.until_warning else {
+            return false;
+        };
+        self.until_warning = left.checked_sub(bytes);
+        if self.until_warning.is_none() {
+            warn(
+                "2,000 of the 2,500 MB that Gmail delivers in a day are used; at the limit it locks the mailbox for \
+                 hours. Tell the chairs another address now, and run this program for that mailbox too",
+            );
+        }
+        self.until_warning.is_none()
+    }
+
     /// Brings every message that is not marked. The nodes are told that the mailbox was read only if there was no
     /// error, because their alert for an unread mailbox depends on it.
     pub(super) async fn poll(
@@ -60,10 +90,13 @@ impl Poller {
                 Ok(Some(raw)) => raw,
                 Ok(None) => continue,
                 Err(error) => {
-                    self.failed(key, &error, delivery).await?;
+                    if error.pause().is_none() {
+                        self.failed(key, &error, delivery).await?;
+                    }
                     return Err(error.into());
                 }
             };
+            self.count_download(raw.len());
             let photographs = delivery.message(&raw).await?;
             self.brought.messages = self.brought.messages.saturating_add(1);
             let photographs = u64::try_from(photographs).unwrap_or(u64::MAX);
@@ -78,6 +111,9 @@ impl Poller {
     /// Records that headquarters has a message that the server has not marked. A server that cannot mark messages can
     /// still be used.
     fn not_marked(&mut self, key: MessageKey, error: MailboxError) -> Result<(), MailboxError> {
+        if error.pause().is_some() {
+            return Err(error);
+        }
         let is_first = self.unmarked.is_empty();
         self.unmarked.insert(key);
         let MailboxError::Refused { .. } = error else {
@@ -118,5 +154,19 @@ fn kept_back(name: &str, error: &MailboxError) -> Mail {
         subject: name.to_owned(),
         remarks: vec![format!("{error}; open it in the mailbox")],
         ..unreadable(name.as_bytes()).mail
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn count_download_warns_once_near_the_limit_of_gmail() {
+        for (host, expected) in [("imap.gmail.com", &[667][..]), ("mail.example.org", &[])] {
+            let mut poller = Poller::new(host);
+            let warned = (1..=900).filter(|_| poller.count_download(3_000_000));
+            assert_eq!(warned.collect::<Vec<_>>(), expected);
+        }
     }
 }
