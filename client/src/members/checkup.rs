@@ -7,6 +7,7 @@ use note::UnixSeconds;
 use serde::Serialize;
 
 use super::health;
+use super::majority::{Loss, Voters};
 use super::view::{self, View};
 use crate::clock::timestamp;
 
@@ -81,6 +82,9 @@ pub fn restartable(view: &View) -> Vec<String> {
     let (all, near) = (voters().count(), voters().filter(is_near).count());
     let stays = |member: &&_| near.saturating_sub(usize::from(is_near(member))) > all / 2;
     let mut free: Vec<_> = voters().filter(stays).collect();
+    if let Some(working) = Voters::of(view) {
+        free.retain(|member| !working.is_endangered_by(Loss::Stop, &member.name));
+    }
     free.sort_by_key(|member| member.ordinal == leader.says.ordinal);
     free.into_iter().map(|member| member.name.clone()).collect()
 }

@@ -5,6 +5,7 @@
 //! named      finds a node by its id in the manifest
 //! health     the faults that the nodes report
 //! checkup    the same as a list of checks, with what to do
+//! majority   whether the healthy voters stay a majority without one of them
 //! phones     whether browsers accept the certificates of the pages
 //! orders     one order: based on the status, signed, sent to the node that it is for
 //! replace    a spare joins, a version that counts it is activated, and the leader gives it the vote
@@ -17,6 +18,7 @@
 pub mod builds;
 pub mod checkup;
 pub mod health;
+pub(crate) mod majority;
 mod named;
 pub mod orders;
 pub(crate) mod phones;

@@ -45,21 +45,33 @@ pub enum Step {
     },
 }
 
+/// What a restart requires of the other nodes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Others {
+    Healthy,
+    Ignored,
+}
+
 impl Controls<'_> {
     /// Restarts nodes one after the other. After an error, no other node is touched. If the node with the
     /// error still runs, it is ordered to take part again.
-    pub async fn restart(
+    pub async fn restart(&self, restart: &Restart, told: impl FnMut(&Step)) -> Result<(), Error> {
+        self.restart_with(restart, Others::Healthy, told).await
+    }
+
+    pub(crate) async fn restart_with(
         &self,
         restart: &Restart,
+        others: Others,
         mut told: impl FnMut(&Step),
     ) -> Result<(), Error> {
         let what = "every node to be healthy before the first is restarted";
-        let well = |view: &View| all_well(view).then_some(());
+        let well = |view: &View| (others == Others::Ignored || all_well(view)).then_some(());
         self.until(what, restart.patience, well).await?;
         let view = self.led().await?;
         let members = view.leader()?.says.members.iter();
         let mut left: BTreeSet<String> = if restart.only.is_empty() {
-            let voters = members.filter(|member| member.voter);
+            let voters = members.filter(|member| member.voter && view.node(&member.name).is_ok());
             voters.map(|member| member.name.clone()).collect()
         } else {
             restart.only.iter().cloned().collect()
@@ -76,7 +88,8 @@ impl Controls<'_> {
                 .find(|id| **id != leader)
                 .or_else(|| left.first());
             let Some(next) = next.cloned() else { break };
-            self.restart_one(&view, &next, restart, &mut told).await?;
+            self.restart_one(&view, &next, restart, others, &mut told)
+                .await?;
             left.remove(&next);
         }
         Ok(())
@@ -87,6 +100,7 @@ impl Controls<'_> {
         view: &View,
         id: &str,
         restart: &Restart,
+        others: Others,
         told: &mut impl FnMut(&Step),
     ) -> Result<(), Error> {
         let node = self.only_node(view, id).await?;
@@ -105,9 +119,21 @@ impl Controls<'_> {
         let version = self
             .until(&what, restart.patience, |view| {
                 let node = view.node(id).ok()?.says;
-                (node.run != run && all_well(view)).then(|| node.version.clone())
+                let is_well = match others {
+                    Others::Healthy => all_well(view),
+                    Others::Ignored => node.ready,
+                };
+                (node.run != run && is_well).then(|| node.version.clone())
             })
-            .await?;
+            .await;
+        if version.is_err() {
+            // The command may have succeeded without restarting the node.
+            let view = View::of(self.connections).await;
+            if view.node(id).is_ok_and(|node| node.says.draining) {
+                let _ = self.resume(id).await;
+            }
+        }
+        let version = version?;
         told(&Step::Well {
             node: id.to_owned(),
             after: self.clock.monotonic().saturating_sub(begun),

@@ -11,6 +11,7 @@ use proto::v1;
 use receipt::Election;
 use serde_json::json;
 
+use super::guard::Guard;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::secrets::Passphrases;
 use crate::cli::shared::signing_session::Why;
@@ -19,8 +20,12 @@ use crate::cli::shared::{
 };
 use crate::clock::{Clock as _, SystemClock};
 use crate::connection::{Connections, NodeAddress};
+use crate::members::majority::{Loss, Voters};
 use crate::members::replace::{Replacement, Step, Successor};
-use crate::members::{Controls, Error};
+use crate::members::{Controls, Error, View, look_until};
+
+/// How long the voters may take to show the effect of an order.
+const SETTLING: Duration = Duration::from_millis(500);
 
 /// The keys that sign an order, and the cluster that gets it.
 #[derive(Debug, Args)]
@@ -138,7 +143,7 @@ impl Promote {
             controls.caught_up(node, Duration::from_mins(10)).await?;
         }
         controls.promote(&self.nodes).await?;
-        done(output, "promoted", &self.nodes, "now vote")
+        done(output, &open, "promoted", &self.nodes, "now vote").await
     }
 }
 
@@ -156,10 +161,20 @@ impl NodeOrder {
     pub(crate) async fn give(
         self,
         output: Output,
-        (did, words): (&str, &str),
+        words: (&str, &str),
         order: impl AsyncFnOnce(&Controls<'_>, &str) -> Result<v1::Obeyed, Error>,
     ) -> Outcome {
         let open = self.options.open(output)?;
+        self.send(output, &open, words, order).await
+    }
+
+    async fn send(
+        self,
+        output: Output,
+        open: &OrderSession,
+        (did, words): (&str, &str),
+        order: impl AsyncFnOnce(&Controls<'_>, &str) -> Result<v1::Obeyed, Error>,
+    ) -> Outcome {
         let obeyed = order(&open.controls()?, &self.node).await?;
         // A node without contact to the others obeys every administrator whom it knows, even one
         // who was removed since.
@@ -169,7 +184,32 @@ impl NodeOrder {
                 self.node
             ));
         }
-        done(output, did, &[self.node], words)
+        done(output, open, did, &[self.node], words).await
+    }
+}
+
+/// An order that takes a node away.
+#[derive(Debug, Args)]
+pub(crate) struct GuardedOrder {
+    #[command(flatten)]
+    guard: Guard,
+    #[command(flatten)]
+    order: NodeOrder,
+}
+
+impl GuardedOrder {
+    /// As [`NodeOrder::give`], unless the loss of the node endangers the majority.
+    pub(crate) async fn give(
+        self,
+        output: Output,
+        loss: Loss,
+        words: (&str, &str),
+        order: impl AsyncFnOnce(&Controls<'_>, &str) -> Result<v1::Obeyed, Error>,
+    ) -> Outcome {
+        let open = self.order.options.open(output)?;
+        let node = std::slice::from_ref(&self.order.node);
+        self.guard.check(&open.connections, loss, node).await?;
+        self.order.send(output, &open, words, order).await
     }
 }
 
@@ -196,6 +236,8 @@ pub(crate) struct Replace {
     #[command(flatten)]
     why: Why,
     #[command(flatten)]
+    guard: Guard,
+    #[command(flatten)]
     options: OrderOptions,
 }
 
@@ -209,6 +251,9 @@ impl Replace {
                 self.successors.display()
             ),
         )?;
+        let node = std::slice::from_ref(&self.node);
+        let guarding = self.guard.check(&open.connections, Loss::Replacement, node);
+        guarding.await?;
         let replacement = Replacement {
             out: self.node,
             by: self.by,
@@ -232,9 +277,10 @@ impl Replace {
             "manifest_version": version,
             "took_ms": u64::try_from(clock.monotonic().as_millis()).unwrap_or(u64::MAX),
         });
+        let voters = voters_now(&open).await;
         output.result("tally.node-replaced/v1", &replaced, || {
             format!(
-                "{by} has replaced {out}; manifest version {version} is in force\n  next  ask \
+                "{by} has replaced {out}; manifest version {version} is in force\n  {voters}\n  next  ask \
                  everybody to fetch the bundle again: `tally election bundle DIR`"
             )
         })
@@ -297,11 +343,33 @@ impl Succeed {
     }
 }
 
-pub(super) fn done(output: Output, did: &str, nodes: &[String], words: &str) -> Outcome {
-    let done = json!({ "did": did, "nodes": nodes });
+/// Prints what the nodes did, and the state of the voters.
+async fn done(
+    output: Output,
+    open: &OrderSession,
+    did: &str,
+    nodes: &[String],
+    words: &str,
+) -> Outcome {
+    let voters = voters_now(open).await;
+    let done = json!({ "did": did, "nodes": nodes, "voters": voters });
     output.result("tally.cluster-order/v1", &done, || {
-        format!("{} {words}", nodes.join(", "))
+        format!("{} {words}\n  {voters}", nodes.join(", "))
     })
+}
+
+async fn voters_now(open: &OrderSession) -> String {
+    // A new leader takes a moment to hear from the others.
+    let look = async || {
+        let voters = Voters::of(&View::of(&open.connections).await);
+        match voters {
+            Some(voters) if voters.others.is_empty() => Ok(voters),
+            unsettled => Err(unsettled),
+        }
+    };
+    let voters = look_until(&SystemClock::start(), SETTLING, look).await;
+    let voters = voters.map_or_else(|unsettled| unsettled, Some);
+    voters.map_or_else(|| "no node leads".to_owned(), |voters| voters.words())
 }
 
 impl From<Error> for Failure {

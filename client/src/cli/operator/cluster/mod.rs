@@ -4,6 +4,7 @@
 
 mod cosigning;
 mod freeze;
+mod guard;
 mod members;
 mod restart;
 mod status;
@@ -17,10 +18,11 @@ use self::members::{NodeOrder, OrderOptions};
 use super::administrator::Administrator;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::trust::Pinned;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, trust};
+use crate::cli::shared::{Exit, Failure, Outcome, Output, Progress, trust};
 use crate::clock::SystemClock;
 use crate::cluster::Start;
 use crate::connection::NodeAddress;
+use crate::members::majority::Loss;
 
 /// Start a cluster and manage its nodes.
 #[derive(Debug, Subcommand)]
@@ -37,7 +39,7 @@ ordinal. If you remove the leader, another node leads.
 
 Example:
   tally cluster remove n3 --key admin-1.key")]
-    Remove(NodeOrder),
+    Remove(members::GuardedOrder),
     Replace(members::Replace),
     Succeed(members::Succeed),
     /// Make a node the leader.
@@ -47,12 +49,12 @@ Example:
     Transfer(NodeOrder),
     /// Prepare a node to be stopped: another node leads, and submissions go to other nodes.
     #[command(after_help = "\
-The node still counts for the majority until it is stopped. Undo this with `tally cluster resume`
-or a restart.
+The command refuses if the other healthy voters are no majority. The node still counts for the
+majority until it is stopped. Undo this with `tally cluster resume` or a restart.
 
 Example:
   tally cluster drain n2 --key admin-1.key && systemctl stop tally-node@n2")]
-    Drain(NodeOrder),
+    Drain(members::GuardedOrder),
     /// Let a drained node take part fully again.
     #[command(after_help = "\
 Example:
@@ -104,9 +106,12 @@ impl Verb {
             Verb::Add(add) => add.run(output).await,
             Verb::Promote(promote) => promote.run(output).await,
             Verb::Remove(node) => {
-                node.give(output, ("removed", "has left"), async |it, id| {
-                    it.remove(id).await.map(|()| Obeyed::default())
-                })
+                node.give(
+                    output,
+                    Loss::Removal,
+                    ("removed", "has left"),
+                    async |it, id| it.remove(id).await.map(|()| Obeyed::default()),
+                )
                 .await
             }
             Verb::Replace(replace) => replace.run(output).await,
@@ -118,9 +123,12 @@ impl Verb {
                 .await
             }
             Verb::Drain(node) => {
-                node.give(output, ("drained", "may be stopped"), async |it, id| {
-                    it.drain(id).await
-                })
+                node.give(
+                    output,
+                    Loss::Stop,
+                    ("drained", "is drained"),
+                    async |it, id| it.drain(id).await,
+                )
                 .await
             }
             Verb::Resume(node) => {
@@ -166,8 +174,10 @@ impl Init {
             key: &key,
         };
         let clock = SystemClock::start();
-        let starting = start.initialize(&clock);
-        starting.await?;
+        let units = opened.election.latest().roster().unit_count();
+        let progress = Progress::start(output, "the nodes are loading", units, "units");
+        start.initialize(&clock).await?;
+        drop(progress);
         let election = opened.election.id().as_str();
         let fingerprint = Fingerprint::of(*opened.election.genesis()).to_string();
         let nodes: Vec<&str> = connections.addresses().map(NodeAddress::as_str).collect();

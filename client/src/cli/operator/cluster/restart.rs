@@ -5,10 +5,13 @@ use std::time::Duration;
 use clap::Args;
 use serde_json::json;
 
+use super::guard::Guard;
 use super::members::OrderOptions;
 use crate::cli::shared::{Outcome, Output};
 use crate::clock::{Clock as _, SystemClock};
-use crate::members::restart::{self, Step};
+use crate::members::View;
+use crate::members::majority::{Loss, Voters};
+use crate::members::restart::{self, Others, Step};
 
 /// Restart every voter, one after the other, the leader last.
 #[derive(Debug, Args)]
@@ -16,7 +19,7 @@ use crate::members::restart::{self, Step};
 Each node is drained first: another node leads, and submissions go to other nodes. Then the
 command runs. The next node follows only when the new process is ready and has caught up, and
 every other node is healthy. If a node is not healthy in time, the command stops and changes
-nothing more.
+nothing more. With --force it restarts the nodes that answer, and waits only for each of them.
 
 In the command, {id} and {ordinal} are replaced by the node's id and ordinal in the manifest, and
 {address} by its address as you gave it. They are quoted for the shell if needed.
@@ -35,12 +38,27 @@ pub(crate) struct Restart {
     #[arg(long, value_name = "SECONDS", default_value_t = 120)]
     patience: u64,
     #[command(flatten)]
+    guard: Guard,
+    #[command(flatten)]
     options: OrderOptions,
 }
 
 impl Restart {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let open = self.options.open(output)?;
+        let guarding = self.guard.check(&open.connections, Loss::Stop, &self.only);
+        guarding.await?;
+        let others = if self.guard.force {
+            Others::Ignored
+        } else {
+            Others::Healthy
+        };
+        let voters = Voters::of(&View::of(&open.connections).await);
+        let problems = voters.map(|voters| voters.problems()).unwrap_or_default();
+        if others == Others::Healthy && !problems.is_empty() {
+            let problems = problems.join("; ");
+            output.say(&format!("{problems}; waiting until every node is healthy"));
+        }
         let plan = restart::Restart {
             command: self.command,
             only: self.only,
@@ -49,7 +67,7 @@ impl Restart {
         let clock = SystemClock::start();
         let mut nodes = Vec::new();
         let controls = open.controls()?;
-        let restarting = controls.restart(&plan, |step| {
+        let restarting = controls.restart_with(&plan, others, |step| {
             output.say(&said(step));
             if let Step::Well {
                 node,

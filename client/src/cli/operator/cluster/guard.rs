@@ -1,0 +1,64 @@
+//! Refuses orders that would cost the cluster its majority.
+
+use std::time::Duration;
+
+use clap::Args;
+
+use crate::cli::shared::{Exit, Failure, Outcome, warn};
+use crate::clock::SystemClock;
+use crate::connection::Connections;
+use crate::members::majority::{Loss, Voters};
+use crate::members::{View, look_until};
+
+/// How long a node that has just started, or a new leader, may take to count.
+const SETTLING: Duration = Duration::from_secs(3);
+
+/// The flag that overrides the check.
+#[derive(Debug, Clone, Copy, Args)]
+pub(crate) struct Guard {
+    /// Do it even if the cluster may lose its majority, which stops reporting.
+    #[arg(long)]
+    pub(super) force: bool,
+}
+
+impl Guard {
+    /// Checks the loss of each of these nodes, one at a time; of every voter if none is given. Without a leader it lets
+    /// the order pass, which then fails by itself.
+    pub(super) async fn check(
+        self,
+        connections: &Connections,
+        loss: Loss,
+        ids: &[String],
+    ) -> Outcome<()> {
+        let look = async || {
+            let Some(voters) = Voters::of(&View::of(connections).await) else {
+                return Err(None);
+            };
+            let mut lost = if ids.is_empty() { &voters.healthy } else { ids }.iter();
+            match lost.find(|id| voters.is_endangered_by(loss, id)) {
+                Some(id) => Err(Some((id.clone(), voters.words()))),
+                None => Ok(()),
+            }
+        };
+        let Err(Some((id, voters))) = look_until(&SystemClock::start(), SETTLING, look).await
+        else {
+            return Ok(());
+        };
+        let what = format!("without {id} the healthy voters are no majority");
+        if self.force {
+            warn(&format!("{what} ({voters})"));
+            return Ok(());
+        }
+        let now = match loss {
+            Loss::Replacement => "replace or start the other node first; --force goes on anyway",
+            Loss::Stop | Loss::Removal => {
+                "start or resume the other node first; --force goes on, and stops reporting"
+            }
+        };
+        Err(
+            Failure::new(Exit::Unhealthy, format!("{what}; nothing was changed"))
+                .why(voters)
+                .now(now),
+        )
+    }
+}

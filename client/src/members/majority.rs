@@ -1,0 +1,137 @@
+//! Which voters can give receipts, and whether a majority remains without one of them.
+
+use proto::v1::NodeStatus;
+use proto::v1::node_status::Member;
+
+use super::view::{self, View};
+
+const SILENT: &str = "is not responding";
+
+/// The voters, as the leader and the nodes themselves report them.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Voters {
+    /// The ids of those that work.
+    pub(crate) healthy: Vec<String>,
+    /// The others, each with its id and its problem.
+    pub(crate) others: Vec<(String, &'static str)>,
+}
+
+/// What an order does to a voter.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Loss {
+    /// It stops and keeps its vote.
+    Stop,
+    /// It loses its vote.
+    Removal,
+    /// A spare gets its vote.
+    Replacement,
+}
+
+impl Voters {
+    /// `None` if no node leads.
+    pub(crate) fn of(view: &View) -> Option<Self> {
+        let leader = view.leader().ok()?.says;
+        let (mut healthy, mut others) = (Vec::new(), Vec::new());
+        for member in leader.members.iter().filter(|member| member.voter) {
+            match problem(view, leader, member) {
+                None => healthy.push(member.name.clone()),
+                Some(problem) => others.push((member.name.clone(), problem)),
+            }
+        }
+        Some(Self { healthy, others })
+    }
+
+    /// Whether this loss of a node endangers the majority. The loss of a silent node never does. A drained or
+    /// sick node still votes until it stops. A healthy node is not replaced while another is missing, because the
+    /// majority would depend on the new node alone.
+    pub(crate) fn is_endangered_by(&self, loss: Loss, id: &str) -> bool {
+        let (left, all) = (self.healthy.len().saturating_sub(1), self.count());
+        let mut others = self.others.iter();
+        if others.any(|(other, problem)| other == id && *problem != SILENT) {
+            return loss == Loss::Stop && self.healthy.len() <= all / 2;
+        }
+        self.healthy.iter().any(|healthy| healthy == id)
+            && match loss {
+                Loss::Stop | Loss::Replacement => left <= all / 2,
+                Loss::Removal => left <= all.saturating_sub(1) / 2,
+            }
+    }
+
+    /// The problems of the voters that do not work.
+    pub(crate) fn problems(&self) -> Vec<String> {
+        let others = self.others.iter();
+        others.map(|(id, is)| format!("{id} {is}")).collect()
+    }
+
+    /// One line: who works, who does not, and how many more may fail.
+    pub(crate) fn words(&self) -> String {
+        let spare = self.healthy.len().checked_sub(self.count() / 2 + 1);
+        let margin = match spare {
+            None => "they are no majority".to_owned(),
+            Some(0) => "one more failure stops reporting".to_owned(),
+            Some(spare) => format!("{spare} more may fail"),
+        };
+        let healthy = format!("healthy voters: {}", self.healthy.join(", "));
+        let parts = [healthy].into_iter().chain(self.problems()).chain([margin]);
+        parts.collect::<Vec<_>>().join("; ")
+    }
+
+    fn count(&self) -> usize {
+        self.healthy.len().saturating_add(self.others.len())
+    }
+}
+
+fn problem(view: &View, leader: &NodeStatus, member: &Member) -> Option<&'static str> {
+    let own = view.node(&member.name).ok().map(|node| node.says);
+    // The leader notices a dead node only after a second.
+    let is_silent = own.is_none() && view.nodes.iter().any(|(_, answer)| answer.is_err());
+    let has = |problem: fn(&NodeStatus) -> bool| own.is_some_and(problem);
+    if is_silent || !view::answers(leader, member) {
+        Some(SILENT)
+    } else if !view::is_near(leader, member) {
+        Some("has not caught up")
+    } else if has(|node| node.draining) {
+        Some("is drained")
+    } else if has(|node| !node.cosigning_stopped.is_empty()) {
+        Some("has stopped cosigning")
+    } else if has(|node| node.warnings.iter().any(|it| it.starts_with("store:"))) {
+        Some("has a full or stalled disk")
+    } else {
+        None
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn voters(healthy: usize, all: usize) -> Voters {
+        let id = |number| format!("n{number}");
+        Voters {
+            healthy: (1..=healthy).map(id).collect(),
+            others: (healthy + 1..=all).map(|n| (id(n), "is drained")).collect(),
+        }
+    }
+
+    #[test]
+    fn is_endangered_by_counts_the_voters_that_remain() {
+        for (healthy, all, loss, id, endangered) in [
+            (3, 3, Loss::Stop, "n1", false),
+            (2, 3, Loss::Stop, "n1", true),
+            (2, 3, Loss::Stop, "n3", false),
+            (1, 3, Loss::Stop, "n3", true),
+            (2, 3, Loss::Stop, "n9", false),
+            (4, 5, Loss::Stop, "n1", false),
+            (3, 5, Loss::Stop, "n1", true),
+            (3, 4, Loss::Removal, "n1", false),
+            (2, 3, Loss::Removal, "n1", true),
+            (2, 3, Loss::Removal, "n3", false),
+            (3, 3, Loss::Replacement, "n1", false),
+            (2, 3, Loss::Replacement, "n1", true),
+            (2, 3, Loss::Replacement, "n3", false),
+        ] {
+            let found = voters(healthy, all).is_endangered_by(loss, id);
+            assert_eq!(found, endangered, "{loss:?} of {id}, {healthy} of {all}");
+        }
+    }
+}
