@@ -13,7 +13,7 @@ use receipt::{
 };
 
 use super::error::Error;
-use super::size::check_size;
+use super::size::{check_bytes, check_size};
 
 /// Everything that a manifest states and names.
 #[derive(Debug, Clone)]
@@ -102,6 +102,8 @@ pub fn draft(
     check_fit(&parts.roster, &parts.rules)?;
     check_roll(parts)?;
     let drafted = put_together(parts, before, id, now);
+    let bytes = drafted.files.roster.len() + drafted.files.roll.len();
+    check_bytes(parts.roster.unit_count(), bytes)?;
     check_text(&drafted.content)?;
     if let Some(before) = before {
         check_step(before.manifest, &drafted.content)?;

@@ -13,6 +13,7 @@ use receipt::{
 use super::draft::{Draft, Files, Parts, check_fit, hash, put_together};
 use super::error::Error;
 use super::plan::{NodePlan, Plan};
+use super::size::check_units;
 use crate::random::Random;
 
 /// How many people of each role are made: as many as must sign an act together, and one more if one may
@@ -226,6 +227,7 @@ pub fn make_units(
     vouchers_per_unit: u8,
     random: &mut impl Random,
 ) -> Result<BTreeMap<UnitId, UnitKeys>, Error> {
+    check_units(roster, election.as_str(), vouchers_per_unit)?;
     let mut units = BTreeMap::new();
     for unit in roster.units() {
         let mut key = |slot: Slot| {

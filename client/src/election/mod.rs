@@ -24,7 +24,7 @@ mod plan;
 mod promote;
 mod recover;
 mod shape;
-mod size;
+pub(crate) mod size;
 mod successors;
 mod write;
 

@@ -1,7 +1,7 @@
-//! The length of the longest possible report. It is checked before the night, so that every report can be
-//! sent.
+//! The length of the longest possible report, and of the election's files. They are checked before any key is made, so
+//! that the nodes can take the election and every report.
 
-use caucus::{Chance, GroupId, MAX_TIES, Rules, Tie, TieKind, Worksheet};
+use caucus::{Chance, GroupId, MAX_TIES, Roster, Rules, Tie, TieKind, Worksheet};
 use note::{KeyName, Limits};
 use receipt::leaf::{Evidence, Figures, MAX_EVIDENCE, MediaType};
 
@@ -26,6 +26,35 @@ const AROUND: (usize, usize) = {
         + 31;
     (head + 1 + 2 * (KeyName::MAX_LEN + 4 + 96 + 1), 10 + 3)
 };
+
+/// The most bytes of roster and roll together. They travel in one entry of the log, of at most 15 MiB; the rest is room
+/// for the manifest, the rules and the policies.
+const MOST_BYTES: usize = 15 * 1024 * 1024 - 256 * 1024;
+
+/// Refuses a roster that is too large with the keys and vouchers that an election of this name would have.
+pub(crate) fn check_units(roster: &Roster, election: &str, vouchers: u8) -> Result<(), Error> {
+    let roll = roster.units().map(|unit| {
+        let id = unit.id.as_str().len();
+        // `<id> a <election>/<id>/a+<key id>+<key>` and `<id> v <hash>`
+        3 * (2 * id + election.len() + 61) + usize::from(vouchers) * (id + 48)
+    });
+    check_bytes(
+        roster.unit_count(),
+        roster.to_string().len() + roll.sum::<usize>(),
+    )
+}
+
+/// Refuses a roster and a roll with this many bytes.
+pub(super) fn check_bytes(units: usize, bytes: usize) -> Result<(), Error> {
+    if bytes <= MOST_BYTES {
+        return Ok(());
+    }
+    let fit = MOST_BYTES / bytes.div_ceil(units.max(1));
+    Err(Error::File(format!(
+        "this election has {units} precincts, and the limit with such ids and names is {fit}: with their keys they \
+         must fit into 15 MiB. Use shorter ids, a shorter name for the election or fewer vouchers, or hold several elections"
+    )))
+}
 
 /// Refuses a contest in which some sheet could not be sent.
 pub(super) fn check_size(rules: &Rules) -> Result<(), Error> {

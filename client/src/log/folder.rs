@@ -88,8 +88,12 @@ impl Folder {
     pub fn read(&self, file: &str) -> Result<Vec<u8>, FileError> {
         let mut bytes = Vec::new();
         std::fs::File::open(self.0.join(file))
-            .and_then(|opened| opened.take(LARGEST).read_to_end(&mut bytes))
+            .and_then(|opened| opened.take(LARGEST + 1).read_to_end(&mut bytes))
             .map_err(|source| unreadable(file, source))?;
+        if !u64::try_from(bytes.len()).is_ok_and(|length| length <= LARGEST) {
+            let source = io::Error::other("it is larger than any file of a log");
+            return Err(unreadable(file, source));
+        }
         Ok(bytes)
     }
 

@@ -11,7 +11,7 @@ use receipt::Fingerprint;
 use super::manifest::read_version;
 use super::plan::{self, Grammar};
 use crate::cli::shared::{
-    Exit, Facts, Failure, Outcome, Output, Trust, files, names, trust, wrong_file,
+    Exit, Facts, Failure, Outcome, Output, Progress, Trust, files, names, trust, wrong_file,
 };
 use crate::clock::{Clock as _, SystemClock};
 use crate::election::{self, Before, Draft, WriteError};
@@ -132,10 +132,12 @@ impl Chairs {
             )
             .now("give another folder; keys are never overwritten"));
         }
+        let progress = Progress::start(output, "making the keys of", roster.unit_count(), "units");
         let units =
             election::make_units(&self.election, &roster, self.vouchers, &mut SystemRandom)?;
         let roll = election::make_roll(&units)?;
         election::write_chairs(&units, &self.out).map_err(|error| not_written(&error))?;
+        drop(progress);
         files::write_new(&roll_file, roll.to_string().as_bytes())?;
         let facts = Facts::default()
             .with("election", self.election.as_str())

@@ -15,6 +15,11 @@ use crate::cli::shared::guessed_columns::{GuessedColumns, unusable};
 use crate::cli::shared::wrong_file::Expected;
 use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, args, files, names, output};
 use crate::election::import::{self, Choice, ColumnKind, Columns, Night, Problem};
+use crate::election::size;
+
+/// The election has no name and no vouchers yet, so its size is checked with the defaults of `tally election new`.
+const USUAL_NAME: &str = "caucus-desk";
+const USUAL_VOUCHERS: u8 = 3;
 
 /// Make the roster, rules and staff list from a party's list of precincts.
 #[derive(Debug, Args)]
@@ -91,6 +96,8 @@ impl Import {
         // Checks the names as `tally election new` will.
         names::roster(&roster.to_string())
             .or_fail(Exit::Usage, "cannot make a roster from this list")?;
+        size::check_units(&roster, USUAL_NAME, USUAL_VOUCHERS)
+            .or_fail(Exit::Usage, "the list is too long for one election")?;
         questions::summary(output, &list, &roster, night);
         if !self.yes {
             guess.confirm(output)?;

@@ -25,7 +25,9 @@ use super::shared::wrong_file::{self, Expected};
 use super::shared::{files, names, trust};
 use crate::bundle::{self, FetchError};
 use crate::cli::shared::calendar::Calendar;
-use crate::cli::shared::{Advise, Exit, Facts, Failure, Network, OrFail, Outcome, Output, Trust};
+use crate::cli::shared::{
+    Advise, Exit, Facts, Failure, Network, OrFail, Outcome, Output, Progress, Trust,
+};
 use crate::clock::{Clock as _, SystemClock, timestamp};
 use crate::election::{self, Made, NodePlan, Plan, WitnessPlan, Written, small_roster};
 use crate::random::{SeededRandom, SystemRandom};
@@ -220,6 +222,12 @@ impl New {
         if let Some(file) = &self.rules {
             files::say_how_kept(output, file, &plan.rules.to_string())?;
         }
+        let progress = Progress::start(
+            output,
+            "making the keys of",
+            plan.roster.unit_count(),
+            "units",
+        );
         // With a seed the output depends on the command line alone, so --opens replaces the clock.
         let made = match self.seed {
             Some(seed) => election::make(plan, &mut SeededRandom::new(seed), opens),
@@ -229,6 +237,7 @@ impl New {
         let written = election::write(&made, development, now)
             .or_fail(Exit::Failed, "the election was not written")
             .now("give a folder that is empty or does not exist yet")?;
+        drop(progress);
         self.calendar.write(&written, made.plan.opens)?;
         tell(output, &made, &written)
     }

@@ -11,7 +11,9 @@ use receipt::{ElectionKind, Version};
 use serde::Deserialize;
 
 use crate::cli::shared::calendar::Calendar;
-use crate::cli::shared::{Advise, Exit, Facts, Failure, OrFail, Outcome, Output, files, trust};
+use crate::cli::shared::{
+    Advise, Exit, Facts, Failure, OrFail, Outcome, Output, Progress, files, trust, warn,
+};
 use crate::clock::{Clock as _, SystemClock};
 use crate::election::{self, NodePlan};
 use crate::random::SystemRandom;
@@ -23,6 +25,10 @@ It keeps the roster and rules as they were at the end of the rehearsal, people b
 and the nodes' addresses. The genesis, the log's name, every key and every voucher are new; if any
 would be the same, nothing is written. The command prints a list of everything that must be handed
 out again.
+
+All secret keys are made on this machine and written unencrypted, as with --development. Never use
+it for a night that counts. For that, each person makes their own key in the ceremony of
+docs/election.md (`tally election new --plan`).
 
 Example:
   tally election promote rehearsal --election caucus-2028-ia --origin tally.example/caucus-2028-ia \\
@@ -89,6 +95,12 @@ impl Promote {
         };
         let names = election::names_of(latest.manifest());
         let now = SystemClock::start().unix();
+        let progress = Progress::start(
+            output,
+            "making the keys of",
+            plan.roster.unit_count(),
+            "units",
+        );
         let made = election::make_for(plan, &names, &mut SystemRandom, now)?;
         let shared = election::carried_over(rehearsal.versions(), &made);
         if !shared.is_empty() {
@@ -102,7 +114,14 @@ impl Promote {
         let written = election::write(&made, &self.out, now)
             .or_fail(Exit::Failed, "the election was not written")
             .now("give a folder that is empty or does not exist yet")?;
+        drop(progress);
         self.calendar.write(&written, made.plan.opens)?;
+        warn(&format!(
+            "every secret key of this live election is in `{}`, unencrypted; anybody with a copy can sign as any \
+             chair, publisher or node. For a night that counts, hold the ceremony in docs/election.md instead \
+             (`tally election new --plan`)",
+            self.out.display()
+        ));
         let facts = Facts::default()
             .with("election", made.plan.election.as_str())
             .with("kind", made.plan.kind.to_string())

@@ -5,8 +5,9 @@ use std::path::PathBuf;
 
 use clap::Args;
 use headquarters::ListedChair;
+use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use receipt::Election;
+use receipt::{Election, ElectionKind};
 use release::Table;
 
 use super::{desks, not_done};
@@ -14,7 +15,7 @@ use crate::cli::on_network;
 use crate::cli::shared::calendar::zone;
 use crate::cli::shared::guessed_columns::{GuessedColumns, unusable};
 use crate::cli::shared::{
-    Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, Remote, trust,
+    Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, Progress, Remote, trust, warn,
 };
 use crate::clock::timestamp;
 use crate::election::import::{self, Choice, Clock, ColumnKind, Columns};
@@ -57,7 +58,7 @@ pub(crate) struct Chairs {
     /// When the caucuses end if the list has no time for them.
     #[arg(long, value_name = "TIME")]
     ends: Option<String>,
-    /// The time zone of the times in the list, such as America/Chicago [default: this machine's].
+    /// The time zone of the times in the list, such as America/Chicago [default: the election's].
     #[arg(long, value_name = "ZONE", value_parser = zone)]
     time_zone: Option<TimeZone>,
     /// Accept the guessed columns without a question.
@@ -72,7 +73,8 @@ pub(crate) struct Chairs {
 impl Chairs {
     pub(super) fn run(self: Box<Self>, output: Output) -> Outcome {
         let election = trust::open_folder(&self.remote.trust)?.election;
-        let chairs = self.chairs(output, &election)?;
+        let clock = self.clock(&election)?;
+        let chairs = self.chairs(output, &election, &clock)?;
         let registrar = self.passphrases.signer(output, &self.key)?;
         on_network(async {
             let desks = desks(&self.remote.network)?;
@@ -84,14 +86,18 @@ impl Chairs {
                     .why(why)
                     .now("upgrade all nodes first; `tally cluster status` shows their releases"));
             }
+            let progress =
+                Progress::start(output, "loading the chairs of", chairs.len(), "precincts");
             let parts = chair_lists(
                 &election,
                 chairs.clone(),
                 shown.time.unwrap_or_default(),
                 &registrar,
             );
-            for part in parts.or_fail(Exit::Usage, "the list cannot be signed")? {
-                let loaded = desks.ask(None, &part).await;
+            let parts = parts.or_fail(Exit::Usage, "the list cannot be signed")?;
+            for (done, part) in parts.iter().enumerate() {
+                progress.set(done * chairs.len() / parts.len());
+                let loaded = desks.ask(None, part).await;
                 loaded.map_err(|error| {
                     not_done("the list was not loaded, or only in part", &error)
                         .now("run the command again")
@@ -107,12 +113,38 @@ impl Chairs {
             .with("people", people)
             .with("precincts_with_a_chair", with_chair.count())
             .with("precincts_with_an_end", with_end.count())
+            .with_any("caucuses_end", ends(&chairs, &clock))
             .with("precincts", precincts);
-        let headline = "Headquarters has the list. Delete the file when you no longer need it.";
+        let headline = "Headquarters has the list; precincts that are not in it keep their chairs.\n\
+                        Delete the file when you no longer need it. It has:";
         output.facts("tally.headquarters-chairs/v1", headline, &facts)
     }
 
-    fn chairs(&self, output: Output, election: &Election) -> Outcome<Vec<ListedChair>> {
+    /// Times are in the zone of the flag, else in the election's, else in this machine's.
+    fn clock(&self, election: &Election) -> Outcome<Clock> {
+        let zone = match &self.time_zone {
+            Some(zone) => Some(zone.clone()),
+            None => on_network(async {
+                let name = desks(&self.remote.network)?.time_zone().await;
+                Ok(name.and_then(|name| zone(&name).ok()))
+            })?,
+        };
+        let manifest = election.latest().manifest();
+        Ok(Clock {
+            zone: zone.unwrap_or_else(TimeZone::system),
+            opens: timestamp(manifest.opens),
+            closes: timestamp(manifest.closes),
+            is_live: election.kind() == ElectionKind::Live,
+            ends: self.ends.clone(),
+        })
+    }
+
+    fn chairs(
+        &self,
+        output: Output,
+        election: &Election,
+        clock: &Clock,
+    ) -> Outcome<Vec<ListedChair>> {
         let kinds = ColumnKind::OF_CHAIRS;
         let is_known = |cell: &str| Columns::is_known(kinds, cell, &self.columns);
         let table = Table::read_any(&self.list, is_known)
@@ -136,21 +168,44 @@ impl Chairs {
         if self.yes || output.can_ask() {
             guess.show(output);
         }
-        let clock = Clock {
-            zone: self.time_zone.clone().unwrap_or_else(TimeZone::system),
-            opens: timestamp(election.latest().manifest().opens),
-            ends: self.ends.clone(),
-        };
         let roster = election.latest().roster();
-        let chairs = import::chairs(&table, &columns, roster, &clock).map_err(|problems| {
+        let chairs = import::chairs(&table, &columns, roster, clock).map_err(|problems| {
             unusable(&self.list, &problems, "nothing was loaded")
                 .now("correct the list and run the command again")
         })?;
+        if chairs.iter().any(|chair| ends_after(chair, clock.closes)) {
+            let closes = clock.words(clock.closes);
+            warn(&format!(
+                "caucuses end after this rehearsal closes at {closes}; their chairs will not appear as late"
+            ));
+        }
         if !self.yes {
+            if let Some(ends) = ends(&chairs, clock) {
+                output.say(&format!("the caucuses end {ends}"));
+            }
             guess.confirm(output)?;
         }
         Ok(chairs)
     }
+}
+
+fn end_of(chair: &ListedChair) -> Option<Timestamp> {
+    Timestamp::from_millisecond(i64::try_from(chair.ends?).ok()?).ok()
+}
+
+fn ends_after(chair: &ListedChair, moment: Timestamp) -> bool {
+    end_of(chair).is_some_and(|end| end > moment)
+}
+
+/// The earliest and the latest end, as they were understood.
+fn ends(chairs: &[ListedChair], clock: &Clock) -> Option<String> {
+    let ends = || chairs.iter().filter_map(end_of);
+    let (first, last) = (ends().min()?, ends().max()?);
+    Some(if first == last {
+        format!("at {}", clock.words(first))
+    } else {
+        format!("from {} to {}", clock.words(first), clock.words(last))
+    })
 }
 
 fn choice(text: &str) -> Result<Choice, String> {

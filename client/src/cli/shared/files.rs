@@ -18,12 +18,18 @@ pub(crate) fn read(path: &Path) -> Outcome<Vec<u8>> {
     let result = if path == Path::new("-") {
         std::io::stdin()
             .lock()
-            .take(LARGEST)
+            .take(LARGEST + 1)
             .read_to_end(&mut bytes)
     } else {
-        std::fs::File::open(path).and_then(|file| file.take(LARGEST).read_to_end(&mut bytes))
+        std::fs::File::open(path).and_then(|file| file.take(LARGEST + 1).read_to_end(&mut bytes))
     };
-    result.map(|_| bytes).or_unreadable(path)
+    result.or_unreadable(path)?;
+    if u64::try_from(bytes.len()).is_ok_and(|length| length <= LARGEST) {
+        return Ok(bytes);
+    }
+    let what = format!("`{}` is larger than {} MiB", path.display(), LARGEST >> 20);
+    Err(Failure::new(Exit::Usage, what)
+        .now("check that it is the right file; no file of an election is so large"))
 }
 
 /// Reads a file that a person wrote as text; see [`text::decode`] for the encodings. Read signed or hashed files with

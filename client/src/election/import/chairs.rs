@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Roster, Unit, UnitId};
+use caucus::{Kind, Roster, Unit, UnitId};
 use headquarters::{ChairContact, ListedChair};
 use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::TimeZone;
@@ -15,6 +15,7 @@ use super::Problem;
 use super::column_kind::ColumnKind;
 use super::columns::Columns;
 use super::ids::{candidates, county_words};
+use super::phone;
 use super::precinct::Precinct;
 
 /// How to read the times in a list.
@@ -24,6 +25,10 @@ pub(crate) struct Clock {
     pub(crate) zone: TimeZone,
     /// A time without a date is the first one after this.
     pub(crate) opens: Timestamp,
+    /// When the election closes.
+    pub(crate) closes: Timestamp,
+    /// Whether a later time is refused. A rehearsal may use the list of the real night.
+    pub(crate) is_live: bool,
     /// When caucuses end if the list has no time for them.
     pub(crate) ends: Option<String>,
 }
@@ -37,16 +42,17 @@ pub(crate) fn chairs(
     clock: &Clock,
 ) -> Result<Vec<ListedChair>, Vec<Problem>> {
     let places = Places::of(roster);
+    let other_phones = columns.unused_like(ColumnKind::Phone, table.header());
     let (mut chairs, mut problems) = (BTreeMap::new(), Vec::new());
     for row in table.rows() {
-        match chair(row, columns, &places, clock) {
-            Ok((unit, contact, ends)) => {
+        match chair(row, (columns, &other_phones), &places, clock) {
+            Ok((unit, contacts, ends)) => {
                 let chair = chairs.entry(unit.clone()).or_insert_with(|| ListedChair {
                     unit: unit.to_string(),
                     people: Vec::new(),
                     ends,
                 });
-                chair.people.extend(contact);
+                chair.people.extend(contacts);
                 chair.ends = chair.ends.max(ends);
             }
             Err(what) => problems.push(Problem::new(row.line(), what)),
@@ -61,10 +67,10 @@ pub(crate) fn chairs(
 
 fn chair(
     row: Row<'_>,
-    columns: &Columns,
+    (columns, other_phones): (&Columns, &[usize]),
     places: &Places<'_>,
     clock: &Clock,
-) -> Result<(UnitId, Option<ChairContact>, Option<u64>), String> {
+) -> Result<(UnitId, Vec<ChairContact>, Option<u64>), String> {
     let text = |kind| columns.cell(row, kind).trim();
     let precinct = Precinct {
         line: row.line(),
@@ -76,14 +82,23 @@ fn chair(
     let unit = places.find(&precinct)?;
     let names = [ColumnKind::Chair, ColumnKind::Surname].map(text);
     let name = names.join(" ").trim().to_owned();
-    let phone = text(ColumnKind::Phone).to_owned();
-    if phone.is_empty() && !name.is_empty() {
+    let numbers = match text(ColumnKind::Phone) {
+        "" => {
+            let mut others = other_phones.iter().map(|place| row.cell(*place).trim());
+            others
+                .find_map(|cell| phone::numbers(cell).ok())
+                .unwrap_or_default()
+        }
+        cell => phone::numbers(cell)?,
+    };
+    if numbers.is_empty() && !name.is_empty() {
         return Err("this person has no number; write one, or delete the line".to_owned());
     }
-    if !phone.is_empty() && !phone.contains(|sign: char| sign.is_ascii_digit()) {
-        return Err("the number of this person has no digit".to_owned());
-    }
-    let contact = (!phone.is_empty()).then_some(ChairContact { name, phone });
+    let contact = |phone| ChairContact {
+        name: name.clone(),
+        phone,
+    };
+    let contacts = numbers.into_iter().map(contact).collect();
     let own = text(ColumnKind::Ends);
     let ends = if own.is_empty() {
         clock.ends.as_deref()
@@ -91,7 +106,7 @@ fn chair(
         Some(own)
     };
     let ends = ends.map(|ends| clock.read(ends)).transpose()?;
-    Ok((unit, contact, ends))
+    Ok((unit, contacts, ends))
 }
 
 impl Clock {
@@ -113,24 +128,53 @@ impl Clock {
             self.at(day.to_datetime(of_day(time).ok_or_else(wrong)?))
         } else {
             let time = of_day(plain.trim()).ok_or_else(wrong)?;
-            let first = self.opens.to_zoned(self.zone.clone()).date();
-            let moment = self.at(first.to_datetime(time));
-            match moment {
-                Some(moment) if moment < self.opens => first
-                    .checked_add(1.day())
-                    .ok()
-                    .and_then(|next| self.at(next.to_datetime(time))),
-                moment => moment,
-            }
+            self.of_the_night(time, has_two_meanings(plain.trim(), time))
+                .ok_or_else(|| {
+                    format!("`{text}` may be morning or evening; write it as 8:00 PM or 20:00")
+                })
+                .map(Some)?
         };
+        if let Some(late) = moment.filter(|moment| self.is_live && *moment > self.closes) {
+            let (late, closes) = (self.words(late), self.words(self.closes));
+            return Err(format!(
+                "`{text}` is {late}, after the election closes at {closes}; correct it, or give --time-zone"
+            ));
+        }
         let milliseconds = moment.map(|moment| u64::try_from(moment.as_millisecond()));
         milliseconds.and_then(Result::ok).ok_or_else(wrong)
+    }
+
+    /// The first such time after the opening. If it may be morning or evening, it is the one before the election closes.
+    fn of_the_night(&self, time: Time, has_two_meanings: bool) -> Option<Timestamp> {
+        let first_day = self.opens.to_zoned(self.zone.clone()).date();
+        let after_opening = |time| {
+            let days = first_day.series(1.day()).take(2);
+            let mut moments = days.filter_map(|day| self.at(day.to_datetime(time)));
+            moments.find(|moment| *moment >= self.opens)
+        };
+        if !has_two_meanings {
+            return after_opening(time);
+        }
+        let both = [time, time.wrapping_add(12.hours())].into_iter();
+        let mut both = both.filter_map(after_opening);
+        both.find(|moment| *moment <= self.closes)
+    }
+
+    /// A moment for people, with its zone.
+    pub(crate) fn words(&self, moment: Timestamp) -> String {
+        let zoned = moment.to_zoned(self.zone.clone());
+        zoned.strftime("%Y-%m-%d %H:%M %Z").to_string()
     }
 
     fn at(&self, time: DateTime) -> Option<Timestamp> {
         let zoned = time.to_zoned(self.zone.clone()).ok()?;
         Some(zoned.timestamp())
     }
+}
+
+/// Whether a time such as `8:00` lacks the AM or PM that it needs. `08:00` and `20:00` need none.
+fn has_two_meanings(text: &str, time: Time) -> bool {
+    (1..=12).contains(&time.hour()) && !text.starts_with('0') && !text.ends_with('m')
 }
 
 /// Finds the precincts of an election by any name that a list may use.
@@ -160,7 +204,9 @@ impl<'a> Places<'a> {
     fn find(&self, precinct: &Precinct) -> Result<UnitId, String> {
         let by_id = candidates(precinct).find_map(|id| self.ids.get(&id.as_str().to_lowercase()));
         if let Some(unit) = by_id {
-            return Ok(unit.id.clone());
+            return self
+                .check_agreement(unit, precinct)
+                .map(|()| unit.id.clone());
         }
         let called = if precinct.name.is_empty() {
             &precinct.code
@@ -182,10 +228,30 @@ impl<'a> Places<'a> {
         }
     }
 
+    /// Refuses a row whose id, name and county belong to different precincts, as with a column that only counts rows.
+    fn check_agreement(&self, unit: &Unit, precinct: &Precinct) -> Result<(), String> {
+        let (listed, own) = (words(&precinct.name), words(&unit.name));
+        let within = |few: &[String], all: &[String]| few.iter().all(|word| all.contains(word));
+        let is_short_form =
+            !self.names.contains_key(&listed) && (within(&listed, &own) || within(&own, &listed));
+        let is_id = precinct.name.eq_ignore_ascii_case(unit.id.as_str());
+        if (listed == own || is_id || is_short_form) && self.is_in(unit, &precinct.county) {
+            return Ok(());
+        }
+        Err(format!(
+            "the election's precinct `{}` is `{}`, but this line has another name or county; if the column of ids \
+             only counts rows, leave it out with `--column id=`",
+            unit.id, unit.name
+        ))
+    }
+
     fn is_in(&self, unit: &Unit, county: &str) -> bool {
         let area = unit.kind.area();
-        let mut counties = self.roster.counties();
-        let name = counties.find(|county| county.id.as_str() == area);
+        let name = match &unit.kind {
+            Kind::Precinct { county, .. } => self.roster.county(county),
+            // A satellite is in no county of the roster.
+            Kind::Satellite { .. } => return true,
+        };
         county.is_empty()
             || area.eq_ignore_ascii_case(county)
             || name.is_some_and(|own| county_words(&own.name) == county_words(county))
@@ -267,8 +333,38 @@ unit polk-ankeny-2 precinct C02 - Ankeny 2
             zone: TimeZone::get("America/Chicago").unwrap(),
             // 6 p.m. in Iowa.
             opens: "2028-02-01T00:00:00Z".parse().unwrap(),
+            closes: "2028-02-01T07:00:00Z".parse().unwrap(),
+            is_live: true,
             ends: None,
         }
+    }
+
+    #[test]
+    fn chairs_refuses_a_row_whose_id_name_and_county_disagree() {
+        let head = "Id,County,Precinct Name,Chair,Phone\n";
+        for row in [
+            "P-0001,Polk,Ward 1",
+            "P-0001,Adair,Ankeny 2",
+            "P-0001,,Ward 2",
+        ] {
+            let problems = read(&format!("{head}{row},Ana,5550101\n")).unwrap_err();
+            assert!(problems[0].what.contains("another name or county"), "{row}");
+        }
+        read(&format!(
+            "{head}P-0001,Adair County,ward 1 (school),Ana,5550101\n"
+        ))
+        .unwrap();
+    }
+
+    #[test]
+    fn chairs_takes_the_home_number_where_the_cell_is_empty() {
+        let text = "Precinct,Chair,Cell Phone,Home Phone\nP-0001,Ana,,5550101\nP-0002,Jo,5550102,5550103\n";
+        let people = read(text)
+            .unwrap()
+            .into_iter()
+            .flat_map(|chair| chair.people);
+        let phones: Vec<String> = people.map(|person| person.phone).collect();
+        assert_eq!(phones, ["5550101", "5550102"]);
     }
 
     #[test]
@@ -277,6 +373,8 @@ unit polk-ankeny-2 precinct C02 - Ankeny 2
             ("20:10", "2028-02-01T02:10:00Z"),
             ("8:10 PM", "2028-02-01T02:10:00Z"),
             ("8:10 p.m.", "2028-02-01T02:10:00Z"),
+            ("8:00", "2028-02-01T02:00:00Z"),
+            ("12:30", "2028-02-01T06:30:00Z"),
             ("8pm", "2028-02-01T02:00:00Z"),
             ("0:15", "2028-02-01T06:15:00Z"),
             ("2028-01-31 19:00", "2028-02-01T01:00:00Z"),
@@ -290,7 +388,15 @@ unit polk-ankeny-2 precinct C02 - Ankeny 2
                 "{text}"
             );
         }
-        for text in ["late", "25:10", "8", "2028-01-31"] {
+        for text in [
+            "late",
+            "25:10",
+            "8",
+            "2028-01-31",
+            "3:00",
+            "8:00 AM",
+            "08:00",
+        ] {
             assert!(clock().read(text).is_err(), "{text}");
         }
     }

@@ -114,7 +114,7 @@ impl ColumnKind {
             Self::Phone => [
                 "cell phone, mobile phone, phone number, telephone number, phone, telephone, mobile number, cell number, \
                  telefono celular, telefono movil, telefono",
-                "mobile, cell, tel, celular, movil, number, numero",
+                "mobile, cell, tel, celular, movil, home, casa, number, numero",
             ],
             Self::Ends => [
                 "caucus ends, end time, ends at, ends, hora de fin, hora final, termina",

@@ -130,6 +130,14 @@ impl Columns {
         self.0.get(&kind).copied()
     }
 
+    /// The places of further columns that look like this kind and have no other use.
+    pub(super) fn unused_like(&self, kind: ColumnKind, header: &[String]) -> Vec<usize> {
+        let is_unused = |place: &usize| !self.0.values().any(|taken| taken == place);
+        let alike = header.iter().enumerate();
+        let alike = alike.filter(|(_, name)| kind.fit(&words(name)).is_some());
+        alike.map(|(place, _)| place).filter(is_unused).collect()
+    }
+
     /// A row's cell in the column of this kind; empty if there is no such column.
     pub(super) fn cell<'r>(&self, row: Row<'r>, kind: ColumnKind) -> &'r str {
         self.place(kind).map_or("", |place| row.cell(place))

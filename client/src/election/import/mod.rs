@@ -18,6 +18,7 @@ mod columns;
 mod ids;
 mod list;
 mod night;
+mod phone;
 mod precinct;
 mod roster;
 mod staff;

@@ -25,7 +25,7 @@ fn english(places: &Places) -> Sheet {
                 "Before the evening",
                 [
                     "Open the page and practise: nothing is sent.",
-                    "Put the page on your phone's home screen. Then it opens without a network.",
+                    "Scan your card once while you have a network. The page says when it is ready without one.",
                 ],
             ),
             steps(
@@ -79,7 +79,7 @@ fn spanish(places: &Places) -> Sheet {
                 "Antes de la noche",
                 [
                     "Abra la página y practique: no se envía nada.",
-                    "Ponga la página en la pantalla de inicio de su teléfono. Así se abre sin red.",
+                    "Escanee su tarjeta una vez con conexión. La página avisa cuando funciona sin red.",
                 ],
             ),
             steps(

@@ -1,0 +1,92 @@
+//! Reads telephone numbers as people and spreadsheets write them.
+
+use std::ops::RangeInclusive;
+
+/// The digits of a number without its extension: from a local number to the longest international one.
+const DIGITS: RangeInclusive<usize> = 7..=15;
+
+/// The numbers in one cell. The error never repeats a number, because it may be printed or logged.
+pub(super) fn numbers(cell: &str) -> Result<Vec<String>, &'static str> {
+    let lower = cell.to_lowercase();
+    let is_decimal = |text: &str| {
+        text.chars()
+            .all(|it| it.is_ascii_digit() || ".,+".contains(it))
+    };
+    if let Some((mantissa, exponent)) = lower.split_once('e')
+        && !exponent.is_empty()
+        && is_decimal(mantissa)
+        && is_decimal(exponent)
+    {
+        return Err(
+            "the spreadsheet has rounded this person's number to a power of ten; format the column as text and type it again",
+        );
+    }
+    let separated = cell.replace(" or ", "/").replace(" o ", "/");
+    let parts: Vec<&str> = separated
+        .split(['/', ';', ',', '\n'])
+        .map(str::trim)
+        .collect();
+    // A slash may also follow an area code.
+    let is_list = parts.iter().all(|part| digits(part) >= *DIGITS.start());
+    let parts = if is_list { parts } else { vec![cell] };
+    parts.into_iter().map(number).collect()
+}
+
+fn number(text: &str) -> Result<String, &'static str> {
+    let whole = text.rsplit_once(['.', ',']).filter(|(whole, decimals)| {
+        matches!(*decimals, "0" | "00") && whole.chars().all(|it| it.is_ascii_digit())
+    });
+    let text = whole.map_or(text, |(whole, _)| whole);
+    match digits(text) {
+        0 => Err("the number of this person has no digit"),
+        count if DIGITS.contains(&count) => Ok(text.to_owned()),
+        _ => Err(
+            "the number of this person has too few or too many digits; write a second number after a slash",
+        ),
+    }
+}
+
+/// Counts the digits before an extension, which begins with a letter or `#`.
+fn digits(text: &str) -> usize {
+    let from_first = text.trim_start_matches(|it: char| !it.is_ascii_digit());
+    let dialled = from_first
+        .chars()
+        .take_while(|it| !it.is_alphabetic() && *it != '#');
+    dialled.filter(char::is_ascii_digit).count()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::numbers;
+
+    #[test]
+    fn numbers_reads_ordinary_forms() {
+        for (cell, expected) in [
+            ("5155550102.0", &["5155550102"][..]),
+            ("555-0103", &["555-0103"]),
+            ("515.555.0100", &["515.555.0100"]),
+            ("515-555-0104 ext. 12", &["515-555-0104 ext. 12"]),
+            ("515/555-0105", &["515/555-0105"]),
+            (
+                "515-555-0105 / 515-555-0106",
+                &["515-555-0105", "515-555-0106"],
+            ),
+            ("cell 555-0105 or 555-0106", &["cell 555-0105", "555-0106"]),
+        ] {
+            assert_eq!(numbers(cell).unwrap(), expected, "{cell}");
+        }
+    }
+
+    #[test]
+    fn numbers_refuses_damaged_ones() {
+        for cell in [
+            "5.15555E+09",
+            "5,155551234e9",
+            "0",
+            "#N/A",
+            "5155550105 5155550106",
+        ] {
+            assert!(numbers(cell).is_err(), "{cell}");
+        }
+    }
+}
