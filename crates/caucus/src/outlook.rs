@@ -136,7 +136,7 @@ pub struct OpenQuestion {
 pub struct Outlook {
     /// The contest.
     pub contest: Contest,
-    /// The group with the most equivalents; of equal ones the first.
+    /// The group with the most equivalents; of equal ones the first. It leads only if [`Outlook::tied`] is empty.
     pub leader: GroupId,
     /// All other groups, the smallest margin first.
     pub rivals: Vec<Rival>,
@@ -147,6 +147,21 @@ pub struct Outlook {
     /// How many of them have no bound, because it is not known how many people may vote there. While there are any,
     /// nothing is decided. Their effect is given as 0.
     pub unbounded: u64,
+}
+
+impl Outlook {
+    /// The groups that share the largest total; empty if one group leads.
+    pub fn tied(&self) -> Vec<&GroupId> {
+        let level = self
+            .rivals
+            .iter()
+            .filter(|rival| rival.margin == Sde::zero());
+        let mut tied: Vec<&GroupId> = level.map(|rival| &rival.group).collect();
+        if !tied.is_empty() {
+            tied.insert(0, &self.leader);
+        }
+        tied
+    }
 }
 
 /// The outlook of the reported results: the whole contest first, then its districts. `units` are all units of the

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::card_holders::CardHolders;
 use crate::chairs::ChairView;
 use crate::command::Act;
 use crate::item_id::ItemId;
@@ -47,6 +48,9 @@ pub struct Desk {
     pub doors: Vec<DoorView>,
     /// Signing keys that two registrars must enrol. Only for callers who have proved to be a registrar.
     pub offered: Vec<Offer>,
+    /// For registrars: the card numbers in use. Nodes of earlier releases do not send them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cards: Option<CardHolders>,
     /// The item that the request has created or taken.
     pub made: Option<ItemId>,
     /// Acts that wait for a second publisher. Only for publishers.

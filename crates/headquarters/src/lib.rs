@@ -37,6 +37,7 @@ mod arrivals;
 mod assignment;
 mod call_word;
 mod calls;
+mod card_holders;
 mod chairs;
 mod command;
 mod comments;
@@ -80,6 +81,7 @@ mod work;
 
 pub use answer::{Answer, Refusal};
 pub use apply::{apply, refusal};
+pub use card_holders::{CardHolder, CardHolders};
 pub use chairs::{CallOfChair, ChairContact, ChairList, ChairView, ListedChair};
 pub use command::{Act, Command, Contact, Mail, MailedImage, NewCall};
 pub use comments::CommentView;

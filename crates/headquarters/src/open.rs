@@ -49,10 +49,10 @@ impl<T: Tables> Rows<'_, T> {
 
     pub(crate) fn known_unit(&self, unit: &str) -> Result<UnitId, Stop> {
         let id = UnitId::parse(unit).map_err(|_| Refusal::UnknownUnit)?;
-        match self.ledger().unit(&id)? {
-            Some(_) => Ok(id),
-            None => Err(Refusal::UnknownUnit.into()),
+        if !self.ledger().knows_unit(&id)? {
+            return Err(Refusal::UnknownUnit.into());
         }
+        Ok(id)
     }
 
     /// The open call of a unit's chair. A caller who only claims to call about the unit does not count as its chair.

@@ -19,8 +19,11 @@ use crate::view::Headquarters;
 /// Notes of publishers that wait for a second signature, by the hashes of their texts.
 pub(crate) const PROPOSALS: Kind<Proposal> = Kind::new("work/proposal/");
 
-/// Most notes that may wait at the same time. No night needs so many.
-const MOST_PROPOSALS: usize = 50;
+/// Most notes that may wait at the same time. Withholding everything takes one for each scope that was published by name.
+const MOST_PROPOSALS: usize = 2_000;
+
+/// The limit before [`RuleChange::ManyProposals`].
+const FEW_PROPOSALS: usize = 50;
 
 /// A note that one publisher has signed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -69,7 +72,12 @@ impl<T: Tables> Author<'_, '_, T> {
                 waiting = waiting.saturating_add(1);
             }
         }
-        if waiting >= MOST_PROPOSALS {
+        let most = if self.rows.follows(RuleChange::ManyProposals)? {
+            MOST_PROPOSALS
+        } else {
+            FEW_PROPOSALS
+        };
+        if waiting >= most {
             return Err(Refusal::malformed("too many acts wait; sign or drop some first").into());
         }
         let id = sha256(signed.text().as_bytes()).to_hex();

@@ -184,7 +184,13 @@ fn read_json<S: Signable, V: DeserializeOwned>(text: &str) -> Option<V> {
 impl<T: Tables> Rows<'_, T> {
     /// Reads a note that at least `least` registrars have signed.
     pub(crate) fn by_registrars<S: Signable>(&self, note: &str, least: usize) -> Result<S, Stop> {
-        let keys = self.ledger().keys_of(Place::Registrar)?;
+        // A long list comes in many notes, and a large election has many keys. So only the signers' keys are read.
+        let signed = SignedNote::parse(note.as_bytes()).ok();
+        let mut keys = Vec::new();
+        for line in signed.iter().flat_map(SignedNote::signatures) {
+            let name = line.name.as_str();
+            keys.extend(self.ledger().keys_named(Place::Registrar, name)?);
+        }
         let (says, _) = self.verify(note, least, |_| Ok(keys))?;
         Ok(says)
     }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use hotline::CallId;
 use ledger::{Fault, RuleChange, Tables};
-use note::{KeyId, KeyName, VerifierKey};
+use note::{KeyId, KeyName, SignedNote, VerifierKey};
 use serde::{Deserialize, Serialize};
 
 use crate::answer::Refusal;
@@ -184,17 +184,29 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         self.rows.person(number)
     }
 
-    /// Whether nodes refuse signatures by this key, because a supervisor has disabled its owner's card or the card was
-    /// lost and replaced. The ledger still lists the key until two registrars revoke it.
+    /// Whether nodes refuse signatures by this key, because a supervisor has disabled its owner's card, the card was
+    /// replaced, or it ended when the personal data was deleted. The ledger lists the key until two registrars revoke it.
     pub fn refuses_key(&self, name: &KeyName, id: KeyId) -> Result<bool, Fault> {
         let Some(number) = PersonNumber::of_key(name) else {
             return Ok(false);
         };
-        let Some(person) = self.rows.person(number)? else {
-            return Ok(false);
-        };
-        let is_lost = |key: &String| VerifierKey::parse(key).is_ok_and(|key| key.id() == id);
-        Ok(person.dismissed || person.lost_keys.iter().any(is_lost))
+        let is_key = |key: &String| VerifierKey::parse(key).is_ok_and(|key| key.id() == id);
+        let person = self.rows.person(number)?;
+        let is_lost = |person: &Person| person.dismissed || person.lost_keys.iter().any(is_key);
+        let is_own = |person: &Person| person.keys.iter().any(is_key);
+        // A deletion also removes the record of lost cards, so only keys of cards made since then count.
+        let is_deleted = self.forgotten()?.is_some() && !person.as_ref().is_some_and(is_own);
+        Ok(is_deleted || person.as_ref().is_some_and(is_lost))
+    }
+
+    /// Whether nodes refuse one of the signatures of a note.
+    pub fn refuses_signer(&self, note: &SignedNote) -> Result<bool, Fault> {
+        for line in note.signatures() {
+            if self.refuses_key(&line.name, line.id)? {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// Everybody who has ever had a card or was admitted.

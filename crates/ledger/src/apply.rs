@@ -75,7 +75,7 @@ pub fn apply_examined<T: Tables>(
 }
 
 /// Calls the function for each type of note.
-fn act<T: Tables>(
+pub(crate) fn act<T: Tables>(
     draft: &mut Draft<'_, T>,
     authentic: &Authentic,
     files: &[Vec<u8>],

@@ -19,9 +19,9 @@ use alloc::vec::Vec;
 
 use caucus::{ColumnId, Refusal, SubmissionId, UnitId};
 use merkle::{Hash, LeafHash};
-use note::{SignedNote, b64};
+use note::{KeyId, KeyName, SignatureLine, SignedNote, b64};
 use receipt::Manifest;
-use receipt::leaf::{Leaf, Place, Scope};
+use receipt::leaf::{KeyReference, Leaf, Place, Scope};
 
 use crate::examined::{Examined, KnownKeys, ReadNote};
 use crate::outcome::{Effect, Outcome};
@@ -125,11 +125,7 @@ pub(crate) fn check_id<T: Tables>(tables: &T, authentic: &Authentic) -> Result<(
 /// Steps 3 to 6.
 fn authenticate<T: Tables>(tables: &T, read: ReadNote) -> Result<Authentic, Stop> {
     let first = check_election(tables, &read.leaf)?;
-    if let Some(unit) = subject(&read.leaf)
-        && !rows::is_known(tables, unit)?
-    {
-        return Err(Refusal::UnknownUnit { unit: unit.clone() }.into());
-    }
+    check_unit(tables, &read.leaf)?;
     let signers = signers::check(tables, &read, first)?;
     // Totals have no header, and were refused with step 1.
     let id = read
@@ -146,6 +142,44 @@ fn authenticate<T: Tables>(tables: &T, read: ReadNote) -> Result<Authentic, Stop
         signers,
         known: read.known,
     })
+}
+
+/// Steps 3 and 4 for an act without signers, which then gets an invented one. Only for previews.
+pub(crate) fn unsigned<T: Tables>(tables: &T, leaf: &Leaf) -> Result<Authentic, Stop> {
+    check_election(tables, leaf)?;
+    check_unit(tables, leaf)?;
+    let line = SignatureLine {
+        name: KeyName::parse("preview").map_err(|_| Refusal::UnknownKey)?,
+        id: KeyId::from_bytes([0; 4]),
+        body: alloc::vec![0; 64],
+    };
+    let signer = Signer {
+        key: KeyReference::of_line(&line),
+        slot: None,
+    };
+    let note = SignedNote::assemble(&leaf.text(), alloc::vec![line]);
+    let note = note.map_err(|error| Refusal::Malformed {
+        line: 1,
+        what: error.to_string(),
+    })?;
+    Ok(Authentic {
+        leaf_hash: merkle::leaf_hash(note.bytes()),
+        text_hash: note.text_hash(),
+        note,
+        id: leaf.header().ok_or(Refusal::WrongRole)?.id,
+        leaf: Arc::new(leaf.clone()),
+        signers: alloc::vec![signer],
+        known: KnownKeys::none(),
+    })
+}
+
+fn check_unit<T: Tables>(tables: &T, leaf: &Leaf) -> Result<(), Stop> {
+    match subject(leaf) {
+        Some(unit) if !rows::is_known(tables, unit)? => {
+            Err(Refusal::UnknownUnit { unit: unit.clone() }.into())
+        }
+        Some(_) | None => Ok(()),
+    }
 }
 
 /// Checks that a note belongs to this election. Returns the manifest if the note is the first one, which creates the

@@ -57,6 +57,7 @@ mod outcome;
 mod outcome_codec;
 mod overlay;
 mod person;
+mod preview;
 mod prints;
 mod publish;
 mod release;
@@ -87,7 +88,7 @@ pub use invariant::{Broken, check, check_results};
 pub use memory::Memory;
 pub use outcome::{Effect, Head, LeafRef, Outcome};
 pub use overlay::Overlay;
-pub use release::as_if_decided;
+pub use preview::{Preview, as_if_decided, as_if_each_decided, as_if_signed};
 pub use replay::{Absorb, Replay, ReplayError, replay};
 pub use rows::history::{UnitEvent, UnitState};
 pub use rows::{
@@ -99,9 +100,9 @@ pub use tables::{Fault, Origin, Table, Tables, Visit, read_rules};
 pub use totals::HeldUnits;
 pub use value::{Shared, Value};
 pub use view::{
-    AttestStanding, AttestView, Certification, CountAgainView, Coverage, DisputeView, FindingState,
-    GateView, HeadSource, LeafChange, ManifestVersion, Mark, Marks, Membership, OpenUnit,
-    ReleasedResults, RivalView, UnitFinding, UnitView, View, VoucherView, Worth,
+    AttestStanding, AttestView, Certification, CountAgainView, Coverage, DisputeView, Exception,
+    FindingState, GateView, HeadSource, LeafChange, ManifestVersion, Mark, Marks, Membership,
+    OpenUnit, ReleasedResults, RivalView, UnitFinding, UnitView, View, VoucherView, Worth,
 };
 
 /// The earlier name of [`Signer`].

@@ -9,7 +9,6 @@ use caucus::{CountyId, Kind, Unit};
 use merkle::LeafIndex;
 use receipt::leaf::Scope;
 
-use crate::overlay::Overlay;
 use crate::rows::{self, GateRow, Release};
 use crate::tables::{Fault, Tables};
 
@@ -32,23 +31,6 @@ pub(crate) fn of_county<T: Tables>(
         Some(own) => Ok(Some(own)),
         None => rows::GATES.get(tables, &Scope::All),
     }
-}
-
-/// The state as if publishers released or withheld a scope now, so that pages can preview the change.
-pub fn as_if_decided<'a, T: Tables>(
-    tables: &'a T,
-    scope: &Scope,
-    release: Release,
-) -> Result<Overlay<'a, T>, Fault> {
-    let mut draft = Overlay::new(tables);
-    let next = rows::FRONTIER.get(&draft)?.unwrap_or_default().size();
-    let row = GateRow {
-        release,
-        by: LeafIndex::new(next.get()),
-        shown_until: None,
-    };
-    draft.put(rows::GATES, scope, row);
-    Ok(draft)
 }
 
 /// Whether the result pages may show a unit.

@@ -21,7 +21,7 @@ impl RuleLevel {
     pub const FIRST: Self = Self(0);
 
     /// The highest level that this build supports. New clusters start with it.
-    pub const NEWEST: Self = Self(1);
+    pub const NEWEST: Self = Self(2);
 
     /// The level with this number.
     pub const fn new(level: u32) -> Self {
@@ -65,6 +65,8 @@ pub enum RuleChange {
     Supervision,
     /// Headquarters keeps the chairs' phone list, and exchanges messages with them.
     Chairs,
+    /// Headquarters keeps enough proposals of publishers to withhold every county and precinct by name.
+    ManyProposals,
 }
 
 impl RuleChange {
@@ -83,6 +85,7 @@ impl RuleChange {
             | Self::SettledReadings
             | Self::Supervision
             | Self::Chairs => RuleLevel(1),
+            Self::ManyProposals => RuleLevel(2),
         }
     }
 
@@ -121,6 +124,7 @@ mod tests {
             RuleChange::ProvenActs,
             RuleChange::OnePersonOneSigner,
             RuleChange::RecordedLeafExists,
+            RuleChange::ManyProposals,
         ] {
             assert!(change.level() <= RuleLevel::NEWEST, "{change:?}");
         }

@@ -1,6 +1,8 @@
 //! The state as the public API shows it. The ledger's values are converted to messages, each from one consistent view,
 //! and all callers share the newest result.
 
+mod early;
+pub(crate) mod effect;
 pub(crate) mod issues;
 pub(crate) mod newest;
 pub(crate) mod outlook;

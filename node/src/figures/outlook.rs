@@ -101,10 +101,13 @@ fn contest(
     let asked = |kind| questions == Questions::All || kind == OpenKind::Held;
     let units = outlook.questions.iter();
     let units = units.filter(|question| asked(question.kind)).take(listed);
+    let tied: Vec<String> = outlook.tied().iter().map(ToString::to_string).collect();
+    let leader = tied.is_empty().then(|| outlook.leader.to_string());
     v1::ContestOutlook {
         id,
         name,
-        leader: outlook.leader.to_string(),
+        leader: leader.unwrap_or_default(),
+        tied,
         decided: outlook.decision == Decision::Decided,
         rivals: rivals.collect(),
         units: units

@@ -52,6 +52,7 @@ fn of<T: Tables>(
         county,
         pool,
         district: district.map(ToString::to_string).unwrap_or_default(),
+        roster_line: recorded.unit.to_line(),
         open: recorded.membership == Membership::InForce,
         findings: recorded.findings.iter().map(finding).collect(),
         witnesses: recorded.witnesses.iter().map(|leaf| leaf.get()).collect(),

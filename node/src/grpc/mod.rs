@@ -3,6 +3,7 @@
 
 mod bundle;
 pub(crate) mod cluster;
+mod effects;
 pub(crate) mod election;
 pub(crate) mod exports;
 pub(crate) mod node_status;
@@ -18,6 +19,7 @@ pub(crate) mod transparency;
 use std::sync::Arc;
 
 use proto::v1::cluster_server::ClusterServer;
+use proto::v1::effects_server::EffectsServer;
 use proto::v1::election_server::ElectionServer;
 use proto::v1::exports_server::ExportsServer;
 use proto::v1::receipts_server::ReceiptsServer;
@@ -67,6 +69,7 @@ pub(crate) fn routes(
         .add_service(ReceiptsServer::from_arc(service()))
         .add_service(results::Service::new(Arc::clone(core)))
         .add_service(ExportsServer::from_arc(service()))
+        .add_service(EffectsServer::from_arc(service()))
         .add_service(TraceServer::from_arc(service()))
         .add_service(TransparencyServer::from_arc(service()))
         .add_service(ElectionServer::from_arc(service()).max_decoding_message_size(LARGE))
@@ -89,6 +92,7 @@ pub(crate) async fn tell_health(reporter: &HealthReporter, ready: bool) {
         ReceiptsServer::<Service>::NAME,
         results::Service::NAME,
         ExportsServer::<Service>::NAME,
+        EffectsServer::<Service>::NAME,
         TraceServer::<Service>::NAME,
         TransparencyServer::<Service>::NAME,
     ] {

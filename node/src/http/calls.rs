@@ -19,6 +19,8 @@ use crate::work;
 /// The status of the call for a unit.
 #[derive(Default, Serialize)]
 struct Call {
+    /// The name of the log. After a recovery it is another, and messages are numbered from 1 again.
+    origin: String,
     waits: bool,
     #[serde(flatten)]
     standing: CallStanding,
@@ -62,6 +64,7 @@ pub(super) async fn call(
         enrolment: sent.enrolment.clone(),
     });
     let call = Call {
+        origin: core.whoami.origin.to_string(),
         waits: standing.is_some(),
         standing: standing.cloned().unwrap_or_default(),
         messages: unread.collect(),

@@ -77,7 +77,10 @@ pub(super) async fn shown(
             ..Desk::default()
         };
         match by {
-            By::Registrar => desk.offered = offered(&view, &work)?,
+            By::Registrar => {
+                desk.offered = offered(&view, &work)?;
+                desk.cards = Some(work.card_holders()?);
+            }
             By::Outsider => desk.queues.clear(),
             By::AnybodyElse => {}
         }

@@ -253,7 +253,12 @@ fn headquarters() -> Vec<Route> {
                 "The id of a county; without it and `unit`, the whole election",
             )
             .query("unit", "The id of a precinct or satellite")
+            .query("named", "true: also for the counties and units that earlier acts have named")
             .json("ResultsSnapshot"),
+        Route::get("/v1/headquarters/effect", DESK, preview::effect)
+            .says("What an act would change and what it leaves; once it is recorded, the state")
+            .query("text", "The text of the act, without signatures")
+            .json("ActEffect"),
         Route::get("/v1/headquarters/totals", DESK, preview::totals)
             .says("The totals in the log that publishers can certify")
             .json("NewestTotals"),

@@ -1,5 +1,5 @@
-//! Previews for publishers before they sign: the future results page, and the totals that they certify. The figures are
-//! already in the public log, so these requests need no sign-in.
+//! Previews for publishers before they sign: the effect of an act, the future results page, and the totals that they
+//! certify. The figures are already in the public log, so these requests need no sign-in.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -9,20 +9,19 @@ use axum::http::StatusCode;
 use axum::response::Response;
 use caucus::{CountyId, UnitId};
 use export::Shown;
-use ledger::{Release, View, as_if_decided};
-use merkle::{LeafIndex, leaf_hash};
+use ledger::{Release, View, as_if_each_decided};
 use note::b64;
-use receipt::Leaf;
 use receipt::leaf::Scope;
 use serde::Serialize;
 
 use super::answer;
 use super::board::published;
 use super::problem::Problem;
-use crate::figures::{Detail, snapshot};
+use crate::consensus::barrier;
+use crate::figures::{Detail, effect, snapshot};
 use crate::{Core, ReadFor};
 
-/// `GET /v1/headquarters/preview?act=&county=&unit=`
+/// `GET /v1/headquarters/preview?act=&county=&unit=&named=`
 pub(super) async fn preview(
     State(core): State<Arc<Core>>,
     Query(query): Query<BTreeMap<String, String>>,
@@ -38,15 +37,31 @@ pub(super) async fn preview(
         (None, None) => Ok(Scope::All),
     };
     let scope = scope.map_err(|_| Problem::bad("this cannot be the id of a county or a unit"))?;
+    let with_named = query.get("named").is_some_and(|named| named == "true");
     let reading = core.read_tables(ReadFor::Chair, move |core, tables| {
-        let then = as_if_decided(tables, &scope, release)?;
+        let mut scopes = vec![scope.clone()];
+        if with_named {
+            let exceptions = View::new(tables).exceptions(&scope, release)?;
+            scopes.extend(exceptions.into_iter().map(|exception| exception.scope));
+        }
+        let then = as_if_each_decided(tables, &scopes, release)?;
         snapshot::read(core, &View::new(&then), Detail::Areas, Shown::Released)
     });
     Ok(answer::json(StatusCode::OK, &published(&reading.await?)))
 }
 
-/// The number of newest leaves in which to look for the totals. Fewer arrive in the minutes after a close.
-const MOST_LEAVES: u64 = 5_000;
+/// `GET /v1/headquarters/effect?text=`
+pub(super) async fn effect(
+    State(core): State<Arc<Core>>,
+    Query(query): Query<BTreeMap<String, String>>,
+) -> Result<Response, Problem> {
+    let text = query.get("text").map_or("", String::as_str);
+    let leaf = effect::parse(text).map_err(Problem::bad)?;
+    // Another node may have recorded an act a moment ago. Without a leader, this node's state is the best there is.
+    let _ = barrier::pass(&core).await;
+    let effect = effect::read(&core, ReadFor::Chair, leaf).await?;
+    Ok(answer::json(StatusCode::OK, &effect))
+}
 
 /// The totals that publishers certify.
 #[derive(Serialize)]
@@ -58,19 +73,13 @@ struct Totals {
 /// `GET /v1/headquarters/totals`: the newest totals in the log, if no figure has changed since.
 pub(super) async fn totals(State(core): State<Arc<Core>>) -> Result<Response, Problem> {
     let newest = core.read_for_caller(|_, view| {
-        let size = view.tree_size()?.get();
-        for index in (size.saturating_sub(MOST_LEAVES)..size).rev() {
-            let entry = view.leaf(LeafIndex::new(index))?.unwrap_or_default();
-            match Leaf::parse_entry(&entry) {
-                Ok((Leaf::Totals(_), _)) => {
-                    let hash = b64::encode_hash(leaf_hash(&entry).as_hash());
-                    return Ok(Some(Totals { index, hash }));
-                }
-                Ok((leaf, _)) if changes_no_figure(&leaf) => {}
-                Ok(_) | Err(_) => break,
-            }
-        }
-        Ok(None)
+        Ok(match view.newest_totals()? {
+            Some(totals) if view.are_current(&totals)? => Some(Totals {
+                index: totals.index.get(),
+                hash: b64::encode_hash(totals.hash.as_hash()),
+            }),
+            Some(_) | None => None,
+        })
     });
     match newest.await? {
         Some(totals) => Ok(answer::json(StatusCode::OK, &totals)),
@@ -78,27 +87,5 @@ pub(super) async fn totals(State(core): State<Arc<Core>>) -> Result<Response, Pr
             StatusCode::CONFLICT,
             "results have changed since the last totals in the log; close the night again first",
         )),
-    }
-}
-
-const fn changes_no_figure(leaf: &Leaf) -> bool {
-    match leaf {
-        Leaf::Attest(_)
-        | Leaf::Dispute(_)
-        | Leaf::Enrol(_)
-        | Leaf::Activate(_)
-        | Leaf::Manifest(_)
-        | Leaf::Publish(_)
-        | Leaf::Hold(_)
-        | Leaf::Close(_)
-        | Leaf::Totals(_) => true,
-        Leaf::Submission(_)
-        | Leaf::Review(_)
-        | Leaf::Answer(_)
-        | Leaf::Recanvass(_)
-        | Leaf::Recount(_)
-        | Leaf::Void(_)
-        | Leaf::Revoke(_)
-        | Leaf::Roster(_) => false,
     }
 }

@@ -9,12 +9,12 @@ use axum::http::HeaderMap;
 use axum::response::Response;
 use ledger::{Fault, Tables, View};
 use merkle::LeafIndex;
-use note::{SignatureLine, SignedCheckpoint, UnixSeconds};
 use tokio::sync::Mutex;
 
 use super::Shared;
 use super::packed::Packed;
 use super::problem::Problem;
+use crate::cosigning::checkpoints::cosigned_at;
 use crate::figures::newest::Newest;
 use crate::figures::timeline;
 use crate::{Core, ReadError};
@@ -93,14 +93,7 @@ fn go_on<T: Tables>(
         let Some(signed) = signed.filter(|signed| signed.checkpoint().size <= applied) else {
             return Ok(ControlFlow::Break(()));
         };
-        timeline.read(view, signed.checkpoint().size, time_of(&signed))?;
+        timeline.read(view, signed.checkpoint().size, cosigned_at(&signed))?;
     }
     Ok(ControlFlow::Continue(()))
-}
-
-/// The time at which the nodes cosigned a checkpoint: the upper median of their clocks.
-fn time_of(signed: &SignedCheckpoint) -> UnixSeconds {
-    let lines = signed.lines().iter();
-    let mut times: Vec<_> = lines.filter_map(SignatureLine::claimed_time).collect();
-    witness::gate::upper_median(&mut times).unwrap_or_default()
 }

@@ -137,6 +137,10 @@ struct Sheet {
     /// The hash of manifest version 1, in base64. Every report contains it.
     genesis: String,
     rehearsal: bool,
+    /// When the election opens, in Unix seconds.
+    opens: u64,
+    /// The seconds until then by this node's clock, in a live election. Otherwise 0.
+    early_seconds: u64,
     unit: String,
     name: String,
     /// `precinct` or `satellite`.
@@ -173,11 +177,19 @@ pub(super) async fn sheet(
             Kind::Precinct { size, .. } => *size,
             Kind::Satellite { .. } => None,
         };
+        let opens = active.as_ref().map_or(0, |it| it.manifest.opens.get());
+        let rehearsal = active.is_some_and(|active| active.is_rehearsal());
         let has_award = rules.award().is_some();
         Ok(Some(Sheet {
             election: core.whoami.election.clone(),
             genesis: b64::encode_hash(&core.whoami.genesis),
-            rehearsal: active.is_some_and(|active| active.is_rehearsal()),
+            rehearsal,
+            opens,
+            early_seconds: if rehearsal {
+                0
+            } else {
+                opens.saturating_sub(core.clock.seconds().get())
+            },
             unit: unit.id.to_string(),
             name: unit.name.clone(),
             kind: unit.kind.as_str(),

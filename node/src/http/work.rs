@@ -74,6 +74,12 @@ pub(super) async fn act(
     if let Asked::Challenge { number } = asked {
         return draw(&core, &challenges, number).await;
     }
+    if let Asked::Scan { note } = &asked
+        && has_ended_card(&core, note).await?
+    {
+        let what = "a card that signed this is out of use; sign again with another".to_owned();
+        return Ok(refused(&Refusal::Malformed { what }));
+    }
     // Registrars see the keys that wait for them, because their signature is checked together with the request.
     let by = if matches!(asked, Asked::Staff { .. }) {
         By::Registrar
@@ -103,6 +109,14 @@ pub(super) async fn act(
             Ok(refused(&refusal))
         }
     }
+}
+
+/// Whether a card that is out of use has signed a note. The ledger still lists the keys of such cards.
+async fn has_ended_card(core: &Arc<Core>, note: &str) -> Result<bool, Problem> {
+    let Ok(note) = note::SignedNote::parse(note.as_bytes()) else {
+        return Ok(false);
+    };
+    Ok(work::read(core, move |work| work.refuses_signer(&note)).await?)
 }
 
 /// Whether registrars, publishers or chairs sign these requests. Signed requests are accepted from every network.

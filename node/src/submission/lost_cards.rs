@@ -1,6 +1,6 @@
-//! Refuses notes that were signed with a card which a supervisor has disabled. The ledger does not know of this: it
-//! lists a key until two registrars revoke it. But anyone who finds a card can derive its key from the printed code. So
-//! the node that receives the note refuses it.
+//! Refuses notes that were signed with a card that is out of use. The ledger does not know of this: it lists a key
+//! until two registrars revoke it. But anyone who finds a card can derive its key from the printed code. So the node
+//! that receives the note refuses it.
 
 use caucus::Refusal;
 use headquarters::Headquarters;
@@ -14,13 +14,8 @@ pub(super) fn refusal<T: Tables>(tables: &T, command: &Command) -> Result<Option
     };
     // Reading the staff does not depend on the time.
     let work = Headquarters::new(tables, 0);
-    for line in note.signatures() {
-        if work.refuses_key(&line.name, line.id)? {
-            return Ok(Some(Outcome::Refused {
-                refusal: Refusal::RevokedKey,
-                head: None,
-            }));
-        }
-    }
-    Ok(None)
+    Ok(work.refuses_signer(&note)?.then_some(Outcome::Refused {
+        refusal: Refusal::RevokedKey,
+        head: None,
+    }))
 }

@@ -1077,8 +1077,12 @@ pub struct ContestOutlook {
     pub id: ::prost::alloc::string::String,
     #[prost(string, tag = "2")]
     pub name: ::prost::alloc::string::String,
+    /// The group that is ahead; empty in a tie.
     #[prost(string, tag = "3")]
     pub leader: ::prost::alloc::string::String,
+    /// In a tie: the groups with the largest total. Margins are then measured from the first of them.
+    #[prost(string, repeated, tag = "9")]
+    pub tied: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     /// True: no answer to the open questions can change who is ahead. False: this cannot be decided yet.
     #[prost(bool, tag = "4")]
     pub decided: bool,
@@ -1630,6 +1634,10 @@ pub struct UnitTrace {
     /// False if the unit was merged into another one or closed on the night.
     #[prost(bool, tag = "10")]
     pub open: bool,
+    /// Its line of the roster, with the changes of the night. Empty in answers of earlier versions.
+    #[prost(string, tag = "22")]
+    #[serde(skip)]
+    pub roster_line: ::prost::alloc::string::String,
     /// Figures, standing and marks. Without figures the unit has no current report.
     #[prost(message, optional, tag = "11")]
     #[serde(skip)]
@@ -2049,6 +2057,409 @@ pub mod trace_server {
     /// Generated gRPC service name
     pub const SERVICE_NAME: &str = "tally.v1.Trace";
     impl<T> tonic::server::NamedService for TraceServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetEffectRequest {
+    /// The text of a note, without signatures. If it is empty, the answer is the current state.
+    #[prost(string, tag = "1")]
+    pub text: ::prost::alloc::string::String,
+}
+/// The effect of an act. If the act is recorded or would be refused, both states are the current one.
+#[derive(serde::Serialize)]
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ActEffect {
+    /// Number of leaves this answer was computed from.
+    #[prost(uint64, tag = "1")]
+    pub tree_size: u64,
+    /// Whether the log has this text.
+    #[prost(bool, tag = "2")]
+    pub recorded: bool,
+    /// Why the act would be refused whoever signs it; empty if it would not.
+    #[prost(string, tag = "3")]
+    pub refusal: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "4")]
+    pub before: ::core::option::Option<NightState>,
+    #[prost(message, optional, tag = "5")]
+    pub after: ::core::option::Option<NightState>,
+    /// The unit that the act is about and the units that it changes; twenty at most.
+    #[prost(message, repeated, tag = "6")]
+    pub units: ::prost::alloc::vec::Vec<UnitEffect>,
+    /// How many such units there are.
+    #[prost(uint64, tag = "7")]
+    pub unit_count: u64,
+    /// For a publish or hold: the narrower scopes for which an earlier act decides the opposite.
+    #[prost(message, repeated, tag = "8")]
+    pub exceptions: ::prost::alloc::vec::Vec<Exception>,
+    /// For a publish, a close or an empty text: the reports that were recorded before a live election opened, and count.
+    #[prost(message, repeated, tag = "9")]
+    pub early: ::prost::alloc::vec::Vec<EarlyReport>,
+    /// For a certification: whether a result has changed since the totals that it names.
+    #[prost(bool, tag = "10")]
+    pub totals_outdated: bool,
+}
+/// The state of the whole election.
+#[derive(serde::Serialize)]
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct NightState {
+    /// Units on the roster in force; those with a report; and of these the verified, the published and those under review.
+    #[prost(uint64, tag = "1")]
+    pub units: u64,
+    #[prost(uint64, tag = "2")]
+    pub reported: u64,
+    #[prost(uint64, tag = "3")]
+    pub verified: u64,
+    #[prost(uint64, tag = "4")]
+    pub published: u64,
+    #[prost(uint64, tag = "5")]
+    pub under_review: u64,
+    #[prost(bool, tag = "6")]
+    pub closed: bool,
+    /// none, certified or corrected.
+    #[prost(string, tag = "7")]
+    pub certification: ::prost::alloc::string::String,
+    /// The number of keys in force, by role.
+    #[prost(btree_map = "string, uint64", tag = "8")]
+    pub keys: ::prost::alloc::collections::BTreeMap<::prost::alloc::string::String, u64>,
+}
+/// One unit before and after an act.
+#[derive(serde::Serialize)]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UnitEffect {
+    #[prost(string, tag = "1")]
+    pub unit: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// silent, received, verified, held, or absent if it is not on the roster in force.
+    #[prost(string, tag = "3")]
+    pub standing_before: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub standing_after: ::prost::alloc::string::String,
+    /// The leaf of its current report; zero without one.
+    #[prost(uint64, tag = "5")]
+    pub report_before: u64,
+    #[prost(uint64, tag = "6")]
+    pub report_after: u64,
+    /// Whether the results page shows its figures afterwards.
+    #[prost(bool, tag = "7")]
+    pub published: bool,
+}
+/// A county or unit that was published or withheld by name.
+#[derive(serde::Serialize)]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Exception {
+    /// `county ID` or `unit ID`, as in a note.
+    #[prost(string, tag = "1")]
+    pub scope: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// The number of units with a report for which it decides.
+    #[prost(uint64, tag = "3")]
+    pub reported: u64,
+}
+/// A report from before the election opened.
+#[derive(serde::Serialize)]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct EarlyReport {
+    #[prost(string, tag = "1")]
+    pub unit: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// When it was recorded, in Unix seconds.
+    #[prost(uint64, tag = "3")]
+    pub time: u64,
+}
+/// Generated client implementations.
+pub mod effects_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    #[derive(Debug, Clone)]
+    pub struct EffectsClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl EffectsClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> EffectsClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> EffectsClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            EffectsClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Applies an unsigned act to a copy of the node's state. It records nothing.
+        pub async fn get_effect(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetEffectRequest>,
+        ) -> std::result::Result<tonic::Response<super::ActEffect>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tally.v1.Effects/GetEffect",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tally.v1.Effects", "GetEffect"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+pub mod effects_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with EffectsServer.
+    #[async_trait]
+    pub trait Effects: std::marker::Send + std::marker::Sync + 'static {
+        /// Applies an unsigned act to a copy of the node's state. It records nothing.
+        async fn get_effect(
+            &self,
+            request: tonic::Request<super::GetEffectRequest>,
+        ) -> std::result::Result<tonic::Response<super::ActEffect>, tonic::Status>;
+    }
+    #[derive(Debug)]
+    pub struct EffectsServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> EffectsServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for EffectsServer<T>
+    where
+        T: Effects,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/tally.v1.Effects/GetEffect" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetEffectSvc<T: Effects>(pub Arc<T>);
+                    impl<T: Effects> tonic::server::UnaryService<super::GetEffectRequest>
+                    for GetEffectSvc<T> {
+                        type Response = super::ActEffect;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetEffectRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Effects>::get_effect(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetEffectSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for EffectsServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "tally.v1.Effects";
+    impl<T> tonic::server::NamedService for EffectsServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
 }

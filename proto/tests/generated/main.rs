@@ -10,12 +10,13 @@ use std::path::Path;
 
 use prost::Message;
 
-const FILES: [&str; 12] = [
+const FILES: [&str; 13] = [
     "tally/v1/refusal.proto",
     "tally/v1/submission.proto",
     "tally/v1/receipt.proto",
     "tally/v1/results.proto",
     "tally/v1/trace.proto",
+    "tally/v1/effect.proto",
     "tally/v1/export.proto",
     "tally/v1/transparency.proto",
     "tally/v1/election.proto",
@@ -26,7 +27,12 @@ const FILES: [&str; 12] = [
 ];
 
 /// Messages of `tally.v1` that are shown as JSON. Their fields keep their names, except those in [`FIELDS`].
-const SHOWN: [&str; 16] = [
+const SHOWN: [&str; 21] = [
+    "ActEffect",
+    "NightState",
+    "UnitEffect",
+    "Exception",
+    "EarlyReport",
     "ResultsSnapshot",
     "Certification",
     "NationalResult",
@@ -52,7 +58,7 @@ const UNLESS_ZERO: &str = r#"skip_serializing_if = "crate::json::is_zero""#;
 const IF_ANY: &str = r#"skip_serializing_if = "Option::is_none""#;
 
 /// Fields of these messages that serde writes differently.
-const FIELDS: [(&str, &str); 28] = [
+const FIELDS: [(&str, &str); 29] = [
     ("ResultsSnapshot.root", HEX),
     ("ResultsSnapshot.linearizable", CONFIRMED),
     ("ResultsSnapshot.national", UNLESS_EMPTY),
@@ -89,6 +95,7 @@ const FIELDS: [(&str, &str); 28] = [
     ("UnitTrace.linearizable", CONFIRMED),
     ("UnitTrace.result", "skip"),
     ("UnitTrace.head", "skip"),
+    ("UnitTrace.roster_line", "skip"),
     ("Finding.settled_by", IF_ANY),
     ("Beside.leaf_hash", HEX),
     ("Dispute.leaf_hash", HEX),

@@ -46,6 +46,10 @@ fn list(room: &mut Room, time: u64, chairs: Vec<ListedChair>) -> Answer {
 }
 
 fn list_by(room: &mut Room, time: u64, chairs: Vec<ListedChair>, key: &SignerKey) -> Answer {
+    room.apply(&command(room, time, chairs, key))
+}
+
+fn command(room: &Room, time: u64, chairs: Vec<ListedChair>, key: &SignerKey) -> Command {
     let says = ChairList {
         election: room.fixture.election.to_string(),
         genesis: b64::encode_hash(&room.fixture.genesis()),
@@ -53,7 +57,17 @@ fn list_by(room: &mut Room, time: u64, chairs: Vec<ListedChair>, key: &SignerKey
         chairs,
     };
     let note = signed(&says, key);
-    room.apply(&Command::Chairs { note })
+    Command::Chairs { note }
+}
+
+/// Otherwise the time for a whole list grows with the square of the election's size.
+#[test]
+fn list_of_chairs_reads_no_other_units_or_keys() {
+    let room = room();
+    let registrar = room.fixture.key(&Person::Of(leaf::Role::Registrar, 1));
+    let chairs = (0..10).map(|place| listed(&room, place, "515 555 0100", None));
+    let command = command(&room, room.now, chairs.collect(), &registrar);
+    assert_eq!(room.rows_scanned(&command), 1);
 }
 
 fn chair(room: &Room, place: usize) -> ChairView {

@@ -1,5 +1,6 @@
 //! A headquarters for tests, with its own state, a clock that tests set, and people who act.
 
+use std::cell::Cell;
 use std::collections::BTreeMap;
 
 use caucus::{Slot, UnitId};
@@ -7,7 +8,7 @@ use headquarters::{
     Act, Answer, ChairRequest, Command, Headquarters, Item, ItemView, Listed, ListedCard,
     PersonNumber, Queue, Refusal, Role, SecretHash, Signable, Staff, Wish, text_of,
 };
-use ledger::{Memory, Outcome, RuleLevel, Table, UnixMillis};
+use ledger::{Fault, Memory, Outcome, RuleLevel, Table, Tables, UnixMillis, Value, Visit};
 use merkle::LeafHash;
 use note::{SignedNote, SignerKey, b64};
 use receipt::Leaf;
@@ -103,6 +104,27 @@ impl Room {
         let (answer, changes) = headquarters::apply(&self.state, &bytes).unwrap();
         self.state.absorb(changes);
         answer
+    }
+
+    /// How many rows the scans of a command visit.
+    pub(crate) fn rows_scanned(&self, command: &Command) -> usize {
+        struct Counting<'a>(&'a Memory, Cell<usize>);
+        impl Tables for Counting<'_> {
+            fn read(&self, table: Table, key: &[u8]) -> Result<Option<Value>, Fault> {
+                self.0.read(table, key)
+            }
+            fn scan(&self, table: Table, prefix: &[u8], visit: Visit<'_>) -> Result<(), Fault> {
+                self.0.scan(table, prefix, &mut |key, value| {
+                    self.1.set(self.1.get() + 1);
+                    visit(key, value)
+                })
+            }
+        }
+        let counting = Counting(&self.state, Cell::new(0));
+        let bytes = serde_json::to_vec(command).unwrap();
+        let (answer, _) = headquarters::apply(&counting, &bytes).unwrap();
+        assert_eq!(answer, Answer::Done { item: None });
+        counting.1.get()
     }
 
     /// A node's refusal of a command before it proposes it, if its clock shows this time.

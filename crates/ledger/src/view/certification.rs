@@ -4,11 +4,11 @@
 //! It changes the state like every other close, so nodes and auditors of every release treat it in the same way. This
 //! module reads which totals it certifies.
 
-use caucus::Basis;
+use caucus::{Basis, ResultRow, Results};
 use merkle::LeafIndex;
 use note::UnixSeconds;
 use receipt::Leaf;
-use receipt::leaf::{CertifiedTotals, Close, DerivedTotals, Scope};
+use receipt::leaf::{CertifiedTotals, DerivedTotals, Scope};
 
 use super::View;
 use crate::close::results_file;
@@ -37,10 +37,39 @@ impl<T: Tables> View<'_, T> {
                 && let Some(named) = close.certified()
                 && let Some(totals) = self.totals_named(&named, by)?
             {
-                return self.certified(close, by, named.index, &totals).map(Some);
+                return Ok(Some(Certification {
+                    by,
+                    signed: close.header.time,
+                    totals: named.index,
+                    is_corrected: !self.are_results(&totals)?,
+                }));
             }
         }
         Ok(None)
+    }
+
+    /// The newest totals in the log. They follow the newest publish, hold or close.
+    pub fn newest_totals(&self) -> Result<Option<CertifiedTotals>, Fault> {
+        let gates = rows::GATES.all(self.tables)?;
+        let mut newest = gates.into_iter().map(|(_, row)| row.by).max();
+        for (by, ()) in rows::TRAILS.of(self.tables, &Scope::All)?.into_iter().rev() {
+            if matches!(*rows::content(self.tables, by)?, Leaf::Close(_)) {
+                newest = newest.max(Some(by));
+                break;
+            }
+        }
+        let Some(index) = newest.map(|act| LeafIndex::new(act.get().saturating_add(1))) else {
+            return Ok(None);
+        };
+        let hash = self.leaf(index)?.map(|entry| merkle::leaf_hash(&entry));
+        Ok(hash.map(|hash| CertifiedTotals { index, hash }))
+    }
+
+    /// Whether the log has these totals, and no result of the state, a district, a county or a pool has changed since.
+    pub fn are_current(&self, named: &CertifiedTotals) -> Result<bool, Fault> {
+        let end = LeafIndex::new(self.tree_size()?.get());
+        let totals = self.totals_named(named, end)?;
+        totals.map_or(Ok(false), |totals| self.are_results(&totals))
     }
 
     /// The totals that a certification names, if the log had them before it.
@@ -60,13 +89,7 @@ impl<T: Tables> View<'_, T> {
         })
     }
 
-    fn certified(
-        &self,
-        close: &Close,
-        by: LeafIndex,
-        index: LeafIndex,
-        totals: &DerivedTotals,
-    ) -> Result<Certification, Fault> {
+    fn are_results(&self, totals: &DerivedTotals) -> Result<bool, Fault> {
         let DerivedTotals {
             election,
             genesis,
@@ -74,13 +97,19 @@ impl<T: Tables> View<'_, T> {
             results,
             ..
         } = totals;
-        let now = self.results(Basis::Reported)?;
-        let now = now.map(|now| results_file(election, genesis, *of, &now));
-        Ok(Certification {
-            by,
-            signed: close.header.time,
-            totals: index,
-            is_corrected: now.map(|file| merkle::sha256(file.as_bytes())) != Some(*results),
-        })
+        let Some(mut now) = self.results(Basis::Reported)? else {
+            return Ok(false);
+        };
+        let is_named = |now: &Results| {
+            merkle::sha256(results_file(election, genesis, *of, now).as_bytes()) == *results
+        };
+        if is_named(&now) {
+            return Ok(true);
+        }
+        // The canary's first report adds a county of zeros to the file, and changes no figure.
+        let has_figure = |row: &ResultRow| row.numbers.iter().any(|number| *number > 0);
+        now.counties.retain(|_, rows| rows.iter().any(has_figure));
+        now.districts.retain(|_, rows| rows.iter().any(has_figure));
+        Ok(is_named(&now))
     }
 }

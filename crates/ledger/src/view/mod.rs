@@ -1,6 +1,7 @@
 //! Typed reads of the state. A view borrows the tables; it changes and caches nothing.
 
 mod certification;
+mod exceptions;
 mod findings;
 mod history;
 mod membership;
@@ -23,6 +24,7 @@ use receipt::leaf::{KeyReference, Place, Role};
 use receipt::{Manifest, ShortCode, VoucherCode};
 
 pub use certification::Certification;
+pub use exceptions::Exception;
 pub use findings::{FindingState, UnitFinding};
 pub use history::LeafChange;
 pub use membership::Membership;
@@ -317,6 +319,14 @@ impl<'a, T: Tables> View<'a, T> {
             .filter(|(_, row)| row.is_active(&place))
             .map(|(_, row)| row.vkey.text)
             .collect())
+    }
+
+    /// Those keys of [`View::keys_of`] that have this name. It reads no other key.
+    pub fn keys_named(&self, role: Role, name: &str) -> Result<Vec<String>, Fault> {
+        let place = Place::Role(role);
+        let named = rows::keys_named(self.tables, name)?.into_iter();
+        let active = named.filter(|(_, row)| row.is_active(&place));
+        Ok(active.map(|(_, row)| row.vkey.text).collect())
     }
 
     /// The keys that may sign for a unit now, as text: its chair's, the spare's, the secretary's.

@@ -210,6 +210,12 @@ impl<T: Tables> View<'_, T> {
         self.unit_view(unit, membership).map(Some)
     }
 
+    /// Whether the roster has or had the unit. Unlike [`View::unit`] it reads no other unit.
+    pub fn knows_unit(&self, id: &UnitId) -> Result<bool, Fault> {
+        Ok(rows::UNITS.get(self.tables, id)?.is_some()
+            || rows::GONE.get(self.tables, id)?.is_some())
+    }
+
     /// All findings of a unit, those of its sheet first. Empty if the roster never had it.
     pub fn findings(&self, id: &UnitId) -> Result<Vec<UnitFinding>, Fault> {
         Ok(self.unit(id)?.map(|unit| unit.findings).unwrap_or_default())

@@ -196,7 +196,7 @@ impl Election {
             caucus::award(&self.rules, unit, &read.clone().into())
         {
             award.extend(by);
-        } else {
+        } else if counts.iter().any(|count| *count > 0) {
             let largest = groups()
                 .max_by_key(|group| count_of(group.as_str()))
                 .unwrap();

@@ -43,7 +43,8 @@ pub enum Scope {
 }
 
 impl Scope {
-    pub(super) fn parse(text: &str) -> Option<Self> {
+    /// Reads a scope as a note has it: `all`, `county ID` or `unit ID`.
+    pub fn parse(text: &str) -> Option<Self> {
         if text == "all" {
             return Some(Self::All);
         }

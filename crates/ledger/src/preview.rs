@@ -1,0 +1,69 @@
+//! The state as it would be after an act that nobody has signed yet. Nothing here is recorded.
+
+use caucus::Refusal;
+use merkle::LeafIndex;
+use receipt::Leaf;
+use receipt::leaf::Scope;
+
+use crate::draft::Draft;
+use crate::overlay::Overlay;
+use crate::rows::{self, GateRow, Release};
+use crate::stop::Stop;
+use crate::tables::{Fault, Tables};
+use crate::{apply, intake};
+
+/// What an act would do.
+#[derive(Debug)]
+pub enum Preview<'a, T> {
+    /// It would be recorded. This is the state afterwards.
+    Recorded(Overlay<'a, T>),
+    /// It would be refused, whoever signs it.
+    Refused(Refusal),
+    /// Its effect depends on its signers or on a secret, as that of a report does.
+    Unknown,
+}
+
+/// Applies an act as if the right people had signed it. It runs the same code as [`apply()`](crate::apply()).
+pub fn as_if_signed<'a, T: Tables>(tables: &'a T, leaf: &Leaf) -> Result<Preview<'a, T>, Fault> {
+    if matches!(
+        leaf,
+        Leaf::Submission(_) | Leaf::Attest(_) | Leaf::Manifest(_) | Leaf::Totals(_)
+    ) {
+        return Ok(Preview::Unknown);
+    }
+    let mut draft = Draft::new(tables);
+    let applied = intake::unsigned(tables, leaf).and_then(|act| apply::act(&mut draft, &act, &[]));
+    match applied {
+        Ok(_) => Ok(Preview::Recorded(draft)),
+        Err(Stop::Refused(refusal)) => Ok(Preview::Refused(refusal)),
+        Err(Stop::Fault(fault)) => Err(fault),
+    }
+}
+
+/// The state as if publishers released or withheld a scope now, so that pages can preview the change.
+pub fn as_if_decided<'a, T: Tables>(
+    tables: &'a T,
+    scope: &Scope,
+    release: Release,
+) -> Result<Overlay<'a, T>, Fault> {
+    as_if_each_decided(tables, [scope], release)
+}
+
+/// As [`as_if_decided`], for several scopes.
+pub fn as_if_each_decided<'a, 's, T: Tables>(
+    tables: &'a T,
+    scopes: impl IntoIterator<Item = &'s Scope>,
+    release: Release,
+) -> Result<Overlay<'a, T>, Fault> {
+    let mut draft = Overlay::new(tables);
+    let next = rows::FRONTIER.get(&draft)?.unwrap_or_default().size();
+    let row = GateRow {
+        release,
+        by: LeafIndex::new(next.get()),
+        shown_until: None,
+    };
+    for scope in scopes {
+        draft.put(rows::GATES, scope, row);
+    }
+    Ok(draft)
+}

@@ -1,0 +1,66 @@
+//! The counties and units that a publish or hold of a wider scope leaves as they are, because the narrowest scope
+//! decides.
+
+use alloc::collections::BTreeMap;
+use alloc::vec::Vec;
+
+use caucus::Kind;
+use merkle::LeafIndex;
+use receipt::leaf::Scope;
+
+use super::View;
+use crate::release;
+use crate::rows::{self, Release};
+use crate::tables::{Fault, Tables};
+
+/// A county or unit that was published or withheld by name.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Exception {
+    /// The county or unit.
+    pub scope: Scope,
+    /// The number of units with a head for which it decides.
+    pub reported: u64,
+}
+
+impl<T: Tables> View<'_, T> {
+    /// The scopes within `scope` whose own act decides the opposite of `release`, in the order of these acts.
+    pub fn exceptions(&self, scope: &Scope, release: Release) -> Result<Vec<Exception>, Fault> {
+        let mut found: BTreeMap<LeafIndex, Exception> = BTreeMap::new();
+        for (narrower, row) in rows::GATES.all(self.tables)? {
+            if row.release != release && self.is_within(&narrower, scope)? {
+                let exception = Exception {
+                    scope: narrower,
+                    reported: 0,
+                };
+                found.insert(row.by, exception);
+            }
+        }
+        let roster = if found.is_empty() {
+            None
+        } else {
+            self.shared_roster()?
+        };
+        for unit in roster.iter().flat_map(|roster| roster.units()) {
+            let decides = release::of_unit(self.tables, unit)?;
+            if let Some(exception) = decides.and_then(|row| found.get_mut(&row.by))
+                && self.head(&unit.id)?.is_some()
+            {
+                exception.reported = exception.reported.saturating_add(1);
+            }
+        }
+        Ok(found.into_values().collect())
+    }
+
+    /// Units that have left the roster are within no scope, because their figures are never shown.
+    fn is_within(&self, narrower: &Scope, wider: &Scope) -> Result<bool, Fault> {
+        Ok(match (narrower, wider) {
+            (Scope::County(_), Scope::All) => true,
+            (Scope::Unit(id), Scope::All) => rows::UNITS.has(self.tables, id)?,
+            (Scope::Unit(id), Scope::County(wider)) => {
+                let kind = rows::UNITS.get(self.tables, id)?.map(|unit| unit.kind);
+                matches!(kind, Some(Kind::Precinct { county, .. }) if county == *wider)
+            }
+            (Scope::All, _) | (_, Scope::Unit(_)) | (Scope::County(_), Scope::County(_)) => false,
+        })
+    }
+}

@@ -1,0 +1,54 @@
+//! Finds the reports of a live election that were recorded before it opened. They count like any other, so people must
+//! see them before they publish or certify.
+
+use ledger::{Fault, Head, Tables, View};
+use merkle::LeafIndex;
+use note::UnixSeconds;
+use proto::v1::EarlyReport;
+
+use crate::Core;
+
+/// The current reports from before the election opened. Sheets of zeros, such as the canary's, are left out.
+pub(super) fn reports<T: Tables>(
+    core: &Core,
+    view: &View<'_, T>,
+) -> Result<Vec<EarlyReport>, Fault> {
+    let size = view.tree_size()?;
+    let active = core.manifests.at(view, size)?;
+    let live = active.filter(|active| !active.is_rehearsal());
+    let (Some(live), Some(roster)) = (live, view.shared_roster()?) else {
+        return Ok(Vec::new());
+    };
+    let opens = live.manifest.opens;
+    let checkpoints = &core.disk.checkpoints;
+    let first_timely = checkpoints.first_since(opens).unwrap_or(size);
+    let mut early = Vec::new();
+    for unit in roster.units() {
+        let head = view.head(&unit.id)?;
+        let Some(head) = head.filter(|head| head.index.get() < first_timely.get()) else {
+            continue;
+        };
+        // After a recovery or a snapshot this node lacks the older checkpoints. Only the signer's time is left then.
+        let times = [checkpoints.time_of(head.index), claimed(view, head.index)?];
+        if let Some(time) = times.into_iter().flatten().find(|time| *time < opens)
+            && has_figures(view, &head)?
+        {
+            early.push(EarlyReport {
+                unit: unit.id.to_string(),
+                name: unit.name.clone(),
+                time: time.get(),
+            });
+        }
+    }
+    Ok(early)
+}
+
+fn claimed<T: Tables>(view: &View<'_, T>, leaf: LeafIndex) -> Result<Option<UnixSeconds>, Fault> {
+    let change = view.changes(leaf, 1)?.pop();
+    Ok(change.and_then(|change| change.claimed))
+}
+
+fn has_figures<T: Tables>(view: &View<'_, T>, head: &Head) -> Result<bool, Fault> {
+    let sheet = view.figures_of(head)?;
+    Ok(sheet.is_some_and(|sheet| !sheet.is_zero()))
+}

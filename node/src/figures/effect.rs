@@ -1,0 +1,171 @@
+//! The effect of an act: the state before and after it, and what it leaves as it is. Commands and desks show this before
+//! a signature, and ask again afterwards.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use caucus::{Basis, Roster, UnitId};
+use ledger::{Fault, Preview, Release, Tables, View};
+use merkle::{LeafIndex, sha256};
+use proto::v1::{ActEffect, Exception, NightState, UnitEffect};
+use receipt::Leaf;
+use receipt::leaf::{Role, Scope};
+
+use super::early;
+use crate::{Core, ReadError, ReadFor};
+
+/// The largest number of units that are listed.
+const MOST_UNITS: usize = 20;
+
+/// The act in a request; `None` for an empty text.
+pub(crate) fn parse(text: &str) -> Result<Option<Leaf>, String> {
+    let leaf = (!text.is_empty()).then(|| Leaf::parse_text(text));
+    leaf.transpose()
+        .map_err(|error| format!("this is not the text of an act: {error}"))
+}
+
+/// The effect of an act on this node's state. Without an act it is the current state.
+pub(crate) async fn read(
+    core: &Arc<Core>,
+    reader: ReadFor,
+    leaf: Option<Leaf>,
+) -> Result<ActEffect, ReadError> {
+    let reading = core.read_tables(reader, move |core, tables| {
+        let mut effect = of(tables, leaf.as_ref())?;
+        if matches!(leaf, None | Some(Leaf::Publish(_) | Leaf::Close(_))) {
+            effect.early = early::reports(core, &View::new(tables))?;
+        }
+        Ok(effect)
+    });
+    reading.await
+}
+
+fn of<T: Tables>(tables: &T, leaf: Option<&Leaf>) -> Result<ActEffect, Fault> {
+    let view = View::new(tables);
+    let now = night(&view)?;
+    let mut effect = ActEffect {
+        tree_size: view.tree_size()?.get(),
+        before: Some(now.clone()),
+        after: Some(now),
+        ..ActEffect::default()
+    };
+    let Some(leaf) = leaf else {
+        return Ok(effect);
+    };
+    effect.exceptions = exceptions(&view, leaf)?;
+    if let Leaf::Close(close) = leaf
+        && let Some(named) = close.certified()
+    {
+        effect.totals_outdated = !view.are_current(&named)?;
+    }
+    if let Some(recorded) = view.leaf_by_text(&sha256(leaf.text().as_bytes()))? {
+        effect.recorded = true;
+        list_units(&mut effect, leaf, Some(recorded.index), &view, &view)?;
+        return Ok(effect);
+    }
+    match ledger::as_if_signed(tables, leaf)? {
+        Preview::Recorded(then) => {
+            let (after, index) = (View::new(&then), LeafIndex::new(effect.tree_size));
+            effect.after = Some(night(&after)?);
+            list_units(&mut effect, leaf, Some(index), &view, &after)?;
+        }
+        Preview::Refused(refusal) => effect.refusal = refusal.to_string(),
+        Preview::Unknown => list_units(&mut effect, leaf, None, &view, &view)?,
+    }
+    Ok(effect)
+}
+
+fn night<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
+    let counts = view.counts()?;
+    let units = view
+        .shared_roster()?
+        .map_or(0, |roster| roster.unit_count());
+    let certification = match view.certification()? {
+        None => "none",
+        Some(certified) if certified.is_corrected => "corrected",
+        Some(_) => "certified",
+    };
+    let keys = Role::ALL.iter().map(|role| {
+        let keys = view.keys_of(*role)?;
+        Ok((role.to_string(), count(keys.len())))
+    });
+    Ok(NightState {
+        units: count(units),
+        reported: counts.reported,
+        verified: counts.verified,
+        published: view.released_units(Basis::Reported)?,
+        under_review: counts.held,
+        closed: view.closed()?.is_some(),
+        certification: certification.to_owned(),
+        keys: keys.collect::<Result<_, Fault>>()?,
+    })
+}
+
+fn exceptions<T: Tables>(view: &View<'_, T>, leaf: &Leaf) -> Result<Vec<Exception>, Fault> {
+    let found = if let Leaf::Publish(gate) = leaf {
+        view.exceptions(&gate.scope, Release::Released)?
+    } else if let Leaf::Hold(gate) = leaf {
+        view.exceptions(&gate.scope, Release::Withheld)?
+    } else {
+        return Ok(Vec::new());
+    };
+    let roster = view.shared_roster()?;
+    let named = found.into_iter().map(|exception| Exception {
+        name: name_of(roster.as_deref(), &exception.scope),
+        scope: exception.scope.to_string(),
+        reported: exception.reported,
+    });
+    Ok(named.collect())
+}
+
+fn name_of(roster: Option<&Roster>, scope: &Scope) -> String {
+    let name = roster.and_then(|roster| match scope {
+        Scope::All => None,
+        Scope::County(id) => roster.county(id).map(|county| &county.name),
+        Scope::Unit(id) => roster.unit(id).map(|unit| &unit.name),
+    });
+    name.cloned().unwrap_or_default()
+}
+
+/// Lists the unit that `leaf` is about, and those that it changes as the leaf `index` of `after`.
+fn list_units<B: Tables, A: Tables>(
+    effect: &mut ActEffect,
+    leaf: &Leaf,
+    index: Option<LeafIndex>,
+    before: &View<'_, B>,
+    after: &View<'_, A>,
+) -> Result<(), Fault> {
+    let changes = index.map(|index| after.unit_changes(index)).transpose()?;
+    let changed = changes.into_iter().flatten().map(|change| change.unit);
+    let units: BTreeSet<UnitId> = changed.chain(leaf.unit().cloned()).collect();
+    effect.unit_count = count(units.len());
+    for id in units.into_iter().take(MOST_UNITS) {
+        let (standing_before, report_before) = standing(before, &id)?;
+        let (standing_after, report_after) = standing(after, &id)?;
+        effect.units.push(UnitEffect {
+            unit: id.to_string(),
+            name: after.unit(&id)?.map(|it| it.unit.name).unwrap_or_default(),
+            standing_before,
+            standing_after,
+            report_before,
+            report_after,
+            published: report_after > 0 && after.released(&id)? == Some(Release::Released),
+        });
+    }
+    Ok(())
+}
+
+fn standing<T: Tables>(view: &View<'_, T>, id: &UnitId) -> Result<(String, u64), Fault> {
+    if view.released(id)?.is_none() {
+        return Ok(("absent".to_owned(), 0));
+    }
+    let report = view.head(id)?.map_or(0, |head| head.index.get());
+    Ok((view.standing(id)?.as_str().to_owned(), report))
+}
+
+fn count(number: usize) -> u64 {
+    u64::try_from(number).unwrap_or(u64::MAX)
+}
+
+#[cfg(test)]
+mod tests;

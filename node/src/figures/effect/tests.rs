@@ -1,0 +1,174 @@
+//! A preview equals the state after the same act was signed and applied.
+
+use caucus::{CountyId, Kind};
+use ledger::{Command, Memory, Outcome, UnixMillis};
+use receipt::leaf::{Close, Gate, Reason, Void};
+use testkit::{Fixture, Person};
+
+use super::*;
+
+struct Night {
+    fixture: Fixture,
+    state: Memory,
+    acts: u32,
+}
+
+impl Night {
+    /// All twenty units have reported.
+    fn reported() -> Self {
+        let fixture = Fixture::small();
+        let (mut state, now) = (Memory::new(), UnixMillis::new(1));
+        let manifest = Command::manifest(now, fixture.manifest.bytes(), fixture.files.clone());
+        let reports = fixture.night.reports.iter();
+        let reports = reports.map(|it| Command::note(now, fixture.submission(it).bytes()));
+        for command in std::iter::once(manifest).chain(reports) {
+            state.absorb(ledger::apply(&state, &command).unwrap().1);
+        }
+        let acts = 0;
+        Self {
+            fixture,
+            state,
+            acts,
+        }
+    }
+
+    fn gate(&mut self, scope: Scope) -> Gate {
+        self.acts += 1;
+        Gate {
+            header: self.fixture.header(&self.acts.to_string()),
+            scope,
+            reason: Reason::parse("a test").unwrap(),
+        }
+    }
+
+    fn close(&mut self, reason: Option<Reason>) -> Leaf {
+        let gate = self.gate(Scope::All);
+        let (header, reason) = (gate.header, reason.unwrap_or(gate.reason));
+        Leaf::Close(Close { header, reason })
+    }
+
+    fn void(&mut self, unit: &UnitId) -> Leaf {
+        let Gate { header, reason, .. } = self.gate(Scope::All);
+        let of = View::new(&self.state).head(unit).unwrap().unwrap().hash;
+        let unit = unit.clone();
+        Leaf::Void(Void {
+            header,
+            unit,
+            of,
+            reason,
+        })
+    }
+
+    fn effect(&self, leaf: &Leaf) -> ActEffect {
+        of(&self.state, Some(leaf)).unwrap()
+    }
+
+    /// Signs and applies an act, and returns its preview.
+    fn sign(&mut self, leaf: &Leaf, role: Role) -> ActEffect {
+        let preview = self.effect(leaf);
+        let note = self
+            .fixture
+            .sign(leaf, &[Person::Of(role, 1), Person::Of(role, 2)]);
+        let command = Command::note(UnixMillis::new(2), note.bytes());
+        let (outcome, changes) = ledger::apply(&self.state, &command).unwrap();
+        assert!(matches!(outcome, Outcome::Recorded { .. }), "{outcome:?}");
+        self.state.absorb(changes);
+        let state = self.effect(leaf);
+        assert!(state.recorded && !preview.recorded);
+        assert_eq!(state.before, preview.after);
+        preview
+    }
+
+    fn publish(&mut self, scope: Scope) -> ActEffect {
+        let leaf = Leaf::Publish(self.gate(scope));
+        self.sign(&leaf, Role::Publisher)
+    }
+
+    fn hold(&mut self, scope: Scope) -> ActEffect {
+        let leaf = Leaf::Hold(self.gate(scope));
+        self.sign(&leaf, Role::Publisher)
+    }
+
+    /// A precinct with its county.
+    fn precinct(&self) -> (UnitId, CountyId) {
+        let found = self
+            .fixture
+            .night
+            .roster
+            .units()
+            .find_map(|unit| match &unit.kind {
+                Kind::Precinct { county, .. } => Some((unit.id.clone(), county.clone())),
+                Kind::Satellite { .. } => None,
+            });
+        found.unwrap()
+    }
+}
+
+fn published(effect: &ActEffect) -> u64 {
+    effect.after.as_ref().unwrap().published
+}
+
+fn scopes(effect: &ActEffect) -> Vec<(&str, u64)> {
+    let exceptions = effect.exceptions.iter();
+    exceptions
+        .map(|it| (it.scope.as_str(), it.reported))
+        .collect()
+}
+
+#[test]
+fn hold_of_all_names_what_stays_public() {
+    let mut night = Night::reported();
+    let (unit, county) = night.precinct();
+    let in_county = published(&night.publish(Scope::County(county.clone())));
+    night.publish(Scope::Unit(unit.clone()));
+    let effect = night.hold(Scope::All);
+    let (county_scope, unit_scope) = (format!("county {county}"), format!("unit {unit}"));
+    assert_eq!(
+        scopes(&effect),
+        [(&*county_scope, in_county - 1), (&*unit_scope, 1)]
+    );
+    assert_eq!(published(&effect), in_county);
+
+    assert_eq!(
+        scopes(&night.hold(Scope::County(county))),
+        [(&*unit_scope, 1)]
+    );
+    let last = night.hold(Scope::Unit(unit));
+    assert_eq!((scopes(&last), published(&last)), (vec![], 0));
+    assert_eq!(scopes(&night.publish(Scope::All)).len(), 2);
+}
+
+#[test]
+fn certification_closes_an_open_night_and_is_outdated_by_a_changed_figure() {
+    let mut night = Night::reported();
+    night.publish(Scope::All);
+    let totals = View::new(&night.state).newest_totals().unwrap().unwrap();
+    let certify = night.close(Some(totals.reason()));
+    let effect = night.effect(&certify);
+    let (before, after) = (effect.before.unwrap(), effect.after.unwrap());
+    assert!(!effect.totals_outdated && !before.closed && after.closed);
+    assert_eq!(after.certification, "certified");
+
+    let (unit, _) = night.precinct();
+    let void = night.void(&unit);
+    let voided = night.sign(&void, Role::Registrar);
+    assert_eq!(voided.units[0].standing_after, "silent");
+    assert!(night.effect(&certify).totals_outdated);
+
+    let close = night.close(None);
+    night.sign(&close, Role::Publisher);
+    let view = View::new(&night.state);
+    let newest = view.newest_totals().unwrap().unwrap();
+    assert!(view.are_current(&newest).unwrap() && !view.are_current(&totals).unwrap());
+}
+
+#[test]
+fn effect_has_the_refusal_of_an_act_that_comes_too_late() {
+    let mut night = Night::reported();
+    let (unit, _) = night.precinct();
+    let (first, second) = (night.void(&unit), night.void(&unit));
+    night.sign(&first, Role::Registrar);
+    let effect = night.effect(&second);
+    assert!(!effect.refusal.is_empty());
+    assert_eq!(effect.before, effect.after);
+}

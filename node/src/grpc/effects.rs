@@ -1,0 +1,25 @@
+//! `Effects`: what an act would change.
+
+use proto::v1::effects_server::Effects;
+use proto::v1::{ActEffect, GetEffectRequest};
+use tonic::{Request, Response, Status};
+
+use super::Service;
+use super::results::confirm;
+use crate::ReadFor;
+use crate::figures::effect;
+use crate::grpc::status;
+
+#[tonic::async_trait]
+impl Effects for Service {
+    async fn get_effect(
+        &self,
+        request: Request<GetEffectRequest>,
+    ) -> Result<Response<ActEffect>, Status> {
+        let leaf =
+            effect::parse(&request.into_inner().text).map_err(|why| status::invalid(&why))?;
+        confirm(&self.core, false).await?;
+        let effect = effect::read(&self.core, ReadFor::Public, leaf).await?;
+        Ok(Response::new(effect))
+    }
+}
