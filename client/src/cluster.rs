@@ -21,6 +21,8 @@ use crate::order;
 const UP: Duration = Duration::from_secs(5);
 /// How long the nodes may take to elect a leader and apply leaf 0.
 const START: Duration = Duration::from_secs(20);
+/// How long the first node may take with the largest manifest. It answers within 45 seconds.
+const INIT: Duration = Duration::from_secs(50);
 pub use crate::members::Error;
 pub use crate::members::view::statuses;
 
@@ -53,7 +55,7 @@ impl Start<'_> {
             };
             let request = first.request(members, clock)?;
             admit(connections, &request).await?;
-            let init = connections.one(0, START, |channel| {
+            let init = connections.one(0, INIT, |channel| {
                 let request = request.clone();
                 async move { connection::election_client(channel).init(request).await }
             });

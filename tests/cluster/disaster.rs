@@ -401,9 +401,9 @@ async fn two_of_three_disks_are_lost() {
     }
     let all = u64::try_from(REPORTS).unwrap() + 1;
     stage.cluster.settled(all).await.unwrap();
-    stage.cluster.kill(2).await.unwrap();
     lose(&stage, 1).await;
     lose(&stage, 3).await;
+    stage.cluster.kill(2).await.unwrap();
     stage.cluster.start_node(2).unwrap();
     let survivor = addresses(&stage, Some(2));
     stage

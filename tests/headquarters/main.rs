@@ -27,6 +27,8 @@ mod publishers;
 #[cfg(test)]
 mod recovered;
 #[cfg(test)]
+mod slips;
+#[cfg(test)]
 mod strangers;
 #[cfg(test)]
 mod typing;

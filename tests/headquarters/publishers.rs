@@ -1,27 +1,28 @@
 //! Publishers with cards. What they sign changes the results page, until a card is lost.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use client::answer::Effect;
 use client::random::SystemRandom;
 use client::retry::Delivery;
 use client::{Client, chair};
-use headquarters::{Act, PersonNumber, Role};
-use note::{SignerKey, UnixSeconds};
-use receipt::leaf::{Gate, Reason, Scope};
+use headquarters::{Act, Asked, Forget, PersonNumber, Role, ScanRelease, Signable, text_of};
+use note::{SignedNote, SignerKey, UnixSeconds, b64};
+use receipt::leaf::{Close, Gate, Reason, Role as Place, Scope};
 use receipt::{Leaf, Receipt};
 use tests::desks::Headquarters;
 use tests::stage::Stage;
 
 /// Publishes or withholds all results.
-async fn send(stage: &Stage, leaf: fn(Gate) -> Leaf, keys: &[SignerKey; 2]) -> Delivery<Receipt> {
+async fn send(stage: &Stage, leaf: fn(Gate) -> Leaf, keys: &[SignerKey]) -> Delivery<Receipt> {
     let election = &stage.cluster.election;
     let leaf = leaf(Gate {
         header: chair::header(election, &mut SystemRandom, UnixSeconds::new(1_580_774_400)),
         scope: Scope::All,
         reason: Reason::parse("first results").unwrap(),
     });
-    let note = chair::sign(&leaf, &keys.each_ref()).unwrap();
+    let note = chair::sign(&leaf, &[&keys[0], &keys[1]]).unwrap();
     let client = Client::new(stage.cluster.connections.clone(), Arc::clone(election));
     client.submit_signed(&note).await
 }
@@ -47,9 +48,59 @@ async fn two_cards_publish_and_a_lost_one_does_not() {
     let sam = place.sign_in(1, "desk 1").await.unwrap();
     let person = PersonNumber(2);
     sam.act(Act::Dismiss { person }).await.unwrap();
-    let withheld = send(&stage, Leaf::Hold, &keys).await;
-    let Delivery::Refused { refusal, .. } = withheld else {
-        panic!("a lost card has signed: {withheld:?}");
+    is_refused(send(&stage, Leaf::Hold, &keys).await);
+
+    let (id, genesis) = (
+        election.id().to_string(),
+        b64::encode_hash(election.genesis()),
+    );
+    let scan = ScanRelease {
+        election: id.clone(),
+        genesis: genesis.clone(),
+        unit: stage.unit(0).unwrap().0.to_string(),
+        original: genesis.clone(),
+        copy: None,
+        time: 1,
+    };
+    let note = signed(&scan, &keys);
+    let refused = place.desks.ask(None, &Asked::Scan { note }).await;
+    assert!(refused.unwrap_err().to_string().contains("out of use"));
+
+    // The deletion also removes the record that the card was lost.
+    let close = |Gate { header, reason, .. }| Leaf::Close(Close { header, reason });
+    let closed = send(&stage, close, stage.people(Place::Publisher).unwrap()).await;
+    assert!(matches!(closed, Delivery::Receipted(_)), "{closed:?}");
+    let forget = Forget {
+        election: id,
+        genesis,
+        time: 1,
+    };
+    let note = signed(&forget, stage.people(Place::Registrar).unwrap());
+    place
+        .desks
+        .ask(None, &Asked::Forget { note })
+        .await
+        .unwrap();
+    let deleted = async || {
+        let mut desks = place.desks.each().await.into_iter();
+        desks.all(|desk| desk.forgotten.is_some()).then_some(())
+    };
+    let patience = Duration::from_secs(20);
+    let everywhere = stage.cluster.wait("the deletion", patience, deleted);
+    everywhere.await.unwrap();
+    is_refused(send(&stage, Leaf::Hold, &keys).await);
+}
+
+fn is_refused(sent: Delivery<Receipt>) {
+    let Delivery::Refused { refusal, .. } = sent else {
+        panic!("a lost card has signed: {sent:?}");
     };
     assert_eq!(refusal.code, "revoked_key");
+}
+
+/// A request with the signatures of the first two keys.
+fn signed(says: &impl Signable, keys: &[SignerKey]) -> String {
+    let text = text_of(says);
+    let lines = keys[..2].iter().map(|key| key.sign(&text)).collect();
+    String::from_utf8(SignedNote::assemble(&text, lines).unwrap().bytes().to_vec()).unwrap()
 }

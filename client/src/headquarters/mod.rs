@@ -36,6 +36,7 @@ mod tnef;
 
 use std::time::{Duration, Instant};
 
+use futures::stream::{FuturesUnordered, StreamExt as _};
 use headquarters::{Asked, Desk, Signable, text_of};
 use merkle::{Hash, sha256};
 use note::{NoteError, SignedNote, SignerKey};
@@ -45,6 +46,7 @@ use serde::Deserialize;
 use crate::connection::NodeAddress;
 
 pub use chairs::chair_lists;
+pub(crate) use convert::heic_problem;
 pub(crate) use reported::images_of;
 pub use reported::reported_images;
 pub use requests::{call_question, request};
@@ -154,6 +156,25 @@ impl Desks {
         });
         let answers: Vec<Result<Desk, NotDone>> = futures::future::join_all(asked).await;
         answers.into_iter().flatten().collect()
+    }
+
+    /// The name of the election's time zone, from the first node that has one.
+    pub(crate) async fn time_zone(&self) -> Option<String> {
+        #[derive(Deserialize)]
+        struct Status {
+            time_zone: String,
+        }
+        let asked = self.nodes.iter().map(|node| {
+            let request = self.client.get(format!("{node}/v1/status"));
+            Box::pin(async move { read::<Status>(&answer(request).await?) })
+        });
+        let mut answers: FuturesUnordered<_> = asked.collect();
+        while let Some(answer) = answers.next().await {
+            if let Ok(status) = answer {
+                return Some(status.time_zone);
+            }
+        }
+        None
     }
 
     /// Sends the same request to every node, and returns each answer.

@@ -5,7 +5,7 @@ use std::io::Cursor;
 
 use image::codecs::jpeg::JpegEncoder;
 use image::imageops::FilterType;
-use image::{DynamicImage, ImageDecoder as _, ImageError, ImageReader, Limits};
+use image::{DynamicImage, ImageDecoder as _, ImageError, ImageReader, Limits, Rgba};
 
 /// The media type of the result.
 pub const MEDIA_TYPE: &str = "image/jpeg";
@@ -92,6 +92,51 @@ pub fn upright(bytes: &[u8]) -> Result<Vec<u8>, Unfit> {
 
 /// The same for pictures whose shorter side has at least this many pixels.
 pub(super) fn with_smallest_side(bytes: &[u8], smallest: u32) -> Result<Vec<u8>, Unfit> {
+    convert(bytes, smallest, |image| image)
+}
+
+/// As [`upright`], for a copy on which names are covered. Every pixel that is not opaque becomes black, because an
+/// eraser leaves the colours in the file and only hides them.
+pub(crate) fn covered(bytes: &[u8]) -> Result<Vec<u8>, Unfit> {
+    convert(bytes, SMALLEST_SIDE, |image| {
+        if !image.has_alpha() {
+            return image;
+        }
+        let mut pixels = image.into_rgba8();
+        for pixel in pixels.pixels_mut() {
+            let Rgba([.., alpha]) = *pixel;
+            if alpha < u8::MAX {
+                *pixel = Rgba([0, 0, 0, u8::MAX]);
+            }
+        }
+        pixels.into()
+    })
+}
+
+/// Whether two results of this module show the same. Saving a picture again or in another size changes a small copy of
+/// it by a few of its 256 shades; covering a name changes it by many.
+pub(crate) fn look_alike(one: &[u8], other: &[u8]) -> bool {
+    const SIDE: u32 = 200;
+    const SHADES: u8 = 12;
+    let small = |jpeg| {
+        let image = image::load_from_memory(jpeg).ok()?;
+        Some(
+            image
+                .resize_exact(SIDE, SIDE, FilterType::Triangle)
+                .into_rgb8(),
+        )
+    };
+    small(one).zip(small(other)).is_some_and(|(one, other)| {
+        let mut pairs = one.iter().zip(other.iter());
+        pairs.all(|(one, other)| one.abs_diff(*other) <= SHADES)
+    })
+}
+
+fn convert(
+    bytes: &[u8],
+    smallest: u32,
+    first: fn(DynamicImage) -> DynamicImage,
+) -> Result<Vec<u8>, Unfit> {
     let reader = ImageReader::new(Cursor::new(bytes)).with_guessed_format();
     let mut reader = reader.map_err(|_| Unfit::Broken)?;
     if reader.format().is_none() {
@@ -111,7 +156,7 @@ pub(super) fn with_smallest_side(bytes: &[u8], smallest: u32) -> Result<Vec<u8>,
     // If the orientation cannot be read, the picture is not turned; the person who reads the sheet can
     // turn it.
     let orientation = decoder.orientation();
-    let mut image = DynamicImage::from_decoder(decoder).map_err(|error| unfit(&error))?;
+    let mut image = first(DynamicImage::from_decoder(decoder).map_err(|error| unfit(&error))?);
     if width.max(height) > LONGER_SIDE {
         image = image.resize(LONGER_SIDE, LONGER_SIDE, FilterType::Triangle);
     }
@@ -165,6 +210,34 @@ mod tests {
         let mut bytes = Cursor::new(Vec::new());
         image.write_to(&mut bytes, format).unwrap();
         bytes.into_inner()
+    }
+
+    #[test]
+    fn covered_draws_erased_pixels_black() {
+        let original = picture(600, 400);
+        let mut erased = DynamicImage::from(original).into_rgba8();
+        for (_, y, pixel) in erased.enumerate_pixels_mut() {
+            pixel.0[3] = [0, 128, 255, 255][usize::try_from(y / 100).unwrap()];
+        }
+        let mut png = Cursor::new(Vec::new());
+        erased.write_to(&mut png, ImageFormat::Png).unwrap();
+        let copy = covered(png.get_ref()).unwrap();
+        let shown = image::load_from_memory(&copy).unwrap().into_luma8();
+        let shades = [50, 150, 250].map(|y| shown.get_pixel(400, y).0[0] / 16);
+        assert_eq!(shades, [0, 0, 15]);
+    }
+
+    #[test]
+    fn look_alike_sees_a_small_cover_but_not_another_format() {
+        let original = picture(1200, 800);
+        let mut with_cover = original.clone();
+        for (x, y) in (700..760).flat_map(|x| (500..515).map(move |y| (x, y))) {
+            with_cover.put_pixel(x, y, Rgb([0, 0, 0]));
+        }
+        let copy = |image, format| covered(&saved(image, format)).unwrap();
+        let jpeg = copy(&original, ImageFormat::Jpeg);
+        assert!(look_alike(&jpeg, &copy(&original, ImageFormat::Png)));
+        assert!(!look_alike(&jpeg, &copy(&with_cover, ImageFormat::Png)));
     }
 
     /// The same with the camera's data about the orientation and the place.

@@ -123,6 +123,7 @@ async fn two_nodes_of_one_name_are_not_restarted() {
     }
     let restart = [
         "restart",
+        "--force",
         "--patience",
         "1",
         "--with",

@@ -57,13 +57,22 @@ fn words(outlook: &v1::Outlook) -> String {
 }
 
 fn contest_words(contest: &v1::ContestOutlook) -> String {
-    let v1::ContestOutlook { name, leader, .. } = contest;
+    let v1::ContestOutlook {
+        name, leader, tied, ..
+    } = contest;
     let verdict = if contest.decided {
         "decided: no answer to the open questions changes who is ahead"
     } else {
         "not decidable yet"
     };
-    let mut lines = vec![format!("{name}: {leader} leads; {verdict}")];
+    let mut lines = vec![match (tied.is_empty(), contest.units_open) {
+        (true, _) => format!("{name}: {leader} leads; {verdict}"),
+        (false, 0) => format!(
+            "{name}: {} are tied; no question is open",
+            tied.join(" and ")
+        ),
+        (false, _) => format!("{name}: {} are tied; {verdict}", tied.join(" and ")),
+    }];
     if contest.units_unbounded > 0 {
         let units = contest.units_unbounded;
         lines.push(format!(
@@ -71,8 +80,14 @@ fn contest_words(contest: &v1::ContestOutlook) -> String {
         ));
     }
     // Always the nearest group, and every other one that can still take the lead.
-    let nearest = contest.rivals.iter().take(1);
-    let others = contest.rivals.iter().skip(1).filter(|rival| !rival.decided);
+    let behind = || {
+        contest
+            .rivals
+            .iter()
+            .filter(|rival| !tied.contains(&rival.group))
+    };
+    let nearest = behind().take(1);
+    let others = behind().skip(1).filter(|rival| !rival.decided);
     lines.extend(nearest.chain(others).map(rival_words));
     if !contest.decided && !contest.units.is_empty() {
         lines.push(units_table(&contest.units));

@@ -8,4 +8,5 @@ pub(crate) mod report;
 pub(crate) mod sheet;
 pub(crate) mod sheet_file;
 pub(crate) mod submit;
+mod too_early;
 pub(crate) mod voucher;

@@ -11,7 +11,8 @@ use serde::Serialize;
 use crate::cli::on_network;
 use crate::cli::shared::send::{self, Sent};
 use crate::cli::shared::{
-    Exit, Facts, Failure, Kept, OrFail, Outcome, Output, Patience, Remote, files, trust, warn,
+    Exit, Facts, Failure, Kept, OrFail, Outcome, Output, Patience, Remote, effect, files, trust,
+    warn,
 };
 use crate::client::Client;
 use crate::disk::Directory;
@@ -171,13 +172,14 @@ impl Send {
             return tell(output, &[]);
         }
         let folder = outbox.disk().path();
-        let (opened, connections) = trust::open_for_sending(output, &self.remote, folder).await?;
+        let (opened, connections, _) =
+            trust::open_for_sending(output, &self.remote, folder).await?;
         let connections = connections.ok_or_else(|| {
             Failure::new(Exit::Usage, "no nodes were given")
                 .now("give --nodes host:port,… or set TALLY_NODES")
         })?;
         let client = Client::new(connections, Arc::clone(&opened.election));
-        let mut all = Vec::new();
+        let (mut all, mut acts) = (Vec::new(), Vec::new());
         for entry in &open {
             let Ok(note) = SignedNote::parse(&entry.note) else {
                 warn(&format!(
@@ -188,8 +190,12 @@ impl Send {
             };
             let sent = send::deliver(&outbox, &client, &entry.name, &note, self.patience).await?;
             output.say(&format!("{}: {}", entry.name, sent.words));
+            let is_act =
+                |leaf: &Leaf| sent.state == "receipted" && !matches!(leaf, Leaf::Submission(_));
+            acts.extend(Leaf::parse(&note).ok().filter(is_act));
             all.push(sent);
         }
+        effect::say_state(output, client.connections(), &acts).await;
         tell(output, &all)?;
         Ok(worst(&all))
     }

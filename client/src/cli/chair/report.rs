@@ -12,13 +12,14 @@ use receipt::{Election, Leaf, VoucherCode};
 use serde_json::{Value, json};
 
 use super::draft::Draft;
-use super::sheet_file;
 use super::voucher::Voucher;
+use super::{sheet_file, too_early};
 use crate::answer::Head;
 use crate::cli::shared::prompts::{self, Terminal};
 use crate::cli::shared::send::{self, Sent};
 use crate::cli::shared::{
-    Exit, Failure, Outcome, Output, Signers, SigningSession, describe, evidence, remarks, signers,
+    Exit, Failure, Outcome, Output, Signers, SigningSession, current_report, describe, evidence,
+    remarks, signers,
 };
 use crate::outbox::State;
 use crate::shell;
@@ -71,12 +72,12 @@ impl Desk {
         let session = signers.open(output).await?;
         let typed = sheet.map(sheet_file::read);
         let (unit, typed) = match (channel, typed.transpose()?) {
-            (None, typed) => (chairs_unit(&session)?, typed),
+            (None, typed) => (chairs_unit(&session).await?, typed),
             (Some(_), Some(typed)) => {
-                let unit = sheet_file::unit_of_sheet(&session, &typed.unit)?;
+                let unit = sheet_file::unit_of_sheet(&session, &typed.unit).await?;
                 (unit, Some(typed))
             }
-            (Some(_), None) => (sheet_file::unit_to_ask(&session, unit)?, None),
+            (Some(_), None) => (sheet_file::unit_to_ask(&session, unit).await?, None),
         };
         Ok(Desk {
             evidence: evidence::of_files(&photos)?,
@@ -134,8 +135,11 @@ impl Desk {
     }
 
     /// Finds a note in the outbox with the same figures for this unit, so that running the same command twice does not
-    /// make a second report. Fails if the outbox has a report with other figures.
-    pub(crate) fn same_report_before(&self, worksheet: &Worksheet) -> Outcome<Option<SignedNote>> {
+    /// make a second report. Fails if the outbox has a report with other figures. Voided reports do not count.
+    pub(crate) async fn same_report_before(
+        &self,
+        worksheet: &Worksheet,
+    ) -> Outcome<Option<SignedNote>> {
         let options = &self.session.options;
         if options.dry_run || options.sign_only.is_some() {
             return Ok(None);
@@ -150,6 +154,9 @@ impl Desk {
             // new key.
             let refused = matches!(entry.state, State::Refused(_));
             if refused && !self.signs_like(&note) {
+                continue;
+            }
+            if matches!(entry.state, State::Receipted { .. }) && self.has_no_report().await {
                 continue;
             }
             let figures = &submission.figures;
@@ -176,6 +183,15 @@ impl Desk {
             )),
             None => Ok(None),
         }
+    }
+
+    /// Whether the nodes confirm that the unit has no current report.
+    async fn has_no_report(&self) -> bool {
+        let Some(connections) = self.session.reached() else {
+            return false;
+        };
+        let current = current_report::find(connections, &self.unit.id).await;
+        matches!(current, Ok(None))
     }
 
     /// Whether every key of this session has signed the note.
@@ -219,6 +235,7 @@ impl Desk {
         if self.channel.is_some() {
             self.session.say(&leaf);
         }
+        too_early::check(&self.session).await?;
         self.confirm(worksheet)?;
         let Some(sent) = self.session.sign_and_send(&leaf, Vec::new()).await? else {
             return Ok(None);
@@ -326,9 +343,15 @@ fn check_channel(
 }
 
 /// The unit of the only key, which must be a chair's.
-fn chairs_unit(session: &SigningSession) -> Outcome<Unit> {
+async fn chairs_unit(session: &SigningSession) -> Outcome<Unit> {
     match session.keys.as_slice() {
-        [key] => unit_of(key, &session.election),
+        [key] => {
+            let slot = signers::slot_of(&session.election, key.verifier().name().as_str());
+            match slot {
+                Some((id, _)) => session.unit(&id).await.ok_or_else(|| of_no_unit(key)),
+                None => Err(of_no_unit(key)),
+            }
+        }
         _ => Err(
             Failure::new(Exit::Usage, "a chair's report has one signature")
                 .now("give one --key; two operators must also give --channel"),
@@ -351,12 +374,15 @@ pub(crate) fn unit_of(key: &SignerKey, election: &Election) -> Outcome<Unit> {
     let name = key.verifier().name().as_str();
     let slot = signers::slot_of(election, name);
     let unit = slot.and_then(|(unit, _)| election.latest().roster().unit(&unit));
-    unit.cloned().ok_or_else(|| {
-        Failure::new(
-            Exit::Usage,
-            "this key does not report for a unit of this election",
-        )
-        .why(format!("its name is `{name}`"))
-        .now("use the chair's key of your own precinct; `tally key show FILE` shows whose it is")
-    })
+    unit.cloned().ok_or_else(|| of_no_unit(key))
+}
+
+fn of_no_unit(key: &SignerKey) -> Failure {
+    let name = key.verifier().name().as_str();
+    Failure::new(
+        Exit::Usage,
+        "this key does not report for a unit of this election",
+    )
+    .why(format!("its name is `{name}`"))
+    .now("use the chair's key of your own precinct; `tally key show FILE` shows whose it is")
 }

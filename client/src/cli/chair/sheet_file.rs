@@ -17,20 +17,20 @@ pub(crate) fn read(file: &Path) -> Outcome<RawWorksheet> {
 }
 
 /// The unit that is named in a sheet.
-pub(crate) fn unit_of_sheet(session: &SigningSession, written: &str) -> Outcome<Unit> {
+pub(crate) async fn unit_of_sheet(session: &SigningSession, written: &str) -> Outcome<Unit> {
     let id = UnitId::parse(written)
         .or_fail(Exit::Usage, "the sheet does not name its unit")
         .now("its first line is `unit = \"…\"`; `tally sheet UNIT` prints an empty one")?;
-    unit_to_ask(session, Some(id))
+    unit_to_ask(session, Some(id)).await
 }
 
 /// The unit whose figures are asked for at the terminal.
-pub(crate) fn unit_to_ask(session: &SigningSession, id: Option<UnitId>) -> Outcome<Unit> {
+pub(crate) async fn unit_to_ask(session: &SigningSession, id: Option<UnitId>) -> Outcome<Unit> {
     let id = id.ok_or_else(|| {
         Failure::new(Exit::Usage, "neither a sheet nor a unit was given")
             .now("give the sheet as a file, or --unit UNIT to be asked")
     })?;
-    let known = session.election.latest().roster().unit(&id).cloned();
+    let known = session.unit(&id).await;
     known.ok_or_else(|| sheet::unknown_unit(&id))
 }
 

@@ -55,7 +55,7 @@ impl Submit {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let mut desk = Desk::open(output, self.signing, self.sheet.as_deref(), self.unit).await?;
         let worksheet = desk.worksheet()?;
-        let sent = match desk.same_report_before(&worksheet)? {
+        let sent = match desk.same_report_before(&worksheet).await? {
             Some(note) => {
                 output.say("this report is already in the outbox; sending it again unchanged");
                 Some(desk.with_findings(desk.session.send(&note).await?))

@@ -52,8 +52,8 @@ impl Act for Attest {
                 .now("say where the figures came from: paper, phone, photo or room")
         })?;
         let (unit, sheet) = match &self.sheet {
-            Some(file) => read(session, file)?,
-            None => ask(session, self.unit.or(own))?,
+            Some(file) => read(session, file).await?,
+            None => ask(session, self.unit.or(own)).await?,
         };
         let rules = session.rules();
         let figures = sheet.check(&unit, rules, evidence).map_err(|problems| {
@@ -70,15 +70,18 @@ impl Act for Attest {
 }
 
 /// Reads the sheet and its unit from a file.
-fn read(session: &SigningSession, file: &Path) -> Outcome<(Unit, AttestedSheet)> {
+async fn read(session: &SigningSession, file: &Path) -> Outcome<(Unit, AttestedSheet)> {
     let sheet = AttestedSheet::parse(&files::read_text(file)?)
         .map_err(|error| sheet_file::unreadable(file, &error))?;
-    Ok((sheet_file::unit_of_sheet(session, &sheet.unit)?, sheet))
+    Ok((
+        sheet_file::unit_of_sheet(session, &sheet.unit).await?,
+        sheet,
+    ))
 }
 
 /// Asks for the sheet's figures.
-fn ask(session: &SigningSession, id: Option<UnitId>) -> Outcome<(Unit, AttestedSheet)> {
-    let unit = sheet_file::unit_to_ask(session, id)?;
+async fn ask(session: &SigningSession, id: Option<UnitId>) -> Outcome<(Unit, AttestedSheet)> {
+    let unit = sheet_file::unit_to_ask(session, id).await?;
     let rules = session.rules();
     let sheet = prompts::attested(&mut Terminal::of(session.output)?, &unit, rules)?;
     Ok((unit, sheet))

@@ -1,22 +1,24 @@
 //! `tally headquarters cards`: makes cards from a list of people.
 
-use std::path::{Path, PathBuf};
+mod list;
+mod numbers;
+
+use std::path::PathBuf;
 
 use clap::Args;
-use headquarters::Role;
+use headquarters::CardHolders;
 use note::SignerKey;
 use print::Card as Sheet;
 use receipt::Election;
-use release::{Row, Table};
 
+use self::numbers::Numbered;
 use super::admit::{self, Enrolment, Sending};
 use super::key::{Sheets, banner};
 use super::{desks, not_done, restore};
 use crate::cli::on_network;
-use crate::cli::shared::wrong_file::Expected;
 use crate::cli::shared::{
-    Advise, Exit, Facts, Failure, Kept, OrFail, Outcome, Output, Passphrases, Patience, Remote,
-    SendOptions, files, names, trust, warn,
+    Exit, Facts, Failure, Kept, OrFail, Outcome, Output, Passphrases, Patience, Remote,
+    SendOptions, files, trust, warn,
 };
 use crate::headquarters::{Card, Desks, enrolment_leaf, notes_of, notes_with_keys};
 use crate::random::SystemRandom;
@@ -25,15 +27,15 @@ use crate::random::SystemRandom;
 #[derive(Debug, Args)]
 #[command(after_help = "\
 LIST is a table with the columns `name` and `role` (operator, reviewer, supervisor, publisher or
-mailbox), saved from any spreadsheet as CSV. The column `number` has the numbers for the cards;
-without it people are numbered from --first.
+mailbox), saved from any spreadsheet as CSV. New names get numbers that were never used, unless
+the column `number` or --first gives them.
 
 The cards work when the command has ended. With two registrars' keys the holders can also sign, and
 their signatures count immediately. With one key, run `tally headquarters admit` when the second
 registrar is present.
 
-To replace a lost card, list the person again with the same number. The old card then no longer
-works.
+To replace a lost card, list the person again with the same name and number. The old card then
+signs nothing. Giving a person's number to another name needs --replace.
 
 The command also writes the signed lists to a file with the extension `lists`. They contain names
 but no codes. Keep them: if the log must be recovered, `tally headquarters restore` makes the same
@@ -57,9 +59,15 @@ pub(crate) struct Cards {
         hide_env_values = true
     )]
     keys: Vec<PathBuf>,
-    /// The number of the first card, if the list has no numbers.
-    #[arg(long, value_name = "NUMBER", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=9_000))]
-    first: u32,
+    /// The number of the first card, if the list has no numbers [default: the first that was never used].
+    #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u32).range(1..=9_000))]
+    first: Option<u32>,
+    /// Let numbers pass to other people. The cards of their holders end.
+    #[arg(long)]
+    replace: bool,
+    /// Replace the cards of people who are listed again without their numbers, without asking.
+    #[arg(long, short)]
+    yes: bool,
     /// The address of the pages, such as `https://report.example`. The code on a card then opens headquarters' page.
     #[arg(long, value_name = "URL")]
     pages: Option<String>,
@@ -78,20 +86,18 @@ pub(crate) struct Cards {
 
 impl Cards {
     pub(super) fn run(self: Box<Self>, output: Output) -> Outcome {
-        let cards = people(&self.list, self.first)?;
+        let people = list::people(&self.list)?;
         let registrars = self.passphrases.signers(output, &self.keys)?;
         let election = trust::open_folder(&self.remote.trust)?.election;
-        let sheet = |card| sheet(&election, card, self.pages.as_deref());
-        let sheets: Vec<Sheet> = cards.iter().map(sheet).collect();
-        let pdf = print::cards(self.paper.into(), &sheets)
-            .or_fail(Exit::Failed, "cannot draw the cards")?;
-        let kept = self.out.with_extension("lists");
-        let (proven, signing) = on_network(async {
+        let (numbered, proven, signing) = on_network(async {
             let desks = desks(&self.remote.network)?;
-            files::write_private(&self.out, &pdf)?;
-            let time = proofs_since(&desks).await;
             let no_key = || Failure::new(Exit::Usage, "no registrar's key was given");
             let registrar = registrars.first().ok_or_else(no_key)?;
+            let known = card_holders(&desks, &election, registrar).await?;
+            let numbered = numbers::assign(people, self.first, &known)?;
+            self.confirm(output, &numbered)?;
+            let cards = self.print(&election, &numbered)?;
+            let time = proofs_since(&desks).await;
             let lists = match time {
                 Some(time) => notes_with_keys(&election, &cards, time, registrar),
                 None => notes_of(&election, &cards, registrar),
@@ -106,21 +112,35 @@ impl Cards {
                     ))
                 })?;
             }
-            restore::keep(&lists, &kept)?;
+            restore::keep(&lists, &self.lists_file())?;
             let signing = if time.is_some() && registrars.len() > 1 {
                 self.let_sign(output, &cards, registrars).await?
             } else {
                 Signing::Later
             };
-            Ok((time.is_some(), signing))
+            Ok((numbered, time.is_some(), signing))
         })?;
+        self.report(output, &numbered, proven, signing)
+    }
+
+    fn report(
+        &self,
+        output: Output,
+        numbered: &[Numbered],
+        proven: bool,
+        signing: Signing,
+    ) -> Outcome {
         if !proven {
             warn(UNPROVEN);
         }
+        let numbers: Vec<u32> = numbered.iter().map(|card| card.number).collect();
+        let ended: Vec<String> = numbered.iter().filter_map(Numbered::ending).collect();
         let facts = Facts::default()
-            .with("people", cards.len())
+            .with("people", numbered.len())
+            .with("numbers", numbers)
+            .with_any("ended", ended)
             .with("file", &self.out)
-            .with("lists", kept)
+            .with("lists", self.lists_file())
             .with("proven", proven)
             .with("signing", signing == Signing::Now);
         let counts = match signing {
@@ -136,6 +156,45 @@ impl Cards {
             output.say(LATER);
         }
         Ok(Exit::Done)
+    }
+
+    fn lists_file(&self) -> PathBuf {
+        self.out.with_extension("lists")
+    }
+
+    /// Names the cards that will end, and asks unless the list names each by its number.
+    fn confirm(&self, output: Output, numbered: &[Numbered]) -> Outcome<()> {
+        if !self.replace {
+            numbers::check_owners(numbered)?;
+        }
+        let unnamed = numbered.iter().filter(|card| card.person.number.is_none());
+        let ending: Vec<String> = unnamed.filter_map(Numbered::ending).collect();
+        if ending.is_empty() || self.yes || self.replace {
+            return Ok(());
+        }
+        let question = format!("These cards will end: {}. Replace them?", ending.join(", "));
+        if output.ask(&question)? {
+            return Ok(());
+        }
+        let what = "people in this list have cards already; no card was made";
+        Err(Failure::new(Exit::Interrupted, what).why_each(ending).now(
+            "take them out of the list; or give --yes to replace their cards; \
+             give a namesake an unused number in the column `number`",
+        ))
+    }
+
+    /// Makes the cards and writes their PDF.
+    fn print(&self, election: &Election, numbered: &[Numbered]) -> Outcome<Vec<Card>> {
+        let card = |Numbered { person, number, .. }: &Numbered| {
+            Card::new(*number, person.name.clone(), person.role, &mut SystemRandom)
+        };
+        let cards: Vec<Card> = numbered.iter().map(card).collect();
+        let sheet = |card| sheet(election, card, self.pages.as_deref());
+        let sheets: Vec<Sheet> = cards.iter().map(sheet).collect();
+        let pdf = print::cards(self.paper.into(), &sheets)
+            .or_fail(Exit::Failed, "cannot draw the cards")?;
+        files::write_private(&self.out, &pdf)?;
+        Ok(cards)
     }
 
     /// Two registrars admit the signing keys of all cards.
@@ -185,6 +244,27 @@ impl Cards {
     }
 }
 
+/// The numbers in use. The request is an empty list, which changes nothing.
+async fn card_holders(
+    desks: &Desks,
+    election: &Election,
+    registrar: &SignerKey,
+) -> Outcome<CardHolders> {
+    let empty =
+        notes_of(election, &[], registrar).or_fail(Exit::Usage, "the list cannot be signed")?;
+    let mut known = None;
+    for asked in &empty {
+        let desk = desks.ask(None, asked).await;
+        known = desk
+            .map_err(|error| not_done("no card was made", &error))?
+            .cards;
+    }
+    Ok(known.unwrap_or_else(|| {
+        warn("the node runs an earlier release and does not say which numbers are in use; a number that is used again ends the earlier card");
+        CardHolders::default()
+    }))
+}
+
 /// When the card holders' signatures count.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Signing {
@@ -210,64 +290,6 @@ async fn proofs_since(desks: &Desks) -> Option<u64> {
     let mut times: Vec<u64> = shown.iter().filter_map(|desk| desk.time).collect();
     times.sort_unstable();
     times.get(times.len() / 2).copied()
-}
-
-/// Reads the list and makes a new card for each person.
-fn people(path: &Path, first: u32) -> Outcome<Vec<Card>> {
-    let table = Table::read(path, &["name", "role"])
-        .or_fail(Exit::Usage, "the list of people cannot be read")
-        .now("save it as CSV with the columns `name` and `role`; `tally election import` writes one to fill in")
-        .map_err(|failure| Expected::People.or_other(path, failure))?;
-    let mut cards: Vec<Card> = Vec::new();
-    for (place, row) in (first..).zip(table.rows()) {
-        let role = role(row.text("role")).ok_or_else(|| {
-            wrong(
-                row,
-                &format!("`{}` is not a role at headquarters", row.text("role")),
-            )
-            .now("a role is operator, reviewer, supervisor, publisher or mailbox")
-        })?;
-        let number = match row.optional("number").filter(|number| !number.is_empty()) {
-            None => place,
-            Some(number) => number
-                .parse()
-                .ok()
-                .filter(|number| (1..=10_000).contains(number))
-                .ok_or_else(|| wrong(row, &format!("`{number}` is not a valid card number")))?,
-        };
-        let name = row.text("name");
-        if name.is_empty() {
-            return Err(wrong(row, "this person has no name"));
-        }
-        if let Some(fault) = names::printed(name) {
-            return Err(wrong(row, &fault));
-        }
-        if cards.iter().any(|card| card.number.0 == number) {
-            return Err(wrong(row, &format!("two people have the number {number}")));
-        }
-        cards.push(Card::new(number, name.to_owned(), role, &mut SystemRandom));
-    }
-    if cards.is_empty() {
-        return Err(Failure::new(Exit::Usage, "the list is empty"));
-    }
-    Ok(cards)
-}
-
-fn wrong(row: Row<'_>, why: &str) -> Failure {
-    let what = format!("line {} of the list cannot be used", row.line());
-    Failure::new(Exit::Usage, what).why(why)
-}
-
-/// Parses a role in English or Spanish.
-fn role(text: &str) -> Option<Role> {
-    match text.trim().to_lowercase().as_str() {
-        "operator" | "operators" | "operador" | "operadora" => Some(Role::Operator),
-        "reviewer" | "reviewers" | "revisor" | "revisora" => Some(Role::Reviewer),
-        "supervisor" | "supervisors" | "supervisora" => Some(Role::Supervisor),
-        "publisher" | "publishers" | "publicador" | "publicadora" => Some(Role::Publisher),
-        "mailbox" | "mail" | "buzón" => Some(Role::Mailbox),
-        _ => None,
-    }
 }
 
 fn sheet(election: &Election, card: &Card, pages: Option<&str>) -> Sheet {
@@ -301,51 +323,5 @@ fn sheet(election: &Election, card: &Card, pages: Option<&str>) -> Sheet {
         scan: Some(scan),
         groups: vec![code],
         advice: advice.map(str::to_owned).to_vec(),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn listed(text: &str) -> Outcome<Vec<Card>> {
-        let folder = tempfile::tempdir().unwrap();
-        let file = folder.path().join("people.csv");
-        std::fs::write(&file, text).unwrap();
-        people(&file, 1)
-    }
-
-    #[test]
-    fn a_list_is_read_as_spreadsheets_save_it() {
-        for text in [
-            "name,role\nAna Núñez,operator\nJo,Reviewer\n",
-            "Name;Role;Number\r\nAna Núñez;OPERADORA;1\r\nJo;revisor;2\r\n",
-            "People of the night\n\nrole\tname\noperator\tAna Núñez\nreviewer\tJo\n",
-        ] {
-            let cards = listed(text).unwrap();
-            let read: Vec<_> = cards
-                .iter()
-                .map(|card| (card.number.0, card.name.as_str(), card.role))
-                .collect();
-            let expected = [(1, "Ana Núñez", Role::Operator), (2, "Jo", Role::Reviewer)];
-            assert_eq!(read, expected, "{text}");
-        }
-    }
-
-    #[test]
-    fn what_cannot_be_used_is_named_with_its_line() {
-        for (text, words) in [
-            ("name,role\nAna,chair\n", "line 2"),
-            (
-                "name,role,number\nAna,operator,4\nJo,operator,4\n",
-                "line 3",
-            ),
-            ("name,role\n,operator\n", "line 2"),
-            ("name,role\n", "empty"),
-            ("name\nAna\n", "cannot be read"),
-        ] {
-            let failure = listed(text).unwrap_err();
-            assert!(failure.what.contains(words), "{text}: {failure}");
-        }
     }
 }

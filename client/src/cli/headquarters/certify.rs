@@ -10,6 +10,7 @@ use receipt::leaf::{CertifiedTotals, Close, DerivedTotals, TotalsRow};
 
 use crate::cli::auditor::results::{self, Snapshot};
 use crate::cli::shared::args::LARGEST;
+use crate::cli::shared::settle::close_first;
 use crate::cli::shared::{
     Act, Exit, Failure, Outcome, SigningSession, current_report, trust, warn,
 };
@@ -23,7 +24,8 @@ the state, a district, a county or a pool changes later, they show \"corrected s
 results are certified.
 
 Close the night first: `tally close` writes the totals into the log. This command shows their
-figures, also to the second publisher.
+figures, also to the second publisher. If the night is still open, certifying closes it for good,
+and the command asks first.
 
 Examples:
   tally certify --key publisher-1.key --key publisher-2.key
@@ -168,11 +170,6 @@ async fn show(
     }
     session.aloud().say(&Snapshot::from(results).words(false));
     Ok(())
-}
-
-fn close_first(what: &str) -> Failure {
-    Failure::new(Exit::Usage, what)
-        .now("two publishers must run `tally close --reason TEXT` first; then certify the results")
 }
 
 /// Whether a row of the totals equals the current results.

@@ -10,7 +10,7 @@ use note::b64;
 use receipt::Election;
 
 use super::{desks, half_signed, not_done, sign_or_save};
-use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, Signers};
+use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, Signers, warn};
 use crate::headquarters::Desks;
 
 /// The pause between two checks of what the nodes have deleted.
@@ -24,41 +24,65 @@ messages and all photographs: from the nodes' state, snapshots, logs and folders
 is not changed; it has only the hashes of photographs. The cluster refuses while the election is
 open (`tally close`) or a dispute has no answer.
 
-A node that is down deletes the data when it is back. At the end the command lists the copies that
-people may have made; delete them yourself. To work at headquarters again, people need new cards.
+All cards of headquarters end, and sign nothing any more; key files still do. A node that is down
+deletes the data when it is back: see that with --check. At the end the command lists the copies
+that people may have made; delete them yourself.
 
 Examples:
   tally headquarters forget --key registrar-1.key --key registrar-2.key
   tally headquarters forget --key registrar-1.key --sign-only forget.note     # at one machine
   tally headquarters forget --key registrar-2.key --note forget.note          # at another")]
+#[command(mut_arg("keys", |keys| keys.required_unless_present("check")))]
 pub(crate) struct Forget {
     /// The file that another registrar signed with --sign-only.
     #[arg(long, value_name = "FILE")]
     note: Option<PathBuf>,
+    /// Only show which nodes have carried out the last deletion. It signs nothing.
+    #[arg(long, conflicts_with = "note")]
+    check: bool,
     #[command(flatten)]
     signers: Signers,
 }
 
 /// Other places with copies of the data. `tally backup` saves only the public log, which has none of it.
-const COPIES: [&str; 3] = [
+const COPIES: [&str; 4] = [
     "copies of a node's data directory (`data_dir` in node.toml), and of `images/` in it",
     "disk snapshots and machine backups of the nodes",
     "the mailbox that photographs were sent to",
+    "the lists of people and chairs, and the `.lists` files of `tally headquarters cards`",
 ];
 
 impl Forget {
     pub(super) async fn run(self: Box<Self>, output: Output) -> Outcome {
-        let Self { note, signers } = *self;
+        let Self {
+            note,
+            check,
+            signers,
+        } = *self;
         let wait = Duration::from_secs(signers.options.patience.wait);
         let desks = desks(&signers.options.remote.network)?;
         let session = signers.open(output).await?;
+        let done = deletions(&desks).await;
+        if check {
+            return match done? {
+                0 => Err(Failure::new(Exit::Usage, "nothing was deleted so far")),
+                time => report(output, &desks, &session.election, time, wait).await,
+            };
+        }
         let (text, before) = match note {
             Some(file) => {
                 let (_, text, before) = half_signed::<Says>(&file, &session.election)?;
                 (text, before)
             }
-            None => (next_request(&desks, &session.election).await?, Vec::new()),
+            None => (request_after(done?, &session.election), Vec::new()),
         };
+        let time = said_by::<Says>(&text).map_or(0, |says| says.time);
+        warn(if time > 1 {
+            "the data was deleted before; this deletes what came since, and ends the cards made since. \
+             --check shows the last deletion instead"
+        } else {
+            "all cards of headquarters end, also those of publishers: afterwards only key files and new cards sign"
+        });
         let question = "Permanently delete headquarters' personal data?";
         let next = |note: &str| format!("tally headquarters forget --note {note} --key FILE");
         let Some(note) = sign_or_save(&session, question, &text, before, next)? else {
@@ -69,36 +93,50 @@ impl Forget {
         };
         let answer = desks.ask(None, &asked).await;
         answer.map_err(|error| not_done("nothing was deleted", &error))?;
-        let time = said_by::<Says>(&text).map_or(0, |says| says.time);
-        let (deleted, missing) = watch(&desks, &session.election, time, wait).await;
-        let headline = if missing.is_empty() {
-            "Every node has deleted the data. Delete the copies yourself; files of `tally backup` do not contain it."
-        } else {
-            "The missing nodes delete the data when they run and have caught up; run the command \
-             again to check. Delete the copies yourself; files of `tally backup` do not contain it."
-        };
-        let facts = Facts::default()
-            .with("deleted", deleted)
-            .with("missing", missing)
-            .with("copies", COPIES);
-        output.facts("tally.headquarters-forgotten/v1", headline, &facts)
+        report(output, &desks, &session.election, time, wait).await
     }
 }
 
-/// The text to sign, with the next number that the nodes expect.
-async fn next_request(desks: &Desks, election: &Election) -> Outcome<String> {
+/// Prints which nodes have carried out the deletion with this number.
+async fn report(
+    output: Output,
+    desks: &Desks,
+    election: &Election,
+    time: u64,
+    wait: Duration,
+) -> Outcome {
+    let (deleted, missing) = watch(desks, election, time, wait).await;
+    let headline = if missing.is_empty() {
+        "Every node has deleted the data. Delete the copies yourself; files of `tally backup` do not contain it."
+    } else {
+        "The missing nodes delete the data when they run and have caught up; see that with \
+             `tally headquarters forget --check`. Delete the copies yourself; files of `tally backup` do not contain it."
+    };
+    let facts = Facts::default()
+        .with("deleted", deleted)
+        .with("missing", missing)
+        .with("copies", COPIES);
+    output.facts("tally.headquarters-forgotten/v1", headline, &facts)
+}
+
+/// How many deletions the nodes know.
+async fn deletions(desks: &Desks) -> Outcome<u64> {
     let shown = desks.each().await;
     if shown.is_empty() {
         let now = "if `desks.networks` limits headquarters to named networks, run the command in one of them";
         return Err(Failure::new(Exit::NoAnswer, "no node answers").now(now));
     }
     let times = shown.iter().filter_map(|desk| desk.forgotten.as_ref());
-    let times = times.map(|here| here.times).max().unwrap_or_default();
-    Ok(text_of(&Says {
+    Ok(times.map(|here| here.times).max().unwrap_or_default())
+}
+
+/// The text to sign, with the next number that the nodes expect.
+fn request_after(times: u64, election: &Election) -> String {
+    text_of(&Says {
         election: election.id().to_string(),
         genesis: b64::encode_hash(election.genesis()),
         time: times.saturating_add(1),
-    }))
+    })
 }
 
 /// Waits until every node of the manifest has deleted the data, or until `most` has passed. Returns the nodes that have

@@ -5,14 +5,15 @@ use clap::Args;
 use receipt::Leaf;
 use receipt::leaf::{Gate, Scope};
 
+use crate::cli::shared::act::NamedScopes;
 use crate::cli::shared::{Act, Failure, Outcome, SigningSession, Why};
 
 /// Show results on the result pages and feeds; two publishers sign.
 #[derive(Debug, Args)]
 #[command(after_help = "\
-The pages and feeds show no results before the first `tally publish`. The latest act with the
-narrowest scope decides: first for the unit, then for its county, then for all. The log always
-shows every leaf.
+The pages and feeds show no results before the first `tally publish`. Counties and units that were
+withheld by name stay withheld: the command names them, and asks whether to publish them too. With
+--yes they stay, unless you give --lift-holds. The log always shows every leaf.
 
 Examples:
   tally publish --all --reason 'first results' --key publisher-1.key --key publisher-2.key
@@ -20,15 +21,20 @@ Examples:
 pub(crate) struct Publish {
     #[command(flatten)]
     gate: GateArgs,
+    /// Also publish the counties and units that were withheld by name.
+    #[arg(long)]
+    lift_holds: bool,
 }
 
 /// Withhold results from the result pages and feeds; two publishers sign.
 #[derive(Debug, Args)]
 #[command(after_help = "\
-The latest act with the narrowest scope decides: first for the unit, then for its county, then for
-all. The log always shows every leaf, and the pages say so.
+It withholds everything in its scope. For each county or unit in it that was published by name, it
+signs one more hold; --sign-only writes them all into one file. The log always shows every leaf,
+and the pages say so.
 
-Example:
+Examples:
+  tally hold --all --reason 'a fault is being checked' --key publisher-1.key --key publisher-2.key
   tally hold --unit P-0001 --reason 'rows exchanged, the chair is called' \\
       --key publisher-1.key --key publisher-2.key")]
 pub(crate) struct Hold {
@@ -61,12 +67,24 @@ struct ScopeArgs {
 }
 
 impl Act for Publish {
+    fn named_scopes(&self) -> NamedScopes {
+        if self.lift_holds {
+            NamedScopes::Follow
+        } else {
+            NamedScopes::Offer
+        }
+    }
+
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         self.gate.read(session).map(Leaf::Publish)
     }
 }
 
 impl Act for Hold {
+    fn named_scopes(&self) -> NamedScopes {
+        NamedScopes::Follow
+    }
+
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         self.gate.read(session).map(Leaf::Hold)
     }

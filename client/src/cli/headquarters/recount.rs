@@ -72,7 +72,7 @@ impl Act for Recount {
 impl Again {
     async fn read(self, session: &SigningSession) -> Outcome<CountAgain> {
         let raw = sheet_file::read(&self.sheet)?;
-        let unit = sheet_file::unit_of_sheet(session, &raw.unit)?;
+        let unit = sheet_file::unit_of_sheet(session, &raw.unit).await?;
         let rules = session.rules();
         let worksheet = raw.check(&unit, rules).map_err(|problems| {
             sheet_file::problems(&problems).now("correct these cells; nothing was sent")

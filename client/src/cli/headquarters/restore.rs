@@ -72,8 +72,13 @@ impl Restore {
         output.result("tally.headquarters-restored/v1", &restored, || {
             let (lists, known) = (restored.lists, restored.known);
             let waiting = restored.photographs;
+            let disabled = if lists > 0 {
+                "\nCards that a supervisor had disabled are in these lists too: disable them again."
+            } else {
+                ""
+            };
             format!(
-                "{lists} lists of cards work again; {waiting} photographs are in headquarters' queue, {known} were already there"
+                "{lists} lists of cards work again; {waiting} photographs are in headquarters' queue, {known} were already there{disabled}"
             )
         })
     }

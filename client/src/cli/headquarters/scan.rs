@@ -1,10 +1,10 @@
 //! `tally scan`: publishes a copy of a paper sheet on which names are covered.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use caucus::UnitId;
 use clap::{ArgGroup, Args};
-use headquarters::{Asked, MailedImage, ScanRelease, text_of};
+use headquarters::{Asked, MailedImage, ScanRelease, said_by, text_of};
 use merkle::{Hash, sha256};
 use note::{SignedNote, b64};
 
@@ -12,7 +12,7 @@ use super::{desks, half_signed, not_done, sign_or_save};
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, Outcome, Output, Signers, SigningSession, files,
 };
-use crate::headquarters::{Desks, photo};
+use crate::headquarters::{Desks, NotDone, photo};
 
 /// Publish a copy of a paper sheet, or take it back; two publishers or reviewers sign.
 #[derive(Debug, Args)]
@@ -21,8 +21,10 @@ use crate::headquarters::{Desks, photo};
     group(ArgGroup::new("about").required(true).args(["unit", "note"])),
     after_help = "\
 The results page shows the copy with the precinct. First cover every name and signature in it with
-a solid colour, because everybody can see the whole file. The command removes the picture's
-location and the model of the phone. The original photograph stays at headquarters.
+a solid colour, because everybody can see the whole file. The command draws transparent areas
+black, removes the picture's location and the model of the phone, and saves the result for you to
+look at before you sign. It refuses a copy on which nothing is covered. The original photograph
+stays at headquarters.
 
 If you find a name on a published copy, take it back; one signature is enough.
 
@@ -57,7 +59,7 @@ impl Scan {
         let desks = desks(&self.signers.options.remote.network)?;
         let picture = match &self.copy {
             Some(file) => {
-                let copy = photo::upright(&files::read(file)?);
+                let copy = photo::covered(&files::read(file)?);
                 Some(copy.or_fail(Exit::Usage, format!("cannot use `{}`", file.display()))?)
             }
             None => None,
@@ -85,10 +87,14 @@ impl Scan {
             }
             (None, ..) => return Err(Failure::new(Exit::Usage, "give the precinct and --of")),
         };
+        if let (Some(file), Some(picture)) = (&self.copy, &picture) {
+            refuse_original(file, picture, self.of.as_deref(), &text)?;
+            show(&session, picture)?;
+        }
         let question = if self.take_back {
             "Take the copy back?"
         } else {
-            "Are all names and signatures covered? Everybody will see this copy."
+            "Are all names and signatures covered in that file?"
         };
         let next = |note: &str| format!("tally scan --note {note} --copy FILE --key FILE");
         match sign_or_save(&session, question, &text, before, next)? {
@@ -98,12 +104,49 @@ impl Scan {
     }
 }
 
+/// Refuses a copy that is the photograph in the signed text, or looks like the file `of`.
+fn refuse_original(copy: &Path, picture: &[u8], of: Option<&str>, text: &str) -> Outcome<()> {
+    let hash = b64::encode_hash(&sha256(&files::read(copy)?));
+    let is_file = said_by::<ScanRelease>(text).is_some_and(|says| says.original == hash);
+    let original = of.and_then(|of| std::fs::read(of).ok());
+    let original = original.and_then(|bytes| photo::upright(&bytes).ok());
+    if is_file || original.is_some_and(|original| photo::look_alike(&original, picture)) {
+        let what = format!(
+            "nothing is covered in `{}`: it shows the original photograph",
+            copy.display()
+        );
+        return Err(Failure::new(Exit::Usage, what)
+            .now("paint over every name and signature, save the picture, and give it in --copy"));
+    }
+    Ok(())
+}
+
+/// Saves the exact file that everybody will see, and tells the signer where it is.
+fn show(session: &SigningSession, picture: &[u8]) -> Outcome<()> {
+    let name = format!("copy-{:.12}.jpg", sha256(picture).to_hex());
+    let file = session.outbox.disk().path().join(name);
+    std::fs::write(&file, picture).or_unwritable(&file)?;
+    let said = format!(
+        "Everybody will see exactly this file; open it now:\n  {}",
+        file.display()
+    );
+    session.aloud().say(&said);
+    Ok(())
+}
+
 /// Sends the note, and then the copy that it names.
 async fn send(output: Output, desks: &Desks, note: &SignedNote, picture: Option<&[u8]>) -> Outcome {
     let signatures = note.signatures().len();
     let note = String::from_utf8_lossy(note.bytes()).into_owned();
     let asked = desks.ask(None, &Asked::Scan { note }).await;
-    asked.map_err(|error| not_done("nothing was changed", &error))?;
+    asked.map_err(|error| {
+        if matches!(&error, NotDone::Refused { code, .. } if code == "not_recorded") {
+            let what = "no report of this precinct names this photograph; nothing was changed";
+            return Failure::new(Exit::Refused, what)
+                .now("give in --of the very file that was sent with the report");
+        }
+        not_done("nothing was changed", &error)
+    })?;
     let mut facts = Facts::default();
     if let Some(picture) = picture {
         let sent = desks.send_image(picture).await;
@@ -115,7 +158,9 @@ async fn send(output: Output, desks: &Desks, note: &SignedNote, picture: Option<
         (Some(_), 1) => {
             "The copy waits for a second person, who signs it at headquarters or with --note."
         }
-        (Some(_), _) => "Everybody can see the copy with the precinct's results.",
+        (Some(_), _) => {
+            "The copy is released. Everybody sees it while the precinct's results are published."
+        }
     };
     output.facts("tally.scan/v1", headline, &facts)
 }

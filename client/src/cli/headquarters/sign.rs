@@ -3,13 +3,15 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use headquarters::{ScanRelease, Signable as _};
 use note::SignedNote;
 use receipt::Leaf;
 
 use super::certify;
 use crate::carried::as_written;
+use crate::cli::shared::settle::{Acts, Unsigned};
 use crate::cli::shared::{
-    Exit, Failure, Outcome, Output, SendOptions, Signers, SigningSession, files,
+    Exit, Failure, Outcome, Output, SendOptions, Signers, SigningSession, effect, files,
 };
 
 /// Show a signed note, add a signature, and send it.
@@ -62,16 +64,17 @@ impl Sign {
         };
         let session = signers.open(output).await?;
         let mut exit = Exit::Done;
-        for (note, leaf) in &notes {
+        for acts in &notes {
             // If one note is refused, continue with the others: a stolen key must be revoked.
-            let ended = add_hand(&session, note, leaf).await?;
+            let ended = add_hand(&session, acts).await?;
             exit = if exit == Exit::Done { ended } else { exit };
         }
         Ok(exit)
     }
 }
 
-fn read(file: &Path) -> Outcome<(SignedNote, Leaf)> {
+/// Reads a file with one note, or with a publish or hold and the same act for scopes within it.
+fn read(file: &Path) -> Outcome<Acts> {
     let no_note = || {
         Failure::new(
             Exit::Usage,
@@ -79,30 +82,66 @@ fn read(file: &Path) -> Outcome<(SignedNote, Leaf)> {
         )
         .now("copy the file again that --sign-only wrote, without changes")
     };
-    let note = SignedNote::parse(&as_written(&files::read(file)?))
-        .map_err(|error| no_note().because(&error))?;
-    let leaf = Leaf::parse(&note).map_err(|error| no_note().because(&error))?;
-    Ok((note, leaf))
+    let act = |bytes: &[u8]| {
+        let note = SignedNote::parse(bytes).map_err(|error| no_note().because(&error))?;
+        if note.text().starts_with(ScanRelease::HEAD) {
+            let what = format!("`{}` releases a scanned sheet", file.display());
+            return Err(Failure::new(Exit::Usage, what)
+                .now("sign it with `tally scan --note FILE --copy FILE --key FILE`"));
+        }
+        let leaf = Leaf::parse(&note).map_err(|error| no_note().because(&error))?;
+        let before = note.signatures().to_vec();
+        Ok(Unsigned { leaf, before })
+    };
+    let bytes = files::read(file)?;
+    let notes = split(&as_written(&bytes));
+    let mut acts = notes.iter().map(|note| act(note));
+    let first = acts.next().ok_or_else(no_note)??;
+    let named = acts.collect::<Outcome<Vec<Unsigned>>>()?;
+    // The signer is shown only the scopes of the others, so nothing else in them may differ.
+    let shown = |leaf: &Leaf| Some((leaf.kind(), effect::gate(leaf)?.reason.clone()));
+    let is_alike =
+        |act: &Unsigned| shown(&act.leaf).is_some_and(|it| Some(it) == shown(&first.leaf));
+    if !named.iter().all(is_alike) {
+        return Err(no_note().why("it has several notes of different acts"));
+    }
+    Ok(Acts { first, named })
 }
 
-async fn add_hand(session: &SigningSession, note: &SignedNote, leaf: &Leaf) -> Outcome {
-    if !leaf.is_of(session.election.id(), session.election.genesis()) {
+/// Splits a file into notes. A note ends with its signature lines.
+fn split(bytes: &[u8]) -> Vec<Vec<u8>> {
+    let mut notes: Vec<Vec<u8>> = Vec::new();
+    let mut was_signature = false;
+    for line in bytes.split_inclusive(|byte| *byte == b'\n') {
+        let is_signature = line.starts_with("\u{2014} ".as_bytes());
+        match notes.last_mut() {
+            Some(note) if is_signature || !was_signature => note.extend_from_slice(line),
+            Some(_) | None => notes.push(line.to_vec()),
+        }
+        was_signature = is_signature;
+    }
+    notes
+}
+
+async fn add_hand(session: &SigningSession, acts: &Acts) -> Outcome {
+    let (election, leaf) = (&session.election, &acts.first.leaf);
+    let is_ours = |act: &Unsigned| act.leaf.is_of(election.id(), election.genesis());
+    if !acts.all().all(is_ours) {
         return Err(
             Failure::new(Exit::Usage, "this note belongs to another election")
                 .now("check the bundle or the fingerprint; a rehearsal's note is valid only in the rehearsal"),
         );
     }
-    let before = note.signatures().to_vec();
-    let names: Vec<&str> = before.iter().map(|line| line.name.as_str()).collect();
+    let before = acts.first.before.iter();
+    let names: Vec<&str> = before.map(|line| line.name.as_str()).collect();
     let signed = format!("signed so far by {}", names.join(" and "));
     session.output.say(&signed);
     certify::show_certified(session, leaf).await?;
-    if session.keys.is_empty() && session.options.sign_only.is_none() && !session.options.dry_run {
-        // Nothing is added, so the original bytes are sent.
-        session.hands(leaf, &before)?;
-        session.say(leaf);
-        session.confirm("Send it unchanged?")?;
-        return session.send(note).await?.tell(session.output);
-    }
-    session.settle("Sign and send it?", leaf, before).await
+    let question = if session.keys.is_empty() {
+        "Send it unchanged?"
+    } else {
+        "Sign and send it?"
+    };
+    let effect = session.effect_of(leaf).await;
+    session.settle(question, acts, effect.as_ref()).await
 }

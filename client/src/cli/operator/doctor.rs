@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use super::status::{ended, restartable_in_words};
 use crate::bundle;
 use crate::cli::shared::args::Network;
-use crate::cli::shared::{Outcome, Output, without_nulls};
+use crate::cli::shared::{Outcome, Output, effect, without_nulls};
 use crate::clock::{Clock as _, SystemClock};
 use crate::connection::{BadAddress, Connections, NodeAddress};
 use crate::members::View;
@@ -56,6 +56,9 @@ impl Checkup {
         } else {
             checkup::of(view, now)
         };
+        if view.leader().is_ok() {
+            checks.extend(early_reports(connections).await);
+        }
         let nodes: Vec<NodeAddress> = connections.addresses().cloned().collect();
         checks.extend(match pages {
             [] => phones(&nodes, false).await,
@@ -100,6 +103,17 @@ impl Checkup {
         let restart = restartable_in_words(&self.restartable);
         lines.chain([restart]).collect::<Vec<_>>().join("\n")
     }
+}
+
+/// A warning if reports came before the election opened.
+async fn early_reports(connections: &Connections) -> Option<Check> {
+    let state = effect::fetch(connections, "").await?;
+    Some(Check {
+        check: "early_reports",
+        verdict: Verdict::Warning,
+        says: effect::early(&state.early)?,
+        mend: Some(effect::EARLY_REMEDY),
+    })
 }
 
 /// How to fix a problem, with the paths of this machine.

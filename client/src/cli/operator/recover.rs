@@ -202,7 +202,7 @@ impl Retire {
 impl Refill {
     async fn refill(self, output: Output) -> Outcome {
         files::make_folder(&self.out)?;
-        let (opened, connections) =
+        let (opened, connections, _) =
             trust::open_for_sending(output, &self.remote, &self.out).await?;
         let connections = connections.ok_or_else(|| {
             Failure::new(Exit::Usage, "no nodes were given").now("give --nodes and --ca")

@@ -105,6 +105,11 @@ impl Cluster {
         let healthy = "healthy: every node answers, one leads, all agree and cosign".to_owned();
         let mut lines = vec![table(header, self.view.nodes.iter().map(row))];
         lines.extend(problems.chain(self.problems.is_empty().then_some(healthy)));
+        let drained = self.view.seen().filter(|seen| seen.says.draining);
+        lines.extend(drained.map(|seen| {
+            let node = &seen.says.node;
+            format!("{node} is drained; `tally cluster resume {node}` ends that")
+        }));
         lines.push(restartable_in_words(&self.restartable));
         lines.join("\n")
     }

@@ -1,9 +1,12 @@
 //! A command that signs one act: its flags, the leaf that it makes, and the question before signing.
 
 use clap::{Args, Command};
+use proto::v1::Exception;
 use receipt::Leaf;
+use receipt::leaf::{Gate, Scope};
 
-use super::{Outcome, Output, Signers, SigningSession};
+use super::settle::{Acts, Unsigned};
+use super::{Outcome, Output, Signers, SigningSession, effect};
 use crate::cli::on_network;
 
 /// The parts that differ between acts.
@@ -11,8 +14,24 @@ pub(crate) trait Act: Args {
     /// The question before signing.
     const QUESTION: &'static str = "Sign and send this?";
 
+    /// What becomes of counties and units that an earlier publish or hold has named.
+    fn named_scopes(&self) -> NamedScopes {
+        NamedScopes::Stay
+    }
+
     /// Makes the leaf to sign. If a person needs more facts to decide, print them here.
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf>;
+}
+
+/// What a publish or hold does about narrower scopes with the opposite decision.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum NamedScopes {
+    /// They stay as they are.
+    Stay,
+    /// They stay, unless a person at the terminal chooses otherwise.
+    Offer,
+    /// The same act is signed for each of them.
+    Follow,
 }
 
 /// The flags of one act, and the flags that all acts share.
@@ -38,8 +57,54 @@ impl<A: Act> Signed<A> {
     pub(crate) fn run(self, output: Output) -> Outcome {
         on_network(async {
             let session = self.signers.open(output).await?;
+            let scopes = self.act.named_scopes();
             let leaf = self.act.leaf(&session).await?;
-            session.settle(A::QUESTION, &leaf, Vec::new()).await
+            session.hands(&leaf, &[])?;
+            let effect = session.effect_of(&leaf).await;
+            let exceptions = effect.as_ref().map_or(&[][..], |it| &it.exceptions);
+            let named = if follow(&session, scopes, exceptions)? {
+                by_name(&session, &leaf, exceptions)
+            } else {
+                Vec::new()
+            };
+            let first = leaf.into();
+            let acts = Acts { first, named };
+            session.settle(A::QUESTION, &acts, effect.as_ref()).await
         })
     }
+}
+
+fn follow(
+    session: &SigningSession,
+    scopes: NamedScopes,
+    exceptions: &[Exception],
+) -> Outcome<bool> {
+    let asks = !session.options.yes && !session.options.dry_run && !exceptions.is_empty();
+    match scopes {
+        NamedScopes::Offer if asks => {
+            let names: Vec<String> = exceptions.iter().map(effect::exception).collect();
+            let question = format!("Withheld by name: {}. Publish these too?", names.join(", "));
+            session.output.ask(&question)
+        }
+        NamedScopes::Stay | NamedScopes::Offer => Ok(false),
+        NamedScopes::Follow => Ok(true),
+    }
+}
+
+/// The same publish or hold for each of these scopes.
+fn by_name(session: &SigningSession, leaf: &Leaf, exceptions: &[Exception]) -> Vec<Unsigned> {
+    let act = |exception: &Exception| {
+        let gate = Gate {
+            header: session.header(),
+            scope: Scope::parse(&exception.scope).filter(|scope| *scope != Scope::All)?,
+            reason: effect::gate(leaf)?.reason.clone(),
+        };
+        Some(if matches!(leaf, Leaf::Hold(_)) {
+            Leaf::Hold(gate)
+        } else {
+            Leaf::Publish(gate)
+        })
+    };
+    let acts = exceptions.iter().filter_map(act);
+    acts.map(Unsigned::from).collect()
 }

@@ -1,13 +1,13 @@
 //! Fetches a unit's current report from a node.
 
-use caucus::{Difference, Rules, UnitId, Worksheet};
+use caucus::{Difference, Rules, Unit, UnitId, Worksheet};
 use merkle::{LeafHash, leaf_hash};
 use proto::v1;
 use receipt::Leaf;
 
 use super::args::LARGEST;
 use super::describe::{self, row};
-use super::{Exit, Failure, Outcome, trust};
+use super::{Exit, Failure, Outcome, trust, warn};
 use crate::connection::Connections;
 
 /// A unit's current report and the figures that count for it, as a node reports them. A false answer can only make an
@@ -75,6 +75,29 @@ pub(crate) async fn find(connections: &Connections, unit: &UnitId) -> Outcome<Op
         trail: trace.trail,
         worksheet,
     }))
+}
+
+/// A unit as it is on the roster now, by the first node that answers. Warns if its reports no longer count.
+pub(crate) async fn unit(connections: &Connections, id: &UnitId) -> Option<Unit> {
+    let trace = connections.any(|channel| async {
+        let request = v1::GetUnitRequest {
+            unit: id.to_string(),
+            local: true,
+        };
+        let client = v1::trace_client::TraceClient::new(channel);
+        let mut client = client.max_decoding_message_size(LARGEST);
+        client.get_unit(request).await
+    });
+    let trace = trace.await.ok()?;
+    let unit = Unit::parse_line(&trace.roster_line).ok();
+    let unit = unit.filter(|unit| unit.id == *id)?;
+    if !trace.open {
+        warn(&format!(
+            "{} ({id}) was closed or meets with another precinct; its figures do not count",
+            unit.name
+        ));
+    }
+    Some(unit)
 }
 
 fn contradiction(why: &str) -> Failure {

@@ -70,6 +70,21 @@ pub(crate) fn unit(election: &Election, id: &UnitId) -> String {
     known.map_or_else(|| id.to_string(), |unit| format!("{} ({id})", unit.name))
 }
 
+/// The name of the units that a publish or hold concerns.
+pub(crate) fn scope(election: &Election, scope: &Scope) -> String {
+    match scope {
+        Scope::All => "all units".to_owned(),
+        Scope::County(id) => {
+            let county = election.latest().roster().county(id);
+            county.map_or_else(
+                || format!("county {id}"),
+                |county| format!("county {} ({id})", county.name),
+            )
+        }
+        Scope::Unit(id) => unit(election, id),
+    }
+}
+
 /// The short code of a leaf, as printed on receipts.
 pub(crate) fn leaf_words(hash: &LeafHash) -> String {
     format!("code {}", ShortCode::of_leaf(hash))
@@ -164,13 +179,13 @@ impl Teller<'_> {
             Leaf::Recanvass(again) => self.again("Recanvass", again),
             Leaf::Recount(again) => self.again("Recount", again),
             Leaf::Publish(gate) => {
-                let scope = self.scope(&gate.scope);
+                let scope = scope(self.election, &gate.scope);
                 vec![format!(
                     "Show the results of {scope} on the result pages and feeds"
                 )]
             }
             Leaf::Hold(gate) => {
-                let scope = self.scope(&gate.scope);
+                let scope = scope(self.election, &gate.scope);
                 vec![format!(
                     "Withhold the results of {scope} from the result pages and feeds; the log still shows them"
                 )]
@@ -292,20 +307,6 @@ impl Teller<'_> {
         std::iter::once(heading)
             .chain(sheet(self.rules(), &again.figures.attested()))
             .collect()
-    }
-
-    fn scope(&self, scope: &Scope) -> String {
-        match scope {
-            Scope::All => "all units".to_owned(),
-            Scope::County(id) => {
-                let county = self.election.latest().roster().county(id);
-                county.map_or_else(
-                    || format!("county {id}"),
-                    |county| format!("county {} ({id})", county.name),
-                )
-            }
-            Scope::Unit(unit) => self.unit(unit),
-        }
     }
 
     fn amendment(&self, amendment: &Amendment) -> String {

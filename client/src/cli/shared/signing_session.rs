@@ -1,4 +1,4 @@
-//! Signs and sends an act: the flags that all acts share, and the steps from the keys to the answer.
+//! Signs and sends an act: the flags that all acts share, the keys, and the single steps that `settle` puts in order.
 //!
 //! The act is described in plain words before it is signed. If an act needs two signers, give two `--key` on one
 //! machine, or use `--sign-only` on the first machine and `tally sign` on the second.
@@ -6,7 +6,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use caucus::{GroupId, Rules, UnitId};
+use caucus::{GroupId, Rules, Unit, UnitId};
 use clap::Args;
 use note::{SignatureLine, SignedNote, SignerKey};
 use receipt::leaf::{KeyReference, Reason};
@@ -15,8 +15,8 @@ use receipt::{Election, Header, Leaf};
 use super::send::{self, Sent};
 use super::signers::{self, Hands};
 use super::{
-    Exit, Facts, Failure, Kept, OrFail, Outcome, Output, Passphrases, Patience, Remote, describe,
-    files, key_card, trust, warn,
+    Exit, Facts, Failure, Kept, OrFail, Outcome, Output, Passphrases, Patience, Remote,
+    current_report, describe, files, key_card, trust, warn,
 };
 use crate::chair;
 use crate::client::Client;
@@ -84,6 +84,7 @@ pub(crate) struct SigningSession {
     pub(crate) election: Arc<Election>,
     pub(crate) connections: Option<Connections>,
     pub(crate) outbox: Outbox<Directory>,
+    is_reached: bool,
     clock: SystemClock,
 }
 
@@ -114,7 +115,7 @@ impl SendOptions {
         keys: Vec<SignerKey>,
     ) -> Outcome<SigningSession> {
         let outbox = self.kept.open()?;
-        let (opened, connections) =
+        let (opened, connections, is_reached) =
             trust::open_for_sending(output, &self.remote, outbox.disk().path()).await?;
         if opened.election.kind() == receipt::ElectionKind::Rehearsal {
             output.say("REHEARSAL: nothing sent here counts");
@@ -126,6 +127,7 @@ impl SendOptions {
             election: opened.election,
             connections,
             outbox,
+            is_reached,
             clock: SystemClock::start(),
         })
     }
@@ -161,21 +163,18 @@ impl SigningSession {
         Err(Failure::unknown("group", group, known))
     }
 
-    /// Describes a leaf, asks, signs and sends it, and prints the outcome. `before` has the signatures that others have
-    /// already made.
-    pub(crate) async fn settle(
-        &self,
-        question: &str,
-        leaf: &Leaf,
-        before: Vec<SignatureLine>,
-    ) -> Outcome {
-        self.hands(leaf, &before)?;
-        self.say(leaf);
-        self.confirm(question)?;
-        match self.sign_and_send(leaf, before).await? {
-            Some(sent) => sent.tell(self.output),
-            None => Ok(Exit::Done),
-        }
+    /// The connections, if a node has answered when the session began.
+    pub(crate) fn reached(&self) -> Option<&Connections> {
+        self.connections.as_ref().filter(|_| self.is_reached)
+    }
+
+    /// A unit with the changes of the night, such as a merge. If no node knows better, it is the bundle's.
+    pub(crate) async fn unit(&self, id: &UnitId) -> Option<Unit> {
+        let current = match self.reached() {
+            Some(connections) => current_report::unit(connections, id).await,
+            None => None,
+        };
+        current.or_else(|| self.election.latest().roster().unit(id).cloned())
     }
 
     /// The signers of this leaf, checked as far as the bundle has their keys.
@@ -220,12 +219,12 @@ impl SigningSession {
     ) -> Outcome<Option<Sent>> {
         let hands = self.hands(leaf, &before)?;
         if self.options.dry_run {
-            self.plan(leaf, &hands)?;
+            self.plan(leaf, &describe::says(leaf, &self.election), &hands)?;
             return Ok(None);
         }
         let note = self.sign(leaf, before)?;
         if let Some(file) = &self.options.sign_only {
-            self.write(file, leaf, &note, &hands)?;
+            self.write(file, leaf, &[note], &hands)?;
             return Ok(None);
         }
         self.send(&note).await.map(Some)
@@ -253,6 +252,11 @@ impl SigningSession {
 
     /// Saves a note in the outbox and sends it to the cluster.
     pub(crate) async fn send(&self, note: &SignedNote) -> Outcome<Sent> {
+        self.send_saying(self.output, note).await
+    }
+
+    /// As [`Self::send`], with another output for its progress.
+    pub(super) async fn send_saying(&self, output: Output, note: &SignedNote) -> Outcome<Sent> {
         let name = send::keep(&self.outbox, note)?;
         let Some(connections) = &self.connections else {
             let mut sent = Sent::kept(&self.outbox, &name, note);
@@ -260,7 +264,7 @@ impl SigningSession {
             sent.words.push_str("\nSend it with `tally outbox send`.");
             return Ok(sent);
         };
-        self.output.say(&format!("saved as {name}; sending"));
+        output.say(&format!("saved as {name}; sending"));
         let client = Client::new(connections.clone(), Arc::clone(&self.election));
         let mut sent =
             send::deliver(&self.outbox, &client, &name, note, self.options.patience).await?;
@@ -276,10 +280,10 @@ impl SigningSession {
         Ok(sent)
     }
 
-    fn plan(&self, leaf: &Leaf, hands: &Hands) -> Outcome {
-        let says = describe::says(leaf, &self.election);
+    /// Prints the result of a dry run.
+    pub(super) fn plan(&self, leaf: &Leaf, says: &[String], hands: &Hands) -> Outcome {
         let facts = facts_of(leaf)
-            .with("says", &says)
+            .with("says", says)
             .with("signers", &hands.signers)
             .with("signers_needed", hands.needed)
             .with("text", leaf.text());
@@ -289,8 +293,16 @@ impl SigningSession {
         })
     }
 
-    fn write(&self, file: &Path, leaf: &Leaf, note: &SignedNote, hands: &Hands) -> Outcome {
-        files::write_new(file, note.bytes())?;
+    /// Writes notes into one file for the next signer, one after the other.
+    pub(super) fn write(
+        &self,
+        file: &Path,
+        leaf: &Leaf,
+        notes: &[SignedNote],
+        hands: &Hands,
+    ) -> Outcome {
+        let bytes: Vec<&[u8]> = notes.iter().map(SignedNote::bytes).collect();
+        files::write_new(file, &bytes.concat())?;
         let facts = facts_of(leaf)
             .with("note", file)
             .with("signers", &hands.signers)

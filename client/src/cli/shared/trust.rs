@@ -92,12 +92,13 @@ pub(crate) fn own_fingerprint(bundle: &Bundle) -> Option<Fingerprint> {
 }
 
 /// Opens the election for sending. It fetches the bundle from a node and checks it against the fingerprint. If no node
-/// responds, it uses the saved bundle, so that a report can be signed and saved without a network.
+/// responds, it uses the saved bundle, so that a report can be signed and saved without a network. The flag says
+/// whether a node responded.
 pub(crate) async fn open_for_sending(
     output: Output,
     remote: &Remote,
     outbox: &Path,
-) -> Outcome<(VerifiedElection, Option<Connections>)> {
+) -> Outcome<(VerifiedElection, Option<Connections>, bool)> {
     let Remote { network, trust } = remote;
     trust.remark(output);
     let kept = kept_bundle(trust, outbox)?;
@@ -113,7 +114,7 @@ pub(crate) async fn open_for_sending(
     let kept = match kept {
         Some(opened) if network.nodes.is_empty() => {
             output.say("no nodes given: nothing will be sent");
-            return Ok((opened, None));
+            return Ok((opened, None, false));
         }
         other => other,
     };
@@ -126,7 +127,7 @@ pub(crate) async fn open_for_sending(
                 election: Arc::new(election),
                 pinned: Pinned::Given,
             };
-            Ok((opened, Some(connections)))
+            Ok((opened, Some(connections), true))
         }
         Err(error) => match (kept, error) {
             (Some(opened), error) => {
@@ -137,7 +138,7 @@ pub(crate) async fn open_for_sending(
                     }
                 };
                 output.say(&format!("{why}; using the saved one"));
-                Ok((opened, Some(connections)))
+                Ok((opened, Some(connections), false))
             }
             (None, FetchError::NoAnswer(error)) => {
                 Err(no_answer("fetch the election bundle", &error))

@@ -12,7 +12,8 @@ use receipt::Election;
 
 use super::paper;
 use crate::cli::shared::{
-    Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, Trust, files, key_card, trust,
+    Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, Progress, Trust, files, key_card,
+    trust,
 };
 
 /// Print the cards of chairs, spares and secretaries, and the vouchers, for the envelopes.
@@ -122,9 +123,11 @@ impl Cards {
             }
             cards.push(paper::vouchers(election, &self.folder, &unit.id, &place)?);
         }
+        let progress = Progress::start(output, "drawing", cards.len(), "cards");
         let pdf = print::cards(self.paper.into(), &cards)
             .or_fail(Exit::Failed, "cannot draw the cards")?;
         files::write_private(&self.out, &pdf)?;
+        drop(progress);
         let facts = Facts::default()
             .with("election", election.id().as_str())
             .with("kind", election.kind().to_string())

@@ -169,6 +169,7 @@ impl Replace {
         for leaf in &leaves {
             session.hands(leaf, &[])?;
             session.say(leaf);
+            session.say_effect(leaf).await;
         }
         if session.options.dry_run {
             for leaf in &leaves {

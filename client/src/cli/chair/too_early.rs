@@ -1,0 +1,54 @@
+//! Warns before a report of a live election is sent before the election opens. Such a report counts.
+
+use note::UnixSeconds;
+use proto::v1;
+use receipt::ElectionKind;
+
+use crate::cli::shared::{Exit, Failure, Outcome, SigningSession, warn};
+use crate::clock::timestamp;
+use crate::connection::Connections;
+use crate::members::View;
+
+/// Goes on if the election is open by the nodes' clocks, if no node answers, or if the person insists.
+pub(super) async fn check(session: &SigningSession) -> Outcome<()> {
+    let opens = session.election.latest().manifest().opens;
+    let live = session.election.kind() == ElectionKind::Live;
+    let Some(connections) = session.reached().filter(|_| live) else {
+        return Ok(());
+    };
+    if !is_before(connections, opens).await {
+        return Ok(());
+    }
+    warn(&format!(
+        "the election opens at {}. This is not practice: a report that you send now counts as the precinct's result",
+        timestamp(opens)
+    ));
+    let options = &session.options;
+    if options.yes || options.dry_run || session.output.ask("Send a real report now?")? {
+        return Ok(());
+    }
+    Err(Failure::new(
+        Exit::Interrupted,
+        "the election has not opened; nothing was sent",
+    )
+    .now("to practise, use --dry-run or the chair's page; to send the real result now, add --yes"))
+}
+
+/// Asks all nodes only if the first that answers says so, because an unreachable node must not delay a timely report.
+async fn is_before(connections: &Connections, opens: UnixSeconds) -> bool {
+    let first = connections.any(|channel| async move {
+        let mut client = v1::status_client::StatusClient::new(channel);
+        client.get_status(v1::GetStatusRequest {}).await
+    });
+    let is_early = |time: u64| time < opens.get();
+    if !first
+        .await
+        .is_ok_and(|node| node.time.is_some_and(is_early))
+    {
+        return false;
+    }
+    let view = View::of(connections).await;
+    let times = view.seen().filter_map(|node| node.says.time);
+    let (early, timely): (Vec<u64>, Vec<u64>) = times.partition(|time| is_early(*time));
+    early.len() > timely.len()
+}

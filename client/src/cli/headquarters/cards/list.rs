@@ -1,0 +1,135 @@
+//! Reads the list of people who get cards.
+
+use std::path::Path;
+
+use headquarters::Role;
+use release::Table;
+
+use crate::cli::shared::wrong_file::Expected;
+use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, names};
+
+/// The highest number of a card.
+pub(super) const LAST_NUMBER: u32 = 10_000;
+
+/// A person in the list.
+#[derive(Debug)]
+pub(super) struct Listed {
+    pub(super) line: u64,
+    pub(super) name: String,
+    pub(super) role: Role,
+    pub(super) number: Option<u32>,
+}
+
+impl Listed {
+    /// The failure if this person cannot get a card.
+    pub(super) fn wrong(&self, why: &str) -> Failure {
+        wrong(self.line, why)
+    }
+}
+
+/// Reads the list.
+pub(super) fn people(path: &Path) -> Outcome<Vec<Listed>> {
+    let table = Table::read(path, &["name", "role"])
+        .or_fail(Exit::Usage, "the list of people cannot be read")
+        .now("save it as CSV with the columns `name` and `role`; `tally election import` writes one to fill in")
+        .map_err(|failure| Expected::People.or_other(path, failure))?;
+    let mut people = Vec::new();
+    for row in table.rows() {
+        let line = row.line();
+        let role = role(row.text("role")).ok_or_else(|| {
+            wrong(
+                line,
+                &format!("`{}` is not a role at headquarters", row.text("role")),
+            )
+            .now("a role is operator, reviewer, supervisor, publisher or mailbox")
+        })?;
+        let number = row.optional("number").filter(|number| !number.is_empty());
+        let number = number.map(|number| {
+            let parsed = number
+                .parse()
+                .ok()
+                .filter(|it| (1..=LAST_NUMBER).contains(it));
+            parsed.ok_or_else(|| wrong(line, &format!("`{number}` is not a valid card number")))
+        });
+        let name = row.text("name");
+        if name.is_empty() {
+            return Err(wrong(line, "this person has no name"));
+        }
+        if let Some(fault) = names::printed(name) {
+            return Err(wrong(line, &fault));
+        }
+        people.push(Listed {
+            line,
+            name: name.to_owned(),
+            role,
+            number: number.transpose()?,
+        });
+    }
+    if people.is_empty() {
+        return Err(Failure::new(Exit::Usage, "the list is empty"));
+    }
+    Ok(people)
+}
+
+fn wrong(line: u64, why: &str) -> Failure {
+    let what = format!("line {line} of the list cannot be used");
+    Failure::new(Exit::Usage, what).why(why)
+}
+
+/// Parses a role in English or Spanish.
+fn role(text: &str) -> Option<Role> {
+    match text.trim().to_lowercase().as_str() {
+        "operator" | "operators" | "operador" | "operadora" => Some(Role::Operator),
+        "reviewer" | "reviewers" | "revisor" | "revisora" => Some(Role::Reviewer),
+        "supervisor" | "supervisors" | "supervisora" => Some(Role::Supervisor),
+        "publisher" | "publishers" | "publicador" | "publicadora" => Some(Role::Publisher),
+        "mailbox" | "mail" | "buzón" => Some(Role::Mailbox),
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn listed(text: &str) -> Outcome<Vec<Listed>> {
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("people.csv");
+        std::fs::write(&file, text).unwrap();
+        people(&file)
+    }
+
+    #[test]
+    fn a_list_is_read_as_spreadsheets_save_it() {
+        for text in [
+            "name,role\nAna Núñez,operator\nJo,Reviewer\n",
+            "Name;Role;Number\r\nAna Núñez;OPERADORA;1\r\nJo;revisor;2\r\n",
+            "People of the night\n\nrole\tname\noperator\tAna Núñez\nreviewer\tJo\n",
+        ] {
+            let cards = listed(text).unwrap();
+            let read: Vec<_> = cards
+                .iter()
+                .map(|card| (card.name.as_str(), card.role))
+                .collect();
+            let expected = [("Ana Núñez", Role::Operator), ("Jo", Role::Reviewer)];
+            assert_eq!(read, expected, "{text}");
+        }
+    }
+
+    #[test]
+    fn what_cannot_be_used_is_named_with_its_line() {
+        for (text, words) in [
+            ("name,role\nAna,chair\n", "line 2"),
+            (
+                "name,role,number\nAna,operator,4\nJo,operator,0\n",
+                "line 3",
+            ),
+            ("name,role\n,operator\n", "line 2"),
+            ("name,role\n", "empty"),
+            ("name\nAna\n", "cannot be read"),
+        ] {
+            let failure = listed(text).unwrap_err();
+            assert!(failure.what.contains(words), "{text}: {failure}");
+        }
+    }
+}

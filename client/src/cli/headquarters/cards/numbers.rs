@@ -1,0 +1,147 @@
+//! Gives the people of a list their card numbers, and finds the cards that this ends.
+
+use headquarters::{CardHolder, CardHolders};
+
+use super::list::{LAST_NUMBER, Listed};
+use crate::cli::shared::{Exit, Failure, Outcome};
+
+/// A person with the number of the new card.
+#[derive(Debug)]
+pub(super) struct Numbered {
+    pub(super) person: Listed,
+    pub(super) number: u32,
+    /// The holder of the card that ends.
+    pub(super) ends: Option<CardHolder>,
+}
+
+impl Numbered {
+    /// Whether the number passes to a person of another name.
+    pub(super) fn is_taken_over(&self) -> bool {
+        let ends = self.ends.as_ref();
+        ends.is_some_and(|holder| !is_same_name(&holder.name, &self.person.name))
+    }
+
+    /// Names the card that ends.
+    pub(super) fn ending(&self) -> Option<String> {
+        let CardHolder { name, role, .. } = self.ends.as_ref()?;
+        let role = format!("{role:?}").to_lowercase();
+        let card = format!("card {} of {name} ({role})", self.number);
+        Some(if self.is_taken_over() {
+            format!("{card}; the number goes to {}", self.person.name)
+        } else {
+            card
+        })
+    }
+}
+
+/// Numbers the people. A number in the list counts first, then `first`. Otherwise a person who has a card keeps its
+/// number, and a new name gets a number that was never used.
+pub(super) fn assign(
+    people: Vec<Listed>,
+    first: Option<u32>,
+    known: &CardHolders,
+) -> Outcome<Vec<Numbered>> {
+    let given: Vec<u32> = people.iter().filter_map(|person| person.number).collect();
+    let mut unused = (known.last_number.saturating_add(1)..).filter(|it| !given.contains(it));
+    let mut numbered: Vec<Numbered> = Vec::with_capacity(people.len());
+    for (place, person) in (0_u32..).zip(people) {
+        let is_free = |number: u32| numbered.iter().all(|other| other.number != number);
+        let own = known.holders.iter().find(|holder| {
+            let number = holder.number.0;
+            is_same_name(&holder.name, &person.name) && is_free(number) && !given.contains(&number)
+        });
+        let number = person
+            .number
+            .or_else(|| first.map(|first| first.saturating_add(place)))
+            .or_else(|| own.map(|holder| holder.number.0))
+            .or_else(|| unused.next())
+            .filter(|number| *number <= LAST_NUMBER);
+        let Some(number) = number else {
+            let why = format!("no card number up to {LAST_NUMBER} is left");
+            return Err(person.wrong(&why));
+        };
+        if !is_free(number) {
+            return Err(person.wrong(&format!("two people have the number {number}")));
+        }
+        let ends = known.holders.iter().find(|it| it.number.0 == number);
+        numbered.push(Numbered {
+            person,
+            number,
+            ends: ends.cloned(),
+        });
+    }
+    Ok(numbered)
+}
+
+/// Refuses to give a person's number to another.
+pub(super) fn check_owners(numbered: &[Numbered]) -> Outcome<()> {
+    let taken = numbered.iter().filter(|card| card.is_taken_over());
+    let taken: Vec<String> = taken.filter_map(Numbered::ending).collect();
+    if taken.is_empty() {
+        return Ok(());
+    }
+    let what = "this list would end other people's cards; no card was made";
+    Err(Failure::new(Exit::Usage, what).why_each(taken).now(
+        "leave out the numbers and --first, so that new names get new numbers; \
+         or give --replace to end these cards",
+    ))
+}
+
+fn is_same_name(one: &str, other: &str) -> bool {
+    let words = |name: &str| name.split_whitespace().map(str::to_lowercase).collect();
+    let (one, other): (Vec<String>, Vec<String>) = (words(one), words(other));
+    one == other
+}
+
+#[cfg(test)]
+mod tests {
+    use headquarters::{PersonNumber, Role};
+
+    use super::*;
+
+    /// Ana has card 1 and Bo card 2. Number 3 was used by a person who is no longer known.
+    fn assigned(list: &[(&str, Option<u32>)], first: Option<u32>) -> Outcome<Vec<Numbered>> {
+        let holder = |number, name: &str| CardHolder {
+            number: PersonNumber(number),
+            name: name.to_owned(),
+            role: Role::Supervisor,
+        };
+        let known = CardHolders {
+            holders: vec![holder(1, "Ana"), holder(2, "Bo")],
+            last_number: 3,
+        };
+        let people = list.iter().zip(2..).map(|((name, number), line)| Listed {
+            line,
+            name: (*name).to_owned(),
+            role: Role::Operator,
+            number: *number,
+        });
+        assign(people.collect(), first, &known)
+    }
+
+    #[test]
+    fn assign_gives_new_names_new_numbers() {
+        let list = [("Cy", None), ("bo", None), ("Di", Some(4)), ("Bo", None)];
+        let cards = assigned(&list, None).unwrap();
+        let numbers: Vec<u32> = cards.iter().map(|card| card.number).collect();
+        assert_eq!(numbers, [5, 2, 4, 6]);
+        let ended: Vec<String> = cards.iter().filter_map(Numbered::ending).collect();
+        assert_eq!(ended, ["card 2 of Bo (supervisor)"]);
+        check_owners(&cards).unwrap();
+    }
+
+    #[test]
+    fn check_owners_refuses_the_number_of_another_person() {
+        for (number, first) in [(Some(1), None), (None, Some(1))] {
+            let cards = assigned(&[("Cy", number)], first).unwrap();
+            let failure = check_owners(&cards).unwrap_err().to_string();
+            assert!(failure.contains("card 1 of Ana (supervisor)"), "{failure}");
+        }
+    }
+
+    #[test]
+    fn assign_refuses_one_number_for_two_people() {
+        let failure = assigned(&[("Cy", Some(4)), ("Di", Some(4))], None).unwrap_err();
+        assert!(failure.what.contains("line 3"), "{failure}");
+    }
+}

@@ -1,0 +1,293 @@
+//! The real effect of an act, as the nodes compute it: before the signature what changes and what stays, afterwards the
+//! state. The desk shows the same answer of the nodes.
+
+use std::fmt::Display;
+
+use note::UnixSeconds;
+use proto::v1::{self, ActEffect, EarlyReport, Exception, NightState, UnitEffect};
+use receipt::Leaf;
+use receipt::leaf::{Gate, Scope};
+
+use super::describe::row;
+use super::{Output, warn};
+use crate::clock::timestamp;
+use crate::connection::Connections;
+
+/// How many early reports a sentence names.
+const MOST_NAMED: usize = 10;
+
+/// Most acts need two signers of one role.
+const PAIRED_ROLES: [&str; 5] = ["admin", "operator", "publisher", "registrar", "reviewer"];
+
+/// Asks the nodes for the effect of the act with this text, or for the state if it is empty. `None` if no node answers,
+/// or all run an earlier release.
+pub(crate) async fn fetch(connections: &Connections, text: &str) -> Option<ActEffect> {
+    let answer = connections.any(|channel| async {
+        let request = v1::GetEffectRequest {
+            text: text.to_owned(),
+        };
+        let mut client = v1::effects_client::EffectsClient::new(channel);
+        client.get_effect(request).await
+    });
+    answer.await.ok()
+}
+
+/// Prints the state after acts that were signed earlier, and warns of the scopes that each has left as they were.
+pub(crate) async fn say_state(output: Output, connections: &Connections, acts: &[Leaf]) {
+    let is_wide = |leaf: &Leaf| gate(leaf).is_some_and(|it| !matches!(it.scope, Scope::Unit(_)));
+    let (mut left, together) = (acts.len(), &[]);
+    for leaf in acts {
+        left = left.saturating_sub(1);
+        if left > 0 && !is_wide(leaf) {
+            continue;
+        }
+        let Some(answer) = &fetch(connections, &leaf.text()).await else {
+            return;
+        };
+        let effect = Effect {
+            leaf,
+            answer,
+            together,
+        };
+        effect.staying().iter().for_each(|staying| warn(staying));
+        if left == 0 {
+            output.say(&effect.state().join("\n"));
+        }
+    }
+}
+
+/// The gate of a publish or hold.
+pub(crate) const fn gate(leaf: &Leaf) -> Option<&Gate> {
+    if let Leaf::Publish(gate) | Leaf::Hold(gate) = leaf {
+        Some(gate)
+    } else {
+        None
+    }
+}
+
+/// The nodes' answer about an act.
+pub(crate) struct Effect<'e> {
+    pub(crate) leaf: &'e Leaf,
+    pub(crate) answer: &'e ActEffect,
+    /// The scopes of the same acts that are signed together with it.
+    pub(crate) together: &'e [Scope],
+}
+
+impl Effect<'_> {
+    /// What the act will change.
+    pub(crate) fn changes(&self) -> Vec<String> {
+        let answer = self.answer;
+        if answer.recorded {
+            return vec!["The log has this act already; sending it again changes nothing.".into()];
+        }
+        let (Some(before), Some(after), true) =
+            (&answer.before, self.after(), answer.refusal.is_empty())
+        else {
+            return Vec::new();
+        };
+        let mut rows = night_changes(before, &after);
+        if gate(self.leaf).is_some() && before.published == after.published {
+            rows.push(row("published", format!("stays at {}", published(&after))));
+        }
+        rows.extend(self.unit_rows());
+        if rows.is_empty() {
+            rows.push(row("results", "no figure changes"));
+        }
+        rows.insert(0, "Effect, as the nodes compute it:".to_owned());
+        rows
+    }
+
+    /// The state after the act was recorded.
+    pub(crate) fn state(&self) -> Vec<String> {
+        let Some(night) = &self.answer.before else {
+            return Vec::new();
+        };
+        let mut rows = vec!["The state now:".to_owned()];
+        rows.extend(self.unit_rows());
+        let (reported, units, review) = (night.reported, night.units, night.under_review);
+        let progress = format!("{reported} of {units} units, {review} under review");
+        rows.push(row("reported", progress));
+        rows.push(row("published", published(night)));
+        rows.push(row("night", phase(night)));
+        rows.extend(self.staying().map(|staying| format!("  {staying}")));
+        rows
+    }
+
+    /// What a signer would not expect, and must read even with `--quiet`.
+    pub(crate) fn warnings(&self) -> Vec<String> {
+        let answer = self.answer;
+        if !answer.refusal.is_empty() {
+            return vec![format!("the nodes will refuse this: {}", answer.refusal)];
+        }
+        let closes = self.closes_to_certify().then(|| {
+            "the night is open, and certifying closes it for good: later reports are marked as late"
+                .to_owned()
+        });
+        let mut warnings: Vec<String> = closes.into_iter().chain(self.staying()).collect();
+        warnings.extend(self.unreported());
+        warnings.extend(early(&answer.early).map(|early| format!("{early}; {EARLY_REMEDY}")));
+        if let (Some(before), Some(after)) = (&answer.before, &answer.after) {
+            let keys = |night: &NightState, role: &str| night.keys.get(role).copied();
+            let too_few = PAIRED_ROLES
+                .into_iter()
+                .filter(|role| keys(after, role) < keys(before, role).min(Some(2)));
+            warnings.extend(too_few.map(|role| {
+                format!("fewer than two {role}s' keys will be left, and their acts need two")
+            }));
+        }
+        warnings
+    }
+
+    /// Whether the act certifies the results of a night that is still open.
+    pub(crate) fn closes_to_certify(&self) -> bool {
+        let is_open = self.answer.before.as_ref().is_some_and(|it| !it.closed);
+        is_open && matches!(self.leaf, Leaf::Close(close) if close.certified().is_some())
+    }
+
+    /// Counts the units that a close would make late. `tally certify` names them itself.
+    fn unreported(&self) -> Option<String> {
+        let night = self.answer.before.as_ref().filter(|night| !night.closed)?;
+        let is_close = matches!(self.leaf, Leaf::Close(close) if close.certified().is_none());
+        let (missing, units) = (night.units.saturating_sub(night.reported), night.units);
+        (is_close && missing > 0).then(|| {
+            format!("{missing} of {units} units have not reported; a close is for good, and their reports will be marked as late")
+        })
+    }
+
+    fn is_covered(&self, exception: &Exception) -> bool {
+        let mut together = self.together.iter();
+        together.any(|scope| scope.to_string() == exception.scope)
+    }
+
+    /// The state after all acts that are signed together.
+    fn after(&self) -> Option<NightState> {
+        let mut after = self.answer.after.clone()?;
+        let covered = self.answer.exceptions.iter();
+        for exception in covered.filter(|exception| self.is_covered(exception)) {
+            after.published = if matches!(self.leaf, Leaf::Hold(_)) {
+                after.published.saturating_sub(exception.reported)
+            } else {
+                after.published.saturating_add(exception.reported)
+            };
+        }
+        Some(after)
+    }
+
+    /// Names the scopes that keep the opposite decision.
+    fn staying(&self) -> Option<String> {
+        let staying = self.answer.exceptions.iter();
+        let names: Vec<String> = staying
+            .filter(|exception| !self.is_covered(exception))
+            .map(exception)
+            .collect();
+        let (stays, remedy) = if matches!(self.leaf, Leaf::Hold(_)) {
+            ("still public", "run `tally hold` again to withhold them")
+        } else {
+            ("still withheld", "`tally publish --lift-holds` shows them")
+        };
+        let names = (!names.is_empty()).then(|| names.join(", "))?;
+        Some(format!("{stays}, by name: {names}; {remedy}"))
+    }
+
+    fn unit_rows(&self) -> Vec<String> {
+        let listed = &self.answer.units;
+        let mut rows: Vec<String> = listed.iter().map(|it| row("unit", unit(it))).collect();
+        let listed = u64::try_from(listed.len()).unwrap_or(u64::MAX);
+        let more = self.answer.unit_count.saturating_sub(listed);
+        rows.extend((more > 0).then(|| row("", format!("and {more} more units"))));
+        rows
+    }
+}
+
+/// What to do about early reports.
+pub(crate) const EARLY_REMEDY: &str =
+    "ask each chair, and take a trial report out with `tally void`";
+
+/// Names the reports from before the election opened; `None` if there is none.
+pub(crate) fn early(reports: &[EarlyReport]) -> Option<String> {
+    let named = reports.iter().take(MOST_NAMED).map(|report| {
+        let time = timestamp(UnixSeconds::new(report.time));
+        format!("{} ({}) at {time}", report.name, report.unit)
+    });
+    let more = reports.len().saturating_sub(MOST_NAMED);
+    let more = (more > 0).then(|| format!("and {more} more"));
+    let named: Vec<String> = named.chain(more).collect();
+    let named = (!named.is_empty()).then(|| named.join(", "))?;
+    Some(format!(
+        "these reports came before the election opened, and they count: {named}"
+    ))
+}
+
+/// A scope that was published or withheld by name.
+pub(crate) fn exception(exception: &Exception) -> String {
+    let Exception {
+        scope,
+        name,
+        reported,
+    } = exception;
+    format!("{name} ({scope}, {reported} reported)")
+}
+
+fn night_changes(before: &NightState, after: &NightState) -> Vec<String> {
+    let counts = [
+        ("on the roster", before.units, after.units),
+        ("reported", before.reported, after.reported),
+        ("verified", before.verified, after.verified),
+        ("under review", before.under_review, after.under_review),
+    ];
+    let changed = counts.into_iter().filter(|(_, old, new)| old != new);
+    let mut rows: Vec<String> = changed
+        .map(|(name, old, new)| row(name, format!("{old} -> {new} units")))
+        .collect();
+    if before.published != after.published {
+        let change = format!("{} -> {}", before.published, published(after));
+        rows.push(row("published", change));
+    }
+    if phase(before) != phase(after) {
+        rows.push(row("night", change(phase(before), phase(after))));
+    }
+    for (role, new) in &after.keys {
+        let old = before.keys.get(role).filter(|old| *old != new);
+        rows.extend(old.map(|old| row(&format!("{role} keys"), change(old, new))));
+    }
+    rows
+}
+
+fn published(night: &NightState) -> String {
+    format!("{} of {} reported units", night.published, night.reported)
+}
+
+fn phase(night: &NightState) -> &'static str {
+    match (night.closed, night.certification.as_str()) {
+        (false, _) => "open",
+        (true, "certified") => "closed and certified",
+        (true, "corrected") => "closed, and corrected since its certification",
+        (true, _) => "closed",
+    }
+}
+
+fn unit(unit: &UnitEffect) -> String {
+    let state = |standing: &str, report: u64| match standing {
+        "absent" => "not on the roster".to_owned(),
+        "silent" => "no report".to_owned(),
+        "held" => format!("leaf {report}, under review"),
+        other => format!("leaf {report}, {other}"),
+    };
+    let before = state(&unit.standing_before, unit.report_before);
+    let after = state(&unit.standing_after, unit.report_after);
+    let shown = match (unit.report_after, unit.published) {
+        (0, _) => "",
+        (_, true) => "; published",
+        (_, false) => "; not published",
+    };
+    let change = change(&before, &after);
+    format!("{} ({}): {change}{shown}", unit.name, unit.unit)
+}
+
+fn change<T: Display + PartialEq + Copy>(before: T, after: T) -> String {
+    if before == after {
+        after.to_string()
+    } else {
+        format!("{before} -> {after}")
+    }
+}

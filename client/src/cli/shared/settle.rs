@@ -1,0 +1,209 @@
+//! The steps of every act: describe it, show its effect, ask, sign, send, and report the state.
+
+use futures::stream::{self, StreamExt as _};
+use note::{SignatureLine, SignedNote};
+use proto::v1::ActEffect;
+use receipt::Leaf;
+use receipt::leaf::Scope;
+
+use super::describe::{self, row};
+use super::effect::{self, Effect};
+use super::send::{self, Sent};
+use super::{Exit, Failure, Outcome, Output, SigningSession, warn};
+
+/// How many acts are on their way at the same time.
+const AT_ONCE: usize = 8;
+
+/// An act, with the signatures that others have already made.
+#[derive(Debug, Clone)]
+pub(crate) struct Unsigned {
+    pub(crate) leaf: Leaf,
+    pub(crate) before: Vec<SignatureLine>,
+}
+
+/// What one confirmation signs.
+#[derive(Debug)]
+pub(crate) struct Acts {
+    pub(crate) first: Unsigned,
+    /// The same publish or hold for counties and units that an earlier act has named.
+    pub(crate) named: Vec<Unsigned>,
+}
+
+impl From<Leaf> for Unsigned {
+    fn from(leaf: Leaf) -> Self {
+        let before = Vec::new();
+        Self { leaf, before }
+    }
+}
+
+impl Acts {
+    /// The first act and the others.
+    pub(crate) fn all(&self) -> impl Iterator<Item = &Unsigned> {
+        std::iter::once(&self.first).chain(&self.named)
+    }
+
+    fn named_scopes(&self) -> Vec<Scope> {
+        let gates = self.named.iter().filter_map(|act| effect::gate(&act.leaf));
+        gates.map(|gate| gate.scope.clone()).collect()
+    }
+}
+
+impl SigningSession {
+    /// Asks the nodes for the effect of an act.
+    pub(crate) async fn effect_of(&self, leaf: &Leaf) -> Option<ActEffect> {
+        effect::fetch(self.reached()?, &leaf.text()).await
+    }
+
+    /// Describes acts and their effect, asks, signs and sends them, and prints the outcome with the state.
+    pub(crate) async fn settle(
+        &self,
+        question: &str,
+        acts: &Acts,
+        answer: Option<&ActEffect>,
+    ) -> Outcome {
+        let leaf = &acts.first.leaf;
+        let hands = self.hands(leaf, &acts.first.before)?;
+        for act in &acts.named {
+            self.hands(&act.leaf, &act.before)?;
+        }
+        let together = &acts.named_scopes();
+        let effect = answer.map(|answer| Effect {
+            leaf,
+            answer,
+            together,
+        });
+        let mut says = describe::says(leaf, &self.election);
+        if !together.is_empty() {
+            let scopes = together.iter();
+            let names: Vec<String> = scopes
+                .map(|scope| describe::scope(&self.election, scope))
+                .collect();
+            says.push(row("also by name", names.join(", ")));
+        }
+        says.extend(effect.iter().flat_map(Effect::changes));
+        if !self.options.dry_run {
+            self.aloud().say(&says.join("\n"));
+        }
+        self.warn_of(leaf, effect.as_ref())?;
+        if self.options.dry_run {
+            return self.plan(leaf, &says, &hands);
+        }
+        let closes = effect.as_ref().is_some_and(Effect::closes_to_certify);
+        self.confirm(if closes { CLOSE_TOO } else { question })?;
+        let notes = acts
+            .all()
+            .map(|act| self.sign(&act.leaf, act.before.clone()));
+        let notes = notes.collect::<Outcome<Vec<_>>>()?;
+        if let Some(file) = &self.options.sign_only {
+            return self.write(file, leaf, &notes, &hands);
+        }
+        let sent = self.send_all(&notes).await?;
+        self.with_state(sent, leaf).await.tell(self.output)
+    }
+
+    /// Prints what one of several acts changes, for commands that sign and send by themselves.
+    pub(crate) async fn say_effect(&self, leaf: &Leaf) {
+        if let Some(answer) = &self.effect_of(leaf).await {
+            let together = &[];
+            let effect = Effect {
+                leaf,
+                answer,
+                together,
+            };
+            self.aloud().say(&effect.changes().join("\n"));
+            if !answer.refusal.is_empty() {
+                effect.warnings().iter().for_each(|warning| warn(warning));
+            }
+        }
+    }
+
+    /// Prints what a signer would not expect. Refuses a certification of outdated totals.
+    fn warn_of(&self, leaf: &Leaf, effect: Option<&Effect<'_>>) -> Outcome<()> {
+        let Some(effect) = effect else {
+            let is_wide = |gate: &receipt::leaf::Gate| !matches!(gate.scope, Scope::Unit(_));
+            if effect::gate(leaf).is_some_and(is_wide) {
+                warn(
+                    "no node shows the effect; counties and units that were published or withheld by name stay as they are",
+                );
+            } else if self.connections.is_some() {
+                self.output.say("no node shows the effect of this act");
+            }
+            return Ok(());
+        };
+        if effect.answer.totals_outdated && !effect.answer.recorded {
+            return Err(close_first(
+                "the results have changed since the totals in the log",
+            ));
+        }
+        effect.warnings().iter().for_each(|warning| warn(warning));
+        Ok(())
+    }
+
+    /// Adds the state after a recorded act to its outcome.
+    async fn with_state(&self, mut sent: Sent, leaf: &Leaf) -> Sent {
+        if sent.state != "receipted" {
+            return sent;
+        }
+        if let Some(answer) = &self.effect_of(leaf).await {
+            let together = &[];
+            let effect = Effect {
+                leaf,
+                answer,
+                together,
+            };
+            sent.words = format!("{}\n{}", sent.words, effect.state().join("\n"));
+            sent.facts = sent
+                .facts
+                .with("night", &answer.before)
+                .with("exceptions", &answer.exceptions);
+        }
+        sent
+    }
+
+    /// Sends the first note, and then the others. The outcome is the first note's, with the others that have no receipt.
+    async fn send_all(&self, notes: &[SignedNote]) -> Outcome<Sent> {
+        let Some((first, named)) = notes.split_first() else {
+            return Err(Failure::new(Exit::Usage, "there is nothing to send"));
+        };
+        let mut sent = self.send(first).await?;
+        if named.is_empty() || sent.refusal.is_some() {
+            return Ok(sent);
+        }
+        let count = named.len();
+        if sent.state == "waiting" {
+            for note in named {
+                send::keep(&self.outbox, note)?;
+            }
+            sent.words = format!("{}\n{count} acts by name wait there too.", sent.words);
+            return Ok(sent);
+        }
+        let quiet = Output {
+            quiet: true,
+            ..self.output
+        };
+        self.output.say(&format!("sending {count} acts by name"));
+        let sending = stream::iter(named).map(|note| self.send_saying(quiet, note));
+        let mut outcomes = sending.buffered(AT_ONCE);
+        let mut recorded = 0_usize;
+        while let Some(outcome) = outcomes.next().await {
+            let outcome = outcome?;
+            if outcome.exit == Exit::Done {
+                recorded = recorded.saturating_add(1);
+            } else {
+                warn(&outcome.words);
+                sent.exit = outcome.exit;
+            }
+        }
+        sent.words = format!("{}\n  by name  {recorded} of {count} recorded", sent.words);
+        sent.facts = sent.facts.with("by_name", recorded);
+        Ok(sent)
+    }
+}
+
+const CLOSE_TOO: &str = "Close the night and certify these results?";
+
+/// The failure if there are no current totals to certify.
+pub(crate) fn close_first(what: &str) -> Failure {
+    Failure::new(Exit::Usage, what)
+        .now("two publishers must run `tally close --reason TEXT` first; then begin again with `tally certify`")
+}

@@ -1,0 +1,328 @@
+//! Ordinary slips with `tally`, in a live count that opens in three weeks. No command does harm without a warning.
+
+use std::process::Stdio;
+
+use caucus::{Roster, Rules};
+use image::{Rgb, RgbImage};
+use note::UnixSeconds;
+use receipt::ElectionKind;
+use serde_json::{Value, json};
+use tempfile::TempDir;
+use tests::cluster::{Cluster, LogKeys, Spec, beside_this_program};
+use tests::program;
+use tokio::process::Command;
+
+const ROSTER: &str = "\
+precinct-tally/roster/v1
+county alder - - - Alder
+county birch - - - Birch
+unit 1 precinct alder 100 Northfield
+unit 2 precinct alder 100 Southfield
+unit 3 precinct birch 100 Lakeside
+unit 4 precinct birch 100 Hilltop
+";
+
+const RULES: &str = "\
+precinct-tally/rules/v1
+title Vote
+room registered Registered voters
+room ballots Ballots
+room rejected Rejected ballots
+column early Early votes
+column hall Votes in the room
+result early + hall
+must early + hall + rejected = ballots
+group ada Ada
+group ben Ben
+";
+
+const THREE_WEEKS: u64 = 21 * 86_400;
+
+struct Night {
+    cluster: Cluster,
+    folder: TempDir,
+}
+
+/// The exit code, the JSON and the warnings of a command.
+#[derive(Debug)]
+struct Ran {
+    code: i32,
+    json: Value,
+    warned: String,
+}
+
+impl Night {
+    async fn open() -> Night {
+        let folder = tempfile::tempdir().unwrap();
+        let spec = Spec {
+            log_keys: LogKeys::Shared,
+            nodes: 3,
+            roster: Roster::parse(ROSTER).unwrap(),
+            rules: Rules::parse(RULES).unwrap(),
+            witnesses: Vec::new(),
+            seed: 7,
+            folder: folder.path().join("election"),
+            binary: beside_this_program("tally-node").unwrap(),
+            network: None,
+        };
+        let cluster = Cluster::prepare_changed(spec, |plan| {
+            plan.kind = ElectionKind::Live;
+            plan.opens = UnixSeconds::new(plan.opens.get() + THREE_WEEKS);
+            plan.closes = UnixSeconds::new(plan.closes.get() + THREE_WEEKS);
+        });
+        let cluster = cluster.unwrap().begin().await.unwrap();
+        Night { cluster, folder }
+    }
+
+    fn write(&self, name: &str, text: &str) {
+        std::fs::write(self.folder.path().join(name), text).unwrap();
+    }
+
+    /// Runs `tally --json`. The word `publisher-1` stands for that key, and `publishers` for two keys of the role.
+    /// With `offline` it knows no node.
+    async fn run(&self, words: &str) -> Ran {
+        let mut command = program::for_election_of(&self.cluster).unwrap();
+        let key =
+            |role: &str, number: &str| format!("--key=election/keys/{role}/{role}-{number}.key");
+        let is_role = |role: &str| ["admin", "publisher", "registrar"].contains(&role);
+        for word in words.split(' ') {
+            match (word.strip_suffix('s'), word.split_once('-')) {
+                (Some(role), _) if is_role(role) => command.args([key(role, "1"), key(role, "2")]),
+                (_, Some((role, number))) if is_role(role) => command.arg(key(role, number)),
+                _ if word == "offline" => command.env_remove("TALLY_NODES"),
+                _ => command.arg(word),
+            };
+        }
+        command.arg("--json").env("TALLY_OUTBOX", "outbox");
+        command.current_dir(self.folder.path()).stdin(Stdio::null());
+        let output = Command::from(command).output().await.unwrap();
+        Ran {
+            code: output.status.code().unwrap(),
+            json: serde_json::from_slice(&output.stdout).unwrap_or_default(),
+            warned: String::from_utf8(output.stderr).unwrap(),
+        }
+    }
+
+    async fn done(&self, words: &str) -> Ran {
+        let ran = self.run(words).await;
+        assert_eq!(ran.code, 0, "{words}: {ran:?}");
+        ran
+    }
+
+    /// Sends a sheet with these votes for both candidates, and four rejected ballots.
+    async fn submit(&self, unit: u32, votes: u32, flags: &str) -> Ran {
+        let group = json!({ "early": 1, "hall": votes - 1 });
+        let sheet = json!({
+            "unit": unit.to_string(), "registered": 200, "ballots": 2 * votes + 4, "rejected": 4,
+            "groups": { "ada": group, "ben": group },
+        });
+        self.write("sheet.json", &sheet.to_string());
+        let words = format!("submit sheet.json --key=election/chairs/{unit}.key {flags}");
+        self.run(words.trim()).await
+    }
+
+    async fn published(&self) -> Value {
+        self.done("results").await.json["units_released"].clone()
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn reports_and_publishers_acts_show_their_real_effect() {
+    let night = Night::open().await;
+    let early = night.submit(3, 20, "").await;
+    assert!(
+        early.code != 0 && early.warned.contains("not practice"),
+        "{early:?}"
+    );
+    night
+        .done("roster merge 1 2 --voters 200 --reason hall registrars --yes")
+        .await;
+    assert_eq!(night.submit(4, 9, "--yes").await.code, 0);
+    night.done("void 4 --reason trial registrars --yes").await;
+    let close = night
+        .done("close --reason early publishers --dry-run")
+        .await;
+    assert!(close.warned.contains("3 of 3 units have not"), "{close:?}");
+    for (unit, votes) in [(2, 73), (3, 20), (4, 30)] {
+        let sent = night.submit(unit, votes, "--yes").await;
+        assert_eq!(
+            (sent.code, &sent.json["findings"]),
+            (0, &Value::Null),
+            "{sent:?}"
+        );
+    }
+    let doctor = night.run("doctor").await.json.to_string();
+    assert!(
+        doctor.contains("before the election opened") && doctor.contains("Hilltop"),
+        "{doctor}"
+    );
+    holds_cover_published_names(&night).await;
+    outbox_says_what_stays_public(&night).await;
+    tie_is_exported_and_certified(&night).await;
+}
+
+async fn holds_cover_published_names(night: &Night) {
+    let shown = night
+        .done("publish --county alder --reason checked publishers --yes")
+        .await;
+    assert!(shown.warned.contains("Southfield (2)"), "{shown:?}");
+    night
+        .done("publish --unit 3 --reason checked publishers --yes")
+        .await;
+    night
+        .done("hold --all --reason stop publisher-1 --sign-only all.note --yes")
+        .await;
+    assert_eq!(night.published().await, 2);
+    let held = night.done("sign all.note publisher-2 --yes").await;
+    assert_eq!(
+        (&held.json["by_name"], &held.json["night"]["published"]),
+        (&json!(2), &json!(0))
+    );
+    assert_eq!(night.published().await, 0);
+
+    let again = night
+        .done("publish --all --reason go publishers --yes")
+        .await;
+    assert!(
+        again
+            .warned
+            .contains("still withheld, by name: Lakeside (unit 3, 1 reported), Alder"),
+        "{again:?}"
+    );
+    assert_eq!(night.published().await, 1);
+    night
+        .done("publish --all --lift-holds --reason go publishers --yes")
+        .await;
+    assert_eq!(night.published().await, 3);
+}
+
+/// A stop that was signed without a node names no county.
+async fn outbox_says_what_stays_public(night: &Night) {
+    let unreached = "hold --all --reason stop publishers --yes offline";
+    assert_ne!(night.run(unreached).await.code, 0);
+    let sent = night.done("outbox send").await;
+    assert!(sent.warned.contains("still public, by name"), "{sent:?}");
+    night
+        .done("publish --all --reason go publishers --yes")
+        .await;
+}
+
+async fn tie_is_exported_and_certified(night: &Night) {
+    let outlook = night.done("outlook").await.json;
+    let contest = &outlook["contests"][0];
+    assert_eq!(
+        (&contest["leader"], &contest["tied"]),
+        (&json!(""), &json!(["ada", "ben"]))
+    );
+    nist_has_the_standards_fields(night).await;
+
+    let certify = night.run("certify publishers").await;
+    assert!(
+        certify.code != 0 && certify.warned.contains("closes it for good"),
+        "{certify:?}"
+    );
+    let certified = night.done("certify publishers --yes").await;
+    assert_eq!(certified.json["night"]["certification"], "certified");
+}
+
+async fn nist_has_the_standards_fields(night: &Night) {
+    night.done("export --format nist --out nist.json").await;
+    let file = std::fs::read(night.folder.path().join("nist.json")).unwrap();
+    let file: Value = serde_json::from_slice(&file).unwrap();
+    let of_state = |list: &Value, id: &str| -> Vec<Value> {
+        let all = list.as_array().unwrap().iter();
+        all.filter(|one| one[id] == "gp-state").cloned().collect()
+    };
+    let election = &file["Election"][0];
+    let ballots = json!({
+        "@type": "ElectionResults.BallotCounts", "GpUnitId": "gp-state", "Type": "total",
+        "BallotsCast": 258, "BallotsRejected": 12,
+    });
+    assert_eq!(of_state(&election["BallotCounts"], "GpUnitId"), [ballots]);
+    assert_eq!(of_state(&file["GpUnit"], "@id")[0]["VotersRegistered"], 600);
+    let votes = &election["Contest"][0]["ContestSelection"][0]["VoteCounts"];
+    let votes = of_state(votes, "GpUnitId");
+    assert!(
+        votes
+            .iter()
+            .any(|it| it["Type"] == "early" && it["Count"] == 3),
+        "{votes:?}"
+    );
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn cards_scans_and_orders_refuse_slips() {
+    let night = Night::open().await;
+    night.write("first.csv", "name,role\nSam,supervisor\nPaula,publisher\n");
+    night.write("second.csv", "name,role\nAna,operator\n");
+    night
+        .done("headquarters cards first.csv --out 1.pdf registrars")
+        .await;
+    let taken = night
+        .run("headquarters cards second.csv --first 1 --out 2.pdf registrars")
+        .await;
+    assert!(
+        taken.json.to_string().contains("card 1 of Sam"),
+        "{taken:?}"
+    );
+    let second = night
+        .done("headquarters cards second.csv --out 2.pdf registrars")
+        .await;
+    assert_eq!(
+        (&second.json["numbers"], &second.json["ended"]),
+        (&json!([3]), &Value::Null)
+    );
+    let twice = night
+        .run("headquarters cards first.csv --out 3.pdf registrars")
+        .await;
+    assert!(
+        twice.json.to_string().contains("have cards already"),
+        "{twice:?}"
+    );
+
+    let mut sheet = RgbImage::from_pixel(600, 400, Rgb([240; 3]));
+    for name in ["photo.png", "saved-again.jpg"] {
+        sheet.save(night.folder.path().join(name)).unwrap();
+    }
+    image::imageops::replace(&mut sheet, &RgbImage::new(200, 40), 20, 20);
+    sheet.save(night.folder.path().join("covered.png")).unwrap();
+    assert_eq!(night.submit(3, 20, "--yes --photo photo.png").await.code, 0);
+    for copy in ["photo.png", "saved-again.jpg"] {
+        let ran = night
+            .run(&format!(
+                "scan 3 --of photo.png --copy {copy} publishers --yes"
+            ))
+            .await;
+        assert!(
+            ran.json.to_string().contains("nothing is covered"),
+            "{ran:?}"
+        );
+    }
+    night
+        .done("scan 3 --of photo.png --copy covered.png publishers --yes")
+        .await;
+
+    orders_keep_the_majority(&night).await;
+}
+
+async fn orders_keep_the_majority(night: &Night) {
+    night.done("cluster drain n3 admin-1").await;
+    let drained = night.run("cluster drain n2 admin-1").await;
+    assert!(
+        drained.json.to_string().contains("n3 is drained"),
+        "{drained:?}"
+    );
+    night.cluster.kill(3).await.unwrap();
+    let restart = night.run("cluster restart --with false admin-1").await;
+    assert!(
+        restart.json.to_string().contains("n3 is not responding"),
+        "{restart:?}"
+    );
+    let forced = night.done("cluster drain n2 --force admin-1").await;
+    assert!(
+        forced.json["voters"].to_string().contains("no majority"),
+        "{forced:?}"
+    );
+    let again = night.run("cluster drain n2 admin-1").await;
+    assert_eq!(again.code, 5, "{again:?}");
+}
