@@ -220,6 +220,44 @@ for (const [kind, answers, options] of [["", [["48"], ["20", "15", "9", "4"], ["
   });
 }
 
+test("before the night the page leads to the practice, and sends only after a warning", async () => {
+  const sheet = await (await fetch(`${origin}/v1/units/${unit}/sheet`)).json();
+  const weeks = 3 * 7 * 86_400;
+  const early = { ...sheet, opens: Math.floor(Date.now() / 1000) + weeks, early_seconds: weeks };
+  const page = await open(browser, "about:blank");
+  await page.route("**/v1/units/*/sheet", (route) => route.fulfill({ json: early }));
+  await page.goto(kept.chair);
+  const warning = page.getByText(/is not practice/);
+  await warning.waitFor();
+  assert.equal(await page.locator("a.button").first().textContent(), say.practise);
+  await hold(page, "report-early");
+  await page.getByRole("link", { name: say.yes }).click();
+  await fill(page, { first: "34" });
+  await warning.waitFor();
+  await sign(page);
+  assert.equal(await page.evaluate(() => document.activeElement.type), "checkbox");
+  await hold(page, "report-early-send");
+
+  // What a node said on an earlier visit blocks nothing.
+  await page.unroute("**/v1/units/*/sheet");
+  await page.route("**/v1/units/*/sheet", (route) => route.abort());
+  await page.reload();
+  await page.getByRole("button", { name: say.send }).waitFor();
+  assert.equal(await warning.count(), 0);
+  await sign(page);
+  await code(page);
+  await page.context().close();
+});
+
+test("the page says when it is ready without a network", async () => {
+  const page = await open(browser, kept.chair, WORKER);
+  await page.getByText("Ready without a network").waitFor();
+  await page.context().setOffline(true);
+  await page.reload();
+  await page.getByRole("link", { name: say.yes }).click();
+  await page.context().close();
+});
+
 test("a browser of 2021 signs and sends", async () => {
   const page = await chairs({ prepare: old, ...WORKER });
   assert.equal(await page.evaluate(() => typeof structuredClone), "undefined");

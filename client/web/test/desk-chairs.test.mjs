@@ -138,6 +138,8 @@ test("a supervisor writes to all chairs, whose pages verify the signature and sa
   assert.equal(await chair.getByText(/Start at/).count(), 1);
   await chair.unroute("**/call");
 
+  let unread;
+  await chair.route("**/v1/units/*/call", async (route) => route.fulfill({ json: (unread = await (await route.fetch()).json()) }), { times: 1 });
   await chair.reload();
   await chair.getByText("Start at 7 <b>sharp</b>.").waitFor();
   await chair.getByRole("button", { name: hers.haveRead }).click();
@@ -145,6 +147,11 @@ test("a supervisor writes to all chairs, whose pages verify the signature and sa
   await hold(sam, "desk-chairs-messages");
   await chair.getByText(hers.earlierMessages(1)).click();
   await chair.getByText("Start at 7 <b>sharp</b>.").waitFor();
+
+  // A recovered log numbers its messages from 1 again.
+  await chair.route("**/v1/units/*/call", async (route) => route.fulfill({ json: { ...unread, origin: `${unread.origin}/r2` } }));
+  await chair.reload();
+  await chair.getByRole("button", { name: hers.haveRead }).waitFor();
 });
 
 test("a chair's question is answered on her page by the volunteer who took it", async () => {

@@ -175,9 +175,17 @@ test("a chair's photograph waits at headquarters, and a file that is none is nam
   await file.setInputFiles({ name: "IMG_1.HEIC", mimeType: "image/heic", buffer: Buffer.from("....ftypheic....") });
   await page.getByText(en.report.photographUnreadable.heic).waitFor();
   const before = await waiting();
-  // A PDF like those of scanner apps.
-  const scan = Buffer.concat([Buffer.from("%PDF-1.4\n1 0 obj\n<</Filter/DCTDecode>>\nstream\n"), await page.screenshot({ type: "jpeg" }), Buffer.from("\nendstream\nendobj\n%%EOF")]);
-  await file.setInputFiles({ name: "scan.pdf", mimeType: "application/pdf", buffer: scan });
+  // PDFs like those of scanner apps, and of copiers that keep the writing in a mask.
+  const pages = [await page.screenshot({ type: "jpeg" }), await page.screenshot({ type: "jpeg", quality: 20 })];
+  const pdfOf = (more) => Buffer.concat([Buffer.from(`%PDF-1.4\n${more}\n`), ...pages.flatMap((jpeg) => [Buffer.from("<</Filter/DCTDecode>>\nstream\n"), jpeg, Buffer.from("\nendstream\nendobj\n")])]);
+  await file.setInputFiles({ name: "copier.pdf", mimeType: "application/pdf", buffer: pdfOf("<</ImageMask true>>") });
+  await page.getByText(en.report.photographUnreadable.pdf).waitFor();
+  await file.setInputFiles({ name: "scan.pdf", mimeType: "application/pdf", buffer: pdfOf("") });
+  await page.getByRole("img", { name: "Page 2 of your photograph" }).waitFor();
+  await hold(page, "report-photograph-chosen");
+  const announced = page.waitForRequest((request) => request.postData()?.includes("media_type"));
+  await page.getByRole("button", { name: "Yes, send it" }).click();
+  assert.equal((await announced).postData().match(/media_type/g).length, 2);
   await page.getByText(en.report.photographDone).waitFor();
   await until("the photograph is in the queue", async () => (await waiting()) !== before);
   assert.equal(await waiting(), before + 1);
@@ -187,6 +195,7 @@ test("a chair's photograph waits at headquarters, and a file that is none is nam
   await page.route("**/v1/images/**", (route) => route.abort());
   const broken = page.waitForEvent("requestfailed", (request) => request.url().includes("/v1/images/"));
   await file.setInputFiles({ name: "other side.jpg", mimeType: "image/jpeg", buffer: heldSideways(await page.screenshot({ type: "jpeg" })) });
+  await page.getByRole("button", { name: "Yes, send it" }).click();
   await page.getByText(en.report.photographSending(0)).waitFor();
   await broken;
   await page.unroute("**/v1/images/**");

@@ -43,6 +43,30 @@ test("one publisher withholds a county, the other sees what changes and signs, a
     await until(`${left} precincts are published`, async () => (await released()) === left);
     await paula.getByText(say.nothingWaits).waitFor();
   }
+
+  // The county is now published by name. One confirmation of each publisher withholds it with everything else.
+  const all = async () => (await (await fetch(new URL("/v1/results", kept.board))).json()).units_released;
+  const before = await all();
+  for (const [kind, left] of [["hold", 0], ["publish", before]]) {
+    await paula.getByLabel(say.kinds[kind], { exact: true }).check();
+    await paula.getByLabel(say.scopes.all, { exact: true }).check();
+    await paula.getByLabel(say.reason).fill("a fault is checked");
+    if (kind === "publish") {
+      await paula.getByText(/^Still withheld/).waitFor();
+      await hold(paula, "desk-publish-holds");
+      await paula.getByRole("checkbox").check();
+    }
+    await paula.getByText(/^The same is signed/).waitFor();
+    await paula.getByRole("button", { name: say.sign }).click();
+    await paula.getByText(say.secondSigns).waitFor();
+    const waiting = pedro.getByRole("article").filter({ hasText: say.countyOf(county.name) });
+    await waiting.getByRole("columnheader", { name: say.then }).waitFor();
+    if (kind === "hold") await hold(pedro, "desk-publish-hold-all");
+    await waiting.getByRole("button", { name: say.signToo }).click();
+    await pedro.getByText(`${say.isDone(say.does[kind](say.everything))} Precincts on the results page: ${left} of`).waitFor();
+    await until(`${left} precincts are published`, async () => (await all()) === left);
+    await paula.getByText(say.nothingWaits).waitFor();
+  }
   for (const page of [paula, pedro]) { assert.deepEqual(page.faults, []); await page.context().close(); }
 });
 

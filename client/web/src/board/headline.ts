@@ -17,7 +17,8 @@ export function headline(results: Results): string {
   if (leader === undefined || units(leader) === 0) return words.noVotes;
   if (second === undefined) return words.only(leader.name);
   const lead = units(leader) - units(second);
-  if (lead === 0) return words.level(leader.name, second.name);
+  const tied = groupsIn(results.statewide).filter((group) => units(group) === units(leader)).map(({ name }) => name);
+  if (lead === 0) return words.level(tied.slice(0, -1).join(", "), tied.at(-1) ?? "");
   return inVotes ? words.leadsByVotes(leader.name, count(lead), second.name) : words.leads(leader.name, margin(lead / UNITS), second.name);
 }
 
@@ -35,7 +36,7 @@ export function prospect(results: Results, outlook: Outlook | null): { isDecided
   const inVotes = isCount(results);
   const weight = ({ sde, result }: GroupResult): number => (inVotes ? (result ?? 0) : Number(sde));
   const [leader] = groupsIn(results.statewide).sort((one, other) => weight(other) - weight(one));
-  if (contest === undefined || leader === undefined || contest.leader !== leader.group) return null;
+  if (contest === undefined || leader === undefined || ![contest.leader, ...(contest.tied ?? [])].includes(leader.group)) return null;
   if (contest.decided) return { isDecided: true, sentence: words.decided };
   return contest.units_open === 0 ? null : { isDecided: false, sentence: words.open(contest.units_open) };
 }

@@ -54,7 +54,8 @@ export function MapOfCounties({ areas, looks, set }: { areas: readonly Area[]; l
 function leaderOf({ groups }: Area, set: DataSet): Leader | null {
   const sorted = groupsIn(groups).sort((a, b) => set.weight(b) - set.weight(a));
   const [first, second] = sorted;
-  if (first === undefined || set.weight(first) === 0) return null;
+  // In a tie no group has the county's colour.
+  if (first === undefined || set.weight(first) === (second === undefined ? 0 : set.weight(second))) return null;
   const all = sorted.reduce((sum, row) => sum + set.weight(row), 0);
   const lead = (set.weight(first) - (second === undefined ? 0 : set.weight(second))) / all;
   return { group: first.group, name: first.name, strength: STRENGTHS[Number(lead >= CLEAR) + Number(lead >= LARGE)] ?? 1 };

@@ -13,6 +13,12 @@ export const en = {
   askQuestion: "Send the question",
   youAsk: "You ask:",
   answerComes: "Nobody has answered yet.",
+  readyOffline: "Ready without a network: this browser has your card and your sheet. Use the same browser on the night.",
+  notOpen: (opens: string) => `The night begins on ${opens}. A report that you send now is not practice: it counts as your precinct's result.`,
+  areReal: "These are the real results",
+  lookAtPhotograph: (pages: number) => (pages === 1 ? "Can you read every number? Nothing is sent yet." : `The file has ${pages} pages. Can you read every number? Nothing is sent yet.`),
+  page: (number: number) => `Page ${number} of your photograph`,
+  sendPhotograph: "Yes, send it",
 };
 
 export const es: typeof en = {
@@ -27,6 +33,12 @@ export const es: typeof en = {
   askQuestion: "Enviar la pregunta",
   youAsk: "Usted pregunta:",
   answerComes: "Todavía no hay respuesta.",
+  readyOffline: "Lista sin conexión: este navegador tiene su tarjeta y su hoja. Use el mismo navegador esa noche.",
+  notOpen: (opens) => `La noche empieza el ${opens}. Un reporte que envíe ahora no es una práctica: cuenta como el resultado de su precinto.`,
+  areReal: "Estos son los resultados reales",
+  lookAtPhotograph: (pages) => (pages === 1 ? "¿Se leen todos los números? Aún no se ha enviado nada." : `El archivo tiene ${pages} páginas. ¿Se leen todos los números? Aún no se ha enviado nada.`),
+  page: (number) => `Página ${number} de su foto`,
+  sendPhotograph: "Sí, enviarla",
 };
 
 export const say = language === "es" ? es : en;

@@ -11,7 +11,7 @@ import { type Call, type Place, type Wish, ownCall, request } from "./call.ts";
 import { CallWord } from "./help.tsx";
 import { say as own } from "./headquarters-words.ts";
 import { Asked } from "./messages.tsx";
-import { type Photograph as OnItsWay, type Unreadable, kindOf, send, unsent, upright } from "./photograph.ts";
+import { type Photograph as OnItsWay, type Unreadable, kindOf, pagesOf, send, unsent } from "./photograph.ts";
 import { type Held, keep, kept, photographed } from "./storage.ts";
 
 const say = words.report;
@@ -89,15 +89,15 @@ function Question({ ask }: { ask: (question: string) => void }) {
   );
 }
 
-type Sent = { kind: "not yet" } | { kind: "sending"; percent: number; isKept: boolean } | { kind: "done" } | { kind: "unreadable"; file: Unreadable } | { kind: "refused"; why: string };
+type Sent = { kind: "not yet" } | { kind: "reading" } | { kind: "chosen"; pages: OnItsWay[] } | { kind: "sending"; percent: number; isKept: boolean } | { kind: "done" } | { kind: "unreadable"; file: Unreadable } | { kind: "refused"; why: string };
 
 export function Photograph({ held, place }: { held: Held; place: Place }) {
   const [sent, setSent] = useState<Sent>({ kind: kept<boolean>(photographed(place)) === true ? "done" : "not yet" });
-  const go = async (photograph: OnItsWay): Promise<void> => {
+  const go = async (pages: OnItsWay[]): Promise<void> => {
     setSent({ kind: "sending", percent: 0, isKept: true });
-    const images = [{ hash: photograph.hash, media_type: "image/jpeg", bytes: photograph.bytes.length }];
+    const images = pages.map(({ hash, bytes }) => ({ hash, media_type: "image/jpeg", bytes: bytes.length }));
     try {
-      await send(photograph, () => request({ photo: { images } }, held, place), (percent, isKept) => setSent({ kind: "sending", percent, isKept }));
+      await send(pages, () => request({ photo: { images } }, held, place), (percent, isKept) => setSent({ kind: "sending", percent, isKept }));
       keep(photographed(place), true);
       setSent({ kind: "done" });
     } catch (error) {
@@ -105,30 +105,44 @@ export function Photograph({ held, place }: { held: Held; place: Place }) {
     }
   };
   const take = async (file: File): Promise<void> => {
-    setSent({ kind: "sending", percent: 0, isKept: true });
-    const photograph = await upright(file, place.unit).catch(() => null);
-    if (photograph === null) return setSent({ kind: "unreadable", file: kindOf(new Uint8Array(await file.arrayBuffer())) });
-    await go(photograph);
+    setSent({ kind: "reading" });
+    const pages = await pagesOf(file, place.unit).catch(() => []);
+    setSent(pages.length > 0 ? { kind: "chosen", pages } : { kind: "unreadable", file: kindOf(new Uint8Array(await file.arrayBuffer())) });
   };
   const chosen = ({ currentTarget }: { currentTarget: HTMLInputElement }): void => {
     const [file] = currentTarget.files ?? [];
     if (file !== undefined) void take(file);
   };
-  useEffect(() => { void unsent(place.unit).then(async (photographs) => { for (const photograph of photographs) await go(photograph); }, () => undefined); }, []);
+  useEffect(() => { void unsent(place.unit).then(async (pages) => { if (pages.length > 0) await go(pages); }, () => undefined); }, []);
   const isDone = sent.kind === "done";
   return (
     <>
       {isDone ? <Says what="done">{say.photographDone}</Says> : <p>{say.photographHint}</p>}
+      {sent.kind === "reading" && <p role="status">…</p>}
+      {sent.kind === "chosen" && (
+        <>
+          {sent.pages.map((page, at) => <Page key={page.hash} page={page} name={own.page(at + 1)} />)}
+          <p role="status"><strong>{own.lookAtPhotograph(sent.pages.length)}</strong></p>
+          <button type="button" onClick={() => void go(sent.pages)}>{own.sendPhotograph}</button>
+        </>
+      )}
       {sent.kind === "sending" && <p role="status">{say.photographSending(sent.percent)} {sent.isKept ? say.photographGoesOn : say.noStorage}</p>}
       {sent.kind === "unreadable" && <Says what="wrong">{say.photographUnreadable[sent.file]}</Says>}
       {sent.kind === "refused" && <Says what="wrong">{sent.why}</Says>}
       {/* Some phones offer only the camera with `capture`, and others only the gallery without it. */}
       {sent.kind !== "sending" && (
         <div class="row">
-          <label class={`button pick ${isDone ? "second" : ""}`}>{isDone ? say.cameraAgain : say.camera}<input type="file" accept="image/*" capture="environment" onChange={chosen} /></label>
+          <label class={`button pick ${isDone || sent.kind === "chosen" ? "second" : ""}`}>{isDone || sent.kind === "chosen" ? say.cameraAgain : say.camera}<input type="file" accept="image/*" capture="environment" onChange={chosen} /></label>
           <label class="button pick second">{say.gallery}<input type="file" accept="image/*,application/pdf" onChange={chosen} /></label>
         </div>
       )}
     </>
   );
+}
+
+/** A page exactly as it will be sent. */
+function Page({ page, name }: { page: OnItsWay; name: string }) {
+  const [address] = useState(() => URL.createObjectURL(new Blob([page.bytes], { type: "image/jpeg" })));
+  useEffect(() => () => URL.revokeObjectURL(address), []);
+  return <img class="chosen" src={address} alt={name} />;
 }

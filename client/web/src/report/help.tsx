@@ -5,7 +5,7 @@ import { useRepeated } from "../repeated.ts";
 import { words } from "../words/report/index.ts";
 import { type Call, type Place, ownCall } from "./call.ts";
 import { useLoaded } from "./loaded.ts";
-import { readMessages, tellProgress } from "./progress.ts";
+import { followLog, readMessages, tellProgress } from "./progress.ts";
 import { type Held, kept } from "./storage.ts";
 
 /**
@@ -46,8 +46,11 @@ export function FromHeadquarters({ held, place }: { held: Held; place: Place }) 
   const look = (): void => {
     // While the page is hidden, for example in a pocket, it sends no requests.
     if (document.hidden && call !== null) return;
-    void tellProgress(held, place).catch(() => undefined);
-    void ownCall(held, place).then(setCall, () => undefined);
+    void ownCall(held, place).then((found) => {
+      followLog(place, found.origin ?? "");
+      setCall(found);
+      return tellProgress(held, place);
+    }).catch(() => undefined);
   };
   const looking = useRef(look);
   looking.current = look;

@@ -27,13 +27,16 @@ function App() {
   const [held, setHeld] = useState<Held | null>(null);
   const [unit, setUnit] = useState<SheetOfUnit | null>(null);
   const [problem, setProblem] = useState<string | null>(null);
+  /** When the election opens, by this phone's clock. It is known only from a node's answer on this visit. */
+  const [opensAt, setOpensAt] = useState(0);
   const [isReady, setReady] = useState(false);
 
   const take = async (card: Card): Promise<void> => {
     const taken = await hold(card);
     setHeld(taken);
     await keys.clear();
-    await keys.put(taken);
+    // Firefox 129 to 135 signs with such a key but cannot store it.
+    if (!(await keys.put(taken))) await keys.put({ ...taken, key: card.seed });
   };
   /**
    * Tries again until the key is imported. A browser that cannot sign must first load a library, and the network may be
@@ -73,6 +76,7 @@ function App() {
         setUnit(isOwn ? found : null);
         setProblem(isOwn ? null : say.otherElection(found.rehearsal));
         if (isOwn) keep(name, found);
+        setOpensAt((found.early_seconds ?? 0) > 0 ? Date.now() + 1000 * (found.early_seconds ?? 0) : 0);
       },
       (error: unknown) => { if (error instanceof Refused) setProblem(error.status === 404 ? say.noSuchUnit : error.message); },
     );
@@ -95,7 +99,7 @@ function App() {
     <Frame place={place} isCalm={held !== null}>
       {problem !== null && <Says what="wrong">{problem}</Says>}
       {held === null ? <TypeCard take={take} />
-        : unit !== null && night !== null ? <night.Night held={held} unit={unit} leave={leave} />
+        : unit !== null && night !== null ? <night.Night held={held} unit={unit} opensAt={opensAt} leave={leave} />
           : problem === null ? <p role="status">{words.waitingForNode}</p>
             : <button class="second" type="button" onClick={leave}>{say.no}</button>}
     </Frame>

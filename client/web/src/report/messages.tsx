@@ -46,7 +46,7 @@ export function Messages({ held, place, unread }: { held: Held; place: Place; un
       {earlier.length > 0 && (
         <details class="quiet">
           <summary>{say.earlierMessages(earlier.length)}</summary>
-          {earlier.map((message) => <Text key={message.number} message={message} />)}
+          {earlier.map((message) => <Text key={`${message.number} ${message.time}`} message={message} />)}
         </details>
       )}
     </>

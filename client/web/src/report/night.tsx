@@ -9,6 +9,7 @@ import { Says } from "../frame.tsx";
 import { useRenewal } from "../renewal.ts";
 import { words } from "../words/report/index.ts";
 import { addressOf, go, useAddress } from "./address.ts";
+import { PractiseFirst, SendEarly } from "./early.tsx";
 import { say as own } from "./headquarters-words.ts";
 import { FromHeadquarters, Headquarters } from "./help.tsx";
 import { sign } from "./note.ts";
@@ -18,11 +19,11 @@ import { useReports, useSheet } from "./phone.ts";
 import { Questions, firstOf, stepAt, useAwarding } from "./questions.tsx";
 import { headBeside, loadSending } from "./send.ts";
 import { type Room, sheetOf } from "./steps.tsx";
-import type { Held } from "./storage.ts";
+import { type Held, keys } from "./storage.ts";
 
 const say = words.report;
 
-export function Night({ held, unit, leave }: { held: Held; unit: SheetOfUnit; leave: () => void }) {
+export function Night({ held, unit, opensAt, leave }: { held: Held; unit: SheetOfUnit; opensAt: number; leave: () => void }) {
   const { draft, isKept, change } = useSheet(`${unit.election}.${unit.unit}`);
   const { reports, areKept, latest, add } = useReports(held, unit);
   const rules = parseRules(unit.rules);
@@ -32,6 +33,7 @@ export function Night({ held, unit, leave }: { held: Held; unit: SheetOfUnit; le
   const [isOvertaken, setOvertaken] = useState(false);
   const [isOther, setOther] = useState(false);
   const [isOnline, setOnline] = useState(navigator.onLine);
+  const [isStored, setStored] = useState(false);
   const address = useAddress(() => setOvertaken(false));
   const step = stepAt(room, address);
   useEffect(() => { document.title = `${unit.name} – ${say.title}`; }, [unit.name]);
@@ -42,7 +44,10 @@ export function Night({ held, unit, leave }: { held: Held; unit: SheetOfUnit; le
     void navigator.storage?.persist?.();
     return () => { for (const event of ["online", "offline"]) removeEventListener(event, wired); };
   }, []);
+  // The worker is ready once it has stored every script.
+  useEffect(() => void navigator.serviceWorker?.ready.then(() => keys.restore()).then(setStored), []);
 
+  const isEarly = Date.now() < opensAt;
   const [newest] = reports;
   const head = headFor(reports, unit.head);
   const send = async (): Promise<void> => {
@@ -70,6 +75,7 @@ export function Night({ held, unit, leave }: { held: Held; unit: SheetOfUnit; le
   if (step !== null) {
     return (
       <Questions room={room} address={address} step={step} awarding={awarding} header={header} isCorrection={head !== null} isSigning={isSigning} isOvertaken={isOvertaken}
+        warning={isEarly && <SendEarly unit={unit} />}
         send={() => {
           setSigning(true);
           void send().finally(() => setSigning(false));
@@ -85,21 +91,23 @@ export function Night({ held, unit, leave }: { held: Held; unit: SheetOfUnit; le
       </>
     );
   }
-  const first = firstOf(room);
+  const [first, practice] = [firstOf(room), `?practice${rules.award === null ? "=count" : ""}`];
   return (
     <>
       <FromHeadquarters held={held} place={place} />
       <p>{say.isThisYours}</p>
       <h1 translate={false}>{unit.name}</h1>
       <p translate={false}>{unit.county} {unit.unit}</p>
+      {isEarly && <PractiseFirst unit={unit} practice={practice} />}
       <div class="row">
-        <a class="button" href={first} onClick={(event) => { event.preventDefault(); go(first); }}>{say.yes}</a>
+        <a class={isEarly ? "button second" : "button"} href={first} onClick={(event) => { event.preventDefault(); go(first); }}>{say.yes}</a>
         <button class="second" type="button" onClick={leave}>{say.no}</button>
       </div>
       <p>{say.lede}</p>
       {head !== null && <Says what="again">{say.correction}</Says>}
-      <p><a href={`?practice${rules.award === null ? "=count" : ""}`}>{say.practise}</a></p>
+      {!isEarly && <p><a href={practice}>{say.practise}</a></p>}
       {telephone}
+      {isStored && isKept && <p class="soft">{own.readyOffline}</p>}
       <p class="soft">{own.told}</p>
       {held.key instanceof Uint8Array && <Says what="again">{say.weaker}</Says>}
     </>

@@ -52,7 +52,7 @@ export function sheetIn(note: string, rules: Rules, size: number | null): Sheet 
   });
 }
 
-/** Signs a report. The same key and the same text always give the same bytes. */
+/** Signs a report. Safari's signatures are random, so a report is signed once and its bytes are kept. */
 export async function sign(content: Content, held: Held, id: Uint8Array, now: Date): Promise<Report> {
   const signed = text(content, id, Math.floor(now.getTime() / 1000));
   const note = `${signed}\n${await lineOf(held, signed)}\n`;

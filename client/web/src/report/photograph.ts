@@ -36,19 +36,28 @@ export function kindOf(bytes: Uint8Array): Unreadable {
   return begins.startsWith("%PDF") ? "pdf" : /^....ftyp(he|mi|ms|av)/s.test(begins) ? "heic" : "other";
 }
 
-/** The largest photograph in a PDF. Scanner apps embed the camera's JPEG file unchanged. */
-export function photographIn(pdf: Uint8Array<ArrayBuffer>): Uint8Array<ArrayBuffer> | null {
+/**
+ * The photographs in a PDF, in the file's order. Scanner apps embed the camera's JPEG files unchanged. Copiers may keep
+ * the writing in a mask above a JPEG of the blank paper; such a file has none.
+ */
+export function photographsIn(pdf: Uint8Array<ArrayBuffer>): Uint8Array<ArrayBuffer>[] {
   // `latin1` gives one character for each byte.
   const text = new TextDecoder("latin1").decode(pdf);
-  const found = [...text.matchAll(/stream\r?\n(?=\xff\xd8\xff)/g)].map(({ index, 0: begin }) => pdf.slice(index + begin.length, text.indexOf("endstream", index + begin.length)));
-  return found.sort((one, other) => other.length - one.length)[0] ?? null;
+  if (/\/(ImageMask\s*true|S?Mask\s*[\d[]|JBIG2Decode|CCITTFaxDecode)/.test(text)) return [];
+  return [...text.matchAll(/stream\r?\n(?=\xff\xd8\xff)/g)].map(({ index, 0: begin }) => pdf.slice(index + begin.length, text.indexOf("endstream", index + begin.length)));
+}
+
+/** The pages of a chosen file: a photograph, or those of a PDF. Rejects if one cannot be shown. */
+export async function pagesOf(file: Blob, unit: string): Promise<Photograph[]> {
+  const chosen = new Uint8Array(await file.arrayBuffer());
+  const pages = [];
+  for (const picture of kindOf(chosen) === "pdf" ? photographsIn(chosen) : [chosen]) pages.push(await upright(picture, unit));
+  return pages;
 }
 
 /** Converts a photograph: upright, no larger than readable digits need, and without the camera's metadata. */
-export async function upright(file: Blob, unit: string): Promise<Photograph> {
-  const chosen = new Uint8Array(await file.arrayBuffer());
-  const picture = kindOf(chosen) === "pdf" ? photographIn(chosen) : chosen;
-  if (picture === null || !isDrawable(picture)) throw new TypeError("the file is not a picture, or is too large to draw");
+async function upright(picture: Uint8Array<ArrayBuffer>, unit: string): Promise<Photograph> {
+  if (!isDrawable(picture)) throw new TypeError("the file is not a picture, or is too large to draw");
   // Every browser rotates a displayed picture by its EXIF orientation, but few offer a function for it. So the picture
   // is loaded as an image.
   const image = new Image();
@@ -73,19 +82,18 @@ export async function packed(canvas: HTMLCanvasElement): Promise<Pick<Photograph
 export const unsent = async (unit: string): Promise<Photograph[]> => (await waiting.all()).filter((photograph) => photograph.unit === unit);
 
 /**
- * Announces a photograph and sends it in parts. Retries until the nodes have it or one refuses it. If `isKept` is
- * false, closing the page loses the photograph.
+ * Announces the pages of a sheet and sends them in parts. Retries until the nodes have them or one refuses them. If
+ * `isKept` is false, closing the page loses them.
  */
-export async function send(photograph: Photograph, announce: () => Promise<void>, tell: (percent: number, isKept: boolean) => void): Promise<void> {
-  const { hash } = photograph;
+export async function send(pages: readonly Photograph[], announce: () => Promise<void>, tell: (percent: number, isKept: boolean) => void): Promise<void> {
   keep(PHOTOGRAPHS, true);
-  const isKept = await waiting.put(photograph);
+  const isKept = (await Promise.all(pages.map((page) => waiting.put(page)))).every(Boolean);
   tell(0, isKept);
   try {
     await insist(announce);
-    await sendParts(photograph, (percent) => tell(percent, isKept));
+    for (const [done, page] of pages.entries()) await sendParts(page, (percent) => tell(Math.floor((100 * done + percent) / pages.length), isKept));
   } finally {
-    await waiting.remove(hash);
+    for (const { hash } of pages) await waiting.remove(hash);
     keep(PHOTOGRAPHS, (await waiting.all()).length > 0);
   }
 }

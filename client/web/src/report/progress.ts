@@ -19,6 +19,18 @@ export const readMessages = ({ genesis, unit }: Place): string => `tally.message
 
 export const progressOf = (place: Place): Progress => kept<Progress>(nameOf(place)) ?? { practised: false, read: 0 };
 
+/**
+ * Starts again if the log has another name. After a recovery headquarters knows nothing of this chair, and numbers its
+ * messages from 1.
+ */
+export function followLog(place: Place, origin: string): void {
+  const name = `${nameOf(place)}.origin`;
+  if (origin === "" || kept<string>(name) === origin) return;
+  keep(nameOf(place), { ...progressOf(place), read: 0 });
+  keep(toldOf(place), null);
+  keep(name, origin);
+}
+
 /** Reports the progress, unless headquarters has it already. If no node accepts it, the next update tries again. */
 export async function tellProgress(held: Held, place: Place, change: Partial<Progress> = {}): Promise<void> {
   const progress = { ...progressOf(place), ...change };

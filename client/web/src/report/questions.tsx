@@ -26,11 +26,13 @@ interface Props {
   header: ComponentChildren;
   /** A note about sending, shown below each question. */
   footer?: string;
+  /** Shown before the button that sends. */
+  warning?: ComponentChildren;
   isCorrection?: boolean; isSigning?: boolean; isOvertaken?: boolean;
   send: () => void;
 }
 
-export function Questions({ room, address, step, awarding, header, footer = say.unsent, isCorrection = false, isSigning = false, isOvertaken = false, send }: Props) {
+export function Questions({ room, address, step, awarding, header, footer = say.unsent, warning, isCorrection = false, isSigning = false, isOvertaken = false, send }: Props) {
   const form = useRef<HTMLFormElement>(null);
   // Focuses the first field. A question without fields is read aloud from its heading on.
   useLayoutEffect(() => {
@@ -53,6 +55,7 @@ export function Questions({ room, address, step, awarding, header, footer = say.
       {header}
       <Question key={step.name} step={step} room={room} awarding={awarding} isCorrection={isCorrection} />
       {isOvertaken && <Says what="again">{say.overtaken}</Says>}
+      {isLast && warning}
       <div class="row">
         <button type="submit" disabled={isSigning}>{!isLast ? say.next : isSigning ? say.sign : say.send}</button>
         <button class="plain" type="button" onClick={() => history.back()}>{say.back}</button>

@@ -70,7 +70,7 @@ export const en = {
   allChanges: (changes: string) => `Show all ${changes}`,
   leaf: (leaf: string) => `log entry ${leaf}`,
   change: table({
-    correction: "corrected its report", void: "withdrew a report: it was for another precinct", take: "has the figures of another report now",
+    correction: "corrected its report", void: "had a report voided", take: "has the figures of another report now",
     adopt: "has the figures of a recount now", held: "is under review", disputed: "is disputed", answered: "has an answer to its dispute",
     recanvassed: "was recanvassed", recounted: "was recounted", withheld: "was withheld by the publishers", roster: "was changed in the list of precincts",
   }),

@@ -71,7 +71,7 @@ export const es: Words = {
   allChanges: (changes) => `Ver las ${changes}`,
   leaf: (leaf) => `entrada ${leaf} del registro`,
   change: {
-    correction: "corrigió su reporte", void: "retiró un reporte: era de otro precinto", take: "tiene ahora las cifras de otro reporte",
+    correction: "corrigió su reporte", void: "tuvo un reporte anulado", take: "tiene ahora las cifras de otro reporte",
     adopt: "tiene ahora las cifras de un recuento", held: "está en revisión", disputed: "está impugnado", answered: "tiene respuesta a su impugnación",
     recanvassed: "fue revisado", recounted: "fue recontado", withheld: "fue retenido por los editores", roster: "cambió en la lista de precintos",
   },

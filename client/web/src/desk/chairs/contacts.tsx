@@ -19,10 +19,13 @@ export function ChairOf({ item: { chair } }: { item: Pick<Item, "chair"> }) {
   );
 }
 
+/** The digits to dial. An extension begins with a letter or `#`, and the caller dials it later. */
+const dialled = (phone: string): string => (/[\d+][^\p{L}#]*/u.exec(phone)?.[0] ?? "").replace(/[^\d+]/g, "");
+
 /** Names and telephone numbers. The first person should be called first. */
 export const People = ({ people }: { people: readonly { name: string; phone: string }[] }) =>
   people.length === 0 ? <span class="soft">{say.noNumber}</span> : (
-    <ul class="people" translate={false}>{people.map(({ name, phone }) => <li key={`${name} ${phone}`}>{name} <a href={`tel:${phone.replace(/[^\d+]/g, "")}`}>{phone}</a></li>)}</ul>
+    <ul class="people" translate={false}>{people.map(({ name, phone }) => <li key={`${name} ${phone}`}>{name} <a href={`tel:${dialled(phone)}`}>{phone}</a></li>)}</ul>
   );
 
 /** The chair's questions, with a field for an answer that appears on her page. */

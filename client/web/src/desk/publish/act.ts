@@ -7,31 +7,87 @@ export type Kind = "publish" | "hold" | "close" | "certify";
 /** The results that an act concerns: all, one county, or one precinct or satellite. */
 export type Scope = { of: "all" } | { of: "county" | "unit"; id: string };
 
-export interface Act { kind: Kind; scope: Scope }
+export interface Act {
+  kind: Kind;
+  scope: Scope;
+}
 
-const scopeLine = (scope: Scope): string => (scope.of === "all" ? "scope all" : `scope ${scope.of} ${scope.id}`);
+/** A scope as notes and nodes write it: `all`, `county ID` or `unit ID`. */
+export const written = (scope: Scope): string => (scope.of === "all" ? "all" : `${scope.of} ${scope.id}`);
+
+export function scopeIn(text: string): Scope {
+  const [of, id = ""] = text.split(" ");
+  return of === "county" || of === "unit" ? { of, id } : { of: "all" };
+}
 
 /** Whether an act can concern only a part of the results. */
 export const hasScope = (kind: Kind): boolean => kind === "publish" || kind === "hold";
 
 /** The text of an act. Results are certified by a `close` whose reason names their totals: `totalsReason`. */
 export const actText = (place: Place, { kind, scope }: Act, reason: string): string =>
-  [`precinct-tally/${kind === "certify" ? "close" : kind}/v1`, ...header(place), ...(hasScope(kind) ? [scopeLine(scope)] : []), `reason ${plain(reason)}`, ""].join("\n");
+  [
+    `precinct-tally/${kind === "certify" ? "close" : kind}/v1`,
+    ...header(place),
+    ...(hasScope(kind) ? [`scope ${written(scope)}`] : []),
+    `reason ${plain(reason)}`,
+    "",
+  ].join("\n");
 
-export const totalsReason = ({ index, hash }: { index: number; hash: string }): string => `certified totals ${index} ${hash}`;
+export const totalsReason = ({ index, hash }: { index: number; hash: string }): string =>
+  `certified totals ${index} ${hash}`;
 
 /** The content of a note that another person has signed. Null if this page does not support its type. */
-export function actIn(note: string): Act & { reason: string } | null {
+export function actIn(note: string): (Act & { reason: string }) | null {
   const kind = /^precinct-tally\/(publish|hold|close)\/v1\n/.exec(note)?.[1] as Kind | undefined;
   const reason = /^reason (.*)$/m.exec(note)?.[1];
   const [, of, id = ""] = /^scope (all|county|unit) ?(\S*)$/m.exec(note) ?? (kind === "close" ? ["", "all"] : []);
   if (kind === undefined || reason === undefined || of === undefined) return null;
   const isCertification = kind === "close" && /^certified totals \d+ \S+$/.test(reason);
-  return { kind: isCertification ? "certify" : kind, reason, scope: of === "all" ? { of } : { of: of as "county" | "unit", id } };
+  return {
+    kind: isCertification ? "certify" : kind,
+    reason,
+    scope: of === "all" ? { of } : { of: of as "county" | "unit", id },
+  };
 }
 
 /** The address at which a node shows the effect of an act. */
-export function previewOf({ kind, scope }: Act): string {
-  const query = new URLSearchParams({ act: kind, ...(scope.of === "all" ? {} : { [scope.of]: scope.id }) });
+export function previewOf({ kind, scope }: Act, withNamed: boolean): string {
+  const query = new URLSearchParams({
+    act: kind,
+    named: String(withNamed),
+    ...(scope.of === "all" ? {} : { [scope.of]: scope.id }),
+  });
   return `/v1/headquarters/preview?${query.toString()}`;
+}
+
+/** The text of a note, without its signatures. */
+export const textIn = (note: string): string => note.slice(0, note.lastIndexOf("\n\n") + 1);
+
+const WIDTH = { all: 2, county: 1, unit: 0 };
+
+/** The page makes the texts of one confirmation at once. */
+const TOGETHER_SECONDS = 2;
+
+/** Groups the proposals of one confirmation: the widest act, and the same act for counties and precincts by name. */
+export function together<P extends { number: number; note: string }>(
+  proposals: readonly P[],
+): { first: P; named: P[] }[] {
+  const read = proposals.flatMap((proposal) => {
+    const act = actIn(proposal.note);
+    return act === null ? [] : [{ proposal, act, time: Number(/^time (\d+)$/m.exec(proposal.note)?.[1]) }];
+  });
+  const groups: { lead: (typeof read)[number]; named: P[] }[] = [];
+  for (const one of read.sort((a, b) => WIDTH[b.act.scope.of] - WIDTH[a.act.scope.of])) {
+    const group = groups.find(
+      ({ lead }) =>
+        lead.proposal.number === one.proposal.number &&
+        lead.act.kind === one.act.kind &&
+        lead.act.reason === one.act.reason &&
+        WIDTH[lead.act.scope.of] > WIDTH[one.act.scope.of] &&
+        Math.abs(lead.time - one.time) <= TOGETHER_SECONDS,
+    );
+    if (group === undefined) groups.push({ lead: one, named: [] });
+    else group.named.push(one.proposal);
+  }
+  return groups.map(({ lead, named }) => ({ first: lead.proposal, named }));
 }

@@ -4,17 +4,28 @@ import { type Results, get } from "../../api.ts";
 import { Says } from "../../frame.tsx";
 import { useRepeated } from "../../repeated.ts";
 import { count } from "../../board/numbers.ts";
-import { groupsIn, setsOf, useRules } from "../../board/sets.ts";
+import { groupsIn, isCount, setsOf, useRules } from "../../board/sets.ts";
 import { words } from "../../words/index.ts";
 import { type Act, previewOf } from "./act.ts";
+import { type Effect, REFRESH_MS, Remarks } from "./effect.tsx";
 import { say } from "./words.ts";
 
-/** Reports arrive while a publisher decides, so the preview is updated. */
-const REFRESH_MS = 5_000;
+/** `named` has the scopes of the same acts that are signed together with this one. */
+export function Preview({ act, effect, named }: { act: Act; effect: Effect | null; named: readonly string[] }) {
+  if (effect === null) return <p role="status">{words.waitingForNode}</p>;
+  if (effect.totals_outdated) return <Says what="wrong">{say.outdated}</Says>;
+  const covered = effect.exceptions.filter(({ scope }) => named.includes(scope)).length;
+  // A node previews the figures with all named scopes or with none.
+  const hasFigures = covered === 0 || covered === effect.exceptions.length;
+  return (
+    <>
+      <Remarks kind={act.kind} effect={effect} named={named} />
+      {act.kind === "close" ? <p>{say.closes}</p> : act.kind === "certify" ? <Official /> : hasFigures && <Change act={act} withNamed={covered > 0} />}
+    </>
+  );
+}
 
-export const Preview = ({ act }: { act: Act }) => (act.kind === "close" ? <p>{say.closes}</p> : act.kind === "certify" ? <Official /> : <Change act={act} />);
-
-/** The results that an act certifies: everything on record. */
+/** The results that an act certifies: everything on record. They are shown only while they equal the signed totals. */
 function Official() {
   const [results, setResults] = useState<Results | null>(null);
   const rules = useRules(results);
@@ -35,15 +46,16 @@ function Official() {
   );
 }
 
-function Change({ act }: { act: Act }) {
+function Change({ act, withNamed }: { act: Act; withNamed: boolean }) {
   const [shown, setShown] = useState<{ of: string; now: Results; then: Results } | null>(null);
   const rules = useRules(shown?.now ?? null);
-  const of = previewOf(act);
+  const of = previewOf(act, withNamed);
   useRepeated(() => void Promise.all([get<Results>("/v1/results"), get<Results>(of)]).then(([now, then]) => setShown({ of, now, then }), () => undefined), REFRESH_MS, [of]);
   // While the preview belongs to another choice, nothing is shown. Otherwise a publisher could sign the wrong figures.
   if (shown === null || shown.of !== of) return <p role="status">{words.waitingForNode}</p>;
   const { now, then } = shown;
-  const [set] = setsOf(then, rules);
+  // Results without a published report do not show what kind of night it is.
+  const [set] = setsOf(isCount(now) ? now : then, rules);
   const difference = then.units_released - now.units_released;
   const rows = groupsIn(then.statewide).map((row) => ({ row, before: now.statewide.find(({ group }) => group === row.group) }));
   const isChanged = difference !== 0 || rows.some(({ row, before }) => before === undefined || set.shown(row) !== set.shown(before));

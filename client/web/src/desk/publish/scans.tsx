@@ -55,8 +55,11 @@ function Sheet({ scan, desk, own, close }: Props & { scan: Scan; close: () => vo
   const source = isAgain ? scan.original : shown;
   useEffect(() => {
     setAddress(null);
-    void picture(source).then(setAddress, (error: unknown) => setProblem(reasonOf(error)));
   }, [source]);
+  // The first person's copy may still be on its way.
+  useRepeated(() => {
+    if (address === null) void picture(source).then((found) => { setAddress(found); setProblem(null); }, (error: unknown) => setProblem(reasonOf(error)));
+  }, REFRESH_MS, [source, address === null]);
   const isOwn = own !== null && (scan.note ?? "").includes(`\u2014 ${own.name} `);
   const attempt = async (work: (key: SigningKey) => Promise<void>): Promise<void> => {
     if (own === null) return setProblem(say.notConfirmed);
@@ -77,8 +80,8 @@ function Sheet({ scan, desk, own, close }: Props & { scan: Scan; close: () => vo
       {address !== null && (isEditing ? <Covers address={address} covers={covers} change={setCovers} /> : <img class="evidence" src={address} alt={say.sheetOf(scan.name)} />)}
       {problem !== null && <Says what="wrong">{problem}</Says>}
       <div class="row">
-        {isEditing && <button type="button" disabled={address === null} onClick={() => void attempt(release)}>{say.signCopy}</button>}
-        {isWaiting && !isAgain && !isOwn && <button type="button" onClick={() => void attempt(async (key) => { await post({ scan: { note: await alsoSigned(scan.note ?? "", key) } }); })}>{say.noNameShows}</button>}
+        {isEditing && <button type="button" disabled={address === null || covers.length === 0} onClick={() => void attempt(release)}>{say.signCopy}</button>}
+        {isWaiting && !isAgain && !isOwn && <button type="button" disabled={address === null} onClick={() => void attempt(async (key) => { await post({ scan: { note: await alsoSigned(scan.note ?? "", key) } }); })}>{say.noNameShows}</button>}
         {isWaiting && !isAgain && <button class="second" type="button" onClick={() => setAgain(true)}>{say.coverMore}</button>}
         {scan.state === "released" && <button type="button" onClick={() => void attempt(async (key) => { await post({ scan: { note: await signed(await scanText(desk, scan, null), key) } }); })}>{say.takeBackScan}</button>}
         <button class="plain" type="button" onClick={close}>{say.otherSheets}</button>

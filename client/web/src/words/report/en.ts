@@ -123,7 +123,7 @@ export const en = {
     print: "Print",
     save: "Save the receipt",
     showCode: "Show as a code to scan",
-    install: "Put this page on your home screen before the evening. Then it opens without a network.",
+    install: "Open your card here before the evening, while you have a network.",
     weaker: "This browser protects your card's key less well than newer ones. Lock your phone when you do not use it.",
     noStorage: "This browser keeps nothing, perhaps because the window is private. Keep this page open until it says “Received”.",
     help: "Ask headquarters",
@@ -151,7 +151,7 @@ export const en = {
     photographDone: "Headquarters has the photograph. Keep the paper sheet.",
     photographUnreadable: {
       heic: "This browser cannot show HEIC photographs. Take a new photograph with the camera, or open this page in Safari.",
-      pdf: "This PDF has no photograph in it. Take a photograph of the paper sheet with the camera.",
+      pdf: "This PDF is not made of plain photographs, so writing could be lost. Take a photograph of the paper sheet with the camera.",
       other: "This browser cannot read this file as a photograph. Take a new one with the camera.",
     },
   },

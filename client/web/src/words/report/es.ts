@@ -121,7 +121,7 @@ export const es: Words = {
     print: "Imprimir",
     save: "Guardar el recibo",
     showCode: "Mostrar un código para escanear",
-    install: "Antes de esa noche, agregue esta página a la pantalla de inicio. Así se abre también sin conexión.",
+    install: "Abra aquí su tarjeta antes de esa noche, mientras tenga conexión.",
     weaker: "Este navegador protege la clave de su tarjeta peor que los más nuevos. Bloquee el teléfono cuando no lo use.",
     noStorage: "Este navegador no guarda nada, quizás porque la ventana es privada. No cierre esta página hasta que diga «Recibido».",
     help: "Preguntar a la sede",
@@ -148,7 +148,7 @@ export const es: Words = {
     photographDone: "La sede tiene la foto. Guarde la hoja de papel.",
     photographUnreadable: {
       heic: "Este navegador no puede mostrar fotos HEIC. Tome otra foto con la cámara, o abra esta página en Safari.",
-      pdf: "Este PDF no tiene ninguna foto. Tome una foto de la hoja de papel con la cámara.",
+      pdf: "Este PDF no está hecho de fotos simples, y se podría perder lo escrito. Tome una foto de la hoja de papel con la cámara.",
       other: "Este navegador no puede leer el archivo como foto. Tome otra con la cámara.",
     },
   },

@@ -1,0 +1,75 @@
+/** The effect of an act as the nodes compute it: what stays, what a signer would not expect, and afterwards the state. */
+import { useState } from "preact/hooks";
+import { get } from "../../api.ts";
+import { count } from "../../board/numbers.ts";
+import { Says } from "../../frame.tsx";
+import { useRepeated } from "../../repeated.ts";
+import type { components } from "../../schema.d.ts";
+import type { Kind } from "./act.ts";
+import { say } from "./words.ts";
+
+export type Effect = components["schemas"]["ActEffect"];
+type Exception = components["schemas"]["Exception"];
+
+/** Reports arrive while a publisher decides, so the effect is updated. */
+export const REFRESH_MS = 5_000;
+
+/** How many early reports are named. */
+const MOST_NAMED = 10;
+
+export const effectOf = (text: string): Promise<Effect> =>
+  get<Effect>(`/v1/headquarters/effect?${new URLSearchParams({ text }).toString()}`);
+
+/** The effect of the act with this text. Null until a node has answered for this very text. */
+export function useEffectOf(text: string | null): Effect | null {
+  const [known, setKnown] = useState<{ text: string; effect: Effect } | null>(null);
+  const look = (): void => {
+    if (text === null) return;
+    effectOf(text).then(
+      (effect) => setKnown({ text, effect }),
+      () => undefined,
+    );
+  };
+  useRepeated(look, REFRESH_MS, [text]);
+  return known?.text === text ? known.effect : null;
+}
+
+export const namesOf = (exceptions: readonly Exception[]): string =>
+  exceptions.map(({ scope, name }) => (scope.startsWith("county ") ? say.countyOf(name) : name)).join(", ");
+
+function stays(kind: Kind, exceptions: readonly Exception[]): string {
+  if (exceptions.length === 0) return "";
+  return (kind === "hold" ? say.staysPublic : say.staysWithheld)(namesOf(exceptions));
+}
+
+/** `named` has the scopes of the same acts that are signed together with this one. */
+export function Remarks({ kind, effect, named }: { kind: Kind; effect: Effect; named: readonly string[] }) {
+  const covered = effect.exceptions.filter(({ scope }) => named.includes(scope));
+  const staying = stays(
+    kind,
+    effect.exceptions.filter(({ scope }) => !named.includes(scope)),
+  );
+  const others = named.filter((scope) => !covered.some((exception) => exception.scope === scope));
+  const missing = (effect.before?.units ?? 0) - (effect.before?.reported ?? 0);
+  const early = effect.early.slice(0, MOST_NAMED).map(({ name, unit }) => `${name} (${unit})`);
+  return (
+    <>
+      {effect.refusal !== "" && <Says what="wrong">{effect.refusal}</Says>}
+      {named.length > 0 && <p>{say.alsoByName([namesOf(covered), ...others].filter(Boolean).join(", "))}</p>}
+      {staying !== "" && <Says what="again">{staying}</Says>}
+      {kind === "certify" && effect.before?.closed === false && <Says what="again">{say.closesToo}</Says>}
+      {kind === "close" && missing > 0 && (
+        <Says what="again">{say.incomplete(count(missing), count(effect.before?.under_review ?? 0))}</Says>
+      )}
+      {early.length > 0 && <Says what="again">{say.early(count(effect.early.length), early.join(", "))}</Says>}
+    </>
+  );
+}
+
+/** The state after an act was recorded, in sentences. */
+export function stateOf(kind: Kind, { before: night, exceptions }: Effect): string {
+  if (night === undefined || night === null) return "";
+  const phase = night.certification === "none" ? say.isClosed : (say.isCertified[night.certification] ?? "");
+  const shown = say.shows(count(night.published), count(night.reported));
+  return [shown, stays(kind, exceptions), night.closed ? phase : ""].filter(Boolean).join(" ");
+}

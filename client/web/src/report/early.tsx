@@ -1,0 +1,33 @@
+/** Warnings for a live election that has not opened. A report that is sent then counts like any other. */
+import type { SheetOfUnit } from "../api.ts";
+import { Says } from "../frame.tsx";
+import { language, words } from "../words/report/index.ts";
+import { say } from "./headquarters-words.ts";
+
+function opening({ opens = 0 }: SheetOfUnit): string {
+  return new Intl.DateTimeFormat(`${language}-US`, { dateStyle: "full", timeStyle: "short" }).format(opens * 1000);
+}
+
+/** Leads to the practice, before the first question. */
+export const PractiseFirst = ({ unit, practice }: { unit: SheetOfUnit; practice: string }) => (
+  <>
+    <Says what="again">{say.notOpen(opening(unit))}</Says>
+    <p>
+      <a class="button" href={practice}>
+        {words.report.practise}
+      </a>
+    </p>
+  </>
+);
+
+/** Stands before the button that sends. The form is not sent until the box is ticked. */
+export const SendEarly = ({ unit }: { unit: SheetOfUnit }) => (
+  <>
+    <Says what="again">{say.notOpen(opening(unit))}</Says>
+    <p>
+      <label class="tick">
+        <input type="checkbox" required /> {say.areReal}
+      </label>
+    </p>
+  </>
+);
