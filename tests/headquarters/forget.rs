@@ -193,14 +193,14 @@ async fn what_was_known_of_people_leaves_every_disk_also_of_a_node_that_was_down
         );
     }
 
-    // Reporting continues. The node that was stopped deletes the data as well.
-    stage.report(1).await.unwrap();
+    // The node that was stopped deletes the data as well, also if the log does not grow any more.
     let begun = Instant::now();
     stage.cluster.start_node(down).unwrap();
     let gone = stage.cluster.wait("a clean disk", PATIENCE, async || {
         still_there(&stage, down).is_empty().then_some(())
     });
     gone.await.unwrap();
+    stage.report(1).await.unwrap();
     Figures::of("forget")
         .time("nodes_that_run", took)
         .time("node_that_was_down", begun.elapsed())

@@ -23,7 +23,7 @@ use ledger::{Fault, Tables};
 use note::b64;
 use replica::ReplicaStatus;
 use store::StateDb;
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 
 use super::{Left, next_look, read};
 use crate::Core;
@@ -33,6 +33,9 @@ const PERIOD: Duration = Duration::from_secs(1);
 
 /// How long consensus may take to make a snapshot, and to cut off the log.
 const PATIENCE: Duration = Duration::from_secs(5);
+
+/// The pause between two looks at the snapshots' folders.
+const PAUSE: Duration = Duration::from_millis(50);
 
 /// Why the data is not erased yet. The node tries again.
 #[derive(Debug, thiserror::Error)]
@@ -142,12 +145,16 @@ async fn cut_log(core: &Arc<Core>) -> Result<(), NotErased> {
         }
         return Err(NotErased::LogKept);
     }
-    // A snapshot that is being sent to another node is kept until the transfer ends.
-    if snapshots(core).await?.is_disjoint(&old) {
+    // The status does not show a new snapshot that ends at the same entry as the old one, so it may still be in the
+    // making. And a snapshot that is being sent to another node is kept until the transfer ends.
+    let replaced = async {
+        while !snapshots(core).await?.is_disjoint(&old) {
+            sleep(PAUSE).await;
+        }
         Ok(())
-    } else {
-        Err(NotErased::StillRead)
-    }
+    };
+    let replaced = timeout(PATIENCE, replaced).await;
+    replaced.unwrap_or(Err(NotErased::StillRead))
 }
 
 /// Waits until the replica's status satisfies the condition; `None` if that takes too long.
