@@ -59,7 +59,8 @@ test("one publisher withholds a county, the other sees what changes and signs, a
     await paula.getByText(/^The same is signed/).waitFor();
     await paula.getByRole("button", { name: say.sign }).click();
     await paula.getByText(say.secondSigns).waitFor();
-    const waiting = pedro.getByRole("article").filter({ hasText: say.countyOf(county.name) });
+    const waiting = pedro.getByRole("article").filter({ hasText: say.does[kind](say.everything) });
+    await waiting.getByText(say.alsoByName(say.countyOf(county.name))).waitFor();
     await waiting.getByRole("columnheader", { name: say.then }).waitFor();
     if (kind === "hold") await hold(pedro, "desk-publish-hold-all");
     await waiting.getByRole("button", { name: say.signToo }).click();

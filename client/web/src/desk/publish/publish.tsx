@@ -137,7 +137,8 @@ function Choose({ desk, own, does, counties, tell }: Props & { counties: readonl
   const sign = async (act: Act): Promise<void> => {
     setProblem(null);
     if (own === null) return setProblem(say.notConfirmed);
-    const texts = [act.scope, ...named.map(scopeIn)].map((one) => actText(desk, { kind, scope: one }, kind === "certify" ? totals ?? "" : reason));
+    // The widest act comes last, so that the second publisher never sees it without the others.
+    const texts = [...named.map(scopeIn), act.scope].map((one) => actText(desk, { kind, scope: one }, kind === "certify" ? totals ?? "" : reason));
     setSigning(true);
     try {
       for (const one of texts) if ((await does({ propose: { note: await signed(one, own) } }, setProblem)) === null) return;
