@@ -51,8 +51,11 @@ impl Lab {
         done
     }
 
+    /// Asks again if the leader's answer is late. An election meanwhile shows in the term.
     async fn leadership(&self) -> anyhow::Result<(u64, u64)> {
-        self.stage.cluster.leadership().await.context("no leader")
+        let cluster = &self.stage.cluster;
+        let leadership = async || cluster.leadership().await;
+        cluster.wait("a leader", NEVER, leadership).await
     }
 
     fn now(&self) -> Duration {

@@ -183,12 +183,13 @@ async fn holds_cover_published_names(night: &Night) {
     let again = night
         .done("publish --all --reason go publishers --yes")
         .await;
-    assert!(
-        again
-            .warned
-            .contains("still withheld, by name: Lakeside (unit 3, 1 reported), Alder"),
-        "{again:?}"
-    );
+    for words in [
+        "still withheld, by name: ",
+        "Alder (county alder, 1 reported)",
+        "Lakeside (unit 3, 1 reported)",
+    ] {
+        assert!(again.warned.contains(words), "{again:?}");
+    }
     assert_eq!(night.published().await, 1);
     night
         .done("publish --all --lift-holds --reason go publishers --yes")
