@@ -1,6 +1,7 @@
 //! Ordinary slips with `tally`, in a live count that opens in three weeks. No command does harm without a warning.
 
 use std::process::Stdio;
+use std::time::Duration;
 
 use caucus::{Roster, Rules};
 use image::{Rgb, RgbImage};
@@ -158,6 +159,7 @@ async fn reports_and_publishers_acts_show_their_real_effect() {
     );
     holds_cover_published_names(&night).await;
     outbox_says_what_stays_public(&night).await;
+    old_publication_undoes_no_hold(&night).await;
     tie_is_exported_and_certified(&night).await;
 }
 
@@ -206,6 +208,29 @@ async fn outbox_says_what_stays_public(night: &Night) {
     night
         .done("publish --all --reason go publishers --yes")
         .await;
+}
+
+async fn old_publication_undoes_no_hold(night: &Night) {
+    let publish = "publish --county birch --reason early --yes";
+    night.run(&format!("{publish} publishers offline")).await;
+    night
+        .done(&format!("{publish} publisher-1 --sign-only old.note"))
+        .await;
+    // A note states its time in whole seconds.
+    tokio::time::sleep(Duration::from_secs(1)).await;
+    night
+        .run("hold --county birch --reason wrong publishers --yes offline")
+        .await;
+    let sent = night.run("outbox send").await;
+    assert!(
+        sent.code != 0 && sent.warned.contains("would undo"),
+        "{sent:?}"
+    );
+    assert_eq!(night.published().await, 2);
+    let second = night.done("sign old.note publisher-2 --dry-run").await;
+    assert!(second.warned.contains("would undo"), "{second:?}");
+    night.done("outbox send --yes").await;
+    assert_eq!(night.published().await, 3);
 }
 
 async fn tie_is_exported_and_certified(night: &Night) {
@@ -303,7 +328,44 @@ async fn cards_scans_and_orders_refuse_slips() {
         .done("scan 3 --of photo.png --copy covered.png publishers --yes")
         .await;
 
+    keys_replaced_twice_are_named(&night).await;
     orders_keep_the_majority(&night).await;
+}
+
+async fn keys_replaced_twice_are_named(night: &Night) {
+    let replace = "key replace --unit 3 --reason lost --yes";
+    night
+        .done(&format!("{replace} --out a.key registrar-1"))
+        .await;
+    let second = night
+        .done(&format!("{replace} --out b.key registrars"))
+        .await;
+    let id = |field: &str| second.json[field].as_str().unwrap();
+    let late = night.done("sign a.note registrar-2 --dry-run").await;
+    assert!(
+        late.warned.contains(&format!("has the key {}", id("id"))),
+        "{late:?}"
+    );
+
+    let revoke = format!("revoke --key-id {} --doubt", id("replaces"));
+    let stolen = night
+        .done(&format!(
+            "{replace} --out c.key --stolen registrars --dry-run"
+        ))
+        .await;
+    assert!(stolen.warned.contains(&revoke), "{stolen:?}");
+    let revoked = night
+        .done(&format!("{revoke} --reason stolen registrars --yes"))
+        .await;
+    assert_eq!(revoked.json["night"]["under_review"], 1);
+
+    night
+        .done("headquarters cards second.csv --out 4.pdf registrars --yes")
+        .await;
+    let revoke = "revoke --card-number 3 --reason lost registrars";
+    assert_eq!(night.done(&format!("{revoke} --yes")).await.warned, "");
+    let twice = night.done(&format!("{revoke} --dry-run")).await;
+    assert!(twice.warned.contains("revoked already"), "{twice:?}");
 }
 
 async fn orders_keep_the_majority(night: &Night) {

@@ -43,7 +43,11 @@ pub(super) fn reports<T: Tables>(
     Ok(early)
 }
 
-fn claimed<T: Tables>(view: &View<'_, T>, leaf: LeafIndex) -> Result<Option<UnixSeconds>, Fault> {
+/// When a leaf was signed, as its signer states it.
+pub(super) fn claimed<T: Tables>(
+    view: &View<'_, T>,
+    leaf: LeafIndex,
+) -> Result<Option<UnixSeconds>, Fault> {
     let change = view.changes(leaf, 1)?.pop();
     Ok(change.and_then(|change| change.claimed))
 }

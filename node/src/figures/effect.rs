@@ -7,9 +7,10 @@ use std::sync::Arc;
 use caucus::{Basis, Roster, UnitId};
 use ledger::{Fault, Preview, Release, Tables, View};
 use merkle::{LeafIndex, sha256};
+use note::UnixSeconds;
 use proto::v1::{ActEffect, Exception, NightState, UnitEffect};
 use receipt::Leaf;
-use receipt::leaf::{Role, Scope};
+use receipt::leaf::{Enrol, Gate, Role, Scope};
 
 use super::early;
 use crate::{Core, ReadError, ReadFor};
@@ -63,6 +64,10 @@ fn of<T: Tables>(tables: &T, leaf: Option<&Leaf>) -> Result<ActEffect, Fault> {
         list_units(&mut effect, leaf, Some(recorded.index), &view, &view)?;
         return Ok(effect);
     }
+    effect.undoes = undone(&view, leaf)?.map_or(0, UnixSeconds::get);
+    if let Leaf::Enrol(enrol) = leaf {
+        effect.other_keys = other_keys(&view, enrol)?;
+    }
     match ledger::as_if_signed(tables, leaf)? {
         Preview::Recorded(then) => {
             let (after, index) = (View::new(&then), LeafIndex::new(effect.tree_size));
@@ -101,14 +106,39 @@ fn night<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
     })
 }
 
-fn exceptions<T: Tables>(view: &View<'_, T>, leaf: &Leaf) -> Result<Vec<Exception>, Fault> {
-    let found = if let Leaf::Publish(gate) = leaf {
-        view.exceptions(&gate.scope, Release::Released)?
+const fn decision(leaf: &Leaf) -> Option<(&Gate, Release)> {
+    if let Leaf::Publish(gate) = leaf {
+        Some((gate, Release::Released))
     } else if let Leaf::Hold(gate) = leaf {
-        view.exceptions(&gate.scope, Release::Withheld)?
+        Some((gate, Release::Withheld))
     } else {
+        None
+    }
+}
+
+/// When the newest act was signed that `leaf` would undo, if that was after `leaf` was made.
+fn undone<T: Tables>(view: &View<'_, T>, leaf: &Leaf) -> Result<Option<UnixSeconds>, Fault> {
+    let Some((gate, release)) = decision(leaf) else {
+        return Ok(None);
+    };
+    let mut newest = None;
+    for index in view.overruled(&gate.scope, release)? {
+        newest = newest.max(early::claimed(view, index)?);
+    }
+    Ok(newest.filter(|time| *time > gate.header.time))
+}
+
+fn other_keys<T: Tables>(view: &View<'_, T>, enrol: &Enrol) -> Result<Vec<String>, Fault> {
+    let mut keys = view.keys_in_force(enrol.key.name().as_str())?;
+    keys.retain(|key| key.id != enrol.key.id() && Some(key) != enrol.replaces.as_ref());
+    Ok(keys.iter().map(|key| key.id.to_string()).collect())
+}
+
+fn exceptions<T: Tables>(view: &View<'_, T>, leaf: &Leaf) -> Result<Vec<Exception>, Fault> {
+    let Some((gate, release)) = decision(leaf) else {
         return Ok(Vec::new());
     };
+    let found = view.exceptions(&gate.scope, release)?;
     let roster = view.shared_roster()?;
     let named = found.into_iter().map(|exception| Exception {
         name: name_of(roster.as_deref(), &exception.scope),

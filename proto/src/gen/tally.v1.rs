@@ -2098,6 +2098,13 @@ pub struct ActEffect {
     /// For a certification: whether a result has changed since the totals that it names.
     #[prost(bool, tag = "10")]
     pub totals_outdated: bool,
+    /// For a publish or hold: when an act was signed that is later than this one, and that this one would undo. In Unix
+    /// seconds, as its signer states it; zero if there is none.
+    #[prost(uint64, tag = "11")]
+    pub undoes: u64,
+    /// For an enrolment: the ids of other keys of the same name that stay in force.
+    #[prost(string, repeated, tag = "12")]
+    pub other_keys: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// The state of the whole election.
 #[derive(serde::Serialize)]

@@ -11,12 +11,13 @@ use serde::Serialize;
 use crate::cli::on_network;
 use crate::cli::shared::send::{self, Sent};
 use crate::cli::shared::{
-    Exit, Facts, Failure, Kept, OrFail, Outcome, Output, Patience, Remote, effect, files, trust,
-    warn,
+    Exit, Facts, Failure, Kept, OrFail, Outcome, Output, Patience, Remote, describe, effect, files,
+    trust, warn,
 };
 use crate::client::Client;
 use crate::disk::Directory;
-use crate::outbox::{Entry, Outbox, State};
+use crate::outbox::{Entry, EntryName, Outbox, State};
+use crate::shell;
 
 /// List the saved reports and acts, send those without a receipt, copy them.
 #[derive(Debug, Subcommand)]
@@ -46,6 +47,9 @@ pub(crate) struct List {
 /// Send every entry without a receipt, with the same bytes as before.
 #[derive(Debug, Args)]
 #[command(after_help = "\
+Holds are sent first, then all others in the order of signing. The command asks before it sends an
+act that would undo a later one, such as a publication from before a hold.
+
 Examples:
   tally outbox send
   tally outbox send P-0001 --wait 120
@@ -57,6 +61,9 @@ pub(crate) struct Send {
     /// Also send entries that were refused.
     #[arg(long)]
     refused: bool,
+    /// Also send acts that undo later ones, without asking.
+    #[arg(long, short)]
+    yes: bool,
     #[command(flatten)]
     patience: Patience,
     #[command(flatten)]
@@ -180,24 +187,69 @@ impl Send {
         })?;
         let client = Client::new(connections, Arc::clone(&opened.election));
         let (mut all, mut acts) = (Vec::new(), Vec::new());
-        for entry in &open {
-            let Ok(note) = SignedNote::parse(&entry.note) else {
-                warn(&format!(
-                    "`{}` is not a signed note and was skipped",
-                    entry.name
-                ));
-                continue;
+        for (name, note) in in_order(open) {
+            let leaf = Leaf::parse(&note).ok();
+            let sent = if self
+                .is_wanted(output, &client, &name, leaf.as_ref())
+                .await?
+            {
+                send::deliver(&outbox, &client, &name, &note, self.patience).await?
+            } else {
+                held_back(&outbox, &name, &note)
             };
-            let sent = send::deliver(&outbox, &client, &entry.name, &note, self.patience).await?;
-            output.say(&format!("{}: {}", entry.name, sent.words));
+            output.say(&format!("{name}: {}", sent.words));
             let is_act =
                 |leaf: &Leaf| sent.state == "receipted" && !matches!(leaf, Leaf::Submission(_));
-            acts.extend(Leaf::parse(&note).ok().filter(is_act));
+            acts.extend(leaf.filter(is_act));
             all.push(sent);
         }
         effect::say_state(output, client.connections(), &acts).await;
         tell(output, &all)?;
         Ok(worst(&all))
+    }
+
+    /// Warns of an act that later acts have overtaken, and asks whether to send it.
+    async fn is_wanted(
+        &self,
+        output: Output,
+        client: &Client,
+        name: &EntryName,
+        leaf: Option<&Leaf>,
+    ) -> Outcome<bool> {
+        let Some(leaf) = leaf else { return Ok(true) };
+        let Some(why) = effect::overtaken(client.connections(), leaf).await else {
+            return Ok(true);
+        };
+        let says = describe::says(leaf, client.election()).join("\n");
+        output.say(&says);
+        warn(&format!("{name}: {why}"));
+        Ok(self.yes || output.ask("Send it all the same?")?)
+    }
+}
+
+/// The notes in the order of signing. Holds come first, so that an older publication never shows their figures.
+fn in_order(entries: Vec<Entry>) -> Vec<(EntryName, SignedNote)> {
+    let mut notes = Vec::with_capacity(entries.len());
+    for Entry { name, note, .. } in entries {
+        match SignedNote::parse(&note) {
+            Ok(note) => notes.push((name, note)),
+            Err(_) => warn(&format!("`{name}` is not a signed note and was skipped")),
+        }
+    }
+    notes.sort_by_cached_key(|(_, note)| {
+        let leaf = Leaf::parse(note).ok();
+        let time = leaf.as_ref().and_then(Leaf::header).map(|it| it.time);
+        (!matches!(leaf, Some(Leaf::Hold(_))), time)
+    });
+    notes
+}
+
+fn held_back(outbox: &Outbox<Directory>, name: &EntryName, note: &SignedNote) -> Sent {
+    let file = shell::path(outbox.disk().path().join(format!("{name}.note")));
+    Sent {
+        words: format!("Not sent. Delete {file} if it is outdated, or send it with --yes."),
+        exit: Exit::Interrupted,
+        ..Sent::kept(outbox, name, note)
     }
 }
 
@@ -211,10 +263,15 @@ fn tell(output: Output, sent: &[Sent]) -> Outcome {
 
 /// The exit after several notes were sent: the one that needs action most urgently.
 fn worst(sent: &[Sent]) -> Exit {
-    [Exit::NoAnswer, Exit::Refused, Exit::Conflict]
-        .into_iter()
-        .find(|exit| sent.iter().any(|one| one.exit == *exit))
-        .unwrap_or(Exit::Done)
+    [
+        Exit::NoAnswer,
+        Exit::Refused,
+        Exit::Conflict,
+        Exit::Interrupted,
+    ]
+    .into_iter()
+    .find(|exit| sent.iter().any(|one| one.exit == *exit))
+    .unwrap_or(Exit::Done)
 }
 
 impl Export {

@@ -103,14 +103,7 @@ impl GateArgs {
 impl ScopeArgs {
     fn read(self, session: &SigningSession) -> Outcome<Scope> {
         match (self.county, self.unit) {
-            (Some(county), _) => {
-                let roster = session.election.latest().roster();
-                let found = find_county(roster, &county).map(Scope::County);
-                found.ok_or_else(|| {
-                    let known: Vec<String> = roster.counties().map(called).collect();
-                    Failure::unknown("county", &county, known.iter())
-                })
-            }
+            (Some(written), _) => county(session, &written).map(Scope::County),
             (None, Some(unit)) => {
                 session.check_unit(&unit);
                 Ok(Scope::Unit(unit))
@@ -118,6 +111,15 @@ impl ScopeArgs {
             (None, None) => Ok(Scope::All),
         }
     }
+}
+
+/// The county that a person has named; fails with the similar names.
+pub(super) fn county(session: &SigningSession, written: &str) -> Outcome<CountyId> {
+    let roster = session.election.latest().roster();
+    find_county(roster, written).ok_or_else(|| {
+        let known: Vec<String> = roster.counties().map(called).collect();
+        Failure::unknown("county", &written.to_owned(), known.iter())
+    })
 }
 
 /// Finds a county by its id or name in any usual form: `polk`, `Polk`, `Polk County`.

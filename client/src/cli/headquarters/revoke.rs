@@ -4,16 +4,17 @@ use std::path::PathBuf;
 
 use clap::{ArgGroup, Args};
 use headquarters::PersonNumber;
+use note::KeyId;
 use receipt::Leaf;
 use receipt::leaf::{Earlier, KeyReference, Place, Role};
 
 use super::admit::is_named_after;
-use super::key::holder;
-use crate::cli::shared::{Act, Exit, Failure, Outcome, SigningSession, Why, files, signers};
+use super::key::{holder, key_id};
+use crate::cli::shared::{Act, Exit, Failure, Outcome, SigningSession, Why, files, signers, warn};
 
 /// Revoke a key, so that it can no longer sign; two registrars sign.
 #[derive(Debug, Args)]
-#[command(group(ArgGroup::new("which").required(true).args(["verifier", "card_number"])))]
+#[command(group(ArgGroup::new("which").required(true).args(["verifier", "card_number", "key_id"])))]
 #[command(after_help = "\
 The log keeps what the key has signed. Use --doubt if the key was stolen, not only lost: the
 figures that it signed then stop counting until people have checked them.
@@ -33,6 +34,9 @@ pub(crate) struct Revoke {
     /// The number on a card of headquarters, whose key is revoked.
     #[arg(long, value_name = "NUMBER")]
     card_number: Option<u32>,
+    /// The key's id, as a card or a message shows it.
+    #[arg(long, value_name = "ID", value_parser = key_id)]
+    key_id: Option<KeyId>,
     /// Also put earlier acts of the key in doubt.
     #[arg(long)]
     doubt: bool,
@@ -42,10 +46,11 @@ pub(crate) struct Revoke {
 
 impl Act for Revoke {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
-        let key = match (&self.verifier, self.card_number) {
+        let key = match (&self.verifier, self.key_id) {
             (Some(file), _) => signers::reference(&files::read_verifier(file)?),
-            (None, number) => {
-                key_of_card(session, PersonNumber(number.unwrap_or_default())).await?
+            (None, Some(id)) => key_with_id(session, id).await?,
+            (None, None) => {
+                key_of_card(session, PersonNumber(self.card_number.unwrap_or_default())).await?
             }
         };
         Ok(Leaf::Revoke(receipt::leaf::Revoke {
@@ -66,11 +71,39 @@ async fn key_of_card(session: &SigningSession, number: PersonNumber) -> Outcome<
     let leaves = holder::leaves(session.output, session.connections.as_ref()).await;
     let roles = [Role::Operator, Role::Reviewer, Role::Publisher];
     let keys = roles.map(|role| holder::holders(&session.election, &leaves, &Place::Role(role)));
-    let mut keys = keys.into_iter().flatten();
-    keys.find(|key| is_named_after(&key.name, &session.election, number))
-        .ok_or_else(|| {
-            let what = format!("card {} has no key that can sign", number.0);
-            Failure::new(Exit::Usage, what)
-                .now("check the number on the card; the key may be revoked already")
-        })
+    let is_own = |key: &KeyReference| is_named_after(&key.name, &session.election, number);
+    let mut keys = keys.into_iter().flatten().filter(is_own);
+    let number = number.0;
+    let oldest = keys.next().ok_or_else(|| {
+        let what = format!("card {number} has no key that can sign");
+        Failure::new(Exit::Usage, what)
+            .now("check the number on the card; the key may be revoked already")
+    })?;
+    if keys.next().is_none() {
+        let is_revoked = |leaf: &Leaf| matches!(leaf, Leaf::Revoke(it) if is_own(&it.key));
+        let earlier = if leaves.iter().any(is_revoked) {
+            "; an earlier card of this number is revoked already"
+        } else {
+            ""
+        };
+        warn(&format!(
+            "this is the newest card with the number {number}, so its holder needs a new one{earlier}"
+        ));
+    }
+    Ok(oldest)
+}
+
+async fn key_with_id(session: &SigningSession, id: KeyId) -> Outcome<KeyReference> {
+    let leaves = holder::leaves(session.output, session.connections.as_ref()).await;
+    let mut keys = holder::known(&session.election, &leaves);
+    keys.retain(|key| key.id == id);
+    match keys.split_first() {
+        Some((key, others)) if others.iter().all(|other| other == key) => Ok(key.clone()),
+        Some(_) => Err(
+            Failure::new(Exit::Usage, format!("several keys have the id {id}"))
+                .now("give the public key with --verifier FILE"),
+        ),
+        None => Err(Failure::new(Exit::Usage, format!("no key has the id {id}"))
+            .now("check the id, or give the public key with --verifier FILE")),
+    }
 }

@@ -1,6 +1,6 @@
 //! `tally roster`: changes the roster on the night.
 
-use caucus::{CountyId, Delegates, GroupId, Kind, MAX_DELEGATES, PoolId, Unit, UnitId};
+use caucus::{Delegates, GroupId, Kind, MAX_DELEGATES, PoolId, Unit, UnitId};
 use clap::{Args, Subcommand};
 use receipt::Leaf;
 use receipt::leaf::{Amendment, RosterChange};
@@ -35,9 +35,9 @@ pub(crate) struct Add {
     /// The unit's name.
     #[arg(long)]
     name: String,
-    /// The county of a precinct.
+    /// The county of a precinct, by its id or name.
     #[arg(long, value_name = "ID", conflicts_with = "pool")]
-    county: Option<CountyId>,
+    county: Option<String>,
     /// The delegates that a precinct elects.
     #[arg(long, value_name = "NUMBER", value_parser = delegates, requires = "county")]
     delegates: Option<Delegates>,
@@ -120,7 +120,7 @@ impl Act for Add {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         let kind = match (self.county, self.pool) {
             (Some(county), _) => Kind::Precinct {
-                county,
+                county: super::publish::county(session, &county)?,
                 size: size(session, self.delegates, self.voters)?,
             },
             (None, Some(pool)) => Kind::Satellite { pool },
@@ -160,9 +160,6 @@ impl Act for Add {
         let version = session.election.latest();
         let (roster, rules) = (version.roster(), version.rules());
         let unknown = match &unit.kind {
-            Kind::Precinct { county, .. } if roster.county(county).is_none() => {
-                Some(format!("there is no county `{county}`"))
-            }
             Kind::Satellite { pool } if rules.pool(pool).is_none() => {
                 Some(format!("there is no pool `{pool}`"))
             }

@@ -110,7 +110,7 @@ fn contradiction(why: &str) -> Failure {
 pub(crate) async fn find_some(connections: &Connections, unit: &UnitId) -> Outcome<Standing> {
     find(connections, unit).await?.ok_or_else(|| {
         Failure::new(Exit::Usage, format!("`{unit}` has no report yet"))
-            .now("send the first report with `tally submit`")
+            .now("check the unit's id; a first report is sent with `tally submit`")
     })
 }
 

@@ -56,6 +56,21 @@ pub(crate) async fn say_state(output: Output, connections: &Connections, acts: &
     }
 }
 
+/// As [`Effect::overtaken`], for an act that was signed earlier.
+pub(crate) async fn overtaken(connections: &Connections, leaf: &Leaf) -> Option<String> {
+    let replaces = matches!(leaf, Leaf::Enrol(enrol) if enrol.replaces.is_some());
+    if gate(leaf).is_none() && !replaces {
+        return None;
+    }
+    let (answer, together) = (&fetch(connections, &leaf.text()).await?, &[]);
+    let effect = Effect {
+        leaf,
+        answer,
+        together,
+    };
+    effect.overtaken()
+}
+
 /// The gate of a publish or hold.
 pub(crate) const fn gate(leaf: &Leaf) -> Option<&Gate> {
     if let Leaf::Publish(gate) | Leaf::Hold(gate) = leaf {
@@ -124,6 +139,7 @@ impl Effect<'_> {
                 .to_owned()
         });
         let mut warnings: Vec<String> = closes.into_iter().chain(self.staying()).collect();
+        warnings.extend(self.overtaken());
         warnings.extend(self.unreported());
         warnings.extend(early(&answer.early).map(|early| format!("{early}; {EARLY_REMEDY}")));
         if let (Some(before), Some(after)) = (&answer.before, &answer.after) {
@@ -136,6 +152,23 @@ impl Effect<'_> {
             }));
         }
         warnings
+    }
+
+    /// Says how the act contradicts what was done since it was made.
+    pub(crate) fn overtaken(&self) -> Option<String> {
+        let answer = self.answer;
+        if answer.undoes > 0 {
+            let is_hold = matches!(self.leaf, Leaf::Hold(_));
+            let later = if is_hold { "published" } else { "withheld" };
+            let time = timestamp(UnixSeconds::new(answer.undoes));
+            return Some(format!(
+                "these results were {later} at {time}, after this act was made; it would undo that"
+            ));
+        }
+        let keys = answer.other_keys.join(", ");
+        (!keys.is_empty()).then(|| {
+            format!("the same place has the key {keys}, which stays valid beside the new one; `tally revoke --key-id ID` ends a key")
+        })
     }
 
     /// Whether the act certifies the results of a night that is still open.

@@ -113,6 +113,8 @@ impl SigningSession {
             self.aloud().say(&effect.changes().join("\n"));
             if !answer.refusal.is_empty() {
                 effect.warnings().iter().for_each(|warning| warn(warning));
+            } else if let Some(overtaken) = effect.overtaken() {
+                warn(&overtaken);
             }
         }
     }

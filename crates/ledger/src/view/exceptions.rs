@@ -51,6 +51,19 @@ impl<T: Tables> View<'_, T> {
         Ok(found.into_values().collect())
     }
 
+    /// The acts in force that a new act for `scope` would overrule. A hold overrules only the publish of the same scope;
+    /// a publish also overrules the holds of wider scopes.
+    pub fn overruled(&self, scope: &Scope, release: Release) -> Result<Vec<LeafIndex>, Fault> {
+        let mut found = Vec::new();
+        for (other, row) in rows::GATES.all(self.tables)? {
+            let is_wider = release == Release::Released && self.is_within(scope, &other)?;
+            if row.release != release && (other == *scope || is_wider) {
+                found.push(row.by);
+            }
+        }
+        Ok(found)
+    }
+
     /// Units that have left the roster are within no scope, because their figures are never shown.
     fn is_within(&self, narrower: &Scope, wider: &Scope) -> Result<bool, Fault> {
         Ok(match (narrower, wider) {

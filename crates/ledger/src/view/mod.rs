@@ -329,6 +329,13 @@ impl<'a, T: Tables> View<'a, T> {
         Ok(active.map(|(_, row)| row.vkey.text).collect())
     }
 
+    /// The keys of this name that may sign now.
+    pub fn keys_in_force(&self, name: &str) -> Result<Vec<KeyReference>, Fault> {
+        let named = rows::keys_named(self.tables, name)?.into_iter();
+        let in_force = named.filter(|(_, row)| row.is_in_force());
+        Ok(in_force.map(|(key, _)| key).collect())
+    }
+
     /// The keys that may sign for a unit now, as text: its chair's, the spare's, the secretary's.
     pub fn keys_of_unit(&self, unit: &UnitId) -> Result<Vec<String>, Fault> {
         let Some(election) = rows::ELECTION.get(self.tables)? else {

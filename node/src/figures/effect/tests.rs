@@ -139,6 +139,22 @@ fn hold_of_all_names_what_stays_public() {
 }
 
 #[test]
+fn effect_names_the_later_act_that_an_old_one_would_undo() {
+    let mut night = Night::reported();
+    let (_, county) = night.precinct();
+    let (in_county, everywhere) = (night.gate(Scope::County(county)), night.gate(Scope::All));
+    let mut later = night.gate(Scope::All);
+    later.header.time = UnixSeconds::new(later.header.time.get() + 60);
+    let time = later.header.time.get();
+    night.sign(&Leaf::Hold(later.clone()), Role::Publisher);
+    assert_eq!(night.effect(&Leaf::Publish(in_county.clone())).undoes, time);
+    later.header.id = night.gate(Scope::All).header.id;
+    assert_eq!(night.sign(&Leaf::Publish(later), Role::Publisher).undoes, 0);
+    assert_eq!(night.effect(&Leaf::Hold(everywhere)).undoes, time);
+    assert_eq!(night.effect(&Leaf::Hold(in_county)).undoes, 0);
+}
+
+#[test]
 fn certification_closes_an_open_night_and_is_outdated_by_a_changed_figure() {
     let mut night = Night::reported();
     night.publish(Scope::All);

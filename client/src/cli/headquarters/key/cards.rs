@@ -196,6 +196,6 @@ pub(crate) fn web_address(text: &str) -> Result<String, &'static str> {
     is_web.then(|| text.to_owned()).ok_or(wrong)
 }
 
-fn key_id(text: &str) -> Result<KeyId, String> {
+pub(crate) fn key_id(text: &str) -> Result<KeyId, String> {
     KeyId::parse(text).ok_or_else(|| "a key id is 8 of 0-9 and a-f".to_owned())
 }

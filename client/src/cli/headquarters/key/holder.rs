@@ -2,7 +2,8 @@
 //! all changes since. The bundle does not have keys of the night. Without the log, a lost key of the night would stay
 //! valid, because its predecessor would be replaced.
 
-use receipt::leaf::{KeyReference, Place};
+use caucus::Slot;
+use receipt::leaf::{Earlier, KeyReference, Place, Role};
 use receipt::{Election, Leaf};
 
 use crate::cli::shared::Output;
@@ -38,6 +39,48 @@ pub(in crate::cli::headquarters) fn holders(
         }
     }
     holders
+}
+
+/// The keys of the bundle, and those that these leaves enrol or replace.
+pub(in crate::cli::headquarters) fn known(
+    election: &Election,
+    leaves: &[Leaf],
+) -> Vec<KeyReference> {
+    let latest = election.latest();
+    let roles = Role::ALL
+        .iter()
+        .flat_map(|role| latest.manifest().keys_of(*role));
+    let mut keys: Vec<KeyReference> = roles.map(reference).collect();
+    for unit in latest.roster().units() {
+        let slots = [Slot::A, Slot::B, Slot::S].map(|slot| latest.chair_key(&unit.id, slot));
+        keys.extend(slots.iter().flatten().map(reference));
+    }
+    for leaf in leaves {
+        if let Leaf::Enrol(enrol) = leaf {
+            keys.push(reference(&enrol.key));
+            keys.extend(enrol.replaces.clone());
+        }
+    }
+    keys
+}
+
+/// The key that `key` has replaced, unless its signatures are in doubt already.
+pub(in crate::cli::headquarters) fn trusted_predecessor(
+    leaves: &[Leaf],
+    key: &KeyReference,
+) -> Option<KeyReference> {
+    let mut earlier = None;
+    for leaf in leaves {
+        if let Leaf::Enrol(enrol) = leaf
+            && reference(&enrol.key) == *key
+        {
+            earlier.clone_from(&enrol.replaces);
+        }
+        if let Leaf::Revoke(revoke) = leaf {
+            earlier.take_if(|it| *it == revoke.key && revoke.earlier == Earlier::Doubt);
+        }
+    }
+    earlier
 }
 
 /// Fetches the log's leaves from the first node that sends them. If none does, tells the user that only the bundle is

@@ -15,7 +15,7 @@ use super::{holder, paper};
 use crate::cli::on_network;
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, Signers, SigningSession, Why,
-    describe, files, key_place, send, signers,
+    describe, files, key_place, send, signers, warn,
 };
 use crate::random::{Random as _, SystemRandom};
 use crate::shell;
@@ -147,7 +147,7 @@ impl Replace {
         let name = key_name(session.election.id(), &place, self.person.as_deref())?;
         let old = match &self.replaces {
             Some(file) => Some(signers::reference(&files::read_verifier(file)?)),
-            None => holder_now(&session, &place, &name).await?,
+            None => holder_now(&session, &place, &name, self.stolen).await?,
         };
         let (made, verifier) = if let Some(file) = &self.verifier {
             (None, named_rightly(files::read_verifier(file)?, &name)?)
@@ -335,13 +335,23 @@ async fn holder_now(
     session: &SigningSession,
     place: &Place,
     name: &KeyName,
+    is_stolen: bool,
 ) -> Outcome<Option<KeyReference>> {
     let leaves = holder::leaves(session.output, session.connections.as_ref()).await;
     let all = holder::holders(&session.election, &leaves, place);
     let of_name = |holder: &&KeyReference| holder.name == *name;
     let named: Vec<&KeyReference> = all.iter().filter(of_name).collect();
     match (named.as_slice(), place) {
-        ([one], _) => Ok(Some((*one).clone())),
+        ([one], _) => {
+            if let Some(earlier) = holder::trusted_predecessor(&leaves, one).filter(|_| is_stolen) {
+                let (new, old) = (one.id, earlier.id);
+                warn(&format!(
+                    "this revokes {new}, which has replaced {old} already. If {old} is the stolen key, \
+                     run `tally revoke --key-id {old} --doubt` instead; otherwise what it signed keeps counting"
+                ));
+            }
+            Ok(Some((*one).clone()))
+        }
         ([], Place::Slot { .. }) => {
             session.output.say("this place has no key now");
             Ok(None)
@@ -359,7 +369,7 @@ async fn holder_now(
             Err(
                 Failure::new(Exit::Usage, "this place has more than one key")
                     .why(keys.join(", "))
-                    .now("give the lost public key with --replaces FILE"),
+                    .now("revoke the surplus key with `tally revoke --key-id ID`, or give the lost one with --replaces FILE"),
             )
         }
     }

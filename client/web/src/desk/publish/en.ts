@@ -31,6 +31,7 @@ export const en = {
   alsoByName: (names: string) => `The same is signed for each of these, because an earlier act named them: ${names}.`,
   liftHolds: (names: string) => `Also show what was withheld by name: ${names}`,
   closesToo: "The night is still open. Certifying closes it for good: later reports are marked as late.",
+  undoes: (time: string) => `The opposite was decided at ${time}, after this proposal was made. Signing undoes that.`,
   early: (count: string, names: string) => `Reports that came before the night began: ${count}. They count. Ask their chairs; two registrars can void a trial report. ${names}`,
   shows: (published: string, reported: string) => `Precincts on the results page: ${published} of ${reported} that have reported.`,
   isClosed: "The night is closed.",

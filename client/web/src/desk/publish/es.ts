@@ -33,6 +33,7 @@ export const es: PublishWords = {
   alsoByName: (names) => `Se firma lo mismo para cada uno de estos, porque un acto anterior los nombró: ${names}.`,
   liftHolds: (names) => `Mostrar también lo que se retuvo por su nombre: ${names}`,
   closesToo: "La noche sigue abierta. Certificar la cierra definitivamente: los reportes posteriores se marcan como tardíos.",
+  undoes: (time) => `A las ${time}, después de esta propuesta, se decidió lo contrario. Firmar lo deshace.`,
   early: (count, names) => `Reportes que llegaron antes de empezar la noche: ${count}. Cuentan. Pregunte a sus presidentes; dos registradores pueden anular un reporte de prueba. ${names}`,
   shows: (published, reported) => `Precintos en la página de resultados: ${published} de ${reported} con reporte.`,
   isClosed: "La noche está cerrada.",

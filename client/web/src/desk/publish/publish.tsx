@@ -91,6 +91,7 @@ function Waiting({ proposal, named, desk, own, does, counties, tell }: Props & {
     <article class="proposal">
       <h3>{sentence}</h3>
       <p>{say.signedBy(isOwn ? null : proposal.name, time(new Date(proposal.at)))} {act.kind !== "certify" && say.because(act.reason)}</p>
+      {effect !== null && effect.undoes > 0 && <Says what="wrong">{say.undoes(time(new Date(effect.undoes * 1000)))}</Says>}
       <Preview act={act} effect={effect} named={named.map(({ note }) => written(actIn(note)?.scope ?? act.scope))} />
       {problem !== null && <Says what="wrong">{problem}</Says>}
       <div class="row">
