@@ -36,6 +36,11 @@ pub(crate) async fn read(
         if matches!(leaf, None | Some(Leaf::Publish(_) | Leaf::Close(_))) {
             effect.early = early::reports(core, &View::new(tables))?;
         }
+        if let Some(leaf) = leaf.filter(|_| !effect.recorded) {
+            let recorded_at = |index| core.disk.checkpoints.time_of(index);
+            let undone = undone(&View::new(tables), &leaf, recorded_at)?;
+            effect.undoes = undone.map_or(0, UnixSeconds::get);
+        }
         Ok(effect)
     });
     reading.await
@@ -64,7 +69,6 @@ fn of<T: Tables>(tables: &T, leaf: Option<&Leaf>) -> Result<ActEffect, Fault> {
         list_units(&mut effect, leaf, Some(recorded.index), &view, &view)?;
         return Ok(effect);
     }
-    effect.undoes = undone(&view, leaf)?.map_or(0, UnixSeconds::get);
     if let Leaf::Enrol(enrol) = leaf {
         effect.other_keys = other_keys(&view, enrol)?;
     }
@@ -116,16 +120,23 @@ const fn decision(leaf: &Leaf) -> Option<(&Gate, Release)> {
     }
 }
 
-/// When the newest act was signed that `leaf` would undo, if that was after `leaf` was made.
-fn undone<T: Tables>(view: &View<'_, T>, leaf: &Leaf) -> Result<Option<UnixSeconds>, Fault> {
+/// When the newest act that `leaf` would undo was recorded, unless that was before `leaf` was made. An act's own time
+/// is only that of its first signature; it counts where this node lacks the checkpoint.
+fn undone<T: Tables>(
+    view: &View<'_, T>,
+    leaf: &Leaf,
+    recorded_at: impl Fn(LeafIndex) -> Option<UnixSeconds>,
+) -> Result<Option<UnixSeconds>, Fault> {
     let Some((gate, release)) = decision(leaf) else {
         return Ok(None);
     };
     let mut newest = None;
     for index in view.overruled(&gate.scope, release)? {
-        newest = newest.max(early::claimed(view, index)?);
+        newest = newest.max(recorded_at(index).or(early::claimed(view, index)?));
     }
-    Ok(newest.filter(|time| *time > gate.header.time))
+    // Within one second the order is unknown, and withholding is the safe side.
+    let (made, publishes) = (gate.header.time, release == Release::Released);
+    Ok(newest.filter(|time| *time > made || (*time == made && publishes)))
 }
 
 fn other_keys<T: Tables>(view: &View<'_, T>, enrol: &Enrol) -> Result<Vec<String>, Fault> {

@@ -2098,8 +2098,8 @@ pub struct ActEffect {
     /// For a certification: whether a result has changed since the totals that it names.
     #[prost(bool, tag = "10")]
     pub totals_outdated: bool,
-    /// For a publish or hold: when an act was signed that is later than this one, and that this one would undo. In Unix
-    /// seconds, as its signer states it; zero if there is none.
+    /// For a publish or hold: when the act that it would undo was recorded, if that was after this one was made. In
+    /// Unix seconds; zero otherwise.
     #[prost(uint64, tag = "11")]
     pub undoes: u64,
     /// For an enrolment: the ids of other keys of the same name that stay in force.

@@ -66,8 +66,13 @@ impl SigningSession {
         for act in &acts.named {
             self.hands(&act.leaf, &act.before)?;
         }
+        // An act that is made now is newer than all others, whatever this machine's clock says.
+        let mut answer = answer.cloned();
+        if let Some(answer) = answer.as_mut().filter(|_| acts.first.before.is_empty()) {
+            answer.undoes = 0;
+        }
         let together = &acts.named_scopes();
-        let effect = answer.map(|answer| Effect {
+        let effect = answer.as_ref().map(|answer| Effect {
             leaf,
             answer,
             together,

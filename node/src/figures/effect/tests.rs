@@ -143,15 +143,18 @@ fn effect_names_the_later_act_that_an_old_one_would_undo() {
     let mut night = Night::reported();
     let (_, county) = night.precinct();
     let (in_county, everywhere) = (night.gate(Scope::County(county)), night.gate(Scope::All));
-    let mut later = night.gate(Scope::All);
-    later.header.time = UnixSeconds::new(later.header.time.get() + 60);
-    let time = later.header.time.get();
-    night.sign(&Leaf::Hold(later.clone()), Role::Publisher);
-    assert_eq!(night.effect(&Leaf::Publish(in_county.clone())).undoes, time);
-    later.header.id = night.gate(Scope::All).header.id;
-    assert_eq!(night.sign(&Leaf::Publish(later), Role::Publisher).undoes, 0);
-    assert_eq!(night.effect(&Leaf::Hold(everywhere)).undoes, time);
-    assert_eq!(night.effect(&Leaf::Hold(in_county)).undoes, 0);
+    let made = everywhere.header.time.get();
+    let undoes = |night: &Night, leaf: Leaf, recorded: u64| {
+        let recorded_at = |_| Some(UnixSeconds::new(recorded));
+        let undone = undone(&View::new(&night.state), &leaf, recorded_at);
+        undone.unwrap().is_some()
+    };
+    night.hold(Scope::All);
+    assert!(undoes(&night, Leaf::Publish(in_county.clone()), made));
+    assert!(!undoes(&night, Leaf::Publish(in_county.clone()), made - 1));
+    night.publish(Scope::All);
+    assert!(undoes(&night, Leaf::Hold(everywhere), made + 1));
+    assert!(!undoes(&night, Leaf::Hold(in_county), made + 1));
 }
 
 #[test]

@@ -30,7 +30,7 @@ export function Publish({ desk, own, does }: Props) {
   return (
     <>
       <h1 tabIndex={-1}>{say.title}</h1>
-      {done !== null && (done !== say.secondSigns || desk.proposals.length > 0) && <Says what="done">{done}</Says>}
+      {done !== null && (done !== say.secondSigns || desk.proposals.some(({ number }) => number === desk.me?.number)) && <Says what="done">{done}</Says>}
       <div class="publish">
         <section>
           <h2>{say.waiting}</h2>
@@ -57,6 +57,8 @@ function useName(scope: Scope, counties: readonly Area[]): string {
   return unit === null ? scope.id : `${unit.name} (${unit.unit})`;
 }
 
+const undoes = (seconds: number): string => say.undoes(time(new Date(seconds * 1000)));
+
 /** An act that has one signature and needs another. `named` are the same act for scopes within it. */
 function Waiting({ proposal, named, desk, own, does, counties, tell }: Props & { proposal: Proposal; named: readonly Proposal[]; counties: readonly Area[]; tell: (done: string) => void }) {
   const [problem, setProblem] = useState<string | null>(null);
@@ -79,7 +81,9 @@ function Waiting({ proposal, named, desk, own, does, counties, tell }: Props & {
   // The widest act comes last, so that an interruption leaves the rest as one proposal.
   const all = [...named, proposal];
   const recordAll = async (key: SigningKey): Promise<string | null | undefined> => {
-    if (act.kind === "certify" && (await effectOf(textIn(proposal.note))).totals_outdated) return say.outdated;
+    const now = await effectOf(textIn(proposal.note));
+    if (now.totals_outdated) return say.outdated;
+    if (now.undoes > 0 && effect?.undoes === 0) return undoes(now.undoes);
     for (const { note } of all) {
       const recorded = await recorder.record(await alsoSigned(note, key));
       if (recorded === null || "why" in recorded) return recorded?.why ?? null;
@@ -91,7 +95,7 @@ function Waiting({ proposal, named, desk, own, does, counties, tell }: Props & {
     <article class="proposal">
       <h3>{sentence}</h3>
       <p>{say.signedBy(isOwn ? null : proposal.name, time(new Date(proposal.at)))} {act.kind !== "certify" && say.because(act.reason)}</p>
-      {effect !== null && effect.undoes > 0 && <Says what="wrong">{say.undoes(time(new Date(effect.undoes * 1000)))}</Says>}
+      {effect !== null && effect.undoes > 0 && <Says what="wrong">{undoes(effect.undoes)}</Says>}
       <Preview act={act} effect={effect} named={named.map(({ note }) => written(actIn(note)?.scope ?? act.scope))} />
       {problem !== null && <Says what="wrong">{problem}</Says>}
       <div class="row">
