@@ -1,7 +1,6 @@
 //! Ordinary slips with `tally`, in a live count that opens in three weeks. No command does harm without a warning.
 
 use std::process::Stdio;
-use std::time::Duration;
 
 use caucus::{Roster, Rules};
 use image::{Rgb, RgbImage};
@@ -152,6 +151,13 @@ async fn reports_and_publishers_acts_show_their_real_effect() {
             "{sent:?}"
         );
     }
+    night
+        .done("roster add 5 --name Annex --county Birch --voters 9 --reason hall registrars --yes")
+        .await;
+    let merge = night
+        .done("roster merge 5 4 --voters 109 --reason hall registrars --yes")
+        .await;
+    assert!(merge.warned.contains("4 has reported already"), "{merge:?}");
     let doctor = night.run("doctor").await.json.to_string();
     assert!(
         doctor.contains("before the election opened") && doctor.contains("Hilltop"),
@@ -211,26 +217,29 @@ async fn outbox_says_what_stays_public(night: &Night) {
 }
 
 async fn old_publication_undoes_no_hold(night: &Night) {
+    let hold = "hold --county birch --reason wrong --yes";
+    night
+        .done(&format!("{hold} publisher-1 --sign-only stop.note"))
+        .await;
     let publish = "publish --county birch --reason early --yes";
     night.run(&format!("{publish} publishers offline")).await;
     night
         .done(&format!("{publish} publisher-1 --sign-only old.note"))
         .await;
-    // A note states its time in whole seconds.
-    tokio::time::sleep(Duration::from_secs(1)).await;
-    night
-        .run("hold --county birch --reason wrong publishers --yes offline")
-        .await;
+    night.run("sign stop.note publisher-2 --yes offline").await;
     let sent = night.run("outbox send").await;
     assert!(
         sent.code != 0 && sent.warned.contains("would undo"),
         "{sent:?}"
     );
-    assert_eq!(night.published().await, 2);
+    assert_eq!(night.published().await, 1);
     let second = night.done("sign old.note publisher-2 --dry-run").await;
     assert!(second.warned.contains("would undo"), "{second:?}");
     night.done("outbox send --yes").await;
-    assert_eq!(night.published().await, 3);
+    assert_eq!(night.published().await, 2);
+    night
+        .done("publish --unit 3 --reason checked publishers --yes")
+        .await;
 }
 
 async fn tie_is_exported_and_certified(night: &Night) {
@@ -359,11 +368,13 @@ async fn keys_replaced_twice_are_named(night: &Night) {
         .await;
     assert_eq!(revoked.json["night"]["under_review"], 1);
 
+    night.write("third.csv", "name,role,number\nPaula,operator,2\n");
     night
-        .done("headquarters cards second.csv --out 4.pdf registrars --yes")
+        .done("headquarters cards third.csv --out 4.pdf registrars")
         .await;
-    let revoke = "revoke --card-number 3 --reason lost registrars";
-    assert_eq!(night.done(&format!("{revoke} --yes")).await.warned, "");
+    let revoke = "revoke --card-number 2 --reason lost registrars";
+    let keys = night.done(&format!("{revoke} --yes")).await.json["night"]["keys"].clone();
+    assert_eq!(keys["publisher"], 2, "{keys}");
     let twice = night.done(&format!("{revoke} --dry-run")).await;
     assert!(twice.warned.contains("revoked already"), "{twice:?}");
 }

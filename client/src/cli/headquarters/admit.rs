@@ -49,6 +49,12 @@ impl Admit {
             let Some(person) = enrolment(&session, offer)? else {
                 continue;
             };
+            let effect = session.effect_of(&person.leaf).await;
+            if let Some(refusal) = effect.map(|it| it.refusal).filter(|it| !it.is_empty()) {
+                let named = &person.named;
+                warn(&format!("skipped: {named} needs a new card: {refusal}"));
+                continue;
+            }
             session.aloud().say(&person.facts.lines().join("\n"));
             session.say(&person.leaf);
             waiting.push(person);

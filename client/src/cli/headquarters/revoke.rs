@@ -16,8 +16,9 @@ use crate::cli::shared::{Act, Exit, Failure, Outcome, SigningSession, Why, files
 #[derive(Debug, Args)]
 #[command(group(ArgGroup::new("which").required(true).args(["verifier", "card_number", "key_id"])))]
 #[command(after_help = "\
-The log keeps what the key has signed. Use --doubt if the key was stolen, not only lost: the
-figures that it signed then stop counting until people have checked them.
+The log keeps what the key has signed. Use --doubt if the key was stolen, not only lost: the units
+that it signed for then come under review. Their figures stay in the totals and on the results
+page, until `tally hold` withholds them or `tally void` takes them out.
 
 For a lost card of headquarters, first tell a supervisor to take it out of use: the nodes then
 refuse it at once. Revoke its key afterwards, so that the log also says so. After a new card,
@@ -72,7 +73,10 @@ async fn key_of_card(session: &SigningSession, number: PersonNumber) -> Outcome<
     let roles = [Role::Operator, Role::Reviewer, Role::Publisher];
     let keys = roles.map(|role| holder::holders(&session.election, &leaves, &Place::Role(role)));
     let is_own = |key: &KeyReference| is_named_after(&key.name, &session.election, number);
-    let mut keys = keys.into_iter().flatten().filter(is_own);
+    let mut keys: Vec<KeyReference> = keys.into_iter().flatten().filter(is_own).collect();
+    let in_order = holder::known(&session.election, &leaves);
+    keys.sort_by_key(|key| in_order.iter().position(|known| known == key));
+    let mut keys = keys.into_iter();
     let number = number.0;
     let oldest = keys.next().ok_or_else(|| {
         let what = format!("card {number} has no key that can sign");

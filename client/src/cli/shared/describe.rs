@@ -352,7 +352,7 @@ impl Teller<'_> {
 
 fn revoked(revoke: &Revoke) -> Vec<String> {
     let earlier = match revoke.earlier {
-        Earlier::Doubt => "in doubt: what it signed is withdrawn, its units are put under review",
+        Earlier::Doubt => "in doubt: its units come under review; their figures still count",
         Earlier::Stand => "stand",
     };
     vec![

@@ -6,7 +6,7 @@ use std::fmt::Display;
 use note::UnixSeconds;
 use proto::v1::{self, ActEffect, EarlyReport, Exception, NightState, UnitEffect};
 use receipt::Leaf;
-use receipt::leaf::{Gate, Scope};
+use receipt::leaf::{Amendment, Gate, Scope};
 
 use super::describe::row;
 use super::{Output, warn};
@@ -141,6 +141,7 @@ impl Effect<'_> {
         let mut warnings: Vec<String> = closes.into_iter().chain(self.staying()).collect();
         warnings.extend(self.overtaken());
         warnings.extend(self.unreported());
+        warnings.extend(self.merged_after_report());
         warnings.extend(early(&answer.early).map(|early| format!("{early}; {EARLY_REMEDY}")));
         if let (Some(before), Some(after)) = (&answer.before, &answer.after) {
             let keys = |night: &NightState, role: &str| night.keys.get(role).copied();
@@ -185,6 +186,21 @@ impl Effect<'_> {
         (is_close && missing > 0).then(|| {
             format!("{missing} of {units} units have not reported; a close is for good, and their reports will be marked as late")
         })
+    }
+
+    /// Names a precinct that has reported before another is merged with it.
+    fn merged_after_report(&self) -> Option<String> {
+        let Leaf::Roster(change) = self.leaf else {
+            return None;
+        };
+        let Amendment::Merge { from, into, .. } = &change.amendment else {
+            return None;
+        };
+        let mut units = self.answer.units.iter();
+        units.find(|it| it.unit == into.as_str() && it.report_before > 0)?;
+        Some(format!(
+            "{into} has reported already, and its report will stand for {from} too; if it lacks that room's figures, its chair must correct it"
+        ))
     }
 
     fn is_covered(&self, exception: &Exception) -> bool {

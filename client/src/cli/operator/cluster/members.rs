@@ -391,7 +391,10 @@ fn advice(error: &Error) -> (Exit, &str) {
             Exit::NoAnswer,
             "start every node, and check `tally cluster status`; you can run this command again",
         ),
-        Error::NoSuchNode(_) => (Exit::Usage, "give its address with --at, or in TALLY_NODES"),
+        Error::NoSuchNode(_) => (
+            Exit::Usage,
+            "start the node if it is down; its address must be in --at or TALLY_NODES",
+        ),
         Error::NotInManifest(_) => (
             Exit::Usage,
             "give an id of the manifest, such as `n1`; `tally cluster status` shows them",
