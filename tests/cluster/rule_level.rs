@@ -74,7 +74,8 @@ async fn an_upgraded_cluster_changes_its_rules_when_every_node_knows_them() {
             async || {
                 let identity = cluster.folder(3).ok()?.join("data/identity");
                 let text = std::fs::read_to_string(identity).ok()?;
-                text.contains("rule-level 1").then_some(())
+                let level = format!("rule-level {}", RuleLevel::NEWEST.get());
+                text.contains(&level).then_some(())
             },
         )
         .await
