@@ -1,7 +1,7 @@
 //! A command that signs one act: its flags, the leaf that it makes, and the question before signing.
 
 use clap::{Args, Command};
-use proto::v1::Exception;
+use proto::v1::{ActEffect, Exception};
 use receipt::Leaf;
 use receipt::leaf::{Gate, Scope};
 
@@ -60,7 +60,9 @@ impl<A: Act> Signed<A> {
             let scopes = self.act.named_scopes();
             let leaf = self.act.leaf(&session).await?;
             session.hands(&leaf, &[])?;
+            // The log has no act that is later than this new one. A slow clock on this machine would suggest one.
             let effect = session.effect_of(&leaf).await;
+            let effect = effect.map(|it| ActEffect { undoes: 0, ..it });
             let exceptions = effect.as_ref().map_or(&[][..], |it| &it.exceptions);
             let named = if follow(&session, scopes, exceptions)? {
                 by_name(&session, &leaf, exceptions)

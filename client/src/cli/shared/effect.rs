@@ -35,7 +35,7 @@ pub(crate) async fn fetch(connections: &Connections, text: &str) -> Option<ActEf
 /// Prints the state after acts that were signed earlier, and warns of the scopes that each has left as they were.
 pub(crate) async fn say_state(output: Output, connections: &Connections, acts: &[Leaf]) {
     let is_wide = |leaf: &Leaf| gate(leaf).is_some_and(|it| !matches!(it.scope, Scope::Unit(_)));
-    let (mut left, together) = (acts.len(), &[]);
+    let mut left = acts.len();
     for leaf in acts {
         left = left.saturating_sub(1);
         if left > 0 && !is_wide(leaf) {
@@ -44,11 +44,7 @@ pub(crate) async fn say_state(output: Output, connections: &Connections, acts: &
         let Some(answer) = &fetch(connections, &leaf.text()).await else {
             return;
         };
-        let effect = Effect {
-            leaf,
-            answer,
-            together,
-        };
+        let effect = Effect::alone(leaf, answer);
         effect.staying().iter().for_each(|staying| warn(staying));
         if left == 0 {
             output.say(&effect.state().join("\n"));
@@ -62,13 +58,8 @@ pub(crate) async fn overtaken(connections: &Connections, leaf: &Leaf) -> Option<
     if gate(leaf).is_none() && !replaces {
         return None;
     }
-    let (answer, together) = (&fetch(connections, &leaf.text()).await?, &[]);
-    let effect = Effect {
-        leaf,
-        answer,
-        together,
-    };
-    effect.overtaken()
+    let answer = &fetch(connections, &leaf.text()).await?;
+    Effect::alone(leaf, answer).overtaken()
 }
 
 /// The gate of a publish or hold.
@@ -88,7 +79,16 @@ pub(crate) struct Effect<'e> {
     pub(crate) together: &'e [Scope],
 }
 
-impl Effect<'_> {
+impl<'e> Effect<'e> {
+    /// The effect of an act that is signed without others.
+    pub(crate) const fn alone(leaf: &'e Leaf, answer: &'e ActEffect) -> Self {
+        Self {
+            leaf,
+            answer,
+            together: &[],
+        }
+    }
+
     /// What the act will change.
     pub(crate) fn changes(&self) -> Vec<String> {
         let answer = self.answer;

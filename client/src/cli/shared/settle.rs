@@ -66,13 +66,8 @@ impl SigningSession {
         for act in &acts.named {
             self.hands(&act.leaf, &act.before)?;
         }
-        // An act that is made now is newer than all others, whatever this machine's clock says.
-        let mut answer = answer.cloned();
-        if let Some(answer) = answer.as_mut().filter(|_| acts.first.before.is_empty()) {
-            answer.undoes = 0;
-        }
         let together = &acts.named_scopes();
-        let effect = answer.as_ref().map(|answer| Effect {
+        let effect = answer.map(|answer| Effect {
             leaf,
             answer,
             together,
@@ -109,12 +104,7 @@ impl SigningSession {
     /// Prints what one of several acts changes, for commands that sign and send by themselves.
     pub(crate) async fn say_effect(&self, leaf: &Leaf) {
         if let Some(answer) = &self.effect_of(leaf).await {
-            let together = &[];
-            let effect = Effect {
-                leaf,
-                answer,
-                together,
-            };
+            let effect = Effect::alone(leaf, answer);
             self.aloud().say(&effect.changes().join("\n"));
             if !answer.refusal.is_empty() {
                 effect.warnings().iter().for_each(|warning| warn(warning));
@@ -152,12 +142,7 @@ impl SigningSession {
             return sent;
         }
         if let Some(answer) = &self.effect_of(leaf).await {
-            let together = &[];
-            let effect = Effect {
-                leaf,
-                answer,
-                together,
-            };
+            let effect = Effect::alone(leaf, answer);
             sent.words = format!("{}\n{}", sent.words, effect.state().join("\n"));
             sent.facts = sent
                 .facts
