@@ -74,8 +74,11 @@ async fn key_of_card(session: &SigningSession, number: PersonNumber) -> Outcome<
     let keys = roles.map(|role| holder::holders(&session.election, &leaves, &Place::Role(role)));
     let is_own = |key: &KeyReference| is_named_after(&key.name, &session.election, number);
     let mut keys: Vec<KeyReference> = keys.into_iter().flatten().filter(is_own).collect();
-    let in_order = holder::known(&session.election, &leaves);
-    keys.sort_by_key(|key| in_order.iter().position(|known| known == key));
+    keys.sort_by_key(|key| {
+        let enrols =
+            |leaf: &Leaf| matches!(leaf, Leaf::Enrol(it) if signers::reference(&it.key) == *key);
+        leaves.iter().position(enrols)
+    });
     let mut keys = keys.into_iter();
     let number = number.0;
     let oldest = keys.next().ok_or_else(|| {
