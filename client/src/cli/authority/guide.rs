@@ -7,7 +7,7 @@ mod volunteers;
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
-use print::{Guide as Sheet, Section};
+use pdf::{Guide as Sheet, Section};
 
 use crate::chair;
 use crate::cli::headquarters::key::{Sheets, banner, web_address};
@@ -85,7 +85,7 @@ impl Guide {
             banner: banner(&election),
             ..sheet
         });
-        let pdf = print::guides(self.paper.into(), &sheets)
+        let pdf = pdf::guides(self.paper.into(), &sheets)
             .or_fail(Exit::Failed, "the guide was not drawn")?;
         files::write_new(&self.out, &pdf)?;
         let facts = Facts::default()

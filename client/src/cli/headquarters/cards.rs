@@ -8,7 +8,7 @@ use std::path::PathBuf;
 use clap::Args;
 use headquarters::CardHolders;
 use note::SignerKey;
-use print::Card as Sheet;
+use pdf::Card as Sheet;
 use receipt::Election;
 
 use self::numbers::Numbered;
@@ -191,7 +191,7 @@ impl Cards {
         let cards: Vec<Card> = numbered.iter().map(card).collect();
         let sheet = |card| sheet(election, card, self.pages.as_deref());
         let sheets: Vec<Sheet> = cards.iter().map(sheet).collect();
-        let pdf = print::cards(self.paper.into(), &sheets)
+        let pdf = pdf::cards(self.paper.into(), &sheets)
             .or_fail(Exit::Failed, "cannot draw the cards")?;
         files::write_private(&self.out, &pdf)?;
         Ok(cards)

@@ -51,7 +51,7 @@ pub(crate) fn fault(name: &str) -> Option<String> {
 /// As [`fault`], for a name that is also printed on cards.
 pub(crate) fn printed(name: &str) -> Option<String> {
     fault(name).or_else(|| {
-        let letters = print::unprintable(name);
+        let letters = pdf::unprintable(name);
         let letters: String = letters.into_iter().collect();
         (!letters.is_empty()).then(|| {
             format!(

@@ -7,7 +7,7 @@ use caucus::{Slot, UnitId};
 use clap::{Args, ValueEnum};
 use keyfile::SecretKey;
 use note::{KeyId, KeyName, SignerKey, VerifierKey};
-use print::Paper;
+use pdf::Paper;
 use receipt::Election;
 
 use super::paper;
@@ -124,8 +124,8 @@ impl Cards {
             cards.push(paper::vouchers(election, &self.folder, &unit.id, &place)?);
         }
         let progress = Progress::start(output, "drawing", cards.len(), "cards");
-        let pdf = print::cards(self.paper.into(), &cards)
-            .or_fail(Exit::Failed, "cannot draw the cards")?;
+        let pdf =
+            pdf::cards(self.paper.into(), &cards).or_fail(Exit::Failed, "cannot draw the cards")?;
         files::write_private(&self.out, &pdf)?;
         drop(progress);
         let facts = Facts::default()

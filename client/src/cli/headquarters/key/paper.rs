@@ -1,11 +1,11 @@
 //! The texts of the sealed cards in English and Spanish: one sheet for each key, and one for the vouchers. The crate
-//! `print` draws them.
+//! `pdf` draws them.
 
 use std::path::Path;
 
 use caucus::{Slot, UnitId};
 use note::SignerKey;
-use print::{Card, Notice, NoticeKind};
+use pdf::{Card, Notice, NoticeKind};
 use receipt::leaf::Role;
 use receipt::{Election, ElectionKind, Fingerprint};
 

@@ -413,5 +413,5 @@ fn card(election: &Election, place: &Place, key: &SignerKey, sheets: Sheets) -> 
         }
         Place::Role(role) => paper::role_card(election, *role, key),
     };
-    print::cards(sheets.into(), &[card]).or_fail(Exit::Failed, "cannot draw the card")
+    pdf::cards(sheets.into(), &[card]).or_fail(Exit::Failed, "cannot draw the card")
 }
