@@ -4,4 +4,5 @@ mod ceremony;
 mod conversations;
 mod log;
 mod night;
+mod released_paths;
 mod releases;

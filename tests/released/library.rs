@@ -1,16 +1,6 @@
-//! Code that was written against the released libraries. If a public path is missing, these tests do not compile:
-//! keep the old name as a deprecated alias.
+//! A program that was written against the released libraries. `client/tests/released_paths.rs` imports all their paths.
 
 mod verifier;
-
-#[expect(
-    unused_imports,
-    deprecated,
-    reason = "the imports only prove that the paths exist"
-)]
-mod paths {
-    include!("gen/library_paths.rs");
-}
 
 use std::process::ExitCode;
 
