@@ -4,15 +4,15 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use client_core::answer::Trouble;
+use client_core::bundle;
+use client_core::clock::Clock;
+use client_core::connection::{self, Connections, NodeAddress};
 use note::SignerKey;
 use proto::v1;
 use receipt::founders::{Founder, founders_hash};
 use receipt::{Bundle, BundledManifest, Election, Manifest, NodeLine, OrderVerb};
 
-use crate::answer::Trouble;
-use crate::bundle;
-use crate::clock::Clock;
-use crate::connection::{self, Connections, NodeAddress};
 use crate::members::look_until;
 use crate::members::view::STATUS;
 use crate::order;

@@ -20,25 +20,15 @@
 //! besides the outbox's directory.
 
 pub mod backup;
-pub mod bundle;
-pub mod carried;
-mod cause;
-pub mod certificate;
 pub mod cli;
-pub mod clock;
 pub mod cluster;
-pub mod disk;
 pub mod election;
-pub mod form;
 pub mod headquarters;
 pub mod log;
 pub mod members;
 mod order;
-pub mod random;
 mod redaction;
 pub mod replay;
-pub mod shell;
-pub mod submission;
 pub mod witness;
 
 /// The earlier name of [`log::fetch`].
@@ -47,13 +37,7 @@ pub mod audit {
     pub use crate::log::fetch::*;
 }
 
-pub use submission::client::{Client, check_receipt};
-pub use submission::{answer, attested, chair, connection, outbox, retry, sheet};
-use submission::{client, typed};
-
-/// The build of the programs: the version and, in a package, the day and the commit. Nodes report it in
-/// the same form.
-pub const VERSION: &str = match option_env!("TALLY_BUILD") {
-    Some(build) => build,
-    None => env!("CARGO_PKG_VERSION"),
+pub use client_core::{
+    Client, VERSION, answer, attested, bundle, carried, certificate, chair, check_receipt, clock,
+    connection, disk, form, outbox, random, retry, sheet, shell, submission,
 };

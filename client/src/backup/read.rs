@@ -6,14 +6,14 @@ use std::fs::File;
 use std::io::{self, BufRead as _, BufReader, Read, Write as _};
 use std::path::Path;
 
+use client_core::bundle::LARGEST_FILE;
+use client_core::disk::Directory;
 use flate2::bufread::MultiGzDecoder;
 use merkle::sha256;
 
 use super::frame::{self, BLOCK};
 use super::inventory::{INVENTORY, Inventory, Item};
 use super::{DiskError, disk};
-use crate::bundle::LARGEST_FILE;
-use crate::disk::Directory;
 
 /// The largest inventory: that of a hundred million leaves.
 const LARGEST_INVENTORY: u64 = 128 << 20;

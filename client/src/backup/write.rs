@@ -5,6 +5,7 @@ use std::fs::{File, OpenOptions};
 use std::io::{self, BufWriter, Write as _};
 use std::path::{Path, PathBuf};
 
+use client_core::disk::{TEMPORARY, folder_of};
 use merkle::sha256;
 use note::UnixSeconds;
 use receipt::Election;
@@ -13,7 +14,6 @@ use super::frame;
 use super::inventory::{INVENTORY, Inventory, Item, stays_inside};
 use super::read::{Keep, ReadError, read};
 use super::{DiskError, disk};
-use crate::disk::{TEMPORARY, folder_of};
 use crate::log::verify::Endorsed;
 
 /// The facts about the folder's checkpoint.

@@ -23,7 +23,7 @@ use shared::{Exit, Failure, OrFail, Outcome, Output, Signed};
 #[derive(Debug, Parser)]
 #[command(
     name = "tally",
-    version = crate::VERSION,
+    version = client_core::VERSION,
     about,
     max_term_width = 100,
     propagate_version = true

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use caucus::{ElectionId, Roll, RollEntry, RollKind, Roster, Slot, UnitId};
+use client_core::random::Random;
 use merkle::Hash;
 use note::{CosignerKey, KeyName, Origin, SignedNote, SignerKey, UnixSeconds, b64};
 use receipt::leaf::Role;
@@ -14,7 +15,6 @@ use super::draft::{Draft, Files, Parts, check_fit, hash, put_together};
 use super::error::Error;
 use super::plan::{NodePlan, Plan};
 use super::size::check_units;
-use crate::random::Random;
 
 /// How many people of each role are made: as many as must sign an act together, and one more if one may
 /// be lost on the night.
@@ -348,7 +348,7 @@ mod tests {
 
     use super::*;
     use crate::election::small_roster;
-    use crate::random::SeededRandom;
+    use client_core::random::SeededRandom;
 
     fn plan(units: u32) -> Plan {
         let rules = Rules::iowa_2020();

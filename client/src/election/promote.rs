@@ -95,7 +95,7 @@ mod tests {
 
     use super::*;
     use crate::election::{NodePlan, Plan, make, small_roster};
-    use crate::random::SeededRandom;
+    use client_core::random::SeededRandom;
 
     fn made(name: &str, kind: ElectionKind, seed: u64) -> Made {
         let rules = Rules::iowa_2020();

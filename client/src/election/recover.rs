@@ -1,13 +1,13 @@
 //! Makes the version that continues a lost log. It follows the last version among the recovered leaves,
 //! and has a new origin and new nodes. This module is pure: the authority signs the text elsewhere.
 
+use client_core::random::Random;
 use merkle::{Frontier, leaf_hash, sha256};
 use note::{Origin, UnixSeconds};
 use receipt::leaf::{Enrol, Place};
 use receipt::{Effect, Election, Header, Leaf, Manifest, NodeLine, PersonKey, Recovered};
 
 use super::draft::name_policies;
-use crate::random::Random;
 
 /// A recovering version with the two policy files that follow from its keys.
 #[derive(Debug, Clone)]

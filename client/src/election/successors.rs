@@ -5,12 +5,12 @@
 //! in the meantime stays in force.
 
 use caucus::SubmissionId;
+use client_core::random::Random;
 use note::UnixSeconds;
 use receipt::{Effect, Manifest, NodeId, NodeLine};
 
 use super::draft::{Before, check_text, genesis, name_policies};
 use super::error::Error;
-use crate::random::Random;
 
 /// A version that is ready to be activated.
 #[derive(Debug, Clone)]

@@ -17,6 +17,9 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use caucus::{ElectionId, UnitId};
+use client_core::bundle;
+use client_core::certificate::{self, Authority, NodeName};
+use client_core::disk::write_secret;
 use merkle::Hash;
 use note::{SignerKey, UnixSeconds, b64};
 use receipt::Fingerprint;
@@ -24,9 +27,6 @@ use receipt::Fingerprint;
 use super::draft::{Draft, Files};
 use super::make::{Made, NodeKeys, UnitKeys};
 use super::plan::{NodePlan, WitnessPlan};
-use crate::bundle;
-use crate::certificate::{self, Authority, NodeName};
-use crate::disk::write_secret;
 
 /// The paths that were written, for the next steps.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -10,10 +10,10 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
+use client_core::disk::files_ending;
 use tempfile::TempDir;
 
 use super::photo::Unfit;
-use crate::disk::files_ending;
 
 /// The exit code of `timeout` if there is no such program.
 const NO_PROGRAM: i32 = 127;

@@ -36,14 +36,13 @@ mod tnef;
 
 use std::time::{Duration, Instant};
 
+use client_core::connection::NodeAddress;
 use futures::stream::{FuturesUnordered, StreamExt as _};
 use headquarters::{Asked, Desk, Signable, text_of};
 use merkle::{Hash, sha256};
 use note::{NoteError, SignedNote, SignerKey};
 use reqwest::{RequestBuilder, StatusCode};
 use serde::Deserialize;
-
-use crate::connection::NodeAddress;
 
 pub use chairs::chair_lists;
 pub(crate) use convert::heic_problem;
@@ -264,7 +263,7 @@ fn signed_in(request: RequestBuilder, session: Option<&str>) -> RequestBuilder {
 }
 
 async fn answer(request: RequestBuilder) -> Result<Vec<u8>, NotDone> {
-    let lost = |error: reqwest::Error| NotDone::Unavailable(crate::cause::of(&error));
+    let lost = |error: reqwest::Error| NotDone::Unavailable(client_core::cause::of(&error));
     let answer = request.send().await.map_err(lost)?;
     let status = answer.status();
     let body = answer.bytes().await.map_err(lost)?.to_vec();

@@ -3,10 +3,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use client_core::connection::Connections;
 use note::{SignedNote, b64};
 use receipt::{Election, Leaf};
 
-use crate::connection::Connections;
 use crate::log::fetch::fetch_log;
 
 /// The hashes, in base64, that the logs of a majority of the election's nodes name. A single lying node

@@ -4,6 +4,8 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use client_core::clock::{Clock as _, SystemClock};
+use client_core::random::{Random as _, SystemRandom};
 use headquarters::{
     Act, Asked, Desk, NewSession, SecretHash, SessionAct, SignInWith, Signable, card_key,
     session_key,
@@ -12,8 +14,6 @@ use note::{SignerKey, b64};
 use receipt::{Election, VoucherCode};
 
 use super::{Desks, NotDone, signed};
-use crate::clock::{Clock as _, SystemClock};
-use crate::random::{Random as _, SystemRandom};
 
 /// The session of a person or a program that is signed in.
 #[derive(Debug, Clone)]

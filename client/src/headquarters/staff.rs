@@ -1,6 +1,7 @@
 //! The people who work at headquarters: a card for each, and the lists with which a registrar makes the
 //! cards valid.
 
+use client_core::random::Random;
 use headquarters::{
     Asked, DeskKey, Listed, ListedCard, PersonNumber, Role, SecretHash, Staff, card_key,
     signing_key,
@@ -10,7 +11,6 @@ use receipt::leaf::{Enrol, Place, Reason};
 use receipt::{Election, Header, Leaf, VoucherCode};
 
 use super::{signed, signed_in_parts};
-use crate::random::Random;
 
 /// A person's card. Its code is a secret until the person has signed in with it and chosen a PIN.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -8,6 +8,8 @@
 use std::io;
 use std::path::PathBuf;
 
+use client_core::answer::Trouble;
+use client_core::bundle;
 use merkle::{EntryBundle, Hash, LeafHash, TILE_WIDTH, Tile, TreeSize, leaf_hash, prove_inclusion};
 use note::{Origin, SignedCheckpoint};
 use receipt::{Bundle, Election, UnverifiedReceipt};
@@ -16,8 +18,6 @@ use super::folder::{CHECKPOINT, FileError, Folder};
 use super::hashes::Hashes;
 use super::source::Source;
 use super::verify::{VerifyError, judge};
-use crate::answer::Trouble;
-use crate::bundle;
 
 /// A folder with a log in it, and the tree over the leaves that its checkpoint covers.
 #[derive(Debug)]

@@ -3,12 +3,11 @@
 
 use std::time::Duration;
 
+use client_core::answer::Trouble;
+use client_core::connection::Connections;
 use merkle::{Hash, TreeSize};
 use proto::v1;
 use receipt::Bundle;
-
-use crate::answer::Trouble;
-use crate::connection::Connections;
 
 /// How long one page of entries may take.
 const PAGE: Duration = Duration::from_secs(10);

@@ -10,6 +10,7 @@ use std::io;
 use std::path::PathBuf;
 
 use caucus::{CountyId, Kind, UnitId};
+use client_core::cause::causes;
 use merkle::{Hash, TreeSize, sha256};
 use note::{Origin, SignedCheckpoint, UnixSeconds};
 use receipt::{Bundle, Election, Leaf, LeafKind};
@@ -19,7 +20,6 @@ use super::folder::{CHECKPOINT, FileError};
 use super::source::{Source, Web};
 use super::state::bundle_of;
 use super::verify::judge;
-use crate::cause::causes;
 
 /// While the caucuses are open a checkpoint's newest cosignature is at most this old.
 pub const FRESH_SECONDS: u64 = 60;

@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use client_core::bundle;
 use merkle::{Hash, LeafIndex, sha256};
 use note::SignedNote;
 use receipt::{Bundle, BundledManifest, Election, Fingerprint, Leaf, Manifest, UnverifiedReceipt};
@@ -10,7 +11,6 @@ use receipt::{Bundle, BundledManifest, Election, Fingerprint, Leaf, Manifest, Un
 use super::folder::{BUNDLE, FileError, Folder};
 use super::hashes::Hashes;
 use super::verify::{VerifyError, judge, read_tree};
-use crate::bundle;
 
 /// Opens the bundle of an archive. Without a fingerprint, the bundle's own fingerprint is used, which
 /// does not prove whose election it is.

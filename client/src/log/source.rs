@@ -3,6 +3,10 @@
 
 use std::time::Duration;
 
+use client_core::answer::Trouble;
+use client_core::bundle::{self, LARGEST_FILE};
+use client_core::cause;
+use client_core::connection::{self, Connections};
 use merkle::{EntryBundle, Hash, sha256};
 use note::SignedNote;
 use receipt::{Bundle, BundledManifest, Election, Leaf, UnverifiedReceipt};
@@ -10,10 +14,6 @@ use serde::Deserialize;
 
 use super::fetch;
 use super::folder::{BUNDLE, CHECKPOINT, decode};
-use crate::answer::Trouble;
-use crate::bundle::{self, LARGEST_FILE};
-use crate::cause;
-use crate::connection::{self, Connections};
 
 /// How long one file or one page of leaves may take.
 const PAGE: Duration = Duration::from_secs(10);

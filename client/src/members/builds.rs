@@ -4,13 +4,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use client_core::answer::Refused;
+use client_core::clock::Clock as _;
 use futures::future::join_all;
 use receipt::{AllowedBuilds, BuildName};
 
 use super::view::View;
 use super::{Controls, Error, look_until};
-use crate::answer::Refused;
-use crate::clock::Clock as _;
 use crate::order;
 
 /// The builds that were sent to the nodes, and the nodes' answers.

@@ -3,13 +3,13 @@
 
 use std::collections::BTreeSet;
 
+use client_core::clock::timestamp;
 use note::UnixSeconds;
 use serde::Serialize;
 
 use super::health;
 use super::majority::{Loss, Voters};
 use super::view::{self, View};
-use crate::clock::timestamp;
 
 /// How many seconds a node's clock may differ from this machine's. A node that is further ahead of the
 /// others signs nothing.
@@ -290,8 +290,8 @@ mod tests {
     use proto::v1::node_status::Member;
 
     use super::*;
-    use crate::answer::Trouble;
-    use crate::connection::NodeAddress;
+    use client_core::answer::Trouble;
+    use client_core::connection::NodeAddress;
 
     const NOW: UnixSeconds = UnixSeconds::new(1_000_000);
 

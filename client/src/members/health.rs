@@ -104,7 +104,7 @@ pub fn is_drained(sentence: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::connection::NodeAddress;
+    use client_core::connection::NodeAddress;
 
     fn view(nodes: Vec<NodeStatus>) -> View {
         let address = NodeAddress::parse("h:1").unwrap();

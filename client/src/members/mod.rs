@@ -28,11 +28,10 @@ pub mod view;
 
 use std::time::Duration;
 
+use client_core::answer::{Refused, Trouble};
+use client_core::clock::Clock;
+use client_core::connection::{self, NodeAddress};
 use note::NoteError;
-
-use crate::answer::{Refused, Trouble};
-use crate::clock::Clock;
-use crate::connection::{self, NodeAddress};
 
 pub use orders::Controls;
 pub use view::View;

@@ -2,11 +2,11 @@
 //! pins, and the node's own report must match them. So a node cannot attract an order with a false name,
 //! and no text from a node reaches a shell.
 
+use client_core::bundle;
 use receipt::{Election, NodeLine};
 
 use super::view::{Seen, View};
 use super::{Controls, Error};
-use crate::bundle;
 
 impl Controls<'_> {
     /// The node that reports this id and the ordinal that the manifest gives it.

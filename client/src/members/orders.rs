@@ -3,6 +3,10 @@
 
 use std::time::Duration;
 
+use client_core::answer::Trouble;
+use client_core::bundle;
+use client_core::clock::{Clock, SystemClock};
+use client_core::connection::Connections;
 use note::{SignedNote, SignerKey};
 use proto::v1;
 use proto::v1::cluster_client::ClusterClient;
@@ -11,10 +15,6 @@ use tonic::transport::Channel;
 
 use super::view::{self, Seen, View};
 use super::{Error, look_until};
-use crate::answer::Trouble;
-use crate::bundle;
-use crate::clock::{Clock, SystemClock};
-use crate::connection::Connections;
 use crate::order;
 
 /// How long a node may take to carry out an order; a change of members is two entries in the log.

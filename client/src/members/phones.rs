@@ -7,6 +7,8 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use client_core::certificate::{Unfit, as_browsers};
+use client_core::connection::NodeAddress;
 use futures::future::join_all;
 use rustls::ClientConfig;
 use rustls::pki_types::ServerName;
@@ -15,8 +17,6 @@ use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 
 use super::checkup::{Check, Verdict};
-use crate::certificate::{Unfit, as_browsers};
-use crate::connection::NodeAddress;
 
 /// How long a server may take to show its certificate.
 const HANDSHAKE: Duration = Duration::from_secs(3);

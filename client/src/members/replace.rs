@@ -15,6 +15,13 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use client_core::Client;
+use client_core::chair;
+use client_core::clock::Clock;
+use client_core::connection::Connections;
+use client_core::disk::files_ending;
+use client_core::random::SystemRandom;
+use client_core::retry::Delivery;
 use note::{SignedNote, SignerKey};
 use proto::members::next_voters;
 use proto::v1;
@@ -24,13 +31,6 @@ use receipt::{Leaf, Manifest, NodeLine, OrderVerb};
 
 use super::orders::Controls;
 use super::{Error, look_until, view};
-use crate::chair;
-use crate::client::Client;
-use crate::clock::Clock;
-use crate::connection::Connections;
-use crate::disk::files_ending;
-use crate::random::SystemRandom;
-use crate::retry::Delivery;
 
 /// How long a spare may take to replay a night.
 const REPLAY: Duration = Duration::from_mins(10);

@@ -7,13 +7,13 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use client_core::clock::Clock;
+use client_core::shell;
 use tokio::process::Command;
 
 use super::Error;
 use super::orders::Controls;
 use super::view::{self, Seen, View};
-use crate::clock::Clock;
-use crate::shell;
 
 /// What to restart, and how.
 #[derive(Debug, Clone)]
@@ -207,7 +207,7 @@ mod tests {
     use proto::v1::node_status::Member;
 
     use super::*;
-    use crate::connection::NodeAddress;
+    use client_core::connection::NodeAddress;
 
     fn status(ordinal: u64) -> NodeStatus {
         let member = |ordinal: u64| Member {

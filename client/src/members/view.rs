@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
+use client_core::answer::Trouble;
+use client_core::clock::Clock;
+use client_core::connection::{self, Connections, NodeAddress};
 use proto::v1::{self, NodeStatus};
 
 use super::{Error, look_until};
-use crate::answer::Trouble;
-use crate::clock::Clock;
-use crate::connection::{self, Connections, NodeAddress};
 
 pub use proto::members::{NEAR, answers, behind, is_near, member, member_named, voters};
 

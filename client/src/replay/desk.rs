@@ -3,14 +3,14 @@
 use std::collections::BTreeMap;
 
 use caucus::{Basis, Results, Standing, UnitId, Worksheet};
+use client_core::chair;
+use client_core::random::{Random as _, SeededRandom};
 use ledger::{Act, Command, Memory, Outcome, UnixMillis, View, apply};
 use merkle::{LeafHash, LeafIndex};
 use note::{SignedNote, SignerKey, UnixSeconds};
 use receipt::{Bundle, Header, Leaf};
 
 use super::{Error, Keys};
-use crate::chair;
-use crate::random::{Random as _, SeededRandom};
 
 /// A note that was signed and applied.
 #[derive(Debug, Clone)]

@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use caucus::{ElectionId, Roster, UnitId};
+use client_core::disk::files_ending;
 use merkle::Hash;
 use note::SignerKey;
 use receipt::leaf::Role;
 use receipt::{Election, VoucherCode};
 
 use super::Error;
-use crate::disk::files_ending;
 use crate::election::{Made, UnitKeys};
 
 /// Every secret key of an election, for use by one person at a desk.

@@ -21,6 +21,8 @@ use axum::http::header::{CONTENT_TYPE, RETRY_AFTER};
 use axum::http::{HeaderName, HeaderValue, StatusCode};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
+use client_core::clock::Clock;
+use client_core::disk::Disk;
 use note::UnixSeconds;
 use tokio::net::TcpListener;
 use tokio::sync::Semaphore;
@@ -28,8 +30,6 @@ use witness::{Decline, MAX_REQUEST_BYTES};
 
 use super::keeper::{Answer, Keeper};
 use super::pin::Pin;
-use crate::clock::Clock;
-use crate::disk::Disk;
 
 /// How many bodies are read at the same time; further requests get the answer 503. A log sends one
 /// request at a time.
@@ -220,9 +220,9 @@ mod tests {
     use tower::ServiceExt as _;
 
     use super::*;
-    use crate::clock::SystemClock;
-    use crate::random::SeededRandom;
     use crate::witness::memory::Memory;
+    use client_core::clock::SystemClock;
+    use client_core::random::SeededRandom;
 
     /// So many requests are open that there is no room, and their bodies never arrive.
     #[tokio::test]

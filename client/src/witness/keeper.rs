@@ -1,12 +1,12 @@
 //! Answers one request after another, and stores each signature before it is sent.
 
+use client_core::disk::Disk;
 use merkle::TreeSize;
 use note::{SignatureLine, SignedCheckpoint, UnixSeconds};
 use witness::{AddCheckpoint, Considered, Decline, RequestError};
 
 use super::memory::Memory;
 use super::pin::Pin;
-use crate::disk::Disk;
 
 /// The answer to a request.
 #[derive(Debug)]

@@ -16,12 +16,11 @@ use std::fs::File;
 use std::io;
 use std::path::Path;
 
+use client_core::disk::{Directory, Disk, TEMPORARY, read_if_any, write_durably, write_secret};
+use client_core::random::Random;
 use merkle::{EMPTY_ROOT, Hash, TreeSize};
 use note::{CosignerKey, KeyName, Origin, SignedCheckpoint, UnixSeconds, b64, parse_decimal};
 use witness::LastSeen;
-
-use crate::disk::{Directory, Disk, TEMPORARY, read_if_any, write_durably, write_secret};
-use crate::random::Random;
 
 const KEY: &str = "key";
 const CHECKPOINT: &str = "checkpoint";

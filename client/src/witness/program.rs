@@ -9,6 +9,11 @@ use std::sync::{Arc, PoisonError, RwLock};
 use std::time::Duration;
 
 use clap::Parser;
+use client_core::bundle::{self, FetchError};
+use client_core::cause::causes;
+use client_core::clock::SystemClock;
+use client_core::connection::{self, Connections, NodeAddress};
+use client_core::random::SystemRandom;
 use note::{Checkpoint, KeyName, Origin};
 use printable::journal::{self, Priority};
 use receipt::{BundleError, Election, Fingerprint};
@@ -19,11 +24,6 @@ use super::http::{router, serve};
 use super::keeper::Keeper;
 use super::memory::{Memory, MemoryError};
 use super::pin::{Pin, Pinned};
-use crate::bundle::{self, FetchError};
-use crate::cause::causes;
-use crate::clock::SystemClock;
-use crate::connection::{self, Connections, NodeAddress};
-use crate::random::SystemRandom;
 
 /// How often the bundle is read again, so that a new manifest is followed.
 const RELOAD: Duration = Duration::from_secs(30);
@@ -32,7 +32,7 @@ const RELOAD: Duration = Duration::from_secs(30);
 #[derive(Debug, Parser)]
 #[command(
     name = "tally-witness",
-    version = crate::VERSION,
+    version = client_core::VERSION,
     after_help = "\
 The manifest names the witness's key, so make the key before the manifest: --make-key makes it for a
 log of that name and prints its public half. Keep the folder of --state, never restore it from a

@@ -6,6 +6,7 @@ use std::path::PathBuf;
 
 use caucus::{AwardRules, FindingCode, ResultRow, Rules, Sde, Severity, Sum};
 use clap::Args;
+use client_core::disk::folder_of;
 use release::{
     Audit as Audited, Equivalents, Part, Places, ReleaseError, Series, Snapshot, Subject, Tripped,
     numbered,
@@ -16,7 +17,6 @@ use super::results::contest_totals;
 use crate::cli::shared::{
     Exit, Failure, OrFail, Outcome, Output, causes, describe, files, table, warn, without_nulls,
 };
-use crate::disk::folder_of;
 
 /// Check a published release against the rules: contradictions, awards, totals.
 #[derive(Debug, Args)]

@@ -4,13 +4,13 @@ use std::io::IsTerminal as _;
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
+use client_core::connection::Connections;
 use proto::v1;
 use serde_json::json;
 
 use crate::cli::shared::args::Network;
 use crate::cli::shared::output::print_bytes;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, files, names, print, trust};
-use crate::connection::Connections;
 
 /// Fetch the released results as a file: CSV, JSON or NIST SP 1500-100.
 #[derive(Debug, Args)]

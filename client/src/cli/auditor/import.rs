@@ -4,6 +4,8 @@ use std::path::PathBuf;
 
 use caucus::{ElectionId, ResultRow, Rules};
 use clap::Args;
+use client_core::Client;
+use client_core::random::SeededRandom;
 use futures::StreamExt as _;
 use note::{Origin, UnixSeconds};
 use receipt::{Bundle, ElectionKind, Leaf};
@@ -16,10 +18,8 @@ use crate::cli::shared::args::{Kept, Network, Patience};
 use crate::cli::shared::{
     Advise, Exit, Failure, OrFail, Outcome, Output, send, table, trust, warn, without_nulls,
 };
-use crate::client::Client;
 use crate::election::{self, NodePlan, Plan};
 use crate::log::fetch;
-use crate::random::SeededRandom;
 use crate::replay::{self, Desk, Keys, Mismatch, Noted, Standings};
 
 /// How many notes are sent at the same time for the published releases. The notes of the generated release are sent one

@@ -2,6 +2,7 @@
 
 use caucus::{GroupId, ResultRow, Rules};
 use clap::Args;
+use client_core::connection::Connections;
 use jiff::Timestamp;
 use proto::v1;
 use release::Equivalents;
@@ -10,7 +11,6 @@ use serde_json::{Value, json};
 
 use crate::cli::shared::args::{LARGEST, Network};
 use crate::cli::shared::{Outcome, Output, table, trust, without_nulls};
-use crate::connection::Connections;
 
 /// Show the results: people at both alignments and state delegate equivalents.
 #[derive(Debug, Args)]

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use client_core::connection::Connections;
 use proto::v1;
 use receipt::Election;
 use serde::Serialize;
@@ -11,7 +12,6 @@ use super::results::stands;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt};
 use crate::cli::shared::{Exit, OrFail, Outcome, Output, files, table, trust};
-use crate::connection::Connections;
 
 /// Show everything that is recorded for a unit: figures, findings, award, notes and the receipt.
 #[derive(Debug, Args)]

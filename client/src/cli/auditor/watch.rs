@@ -3,12 +3,12 @@
 use std::time::Duration;
 
 use clap::Args;
+use client_core::connection::{Connections, Error};
 use proto::v1;
 
 use super::results::Snapshot;
 use crate::cli::shared::args::{LARGEST, Network};
 use crate::cli::shared::{Exit, Outcome, Output, trust};
-use crate::connection::{Connections, Error};
 
 /// Follow the results: one line, or one JSON object, for every change.
 #[derive(Debug, Args)]

@@ -5,6 +5,9 @@ use std::path::{Path, PathBuf};
 
 use caucus::{ElectionId, Roster, Rules};
 use clap::Args;
+use client_core::clock::{Clock as _, SystemClock};
+use client_core::random::{Random as _, SystemRandom};
+use client_core::shell;
 use note::b64;
 use receipt::Fingerprint;
 
@@ -13,10 +16,7 @@ use super::plan::{self, Grammar};
 use crate::cli::shared::{
     Exit, Facts, Failure, Outcome, Output, Progress, Trust, files, names, trust, wrong_file,
 };
-use crate::clock::{Clock as _, SystemClock};
 use crate::election::{self, Before, Draft, WriteError};
-use crate::random::{Random as _, SystemRandom};
-use crate::shell;
 
 /// Write the next version's unsigned text from an edited plan.
 #[derive(Debug, Args)]

@@ -7,9 +7,9 @@ mod volunteers;
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
+use client_core::chair;
 use pdf::{Guide as Sheet, Section};
 
-use crate::chair;
 use crate::cli::headquarters::key::{Sheets, banner, web_address};
 use crate::cli::shared::{Exit, Facts, OrFail, Outcome, Output, Trust, files, trust};
 

@@ -14,6 +14,10 @@ use std::path::PathBuf;
 
 use caucus::{ElectionId, LocalTime, Rules, Telephone};
 use clap::{Args, Subcommand};
+use client_core::bundle::{self, FetchError};
+use client_core::clock::{Clock as _, SystemClock, timestamp};
+use client_core::random::{SeededRandom, SystemRandom};
+use client_core::shell;
 use note::{Origin, UnixSeconds, b64};
 use receipt::leaf::Role;
 use receipt::{ElectionKind, Fingerprint, Manifest, NodeLine, Version};
@@ -23,15 +27,11 @@ use super::on_network;
 use super::shared::args::{self, remark_on};
 use super::shared::wrong_file::{self, Expected};
 use super::shared::{files, names, trust};
-use crate::bundle::{self, FetchError};
 use crate::cli::shared::calendar::Calendar;
 use crate::cli::shared::{
     Advise, Exit, Facts, Failure, Network, OrFail, Outcome, Output, Progress, Trust,
 };
-use crate::clock::{Clock as _, SystemClock, timestamp};
 use crate::election::{self, Made, NodePlan, Plan, WitnessPlan, Written, small_roster};
-use crate::random::{SeededRandom, SystemRandom};
-use crate::shell;
 
 /// Create an election, fetch its bundle, show its manifest.
 #[derive(Debug, Subcommand)]

@@ -109,7 +109,7 @@ pub(super) struct Grammar {
 
 /// Reads a plan and every file that it names.
 pub(super) fn read(output: Output, file: &Path, grammar: Grammar) -> Outcome<Parts> {
-    let written: Written = crate::sheet::read(&files::read_text(file)?)
+    let written: Written = client_core::sheet::read(&files::read_text(file)?)
         .map_err(|error| wrong(file, &error.to_string()))?;
     let folder = file.parent().unwrap_or_else(|| Path::new(""));
     let text = |name: &Path| {

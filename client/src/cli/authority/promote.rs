@@ -5,6 +5,8 @@ use std::path::{Path, PathBuf};
 
 use caucus::ElectionId;
 use clap::Args;
+use client_core::clock::{Clock as _, SystemClock};
+use client_core::random::SystemRandom;
 use note::{Origin, UnixSeconds};
 use receipt::leaf::Role;
 use receipt::{ElectionKind, Version};
@@ -14,9 +16,7 @@ use crate::cli::shared::calendar::Calendar;
 use crate::cli::shared::{
     Advise, Exit, Facts, Failure, OrFail, Outcome, Output, Progress, files, trust, warn,
 };
-use crate::clock::{Clock as _, SystemClock};
 use crate::election::{self, NodePlan};
-use crate::random::SystemRandom;
 
 /// Create the live election from a rehearsal: the same roster, rules, people and addresses, but new keys.
 #[derive(Debug, Args)]

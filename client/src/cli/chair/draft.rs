@@ -6,10 +6,10 @@
 use std::path::{Path, PathBuf};
 
 use caucus::{RawWorksheet, UnitId};
+use client_core::disk::{Directory, Disk as _, write_durably};
+use client_core::sheet::Sheet;
 
 use crate::cli::shared::{Advise, Exit, OrFail, Outcome};
-use crate::disk::{Directory, Disk as _, write_durably};
-use crate::sheet::Sheet;
 
 /// The draft of one unit.
 #[derive(Debug)]

@@ -4,6 +4,10 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::{Args, Subcommand};
+use client_core::Client;
+use client_core::disk::Directory;
+use client_core::outbox::{Entry, EntryName, Outbox, State};
+use client_core::shell;
 use note::SignedNote;
 use receipt::Leaf;
 use serde::Serialize;
@@ -14,10 +18,6 @@ use crate::cli::shared::{
     Exit, Facts, Failure, Kept, OrFail, Outcome, Output, Patience, Remote, describe, effect, files,
     trust, warn,
 };
-use crate::client::Client;
-use crate::disk::Directory;
-use crate::outbox::{Entry, EntryName, Outbox, State};
-use crate::shell;
 
 /// List the saved reports and acts, send those without a receipt, copy them.
 #[derive(Debug, Subcommand)]

@@ -11,16 +11,16 @@ mod upgrade;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
+use client_core::carried::as_written;
+use client_core::form::{self, FormError, Handed};
 use receipt::{CheckResult, Leaf, Receipt, ShortCode, UnverifiedReceipt, Verdict, Verification};
 use serde::Serialize;
 use serde_json::json;
 
-use crate::carried::as_written;
 use crate::cli::on_network;
 use crate::cli::shared::args::Trust;
 use crate::cli::shared::trust::{self, Pinned};
 use crate::cli::shared::{Exit, Failure, Outcome, Output, describe, files};
-use crate::form::{self, FormError, Handed};
 
 /// Verify, show, convert, fetch and print receipts.
 #[derive(Debug, Subcommand)]

@@ -5,6 +5,9 @@ use std::path::{Path, PathBuf};
 
 use caucus::{Finding, RawWorksheet, Severity, Unit, UnitId, Worksheet};
 use clap::Args;
+use client_core::answer::Head;
+use client_core::outbox::State;
+use client_core::shell;
 use merkle::LeafHash;
 use note::{SignedNote, SignerKey};
 use receipt::leaf::{Channel, Evidence, Figures, Submission};
@@ -14,15 +17,12 @@ use serde_json::{Value, json};
 use super::draft::Draft;
 use super::voucher::Voucher;
 use super::{sheet_file, too_early};
-use crate::answer::Head;
 use crate::cli::shared::prompts::{self, Terminal};
 use crate::cli::shared::send::{self, Sent};
 use crate::cli::shared::{
     Exit, Failure, Outcome, Output, Signers, SigningSession, current_report, describe, evidence,
     remarks, signers,
 };
-use crate::outbox::State;
-use crate::shell;
 
 /// The flags for signing and sending a report; `submit` and `correct` share them.
 #[derive(Debug, Args)]

@@ -31,7 +31,7 @@ impl Sheet {
             .roster()
             .unit(&self.unit)
             .ok_or_else(|| unknown_unit(&self.unit))?;
-        let text = crate::sheet::Sheet::blank(&unit.id, version.rules());
+        let text = client_core::sheet::Sheet::blank(&unit.id, version.rules());
         let blank = Facts::default()
             .with("unit", unit.id.as_str())
             .with("name", &unit.name)

@@ -3,11 +3,11 @@
 use std::path::Path;
 
 use caucus::{Problem, RawWorksheet, Unit, UnitId};
+use client_core::sheet::{BadSheet, Sheet};
 use receipt::leaf::Channel;
 
 use super::sheet;
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, SigningSession, files};
-use crate::sheet::{BadSheet, Sheet};
 
 /// Reads a sheet of figures.
 pub(crate) fn read(file: &Path) -> Outcome<RawWorksheet> {

@@ -1,12 +1,12 @@
 //! Warns before a report of a live election is sent before the election opens. Such a report counts.
 
+use client_core::clock::timestamp;
+use client_core::connection::Connections;
 use note::UnixSeconds;
 use proto::v1;
 use receipt::ElectionKind;
 
 use crate::cli::shared::{Exit, Failure, Outcome, SigningSession, warn};
-use crate::clock::timestamp;
-use crate::connection::Connections;
 use crate::members::View;
 
 /// Goes on if the election is open by the nodes' clocks, if no node answers, or if the person insists.

@@ -4,10 +4,10 @@ use std::path::{Path, PathBuf};
 
 use caucus::{Slot, Unit, UnitId};
 use clap::Args;
+use client_core::attested::AttestedSheet;
 use receipt::Leaf;
 use receipt::leaf::Channel;
 
-use crate::attested::AttestedSheet;
 use crate::cli::chair::sheet_file;
 use crate::cli::shared::prompts::{self, Terminal};
 use crate::cli::shared::{Act, Exit, Failure, Outcome, SigningSession, evidence, files, signers};

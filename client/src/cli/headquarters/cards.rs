@@ -6,6 +6,7 @@ mod numbers;
 use std::path::PathBuf;
 
 use clap::Args;
+use client_core::random::SystemRandom;
 use headquarters::CardHolders;
 use note::SignerKey;
 use pdf::Card as Sheet;
@@ -21,7 +22,6 @@ use crate::cli::shared::{
     SendOptions, files, trust, warn,
 };
 use crate::headquarters::{Card, Desks, enrolment_leaf, notes_of, notes_with_keys};
-use crate::random::SystemRandom;
 
 /// Print the cards with which people sign in at headquarters without a phone.
 #[derive(Debug, Args)]

@@ -3,6 +3,7 @@
 
 use caucus::Rules;
 use clap::Args;
+use client_core::connection::Connections;
 use merkle::{LeafIndex, leaf_hash};
 use proto::v1;
 use receipt::Leaf;
@@ -14,7 +15,6 @@ use crate::cli::shared::settle::close_first;
 use crate::cli::shared::{
     Act, Exit, Failure, Outcome, SigningSession, current_report, trust, warn,
 };
-use crate::connection::Connections;
 
 /// Certify the results; two publishers sign.
 #[derive(Debug, Args)]

@@ -4,6 +4,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use client_core::clock::timestamp;
 use headquarters::ListedChair;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
@@ -17,7 +18,6 @@ use crate::cli::shared::guessed_columns::{GuessedColumns, unusable};
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, Progress, Remote, trust, warn,
 };
-use crate::clock::timestamp;
 use crate::election::import::{self, Choice, Clock, ColumnKind, Columns};
 use crate::headquarters::chair_lists;
 

@@ -5,11 +5,11 @@ use std::path::Path;
 use std::sync::Arc;
 
 use caucus::Roster;
+use client_core::bundle::fetch_newer;
 use headquarters::Act;
 use receipt::{Election, VoucherCode};
 
 use super::{desks, not_done};
-use crate::bundle::fetch_newer;
 use crate::cli::shared::{Advise, Exit, OrFail, Outcome, Remote, secrets, trust};
 use crate::headquarters::aside::take_apart;
 use crate::headquarters::mail::{Taken, unreadable};

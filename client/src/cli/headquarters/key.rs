@@ -9,6 +9,7 @@ use std::path::PathBuf;
 
 use caucus::{ElectionId, Slot, UnitId};
 use clap::{Args, Subcommand};
+use client_core::random::{Random as _, SystemRandom};
 use keyfile::SecretKey;
 use note::{KeyName, SignerKey, VerifierKey};
 
@@ -17,7 +18,6 @@ pub(crate) use self::paper::banner;
 use crate::cli::shared::{
     Exit, Facts, Failure, Outcome, Output, Passphrases, files, key_place, secrets,
 };
-use crate::random::{Random as _, SystemRandom};
 
 /// Make, show, encrypt, print and replace personal keys.
 #[derive(Debug, Subcommand)]

@@ -7,11 +7,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use clap::Args;
+use client_core::certificate::platform_config;
 use headquarters::Act;
 
 use super::delivery::Delivery;
 use super::not_done;
-use crate::certificate::platform_config;
 use crate::cli::on_network;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, causes, secrets, warn};

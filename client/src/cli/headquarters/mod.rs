@@ -26,6 +26,7 @@ pub(crate) mod void;
 use std::path::Path;
 
 use clap::Subcommand;
+use client_core::shell;
 use headquarters::{Signable, said_by, text_of};
 use note::{SignatureLine, SignedNote};
 use receipt::Election;
@@ -34,7 +35,6 @@ use super::on_network;
 use super::shared::files;
 use crate::cli::shared::{Exit, Failure, Network, OrFail, Outcome, Output, SigningSession};
 use crate::headquarters::{Desks, NotDone, aside};
-use crate::shell;
 
 /// Prepare headquarters: cards to sign in with, signing keys for the night, photographs from a mailbox.
 #[derive(Debug, Subcommand)]

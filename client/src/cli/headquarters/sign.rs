@@ -3,12 +3,12 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use client_core::carried::as_written;
 use headquarters::{ScanRelease, Signable as _};
 use note::SignedNote;
 use receipt::Leaf;
 
 use super::certify;
-use crate::carried::as_written;
 use crate::cli::shared::settle::{Acts, Unsigned};
 use crate::cli::shared::{
     Exit, Failure, Outcome, Output, SendOptions, Signers, SigningSession, effect, files,

@@ -8,6 +8,7 @@ mod save;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
+use client_core::clock::timestamp;
 use receipt::{ElectionKind, Fingerprint};
 use serde_json::{Value, json};
 
@@ -17,7 +18,6 @@ use crate::cli::auditor::log::verify::{Judged, judge};
 use crate::cli::on_network;
 use crate::cli::shared::args::Trust;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, trust};
-use crate::clock::timestamp;
 
 /// Save the log in one file; inspect, verify and restore such files.
 #[derive(Debug, Subcommand)]

@@ -7,6 +7,12 @@ use std::sync::Arc;
 
 use caucus::{Kind, Roster, Rules, Unit, Worksheet};
 use clap::Args;
+use client_core::Client;
+use client_core::clock::{Clock as _, SystemClock};
+use client_core::connection::Connections;
+use client_core::random::SystemRandom;
+use client_core::retry::Delivery;
+use client_core::{bundle, chair};
 use note::SignerKey;
 use receipt::{Election, Receipt};
 use serde::Serialize;
@@ -16,12 +22,6 @@ use crate::cli::chair::report;
 use crate::cli::shared::{
     Exit, Failure, OrFail, Outcome, Output, Passphrases, Patience, Remote, current_report, trust,
 };
-use crate::client::Client;
-use crate::clock::{Clock as _, SystemClock};
-use crate::connection::Connections;
-use crate::random::SystemRandom;
-use crate::retry::Delivery;
-use crate::{bundle, chair};
 
 /// Report an empty sheet every minute, as a chair would, and verify its receipt.
 #[derive(Debug, Args)]

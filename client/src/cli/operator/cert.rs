@@ -4,12 +4,12 @@ use std::path::{Path, PathBuf};
 
 use caucus::ElectionId;
 use clap::{Args, Subcommand};
+use client_core::certificate::{self, Authority, Description, NodeName, Pair};
+use client_core::clock::{Clock as _, SystemClock};
+use client_core::disk::write_secret;
 use serde_json::json;
 
-use crate::certificate::{self, Authority, Description, NodeName, Pair};
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, secrets};
-use crate::clock::{Clock as _, SystemClock};
-use crate::disk::write_secret;
 
 /// Make and show certificates for the nodes.
 #[derive(Debug, Subcommand)]

@@ -7,6 +7,7 @@ use std::net::{IpAddr, ToSocketAddrs as _};
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
+use client_core::connection::NodeAddress;
 use serde_json::json;
 
 use super::doctor::Checkup;
@@ -15,7 +16,6 @@ use crate::backup::archive;
 use crate::cli::on_network;
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
-use crate::connection::NodeAddress;
 use crate::log::source::Web;
 use crate::members::View;
 use crate::redaction::{Redaction, is_secret_name};

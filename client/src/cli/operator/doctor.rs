@@ -3,14 +3,14 @@
 use std::path::Path;
 
 use clap::Args;
+use client_core::bundle;
+use client_core::clock::{Clock as _, SystemClock};
+use client_core::connection::{BadAddress, Connections, NodeAddress};
 use serde_json::{Value, json};
 
 use super::status::{ended, restartable_in_words};
-use crate::bundle;
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{Outcome, Output, effect, without_nulls};
-use crate::clock::{Clock as _, SystemClock};
-use crate::connection::{BadAddress, Connections, NodeAddress};
 use crate::members::View;
 use crate::members::checkup::{self, Check, Verdict};
 use crate::members::phones::phones;

@@ -6,9 +6,10 @@ use std::io::{self, Write as _};
 use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, PermissionsExt as _, chown};
 use std::path::{Path, PathBuf};
 
+use client_core::disk::create_new;
+use client_core::shell;
+
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome};
-use crate::disk::create_new;
-use crate::shell;
 
 const FOLDER_MODE: u32 = 0o750;
 const FILE_MODE: u32 = 0o640;

@@ -6,13 +6,13 @@
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
+use client_core::connection::NodeAddress;
 use note::b64;
 use rust_embed::RustEmbed;
 use serde_json::json;
 
 use crate::cli::shared::files::{self, Room};
 use crate::cli::shared::{Exit, Failure, Outcome, Output};
-use crate::connection::NodeAddress;
 
 /// The files that `ops/pages` builds.
 #[derive(RustEmbed)]

@@ -17,24 +17,24 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::{Args, Subcommand};
+use client_core::Client;
+use client_core::bundle;
+use client_core::clock::SystemClock;
+use client_core::retry::Delivery;
 use merkle::LeafIndex;
 use note::SignedNote;
 use receipt::{BundledManifest, Election, Fingerprint};
 use serde_json::json;
 
 use super::administrator::Administrator;
-use crate::Client;
-use crate::bundle;
 use crate::cli::auditor::log;
 use crate::cli::on_network;
 use crate::cli::shared::args::{Patience, Remote, Trust};
 use crate::cli::shared::trust::VerifiedElection;
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, files, trust};
-use crate::clock::SystemClock;
 use crate::cluster;
 use crate::headquarters::images_of;
 use crate::log::folder::BUNDLE;
-use crate::retry::Delivery;
 pub(crate) use list::{HandedIn, Listed};
 
 /// Continue from a copy of the log after a majority of the nodes was lost for good.

@@ -8,11 +8,11 @@ use std::time::Duration;
 use axum::Router;
 use axum::http::header;
 use axum::routing::get;
+use client_core::clock::{Clock as _, SystemClock};
 use note::UnixSeconds;
 use tokio::net::TcpListener;
 
 use crate::cli::shared::{Exit, OrFail, Outcome, Output};
-use crate::clock::{Clock as _, SystemClock};
 
 /// The content type of Prometheus' text format.
 const KIND: &str = "text/plain; version=0.0.4; charset=utf-8";

@@ -1,13 +1,13 @@
 //! `tally status`: shows all nodes, and whether they agree.
 
 use clap::Args;
+use client_core::answer::Trouble;
+use client_core::connection::NodeAddress;
 use proto::v1::NodeStatus;
 use serde_json::{Value, json};
 
-use crate::answer::Trouble;
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{Exit, Outcome, Output, table, without_nulls};
-use crate::connection::NodeAddress;
 use crate::members::{View, checkup, health};
 
 /// Show every node: the leader, the progress of each, and whether they agree.

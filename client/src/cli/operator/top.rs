@@ -4,12 +4,12 @@ use std::io::IsTerminal as _;
 use std::time::Duration;
 
 use clap::Args;
+use client_core::clock::{Clock as _, SystemClock};
+use client_core::connection::Connections;
 
 use super::status::Cluster;
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{Exit, Outcome, Output};
-use crate::clock::{Clock as _, SystemClock};
-use crate::connection::Connections;
 use crate::members::View;
 use crate::members::checkup::{self, Verdict};
 

@@ -4,12 +4,12 @@ use std::path::{Path, PathBuf};
 
 use caucus::{LocalTime, Telephone};
 use clap::Args;
+use client_core::connection::{Connections, NodeAddress};
+use client_core::disk::Directory;
+use client_core::outbox::Outbox;
 use receipt::Fingerprint;
 
 use super::{Advise, Exit, Failure, OrFail, Outcome, Output, files};
-use crate::connection::{Connections, NodeAddress};
-use crate::disk::Directory;
-use crate::outbox::Outbox;
 
 /// The largest answer that the client reads. It is enough for every unit of the largest election with all its groups.
 pub(crate) const LARGEST: usize = 256 * 1024 * 1024;
@@ -152,10 +152,10 @@ pub(crate) struct Patience {
 
 impl Patience {
     /// The schedule of retries within these seconds.
-    pub(crate) fn schedule(self) -> crate::retry::Schedule {
-        crate::retry::Schedule {
+    pub(crate) fn schedule(self) -> client_core::retry::Schedule {
+        client_core::retry::Schedule {
             budget: std::time::Duration::from_secs(self.wait),
-            ..crate::retry::Schedule::default()
+            ..client_core::retry::Schedule::default()
         }
     }
 }

@@ -2,11 +2,11 @@
 //! UTC.
 
 use clap::Args;
+use client_core::clock::timestamp;
 use jiff::tz::TimeZone;
 use note::UnixSeconds;
 
 use crate::cli::shared::{Exit, OrFail, Outcome};
-use crate::clock::timestamp;
 use crate::election::{self, Written};
 
 /// The time zone that dates the results.

@@ -1,6 +1,7 @@
 //! Fetches a unit's current report from a node.
 
 use caucus::{Difference, Rules, Unit, UnitId, Worksheet};
+use client_core::connection::Connections;
 use merkle::{LeafHash, leaf_hash};
 use proto::v1;
 use receipt::Leaf;
@@ -8,7 +9,6 @@ use receipt::Leaf;
 use super::args::LARGEST;
 use super::describe::{self, row};
 use super::{Exit, Failure, Outcome, trust, warn};
-use crate::connection::Connections;
 
 /// A unit's current report and the figures that count for it, as a node reports them. A false answer can only make an
 /// act stale or a rival, because the act names the report by its hash.

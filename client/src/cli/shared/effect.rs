@@ -3,6 +3,8 @@
 
 use std::fmt::Display;
 
+use client_core::clock::timestamp;
+use client_core::connection::Connections;
 use note::UnixSeconds;
 use proto::v1::{self, ActEffect, EarlyReport, Exception, NightState, UnitEffect};
 use receipt::Leaf;
@@ -10,8 +12,6 @@ use receipt::leaf::{Amendment, Gate, Scope};
 
 use super::describe::row;
 use super::{Output, warn};
-use crate::clock::timestamp;
-use crate::connection::Connections;
 
 /// How many early reports a sentence names.
 const MOST_NAMED: usize = 10;

@@ -4,10 +4,10 @@ use std::io::{Read as _, Write as _};
 use std::path::{Path, PathBuf};
 
 use caucus::LineError;
+use client_core::disk::create_new;
 use note::VerifierKey;
 
 use super::{Advise, Exit, Failure, OrFail, Outcome, Output};
-use crate::disk::create_new;
 
 /// The largest file that is read. Receipts, keys, sheets and rosters are much smaller.
 const LARGEST: u64 = 64 * 1024 * 1024;

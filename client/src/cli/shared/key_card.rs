@@ -3,12 +3,12 @@
 
 use std::path::Path;
 
+use client_core::chair;
 use keyfile::{CardForm, KeyFile, SecretKey, TypedCard};
 use note::{KeyId, KeyName, SignerKey};
 use receipt::Election;
 
 use super::{Advise, Exit, Failure, OrFail, Outcome, Output, files, secrets, signers};
-use crate::chair;
 
 /// The result of reading a card.
 pub(crate) enum Taken {

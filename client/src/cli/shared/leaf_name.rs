@@ -2,14 +2,14 @@
 
 use std::path::PathBuf;
 
+use client_core::carried::as_written;
+use client_core::connection::Connections;
+use client_core::verified;
 use merkle::{Hash, LeafHash, leaf_hash};
 use proto::v1;
 use receipt::{Election, Leaf, UnverifiedReceipt};
 
 use super::{Advise, Exit, Failure, OrFail, Outcome, SigningSession, current_report, files, trust};
-use crate::carried::as_written;
-use crate::client::verified;
-use crate::connection::Connections;
 
 /// A leaf as named on the command line.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -31,9 +31,9 @@ pub(crate) mod table;
 pub(crate) mod trust;
 pub(crate) mod wrong_file;
 
-pub(crate) use crate::cause::causes;
 pub(crate) use act::{Act, Signed};
 pub(crate) use args::{Kept, Network, Patience, Remote, Trust};
+pub(crate) use client_core::cause::causes;
 pub(crate) use exit::Exit;
 pub(crate) use facts::Facts;
 pub(crate) use failure::{Advise, Failure, OrFail, Outcome};

@@ -6,11 +6,11 @@ use caucus::{
     Alignments, Award, AwardRules, Chance, Column, People, RawRow, RawTie, RawWorksheet, Rules,
     TieToBreak, Unit, Worksheet,
 };
+use client_core::attested::{AttestedRow, AttestedSheet, Cell, Dash};
+use client_core::typed::whole_number;
 use dialoguer::{Input, Select};
 
 use super::{Exit, Failure, OrFail, Outcome, Output, describe, remarks};
-use crate::attested::{AttestedRow, AttestedSheet, Cell, Dash};
-use crate::typed::whole_number;
 
 /// The source of answers.
 pub(crate) trait Questions {

@@ -4,12 +4,12 @@
 //! is already recorded, and it cannot see reports in other outboxes. So the client fetches the current report each
 //! time, and the chair gets the same answer for the same figures, however often they are sent.
 
+use client_core::Client;
+use client_core::answer::Effect;
+use client_core::retry::Receipted;
 use receipt::{Leaf, Receipt};
 
 use super::{Exit, current_report};
-use crate::answer::Effect;
-use crate::client::Client;
-use crate::retry::Receipted;
 
 /// How a recorded report relates to the unit's current report.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

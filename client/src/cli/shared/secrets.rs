@@ -5,12 +5,12 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use clap::Args;
+use client_core::random::{Random as _, SystemRandom};
 use keyfile::{Exposed, KeyFile, Passphrase, Salting, SecretFile, SecretKey};
 use note::SignerKey;
 
 use super::output::{self};
 use super::{Exit, Failure, OrFail, Outcome, Output};
-use crate::random::{Random as _, SystemRandom};
 
 /// The passphrases of encrypted keys.
 #[derive(Debug, Clone, Default, Args)]

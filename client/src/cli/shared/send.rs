@@ -3,18 +3,18 @@
 use std::path::Path;
 
 use caucus::UnitId;
+use client_core::Client;
+use client_core::answer::{Effect, Head, Refused};
+use client_core::connection::{Connections, NodeAddress};
+use client_core::disk::Directory;
+use client_core::outbox::{EntryName, Error as OutboxError, Outbox, Recorded};
+use client_core::retry::{Delivery, NotYet, Receipted};
 use note::SignedNote;
 use receipt::Leaf;
 use serde::Serialize;
 
 use super::rival::{self, Beside};
 use super::{Exit, Facts, Failure, OrFail, Outcome, Output, Patience};
-use crate::answer::{Effect, Head, Refused};
-use crate::client::Client;
-use crate::connection::{Connections, NodeAddress};
-use crate::disk::Directory;
-use crate::outbox::{EntryName, Error as OutboxError, Outbox, Recorded};
-use crate::retry::{Delivery, NotYet, Receipted};
 
 /// The outcome of a signed note. As JSON it is the result of `submit`, `correct`, `outbox send` and the acts of
 /// headquarters.
@@ -293,7 +293,7 @@ fn not_yet_sent(sent: Sent, not_yet: &NotYet, known: &Connections) -> Sent {
 }
 
 /// The failure if the outbox could not save the answer after sending. The note itself is saved.
-pub(crate) fn disk(error: &crate::outbox::Error) -> Failure {
+pub(crate) fn disk(error: &client_core::outbox::Error) -> Failure {
     Failure::new(Exit::Failed, "the answer could not be saved in the outbox")
         .because(error)
         .now("the report itself is in the outbox; `tally outbox send` fetches the answer again")

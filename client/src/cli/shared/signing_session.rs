@@ -8,6 +8,14 @@ use std::sync::Arc;
 
 use caucus::{GroupId, Rules, Unit, UnitId};
 use clap::Args;
+use client_core::Client;
+use client_core::chair;
+use client_core::clock::{Clock as _, SystemClock};
+use client_core::connection::Connections;
+use client_core::disk::Directory;
+use client_core::outbox::Outbox;
+use client_core::random::SystemRandom;
+use client_core::shell;
 use note::{SignatureLine, SignedNote, SignerKey};
 use receipt::leaf::{KeyReference, Reason};
 use receipt::{Election, Header, Leaf};
@@ -18,14 +26,6 @@ use super::{
     Exit, Facts, Failure, Kept, OrFail, Outcome, Output, Passphrases, Patience, Remote,
     current_report, describe, files, key_card, trust, warn,
 };
-use crate::chair;
-use crate::client::Client;
-use crate::clock::{Clock as _, SystemClock};
-use crate::connection::Connections;
-use crate::disk::Directory;
-use crate::outbox::Outbox;
-use crate::random::SystemRandom;
-use crate::shell;
 
 /// The keys that sign, and the options for sending.
 #[derive(Debug, Args)]

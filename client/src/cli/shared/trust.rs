@@ -3,12 +3,12 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use client_core::answer::Trouble;
+use client_core::bundle::{self, FetchError};
+use client_core::connection::{self, Connections};
 use receipt::{Bundle, Election, Fingerprint, Leaf};
 
 use super::{Advise, Exit, Failure, OrFail, Outcome, Output, Remote, Trust};
-use crate::answer::Trouble;
-use crate::bundle::{self, FetchError};
-use crate::connection::{self, Connections};
 
 /// An election that was verified with a fingerprint.
 #[derive(Debug)]

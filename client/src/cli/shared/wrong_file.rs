@@ -3,10 +3,10 @@
 use std::path::Path;
 
 use caucus::{LineError, Roster, Rules};
+use client_core::shell;
 use text::NotText;
 
 use super::{Exit, Failure, OrFail as _, Outcome, files, names};
-use crate::shell;
 
 /// The kind of file that a command expects.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

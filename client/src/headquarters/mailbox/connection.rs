@@ -16,11 +16,11 @@ use async_imap::imap_proto::{
     AttributeValue, MailboxDatum, Outcome, Response, ResponseCode, Status,
 };
 use async_imap::{Authenticator, Client, Session};
+use client_core::cause::said;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::time::timeout;
 
 use super::{MailboxError, SignIn};
-use crate::cause::said;
 
 /// How long the server may take for anything except a message.
 pub(super) const ANSWER: Duration = Duration::from_secs(30);

@@ -13,11 +13,10 @@
 
 use std::time::Duration;
 
+use client_core::cause::{of, said};
 use reqwest::Url;
 use reqwest::header::CONTENT_TYPE;
 use serde::Deserialize;
-
-use crate::cause::{of, said};
 
 /// How long the token server may take.
 const ANSWER: Duration = Duration::from_secs(30);

@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use caucus::{Basis, Finding, Results, Severity, Standing, UnitId, findings};
+use client_core::disk::folder_of;
 use release::{Counted, Equivalents, State, is_counted};
 use serde_json::{Value, json};
 
@@ -10,7 +11,6 @@ use super::super::results::{contest_totals, percent};
 use crate::cli::shared::{
     Exit, Failure, OrFail as _, Outcome, Output, describe, table, warn, without_nulls,
 };
-use crate::disk::folder_of;
 
 /// Whether a file is one state of a simple count.
 pub(super) fn is_state(file: &Path) -> bool {

@@ -6,12 +6,12 @@ use std::time::Duration;
 
 use caucus::{CountyId, UnitId};
 use clap::Args;
+use client_core::clock::{Clock as _, SystemClock};
 use serde_json::{Value, json};
 
 use super::place;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, without_nulls};
-use crate::clock::{Clock as _, SystemClock};
 use crate::log::archive::Archive;
 use crate::log::folder::Folder;
 use crate::log::monitor::{Event, Interest, Monitor as Watch, MonitorError, Watched};

@@ -2,10 +2,10 @@
 
 use std::path::Path;
 
+use client_core::answer::Trouble;
 use receipt::{Bundle, Election, Fingerprint};
 use tempfile::TempDir;
 
-use crate::answer::Trouble;
 use crate::cli::shared::args::{Network, Trust};
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, files, trust};
 use crate::log::archive::{ArchiveError, write_evidence_of};

@@ -3,15 +3,15 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use client_core::bundle;
+use client_core::disk::folder_of;
 use note::b64;
 use receipt::{Fingerprint, Manifest};
 
 use super::version_files::Around;
 use super::{check_signed, joined, names};
-use crate::bundle;
 use crate::cli::authority::manifest::{ReadManifest, manifest_of, read_manifest};
 use crate::cli::shared::{Exit, Facts, Failure, OrFail, Outcome, Output, files};
-use crate::disk::folder_of;
 
 /// Join separate signatures of a manifest; with enough of them, write the bundle.
 #[derive(Debug, Args)]

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use client_core::disk::folder_of;
 use note::{SignerKey, VerifierKey, b64};
 use receipt::leaf::Role;
 use receipt::{ElectionKind, Fingerprint, Manifest};
@@ -12,7 +13,6 @@ use super::{check_signed, joined, names};
 use crate::cli::authority::facts_of;
 use crate::cli::authority::manifest::{ReadManifest, manifest_of, read_manifest};
 use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, Passphrases, files};
-use crate::disk::folder_of;
 
 /// Show a manifest and add one signature of the authority.
 #[derive(Debug, Args)]

@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
+use client_core::bundle;
+use client_core::disk::folder_of;
 use merkle::Hash;
 use note::SignedNote;
 use receipt::{Bundle, BundledManifest, Election, Leaf, Manifest};
 
-use crate::bundle;
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, trust};
-use crate::disk::folder_of;
 use crate::election;
 
 /// The files that manifests name, and the versions before them.

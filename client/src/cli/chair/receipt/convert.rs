@@ -3,12 +3,12 @@
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
+use client_core::form::{self, Handed};
+use client_core::verified;
 use receipt::UnverifiedReceipt;
 
 use crate::cli::shared::args::Trust;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, print, trust};
-use crate::client::verified;
-use crate::form::{self, Handed};
 
 /// Write a receipt in another form, with the same content.
 #[derive(Debug, Args)]

@@ -4,15 +4,15 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use client_core::bundle;
+use client_core::connection::Connections;
 use merkle::LeafHash;
 use proto::v1;
 use serde::Serialize;
 
-use crate::bundle;
 use crate::cli::shared::current_report::{self, Standing};
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt, of_hash};
 use crate::cli::shared::{Exit, Failure, Outcome, Output, Remote, trust};
-use crate::connection::Connections;
 
 /// Ask the cluster whether a receipt's report still counts for its unit.
 #[derive(Debug, Args)]

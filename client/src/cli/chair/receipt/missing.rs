@@ -3,12 +3,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use client_core::connection::Connections;
 use merkle::LeafIndex;
 use note::SignedCheckpoint;
 use receipt::{Election, Manifest, Receipt, ReceiptLevel, Version};
 use serde::Serialize;
 
-use crate::connection::Connections;
 use crate::log::fetch;
 
 /// The signatures that a leaf lacks for a level.
@@ -154,7 +154,7 @@ mod tests {
 
     use super::*;
     use crate::election::{Made, NodePlan, Plan, WitnessPlan, make, small_roster};
-    use crate::random::SeededRandom;
+    use client_core::random::SeededRandom;
 
     fn witness(id: &str, seed: u8) -> WitnessPlan {
         let name = KeyName::parse(&format!("campaign.example/{id}")).unwrap();

@@ -5,6 +5,9 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
+use client_core::connection::Connections;
+use client_core::disk::{Directory, folder_of, write_durably};
+use client_core::verified;
 use merkle::LeafIndex;
 use note::b64;
 use proto::v1;
@@ -15,9 +18,6 @@ use serde_json::json;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt, of_hash};
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, files, trust};
-use crate::client::verified;
-use crate::connection::Connections;
-use crate::disk::{Directory, folder_of, write_durably};
 
 use super::missing::Missing;
 

@@ -3,12 +3,12 @@
 //! valid, because its predecessor would be replaced.
 
 use caucus::Slot;
+use client_core::connection::Connections;
 use receipt::leaf::{Earlier, KeyReference, Place, Role};
 use receipt::{Election, Leaf};
 
 use crate::cli::shared::Output;
 use crate::cli::shared::signers::reference;
-use crate::connection::Connections;
 use crate::log::fetch;
 
 /// The keys of a place by the bundle and these leaves, in the order in which they were added.

@@ -4,12 +4,12 @@
 use std::path::Path;
 
 use caucus::{Slot, UnitId};
+use client_core::chair;
 use note::SignerKey;
 use pdf::{Card, Notice, NoticeKind};
 use receipt::leaf::Role;
 use receipt::{Election, ElectionKind, Fingerprint};
 
-use crate::chair;
 use crate::cli::shared::{Outcome, files};
 
 /// The first line of a rehearsal's cards.

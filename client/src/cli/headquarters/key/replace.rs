@@ -5,6 +5,8 @@ use std::path::{Path, PathBuf};
 
 use caucus::{ElectionId, Slot, UnitId};
 use clap::Args;
+use client_core::random::{Random as _, SystemRandom};
+use client_core::shell;
 use keyfile::SecretKey;
 use note::{KeyName, SignedNote, SignerKey, VerifierKey};
 use receipt::leaf::{Earlier, Enrol, KeyReference, Place, Reason, Revoke, Role};
@@ -17,8 +19,6 @@ use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, Signers, SigningSession, Why,
     describe, files, key_place, send, signers, warn,
 };
-use crate::random::{Random as _, SystemRandom};
-use crate::shell;
 
 /// Replace a lost or stolen key with a new one for the same place; two registrars sign.
 #[derive(Debug, Args)]

@@ -9,6 +9,7 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use client_core::clock::{Clock as _, SystemClock, timestamp};
 use note::UnixSeconds;
 
 use super::inside;
@@ -17,7 +18,6 @@ use crate::backup::{Inventory, read_inventory};
 use crate::cli::operator::repeat::{Record, gauge, repeat};
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, OrFail, Outcome, Output, warn};
-use crate::clock::{Clock as _, SystemClock, timestamp};
 
 /// The beginning and end of a backup's name. The time of the backup is between them.
 const NAME: (&str, &str) = ("tally-", ".tar");

@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use client_core::shell;
 use serde::Serialize;
 use serde_json::Value;
 
@@ -11,7 +12,6 @@ use crate::backup::{Inventory, Keep};
 use crate::cli::operator::recover::{HandedIn, Listed, open_with};
 use crate::cli::shared::args::Trust;
 use crate::cli::shared::{Outcome, Output, files};
-use crate::shell;
 
 /// Verify a backup, unpack it, and list the leaves that it lacks.
 #[derive(Debug, Args)]

@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use clap::Args;
+use client_core::clock::{Clock as _, SystemClock};
 use note::SignedCheckpoint;
 use proto::v1::NodeStatus;
 use receipt::Election;
@@ -14,7 +15,6 @@ use crate::cli::auditor::log::place::InForce;
 use crate::cli::auditor::log::{archive, place};
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, warn};
-use crate::clock::{Clock as _, SystemClock};
 use crate::log::source::Source;
 use crate::log::verify::{Level, judge};
 use crate::members::{View, look_until};

@@ -97,8 +97,8 @@ impl Shown {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::answer::Trouble;
-    use crate::connection::NodeAddress;
+    use client_core::answer::Trouble;
+    use client_core::connection::NodeAddress;
 
     #[test]
     fn a_stopped_node_is_shown_with_its_reason_and_what_to_do() {

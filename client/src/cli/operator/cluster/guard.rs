@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use clap::Args;
+use client_core::clock::SystemClock;
+use client_core::connection::Connections;
 
 use crate::cli::shared::{Exit, Failure, Outcome, warn};
-use crate::clock::SystemClock;
-use crate::connection::Connections;
 use crate::members::majority::{Loss, Voters};
 use crate::members::{View, look_until};
 

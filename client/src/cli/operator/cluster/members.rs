@@ -6,6 +6,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use clap::Args;
+use client_core::clock::{Clock as _, SystemClock};
+use client_core::connection::{Connections, NodeAddress};
 use note::{SignerKey, b64};
 use proto::v1;
 use receipt::Election;
@@ -18,8 +20,6 @@ use crate::cli::shared::signing_session::Why;
 use crate::cli::shared::{
     Advise, Exit, Failure, OrFail, Outcome, Output, trust, warn, without_nulls,
 };
-use crate::clock::{Clock as _, SystemClock};
-use crate::connection::{Connections, NodeAddress};
 use crate::members::majority::{Loss, Voters};
 use crate::members::replace::{Replacement, Step, Successor};
 use crate::members::{Controls, Error, View, look_until};

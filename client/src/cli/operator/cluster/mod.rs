@@ -10,6 +10,8 @@ mod restart;
 mod status;
 
 use clap::{Args, Subcommand};
+use client_core::clock::SystemClock;
+use client_core::connection::NodeAddress;
 use proto::v1::Obeyed;
 use receipt::Fingerprint;
 use serde_json::json;
@@ -19,9 +21,7 @@ use super::administrator::Administrator;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::trust::Pinned;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, Progress, trust};
-use crate::clock::SystemClock;
 use crate::cluster::Start;
-use crate::connection::NodeAddress;
 use crate::members::majority::Loss;
 
 /// Start a cluster and manage its nodes.

@@ -3,12 +3,12 @@
 use std::time::Duration;
 
 use clap::Args;
+use client_core::clock::{Clock as _, SystemClock};
 use serde_json::json;
 
 use super::guard::Guard;
 use super::members::OrderOptions;
 use crate::cli::shared::{Outcome, Output};
-use crate::clock::{Clock as _, SystemClock};
 use crate::members::View;
 use crate::members::majority::{Loss, Voters};
 use crate::members::restart::{self, Others, Step};

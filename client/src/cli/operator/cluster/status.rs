@@ -289,8 +289,8 @@ fn problems(view: &View, members: &[Member]) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::answer::Trouble;
-    use crate::connection::NodeAddress;
+    use client_core::answer::Trouble;
+    use client_core::connection::NodeAddress;
 
     fn address() -> NodeAddress {
         NodeAddress::parse("127.0.0.1:1").unwrap()

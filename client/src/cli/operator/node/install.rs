@@ -4,6 +4,7 @@ use std::net::IpAddr;
 use std::path::PathBuf;
 
 use clap::Args;
+use client_core::clock::{Clock as _, SystemClock};
 use receipt::NodeId;
 use serde_json::json;
 
@@ -16,7 +17,6 @@ use crate::cli::shared::calendar::Calendar;
 use crate::cli::shared::output::{self, Output};
 use crate::cli::shared::secrets::Passphrases;
 use crate::cli::shared::{Exit, Failure, Outcome, trust};
-use crate::clock::{Clock as _, SystemClock};
 
 /// Set up this machine for a node: its folder below /etc/tally, with settings, keys and certificates.
 #[derive(Debug, Args)]

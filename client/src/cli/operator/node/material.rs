@@ -2,11 +2,11 @@
 
 use std::path::{Path, PathBuf};
 
+use client_core::certificate::{self, Chain, NodeName, Unfit, peer_host, peer_uri};
 use keyfile::{KeyFile, Passphrase};
 use note::{UnixSeconds, VerifierKey};
 use receipt::{Election, NodeId, NodeLine, Version};
 
-use crate::certificate::{self, Chain, NodeName, Unfit, peer_host, peer_uri};
 use crate::cli::operator::package_settings::NewFile;
 use crate::cli::shared::output::{self, Output};
 use crate::cli::shared::secrets::{self, Passphrases};

@@ -3,13 +3,13 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use client_core::certificate::{Chain, Unfit, peer_host};
+use client_core::clock::{Clock as _, SystemClock};
 use receipt::NodeId;
 
 use super::node_id;
-use crate::certificate::{Chain, Unfit, peer_host};
 use crate::cli::operator::package_settings::Etc;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, secrets};
-use crate::clock::{Clock as _, SystemClock};
 
 /// The names of certificate and key as programs write them, and the table of node.toml with their paths.
 const PAIRS: [(&str, &str, &str); 3] = [

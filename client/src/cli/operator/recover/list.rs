@@ -5,17 +5,17 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use client_core::carried::as_written;
+use client_core::disk::files_ending;
+use client_core::verified;
 use merkle::{Frontier, leaf_hash};
 use note::{SignedCheckpoint, SignedNote};
 use receipt::{Election, Leaf, Receipt, ShortCode, UnverifiedReceipt};
 use serde::Serialize;
 
-use crate::carried::as_written;
 use crate::cli::auditor::log;
 use crate::cli::shared::args::Trust;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
-use crate::client::verified;
-use crate::disk::files_ending;
 use crate::log::folder::CHECKPOINT;
 
 /// Show the size of a copy of the log, and its known missing leaves.

@@ -4,24 +4,24 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use client_core::bundle;
+use client_core::certificate::{Authority, Pair};
+use client_core::clock::{Clock as _, SystemClock};
+use client_core::random::SystemRandom;
 use merkle::sha256;
 use note::{Origin, SignedNote};
 use receipt::leaf::Role;
 use receipt::{Election, Leaf, NodeLine, ShortCode};
 use serde_json::json;
 
-use crate::bundle;
-use crate::certificate::{Authority, Pair};
 use crate::cli::authority::{addresses, origin, plan};
 use crate::cli::shared::args::Trust;
 use crate::cli::shared::secrets::Passphrases;
 use crate::cli::shared::trust::VerifiedElection;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
-use crate::clock::{Clock as _, SystemClock};
 use crate::election::{
     Desk, NodeKeys, NodePlan, Recovering, make_log_key, make_node_of, recovering, write_node,
 };
-use crate::random::SystemRandom;
 
 /// Write the manifest version that continues from a copy of the log, with a new log name and new nodes.
 #[derive(Debug, Args)]

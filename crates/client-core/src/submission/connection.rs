@@ -101,7 +101,8 @@ pub enum Error {
     AllFailed(Vec<(NodeAddress, Trouble)>),
 }
 
-pub(crate) fn each_trouble(troubles: &[(NodeAddress, Trouble)]) -> String {
+/// Each node with the reason why it did not answer, in one line.
+pub fn each_trouble(troubles: &[(NodeAddress, Trouble)]) -> String {
     let said = troubles
         .iter()
         .map(|(address, trouble)| format!("{address}: {trouble}"));
@@ -337,16 +338,14 @@ impl Courier for Connections {
 }
 
 /// An election client that accepts and sends large messages.
-pub(crate) fn election_client(channel: Channel) -> v1::election_client::ElectionClient<Channel> {
+pub fn election_client(channel: Channel) -> v1::election_client::ElectionClient<Channel> {
     v1::election_client::ElectionClient::new(channel)
         .max_decoding_message_size(LARGEST_ANSWER)
         .max_encoding_message_size(LARGEST_ANSWER)
 }
 
 /// Asks a node for the election's bundle.
-pub(crate) async fn get_bundle(
-    channel: Channel,
-) -> Result<tonic::Response<v1::Bundle>, tonic::Status> {
+pub async fn get_bundle(channel: Channel) -> Result<tonic::Response<v1::Bundle>, tonic::Status> {
     election_client(channel)
         .get_bundle(v1::GetBundleRequest {})
         .await
@@ -421,7 +420,7 @@ impl From<v1::Refusal> for Refused {
 
 /// Cleans every text in a node's status, so that each is on one line and cannot imitate a line of this
 /// program's output.
-pub(crate) fn read_status(mut status: v1::NodeStatus) -> v1::NodeStatus {
+pub fn read_status(mut status: v1::NodeStatus) -> v1::NodeStatus {
     let own = [
         &mut status.election,
         &mut status.origin,

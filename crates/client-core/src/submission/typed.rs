@@ -6,7 +6,7 @@ use serde::de::{Deserializer, Error, Visitor};
 use text::{DecimalMark, whole_digits};
 
 /// Reads a count such as ` 60 ` or `1,060`. The error is shown to the person who typed it.
-pub(crate) fn whole_number(text: &str) -> Result<i64, String> {
+pub fn whole_number(text: &str) -> Result<i64, String> {
     let text = text.trim();
     let (sign, number) = match text.strip_prefix(['-', '\u{2212}']) {
         Some(number) => ("-", number),

@@ -20,4 +20,4 @@ pub mod connection;
 pub mod outbox;
 pub mod retry;
 pub mod sheet;
-pub(crate) mod typed;
+pub mod typed;

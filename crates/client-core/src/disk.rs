@@ -45,7 +45,7 @@ pub fn write_durably(disk: &impl Disk, name: &str, bytes: &[u8]) -> io::Result<(
 }
 
 /// Reads a file; `None` if it does not exist.
-pub(crate) fn read_if_any(disk: &impl Disk, name: &str) -> io::Result<Option<Vec<u8>>> {
+pub fn read_if_any(disk: &impl Disk, name: &str) -> io::Result<Option<Vec<u8>>> {
     match disk.read(name) {
         Ok(bytes) => Ok(Some(bytes)),
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
@@ -121,7 +121,7 @@ impl Disk for Directory {
 }
 
 /// The folder that a file is in.
-pub(crate) fn folder_of(file: &Path) -> &Path {
+pub fn folder_of(file: &Path) -> &Path {
     match file.parent() {
         Some(folder) if folder != Path::new("") => folder,
         Some(_) | None => Path::new("."),
@@ -129,7 +129,7 @@ pub(crate) fn folder_of(file: &Path) -> &Path {
 }
 
 /// The files of a folder that have this extension, sorted by name.
-pub(crate) fn files_ending(folder: &Path, extension: &str) -> io::Result<Vec<PathBuf>> {
+pub fn files_ending(folder: &Path, extension: &str) -> io::Result<Vec<PathBuf>> {
     let entries = std::fs::read_dir(folder)?.map(|entry| Ok(entry?.path()));
     let mut files = entries.collect::<io::Result<Vec<_>>>()?;
     files.retain(|file| file.extension().is_some_and(|found| found == extension));
@@ -138,7 +138,7 @@ pub(crate) fn files_ending(folder: &Path, extension: &str) -> io::Result<Vec<Pat
 }
 
 /// Creates a file with this mode for writing; fails if it exists.
-pub(crate) fn create_new(path: &Path, mode: u32) -> io::Result<File> {
+pub fn create_new(path: &Path, mode: u32) -> io::Result<File> {
     OpenOptions::new()
         .write(true)
         .create_new(true)

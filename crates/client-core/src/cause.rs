@@ -16,7 +16,7 @@ use crate::clock::timestamp;
 const LONGEST: usize = 500;
 
 /// A node's text, made safe to show: on one line, and not longer than the nodes' own sentences are.
-pub(crate) fn said(text: &str) -> String {
+pub fn said(text: &str) -> String {
     let line = printable::line(text);
     if line.chars().count() <= LONGEST {
         return line;
@@ -25,7 +25,7 @@ pub(crate) fn said(text: &str) -> String {
 }
 
 /// An error and all its sources, each once.
-pub(crate) fn causes(error: &dyn Error) -> Vec<String> {
+pub fn causes(error: &dyn Error) -> Vec<String> {
     let mut causes = vec![error.to_string()];
     let mut next = error.source();
     while let Some(source) = next {
@@ -37,7 +37,7 @@ pub(crate) fn causes(error: &dyn Error) -> Vec<String> {
 }
 
 /// The innermost cause of an error.
-pub(crate) fn of(error: &(dyn Error + 'static)) -> String {
+pub fn of(error: &(dyn Error + 'static)) -> String {
     let mut innermost = error;
     loop {
         if let Some(sentence) = certificate(innermost).and_then(out_of_time) {

@@ -25,7 +25,7 @@ use x509_parser::prelude::{FromDer, X509Certificate};
 
 use crate::clock::timestamp;
 
-pub(crate) use self::serving::platform_config;
+pub use self::serving::platform_config;
 pub use self::serving::{Chain, Unfit, as_browsers};
 
 /// A node certificate is valid for this many days: two years and a quarter, so that one made when

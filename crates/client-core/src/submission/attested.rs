@@ -54,7 +54,7 @@ impl Written for Cell {
 
 impl Cell {
     /// Parses what a person typed: a whole number, or a dash of any length. Anything else gives `None`.
-    pub(crate) fn parse(text: &str) -> Option<Cell> {
+    pub fn parse(text: &str) -> Option<Cell> {
         match text.trim() {
             "-" | "–" | "—" | "−" => Some(Cell::Unreadable(Dash::Dash)),
             number => typed::whole_number(number).ok().map(Cell::Number),

@@ -19,7 +19,7 @@ pub trait Clock: Sync {
 }
 
 /// Converts a moment for the calendar. A moment after the calendar's last year becomes its last moment.
-pub(crate) fn timestamp(time: UnixSeconds) -> Timestamp {
+pub fn timestamp(time: UnixSeconds) -> Timestamp {
     let seconds = i64::try_from(time.get()).unwrap_or(i64::MAX);
     Timestamp::from_second(seconds).unwrap_or(Timestamp::MAX)
 }

@@ -123,10 +123,7 @@ pub fn check_receipt(
 }
 
 /// The receipt if it is valid in this election, or the reason why it is not.
-pub(crate) fn verified(
-    unverified: &UnverifiedReceipt,
-    election: &Election,
-) -> Result<Receipt, String> {
+pub fn verified(unverified: &UnverifiedReceipt, election: &Election) -> Result<Receipt, String> {
     let verification = unverified.verify(election);
     let receipt = verification.receipt().cloned();
     receipt.ok_or_else(|| verification.summary())

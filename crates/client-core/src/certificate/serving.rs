@@ -145,7 +145,7 @@ pub fn as_browsers() -> Result<ClientConfig, Unfit> {
 }
 
 /// A configuration that trusts the public authorities of this machine.
-pub(crate) fn platform_config() -> Result<ClientConfig, rustls::Error> {
+pub fn platform_config() -> Result<ClientConfig, rustls::Error> {
     let builder = ClientConfig::builder_with_provider(provider());
     let builder = builder.with_safe_default_protocol_versions()?;
     Ok(builder.with_platform_verifier()?.with_no_client_auth())

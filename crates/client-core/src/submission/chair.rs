@@ -29,12 +29,12 @@ pub fn page_of(pages: &str, key: &SignerKey, election: Fingerprint) -> String {
 }
 
 /// The address of the chairs' page, to be typed by hand.
-pub(crate) fn address_of(pages: &str) -> String {
+pub fn address_of(pages: &str) -> String {
     format!("{}/report", pages.trim_end_matches('/'))
 }
 
 /// The secret key in an address that [`page_of`] made, or in a text that is only the key.
-pub(crate) fn secret_in(scanned: &str) -> Option<&str> {
+pub fn secret_in(scanned: &str) -> Option<&str> {
     let secret = scanned
         .split_once('#')
         .map_or(scanned, |(_, secret)| secret);

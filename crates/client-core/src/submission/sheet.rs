@@ -268,7 +268,7 @@ impl Sheet {
 /// Reads a file of this shape or a similar one. A text that begins with `{` is JSON, any other TOML. If
 /// it does not parse, it is read again with straight quotes and plain spaces in place of typographic
 /// ones.
-pub(crate) fn read<T: DeserializeOwned>(text: &str) -> Result<T, BadSheet> {
+pub fn read<T: DeserializeOwned>(text: &str) -> Result<T, BadSheet> {
     let text = text.trim_start_matches('\u{feff}');
     read_exactly(text).or_else(|error| match text::straightened(text) {
         Some(straightened) => read_exactly(&straightened),

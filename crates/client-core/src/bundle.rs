@@ -26,7 +26,7 @@ use crate::carried::as_written;
 use crate::connection::{self, Connections};
 
 /// The largest file that is read as part of a bundle; the roll of the largest contest fits.
-pub(crate) const LARGEST_FILE: u64 = 256 * 1024 * 1024;
+pub const LARGEST_FILE: u64 = 256 * 1024 * 1024;
 
 /// Reads every file of a folder as part of a bundle. Restores the line endings that git and mail programs
 /// changed, because a hash names the file as it was written.
@@ -92,7 +92,7 @@ fn manifests(bundle: &Bundle) -> Vec<(&BundledManifest, Manifest)> {
 }
 
 /// The name for a file that this version is the first to use.
-pub(crate) fn file_name(place: &str, version: u64) -> String {
+pub fn file_name(place: &str, version: u64) -> String {
     match version {
         1 => format!("{place}.txt"),
         later => format!("{place}-{later}.txt"),
@@ -100,7 +100,7 @@ pub(crate) fn file_name(place: &str, version: u64) -> String {
 }
 
 /// The files that a manifest names, each with the name of its role.
-pub(crate) fn places(manifest: &Manifest) -> [(&'static str, Hash); 5] {
+pub fn places(manifest: &Manifest) -> [(&'static str, Hash); 5] {
     [
         ("roster", manifest.roster.hash),
         ("rules", manifest.rules),
@@ -126,7 +126,7 @@ pub enum FetchError {
 
 /// When the election closes, according to the first node that answers. This is not verified: use it for
 /// advice only.
-pub(crate) async fn closes(connections: &Connections) -> Option<UnixSeconds> {
+pub async fn closes(connections: &Connections) -> Option<UnixSeconds> {
     let answer = connections.any(connection::get_bundle);
     let bundle = from_wire(answer.await.ok()?)?;
     let versions = manifests(&bundle).into_iter();
@@ -210,7 +210,7 @@ fn open(wire: v1::Bundle, fingerprint: Fingerprint) -> Result<(Bundle, Election)
 /// Adds receipts for the versions that the bundle does not show to be in force. A node sends only
 /// versions that are in its log. But it may have joined too late to know the signatures that show it, or
 /// run a release that does not send them.
-pub(crate) async fn shown(
+pub async fn shown(
     connections: &Connections,
     mut bundle: Bundle,
     mut election: Election,

@@ -1,0 +1,37 @@
+//! Sends reports and verifies their receipts. Every program outside the cluster builds on this crate.
+//!
+//! ```text
+//! submission   from a sheet to a receipt: read, sign, store, send, verify
+//! bundle       the files that verify a receipt: read from a folder or fetched from a node
+//! form         a receipt as a file, as JSON, and as the text of a QR code
+//! carried      undo what mail programs and git do to text files
+//! certificate  makes and describes the certificates of an election
+//! cause        why a connection failed, in words for people
+//! shell        quoting for commands that people copy from the screen
+//! ```
+//!
+//! `clock`, `disk` and `random` have the traits that tests replace.
+//!
+//! The client trusts no answer of a node until it has verified a receipt for it. It keeps no state
+//! besides the outbox's directory.
+
+pub mod bundle;
+pub mod carried;
+pub mod cause;
+pub mod certificate;
+pub mod clock;
+pub mod disk;
+pub mod form;
+pub mod random;
+pub mod shell;
+pub mod submission;
+
+pub use submission::client::{Client, check_receipt, verified};
+pub use submission::{answer, attested, chair, connection, outbox, retry, sheet, typed};
+
+/// The build of the programs: the version and, in a package, the day and the commit. Nodes report it in
+/// the same form.
+pub const VERSION: &str = match option_env!("TALLY_BUILD") {
+    Some(build) => build,
+    None => env!("CARGO_PKG_VERSION"),
+};
