@@ -1,15 +1,30 @@
 #!/usr/bin/env bash
-# Fuzzes each parser of untrusted bytes for SECONDS, starting with the corpus and a new seed each time.
+# Fuzzes parsers of untrusted bytes with libFuzzer, guided by coverage: the named ones or all, each for SECONDS.
 #
-#   tests/fuzz/run.sh SECONDS [SEED]
+#   tests/fuzz/run.sh SECONDS [TARGET]...
 #
-# The script prints the seed. The same seed gives the same inputs. Before you fix a fault, put the input that failed
-# into `corpus/TARGET/`.
+# Inputs that reach new code stay in target/fuzz/TARGET, and the next run goes on from them. An input that fails is
+# saved in target/fuzz. Before you fix the fault, copy it into corpus/TARGET.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
-seconds=${1:?usage: run.sh SECONDS [SEED]}
-seed=${2:-$(date +%s)}
-eval "$(ops/dev/rocksdb-cache.sh ensure)"
-export TALLY_FUZZ_SECONDS=$seconds TALLY_FUZZ_SEED=$seed
-exec cargo test --locked --quiet --workspace --test fuzz -- --nocapture no_mutation
+seconds=${1:?usage: run.sh SECONDS [TARGET]...}
+shift
+corpus=tests/fuzz/corpus
+if (($# == 0)); then set -- "$corpus"/*; fi
+work=$(realpath -m "${CARGO_TARGET_DIR:-target}/fuzz")
+
+ops/dev/install.sh build
+environment=$(ops/dev/rocksdb-cache.sh ensure)
+eval "$environment"
+cargo_fuzz=$(ops/dev/cargo-tool.sh cargo-fuzz 0.13.2)
+
+for target in "${@##*/}"; do
+    printf '\n== %s\n' "$target"
+    mkdir -p "$work/$target"
+    # Sanitizers need a nightly toolchain, and the parsers have no unsafe code. The longest input is above every limit
+    # that parsers set on notes.
+    TALLY_FUZZ_TARGET=$target "$cargo_fuzz" run --fuzz-dir tests/fuzz --dev --sanitizer none --target-dir "$work/build" \
+        fuzz "$work/$target" "$corpus/$target" -- -max_total_time="$seconds" -max_len=70000 -timeout=10 \
+        -artifact_prefix="$work/$target-" -verbosity=0 -print_funcs=0 -print_final_stats=1
+done

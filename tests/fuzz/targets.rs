@@ -1,7 +1,7 @@
 //! One function for each parser of untrusted bytes. Each checks that the parser returns, and a further property:
 //! accepted input is written again byte for byte, or the written form parses to the same value.
 //!
-//! To add a target, write a function and add it to [`TARGETS`].
+//! To add a target, write a function, add it to [`TARGETS`], and give it a folder in `corpus/`.
 
 use std::path::Path;
 
@@ -228,7 +228,7 @@ fn clients(bytes: &[u8]) {
             reads_back::<v1::Bundle>(bytes);
             if let Some(bundle) = v1::Bundle::decode(bytes)
                 .ok()
-                .and_then(client::bundle::from_wire)
+                .and_then(client_core::bundle::from_wire)
             {
                 let hashed = |(hash, file): (&Hash, &Vec<u8>)| *hash == merkle::sha256(file);
                 assert!(bundle.files.iter().all(hashed));
