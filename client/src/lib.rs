@@ -22,7 +22,6 @@
 pub mod backup;
 pub mod cli;
 pub mod cluster;
-pub mod election;
 pub mod headquarters;
 pub mod log;
 pub mod members;
@@ -37,6 +36,7 @@ pub mod audit {
     pub use crate::log::fetch::*;
 }
 
+pub use ceremony as election;
 pub use client_core::{
     Client, VERSION, answer, attested, bundle, carried, certificate, chair, check_receipt, clock,
     connection, disk, form, outbox, random, retry, sheet, shell, submission,

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use caucus::{ElectionId, Roster, UnitId};
+use ceremony::{Made, UnitKeys};
 use client_core::disk::files_ending;
 use merkle::Hash;
 use note::SignerKey;
@@ -11,7 +12,6 @@ use receipt::leaf::Role;
 use receipt::{Election, VoucherCode};
 
 use super::Error;
-use crate::election::{Made, UnitKeys};
 
 /// Every secret key of an election, for use by one person at a desk.
 #[derive(Debug)]

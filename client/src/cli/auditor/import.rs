@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use caucus::{ElectionId, ResultRow, Rules};
+use ceremony::{NodePlan, Plan};
 use clap::Args;
 use client_core::Client;
 use client_core::random::SeededRandom;
@@ -18,7 +19,6 @@ use crate::cli::shared::args::{Kept, Network, Patience};
 use crate::cli::shared::{
     Advise, Exit, Failure, OrFail, Outcome, Output, send, table, trust, warn, without_nulls,
 };
-use crate::election::{self, NodePlan, Plan};
 use crate::log::fetch;
 use crate::replay::{self, Desk, Keys, Mismatch, Noted, Standings};
 
@@ -123,7 +123,7 @@ impl Import {
     /// The election's keys and bundle: from its folder, or made here.
     fn keys(&self, places: &Places, rules: &Rules) -> Outcome<(Keys, Bundle)> {
         let Some(night) = &self.election else {
-            let made = election::make(
+            let made = ceremony::make(
                 plan(places, rules)?,
                 &mut SeededRandom::new(self.seed),
                 UnixSeconds::new(EVENING),

@@ -8,14 +8,14 @@ mod written;
 use std::path::PathBuf;
 
 use caucus::{LocalTime, Telephone};
+use ceremony::import::{self, Choice, ColumnKind, Columns, Night, Problem};
+use ceremony::size;
 use clap::Args;
 use release::Table;
 
 use crate::cli::shared::guessed_columns::{GuessedColumns, unusable};
 use crate::cli::shared::wrong_file::Expected;
 use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, args, files, names, output};
-use crate::election::import::{self, Choice, ColumnKind, Columns, Night, Problem};
-use crate::election::size;
 
 /// The election has no name and no vouchers yet, so its size is checked with the defaults of `tally election new`.
 const USUAL_NAME: &str = "caucus-desk";
@@ -47,7 +47,7 @@ pub(crate) struct Import {
     /// The list of precincts.
     list: PathBuf,
     /// What the precincts report. The command asks if it is missing.
-    #[arg(long, value_name = "KIND", value_enum)]
+    #[arg(long, value_name = "KIND", value_parser = questions::night_parser())]
     night: Option<Night>,
     /// The folder to write to; it must be empty or not exist yet.
     #[arg(long, value_name = "DIR", default_value = "caucus")]

@@ -7,7 +7,6 @@ use note::{Limits, SignatureLine, SignedNote};
 use receipt::{Leaf, Manifest};
 
 use crate::cli::shared::{Exit, Failure, Outcome, files};
-use crate::election;
 
 /// A manifest file: signed, partly signed or unsigned.
 pub(super) struct ReadManifest {
@@ -70,8 +69,8 @@ pub(super) fn read_version(folder: &Path) -> Outcome<(Manifest, Hash)> {
 }
 
 /// The failure when a plan, a roster or a version's files do not make a valid manifest.
-impl From<election::Error> for Failure {
-    fn from(error: election::Error) -> Failure {
+impl From<ceremony::Error> for Failure {
+    fn from(error: ceremony::Error) -> Failure {
         Failure::new(Exit::Usage, "cannot write a manifest from these files").because(&error)
     }
 }

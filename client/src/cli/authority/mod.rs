@@ -1,7 +1,7 @@
 //! `tally election`: creates elections, for development or with an offline authority, and fetches and shows their
 //! bundles.
 
-mod ceremony;
+mod drafts;
 mod guide;
 mod import;
 mod manifest;
@@ -13,6 +13,7 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 
 use caucus::{ElectionId, LocalTime, Rules, Telephone};
+use ceremony::{Made, NodePlan, Plan, WitnessPlan, Written, small_roster};
 use clap::{Args, Subcommand};
 use client_core::bundle::{self, FetchError};
 use client_core::clock::{Clock as _, SystemClock, timestamp};
@@ -31,7 +32,6 @@ use crate::cli::shared::calendar::Calendar;
 use crate::cli::shared::{
     Advise, Exit, Facts, Failure, Network, OrFail, Outcome, Output, Progress, Trust,
 };
-use crate::election::{self, Made, NodePlan, Plan, WitnessPlan, Written, small_roster};
 
 /// Create an election, fetch its bundle, show its manifest.
 #[derive(Debug, Subcommand)]
@@ -39,11 +39,11 @@ pub(crate) enum Verb {
     Import(import::Import),
     New(Box<New>),
     Plan(plan::Plan),
-    Chairs(ceremony::Chairs),
+    Chairs(drafts::Chairs),
     Sign(signing::Sign),
     Assemble(signing::Assemble),
-    Successors(ceremony::Successors),
-    Next(ceremony::Next),
+    Successors(drafts::Successors),
+    Next(drafts::Next),
     Promote(promote::Promote),
     Guide(guide::Guide),
     Bundle(Bundle),
@@ -204,7 +204,7 @@ impl Verb {
 impl New {
     fn run(self, output: Output) -> Outcome {
         let development = match (&self.plan, &self.out, &self.development) {
-            (Some(plan), Some(out), _) => return ceremony::first(output, plan, out),
+            (Some(plan), Some(out), _) => return drafts::first(output, plan, out),
             (_, _, Some(folder)) => folder,
             (_, _, None) => {
                 return Err(
@@ -230,11 +230,11 @@ impl New {
         );
         // With a seed the output depends on the command line alone, so --opens replaces the clock.
         let made = match self.seed {
-            Some(seed) => election::make(plan, &mut SeededRandom::new(seed), opens),
-            None => election::make(plan, &mut SystemRandom, now),
+            Some(seed) => ceremony::make(plan, &mut SeededRandom::new(seed), opens),
+            None => ceremony::make(plan, &mut SystemRandom, now),
         };
         let made = made.or_fail(Exit::Usage, "cannot create this election")?;
-        let written = election::write(&made, development, now)
+        let written = ceremony::write(&made, development, now)
             .or_fail(Exit::Failed, "the election was not written")
             .now("give a folder that is empty or does not exist yet")?;
         drop(progress);
@@ -427,7 +427,7 @@ impl Show {
 
 /// The facts of a manifest version, and what it changes from the previous one.
 fn facts_of(manifest: &Manifest, before: Option<&Manifest>) -> Facts {
-    let changes = before.map(|before| election::differences(before, manifest));
+    let changes = before.map(|before| ceremony::differences(before, manifest));
     let ids = |lines: &[NodeLine]| -> Vec<String> {
         let words = |node: &NodeLine| format!("{} (ordinal {})", node.id, node.ordinal);
         lines.iter().map(words).collect()
@@ -437,7 +437,7 @@ fn facts_of(manifest: &Manifest, before: Option<&Manifest>) -> Facts {
     Facts::default()
         .with("version", manifest.version)
         .with("origin", manifest.origin.to_string())
-        .with("authority", election::authority_words(manifest))
+        .with("authority", ceremony::authority_words(manifest))
         .with("nodes", ids(&manifest.nodes))
         .with("spares", ids(&manifest.spares))
         .with("witnesses", witnesses.collect::<Vec<_>>())

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use caucus::{ElectionId, LineError, Roll, Roster, Rules};
+use ceremony::Parts;
 use clap::Args;
 use note::{Origin, UnixSeconds, VerifierKey};
 use receipt::leaf::Role;
@@ -12,7 +13,6 @@ use serde::Deserialize;
 use crate::cli::shared::output::{self, Output};
 use crate::cli::shared::wrong_file::Expected;
 use crate::cli::shared::{Exit, Failure, Outcome, files};
-use crate::election::Parts;
 
 /// Warns if each node has its own log key. Tally works with that, but other programs store one key for a log. Only a
 /// new origin can change it later.

@@ -4,6 +4,7 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use caucus::ElectionId;
+use ceremony::NodePlan;
 use clap::Args;
 use client_core::clock::{Clock as _, SystemClock};
 use client_core::random::SystemRandom;
@@ -16,7 +17,6 @@ use crate::cli::shared::calendar::Calendar;
 use crate::cli::shared::{
     Advise, Exit, Facts, Failure, OrFail, Outcome, Output, Progress, files, trust, warn,
 };
-use crate::election::{self, NodePlan};
 
 /// Create the live election from a rehearsal: the same roster, rules, people and addresses, but new keys.
 #[derive(Debug, Args)]
@@ -80,7 +80,7 @@ impl Promote {
                 .now("give the folder of a rehearsal"));
         }
         let latest = rehearsal.latest();
-        let plan = election::Plan {
+        let plan = ceremony::Plan {
             election: self.election.clone(),
             origin: self.origin.clone(),
             kind: ElectionKind::Live,
@@ -93,7 +93,7 @@ impl Promote {
             // The rehearsal's witnesses signed its log; name them again for the live election.
             witnesses: Vec::new(),
         };
-        let names = election::names_of(latest.manifest());
+        let names = ceremony::names_of(latest.manifest());
         let now = SystemClock::start().unix();
         let progress = Progress::start(
             output,
@@ -101,8 +101,8 @@ impl Promote {
             plan.roster.unit_count(),
             "units",
         );
-        let made = election::make_for(plan, &names, &mut SystemRandom, now)?;
-        let shared = election::carried_over(rehearsal.versions(), &made);
+        let made = ceremony::make_for(plan, &names, &mut SystemRandom, now)?;
+        let shared = ceremony::carried_over(rehearsal.versions(), &made);
         if !shared.is_empty() {
             let refused = Failure::new(
                 Exit::Usage,
@@ -111,7 +111,7 @@ impl Promote {
             .now("give other names with --election and --origin");
             return Err(refused.why_each(shared));
         }
-        let written = election::write(&made, &self.out, now)
+        let written = ceremony::write(&made, &self.out, now)
             .or_fail(Exit::Failed, "the election was not written")
             .now("give a folder that is empty or does not exist yet")?;
         drop(progress);
@@ -135,7 +135,7 @@ impl Promote {
 }
 
 /// Everything that must be handed out again, because nothing from the rehearsal works.
-fn hand_out(made: &election::Made) -> Vec<String> {
+fn hand_out(made: &ceremony::Made) -> Vec<String> {
     let mut lines = vec![
         format!("the fingerprint {}, in print", made.fingerprint),
         "the bundle, and the certificate ca.crt for clients".to_owned(),

@@ -3,6 +3,7 @@
 
 use std::path::PathBuf;
 
+use ceremony::import::{self, Choice, Clock, ColumnKind, Columns};
 use clap::Args;
 use client_core::clock::timestamp;
 use headquarters::ListedChair;
@@ -18,7 +19,6 @@ use crate::cli::shared::guessed_columns::{GuessedColumns, unusable};
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, Progress, Remote, trust, warn,
 };
-use crate::election::import::{self, Choice, Clock, ColumnKind, Columns};
 use crate::headquarters::chair_lists;
 
 /// Load the chairs' telephone list, so that operators can call them if a report is late.

@@ -8,6 +8,7 @@ mod settings;
 
 use std::path::PathBuf;
 
+use ceremony::make_log_key;
 use clap::{Args, Subcommand};
 use client_core::random::{Random as _, SystemRandom};
 use keyfile::{Passphrase, SecretKey};
@@ -17,7 +18,6 @@ use serde_json::json;
 
 use crate::cli::shared::secrets::{self, Passphrases};
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
-use crate::election::make_log_key;
 
 /// Make a node's keys and set up its folder, on its own machine.
 #[derive(Debug, Subcommand)]

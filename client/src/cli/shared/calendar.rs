@@ -1,13 +1,13 @@
 //! The local date of the caucuses. Published files are dated with it, because an evening in Iowa is the next day in
 //! UTC.
 
+use ceremony::Written;
 use clap::Args;
 use client_core::clock::timestamp;
 use jiff::tz::TimeZone;
 use note::UnixSeconds;
 
 use crate::cli::shared::{Exit, OrFail, Outcome};
-use crate::election::{self, Written};
 
 /// The time zone that dates the results.
 #[derive(Debug, Args)]
@@ -24,7 +24,7 @@ impl Calendar {
         let Some((day, zone)) = self.day_and_zone(opens) else {
             return Ok(());
         };
-        election::write_calendar(written, &day, &zone)
+        ceremony::write_calendar(written, &day, &zone)
             .or_fail(Exit::Failed, "the election was not written")
     }
 

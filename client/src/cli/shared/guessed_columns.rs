@@ -2,10 +2,10 @@
 
 use std::path::Path;
 
+use ceremony::import::{ColumnKind, Columns, Problem};
 use release::Table;
 
 use super::{Exit, Failure, Outcome, Output, table};
-use crate::election::import::{ColumnKind, Columns, Problem};
 
 /// The guessed meaning of each column.
 pub(crate) struct GuessedColumns {

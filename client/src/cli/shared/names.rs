@@ -131,9 +131,7 @@ mod tests {
     #[test]
     fn a_new_roster_has_names_that_tables_and_cards_can_show() {
         let rules = Rules::iowa_2020();
-        let made = crate::election::small_roster(4, &rules)
-            .unwrap()
-            .to_string();
+        let made = ceremony::small_roster(4, &rules).unwrap().to_string();
         assert!(made.starts_with(ROSTER));
         assert!(roster(&made).is_ok());
         let unit = made

@@ -2,11 +2,11 @@
 
 use std::path::Path;
 
+use ceremony::import::heading;
 use release::Table;
 
 use super::questions;
 use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, files};
-use crate::election::import::heading;
 
 /// How many lines are searched for a table's column names; titles may come before them.
 const LOOKED_THROUGH: usize = 30;

@@ -1,24 +1,23 @@
 //! What `tally election import` shows and asks before it writes anything.
 
 use caucus::{Roster, Telephone};
-use clap::ValueEnum;
-use clap::builder::PossibleValue;
+use ceremony::import::{List, Night, SumLine};
+use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use dialoguer::{Input, Select};
 
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, args};
-use crate::election::import::{List, Night, SumLine};
 
 /// The number of left-out lines that are listed one by one.
 const NAMED: usize = 5;
 
-impl ValueEnum for Night {
-    fn value_variants<'a>() -> &'a [Self] {
-        &Self::ALL
-    }
-
-    fn to_possible_value(&self) -> Option<PossibleValue> {
-        Some(PossibleValue::new(self.as_str()).help(self.about()))
-    }
+/// Reads the value of `--night`.
+pub(super) fn night_parser() -> impl TypedValueParser<Value = Night> {
+    let values = Night::ALL.map(|night| PossibleValue::new(night.as_str()).help(night.about()));
+    PossibleValuesParser::new(values).try_map(|name| {
+        let mut all = Night::ALL.into_iter();
+        all.find(|night| night.as_str() == name)
+            .ok_or("not a kind of night")
+    })
 }
 
 /// Asks for the kind of night.

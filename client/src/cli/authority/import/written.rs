@@ -3,10 +3,10 @@
 use std::path::Path;
 
 use caucus::{Roster, Rules};
+use ceremony::import::{List, Night, staff};
 use client_core::shell;
 
 use crate::cli::shared::{Exit, Facts, Outcome, Output, files};
-use crate::election::import::{List, Night, staff};
 
 /// The result of an import.
 pub(super) struct Made {

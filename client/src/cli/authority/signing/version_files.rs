@@ -10,7 +10,6 @@ use note::SignedNote;
 use receipt::{Bundle, BundledManifest, Election, Leaf, Manifest};
 
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, trust};
-use crate::election;
 
 /// The files that manifests name, and the versions before them.
 pub(super) struct Around {
@@ -69,7 +68,7 @@ impl Around {
 
     /// Checks that every file that a manifest names is here and has the named hash.
     pub(super) fn check_files(&self, manifest: &Manifest) -> Outcome<()> {
-        election::check_files(manifest, &self.bundle.files)
+        ceremony::check_files(manifest, &self.bundle.files)
             .map_err(Failure::from)
             .now("copy the manifest together with its files, unchanged")
     }

@@ -153,7 +153,7 @@ mod tests {
     use receipt::{ElectionKind, NodeId, WitnessLine};
 
     use super::*;
-    use crate::election::{Made, NodePlan, Plan, WitnessPlan, make, small_roster};
+    use ceremony::{Made, NodePlan, Plan, WitnessPlan, make, small_roster};
     use client_core::random::SeededRandom;
 
     fn witness(id: &str, seed: u8) -> WitnessPlan {

@@ -3,6 +3,9 @@
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
+use ceremony::{
+    Desk, NodeKeys, NodePlan, Recovering, make_log_key, make_node_of, recovering, write_node,
+};
 use clap::Args;
 use client_core::bundle;
 use client_core::certificate::{Authority, Pair};
@@ -19,9 +22,6 @@ use crate::cli::shared::args::Trust;
 use crate::cli::shared::secrets::Passphrases;
 use crate::cli::shared::trust::VerifiedElection;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
-use crate::election::{
-    Desk, NodeKeys, NodePlan, Recovering, make_log_key, make_node_of, recovering, write_node,
-};
 
 /// Write the manifest version that continues from a copy of the log, with a new log name and new nodes.
 #[derive(Debug, Args)]

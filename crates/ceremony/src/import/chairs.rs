@@ -20,22 +20,22 @@ use super::precinct::Precinct;
 
 /// How to read the times in a list.
 #[derive(Debug, Clone)]
-pub(crate) struct Clock {
+pub struct Clock {
     /// The time zone of the caucuses.
-    pub(crate) zone: TimeZone,
+    pub zone: TimeZone,
     /// A time without a date is the first one after this.
-    pub(crate) opens: Timestamp,
+    pub opens: Timestamp,
     /// When the election closes.
-    pub(crate) closes: Timestamp,
+    pub closes: Timestamp,
     /// Whether a later time is refused. A rehearsal may use the list of the real night.
-    pub(crate) is_live: bool,
+    pub is_live: bool,
     /// When caucuses end if the list has no time for them.
-    pub(crate) ends: Option<String>,
+    pub ends: Option<String>,
 }
 
 /// Reads every row. Several rows for one precinct are several people. A row without a name and a number
 /// means that the precinct has no chair.
-pub(crate) fn chairs(
+pub fn chairs(
     table: &Table,
     columns: &Columns,
     roster: &Roster,
@@ -161,7 +161,7 @@ impl Clock {
     }
 
     /// A moment for people, with its zone.
-    pub(crate) fn words(&self, moment: Timestamp) -> String {
+    pub fn words(&self, moment: Timestamp) -> String {
         let zoned = moment.to_zoned(self.zone.clone());
         zoned.strftime("%Y-%m-%d %H:%M %Z").to_string()
     }

@@ -21,7 +21,7 @@ const PUBLISHERS: u32 = 2;
 const OPERATORS_A_SUPERVISOR: u32 = 15;
 
 /// The list. Its rows have placeholders, which people replace by names.
-pub(crate) fn staff(precincts: usize) -> String {
+pub fn staff(precincts: usize) -> String {
     let precincts = u32::try_from(precincts).unwrap_or(u32::MAX);
     let plan = Plan {
         calls: precincts.div_ceil(CHAIRS_A_CALL),

@@ -11,7 +11,7 @@ use super::night::Night;
 
 /// A column that a person has chosen.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Choice {
+pub struct Choice {
     kind: ColumnKind,
     /// Its name in the header; `None` if no column has it.
     header: Option<String>,
@@ -19,19 +19,19 @@ pub(crate) struct Choice {
 
 /// The places of the columns in the header.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(crate) struct Columns(BTreeMap<ColumnKind, usize>);
+pub struct Columns(BTreeMap<ColumnKind, usize>);
 
 /// A cell with more words is a sentence, not the name of a column.
 const LONGEST_HEADER: usize = 6;
 
 impl Choice {
     /// Parses `voters=Active Voters`, or `voters=` if no column has it.
-    pub(crate) fn parse(text: &str) -> Result<Self, String> {
+    pub fn parse(text: &str) -> Result<Self, String> {
         Self::among(ColumnKind::OF_PRECINCTS, text)
     }
 
     /// The same for a list with columns of these kinds.
-    pub(crate) fn among(kinds: &[ColumnKind], text: &str) -> Result<Self, String> {
+    pub fn among(kinds: &[ColumnKind], text: &str) -> Result<Self, String> {
         let (word, header) = text.split_once('=').unwrap_or((text, ""));
         let known: Vec<String> = kinds.iter().map(ToString::to_string).collect();
         let known = known.join(", ");
@@ -53,7 +53,7 @@ impl Choice {
 
 impl Columns {
     /// Whether a cell looks like the name of a column of one of these kinds.
-    pub(crate) fn is_known(kinds: &[ColumnKind], cell: &str, chosen: &[Choice]) -> bool {
+    pub fn is_known(kinds: &[ColumnKind], cell: &str, chosen: &[Choice]) -> bool {
         let header = words(cell);
         chosen.iter().any(|choice| choice.names(cell))
             || header.len() <= LONGEST_HEADER
@@ -62,11 +62,7 @@ impl Columns {
 
     /// The columns that a person chose, and the likeliest ones for the rest. The error says what is wrong
     /// with a choice.
-    pub(crate) fn guess(
-        header: &[String],
-        night: Night,
-        chosen: &[Choice],
-    ) -> Result<Self, String> {
+    pub fn guess(header: &[String], night: Night, chosen: &[Choice]) -> Result<Self, String> {
         let useless = chosen
             .iter()
             .find(|choice| !night.columns().contains(&choice.kind));
@@ -80,7 +76,7 @@ impl Columns {
     }
 
     /// The same for a list with columns of these kinds.
-    pub(crate) fn among(
+    pub fn among(
         kinds: &[ColumnKind],
         header: &[String],
         chosen: &[Choice],
@@ -110,7 +106,7 @@ impl Columns {
     }
 
     /// Says which column this kind of night needs, if the list lacks it.
-    pub(crate) fn missing(&self, night: Night) -> Option<&'static str> {
+    pub fn missing(&self, night: Night) -> Option<&'static str> {
         let lacks = |kind| self.place(kind).is_none();
         if lacks(ColumnKind::Name) && lacks(ColumnKind::Id) {
             Some("no column looks like the names of the precincts")
@@ -126,7 +122,7 @@ impl Columns {
     }
 
     /// The place of a column in the header, if the list has it.
-    pub(crate) fn place(&self, kind: ColumnKind) -> Option<usize> {
+    pub fn place(&self, kind: ColumnKind) -> Option<usize> {
         self.0.get(&kind).copied()
     }
 

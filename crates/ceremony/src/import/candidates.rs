@@ -30,14 +30,14 @@ const BEHIND: [&str; 6] = ["jr", "sr", "ii", "iii", "iv", "md"];
 
 /// How well a cell fits as the heading of the column with the candidates: the smaller, the better. `None`
 /// if it does not.
-pub(crate) fn heading(cell: &str) -> Option<usize> {
+pub fn heading(cell: &str) -> Option<usize> {
     let name = words(cell).join(" ");
     HEADINGS.iter().position(|heading| *heading == name)
 }
 
 /// The groups of these candidates. An id is the last name, or the whole name if two candidates have the
 /// same last name.
-pub(crate) fn groups(names: &[String]) -> Result<Vec<Group>, String> {
+pub fn groups(names: &[String]) -> Result<Vec<Group>, String> {
     let mut last: BTreeMap<String, usize> = BTreeMap::new();
     for name in names {
         let count = last.entry(last_name(name)).or_default();

@@ -67,7 +67,7 @@ fn fields(before: &Manifest, after: &Manifest, lines: &mut Vec<String>) {
 }
 
 /// How many of the authority's keys must sign, such as `2 of 3`.
-pub(crate) fn authority_words(manifest: &Manifest) -> String {
+pub fn authority_words(manifest: &Manifest) -> String {
     let authority = &manifest.authority;
     format!("{} of {}", authority.threshold, authority.names.len())
 }

@@ -92,11 +92,7 @@ impl NodePlan {
 
     /// A node whose id is this letter and its ordinal. The addresses are for clients, peers and
     /// operations.
-    pub(crate) fn numbered(
-        letter: char,
-        ordinal: u64,
-        addresses: [SocketAddr; 3],
-    ) -> Option<NodePlan> {
+    pub fn numbered(letter: char, ordinal: u64, addresses: [SocketAddr; 3]) -> Option<NodePlan> {
         let [api, peers, operations] = addresses;
         Some(NodePlan {
             ordinal,

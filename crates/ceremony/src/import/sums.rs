@@ -62,13 +62,13 @@ const FEWEST: u64 = 3;
 
 /// A line that is the sum of others and was left out.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct SumLine {
+pub struct SumLine {
     /// The line number in an editor.
-    pub(crate) line: u64,
+    pub line: u64,
     /// Its name, if it has one.
-    pub(crate) label: String,
+    pub label: String,
     /// Its number, if it has one.
-    pub(crate) size: Option<u64>,
+    pub size: Option<u64>,
 }
 
 /// A number of precincts, and the sum of their sizes.

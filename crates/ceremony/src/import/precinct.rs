@@ -2,7 +2,7 @@
 
 /// One row.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(crate) struct Precinct {
+pub struct Precinct {
     /// The line number in an editor.
     pub(crate) line: u64,
     /// Its name. If a list has only codes, the code is the name.
@@ -13,7 +13,7 @@ pub(crate) struct Precinct {
     pub(crate) county: String,
     /// How many delegates it elects. In a count: how many people may vote there, or `None` if that is not
     /// known.
-    pub(crate) size: Option<u64>,
+    pub size: Option<u64>,
     /// Delegates of its county's convention, if the row has the number.
     pub(crate) convention: Option<u64>,
     /// Delegates that its county sends to the state convention, if the row has the number.

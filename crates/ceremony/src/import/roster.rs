@@ -16,7 +16,7 @@ use super::precinct::Precinct;
 const WHOLE: (&str, &str) = ("all", "All precincts");
 
 /// The roster of these precincts for this kind of night.
-pub(crate) fn roster(precincts: &[Precinct], night: Night) -> Result<Roster, Vec<Problem>> {
+pub fn roster(precincts: &[Precinct], night: Night) -> Result<Roster, Vec<Problem>> {
     let mut areas: BTreeMap<Vec<String>, Vec<(&Precinct, UnitId)>> = BTreeMap::new();
     for (precinct, id) in precincts.iter().zip(ids(precincts)?) {
         let area = areas.entry(county_words(&precinct.county)).or_default();

@@ -4,6 +4,7 @@
 use std::path::{Path, PathBuf};
 
 use caucus::{ElectionId, Roster, Rules};
+use ceremony::{Before, Draft, WriteError};
 use clap::Args;
 use client_core::clock::{Clock as _, SystemClock};
 use client_core::random::{Random as _, SystemRandom};
@@ -16,7 +17,6 @@ use super::plan::{self, Grammar};
 use crate::cli::shared::{
     Exit, Facts, Failure, Outcome, Output, Progress, Trust, files, names, trust, wrong_file,
 };
-use crate::election::{self, Before, Draft, WriteError};
 
 /// Write the next version's unsigned text from an edited plan.
 #[derive(Debug, Args)]
@@ -89,7 +89,7 @@ pub(super) fn first(output: Output, file: &Path, out: &Path) -> Outcome {
     };
     let parts = plan::read(output, file, grammar)?;
     let now = SystemClock::start().unix();
-    let draft = election::draft(&parts, None, SystemRandom.id(), now)?;
+    let draft = ceremony::draft(&parts, None, SystemRandom.id(), now)?;
     plan::warn_of_log_keys(&draft.content);
     write(output, &draft, out, Vec::new())
 }
@@ -108,8 +108,8 @@ impl Next {
             hash: *before.hash(),
         };
         let now = SystemClock::start().unix();
-        let draft = election::draft(&parts, Some(before), SystemRandom.id(), now)?;
-        let differences = election::differences(before.manifest, &draft.content);
+        let draft = ceremony::draft(&parts, Some(before), SystemRandom.id(), now)?;
+        let differences = ceremony::differences(before.manifest, &draft.content);
         if differences.is_empty() {
             return Err(Failure::new(
                 Exit::Usage,
@@ -134,9 +134,9 @@ impl Chairs {
         }
         let progress = Progress::start(output, "making the keys of", roster.unit_count(), "units");
         let units =
-            election::make_units(&self.election, &roster, self.vouchers, &mut SystemRandom)?;
-        let roll = election::make_roll(&units)?;
-        election::write_chairs(&units, &self.out).map_err(|error| not_written(&error))?;
+            ceremony::make_units(&self.election, &roster, self.vouchers, &mut SystemRandom)?;
+        let roll = ceremony::make_roll(&units)?;
+        ceremony::write_chairs(&units, &self.out).map_err(|error| not_written(&error))?;
         drop(progress);
         files::write_new(&roll_file, roll.to_string().as_bytes())?;
         let facts = Facts::default()
@@ -165,7 +165,7 @@ impl Successors {
             hash,
         };
         let now = SystemClock::start().unix();
-        let all = election::successors(before, self.deep, &mut SystemRandom, now)?;
+        let all = ceremony::successors(before, self.deep, &mut SystemRandom, now)?;
         let folder = self.folder.join("successors");
         let mut versions = Vec::new();
         for successor in &all {
@@ -194,7 +194,7 @@ impl Successors {
 }
 
 fn write(output: Output, draft: &Draft, out: &Path, differences: Vec<String>) -> Outcome {
-    election::write_draft(draft, out).map_err(|error| not_written(&error))?;
+    ceremony::write_draft(draft, out).map_err(|error| not_written(&error))?;
     let content = &draft.content;
     let hash = merkle::sha256(content.text().as_bytes());
     let fingerprint = (content.version == 1).then(|| Fingerprint::of(hash).to_string());
@@ -204,7 +204,7 @@ fn write(output: Output, draft: &Draft, out: &Path, differences: Vec<String>) ->
         .with("version", content.version)
         .with("text_hash", b64::encode_hash(&hash))
         .with_any("fingerprint", fingerprint)
-        .with("authority", election::authority_words(content))
+        .with("authority", ceremony::authority_words(content))
         .with("folder", out)
         .with_any("differences", differences);
     output.facts("tally.drafted/v1", "", &facts)?;

@@ -94,7 +94,7 @@ mod tests {
     use receipt::{Election, ElectionKind};
 
     use super::*;
-    use crate::election::{NodePlan, Plan, make, small_roster};
+    use crate::{NodePlan, Plan, make, small_roster};
     use client_core::random::SeededRandom;
 
     fn made(name: &str, kind: ElectionKind, seed: u64) -> Made {

@@ -347,7 +347,7 @@ mod tests {
     use receipt::{Election, ElectionKind};
 
     use super::*;
-    use crate::election::small_roster;
+    use crate::small_roster;
     use client_core::random::SeededRandom;
 
     fn plan(units: u32) -> Plan {

@@ -12,15 +12,15 @@ use super::sums::{self, SumLine};
 
 /// The contents of a list.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct List {
+pub struct List {
     /// The precincts, in the order of the list.
-    pub(crate) precincts: Vec<Precinct>,
+    pub precincts: Vec<Precinct>,
     /// Lines that are sums of others, and not precincts.
-    pub(crate) sums: Vec<SumLine>,
+    pub sums: Vec<SumLine>,
 }
 
 /// Reads every row. `name_fault` says why a name cannot be used in an election.
-pub(crate) fn list(
+pub fn list(
     table: &Table,
     columns: &Columns,
     night: Night,

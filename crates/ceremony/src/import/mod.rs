@@ -24,20 +24,21 @@ mod roster;
 mod staff;
 mod sums;
 
-pub(crate) use candidates::{groups, heading};
-pub(crate) use chairs::{Clock, chairs};
-pub(crate) use column_kind::ColumnKind;
-pub(crate) use columns::{Choice, Columns};
-pub(crate) use list::{List, list};
-pub(crate) use night::Night;
-pub(crate) use roster::roster;
-pub(crate) use staff::staff;
-pub(crate) use sums::SumLine;
+pub use candidates::{groups, heading};
+pub use chairs::{Clock, chairs};
+pub use column_kind::ColumnKind;
+pub use columns::{Choice, Columns};
+pub use list::{List, list};
+pub use night::Night;
+pub use precinct::Precinct;
+pub use roster::roster;
+pub use staff::staff;
+pub use sums::SumLine;
 
 /// A line of the list that cannot be used: the cause and the remedy.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
 #[display("line {line}: {what}")]
-pub(crate) struct Problem {
+pub struct Problem {
     /// The line number in an editor.
     pub(crate) line: u64,
     /// What is wrong there, and what to do.

@@ -18,17 +18,17 @@
 mod differences;
 mod draft;
 mod error;
-pub(crate) mod import;
+pub mod import;
 mod make;
 mod plan;
 mod promote;
 mod recover;
 mod shape;
-pub(crate) mod size;
+pub mod size;
 mod successors;
 mod write;
 
-pub(crate) use differences::authority_words;
+pub use differences::authority_words;
 pub use differences::differences;
 pub use draft::{Before, Draft, Files, Parts, check_files, draft};
 pub use error::Error;

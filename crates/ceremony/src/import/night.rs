@@ -3,11 +3,11 @@
 use caucus::{Group, GroupId, Rules};
 
 use super::column_kind::ColumnKind;
-use crate::election::size::check_size;
+use crate::size::check_size;
 
 /// What the precincts report.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Night {
+pub enum Night {
     /// Ballots and votes.
     Vote,
     /// The same, and early votes.
@@ -22,7 +22,7 @@ pub(crate) enum Night {
 
 impl Night {
     /// In the order in which they are offered.
-    pub(crate) const ALL: [Self; 5] = [
+    pub const ALL: [Self; 5] = [
         Self::Vote,
         Self::EarlyVote,
         Self::Observers,
@@ -31,7 +31,7 @@ impl Night {
     ];
 
     /// The name on the command line.
-    pub(crate) const fn as_str(self) -> &'static str {
+    pub const fn as_str(self) -> &'static str {
         match self {
             Self::Vote => "vote",
             Self::EarlyVote => "early-vote",
@@ -42,7 +42,7 @@ impl Night {
     }
 
     /// A description for people who choose one.
-    pub(crate) const fn about(self) -> &'static str {
+    pub const fn about(self) -> &'static str {
         match self {
             Self::Vote => "a straw poll or a party-run vote: ballots cast, votes",
             Self::EarlyVote => {
@@ -59,7 +59,7 @@ impl Night {
     }
 
     /// Whether precincts elect delegates.
-    pub(crate) const fn awards(self) -> bool {
+    pub const fn awards(self) -> bool {
         match self {
             Self::Vote | Self::EarlyVote | Self::Observers => false,
             Self::Nevada2020 | Self::Iowa2020 => true,
@@ -67,7 +67,7 @@ impl Night {
     }
 
     /// The columns of a list of precincts that it can use.
-    pub(crate) const fn columns(self) -> &'static [ColumnKind] {
+    pub const fn columns(self) -> &'static [ColumnKind] {
         use ColumnKind::{
             Convention, County, Delegates, District, Id, Name, StateDelegates, Voters,
         };
@@ -98,7 +98,7 @@ impl Night {
 
     /// The rules with these groups. People at a caucus may be uncommitted, so rules that award delegates
     /// have that group too.
-    pub(crate) fn rules(self, mut groups: Vec<Group>) -> Result<Rules, String> {
+    pub fn rules(self, mut groups: Vec<Group>) -> Result<Rules, String> {
         if self.awards() && groups.iter().all(|group| group.id.as_str() != UNCOMMITTED) {
             groups.push(Group {
                 id: GroupId::parse(UNCOMMITTED).map_err(|error| error.to_string())?,
@@ -123,7 +123,7 @@ const UNCOMMITTED: &str = "uncommitted";
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::election::import::groups;
+    use crate::import::groups;
 
     fn rules(night: Night) -> Rules {
         let names = ["Joe Biden", "Bernie Sanders"].map(str::to_owned);

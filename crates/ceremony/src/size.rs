@@ -32,7 +32,7 @@ const AROUND: (usize, usize) = {
 const MOST_BYTES: usize = 15 * 1024 * 1024 - 256 * 1024;
 
 /// Refuses a roster that is too large with the keys and vouchers that an election of this name would have.
-pub(crate) fn check_units(roster: &Roster, election: &str, vouchers: u8) -> Result<(), Error> {
+pub fn check_units(roster: &Roster, election: &str, vouchers: u8) -> Result<(), Error> {
     let roll = roster.units().map(|unit| {
         let id = unit.id.as_str().len();
         // `<id> a <election>/<id>/a+<key id>+<key>` and `<id> v <hash>`

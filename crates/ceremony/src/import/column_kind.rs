@@ -3,7 +3,7 @@
 /// What a column of the list contains about a precinct.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
 #[display(rename_all = "kebab-case")]
-pub(crate) enum ColumnKind {
+pub enum ColumnKind {
     /// Its name.
     Name,
     /// Its id or code.
@@ -32,7 +32,7 @@ pub(crate) enum ColumnKind {
 
 impl ColumnKind {
     /// The columns that a list of precincts may have.
-    pub(crate) const OF_PRECINCTS: &'static [Self] = &[
+    pub const OF_PRECINCTS: &'static [Self] = &[
         Self::Name,
         Self::Id,
         Self::County,
@@ -44,7 +44,7 @@ impl ColumnKind {
     ];
 
     /// The columns that a list of chairs may have.
-    pub(crate) const OF_CHAIRS: &'static [Self] = &[
+    pub const OF_CHAIRS: &'static [Self] = &[
         Self::Name,
         Self::Id,
         Self::County,
@@ -124,7 +124,7 @@ impl ColumnKind {
     }
 
     /// Whether its cells are private. Private cells are not shown where they could be logged.
-    pub(crate) const fn is_private(self) -> bool {
+    pub const fn is_private(self) -> bool {
         matches!(self, Self::Chair | Self::Surname | Self::Phone)
     }
 
