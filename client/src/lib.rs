@@ -19,11 +19,9 @@
 //! The client trusts no answer of a node until it has verified a receipt for it. It keeps no state
 //! besides the outbox's directory.
 
-pub mod backup;
 pub mod cli;
 pub mod cluster;
 pub mod headquarters;
-pub mod log;
 pub mod members;
 mod order;
 mod redaction;
@@ -36,6 +34,7 @@ pub mod audit {
     pub use crate::log::fetch::*;
 }
 
+pub use auditor::{backup, log};
 pub use ceremony as election;
 pub use client_core::{
     Client, VERSION, answer, attested, bundle, carried, certificate, chair, check_receipt, clock,

@@ -3,11 +3,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use auditor::log::fetch::fetch_log;
 use client_core::connection::Connections;
 use note::{SignedNote, b64};
 use receipt::{Election, Leaf};
-
-use crate::log::fetch::fetch_log;
 
 /// The hashes, in base64, that the logs of a majority of the election's nodes name. A single lying node
 /// can hide no photograph.

@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use auditor::log::fetch;
 use caucus::{ElectionId, ResultRow, Rules};
 use ceremony::{NodePlan, Plan};
 use clap::Args;
@@ -19,7 +20,6 @@ use crate::cli::shared::args::{Kept, Network, Patience};
 use crate::cli::shared::{
     Advise, Exit, Failure, OrFail, Outcome, Output, send, table, trust, warn, without_nulls,
 };
-use crate::log::fetch;
 use crate::replay::{self, Desk, Keys, Mismatch, Noted, Standings};
 
 /// How many notes are sent at the same time for the published releases. The notes of the generated release are sent one

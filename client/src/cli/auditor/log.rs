@@ -7,11 +7,11 @@ pub(crate) mod verify;
 
 use std::path::Path;
 
+use auditor::log::folder::Folder;
 use clap::Subcommand;
 
 use crate::cli::on_network;
 use crate::cli::shared::{Advise, Exit, OrFail, Outcome, Output};
-use crate::log::folder::Folder;
 
 /// Archive the log, verify the whole night from its leaves, or monitor that the log only grows.
 #[derive(Debug, Subcommand)]

@@ -7,12 +7,12 @@ mod save;
 
 use std::path::{Path, PathBuf};
 
+use auditor::backup::{Inventory, Keep, ReadError, read};
 use clap::{Args, Subcommand};
 use client_core::clock::timestamp;
 use receipt::{ElectionKind, Fingerprint};
 use serde_json::{Value, json};
 
-use crate::backup::{Inventory, Keep, ReadError, read};
 use crate::cli::auditor::log::place::temporary_folder;
 use crate::cli::auditor::log::verify::{Judged, judge};
 use crate::cli::on_network;

@@ -6,17 +6,17 @@ use std::io::{self, Read as _, Seek as _, SeekFrom};
 use std::net::{IpAddr, ToSocketAddrs as _};
 use std::path::{Path, PathBuf};
 
+use auditor::backup::archive;
+use auditor::log::source::Web;
 use clap::{Args, Subcommand};
 use client_core::connection::NodeAddress;
 use serde_json::json;
 
 use super::doctor::Checkup;
 use super::status::Cluster;
-use crate::backup::archive;
 use crate::cli::on_network;
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
-use crate::log::source::Web;
 use crate::members::View;
 use crate::redaction::{Redaction, is_secret_name};
 

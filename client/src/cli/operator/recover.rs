@@ -16,6 +16,7 @@ mod rebuild;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use auditor::log::folder::BUNDLE;
 use clap::{Args, Subcommand};
 use client_core::Client;
 use client_core::bundle;
@@ -34,7 +35,6 @@ use crate::cli::shared::trust::VerifiedElection;
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, files, trust};
 use crate::cluster;
 use crate::headquarters::images_of;
-use crate::log::folder::BUNDLE;
 pub(crate) use list::{HandedIn, Listed};
 
 /// Continue from a copy of the log after a majority of the nodes was lost for good.

@@ -2,15 +2,15 @@
 
 use std::path::{Path, PathBuf};
 
+use auditor::log::archive::{Archive as Kept, Followed};
+use auditor::log::folder::Folder;
+use auditor::log::source::Source;
 use clap::Args;
 use serde_json::json;
 
 use super::place::{self, InForce};
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output};
-use crate::log::archive::{Archive as Kept, Followed};
-use crate::log::folder::Folder;
-use crate::log::source::Source;
 
 /// Write the log and its bundle to a folder, or continue one.
 #[derive(Debug, Args)]

@@ -4,6 +4,9 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use auditor::log::archive::Archive;
+use auditor::log::folder::Folder;
+use auditor::log::monitor::{Event, Interest, Monitor as Watch, MonitorError, Watched};
 use caucus::{CountyId, UnitId};
 use clap::Args;
 use client_core::clock::{Clock as _, SystemClock};
@@ -12,9 +15,6 @@ use serde_json::{Value, json};
 use super::place;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, without_nulls};
-use crate::log::archive::Archive;
-use crate::log::folder::Folder;
-use crate::log::monitor::{Event, Interest, Monitor as Watch, MonitorError, Watched};
 
 /// Monitor nodes and witnesses: they must all show the same log, and it must only grow.
 #[derive(Debug, Args)]
@@ -176,7 +176,7 @@ fn line_of(event: &Event) -> Value {
     }
 }
 
-fn damaged(error: &crate::log::folder::FileError) -> Failure {
+fn damaged(error: &auditor::log::folder::FileError) -> Failure {
     Failure::new(Exit::Invalid, "the archive is damaged")
         .because(error)
         .now("keep it, and continue with an empty folder")

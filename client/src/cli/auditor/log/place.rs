@@ -2,15 +2,15 @@
 
 use std::path::Path;
 
+use auditor::log::archive::{ArchiveError, write_evidence_of};
+use auditor::log::folder::Folder;
+use auditor::log::source::{Source, Web};
 use client_core::answer::Trouble;
 use receipt::{Bundle, Election, Fingerprint};
 use tempfile::TempDir;
 
 use crate::cli::shared::args::{Network, Trust};
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, files, trust};
-use crate::log::archive::{ArchiveError, write_evidence_of};
-use crate::log::folder::Folder;
-use crate::log::source::{Source, Web};
 
 /// The web servers at these addresses, or the nodes if no address was given.
 pub(in crate::cli) fn sources(addresses: &[String], network: &Network) -> Outcome<Vec<Source>> {

@@ -2,6 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
+use auditor::log::folder::{FileError, Folder};
+use auditor::log::packed;
+use auditor::log::verify::{Level, Verified, VerifyError, verify};
 use clap::Args;
 use receipt::{Bundle, Election, Fingerprint};
 use release::Equivalents;
@@ -12,9 +15,6 @@ use super::place::{self, InForce};
 use crate::cli::auditor::results::{contest_totals, row_json};
 use crate::cli::shared::args::{Remote, Trust};
 use crate::cli::shared::{Exit, Failure, Outcome, Output, trust};
-use crate::log::folder::{FileError, Folder};
-use crate::log::packed;
-use crate::log::verify::{Level, Verified, VerifyError, verify};
 
 /// Verify the whole log from its leaves: every signature, every rule, every total.
 #[derive(Debug, Args)]

@@ -3,13 +3,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use auditor::log::fetch;
 use client_core::connection::Connections;
 use merkle::LeafIndex;
 use note::SignedCheckpoint;
 use receipt::{Election, Manifest, Receipt, ReceiptLevel, Version};
 use serde::Serialize;
-
-use crate::log::fetch;
 
 /// The signatures that a leaf lacks for a level.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]

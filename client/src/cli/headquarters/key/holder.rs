@@ -2,6 +2,7 @@
 //! all changes since. The bundle does not have keys of the night. Without the log, a lost key of the night would stay
 //! valid, because its predecessor would be replaced.
 
+use auditor::log::fetch;
 use caucus::Slot;
 use client_core::connection::Connections;
 use receipt::leaf::{Earlier, KeyReference, Place, Role};
@@ -9,7 +10,6 @@ use receipt::{Election, Leaf};
 
 use crate::cli::shared::Output;
 use crate::cli::shared::signers::reference;
-use crate::log::fetch;
 
 /// The keys of a place by the bundle and these leaves, in the order in which they were added.
 pub(in crate::cli::headquarters) fn holders(

@@ -8,13 +8,13 @@ use std::io;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
+use auditor::backup::{Inventory, read_inventory};
 use clap::Args;
 use client_core::clock::{Clock as _, SystemClock, timestamp};
 use note::UnixSeconds;
 
 use super::inside;
 use super::save::save;
-use crate::backup::{Inventory, read_inventory};
 use crate::cli::operator::repeat::{Record, gauge, repeat};
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, OrFail, Outcome, Output, warn};
@@ -159,8 +159,8 @@ mod tests {
     use receipt::ElectionKind;
 
     use super::*;
-    use crate::backup::{INVENTORY, archive};
-    use crate::log::verify::Level;
+    use auditor::backup::{INVENTORY, archive};
+    use auditor::log::verify::Level;
 
     /// The inventory of a backup with so many leaves.
     fn inventory(leaves: u64, origin: &str) -> Inventory {

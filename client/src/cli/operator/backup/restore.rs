@@ -2,13 +2,13 @@
 
 use std::path::PathBuf;
 
+use auditor::backup::{Inventory, Keep};
 use clap::Args;
 use client_core::shell;
 use serde::Serialize;
 use serde_json::Value;
 
 use super::{describe, inside, open, prove};
-use crate::backup::{Inventory, Keep};
 use crate::cli::operator::recover::{HandedIn, Listed, open_with};
 use crate::cli::shared::args::Trust;
 use crate::cli::shared::{Outcome, Output, files};

@@ -3,6 +3,9 @@
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use auditor::backup::{Facts, Inventory, WriteError, write};
+use auditor::log::source::Source;
+use auditor::log::verify::{Level, judge};
 use clap::Args;
 use client_core::clock::{Clock as _, SystemClock};
 use note::SignedCheckpoint;
@@ -10,13 +13,10 @@ use proto::v1::NodeStatus;
 use receipt::Election;
 
 use super::{describe, inside};
-use crate::backup::{Facts, Inventory, WriteError, write};
 use crate::cli::auditor::log::place::InForce;
 use crate::cli::auditor::log::{archive, place};
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, warn};
-use crate::log::source::Source;
-use crate::log::verify::{Level, judge};
 use crate::members::{View, look_until};
 
 /// A node completes a checkpoint that it has cosigned within a second.
@@ -100,7 +100,7 @@ pub(super) async fn save(out: &Path, remote: &Remote) -> Outcome<Inventory> {
     let sources = furthest_first(sources, &election).await;
     let (kept, _) = archive::fill(passing.path(), &sources, pin, InForce::ByReceipt).await?;
     // The bundle was fetched again with the leaves, so it has every manifest version among them.
-    let (_, election) = crate::log::packed::open(kept.folder(), Some(pin))
+    let (_, election) = auditor::log::packed::open(kept.folder(), Some(pin))
         .or_fail(Exit::Invalid, "the log is not valid")?;
     let signed = kept
         .checkpoint()

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use auditor::log::folder::CHECKPOINT;
 use clap::Args;
 use client_core::carried::as_written;
 use client_core::disk::files_ending;
@@ -16,7 +17,6 @@ use serde::Serialize;
 use crate::cli::auditor::log;
 use crate::cli::shared::args::Trust;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
-use crate::log::folder::CHECKPOINT;
 
 /// Show the size of a copy of the log, and its known missing leaves.
 #[derive(Debug, Args)]

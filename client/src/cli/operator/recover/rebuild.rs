@@ -5,6 +5,9 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use auditor::log::archive::Archive;
+use auditor::log::folder::{CHECKPOINT, Folder};
+use auditor::log::hashes::Hashes;
 use clap::Args;
 use merkle::{EntryBundle, Tile, TreeSize, leaf_hash};
 use note::SignedCheckpoint;
@@ -14,9 +17,6 @@ use serde_json::json;
 use super::list::handed_in;
 use crate::cli::shared::args::Trust;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, trust};
-use crate::log::archive::Archive;
-use crate::log::folder::{CHECKPOINT, Folder};
-use crate::log::hashes::Hashes;
 
 /// Rebuild a copy of the log from receipts, if no other copy is left.
 #[derive(Debug, Args)]

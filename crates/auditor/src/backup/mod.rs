@@ -35,7 +35,7 @@ pub use inventory::{INVENTORY, Inventory, Item};
 pub use read::{Damage, Keep, ReadError, read, read_inventory};
 pub use write::{Facts, WriteError, write};
 
-pub(crate) use frame::archive;
+pub use frame::archive;
 
 /// An operation on a file or a folder failed.
 #[derive(Debug, thiserror::Error)]

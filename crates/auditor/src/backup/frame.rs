@@ -27,7 +27,7 @@ pub(super) fn header(name: &str, size: u64) -> Option<Vec<u8>> {
 }
 
 /// A whole archive of texts, in memory; `None` if a name does not fit.
-pub(crate) fn archive(texts: &[(String, String)]) -> Option<Vec<u8>> {
+pub fn archive(texts: &[(String, String)]) -> Option<Vec<u8>> {
     let mut archive = Vec::new();
     for (name, text) in texts {
         let size = u64::try_from(text.len()).unwrap_or(u64::MAX);
