@@ -20,11 +20,7 @@
 //! besides the outbox's directory.
 
 pub mod cli;
-pub mod cluster;
 pub mod headquarters;
-pub mod members;
-mod order;
-mod redaction;
 pub mod replay;
 pub mod witness;
 
@@ -34,6 +30,7 @@ pub mod audit {
     pub use crate::log::fetch::*;
 }
 
+pub use admin::{cluster, members};
 pub use auditor::{backup, log};
 pub use ceremony as election;
 pub use client_core::{

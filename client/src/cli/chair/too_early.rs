@@ -1,5 +1,6 @@
 //! Warns before a report of a live election is sent before the election opens. Such a report counts.
 
+use admin::members::View;
 use client_core::clock::timestamp;
 use client_core::connection::Connections;
 use note::UnixSeconds;
@@ -7,7 +8,6 @@ use proto::v1;
 use receipt::ElectionKind;
 
 use crate::cli::shared::{Exit, Failure, Outcome, SigningSession, warn};
-use crate::members::View;
 
 /// Goes on if the election is open by the nodes' clocks, if no node answers, or if the person insists.
 pub(super) async fn check(session: &SigningSession) -> Outcome<()> {

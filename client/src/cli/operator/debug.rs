@@ -6,6 +6,8 @@ use std::io::{self, Read as _, Seek as _, SeekFrom};
 use std::net::{IpAddr, ToSocketAddrs as _};
 use std::path::{Path, PathBuf};
 
+use admin::members::View;
+use admin::redaction::{Redaction, is_secret_name};
 use auditor::backup::archive;
 use auditor::log::source::Web;
 use clap::{Args, Subcommand};
@@ -17,8 +19,6 @@ use super::status::Cluster;
 use crate::cli::on_network;
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
-use crate::members::View;
-use crate::redaction::{Redaction, is_secret_name};
 
 /// How much of a file is included. Only the end is used, because a log's last lines show what went wrong.
 const LONGEST: u64 = 16 * 1024 * 1024;

@@ -2,6 +2,9 @@
 
 use std::path::Path;
 
+use admin::members::View;
+use admin::members::checkup::{self, Check, Verdict};
+use admin::members::phones::phones;
 use clap::Args;
 use client_core::bundle;
 use client_core::clock::{Clock as _, SystemClock};
@@ -11,9 +14,6 @@ use serde_json::{Value, json};
 use super::status::{ended, restartable_in_words};
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{Outcome, Output, effect, without_nulls};
-use crate::members::View;
-use crate::members::checkup::{self, Check, Verdict};
-use crate::members::phones::phones;
 
 /// Check the cluster, explain how to fix problems, and say which node may be restarted now.
 #[derive(Debug, Args)]

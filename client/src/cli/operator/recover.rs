@@ -16,6 +16,7 @@ mod rebuild;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use admin::cluster;
 use auditor::log::folder::BUNDLE;
 use clap::{Args, Subcommand};
 use client_core::Client;
@@ -33,7 +34,6 @@ use crate::cli::on_network;
 use crate::cli::shared::args::{Patience, Remote, Trust};
 use crate::cli::shared::trust::VerifiedElection;
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, files, trust};
-use crate::cluster;
 use crate::headquarters::images_of;
 pub(crate) use list::{HandedIn, Listed};
 

@@ -1,5 +1,6 @@
 //! `tally status`: shows all nodes, and whether they agree.
 
+use admin::members::{View, checkup, health};
 use clap::Args;
 use client_core::answer::Trouble;
 use client_core::connection::NodeAddress;
@@ -8,7 +9,6 @@ use serde_json::{Value, json};
 
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{Exit, Outcome, Output, table, without_nulls};
-use crate::members::{View, checkup, health};
 
 /// Show every node: the leader, the progress of each, and whether they agree.
 #[derive(Debug, Args)]

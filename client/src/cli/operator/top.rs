@@ -3,6 +3,8 @@
 use std::io::IsTerminal as _;
 use std::time::Duration;
 
+use admin::members::View;
+use admin::members::checkup::{self, Verdict};
 use clap::Args;
 use client_core::clock::{Clock as _, SystemClock};
 use client_core::connection::Connections;
@@ -10,8 +12,6 @@ use client_core::connection::Connections;
 use super::status::Cluster;
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{Exit, Outcome, Output};
-use crate::members::View;
-use crate::members::checkup::{self, Verdict};
 
 /// Watch the cluster: its nodes, how fast the log grows, and problems.
 #[derive(Debug, Args)]

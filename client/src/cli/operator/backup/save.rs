@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use admin::members::{View, look_until};
 use auditor::backup::{Facts, Inventory, WriteError, write};
 use auditor::log::source::Source;
 use auditor::log::verify::{Level, judge};
@@ -17,7 +18,6 @@ use crate::cli::auditor::log::place::InForce;
 use crate::cli::auditor::log::{archive, place};
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, warn};
-use crate::members::{View, look_until};
 
 /// A node completes a checkpoint that it has cosigned within a second.
 const CHECKPOINT: Duration = Duration::from_millis(1_500);

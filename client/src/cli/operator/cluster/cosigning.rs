@@ -1,5 +1,6 @@
 //! `tally cluster cosigning`: shows which nodes sign the log, and why a node has stopped.
 
+use admin::members::View;
 use clap::Args;
 use proto::v1;
 use serde::Serialize;
@@ -7,7 +8,6 @@ use serde::Serialize;
 use crate::cli::operator::status::ended;
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{Outcome, Output};
-use crate::members::View;
 
 /// Show which nodes sign the log, why a node has stopped, and what to do.
 #[derive(Debug, Args)]

@@ -1,12 +1,12 @@
 //! `tally cluster freeze`, `upgrade`, `unfreeze`: control which builds of the node may take part.
 
+use admin::members::builds::Told;
 use clap::Args;
 use receipt::BuildName;
 use serde_json::json;
 
 use super::members::OrderOptions;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, warn};
-use crate::members::builds::Told;
 
 /// Freeze the cluster on the build that the nodes run now; other builds may not take part.
 #[derive(Debug, Args)]

@@ -2,13 +2,13 @@
 
 use std::time::Duration;
 
+use admin::members::majority::{Loss, Voters};
+use admin::members::{View, look_until};
 use clap::Args;
 use client_core::clock::SystemClock;
 use client_core::connection::Connections;
 
 use crate::cli::shared::{Exit, Failure, Outcome, warn};
-use crate::members::majority::{Loss, Voters};
-use crate::members::{View, look_until};
 
 /// How long a node that has just started, or a new leader, may take to count.
 const SETTLING: Duration = Duration::from_secs(3);

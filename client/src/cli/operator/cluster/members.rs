@@ -5,6 +5,9 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use admin::members::majority::{Loss, Voters};
+use admin::members::replace::{Replacement, Step, Successor};
+use admin::members::{Controls, Error, View, look_until};
 use clap::Args;
 use client_core::clock::{Clock as _, SystemClock};
 use client_core::connection::{Connections, NodeAddress};
@@ -20,9 +23,6 @@ use crate::cli::shared::signing_session::Why;
 use crate::cli::shared::{
     Advise, Exit, Failure, OrFail, Outcome, Output, trust, warn, without_nulls,
 };
-use crate::members::majority::{Loss, Voters};
-use crate::members::replace::{Replacement, Step, Successor};
-use crate::members::{Controls, Error, View, look_until};
 
 /// How long the voters may take to show the effect of an order.
 const SETTLING: Duration = Duration::from_millis(500);
@@ -334,7 +334,7 @@ impl Succeed {
             ));
         }
         let clock = SystemClock::start();
-        crate::members::replace::succeed(&connections, &version, &clock).await?;
+        admin::members::replace::succeed(&connections, &version, &clock).await?;
         let version = version.manifest.version;
         let succeeded = json!({ "manifest_version": version });
         output.result("tally.version-in-force/v1", &succeeded, || {

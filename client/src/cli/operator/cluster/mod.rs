@@ -9,6 +9,8 @@ mod members;
 mod restart;
 mod status;
 
+use admin::cluster::Start;
+use admin::members::majority::Loss;
 use clap::{Args, Subcommand};
 use client_core::clock::SystemClock;
 use client_core::connection::NodeAddress;
@@ -21,8 +23,6 @@ use super::administrator::Administrator;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::trust::Pinned;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, Progress, trust};
-use crate::cluster::Start;
-use crate::members::majority::Loss;
 
 /// Start a cluster and manage its nodes.
 #[derive(Debug, Subcommand)]

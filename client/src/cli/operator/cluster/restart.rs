@@ -2,6 +2,9 @@
 
 use std::time::Duration;
 
+use admin::members::View;
+use admin::members::majority::{Loss, Voters};
+use admin::members::restart::{self, Others, Step};
 use clap::Args;
 use client_core::clock::{Clock as _, SystemClock};
 use serde_json::json;
@@ -9,9 +12,6 @@ use serde_json::json;
 use super::guard::Guard;
 use super::members::OrderOptions;
 use crate::cli::shared::{Outcome, Output};
-use crate::members::View;
-use crate::members::majority::{Loss, Voters};
-use crate::members::restart::{self, Others, Step};
 
 /// Restart every voter, one after the other, the leader last.
 #[derive(Debug, Args)]

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use admin::members::{View, health, view};
 use clap::Args;
 use proto::v1::{self, NodeStatus};
 use serde::Serialize;
@@ -9,7 +10,6 @@ use serde::Serialize;
 use crate::cli::operator::status::ended;
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{Outcome, Output, table};
-use crate::members::{View, health, view};
 
 /// Show the members and spares: votes, the leader, their progress, and problems.
 #[derive(Debug, Args)]

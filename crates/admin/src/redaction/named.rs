@@ -54,7 +54,7 @@ impl Block {
 }
 
 /// Whether a setting or a file with this name is a secret, and not the place of one.
-pub(crate) fn is_secret(name: &str) -> bool {
+pub fn is_secret(name: &str) -> bool {
     let mut words = String::with_capacity(name.len());
     let mut before = ' ';
     for sign in name.chars() {

@@ -47,8 +47,10 @@ pub enum Step {
 
 /// What a restart requires of the other nodes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Others {
+pub enum Others {
+    /// All must be healthy before the first node is restarted.
     Healthy,
+    /// The first node is restarted even if others are not healthy.
     Ignored,
 }
 
@@ -59,7 +61,8 @@ impl Controls<'_> {
         self.restart_with(restart, Others::Healthy, told).await
     }
 
-    pub(crate) async fn restart_with(
+    /// Like [`Self::restart`], with a choice of what the other nodes must be.
+    pub async fn restart_with(
         &self,
         restart: &Restart,
         others: Others,

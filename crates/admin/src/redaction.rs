@@ -18,14 +18,14 @@ use std::net::{IpAddr, SocketAddr};
 
 use self::named::Block;
 
-pub(crate) use self::named::is_secret as is_secret_name;
+pub use self::named::is_secret as is_secret_name;
 
 /// Replaces a secret.
 const CUT: &str = "[a secret was here]";
 
 /// Redacts several texts in the same way.
 #[derive(Debug, Default)]
-pub(crate) struct Redaction {
+pub struct Redaction {
     /// The addresses of the nodes, which are public.
     kept: BTreeSet<IpAddr>,
     seen: BTreeMap<IpAddr, usize>,
@@ -33,7 +33,7 @@ pub(crate) struct Redaction {
 
 impl Redaction {
     /// A redaction that keeps these addresses.
-    pub(crate) fn keeping(kept: BTreeSet<IpAddr>) -> Self {
+    pub fn keeping(kept: BTreeSet<IpAddr>) -> Self {
         Self {
             kept,
             seen: BTreeMap::new(),
@@ -41,7 +41,7 @@ impl Redaction {
     }
 
     /// The text without secrets and addresses.
-    pub(crate) fn apply(&mut self, text: &str) -> String {
+    pub fn apply(&mut self, text: &str) -> String {
         let text = keys::without_blocks(text);
         let mut shown = String::with_capacity(text.len());
         let mut block = Block::default();

@@ -18,10 +18,10 @@
 pub mod builds;
 pub mod checkup;
 pub mod health;
-pub(crate) mod majority;
+pub mod majority;
 mod named;
 pub mod orders;
-pub(crate) mod phones;
+pub mod phones;
 pub mod replace;
 pub mod restart;
 pub mod view;
@@ -40,7 +40,7 @@ pub use view::View;
 const LOOK: Duration = Duration::from_millis(100);
 
 /// Calls `look` until it succeeds, for at most `patience`. After that, returns its last error.
-pub(crate) async fn look_until<T, E>(
+pub async fn look_until<T, E>(
     clock: &impl Clock,
     patience: Duration,
     look: impl AsyncFn() -> Result<T, E>,

@@ -24,7 +24,7 @@ const HANDSHAKE: Duration = Duration::from_secs(3);
 /// Checks the certificates of these servers as browsers do. Leaves out addresses without a public name,
 /// which no phone opens, and servers that do not answer. If the servers were `named` as those of the
 /// pages, it leaves out none.
-pub(crate) async fn phones(servers: &[NodeAddress], named: bool) -> Option<Check> {
+pub async fn phones(servers: &[NodeAddress], named: bool) -> Option<Check> {
     let servers: Vec<_> = servers.iter().filter(|it| named || is_public(it)).collect();
     if servers.is_empty() {
         return None;

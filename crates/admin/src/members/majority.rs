@@ -9,16 +9,16 @@ const SILENT: &str = "is not responding";
 
 /// The voters, as the leader and the nodes themselves report them.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Voters {
+pub struct Voters {
     /// The ids of those that work.
-    pub(crate) healthy: Vec<String>,
+    pub healthy: Vec<String>,
     /// The others, each with its id and its problem.
-    pub(crate) others: Vec<(String, &'static str)>,
+    pub others: Vec<(String, &'static str)>,
 }
 
 /// What an order does to a voter.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Loss {
+pub enum Loss {
     /// It stops and keeps its vote.
     Stop,
     /// It loses its vote.
@@ -29,7 +29,7 @@ pub(crate) enum Loss {
 
 impl Voters {
     /// `None` if no node leads.
-    pub(crate) fn of(view: &View) -> Option<Self> {
+    pub fn of(view: &View) -> Option<Self> {
         let leader = view.leader().ok()?.says;
         let (mut healthy, mut others) = (Vec::new(), Vec::new());
         for member in leader.members.iter().filter(|member| member.voter) {
@@ -44,7 +44,7 @@ impl Voters {
     /// Whether this loss of a node endangers the majority. The loss of a silent node never does. A drained or
     /// sick node still votes until it stops. A healthy node is not replaced while another is missing, because the
     /// majority would depend on the new node alone.
-    pub(crate) fn is_endangered_by(&self, loss: Loss, id: &str) -> bool {
+    pub fn is_endangered_by(&self, loss: Loss, id: &str) -> bool {
         let (left, all) = (self.healthy.len().saturating_sub(1), self.count());
         let mut others = self.others.iter();
         if others.any(|(other, problem)| other == id && *problem != SILENT) {
@@ -58,13 +58,13 @@ impl Voters {
     }
 
     /// The problems of the voters that do not work.
-    pub(crate) fn problems(&self) -> Vec<String> {
+    pub fn problems(&self) -> Vec<String> {
         let others = self.others.iter();
         others.map(|(id, is)| format!("{id} {is}")).collect()
     }
 
     /// One line: who works, who does not, and how many more may fail.
-    pub(crate) fn words(&self) -> String {
+    pub fn words(&self) -> String {
         let spare = self.healthy.len().checked_sub(self.count() / 2 + 1);
         let margin = match spare {
             None => "they are no majority".to_owned(),
