@@ -8,31 +8,15 @@
 //! offers    the signing keys that wait for registrars, as a majority of the nodes names them
 //! requests  the requests of chairs, signed with their keys
 //! chairs    the chairs' phone list, signed by a registrar
-//! photo     prepares a photograph for other readers
-//! convert   pictures that need other programs: HEIC, PDF
-//! tnef      Outlook's winmail.dat
-//! pictures  chooses which pictures of a message are shown
-//! mail      takes a message apart
-//! line      cuts text from strangers to one line
-//! aside     takes messages apart in a separate process, which may crash
-//! mailbox   reads the messages over IMAP
 //! reported  the photographs whose sheets are in the log
 //! ```
 
-pub mod aside;
 mod chairs;
-mod convert;
-mod line;
-pub mod mail;
-pub mod mailbox;
 pub mod offers;
-pub mod photo;
-mod pictures;
 mod reported;
 mod requests;
 mod session;
 mod staff;
-mod tnef;
 
 use std::time::{Duration, Instant};
 
@@ -44,8 +28,8 @@ use note::{NoteError, SignedNote, SignerKey};
 use reqwest::{RequestBuilder, StatusCode};
 use serde::Deserialize;
 
+pub use ::mailbox::{aside, imap as mailbox, mail, photo};
 pub use chairs::chair_lists;
-pub(crate) use convert::heic_problem;
 pub(crate) use reported::images_of;
 pub use reported::reported_images;
 pub use requests::{call_question, request};

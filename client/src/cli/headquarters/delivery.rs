@@ -7,12 +7,12 @@ use std::sync::Arc;
 use caucus::Roster;
 use client_core::bundle::fetch_newer;
 use headquarters::Act;
+use mailbox::aside::take_apart;
+use mailbox::mail::{Taken, unreadable};
 use receipt::{Election, VoucherCode};
 
 use super::{desks, not_done};
 use crate::cli::shared::{Advise, Exit, OrFail, Outcome, Remote, secrets, trust};
-use crate::headquarters::aside::take_apart;
-use crate::headquarters::mail::{Taken, unreadable};
 use crate::headquarters::{Desks, MALFORMED, NotDone, Session, reported_images};
 
 /// The PIN of the program. Its card is in a file, so a secret PIN would protect nothing.

@@ -9,14 +9,15 @@ use std::time::Duration;
 use clap::Args;
 use client_core::certificate::platform_config;
 use headquarters::Act;
+use mailbox::heic_problem;
+use mailbox::imap::{Address, Mailbox, Marks, SignIn, TokenFile};
 
 use super::delivery::Delivery;
 use super::not_done;
 use crate::cli::on_network;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, causes, secrets, warn};
-use crate::headquarters::mailbox::{Address, Mailbox, Marks, SignIn, TokenFile};
-use crate::headquarters::{NotDone, heic_problem};
+use crate::headquarters::NotDone;
 use poll::{Poller, Stopped};
 
 /// The pause between two checks of the mailbox.

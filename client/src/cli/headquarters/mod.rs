@@ -25,6 +25,7 @@ pub(crate) mod void;
 
 use std::path::Path;
 
+use ::mailbox::aside;
 use clap::Subcommand;
 use client_core::shell;
 use headquarters::{Signable, said_by, text_of};
@@ -34,7 +35,7 @@ use receipt::Election;
 use super::on_network;
 use super::shared::files;
 use crate::cli::shared::{Exit, Failure, Network, OrFail, Outcome, Output, SigningSession};
-use crate::headquarters::{Desks, NotDone, aside};
+use crate::headquarters::{Desks, NotDone};
 
 /// Prepare headquarters: cards to sign in with, signing keys for the night, photographs from a mailbox.
 #[derive(Debug, Subcommand)]

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use caucus::UnitId;
 use clap::{ArgGroup, Args};
 use headquarters::{Asked, MailedImage, ScanRelease, said_by, text_of};
+use mailbox::photo;
 use merkle::{Hash, sha256};
 use note::{SignedNote, b64};
 
@@ -12,7 +13,7 @@ use super::{desks, half_signed, not_done, sign_or_save};
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, Outcome, Output, Signers, SigningSession, files,
 };
-use crate::headquarters::{Desks, NotDone, photo};
+use crate::headquarters::{Desks, NotDone};
 
 /// Publish a copy of a paper sheet, or take it back; two publishers or reviewers sign.
 #[derive(Debug, Args)]

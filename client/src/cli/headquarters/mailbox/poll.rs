@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use headquarters::{Act, Mail};
+use mailbox::imap::{Mailbox, MailboxError};
+use mailbox::mail::unreadable;
 use serde::Serialize;
 
 use crate::cli::headquarters::delivery::Delivery;
 use crate::cli::shared::warn;
 use crate::headquarters::NotDone;
-use crate::headquarters::mail::unreadable;
-use crate::headquarters::mailbox::{Mailbox, MailboxError};
 
 /// After so many failed attempts, which take at least five minutes, headquarters is told that the server does not
 /// deliver a message.

@@ -108,7 +108,7 @@ const THROTTLED: Duration = Duration::from_mins(1);
 
 impl MailboxError {
     /// How long to leave the server alone, if it has throttled this program. That is no fault of a message.
-    pub(crate) fn pause(&self) -> Option<Duration> {
+    pub fn pause(&self) -> Option<Duration> {
         let (Self::Refused { said, .. } | Self::Closed(said) | Self::SignIn(said)) = self else {
             return None;
         };

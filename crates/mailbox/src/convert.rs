@@ -153,7 +153,7 @@ fn complaint(folder: &Path) -> Option<String> {
 }
 
 /// Why photographs of iPhones may not be shown on this machine; `None` if the installed libheif reads them.
-pub(crate) fn heic_problem() -> Option<String> {
+pub fn heic_problem() -> Option<String> {
     let version = ["heif-dec", "heif-convert"]
         .into_iter()
         .find_map(|program| {

@@ -97,7 +97,7 @@ pub(super) fn with_smallest_side(bytes: &[u8], smallest: u32) -> Result<Vec<u8>,
 
 /// As [`upright`], for a copy on which names are covered. Every pixel that is not opaque becomes black, because an
 /// eraser leaves the colours in the file and only hides them.
-pub(crate) fn covered(bytes: &[u8]) -> Result<Vec<u8>, Unfit> {
+pub fn covered(bytes: &[u8]) -> Result<Vec<u8>, Unfit> {
     convert(bytes, SMALLEST_SIDE, |image| {
         if !image.has_alpha() {
             return image;
@@ -115,7 +115,7 @@ pub(crate) fn covered(bytes: &[u8]) -> Result<Vec<u8>, Unfit> {
 
 /// Whether two results of this module show the same. Saving a picture again or in another size changes a small copy of
 /// it by a few of its 256 shades; covering a name changes it by many.
-pub(crate) fn look_alike(one: &[u8], other: &[u8]) -> bool {
+pub fn look_alike(one: &[u8], other: &[u8]) -> bool {
     const SIDE: u32 = 200;
     const SHADES: u8 = 12;
     let small = |jpeg| {
