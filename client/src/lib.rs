@@ -20,9 +20,14 @@
 //! besides the outbox's directory.
 
 pub mod cli;
-pub mod headquarters;
 pub mod replay;
 pub mod witness;
+
+/// The desks of headquarters, and its mailbox.
+pub mod headquarters {
+    pub use ::mailbox::{aside, imap as mailbox, mail, photo};
+    pub use desk_client::*;
+}
 
 /// The earlier name of [`log::fetch`].
 #[deprecated(note = "it is called `log::fetch`")]

@@ -1,6 +1,7 @@
 //! `tally headquarters admit`: two registrars admit the signing keys of the people at headquarters.
 
 use clap::Args;
+use desk_client::{Desks, NotDone, enrolment_leaf, notes_of, offers};
 use headquarters::{DeskKey, Offer, PersonNumber};
 use note::{KeyName, VerifierKey, b64};
 use receipt::{Election, Leaf};
@@ -10,7 +11,6 @@ use crate::cli::shared::send::Sent;
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, Outcome, Output, Signers, SigningSession, warn,
 };
-use crate::headquarters::{Desks, NotDone, enrolment_leaf, notes_of, offers};
 
 /// Admit the signing keys of everybody who has signed in; two registrars sign once for all keys.
 #[derive(Debug, Args)]

@@ -7,6 +7,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use client_core::random::SystemRandom;
+use desk_client::{Card, Desks, enrolment_leaf, notes_of, notes_with_keys};
 use headquarters::CardHolders;
 use note::SignerKey;
 use pdf::Card as Sheet;
@@ -21,7 +22,6 @@ use crate::cli::shared::{
     Exit, Facts, Failure, Kept, OrFail, Outcome, Output, Passphrases, Patience, Remote,
     SendOptions, files, trust, warn,
 };
-use crate::headquarters::{Card, Desks, enrolment_leaf, notes_of, notes_with_keys};
 
 /// Print the cards with which people sign in at headquarters without a phone.
 #[derive(Debug, Args)]

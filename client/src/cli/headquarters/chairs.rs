@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use ceremony::import::{self, Choice, Clock, ColumnKind, Columns};
 use clap::Args;
 use client_core::clock::timestamp;
+use desk_client::chair_lists;
 use headquarters::ListedChair;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
@@ -19,7 +20,6 @@ use crate::cli::shared::guessed_columns::{GuessedColumns, unusable};
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, Progress, Remote, trust, warn,
 };
-use crate::headquarters::chair_lists;
 
 /// Load the chairs' telephone list, so that operators can call them if a report is late.
 #[derive(Debug, Args)]

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use caucus::Roster;
 use client_core::bundle::fetch_newer;
+use desk_client::{Desks, MALFORMED, NotDone, Session, reported_images};
 use headquarters::Act;
 use mailbox::aside::take_apart;
 use mailbox::mail::{Taken, unreadable};
@@ -13,7 +14,6 @@ use receipt::{Election, VoucherCode};
 
 use super::{desks, not_done};
 use crate::cli::shared::{Advise, Exit, OrFail, Outcome, Remote, secrets, trust};
-use crate::headquarters::{Desks, MALFORMED, NotDone, Session, reported_images};
 
 /// The PIN of the program. Its card is in a file, so a secret PIN would protect nothing.
 const PIN: &str = "0000";

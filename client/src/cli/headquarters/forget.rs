@@ -5,13 +5,13 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use clap::Args;
+use desk_client::Desks;
 use headquarters::{Asked, Forget as Says, said_by, text_of};
 use note::b64;
 use receipt::Election;
 
 use super::{desks, half_signed, not_done, sign_or_save};
 use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, Signers, warn};
-use crate::headquarters::Desks;
 
 /// The pause between two checks of what the nodes have deleted.
 const PAUSE: Duration = Duration::from_millis(500);

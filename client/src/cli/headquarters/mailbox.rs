@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use clap::Args;
 use client_core::certificate::platform_config;
+use desk_client::NotDone;
 use headquarters::Act;
 use mailbox::heic_problem;
 use mailbox::imap::{Address, Mailbox, Marks, SignIn, TokenFile};
@@ -17,7 +18,6 @@ use super::not_done;
 use crate::cli::on_network;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, causes, secrets, warn};
-use crate::headquarters::NotDone;
 use poll::{Poller, Stopped};
 
 /// The pause between two checks of the mailbox.

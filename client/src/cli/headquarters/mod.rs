@@ -28,6 +28,7 @@ use std::path::Path;
 use ::mailbox::aside;
 use clap::Subcommand;
 use client_core::shell;
+use desk_client::{Desks, NotDone};
 use headquarters::{Signable, said_by, text_of};
 use note::{SignatureLine, SignedNote};
 use receipt::Election;
@@ -35,7 +36,6 @@ use receipt::Election;
 use super::on_network;
 use super::shared::files;
 use crate::cli::shared::{Exit, Failure, Network, OrFail, Outcome, Output, SigningSession};
-use crate::headquarters::{Desks, NotDone};
 
 /// Prepare headquarters: cards to sign in with, signing keys for the night, photographs from a mailbox.
 #[derive(Debug, Subcommand)]

@@ -5,6 +5,7 @@ use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args};
+use desk_client::{Desks, NotDone};
 use headquarters::{Asked, Mail, MailedImage};
 use merkle::{Hash, sha256};
 use note::b64;
@@ -14,7 +15,6 @@ use super::delivery::Delivery;
 use super::{desks, not_done};
 use crate::cli::on_network;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, Remote, files, warn};
-use crate::headquarters::{Desks, NotDone};
 
 /// Restore cards and photographs after `tally recover start`.
 #[derive(Debug, Args)]

@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use caucus::UnitId;
 use clap::{ArgGroup, Args};
+use desk_client::{Desks, NotDone};
 use headquarters::{Asked, MailedImage, ScanRelease, said_by, text_of};
 use mailbox::photo;
 use merkle::{Hash, sha256};
@@ -13,7 +14,6 @@ use super::{desks, half_signed, not_done, sign_or_save};
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, Outcome, Output, Signers, SigningSession, files,
 };
-use crate::headquarters::{Desks, NotDone};
 
 /// Publish a copy of a paper sheet, or take it back; two publishers or reviewers sign.
 #[derive(Debug, Args)]

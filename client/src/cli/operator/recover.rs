@@ -23,6 +23,7 @@ use client_core::Client;
 use client_core::bundle;
 use client_core::clock::SystemClock;
 use client_core::retry::Delivery;
+use desk_client::images_of;
 use merkle::LeafIndex;
 use note::SignedNote;
 use receipt::{BundledManifest, Election, Fingerprint};
@@ -34,7 +35,6 @@ use crate::cli::on_network;
 use crate::cli::shared::args::{Patience, Remote, Trust};
 use crate::cli::shared::trust::VerifiedElection;
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, files, trust};
-use crate::headquarters::images_of;
 pub(crate) use list::{HandedIn, Listed};
 
 /// Continue from a copy of the log after a majority of the nodes was lost for good.

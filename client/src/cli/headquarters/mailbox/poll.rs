@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use desk_client::NotDone;
 use headquarters::{Act, Mail};
 use mailbox::imap::{Mailbox, MailboxError};
 use mailbox::mail::unreadable;
@@ -9,7 +10,6 @@ use serde::Serialize;
 
 use crate::cli::headquarters::delivery::Delivery;
 use crate::cli::shared::warn;
-use crate::headquarters::NotDone;
 
 /// After so many failed attempts, which take at least five minutes, headquarters is told that the server does not
 /// deliver a message.

@@ -1,8 +1,7 @@
-//! Headquarters from outside: its desks, its cards, the requests of chairs, and the pictures of their
-//! sheets.
+//! Headquarters from outside: its desks, its cards, and the requests of chairs.
 //!
 //! ```text
-//! mod       the desks of any node over HTTPS
+//! lib       the desks of any node over HTTPS
 //! staff     the people who work there: their cards, and the registrars' lists that make cards valid
 //! session   a person or a program that is signed in
 //! offers    the signing keys that wait for registrars, as a majority of the nodes names them
@@ -28,9 +27,8 @@ use note::{NoteError, SignedNote, SignerKey};
 use reqwest::{RequestBuilder, StatusCode};
 use serde::Deserialize;
 
-pub use ::mailbox::{aside, imap as mailbox, mail, photo};
 pub use chairs::chair_lists;
-pub(crate) use reported::images_of;
+pub use reported::images_of;
 pub use reported::reported_images;
 pub use requests::{call_question, request};
 pub use session::Session;
@@ -49,7 +47,7 @@ const ANSWER: Duration = Duration::from_secs(8);
 const PART: usize = 60 * 1024;
 
 /// The code with which headquarters refuses malformed input.
-pub(crate) const MALFORMED: &str = "malformed";
+pub const MALFORMED: &str = "malformed";
 
 /// Part of the answer to a request that a node's release does not know. Another node may know it.
 const UNKNOWN: &str = "JSON: unknown variant";
@@ -142,7 +140,7 @@ impl Desks {
     }
 
     /// The name of the election's time zone, from the first node that has one.
-    pub(crate) async fn time_zone(&self) -> Option<String> {
+    pub async fn time_zone(&self) -> Option<String> {
         #[derive(Deserialize)]
         struct Status {
             time_zone: String,

@@ -25,7 +25,7 @@ pub async fn reported_images(connections: &Connections, election: &Election) -> 
 }
 
 /// The hashes, in base64, of the photographs that the reports among these leaves name.
-pub(crate) fn images_of(leaves: &[Vec<u8>]) -> BTreeSet<String> {
+pub fn images_of(leaves: &[Vec<u8>]) -> BTreeSet<String> {
     let notes = leaves
         .iter()
         .filter_map(|leaf| SignedNote::parse(leaf).ok());
