@@ -21,7 +21,6 @@
 
 pub mod cli;
 pub mod replay;
-pub mod witness;
 
 /// The desks of headquarters, and its mailbox.
 pub mod headquarters {
@@ -42,3 +41,4 @@ pub use client_core::{
     Client, VERSION, answer, attested, bundle, carried, certificate, chair, check_receipt, clock,
     connection, disk, form, outbox, random, retry, sheet, shell, submission,
 };
+pub use witness_server as witness;

@@ -17,7 +17,7 @@ programs=(tally tally-node tally-witness)
 for folder in "$work/here" "$work/somewhere/else"; do
     git clone --quiet "$root" "$folder"
     cp -r "$root/client/web/dist" "$folder/client/web/"
-    (cd "$folder" && cargo build --quiet --release --locked --package client --package node --features node/jemalloc --bins)
+    (cd "$folder" && cargo build --quiet --release --locked --package client --package witness-server --package node --features node/jemalloc --bins)
     mkdir "$folder/programs"
     for program in "${programs[@]}"; do
         # The settings of the Debian package.

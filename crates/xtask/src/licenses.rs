@@ -12,7 +12,7 @@ use serde_json::Value;
 use crate::metadata::metadata;
 
 /// The programs that are distributed.
-const PROGRAMS: [&str; 2] = ["client", "node"];
+const PROGRAMS: [&str; 3] = ["client", "node", "witness-server"];
 
 /// How many folders below a crate's folder to look for the licences of C libraries: `rocksdb/LICENSE.Apache`,
 /// `vendor/x/LICENSE`.

@@ -220,7 +220,7 @@ mod tests {
     use tower::ServiceExt as _;
 
     use super::*;
-    use crate::witness::memory::Memory;
+    use crate::memory::Memory;
     use client_core::clock::SystemClock;
     use client_core::random::SeededRandom;
 

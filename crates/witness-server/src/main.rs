@@ -3,5 +3,5 @@
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
-    client::witness::run(std::env::args_os())
+    witness_server::run(std::env::args_os())
 }
