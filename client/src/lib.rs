@@ -1,23 +1,8 @@
-//! The client library: everything that happens outside the cluster. Chairs, auditors and administrators
-//! use it.
+//! The program `tally`. [`cli`] has the commands, sorted by the person who runs them, and [`replay`] turns published
+//! results of earlier nights into signed notes for `tally import`.
 //!
-//! ```text
-//! submission    from a sheet to a receipt: read, sign, store, send, verify
-//! carried       undo what mail programs and git do to text files
-//! form          a receipt as a file, as JSON, and as the text of a QR code
-//! bundle        the files that verify a receipt: read from a folder or fetched from a node
-//! members       the nodes of a running cluster: check, replace, restart
-//! headquarters  desks, staff cards and the requests of chairs
-//! log           fetch, verify, archive and monitor the log
-//! election      make an election: keys, files, certificates
-//! replay        published results of earlier nights, replayed as signed notes
-//! witness       the program `tally-witness`, which confirms that the log only grew
-//! shell         quoting for commands that people copy from the screen
-//! cli           the program `tally`
-//! ```
-//!
-//! The client trusts no answer of a node until it has verified a receipt for it. It keeps no state
-//! besides the outbox's directory.
+//! Everything else is re-exported under its released path. New programs should depend on the crate that has it, which
+//! compiles less: `client-core` sends reports and verifies receipts. `docs/architecture.md` lists the others.
 
 pub mod cli;
 pub mod replay;
