@@ -24,8 +24,8 @@ use std::path::Path;
 use std::process::{Command as Process, ExitCode};
 use std::sync::Arc;
 
+use auditor::log::hashes::Hashes;
 use caucus::{ColumnId, award, findings};
-use client::log::hashes::Hashes;
 use ledger::{
     Command, Effect, Fault, Memory, Outcome, Shared, Table, Tables, UnixMillis, Value, Visit, apply,
 };

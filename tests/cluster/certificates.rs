@@ -5,8 +5,8 @@ use std::path::Path;
 use std::time::Duration;
 
 use caucus::ElectionId;
-use client::certificate::{Authority, NodeName, Pair};
-use client::clock::{Clock, SystemClock};
+use client_core::certificate::{Authority, NodeName, Pair};
+use client_core::clock::{Clock, SystemClock};
 use note::UnixSeconds;
 use tests::metrics::metric;
 use tests::stage::Stage;

@@ -7,8 +7,8 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use client::connection::{Connections, NodeAddress};
-use client::outbox::EntryName;
+use client_core::connection::{Connections, NodeAddress};
+use client_core::outbox::EntryName;
 use receipt::Leaf;
 use serde_json::json;
 use tests::audit::verify_receipts;
@@ -124,7 +124,7 @@ async fn go_on(stage: &Stage, copy: &Path) -> Again {
         connections,
     };
     let all_answer = cluster.wait("the new nodes", Duration::from_secs(20), async || {
-        let statuses = client::cluster::statuses(&again.connections).await;
+        let statuses = admin::cluster::statuses(&again.connections).await;
         statuses
             .iter()
             .all(|(_, status)| status.is_ok())
@@ -160,7 +160,7 @@ impl Again {
     async fn holds_each_once(&self, notes: &[Vec<u8>]) -> usize {
         let mut logs = Vec::new();
         for node in 0..3 {
-            let log = client::log::fetch::fetch_log(&self.connections, node).await;
+            let log = auditor::log::fetch::fetch_log(&self.connections, node).await;
             logs.push(log.unwrap());
         }
         assert!(logs.iter().all(|log| *log == logs[0]), "the nodes differ");

@@ -14,7 +14,7 @@ use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use client::answer::Trouble;
+use client_core::answer::Trouble;
 use tests::audit::{Log, verify_receipts};
 use tests::cluster::Cluster;
 use tests::figures::Figures;
@@ -59,7 +59,7 @@ async fn nothing_is_lost(stage: &Stage, nodes: &[usize], reports: usize) {
         (&[][..], reports)
     );
     for node in nodes {
-        let entries = client::log::fetch::fetch_log(&stage.cluster.connections, *node).await;
+        let entries = auditor::log::fetch::fetch_log(&stage.cluster.connections, *node).await;
         let log = Log::new(entries.unwrap());
         assert_eq!(log.duplicates().unwrap(), 0);
         for (hash, place) in &receipts.verified {

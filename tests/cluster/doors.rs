@@ -5,8 +5,8 @@ use std::process::Command;
 use std::time::Duration;
 
 use anyhow::Context;
-use client::answer::{Answer, Trouble};
-use client::retry::Courier;
+use client_core::answer::{Answer, Trouble};
+use client_core::retry::Courier;
 use rustix::process::Signal;
 use tests::process::NodeProcess;
 use tests::stage::Stage;

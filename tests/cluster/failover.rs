@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use client::answer::Effect;
+use client_core::answer::Effect;
 use tests::audit::{Log, verify_receipts};
 use tests::stage::Stage;
 
@@ -25,7 +25,7 @@ pub(crate) async fn nothing_is_lost(stage: &Stage, reports: usize) {
         (&[][..], reports)
     );
     for (index, status) in statuses.iter().enumerate() {
-        let entries = client::log::fetch::fetch_log(&stage.cluster.connections, index)
+        let entries = auditor::log::fetch::fetch_log(&stage.cluster.connections, index)
             .await
             .unwrap();
         let log = Log::new(entries);

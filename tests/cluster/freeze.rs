@@ -5,8 +5,8 @@ use std::os::unix::fs::{PermissionsExt as _, symlink};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use client::clock::SystemClock;
-use client::members::Controls;
+use admin::members::Controls;
+use client_core::clock::SystemClock;
 use receipt::BuildName;
 use rustix::process::Signal;
 use tests::cluster::beside_this_program;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use client::chair::Report;
+use client_core::chair::Report;
 use merkle::LeafHash;
 use rustix::process::{Resource, getrlimit, setrlimit};
 use tests::figures;

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use anyhow::Context;
-use client::clock::Clock;
+use client_core::clock::Clock;
 use rustix::process::Signal;
 use tests::figures::{self, Figures};
 use tests::load::{GOES_ON, Load, NEVER, Times};

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
 use axum::http::StatusCode;
-use client::election::WitnessPlan;
+use ceremony::WitnessPlan;
 use note::{CosignerKey, KeyName};
 use proto::v1;
 use receipt::{NodeId, ReceiptLevel, UnverifiedReceipt, WitnessLine};

@@ -11,8 +11,8 @@ mod upgrade;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use client::connection::Connections;
-use client::members::{Controls, Error, View, view};
+use admin::members::{Controls, Error, View, view};
+use client_core::connection::Connections;
 use receipt::leaf::Role;
 use tests::audit::verify_receipts;
 use tests::load::{Load, Seen, Tally};
@@ -54,10 +54,10 @@ async fn every_receipt_verifies(stage: &Stage, connections: &Connections) {
     let outbox = stage.desk.outbox.disk().path();
     let mut failed = Vec::new();
     let all = async || {
-        let fetched = client::bundle::fetch_to_keep(connections, fingerprint).await;
+        let fetched = client_core::bundle::fetch_to_keep(connections, fingerprint).await;
         let (bundle, _) = fetched.ok()?;
-        client::bundle::write_folder(&bundle, &folder).unwrap();
-        let kept = client::bundle::read_folder(&folder).unwrap();
+        client_core::bundle::write_folder(&bundle, &folder).unwrap();
+        let kept = client_core::bundle::read_folder(&folder).unwrap();
         let election = receipt::Election::open(&kept, fingerprint).unwrap();
         let placed = election.versions().iter().all(|one| one.leaf().is_some());
         if !placed {

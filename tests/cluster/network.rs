@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use client::clock::Clock;
+use client_core::clock::Clock;
 use tests::figures::{self, Figures};
 use tests::load::{Load, Tally, Times};
 use tests::net::Network;

@@ -12,8 +12,8 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use client::chair::{self, Report};
-use client::random::SeededRandom;
+use client_core::chair::{self, Report};
+use client_core::random::SeededRandom;
 use futures::stream::{FuturesUnordered, StreamExt};
 use merkle::LeafHash;
 use note::{KeyName, SignerKey, UnixSeconds};

@@ -4,9 +4,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use client::Client;
-use client::cluster;
-use client::connection::Connections;
+use admin::cluster;
+use client_core::Client;
+use client_core::connection::Connections;
 use ledger::RuleLevel;
 use merkle::{Frontier, LeafIndex, leaf_hash};
 use receipt::{Election, Receipt};
@@ -35,7 +35,7 @@ async fn everything_is_lost() -> Loss {
         receipts.push(stage.report(n).await.unwrap().receipt);
     }
     stage.cluster.settled(7).await.unwrap();
-    let copy = client::log::fetch::fetch_log(&stage.cluster.connections, 0)
+    let copy = auditor::log::fetch::fetch_log(&stage.cluster.connections, 0)
         .await
         .unwrap();
     for n in COPIED..COPIED + LATER {
@@ -80,7 +80,7 @@ async fn start_anew(
         election: &election,
         key: stage.cluster.administrator().unwrap(),
     };
-    let clock = client::clock::SystemClock::start();
+    let clock = client_core::clock::SystemClock::start();
     start.recover(&succession.manifest, copy, &clock).await
 }
 
@@ -95,10 +95,10 @@ async fn recover(
 }
 
 /// Long enough for an election, but short if no answer comes.
-fn impatient() -> client::retry::Schedule {
-    client::retry::Schedule {
+fn impatient() -> client_core::retry::Schedule {
+    client_core::retry::Schedule {
         budget: Duration::from_secs(2),
-        ..client::retry::Schedule::default()
+        ..client_core::retry::Schedule::default()
     }
 }
 
@@ -118,7 +118,7 @@ fn second_verifier_agrees(stage: &Stage, succession: &Succession, receipts: &[Re
     let folder = stage.folder().join("second");
     let bundle = folder.join("bundle");
     std::fs::create_dir_all(&bundle).unwrap();
-    client::bundle::write_folder(&succession.bundle, &bundle).unwrap();
+    client_core::bundle::write_folder(&succession.bundle, &bundle).unwrap();
     for (n, receipt) in receipts.iter().enumerate() {
         let file = folder.join(format!("{n}.receipt"));
         std::fs::write(&file, receipt.to_bytes()).unwrap();
@@ -149,7 +149,7 @@ async fn after_total_loss_the_log_goes_on_and_the_receipts_prove_what_is_missing
     recover(&stage, &succession, &connections, &copy).await;
 
     // The new log starts with the recovered leaves, unchanged. The manifest version follows.
-    let entries = client::log::fetch::fetch_log(&connections, 1)
+    let entries = auditor::log::fetch::fetch_log(&connections, 1)
         .await
         .unwrap();
     assert_eq!(&entries[..copy.len()], &copy[..]);
@@ -178,7 +178,8 @@ async fn after_total_loss_the_log_goes_on_and_the_receipts_prove_what_is_missing
     let client = Client::new(connections.clone(), Arc::clone(&election));
     for receipt in &receipts {
         let note = note::SignedNote::parse(receipt.entry()).unwrap();
-        let client::retry::Delivery::Receipted(again) = client.submit_signed(&note).await else {
+        let client_core::retry::Delivery::Receipted(again) = client.submit_signed(&note).await
+        else {
             panic!("leaf {} does not go in again", receipt.index());
         };
         assert_eq!(again.receipt.entry(), receipt.entry());
@@ -187,7 +188,7 @@ async fn after_total_loss_the_log_goes_on_and_the_receipts_prove_what_is_missing
         assert_eq!(again.receipt.lost(), None);
         assert!(again.receipt.checkpoint().checkpoint().size.get() > succession.size());
     }
-    let entries = client::log::fetch::fetch_log(&connections, 0)
+    let entries = auditor::log::fetch::fetch_log(&connections, 0)
         .await
         .unwrap();
     assert_eq!(entries.len(), COPIED + LATER + 2, "no leaf is there twice");
@@ -217,11 +218,11 @@ async fn nothing_comes_between_the_recovered_leaves() {
     let client = Client::new(connections.clone(), election).with_schedule(impatient());
     let delivery = client.submit_signed(&note).await;
     assert!(
-        matches!(&delivery, client::retry::Delivery::NotYet(known) if known.recorded.is_none()),
+        matches!(&delivery, client_core::retry::Delivery::NotYet(known) if known.recorded.is_none()),
         "{delivery:?}"
     );
     for (node, _) in connections.addresses().enumerate() {
-        let (checkpoint, size, _) = client::log::fetch::fetch_checkpoint(&connections, node)
+        let (checkpoint, size, _) = auditor::log::fetch::fetch_checkpoint(&connections, node)
             .await
             .unwrap();
         assert!(checkpoint.is_empty(), "nothing is signed below the version");
@@ -229,7 +230,7 @@ async fn nothing_comes_between_the_recovered_leaves() {
     }
 
     recover(&stage, &succession, &connections, &copy).await;
-    let client::retry::Delivery::Receipted(again) = client.submit_signed(&note).await else {
+    let client_core::retry::Delivery::Receipted(again) = client.submit_signed(&note).await else {
         panic!("the log does not go on");
     };
     assert_eq!(again.receipt.index(), LeafIndex::new(succession.size() + 1));
@@ -258,7 +259,7 @@ async fn an_old_node_that_comes_back_is_retired() {
     for round in ["at once", "after a restart"] {
         let sent = client.submit_signed(&note).await;
         assert!(
-            matches!(&sent, client::retry::Delivery::NotYet(known) if known.recorded.is_none()),
+            matches!(&sent, client_core::retry::Delivery::NotYet(known) if known.recorded.is_none()),
             "{round}: {sent:?}"
         );
         let status = stage.cluster.statuses().await.into_iter().flatten().next();

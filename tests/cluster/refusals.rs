@@ -2,8 +2,9 @@
 //! change.
 
 use caucus::{ElectionId, UnitId};
-use client::answer::{Effect, Outcome, Trouble};
-use client::{chair, random::SeededRandom};
+use client_core::answer::{Effect, Outcome, Trouble};
+use client_core::chair;
+use client_core::random::SeededRandom;
 use merkle::{Hash, LeafHash};
 use note::{KeyName, SignedNote, SignerKey, UnixSeconds};
 use receipt::leaf::{

@@ -3,9 +3,9 @@
 
 use std::time::Duration;
 
-use client::clock::{Clock, SystemClock};
-use client::cluster::{Error, Start};
-use client::members::Controls;
+use admin::cluster::{Error, Start};
+use admin::members::Controls;
+use client_core::clock::{Clock, SystemClock};
 use note::{KeyName, SignedNote, SignerKey};
 use proto::v1;
 use receipt::leaf::{Earlier, KeyReference, Reason, Revoke, Role};
@@ -54,7 +54,7 @@ fn heavy(stage: &Stage) -> v1::Bundle {
         }
     });
     let unsigned: Vec<_> = unsigned.collect();
-    let mut bundle = client::bundle::to_wire(&stage.cluster.made.bundle);
+    let mut bundle = client_core::bundle::to_wire(&stage.cluster.made.bundle);
     bundle.manifests.extend(unsigned);
     bundle
 }
@@ -209,7 +209,9 @@ async fn a_revoked_administrator_founds_no_successor() {
     revoke(&stage, revoked).await;
     stage.cluster.settled(3).await.unwrap();
     let connections = &stage.cluster.connections;
-    let copy = client::log::fetch::fetch_log(connections, 0).await.unwrap();
+    let copy = auditor::log::fetch::fetch_log(connections, 0)
+        .await
+        .unwrap();
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.kill(ordinal).await.unwrap();
     }
@@ -244,7 +246,7 @@ async fn a_revoked_administrator_founds_no_successor() {
         panic!("the log has revoked him: {refused:?}")
     };
     assert_eq!(refused.code, "no_authority");
-    let (checkpoint, ..) = client::log::fetch::fetch_checkpoint(&connections, 0)
+    let (checkpoint, ..) = auditor::log::fetch::fetch_checkpoint(&connections, 0)
         .await
         .unwrap();
     assert!(checkpoint.is_empty(), "nothing is signed");

@@ -1,6 +1,6 @@
 //! Only the chair can see that her call is waiting. A shared word lets her recognize the operator who calls.
 
-use client::headquarters::call_question;
+use desk_client::call_question;
 use headquarters::{CallStanding, Queue, Role, Wish};
 use note::SignerKey;
 use serde_json::Value;

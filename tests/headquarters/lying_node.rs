@@ -1,7 +1,7 @@
 //! A malicious node sends the other nodes commands in the names of people at headquarters, with its own valid
 //! credentials.
 
-use client::headquarters::Session;
+use desk_client::Session;
 use headquarters::{Act, Answer, Command, PersonNumber, Refusal, Role, SecretHash};
 use note::b64;
 use proto::raft::peer_client::PeerClient;

@@ -3,7 +3,7 @@
 
 use std::fs;
 
-use client::headquarters::NotDone;
+use desk_client::NotDone;
 use headquarters::{MailedImage, Wish};
 use merkle::sha256;
 use note::b64;

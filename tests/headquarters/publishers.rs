@@ -3,10 +3,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use client::answer::Effect;
-use client::random::SystemRandom;
-use client::retry::Delivery;
-use client::{Client, chair};
+use client_core::answer::Effect;
+use client_core::random::SystemRandom;
+use client_core::retry::Delivery;
+use client_core::{Client, chair};
 use headquarters::{Act, Asked, Forget, PersonNumber, Role, ScanRelease, Signable, text_of};
 use note::{SignedNote, SignerKey, UnixSeconds, b64};
 use receipt::leaf::{Close, Gate, Reason, Role as Place, Scope};

@@ -3,9 +3,9 @@
 
 use std::path::{Path, PathBuf};
 
-use client::cluster::Start;
-use client::connection::Connections;
-use client::headquarters::{Desks, Session};
+use admin::cluster::Start;
+use client_core::connection::Connections;
+use desk_client::{Desks, Session};
 use headquarters::{Queue, Role};
 use receipt::Election;
 use testkit::{MailKind, MailServer};
@@ -28,7 +28,7 @@ struct Recovered {
 
 /// Kills every node, and continues with new ones from a copy of the log.
 async fn lose_and_recover(stage: &Stage) -> Recovered {
-    let copy = client::log::fetch::fetch_log(&stage.cluster.connections, 0);
+    let copy = auditor::log::fetch::fetch_log(&stage.cluster.connections, 0);
     let copy = copy.await.unwrap();
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.kill(ordinal).await.unwrap();
@@ -48,7 +48,7 @@ async fn lose_and_recover(stage: &Stage) -> Recovered {
         election: &election,
         key: stage.cluster.administrator().unwrap(),
     };
-    let clock = client::clock::SystemClock::start();
+    let clock = client_core::clock::SystemClock::start();
     let recovering = recovery.recover(&succession.manifest, &copy, &clock);
     recovering.await.unwrap();
     Recovered {

@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use client::clock::{Clock as _, SystemClock};
-use client::headquarters::{NotDone, Session, request};
+use client_core::clock::{Clock as _, SystemClock};
+use desk_client::{NotDone, Session, request};
 use futures::future::join_all;
 use headquarters::{Act, Asked, Role, Wish};
 use receipt::VoucherCode;

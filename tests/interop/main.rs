@@ -12,9 +12,9 @@
 use std::path::Path;
 use std::process::Command;
 
-use client::connection::Connections;
-use client::members::replace::{Replacement, Successor};
-use client::members::{Controls, View};
+use admin::members::replace::{Replacement, Successor};
+use admin::members::{Controls, View};
+use client_core::connection::Connections;
 use receipt::leaf::{Reason, Role};
 use tests::chairs::Receipted;
 use tests::spares::{Spares, named, prepared, until_up};

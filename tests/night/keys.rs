@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use client::sheet::Sheet;
+use client_core::sheet::Sheet;
 use note::SignerKey;
 use receipt::leaf::{Activate, Reason};
 use receipt::{Header, Leaf};

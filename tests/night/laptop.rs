@@ -4,7 +4,7 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
-use client::sheet::Sheet;
+use client_core::sheet::Sheet;
 use serde_json::Value;
 use tests::program;
 use tests::stage::Stage;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use client::log::hashes::Hashes;
+use auditor::log::hashes::Hashes;
 use merkle::{Hash, LeafIndex, TreeSize, leaf_hash, prove_inclusion};
 use note::SignedCheckpoint;
 use receipt::{Election, UnverifiedReceipt};

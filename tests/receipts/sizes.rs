@@ -1,7 +1,7 @@
 //! A receipt is small. Besides its entry it has at most 1.8 KiB for logs with up to a million leaves, and its QR code
 //! has at most version 25.
 
-use client::form::Handed;
+use client_core::form::Handed;
 use qrcode::{EcLevel, QrCode, Version};
 use receipt::CompactReceipt;
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Context, ensure};
-use client::headquarters::{Card, Desks, NotDone, Session};
+use desk_client::{Card, Desks, NotDone, Session};
 use headquarters::{Act, Desk, Matter, Queue, Role};
 use merkle::sha256;
 use note::b64;

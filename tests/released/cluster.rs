@@ -12,10 +12,10 @@ use std::process::Command;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
-use client::certificate::{Authority, NodeName, Pair, describe};
-use client::clock::{Clock as _, SystemClock};
-use client::connection::NodeAddress;
-use client::headquarters::Desks;
+use client_core::certificate::{Authority, NodeName, Pair, describe};
+use client_core::clock::{Clock as _, SystemClock};
+use client_core::connection::NodeAddress;
+use desk_client::Desks;
 use reqwest::{RequestBuilder, StatusCode};
 use tests::cluster::beside_this_program;
 use tests::ports;

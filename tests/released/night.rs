@@ -42,7 +42,7 @@ impl StoredNight {
     }
 
     pub(super) fn election(&self) -> anyhow::Result<Election> {
-        let bundle = client::bundle::read_folder(&self.path("election/bundle"))?;
+        let bundle = client_core::bundle::read_folder(&self.path("election/bundle"))?;
         let fingerprint = Fingerprint::parse(&self.fingerprint)?;
         Ok(Election::open(&bundle, fingerprint)?)
     }

@@ -7,8 +7,8 @@ use std::process::Command;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
-use client::connection::NodeAddress;
-use client::headquarters::{Desks, Session};
+use client_core::connection::NodeAddress;
+use desk_client::{Desks, Session};
 use headquarters::Act;
 use receipt::{Election, Fingerprint, VoucherCode};
 use rustix::process::{Pid, Signal, kill_process};
@@ -100,7 +100,7 @@ impl Demo {
     /// Signs every person in and out, so that the nodes store their PINs.
     async fn use_cards(&self) -> anyhow::Result<Cards> {
         let fingerprint = Fingerprint::parse(&variable(&self.folder, "TALLY_FINGERPRINT")?)?;
-        let bundle = client::bundle::read_folder(&self.folder.join("election/bundle"))?;
+        let bundle = client_core::bundle::read_folder(&self.folder.join("election/bundle"))?;
         let election = Election::open(&bundle, fingerprint)?;
         let node = NodeAddress::parse(self.first("apis")?)?;
         let desks = Desks::open(&[node], &fs::read(self.folder.join("election/ca.crt"))?)?;

@@ -7,12 +7,12 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use caucus::SubmissionId;
-use client::answer::{Answer, Trouble};
-use client::check_receipt;
-use client::clock::Clock;
-use client::disk::Disk;
-use client::outbox::{EntryName, Outbox, Recorded};
-use client::retry::{Courier, Delivery, Schedule, SlowNodes, deliver};
+use client_core::answer::{Answer, Trouble};
+use client_core::check_receipt;
+use client_core::clock::Clock;
+use client_core::disk::Disk;
+use client_core::outbox::{EntryName, Outbox, Recorded};
+use client_core::retry::{Courier, Delivery, Schedule, SlowNodes, deliver};
 use ledger::Outcome;
 use note::UnixSeconds;
 use receipt::Receipt;

@@ -28,7 +28,7 @@ pub fn verify_receipts(
     bundle: &Path,
     fingerprint: Fingerprint,
 ) -> anyhow::Result<Receipts> {
-    let election = Election::open(&client::bundle::read_folder(bundle)?, fingerprint)?;
+    let election = Election::open(&client_core::bundle::read_folder(bundle)?, fingerprint)?;
     let mut receipts = Receipts::default();
     for file in std::fs::read_dir(folder)? {
         let path = file?.path();
@@ -116,7 +116,7 @@ impl Log {
 
     /// Computes the results from the leaves and the bundle, without data from a node.
     pub fn recompute(&self, bundle: &Bundle) -> anyhow::Result<Recomputed> {
-        let tables = client::log::fetch::recompute(bundle, &self.entries)?;
+        let tables = auditor::log::fetch::recompute(bundle, &self.entries)?;
         ledger::check(&tables).map_err(|broken| anyhow::anyhow!("{broken}"))?;
         let view = ledger::View::new(&tables);
         let on = |basis| view.results(basis)?.context("the log has no manifest");

@@ -6,13 +6,13 @@ use std::process::ExitStatus;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use admin::cluster::Start;
 use anyhow::{Context, bail, ensure};
 use caucus::{ElectionId, Roster, Rules};
-use client::clock::{Clock, SystemClock};
-use client::cluster::Start;
-use client::connection::{Connections, NodeAddress};
-use client::election::{self, Keys, Made, NodePlan, Plan, WitnessPlan, Written};
-use client::random::SeededRandom;
+use ceremony::{Keys, Made, NodePlan, Plan, WitnessPlan, Written};
+use client_core::clock::{Clock, SystemClock};
+use client_core::connection::{Connections, NodeAddress};
+use client_core::random::SeededRandom;
 use note::{Origin, SignerKey, UnixSeconds};
 use proto::v1;
 use proto::v1::results_client::ResultsClient;
@@ -101,13 +101,13 @@ fn with_own_log_keys(
         ..
     } = made;
     let nodes = plan.nodes.iter();
-    let nodes = nodes.map(|node| election::make_node(&plan.origin, node, random));
+    let nodes = nodes.map(|node| ceremony::make_node(&plan.origin, node, random));
     let keys = Keys {
         people,
         units,
         nodes: nodes.collect::<Result<_, _>>()?,
     };
-    Ok(election::assemble(plan, keys, random, now)?)
+    Ok(ceremony::assemble(plan, keys, random, now)?)
 }
 
 impl Cluster {
@@ -163,12 +163,12 @@ impl Cluster {
         let mut random = SeededRandom::new(spec.seed);
         let mut plan = plan(&spec, now)?;
         change(&mut plan);
-        let made = election::make(plan, &mut random, now)?;
+        let made = ceremony::make(plan, &mut random, now)?;
         let made = Arc::new(match spec.log_keys {
             LogKeys::Shared => made,
             LogKeys::OfEachNode => with_own_log_keys(made, &mut random, now)?,
         });
-        let written = election::write(&made, &spec.folder, now)?;
+        let written = ceremony::write(&made, &spec.folder, now)?;
         let election = Arc::new(Election::open(&made.bundle, made.fingerprint)?);
         let addresses: Vec<NodeAddress> = made
             .plan
@@ -325,7 +325,7 @@ impl Cluster {
 
     /// The status of every node, in the order of their ordinals. `None` for a node that does not answer.
     pub async fn statuses(&self) -> Vec<Option<v1::NodeStatus>> {
-        let answers = client::cluster::statuses(&self.connections).await;
+        let answers = admin::cluster::statuses(&self.connections).await;
         answers.into_iter().map(|(_, answer)| answer.ok()).collect()
     }
 

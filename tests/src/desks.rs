@@ -5,14 +5,14 @@ use std::time::Duration;
 
 use anyhow::{Context, bail};
 use caucus::UnitId;
-use client::clock::{Clock as _, SystemClock};
-use client::connection::Connections;
-use client::headquarters::{
+use client_core::clock::{Clock as _, SystemClock};
+use client_core::connection::Connections;
+use client_core::random::SystemRandom;
+use client_core::retry::Delivery;
+use client_core::{Client, chair};
+use desk_client::{
     Card, Desks, Session, chair_lists, enrolment_leaf, notes_of, notes_with_keys, request,
 };
-use client::random::SystemRandom;
-use client::retry::Delivery;
-use client::{Client, chair};
 use headquarters::{
     Act, ChairContact, Desk, ListedChair, MailedImage, Queue, QueueView, Role, Wish,
 };

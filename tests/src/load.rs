@@ -5,9 +5,9 @@ use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use client::answer::Effect;
-use client::chair::Report;
-use client::clock::Clock;
+use client_core::answer::Effect;
+use client_core::chair::Report;
+use client_core::clock::Clock;
 use futures::stream::{FuturesUnordered, StreamExt};
 use merkle::LeafHash;
 

@@ -4,16 +4,14 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use admin::members::View;
+use admin::members::replace::{Successor, succeed};
 use anyhow::{Context, ensure};
-use client::certificate::{Authority, Pair};
-use client::clock::{Clock, SystemClock};
-use client::connection::{Connections, NodeAddress};
-use client::election::{
-    Before, Desk, NodeKeys, NodePlan, make_node, make_node_of, successors, write_node,
-};
-use client::members::View;
-use client::members::replace::{Successor, succeed};
-use client::random::{Random, SeededRandom, SystemRandom};
+use ceremony::{Before, Desk, NodeKeys, NodePlan, make_node, make_node_of, successors, write_node};
+use client_core::certificate::{Authority, Pair};
+use client_core::clock::{Clock, SystemClock};
+use client_core::connection::{Connections, NodeAddress};
+use client_core::random::{Random, SeededRandom, SystemRandom};
 use note::SignedNote;
 use receipt::leaf::Role;
 use receipt::{Effect, Manifest, NodeId, NodeLine, Policy};

@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use anyhow::{Context, ensure};
 use caucus::{Cell, ColumnId, UnitId, Worksheet};
-use client::Client;
-use client::answer::Effect;
-use client::chair;
-use client::election::WitnessPlan;
+use ceremony::WitnessPlan;
+use client_core::Client;
+use client_core::answer::Effect;
+use client_core::chair;
 use merkle::LeafHash;
 use note::{SignedNote, SignerKey};
 use receipt::Leaf;

@@ -3,11 +3,11 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
-use client::certificate::{Authority, Pair};
-use client::clock::{Clock, SystemClock};
-use client::connection::{Connections, NodeAddress};
-use client::election::{Desk, NodePlan, make_log_key, make_node_of, recovering, write_node};
-use client::random::SeededRandom;
+use ceremony::{Desk, NodePlan, make_log_key, make_node_of, recovering, write_node};
+use client_core::certificate::{Authority, Pair};
+use client_core::clock::{Clock, SystemClock};
+use client_core::connection::{Connections, NodeAddress};
+use client_core::random::SeededRandom;
 use note::{Origin, SignedNote};
 use receipt::leaf::Role;
 use receipt::{Bundle, BundledManifest, Manifest, NodeId};

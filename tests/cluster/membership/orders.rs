@@ -3,8 +3,8 @@
 
 use std::time::Duration;
 
-use client::connection::Connections;
-use client::members::{View, view};
+use admin::members::{View, view};
+use client_core::connection::Connections;
 use note::{SignedNote, UnixSeconds};
 use proto::v1;
 use proto::v1::cluster_client::ClusterClient;

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
-use client::connection::Connections;
-use client::members::replace::{Replacement, Step, succeed};
-use client::members::{View, view};
+use admin::members::replace::{Replacement, Step, succeed};
+use admin::members::{View, view};
+use client_core::connection::Connections;
 use futures::stream::{self, StreamExt};
 use receipt::leaf::{Reason, Role};
 use tests::figures::times;

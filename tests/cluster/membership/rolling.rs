@@ -2,9 +2,9 @@
 
 use std::time::{Duration, Instant};
 
-use client::clock::Clock;
-use client::members::restart::{self, Restart};
-use client::members::{Error, View};
+use admin::members::restart::{self, Restart};
+use admin::members::{Error, View};
+use client_core::clock::Clock;
 use tests::cluster::beside_this_program;
 use tests::figures::times;
 use tests::load::Times;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use client::members::View;
+use admin::members::View;
 use tests::spares::until_up;
 use tests::stage::Stage;
 

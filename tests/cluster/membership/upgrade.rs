@@ -7,12 +7,12 @@ mod desks;
 use std::os::unix::process::ExitStatusExt as _;
 use std::path::Path;
 
+use admin::members::replace::Replacement;
 use caucus::{Cell, Chance, ColumnId, Tie, TieKind, Unit, Worksheet};
-use client::answer::Outcome;
-use client::chair;
-use client::clock::Clock as _;
-use client::members::replace::Replacement;
-use client::random::SeededRandom;
+use client_core::answer::Outcome;
+use client_core::chair;
+use client_core::clock::Clock as _;
+use client_core::random::SeededRandom;
 use merkle::{LeafHash, sha256};
 use note::UnixSeconds;
 use proto::v1;

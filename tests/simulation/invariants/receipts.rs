@@ -1,7 +1,7 @@
 //! Every receipt that was verified during the run is still valid at the end, and its root is the
 //! final log's root at that size.
 
-use client::check_receipt;
+use client_core::check_receipt;
 use merkle::TreeSize;
 
 use super::{Invariant, Rest};

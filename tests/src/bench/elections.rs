@@ -8,7 +8,7 @@ use std::thread::JoinHandle;
 use std::time::Duration;
 
 use anyhow::Context;
-use client::clock::Clock;
+use client_core::clock::Clock;
 use serde_json::json;
 
 use super::{milliseconds, say};

@@ -57,7 +57,7 @@ pub(super) async fn after_the_night(
     let mut roots_equal = true;
     let mut logs = Vec::new();
     for (index, status) in statuses.iter().enumerate() {
-        let fetched = client::log::fetch::fetch_log(&cluster.connections, index).await;
+        let fetched = auditor::log::fetch::fetch_log(&cluster.connections, index).await;
         let entries =
             fetched.map_err(|trouble| anyhow::anyhow!("read the log of a node: {trouble}"))?;
         let log = Log::new(entries);

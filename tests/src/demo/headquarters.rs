@@ -1,7 +1,7 @@
 //! Prepares the headquarters of a cluster that is kept: people with valid cards, and items in every queue.
 
 use anyhow::Context;
-use client::shell;
+use client_core::shell;
 use headquarters::{Act, ChairContact, Mail, MailedImage, Role, Wish};
 use merkle::sha256;
 use note::b64;

@@ -15,9 +15,9 @@ use std::path::PathBuf;
 
 use anyhow::Context;
 use caucus::Telephone;
-use client::chair;
-use client::clock::{Clock, SystemClock};
-use client::shell;
+use client_core::chair;
+use client_core::clock::{Clock, SystemClock};
+use client_core::shell;
 use testkit::{Night, Scale};
 
 use crate::cluster::{Cluster, LogKeys, Spec, beside_this_program};

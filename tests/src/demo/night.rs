@@ -8,11 +8,11 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use caucus::UnitId;
-use client::Client;
-use client::answer::Effect;
-use client::chair;
-use client::clock::{Clock, SystemClock};
-use client::election::Made;
+use ceremony::Made;
+use client_core::Client;
+use client_core::answer::Effect;
+use client_core::chair;
+use client_core::clock::{Clock, SystemClock};
 use futures::StreamExt;
 use indicatif::{ProgressBar, ProgressStyle};
 use merkle::LeafHash;

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use caucus::UnitId;
-use client::attested::AttestedSheet;
-use client::chair;
-use client::clock::Clock as _;
-use client::headquarters::Desks;
-use client::random::SystemRandom;
-use client::sheet::Sheet;
+use client_core::attested::AttestedSheet;
+use client_core::chair;
+use client_core::clock::Clock as _;
+use client_core::random::SystemRandom;
+use client_core::sheet::Sheet;
+use desk_client::Desks;
 use headquarters::{Act, Ending, ItemId, Queue, Role, Wish};
 use note::SignedNote;
 use receipt::Leaf;
