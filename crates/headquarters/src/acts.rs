@@ -4,8 +4,8 @@ use ledger::Tables;
 
 use crate::answer::Answer;
 use crate::command::Act;
-use crate::people::Author;
-use crate::secret::SecretHash;
+use crate::people::staff::Author;
+use crate::state::secret::SecretHash;
 use crate::stop::Stop;
 
 impl<T: Tables> Author<'_, '_, T> {

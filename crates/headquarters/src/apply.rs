@@ -4,10 +4,10 @@ use ledger::{Changes, Fault, Tables, View};
 
 use crate::answer::{Answer, Refusal};
 use crate::command::Command;
-use crate::person::Door;
-use crate::proven;
-use crate::rows::Rows;
+use crate::people::verify_proofs;
 use crate::signed::ChairRequest;
+use crate::state::person::Door;
+use crate::state::rows::Rows;
 use crate::stop::Stop;
 
 /// Applies the JSON command in `bytes` to the state in `tables`. It uses the time of the last command that had one.
@@ -23,7 +23,7 @@ fn apply_at<T: Tables>(tables: &T, now: u64, bytes: &[u8]) -> Result<(Answer, Ch
         return Ok((Answer::Refused(refusal), Changes::default()));
     };
     let done = if let Command::ProvenAct { note } = &command {
-        proven::act(tables, now, note)
+        verify_proofs::act(tables, now, note)
     } else {
         let mut rows = Rows::new(tables, now);
         carry_out(&mut rows, command).map(|answer| (answer, rows.into_changes()))

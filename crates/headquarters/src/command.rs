@@ -6,12 +6,12 @@ use merkle::sha256;
 use note::b64;
 use serde::{Deserialize, Serialize};
 
-use crate::item::{Ending, Shown};
 use crate::item_id::ItemId;
-use crate::person::{PersonNumber, Role};
 use crate::queue::Queue;
-use crate::secret::SecretHash;
-use crate::security_key::Touch;
+use crate::state::item::{Ending, Shown};
+use crate::state::person::{PersonNumber, Role};
+use crate::state::secret::SecretHash;
+use crate::state::security_key::Touch;
 
 /// A command, with the identity of its author.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -12,8 +12,8 @@ use ledger::{Fault, RuleChange, Tables};
 use serde::{Deserialize, Serialize};
 
 use crate::answer::{Answer, Refusal};
-use crate::rows::{COUNTS, FORGOTTEN, Forgotten, Rows};
 use crate::signed::Signable;
+use crate::state::rows::{COUNTS, FORGOTTEN, Forgotten, Rows};
 use crate::stop::Stop;
 
 /// How many registrars must sign the request.

@@ -30,84 +30,57 @@
 //! commands, not from the node's clock.
 
 mod acts;
-mod admission;
 mod answer;
 mod apply;
-mod arrivals;
-mod assignment;
-mod call_word;
 mod calls;
-mod card_holders;
 mod chairs;
 mod command;
-mod comments;
-mod counts;
-mod desk;
-mod forecast;
 mod forget;
-mod history;
-mod item;
 mod item_id;
-mod item_view;
-mod messages;
-mod open;
-mod open_items;
+mod items;
 mod people;
-mod person;
-mod person_keys;
-mod pictures;
-mod pin;
-mod pin_lock;
-mod proof;
+mod photos;
 mod proposals;
-mod proven;
-mod questions;
 mod queue;
-mod readiness;
-mod reviews;
-mod rows;
-mod scans;
-mod secret;
-mod security_key;
-mod sessions;
 mod signed;
+mod state;
 mod stop;
-mod supervision;
-mod telephone;
-mod telephone_code;
 mod view;
-mod volume;
-mod work;
+mod views;
 
 pub use answer::{Answer, Refusal};
 pub use apply::{apply, refusal};
-pub use card_holders::{CardHolder, CardHolders};
-pub use chairs::{CallOfChair, ChairContact, ChairList, ChairView, ListedChair};
+pub use calls::telephone_code::FoundCode;
+pub use chairs::messages::{Addressees, ChairMessage, MessageView, Messages, SentMessage};
+pub use chairs::phone_list::{CallOfChair, ChairContact, ChairList, ChairView, ListedChair};
 pub use command::{Act, Command, Contact, Mail, MailedImage, NewCall};
-pub use comments::CommentView;
-pub use desk::{Asked, ChairsBoard, Desk, ForgottenHere, Me, Offer, OfferedKey, SecurityKeyView};
-pub use forecast::{Forecast, Pace};
 pub use forget::Forget;
-pub use history::ItemOfUnit;
-pub use item::{
-    Caller, End, Ending, Holder, Image, Item, Matter, Message, Question, Reading, Remark, RowMarks,
-    Shown, Turn, Typed, Zoom,
-};
 pub use item_id::ItemId;
-pub use item_view::{Difference, ItemView, QuestionView, RemarkView, SheetView};
-pub use messages::{Addressees, ChairMessage, MessageView, Messages, SentMessage};
-pub use open_items::{Awaits, ItemKind, OpenItem};
-pub use person::{Decision, Person, PersonNumber, Role, Session};
-pub use pin::is_trivial;
-pub use proof::{DeskKey, NewSession, SessionAct, SignInWith, card_key, session_key, signing_key};
+pub use items::comments::CommentView;
+pub use people::pin::is_trivial;
+pub use people::proof::{
+    DeskKey, NewSession, SessionAct, SignInWith, card_key, session_key, signing_key,
+};
+pub use photos::scans::{COPY_MEDIA_TYPES, Scan, ScanRelease, ScanState, ScanView, SignedCopy};
 pub use proposals::ProposalView;
 pub use queue::Queue;
-pub use rows::{Forgotten, KnownImage};
-pub use scans::{COPY_MEDIA_TYPES, Scan, ScanRelease, ScanState, ScanView, SignedCopy};
-pub use secret::SecretHash;
-pub use security_key::{AddedKey, SecurityKey, Touch};
 pub use signed::{
     CallQuestion, ChairRequest, Listed, ListedCard, Signable, Staff, Wish, said_by, text_of,
 };
-pub use telephone_code::FoundCode;
+pub use state::item::{
+    Caller, End, Ending, Holder, Image, Item, Matter, Message, Question, Reading, Remark, RowMarks,
+    Shown, Turn, Typed, Zoom,
+};
+pub use state::person::{Decision, Person, PersonNumber, Role, Session};
+pub use state::rows::{Forgotten, KnownImage};
+pub use state::secret::SecretHash;
+pub use state::security_key::{AddedKey, SecurityKey, Touch};
 pub use view::{CallStanding, DecisionView, DoorView, Headquarters, QueueView, StationView};
+pub use views::card_holders::{CardHolder, CardHolders};
+pub use views::desk::{
+    Asked, ChairsBoard, Desk, ForgottenHere, Me, Offer, OfferedKey, SecurityKeyView,
+};
+pub use views::forecast::{Forecast, Pace};
+pub use views::history::ItemOfUnit;
+pub use views::item_view::{Difference, ItemView, QuestionView, RemarkView, SheetView};
+pub use views::open_items::{Awaits, ItemKind, OpenItem};

@@ -9,10 +9,10 @@ use receipt::Leaf;
 use serde::{Deserialize, Serialize};
 
 use crate::answer::{Answer, Refusal};
-use crate::people::Author;
-use crate::person::{Decision, PersonNumber, Role};
-use crate::rows::{Kind, Rows};
+use crate::people::staff::Author;
 use crate::signed::has_signed;
+use crate::state::person::{Decision, PersonNumber, Role};
+use crate::state::rows::{Kind, Rows};
 use crate::stop::Stop;
 use crate::view::Headquarters;
 

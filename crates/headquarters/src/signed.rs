@@ -7,7 +7,7 @@
 //! ```
 //! The JSON is one line of ASCII, with other characters escaped. No leaf has any of these first lines, so a request and
 //! a leaf cannot be mistaken for each other. The signature covers exactly these bytes. Texts that people sign at desks
-//! have the same form ([`proof`](crate::proof)).
+//! have the same form ([`proof`](crate::people::proof)).
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -21,9 +21,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::answer::Refusal;
 use crate::command::MailedImage;
-use crate::person::{PersonNumber, Role};
-use crate::rows::Rows;
-use crate::secret::SecretHash;
+use crate::state::person::{PersonNumber, Role};
+use crate::state::rows::Rows;
+use crate::state::secret::SecretHash;
 use crate::stop::Stop;
 
 /// A text to sign. Its JSON names its election, in `election` and `genesis`.

@@ -9,18 +9,18 @@ use note::{KeyId, KeyName, SignedNote, VerifierKey};
 use serde::{Deserialize, Serialize};
 
 use crate::answer::Refusal;
-use crate::calls;
-use crate::counts::Ended;
-use crate::item::Item;
 use crate::item_id::ItemId;
-use crate::person::{Decision, Person, PersonNumber, Role, Session};
+use crate::people::sessions::has_ended;
 use crate::queue::Queue;
-use crate::rows::{
+use crate::signed::CallQuestion;
+use crate::state::call_order;
+use crate::state::counts::Ended;
+use crate::state::item::Item;
+use crate::state::person::{Decision, Person, PersonNumber, Role, Session};
+use crate::state::rows::{
     CARD_KEYS, CARDS, DOORS, FORGOTTEN, Forgotten, IMAGES, KnownImage, OPEN, PEOPLE, Rows, SESSIONS,
 };
-use crate::secret::SecretHash;
-use crate::sessions::has_ended;
-use crate::signed::CallQuestion;
+use crate::state::secret::SecretHash;
 use crate::stop::Stop;
 
 /// Typed reads over the tables, at one point in time.
@@ -344,12 +344,12 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     pub fn calls(&self) -> Result<BTreeMap<String, CallStanding>, Fault> {
         let items = self.rows.open_in(Queue::Calls)?;
         let present = self.rows.present()?;
-        let queue = calls::queue(&items, &self.rows.counts()?, &present);
+        let queue = call_order::queue(&items, &self.rows.counts()?, &present);
         let now = Duration::from_millis(self.rows.now);
         let calls = items.iter().filter(|item| item.is_of_chair());
         let standings = calls.filter_map(|call| {
             let id = CallId(call.id.0);
-            let wait = queue.expected_wait(id, now, calls::PLANNED);
+            let wait = queue.expected_wait(id, now, call_order::PLANNED);
             let questions = call.remarks.iter().filter(|remark| remark.is_question);
             let standing = CallStanding {
                 ahead: queue.ahead(id),

@@ -1,0 +1,5 @@
+//! Telephone calls with chairs.
+
+pub(crate) mod questions;
+pub(crate) mod telephone;
+pub(crate) mod telephone_code;

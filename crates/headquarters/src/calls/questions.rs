@@ -1,0 +1,122 @@
+//! Questions to chairs, for example about an illegible figure. Each question belongs to a call. The item that it is
+//! about can wait until the chair has answered.
+
+use std::collections::BTreeMap;
+
+use ledger::{Fault, RuleChange, Tables};
+
+use crate::answer::{Answer, Refusal};
+use crate::item_id::ItemId;
+use crate::items::lifecycle::remark;
+use crate::items::work::bounded;
+use crate::people::staff::Author;
+use crate::state::item::{Caller, Ending, Item, Matter, Question, Remark, UNREAD};
+use crate::state::rows::{ENDED, Rows};
+use crate::stop::Stop;
+
+impl<T: Tables> Author<'_, '_, T> {
+    /// Adds a question to the call that the chair waits for, or to a new one.
+    pub(crate) fn ask(
+        &mut self,
+        id: ItemId,
+        question: &str,
+        cells: Vec<String>,
+        waits: bool,
+    ) -> Result<Answer, Stop> {
+        let mut about = self.held(id)?;
+        let unit = about.unit.clone();
+        let unit = unit.ok_or_else(|| Refusal::malformed("set the precinct first"))?;
+        let waits = waits && self.rows.follows(RuleChange::SettledReadings)?;
+        let named = cells.iter().map(|cell| (cell.clone(), String::new()));
+        bounded(&named.collect())?;
+        let waiting = self.rows.call_of(&unit)?.filter(|call| call.id != id);
+        let mut call = match waiting {
+            Some(call) => call,
+            None => self.rows.question_call(unit, waits)?,
+        };
+        remark(&mut call, Some(self.person.number), question)?;
+        if let Some(asked) = call.remarks.last_mut() {
+            asked.is_question = true;
+            asked.asks = waits.then_some(Question { about: id, cells });
+        }
+        self.rows.put_item(&call);
+        if waits {
+            about.waits_for = Some(call.id);
+            self.rows.put_back(about)?;
+        }
+        Ok(Answer::with(call.id))
+    }
+
+    /// Passes the chair's answer to the item that waits for it. It fills in the illegible figures of the sheet's
+    /// readings.
+    pub(crate) fn answer(
+        &mut self,
+        id: ItemId,
+        about: ItemId,
+        figures: BTreeMap<String, String>,
+        said: &str,
+    ) -> Result<Answer, Stop> {
+        self.rows.require(RuleChange::SettledReadings)?;
+        let mut call = self.held(id)?;
+        bounded(&figures)?;
+        let asks = |remark: &Remark| {
+            remark
+                .asks
+                .as_ref()
+                .is_some_and(|asked| asked.about == about)
+        };
+        if !call.remarks.iter().any(asks) {
+            return Err(Refusal::NoItem.into());
+        }
+        call.remarks.retain(|remark| !asks(remark));
+        if let Some(mut item) = self.rows.open_item(about)? {
+            for reading in &mut item.readings {
+                for (name, read) in &mut reading.figures {
+                    if let Some(figure) = figures.get(name).filter(|_| read == UNREAD) {
+                        read.clone_from(figure);
+                        reading.is_completed = true;
+                    }
+                }
+            }
+            item.answers.extend(figures);
+            item.waits_for = None;
+            if !said.is_empty() {
+                remark(&mut item, Some(self.person.number), said)?;
+            }
+            self.rows.put_item(&item);
+        }
+        // The call stays open if she has questions of her own.
+        let is_over = call.only_asks
+            && call.asked.is_empty()
+            && !call.remarks.iter().any(|remark| remark.is_question);
+        self.rows.put_item(&call);
+        if is_over {
+            return self.end(id, &Ending::Settled);
+        }
+        Ok(Answer::DONE)
+    }
+}
+
+impl<T: Tables> Rows<'_, T> {
+    /// Creates a call for a question. A call that consists only of questions gets the phone number of the chair's last
+    /// call.
+    fn question_call(&mut self, unit: String, only_asks: bool) -> Result<Item, Fault> {
+        let calls = if only_asks {
+            self.all(ENDED)?
+        } else {
+            Vec::new()
+        };
+        let earlier = calls.into_iter().rev().find_map(|item| {
+            let is_hers = item.is_of_chair() && item.unit.as_ref() == Some(&unit);
+            let Matter::Call { phone, caller, .. } = item.matter else {
+                return None;
+            };
+            (is_hers && !phone.is_empty()).then_some((phone, caller))
+        });
+        let (phone, caller) = earlier.unwrap_or_default();
+        let matter = Matter::call(phone, caller, Caller::Chair);
+        let mut call = self.new_item(matter, Some(unit))?;
+        call.only_asks = only_asks;
+        Ok(call)
+    }
+}

@@ -1,0 +1,124 @@
+//! What an operator does during a phone call: takes the call, checks the caller's code, and records her name and
+//! number.
+
+use ledger::{Fault, RuleChange, Tables};
+use receipt::VoucherCode;
+
+use crate::answer::{Answer, Refusal};
+use crate::command::Contact;
+use crate::item_id::ItemId;
+use crate::items::lifecycle::remark;
+use crate::people::staff::{Author, line};
+use crate::state::item::{Caller, Ending, Item, Matter};
+use crate::stop::Stop;
+
+impl<T: Tables> Author<'_, '_, T> {
+    /// Creates a call for the person who is on the author's telephone now.
+    pub(crate) fn take_call(&mut self) -> Result<Answer, Stop> {
+        self.may_enter_alone()?;
+        self.rows.let_go(self.person.number)?;
+        let matter = Matter::call(String::new(), String::new(), Caller::Other);
+        let mut item = self.rows.new_item(matter, None)?;
+        self.take(&mut item)
+    }
+
+    /// Checks the caller's code, which proves her precinct. If her precinct also has a call in the queue, the two calls
+    /// become one, which keeps everything that was typed.
+    pub(crate) fn identify(&mut self, id: ItemId, unit: &str, code: &str) -> Result<Answer, Stop> {
+        self.may_enter_alone()?;
+        let mut item = self.held(id)?;
+        let unit = self.rows.known_unit(unit)?;
+        let code = VoucherCode::parse(code)
+            .map_err(|error| Refusal::malformed(format!("ask for the code again: {error}")))?;
+        let voucher = self.rows.ledger().voucher(&unit, &code)?;
+        let voucher =
+            voucher.ok_or_else(|| Refusal::malformed("the code belongs to another precinct"))?;
+        if voucher.used_by.is_some() {
+            let what = "a report has used this code; ask for the next one on the list";
+            return Err(Refusal::malformed(what).into());
+        }
+        let unit = unit.to_string();
+        if let Some(waiting) = self.waiting_call(&unit, id)? {
+            item = self.join(item, waiting);
+            self.take(&mut item)?;
+        }
+        if item.unit.as_ref() != Some(&unit) {
+            // The readings so far were signed for another precinct.
+            item.readings.clear();
+            item.unit = Some(unit);
+        }
+        item.voucher = Some(code.to_string());
+        let Matter::Call { lane, .. } = &mut item.matter else {
+            return Err(Refusal::malformed("this is not a call").into());
+        };
+        *lane = Caller::Chair;
+        self.rows.put_item(&item);
+        Ok(Answer::with(item.id))
+    }
+
+    /// Records the caller's name and number.
+    pub(crate) fn reach(&mut self, id: ItemId, contact: Contact) -> Result<Answer, Stop> {
+        self.may_enter_alone()?;
+        let mut item = self.held(id)?;
+        let Matter::Call { phone, caller, .. } = &mut item.matter else {
+            return Err(Refusal::malformed("this is not a call").into());
+        };
+        (*phone, *caller) = (line(contact.phone)?, line(contact.caller)?);
+        self.rows.put_item(&item);
+        Ok(Answer::with(id))
+    }
+
+    /// Adds a note for the next person who works on the item.
+    pub(crate) fn add_note(&mut self, id: ItemId, text: &str) -> Result<Answer, Stop> {
+        self.may_enter_alone()?;
+        let mut item = self.held(id)?;
+        remark(&mut item, Some(self.person.number), text)?;
+        if let Some(added) = item.remarks.last_mut() {
+            added.at = Some(self.rows.now);
+        }
+        self.rows.put_item(&item);
+        Ok(Answer::with(id))
+    }
+
+    /// Refuses the act until all nodes support it.
+    fn may_enter_alone(&self) -> Result<(), Stop> {
+        if self.rows.follows(RuleChange::SeparateEntries)? {
+            return Ok(());
+        }
+        let what = "this works once every node has been upgraded; put the call into the queue";
+        Err(Refusal::malformed(what).into())
+    }
+
+    /// Another open call of this precinct's chair, unless a person who is present works on it.
+    fn waiting_call(&self, unit: &str, but: ItemId) -> Result<Option<Item>, Fault> {
+        let present = self.rows.present()?;
+        let call = self.rows.call_of(unit)?;
+        Ok(call.filter(|call| call.id != but && !call.is_held(&present)))
+    }
+
+    /// Merges the new call into the waiting one, which continues.
+    fn join(&mut self, begun: Item, mut waiting: Item) -> Item {
+        if let (
+            Matter::Call { phone, caller, .. },
+            Matter::Call {
+                phone: to,
+                caller: who,
+                ..
+            },
+        ) = (&begun.matter, &mut waiting.matter)
+        {
+            if !phone.is_empty() {
+                to.clone_from(phone);
+            }
+            if !caller.is_empty() {
+                who.clone_from(caller);
+            }
+        }
+        waiting.remarks.extend(begun.remarks.iter().cloned());
+        if begun.typed.is_some() {
+            waiting.typed.clone_from(&begun.typed);
+        }
+        self.rows.close(begun, None, Ending::Settled);
+        waiting
+    }
+}

@@ -1,0 +1,301 @@
+//! Messages to chairs: from a supervisor to many chairs, or an answer to one chair's question.
+//!
+//! ```text
+//! precinct-tally/message/v1 LF
+//! JSON of ChairMessage LF
+//! ```
+//! The author signs a message with the key that also signs reports. A chair's page displays the message after it has
+//! verified the signature and the receipt of the leaf with which two registrars have enrolled that key. A node
+//! therefore cannot write to chairs by itself.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ledger::{Fault, RuleChange, Tables};
+use merkle::{LeafIndex, leaf_hash};
+use receipt::Leaf;
+use serde::{Deserialize, Serialize};
+
+use crate::answer::{Answer, Refusal};
+use crate::chairs::phone_list::CHAIRS;
+use crate::people::staff::Author;
+use crate::signed::{Signable, parse};
+use crate::state::item::{Ending, Item, Matter};
+use crate::state::person::{PersonNumber, Role};
+use crate::state::rows::{Kind, Rows};
+use crate::stop::Stop;
+use crate::view::Headquarters;
+
+/// Messages to chairs, by their numbers.
+pub(crate) const MESSAGES: Kind<SentMessage> = Kind::new("work/message/");
+
+/// The longest message and the longest question, in bytes. This fits on a phone's screen.
+const LONGEST_MESSAGE: usize = 1_000;
+
+/// Most questions of one chair that may wait at the same time.
+const MOST_QUESTIONS: usize = 5;
+
+/// The prefix of every leaf that enrols a key.
+const ENROLMENT: &[u8] = b"precinct-tally/enrol/";
+
+/// A text for chairs.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ChairMessage {
+    /// The election's id.
+    pub election: String,
+    /// The hash of its first manifest, in base64.
+    pub genesis: String,
+    /// When it was signed, in Unix milliseconds.
+    pub time: u64,
+    /// The recipients.
+    pub to: Addressees,
+    /// The text.
+    pub text: String,
+}
+
+/// The recipients of a message.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Addressees {
+    /// All chairs.
+    All,
+    /// The chairs of a county, by its id.
+    County(String),
+    /// Chairs whose precinct has not reported when it is sent.
+    NotReported,
+    /// The chair of one precinct: an answer to her question.
+    Unit(String),
+}
+
+impl Signable for ChairMessage {
+    const HEAD: &'static str = "precinct-tally/message/v1";
+}
+
+/// A message that was sent.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SentMessage {
+    /// Messages are numbered in the order in which they were sent, from 1.
+    pub number: u64,
+    /// The signed [`ChairMessage`].
+    pub note: String,
+    /// The hash of the leaf that enrols the signer's key, in hexadecimal digits.
+    pub enrolment: String,
+    /// The author.
+    pub by: PersonNumber,
+    /// When it was sent, in Unix milliseconds.
+    pub at: u64,
+    /// The precincts that it is for.
+    pub to: BTreeSet<String>,
+}
+
+/// All messages, and how far each chair has read them.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Messages {
+    /// In the order in which they were sent.
+    pub sent: Vec<SentMessage>,
+    /// The number of the last message that a precinct's chair has read.
+    pub(crate) read: BTreeMap<String, u64>,
+}
+
+impl Messages {
+    /// The messages that the chair of a precinct has not read yet.
+    pub fn unread_by(&self, unit: &str) -> impl Iterator<Item = &SentMessage> {
+        let read = self.read.get(unit).copied().unwrap_or_default();
+        let sent = self.sent.iter();
+        sent.filter(move |sent| sent.number > read && sent.to.contains(unit))
+    }
+}
+
+/// A message to many chairs, as displayed to people at headquarters.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MessageView {
+    /// Its number.
+    pub number: u64,
+    /// When it was sent, in Unix milliseconds.
+    pub at: u64,
+    /// The author's name.
+    pub by: String,
+    /// The recipients.
+    pub to: Addressees,
+    /// The text.
+    pub text: String,
+    /// How many chairs it was sent to.
+    pub chairs: usize,
+    /// How many of them have read it.
+    pub read: usize,
+}
+
+impl<T: Tables> Headquarters<'_, T> {
+    /// Every message to chairs, with how far each chair has read them.
+    pub fn messages(&self) -> Result<Messages, Fault> {
+        let mut read = BTreeMap::new();
+        self.rows.visit(CHAIRS, "", |unit, chair| {
+            read.insert(unit.to_owned(), chair.read);
+        })?;
+        let sent = self.rows.all(MESSAGES)?;
+        Ok(Messages { sent, read })
+    }
+
+    /// Messages to many chairs, the newest first, with the number of chairs who have read them.
+    pub fn sent_to_many(&self) -> Result<Vec<MessageView>, Fault> {
+        let mut views = Vec::new();
+        for sent in self.rows.all(MESSAGES)?.into_iter().rev() {
+            let Some((_, message)) = parse::<ChairMessage>(&sent.note) else {
+                continue;
+            };
+            if matches!(message.to, Addressees::Unit(_)) {
+                continue;
+            }
+            let mut read = 0_usize;
+            for unit in &sent.to {
+                let has_read = self.rows.chair(unit)?.read >= sent.number;
+                read = read.saturating_add(usize::from(has_read));
+            }
+            views.push(MessageView {
+                number: sent.number,
+                at: sent.at,
+                by: self.rows.name_of(Some(sent.by))?.unwrap_or_default(),
+                to: message.to,
+                text: message.text,
+                chairs: sent.to.len(),
+                read,
+            });
+        }
+        Ok(views)
+    }
+}
+
+impl<T: Tables> Author<'_, '_, T> {
+    /// Sends a message that the author has signed. If it answers the question that the author works on, that question
+    /// ends.
+    pub(crate) fn tell_chairs(&mut self, note: String) -> Result<Answer, Stop> {
+        self.rows.require(RuleChange::Chairs)?;
+        let (message, key) = self.signed_message(&note)?;
+        plain_text(&message.text)?;
+        let held = self.rows.held_by(self.person.number)?;
+        let answered = match &message.to {
+            Addressees::Unit(unit) => held.filter(|item| item.unit.as_ref() == Some(unit)),
+            Addressees::All | Addressees::County(_) | Addressees::NotReported => None,
+        };
+        if answered.is_none() {
+            self.acts_as(Role::Supervisor)?;
+        }
+        let enrolment = self.rows.enrolment_of(&key)?;
+        let to = self.rows.units_of(&message.to)?;
+        let before = self.rows.all(MESSAGES)?;
+        if before.iter().any(|sent| sent.note == note) {
+            // The same message came again. Chairs must not get it twice.
+            return Ok(Answer::DONE);
+        }
+        let last = before.last().map(|sent| sent.number);
+        let number = last.unwrap_or_default().saturating_add(1);
+        let sent = SentMessage {
+            number,
+            note,
+            enrolment,
+            by: self.person.number,
+            at: self.rows.now,
+            to,
+        };
+        self.rows.put(MESSAGES, &format!("{number:020}"), &sent);
+        match answered {
+            Some(item) => self.answered(item),
+            None => Ok(Answer::DONE),
+        }
+    }
+
+    /// Parses a message and finds the author's key that has signed it.
+    fn signed_message(&self, note: &str) -> Result<(ChairMessage, String), Stop> {
+        let ledger = self.rows.ledger();
+        let in_force = ledger.keys_of(self.person.role.signs_as())?;
+        let own = self.person.keys.iter().filter(|key| in_force.contains(key));
+        let mut refusal = Refusal::BadSignature;
+        for key in own {
+            match Stop::separate(self.rows.verify(note, 1, |_| Ok(vec![key.clone()])))? {
+                Ok((message, _)) => return Ok((message, key.clone())),
+                Err(why) => refusal = why,
+            }
+        }
+        Err(refusal.into())
+    }
+
+    /// Ends the questions of a chair. Her call stays open if she wants to be called or headquarters has a question to
+    /// her.
+    fn answered(&mut self, mut item: Item) -> Result<Answer, Stop> {
+        let only_asked = !item.asked.is_empty()
+            && matches!(&item.matter, Matter::Call { phone, .. } if phone.is_empty())
+            && !item.remarks.iter().any(|remark| remark.is_question);
+        item.asked.clear();
+        self.rows.put_item(&item);
+        if only_asked {
+            self.end(item.id, &Ending::Settled)
+        } else {
+            Ok(Answer::with(item.id))
+        }
+    }
+}
+
+impl<T: Tables> Rows<'_, T> {
+    /// Adds a chair's question to the call that she waits for, or to a new one.
+    pub(crate) fn chair_asks(&mut self, unit: String, question: String) -> Result<Item, Stop> {
+        self.require(RuleChange::Chairs)?;
+        plain_text(&question)?;
+        let mut item = self.call_to_chair(unit)?;
+        if item.asked.len() >= MOST_QUESTIONS {
+            let what =
+                "headquarters has not answered your other questions yet; ask to be called instead";
+            return Err(Refusal::malformed(what).into());
+        }
+        item.asked.push(question);
+        self.put_item(&item);
+        Ok(item)
+    }
+
+    /// The hash of the leaf that enrols a key. Keys are enrolled before caucus night, so it is among the first leaves.
+    fn enrolment_of(&self, key: &str) -> Result<String, Stop> {
+        let ledger = self.ledger();
+        for index in 0..ledger.tree_size()?.get() {
+            let Some(entry) = ledger.leaf(LeafIndex::new(index))? else {
+                continue;
+            };
+            if entry.starts_with(ENROLMENT)
+                && let Ok((Leaf::Enrol(enrol), _)) = Leaf::parse_entry(&entry)
+                && enrol.key.to_string() == key
+            {
+                return Ok(leaf_hash(&entry).to_hex());
+            }
+        }
+        Err(Refusal::BadSignature.into())
+    }
+
+    fn units_of(&self, to: &Addressees) -> Result<BTreeSet<String>, Stop> {
+        let ledger = self.ledger();
+        let mut found = BTreeSet::new();
+        for unit in ledger.units()? {
+            let is_meant = match to {
+                Addressees::All => true,
+                Addressees::County(county) => unit.kind.area() == county,
+                Addressees::NotReported => ledger.head(&unit.id)?.is_none(),
+                Addressees::Unit(id) => unit.id.as_str() == id,
+            };
+            if is_meant {
+                found.insert(unit.id.to_string());
+            }
+        }
+        if found.is_empty() {
+            return Err(Refusal::malformed("no chair would get this message").into());
+        }
+        Ok(found)
+    }
+}
+
+/// Refuses a text that is empty, too long, or contains characters that change the direction of reading.
+fn plain_text(text: &str) -> Result<(), Refusal> {
+    if text.trim().is_empty() {
+        return Err(Refusal::malformed("the text is empty"));
+    }
+    if text.len() > LONGEST_MESSAGE {
+        let what = format!("the text has more than {LONGEST_MESSAGE} bytes");
+        return Err(Refusal::malformed(what));
+    }
+    crate::people::staff::plain(&text.replace('\n', " "))
+}

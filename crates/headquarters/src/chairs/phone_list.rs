@@ -1,0 +1,224 @@
+//! The precincts' chairs: their phone numbers and their progress.
+//!
+//! ```text
+//! precinct-tally/chairs/v1 LF
+//! JSON of ChairList LF
+//! ```
+//! A registrar's list names the people whom headquarters can call. A chair's page reports that her card was opened,
+//! that she has practised, and which message she has read last. Each precinct has one row for all of this.
+
+use caucus::UnitId;
+use ledger::{Fault, RuleChange, Tables};
+use serde::{Deserialize, Serialize};
+
+use crate::answer::{Answer, Refusal};
+use crate::people::staff::{Author, line};
+use crate::signed::Signable;
+use crate::state::item::{Caller, Item, Matter};
+use crate::state::person::Role;
+use crate::state::rows::{Kind, Rows};
+use crate::stop::Stop;
+
+/// The phone numbers and progress of chairs, by precinct.
+pub(crate) const CHAIRS: Kind<Chair> = Kind::new("work/chair/");
+
+/// Most people that a list may name for one precinct.
+const MOST_PEOPLE: usize = 10;
+
+/// How long after the end of her caucus a chair who has not reported counts as late.
+const LATE_MS: u64 = 45 * 60 * 1000;
+
+/// A part of the chairs' phone list. Precincts that are not in it keep what was listed before.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ChairList {
+    /// The election's id.
+    pub election: String,
+    /// The hash of its first manifest, in base64.
+    pub genesis: String,
+    /// When it was signed, in Unix milliseconds. A list never replaces a later one.
+    pub time: u64,
+    /// The precincts.
+    pub chairs: Vec<ListedChair>,
+}
+
+/// A precinct in a chairs' phone list.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ListedChair {
+    /// The precinct.
+    pub unit: String,
+    /// The people, in the order in which to call them. Empty if the precinct has no chair.
+    pub people: Vec<ChairContact>,
+    /// When its caucus should have ended, in Unix milliseconds.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ends: Option<u64>,
+}
+
+/// A person who can be called about a precinct. The name and the number must not appear in logs.
+#[derive(derive_more::Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[debug("ChairContact")]
+pub struct ChairContact {
+    /// The name.
+    pub name: String,
+    /// The number.
+    pub phone: String,
+}
+
+impl Signable for ChairList {
+    const HEAD: &'static str = "precinct-tally/chairs/v1";
+}
+
+/// The phone numbers and progress of a precinct's chair.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Chair {
+    pub(crate) people: Vec<ChairContact>,
+    /// When her caucus should have ended, in Unix milliseconds.
+    pub(crate) ends: Option<u64>,
+    /// The time of the list that names her; 0 if none does.
+    listed: u64,
+    /// When her card was opened first, in Unix milliseconds.
+    pub(crate) opened: Option<u64>,
+    /// When her page first reported that she had practised, in Unix milliseconds.
+    pub(crate) practised: Option<u64>,
+    /// The number of the last message that she has read.
+    pub(crate) read: u64,
+}
+
+/// A precinct's chair, as displayed to people at headquarters.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ChairView {
+    /// The precinct's id.
+    pub unit: String,
+    /// Its name. Empty if the chair is displayed with an item, which identifies the precinct itself.
+    pub name: String,
+    /// The id of its county in the roster.
+    pub county_id: String,
+    /// The county's name.
+    pub county: String,
+    /// The people to call, in this order.
+    pub people: Vec<ChairContact>,
+    /// When her caucus should have ended, in Unix milliseconds.
+    pub ends: Option<u64>,
+    /// When her card was opened first, in Unix milliseconds.
+    pub opened: Option<u64>,
+    /// When her page reported that she had practised, in Unix milliseconds.
+    pub practised: Option<u64>,
+    /// Whether a report of the precinct is on record.
+    pub reported: bool,
+    /// Whether she should have reported by now.
+    pub late: bool,
+    /// Her open call, if there is one.
+    pub call: Option<CallOfChair>,
+}
+
+/// A call that waits or has been taken.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CallOfChair {
+    /// The person who has taken it. None while it waits.
+    pub by: Option<String>,
+}
+
+impl<T: Tables> Author<'_, '_, T> {
+    /// Adds calls to these chairs to the queue. A chair who already waits for a call keeps that one.
+    pub(crate) fn call_chairs(&mut self, units: &[String]) -> Result<Answer, Stop> {
+        self.rows.require(RuleChange::Chairs)?;
+        if !self.person.role.calls_people() {
+            return Err(Refusal::NotYours.into());
+        }
+        let mut call = None;
+        for unit in units {
+            let unit = self.rows.known_unit(unit)?.to_string();
+            call = Some(self.rows.call_to_chair(unit)?.id);
+        }
+        Ok(Answer::Done { item: call })
+    }
+}
+
+impl Role {
+    /// Whether people with this role call chairs and may see their numbers.
+    pub const fn calls_people(self) -> bool {
+        matches!(self, Self::Operator | Self::Reviewer | Self::Supervisor)
+    }
+}
+
+impl<T: Tables> Rows<'_, T> {
+    pub(crate) fn chair(&self, unit: &str) -> Result<Chair, Fault> {
+        Ok(self.get(CHAIRS, unit)?.unwrap_or_default())
+    }
+
+    /// Applies a registrar's list.
+    pub(crate) fn list_chairs(&mut self, note: &str) -> Result<Answer, Stop> {
+        self.require(RuleChange::Chairs)?;
+        let list: ChairList = self.by_registrars(note, 1)?;
+        self.check_list_time(list.time)?;
+        for listed in list.chairs {
+            let unit = self.known_unit(&listed.unit)?.to_string();
+            let mut chair = self.chair(&unit)?;
+            if chair.listed > list.time {
+                return Err(Refusal::malformed("a later list is loaded already").into());
+            }
+            if listed.people.len() > MOST_PEOPLE {
+                let what = format!("the list names more than {MOST_PEOPLE} people for `{unit}`");
+                return Err(Refusal::malformed(what).into());
+            }
+            chair.people.clear();
+            for ChairContact { name, phone } in listed.people {
+                let (name, phone) = (line(name)?, line(phone)?);
+                chair.people.push(ChairContact { name, phone });
+            }
+            (chair.ends, chair.listed) = (listed.ends, list.time);
+            self.put(CHAIRS, &unit, &chair);
+        }
+        Ok(Answer::DONE)
+    }
+
+    /// Records the progress that a chair's page reports.
+    pub(crate) fn hear_of(
+        &mut self,
+        unit: &str,
+        practised: bool,
+        read: u64,
+    ) -> Result<Answer, Stop> {
+        self.require(RuleChange::Chairs)?;
+        let before = self.chair(unit)?;
+        let mut chair = before.clone();
+        let now = self.now;
+        chair.opened.get_or_insert(now);
+        if practised {
+            chair.practised.get_or_insert(now);
+        }
+        chair.read = chair.read.max(read);
+        if chair != before {
+            self.put(CHAIRS, unit, &chair);
+        }
+        Ok(Answer::DONE)
+    }
+
+    /// A chair as displayed at headquarters, without the names of her precinct and county. Reading the roster for them
+    /// would take longer than everything else here.
+    pub(crate) fn view_of(&self, unit: &UnitId) -> Result<ChairView, Fault> {
+        let chair = self.chair(unit.as_str())?;
+        let reported = self.ledger().head(unit)?.is_some();
+        let is_over = |ends: u64| self.now >= ends.saturating_add(LATE_MS);
+        Ok(ChairView {
+            unit: unit.to_string(),
+            people: chair.people,
+            ends: chair.ends,
+            opened: chair.opened,
+            practised: chair.practised,
+            reported,
+            late: !reported && chair.ends.is_some_and(is_over),
+            ..ChairView::default()
+        })
+    }
+
+    /// The open call of a unit's chair, or a new one. A new call needs no number, because the chairs' phone list has
+    /// hers.
+    pub(crate) fn call_to_chair(&mut self, unit: String) -> Result<Item, Fault> {
+        if let Some(call) = self.call_of(&unit)? {
+            return Ok(call);
+        }
+        let matter = Matter::call(String::new(), String::new(), Caller::Chair);
+        self.new_item(matter, Some(unit))
+    }
+}

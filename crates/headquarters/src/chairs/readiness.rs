@@ -1,0 +1,44 @@
+//! Every precinct with its chair: who is ready before the night, and who is late during it.
+
+use std::collections::BTreeMap;
+
+use ledger::{Fault, Tables};
+
+use crate::chairs::phone_list::{CallOfChair, ChairView};
+use crate::queue::Queue;
+use crate::state::item::Item;
+use crate::view::Headquarters;
+
+impl<T: Tables> Headquarters<'_, T> {
+    /// Every precinct with its chair, in the order of their ids.
+    pub fn chairs(&self) -> Result<Vec<ChairView>, Fault> {
+        let Some(roster) = self.rows.ledger().shared_roster()? else {
+            return Ok(Vec::new());
+        };
+        let counties = roster.counties();
+        let counties: BTreeMap<&str, &str> = counties
+            .map(|county| (county.id.as_str(), county.name.as_str()))
+            .collect();
+        let present = self.rows.present()?;
+        let calls = self.rows.open_in(Queue::Calls)?;
+        let of_chairs = calls.into_iter().filter(Item::is_of_chair);
+        let mut calls: BTreeMap<String, Item> = of_chairs
+            .filter_map(|call| Some((call.unit.clone()?, call)))
+            .collect();
+        let mut views = Vec::new();
+        for unit in roster.units() {
+            let mut view = self.rows.view_of(&unit.id)?;
+            let area = unit.kind.area();
+            view.name.clone_from(&unit.name);
+            area.clone_into(&mut view.county_id);
+            let county = counties.get(area).copied().unwrap_or(area);
+            county.clone_into(&mut view.county);
+            if let Some(call) = calls.remove(unit.id.as_str()) {
+                let by = self.rows.name_of(call.worker(&present))?;
+                view.call = Some(CallOfChair { by });
+            }
+            views.push(view);
+        }
+        Ok(views)
+    }
+}

@@ -1,0 +1,258 @@
+//! Assigns items to people. A person works on at most one item, and an item has at most one person.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use hotline::CallId;
+use ledger::{Fault, RuleChange, Tables};
+
+use crate::answer::{Answer, Refusal};
+use crate::item_id::ItemId;
+use crate::people::staff::Author;
+use crate::queue::Queue;
+use crate::state::call_order;
+use crate::state::item::{End, Ending, Holder, Item, Matter};
+use crate::state::person::{PersonNumber, Role};
+use crate::state::rows::{OPEN, Rows, SESSIONS};
+use crate::stop::Stop;
+
+impl<T: Tables> Author<'_, '_, T> {
+    /// Gives the author the next item of a queue. An author who already works on an item gets that one.
+    pub(crate) fn next(&mut self, queue: Option<Queue>) -> Result<Answer, Stop> {
+        let me = &self.person;
+        if let Some(own) = self.rows.held_by(me.number)? {
+            return Ok(Answer::with(own.id));
+        }
+        if let Some(mut given) = self.rows.given_to(me.number)? {
+            return self.take(&mut given);
+        }
+        let items = self.rows.all(OPEN)?;
+        let queue = queue.unwrap_or_else(|| me.serves());
+        let (now, present) = (self.rows.now, self.rows.present()?);
+        let separate = self.rows.follows(RuleChange::SeparateEntries)?;
+        let settles = self.rows.follows(RuleChange::SettledReadings)?;
+        let may_take_from = |owner| owner == me.number || !present.contains(&owner);
+        let fits = |item: &&Item| {
+            item.queue() == queue
+                && !item.is_held(&present)
+                && item.not_before <= now
+                && item.is_whole()
+                && item.reserved_for(now).is_none_or(may_take_from)
+                && (!item.for_supervisor || me.role == Role::Supervisor)
+                && match item.matter {
+                    Matter::Call { .. } if separate => item.suits(me.number, &present),
+                    Matter::Photo { .. } | Matter::Review { .. } if settles => {
+                        item.suits(me.number, &present) && !item.waits_for_chair(&items)
+                    }
+                    Matter::Call { .. }
+                    | Matter::Listen { .. }
+                    | Matter::Photo { .. }
+                    | Matter::Review { .. } => item.reading_of(me.number).is_none(),
+                }
+        };
+        let first = match queue {
+            Queue::Calls => {
+                let listens = |item: &&Item| matches!(item.matter, Matter::Listen { .. });
+                let listen = items.iter().filter(fits).find(listens).map(|item| item.id);
+                match listen {
+                    Some(listen) => Some(listen),
+                    None => self.rows.next_call(&items, &present, |item| fits(&item))?,
+                }
+            }
+            Queue::Photos => self.rows.next_photo(items.iter().filter(fits))?,
+            Queue::Review => items.iter().find(fits).map(|item| item.id),
+        };
+        if first.is_none()
+            && queue == Queue::Review
+            && settles
+            && let Some(unit) = self.rows.next_held(&items)?
+        {
+            return self.look_into(unit);
+        }
+        let Some(mut item) = items.into_iter().find(|item| Some(item.id) == first) else {
+            return Ok(Answer::DONE);
+        };
+        self.take(&mut item)
+    }
+
+    /// Gives an item to the author, and answers with it.
+    pub(crate) fn take(&mut self, item: &mut Item) -> Result<Answer, Stop> {
+        let holder = Holder {
+            person: self.person.number,
+            since: self.rows.now,
+        };
+        item.given = None;
+        self.rows.give(item, holder);
+        // By taking an item, the person has acknowledged the move to another queue.
+        if let Some(mut person) = self.rows.person(holder.person)?
+            && person.sent.take().is_some()
+        {
+            self.rows.put_person(&person);
+        }
+        Ok(Answer::with(item.id))
+    }
+
+    /// Takes a unit that is under review in the ledger, so that two people don't review the same one.
+    pub(crate) fn look_into(&mut self, unit: String) -> Result<Answer, Stop> {
+        let id = self.rows.known_unit(&unit)?;
+        let me = self.person.number;
+        let present = self.rows.present()?;
+        let items = self.rows.open_in(Queue::Review)?;
+        let same = items
+            .into_iter()
+            .find(|item| item.unit.as_ref() == Some(&unit));
+        let mut item = if let Some(item) = same {
+            item
+        } else {
+            let (note, images) = (None, Vec::new());
+            let matter = Matter::Review { note, images };
+            self.rows.new_item(matter, Some(unit))?
+        };
+        if let Some(other) = item.worker(&present).filter(|worker| *worker != me) {
+            return Err(self.rows.taken(other)?.into());
+        }
+        if let Matter::Review { images, .. } = &mut item.matter {
+            *images = self.rows.evidence_of(&id)?;
+        }
+        self.rows.let_go(me)?;
+        self.take(&mut item)
+    }
+
+    /// Reopens an item for the person who has just ended it or left it for others.
+    pub(crate) fn reopen(&mut self, id: ItemId) -> Result<Answer, Stop> {
+        let me = self.person.number;
+        if self.rows.follows(RuleChange::SeparateEntries)?
+            && let Some(item) = self.rows.open_item(id)?
+        {
+            return self.take_back(item);
+        }
+        let mut item = self.rows.take_ended(id)?.ok_or(Refusal::NoItem)?;
+        let ended = match item.end.take() {
+            Some(End {
+                how: Ending::Settled | Ending::Press | Ending::Junk,
+                by: Some(by),
+                at,
+            }) if by == me => at,
+            Some(_) | None => return Err(Refusal::NotYours.into()),
+        };
+        let mut counts = self.rows.counts()?;
+        if let Some(counted) = counts.of(&item.matter) {
+            counted.items = counted.items.saturating_sub(1);
+            counted.held_ms = counted.held_ms.saturating_sub(item.held_for(ended));
+        }
+        self.rows.put_counts(&counts);
+        self.rows.let_go(me)?;
+        if let Some(mut person) = self.rows.person(me)? {
+            person.ended = person.ended.saturating_sub(1);
+            self.rows.put_person(&person);
+        }
+        self.take(&mut item)
+    }
+
+    /// Takes back an item that the author has put off or handed to a supervisor, unless somebody else works on it now.
+    fn take_back(&mut self, mut item: Item) -> Result<Answer, Stop> {
+        let me = self.person.number;
+        if let Some(worker) = item.worker(&self.rows.present()?) {
+            return Err(self.rows.taken(worker)?.into());
+        }
+        if item.left_by != Some(me) {
+            return Err(Refusal::NotYours.into());
+        }
+        (item.not_before, item.for_supervisor) = (0, false);
+        self.rows.let_go(me)?;
+        self.take(&mut item)
+    }
+}
+
+impl<T: Tables> Rows<'_, T> {
+    /// The people who are present. Items of absent people go to the next person who takes one.
+    pub(crate) fn present(&self) -> Result<BTreeSet<PersonNumber>, Fault> {
+        let sessions = self.all(SESSIONS)?.into_iter();
+        Ok(sessions
+            .filter(|session| session.is_live(self.now))
+            .map(|session| session.person)
+            .collect())
+    }
+
+    /// The oldest photographs from a known sender or, if there are none, the oldest of all. Known senders come first,
+    /// because anybody can write to the mailbox.
+    fn next_photo<'i>(
+        &self,
+        items: impl Iterator<Item = &'i Item>,
+    ) -> Result<Option<ItemId>, Fault> {
+        let known_first = self.follows(RuleChange::PhotographLimits)?;
+        let mut first = None;
+        for item in items {
+            let Matter::Photo { mail, .. } = &item.matter else {
+                continue;
+            };
+            if !known_first || self.knows_sender_of(mail.as_ref())? {
+                return Ok(Some(item.id));
+            }
+            first = first.or(Some(item.id));
+        }
+        Ok(first)
+    }
+
+    /// The next call in turn. Calls that this person cannot take are skipped and keep their places.
+    fn next_call(
+        &mut self,
+        items: &[Item],
+        present: &BTreeSet<PersonNumber>,
+        fits: impl Fn(&Item) -> bool,
+    ) -> Result<Option<ItemId>, Stop> {
+        let mut counts = self.counts()?;
+        let open = items
+            .iter()
+            .filter(|item| item.is_held(present) || fits(item));
+        let mut queue = call_order::queue(open, &counts, present);
+        let Some(CallId(id)) = queue.take(Duration::from_millis(self.now)) else {
+            return Ok(None);
+        };
+        counts.turns = counts.turns.wrapping_add(1);
+        self.put_counts(&counts);
+        Ok(Some(ItemId(id)))
+    }
+
+    /// Puts back the item that a person works on.
+    pub(crate) fn let_go(&mut self, person: PersonNumber) -> Result<(), Stop> {
+        if let Some(item) = self.held_by(person)? {
+            self.put_back(item)?;
+        }
+        Ok(())
+    }
+
+    /// Puts an item back into its queue, where it has kept its place. The next person who takes a call continues with
+    /// what was typed. If somebody listens to the call, that person's item ends.
+    pub(crate) fn put_back(&mut self, mut item: Item) -> Result<(), Stop> {
+        let keeps = self.follows(RuleChange::SeparateEntries)?;
+        let holder = item.holder.take();
+        if keeps {
+            item.left_by = holder.map(|holder| holder.person);
+        }
+        if let Matter::Call { .. } = item.matter {
+            if !keeps {
+                item.readings.clear();
+            }
+            if let Some(listener) = self.listener_of(item.id)? {
+                // What the second person has typed is also kept for the next one.
+                if keeps
+                    && let Some(typed) = &listener.typed
+                    && item.reading_of(typed.by).is_none()
+                    && !item.readings.is_empty()
+                {
+                    item.typed = Some(typed.clone());
+                }
+                self.close(listener, None, Ending::Settled);
+            }
+        }
+        self.put_item(&item);
+        if let Some(holder) = holder
+            && let Some(mut person) = self.person(holder.person)?
+        {
+            person.free_since = self.now;
+            self.put_person(&person);
+        }
+        Ok(())
+    }
+}

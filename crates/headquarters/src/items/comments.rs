@@ -1,0 +1,90 @@
+//! Comments on precincts that people at headquarters write for each other. They never become leaves, and they are
+//! deleted with all other personal data.
+
+use std::collections::BTreeMap;
+
+use ledger::{Fault, RuleChange, Tables};
+use serde::{Deserialize, Serialize};
+
+use crate::answer::{Answer, Refusal};
+use crate::people::staff::Author;
+use crate::state::person::{PersonNumber, Role};
+use crate::state::rows::Kind;
+use crate::stop::Stop;
+use crate::view::Headquarters;
+
+/// The comments on a precinct.
+pub(crate) const COMMENTS: Kind<Vec<Comment>> = Kind::new("work/comment/");
+
+/// The longest comment, in bytes: a few sentences.
+const LONGEST: usize = 1_000;
+
+/// Most comments on one precinct. A longer conversation belongs elsewhere.
+const MOST: usize = 100;
+
+/// A comment on a precinct.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Comment {
+    by: PersonNumber,
+    /// In Unix milliseconds.
+    at: u64,
+    text: String,
+}
+
+/// A comment with its author's name.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CommentView {
+    /// The author's name.
+    pub by: String,
+    /// When, in Unix milliseconds.
+    pub at: u64,
+    /// The text.
+    pub text: String,
+}
+
+impl<T: Tables> Author<'_, '_, T> {
+    pub(crate) fn comment(&mut self, unit: &str, text: String) -> Result<Answer, Stop> {
+        self.rows.require(RuleChange::Supervision)?;
+        if self.person.role == Role::Mailbox {
+            return Err(Refusal::NotYours.into());
+        }
+        let unit = self.rows.known_unit(unit)?;
+        if text.trim().is_empty() || text.len() > LONGEST {
+            let what = format!("a comment has 1 to {LONGEST} bytes");
+            return Err(Refusal::malformed(what).into());
+        }
+        let mut comments = self.rows.get(COMMENTS, unit.as_str())?.unwrap_or_default();
+        if comments.len() >= MOST {
+            let what = format!("this precinct has {MOST} comments already");
+            return Err(Refusal::malformed(what).into());
+        }
+        comments.push(Comment {
+            by: self.person.number,
+            at: self.rows.now,
+            text,
+        });
+        self.rows.put(COMMENTS, unit.as_str(), &comments);
+        Ok(Answer::DONE)
+    }
+}
+
+impl<T: Tables> Headquarters<'_, T> {
+    /// The comments on a precinct, the oldest first.
+    pub fn comments(&self, unit: &str) -> Result<Vec<CommentView>, Fault> {
+        let comments = self.rows.get(COMMENTS, unit)?.unwrap_or_default();
+        let named = comments.into_iter().map(|Comment { by, at, text }| {
+            let by = self.rows.name_of(Some(by))?.unwrap_or_default();
+            Ok(CommentView { by, at, text })
+        });
+        named.collect()
+    }
+
+    /// The number of comments on each precinct that has any.
+    pub fn comment_counts(&self) -> Result<BTreeMap<String, usize>, Fault> {
+        let mut counts = BTreeMap::new();
+        self.rows.visit(COMMENTS, "", |unit, comments| {
+            counts.insert(unit.to_owned(), comments.len());
+        })?;
+        Ok(counts)
+    }
+}

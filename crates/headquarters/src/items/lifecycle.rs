@@ -1,0 +1,84 @@
+//! Open items: creating, finding and ending them.
+
+use caucus::UnitId;
+use ledger::{Fault, Tables};
+
+use crate::answer::Refusal;
+use crate::item_id::ItemId;
+use crate::people::staff::Author;
+use crate::queue::Queue;
+use crate::state::item::{End, Ending, Item, Matter, Remark};
+use crate::state::person::PersonNumber;
+use crate::state::rows::Rows;
+use crate::stop::Stop;
+
+/// The longest remark, question or note.
+pub(crate) const LONGEST_TEXT: usize = 8_192;
+
+impl<T: Tables> Author<'_, '_, T> {
+    /// Returns the item if the author works on it.
+    pub(crate) fn held(&self, id: ItemId) -> Result<Item, Stop> {
+        let item = self.rows.open_item(id)?.ok_or(Refusal::NoItem)?;
+        match item.holder {
+            Some(holder) if holder.person == self.person.number => Ok(item),
+            Some(holder) => Err(self.rows.taken(holder.person)?.into()),
+            None => Err(Refusal::NoItem.into()),
+        }
+    }
+}
+
+impl<T: Tables> Rows<'_, T> {
+    pub(crate) fn new_item(&mut self, matter: Matter, unit: Option<String>) -> Result<Item, Fault> {
+        let mut counts = self.counts()?;
+        counts.items = counts.items.saturating_add(1);
+        self.put_counts(&counts);
+        let item = Item::new(ItemId(counts.items), self.now, matter, unit);
+        self.put_item(&item);
+        Ok(item)
+    }
+
+    /// Ends an item.
+    pub(crate) fn close(&mut self, mut item: Item, by: Option<PersonNumber>, how: Ending) {
+        item.end = Some(End {
+            how,
+            by,
+            at: self.now,
+        });
+        self.put_ended(&item);
+    }
+
+    pub(crate) fn known_unit(&self, unit: &str) -> Result<UnitId, Stop> {
+        let id = UnitId::parse(unit).map_err(|_| Refusal::UnknownUnit)?;
+        if !self.ledger().knows_unit(&id)? {
+            return Err(Refusal::UnknownUnit.into());
+        }
+        Ok(id)
+    }
+
+    /// The open call of a unit's chair. A caller who only claims to call about the unit does not count as its chair.
+    pub(crate) fn call_of(&self, unit: &str) -> Result<Option<Item>, Fault> {
+        let items = self.open_in(Queue::Calls)?;
+        Ok(items
+            .into_iter()
+            .find(|item| item.unit.as_deref() == Some(unit) && item.is_of_chair()))
+    }
+
+    pub(crate) fn taken(&self, by: PersonNumber) -> Result<Refusal, Fault> {
+        let by = self.name_of(Some(by))?.unwrap_or_default();
+        Ok(Refusal::Taken { by })
+    }
+}
+
+pub(crate) fn remark(item: &mut Item, by: Option<PersonNumber>, text: &str) -> Result<(), Refusal> {
+    if text.len() > LONGEST_TEXT {
+        return Err(Refusal::malformed("the text is too long"));
+    }
+    item.remarks.push(Remark {
+        by,
+        text: text.to_owned(),
+        is_question: false,
+        at: None,
+        asks: None,
+    });
+    Ok(())
+}

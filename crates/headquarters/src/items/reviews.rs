@@ -1,0 +1,143 @@
+//! Reviews: the units that are under review in the ledger, the photographs of their sheets, and the decisions of two
+//! reviewers.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+use caucus::{FindingCode, Kind, Standing, Unit, UnitId};
+use ledger::{Fault, OpenUnit, RuleChange, Tables};
+use merkle::LeafIndex;
+use note::b64;
+use receipt::Leaf;
+
+use crate::answer::{Answer, Refusal};
+use crate::item_id::ItemId;
+use crate::items::lifecycle::{LONGEST_TEXT, remark};
+use crate::people::staff::Author;
+use crate::queue::Queue;
+use crate::state::item::{Image, Item, Matter, Reading, Shown};
+use crate::state::rows::{IMAGES, Rows};
+use crate::stop::Stop;
+
+impl<T: Tables> Author<'_, '_, T> {
+    /// Leaves a review with its first signature to a second reviewer.
+    pub(crate) fn countersign(&mut self, id: ItemId, note: String) -> Result<Answer, Stop> {
+        let mut item = self.held(id)?;
+        let Matter::Review { note: signed, .. } = &mut item.matter else {
+            return Err(Refusal::malformed("this is not a review").into());
+        };
+        if note.len() > LONGEST_TEXT {
+            return Err(Refusal::malformed("the note is too long").into());
+        }
+        *signed = Some(note);
+        // This counts as a reading by the first signer, who therefore does not get the item again.
+        item.readings = vec![Reading {
+            by: self.person.number,
+            figures: BTreeMap::new(),
+            note: None,
+            is_completed: false,
+        }];
+        self.rows.put_back(item)?;
+        Ok(Answer::DONE)
+    }
+
+    /// Rejects another reviewer's decision and puts the item back into the queue. Any reviewer can then decide it,
+    /// including these two.
+    pub(crate) fn disagree(&mut self, id: ItemId, why: &str) -> Result<Answer, Stop> {
+        self.rows.require(RuleChange::SettledReadings)?;
+        let mut item = self.held(id)?;
+        let decided = match &mut item.matter {
+            Matter::Review { note, .. } => note.take(),
+            Matter::Call { .. } | Matter::Listen { .. } | Matter::Photo { .. } => None,
+        };
+        if decided.is_none() {
+            return Err(Refusal::malformed("there is no decision to disagree with").into());
+        }
+        remark(&mut item, Some(self.person.number), why)?;
+        item.readings.clear();
+        self.rows.put_back(item)?;
+        Ok(Answer::DONE)
+    }
+}
+
+impl<T: Tables> Rows<'_, T> {
+    /// The largest unit under review that has no item yet. Units that a reviewer has left undecided come last.
+    pub(crate) fn next_held(&self, items: &[Item]) -> Result<Option<String>, Fault> {
+        let known = units_in_review(items);
+        let held = self.ledger().open_questions()?.into_iter().filter(|open| {
+            open.standing == Standing::Held && !known.contains(open.unit.id.as_str())
+        });
+        let order = |open: &OpenUnit| {
+            let is_undecided = open.held_for.contains(&FindingCode::HeldByReview);
+            (is_undecided, Reverse(size_of(&open.unit)))
+        };
+        let next = held.min_by_key(order);
+        Ok(next.map(|open| open.unit.id.to_string()))
+    }
+
+    /// How many units under review have no item yet.
+    pub(crate) fn held_beside(&self, items: &[Item]) -> Result<u64, Fault> {
+        if !self.follows(RuleChange::SettledReadings)? {
+            return Ok(0);
+        }
+        let ledger = self.ledger();
+        let mut held = ledger.counts()?.held;
+        for unit in units_in_review(items) {
+            let id = UnitId::parse(unit).ok();
+            let standing = match id {
+                Some(id) => ledger.standing(&id)?,
+                None => Standing::Silent,
+            };
+            held = held.saturating_sub(u64::from(standing == Standing::Held));
+        }
+        Ok(held)
+    }
+
+    /// The photographs that a unit's reports and second entries refer to.
+    pub(crate) fn evidence_of(&self, unit: &UnitId) -> Result<Vec<Image>, Fault> {
+        let ledger = self.ledger();
+        let Some(seen) = ledger.unit(unit)? else {
+            return Ok(Vec::new());
+        };
+        let attests = seen.attests.iter().map(|attest| attest.leaf);
+        let rivals = seen.rivals.iter().map(|rival| rival.leaf.index);
+        let head = seen.source.iter().map(|source| source.figures);
+        let leaves: BTreeSet<LeafIndex> = attests.chain(rivals).chain(head).collect();
+        let mut images: Vec<Image> = Vec::new();
+        for index in leaves {
+            let entry = ledger.leaf(index)?.unwrap_or_default();
+            let named = match Leaf::parse_entry(&entry) {
+                Ok((Leaf::Submission(submission), _)) => submission.figures.evidence,
+                Ok((Leaf::Attest(attest), _)) => attest.figures.evidence,
+                Ok(_) | Err(_) => Vec::new(),
+            };
+            for evidence in named {
+                let hash = b64::encode_hash(&evidence.hash);
+                let is_new = images.iter().all(|image| image.hash != hash);
+                if is_new && let Some(known) = self.get(IMAGES, &hash)? {
+                    images.push(Image {
+                        media_type: evidence.media_type.as_str().to_owned(),
+                        bytes: evidence.bytes,
+                        stored: known.stored,
+                        shown: Shown::default(),
+                        hash,
+                    });
+                }
+            }
+        }
+        Ok(images)
+    }
+}
+
+fn units_in_review(items: &[Item]) -> BTreeSet<&str> {
+    let reviews = items.iter().filter(|item| item.queue() == Queue::Review);
+    reviews.filter_map(|item| item.unit.as_deref()).collect()
+}
+
+/// How much a precinct can change the result: its delegates, or the people who may vote there.
+const fn size_of(unit: &Unit) -> Option<u64> {
+    match &unit.kind {
+        Kind::Precinct { size, .. } => *size,
+        Kind::Satellite { .. } => None,
+    }
+}

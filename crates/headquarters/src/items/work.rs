@@ -1,0 +1,209 @@
+//! What a person does with an item, from the first keystroke to its end.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use caucus::UnitId;
+use ledger::{Fault, RuleChange, Tables};
+use merkle::{Hash, LeafHash};
+use receipt::Leaf;
+
+use crate::answer::{Answer, Refusal};
+use crate::item_id::ItemId;
+use crate::items::lifecycle::{LONGEST_TEXT, remark};
+use crate::people::staff::Author;
+use crate::photos::limits;
+use crate::state::item::{Ending, Item, Matter, Reading, Typed};
+use crate::state::person::{PersonNumber, Role};
+use crate::state::rows::{Rows, SENDERS};
+use crate::stop::Stop;
+
+/// Enough for the typed cells of a sheet with many groups.
+const MOST_CELLS: usize = 400;
+
+impl<T: Tables> Author<'_, '_, T> {
+    pub(crate) fn keep(
+        &mut self,
+        id: ItemId,
+        cells: BTreeMap<String, String>,
+    ) -> Result<Answer, Stop> {
+        let mut item = self.held(id)?;
+        bounded(&cells)?;
+        item.typed = Some(Typed {
+            by: self.person.number,
+            cells,
+        });
+        self.rows.put_item(&item);
+        Ok(Answer::DONE)
+    }
+
+    pub(crate) fn place(&mut self, id: ItemId, unit: &str) -> Result<Answer, Stop> {
+        let mut item = self.held(id)?;
+        let unit = self.rows.known_unit(unit)?.to_string();
+        if item.unit.as_ref() == Some(&unit) {
+            return Ok(Answer::DONE);
+        }
+        // The readings so far were signed for another precinct, and the caller's code belongs to that precinct too.
+        item.readings.clear();
+        item.voucher = None;
+        if let Matter::Call { .. } = item.matter
+            && let Some(mut listener) = self.rows.listener_of(id)?
+        {
+            listener.unit = Some(unit.clone());
+            self.rows.put_item(&listener);
+        }
+        item.unit = Some(unit);
+        self.rows.put_item(&item);
+        Ok(Answer::DONE)
+    }
+
+    /// Saves a person's reading. A listener's reading is stored with the call, next to the operator's.
+    pub(crate) fn read(
+        &mut self,
+        id: ItemId,
+        figures: BTreeMap<String, String>,
+        note: Option<String>,
+    ) -> Result<Answer, Stop> {
+        let item = self.held(id)?;
+        bounded(&figures)?;
+        if note.as_ref().is_some_and(|note| note.len() > LONGEST_TEXT) {
+            return Err(Refusal::malformed("the note is too long").into());
+        }
+        let mut sheet = match item.matter {
+            Matter::Listen { call, .. } => self.rows.open_item(call)?.ok_or(Refusal::NoItem)?,
+            Matter::Call { .. } | Matter::Photo { .. } | Matter::Review { .. } => item,
+        };
+        let by = self.person.number;
+        sheet.readings.retain(|reading| reading.by != by);
+        sheet.readings.push(Reading {
+            by,
+            figures,
+            note,
+            is_completed: false,
+        });
+        self.rows.put_item(&sheet);
+        Ok(Answer::with(id))
+    }
+
+    pub(crate) fn listen(&mut self, id: ItemId) -> Result<Answer, Stop> {
+        let call = self.held(id)?;
+        if self.rows.listener_of(id)?.is_none() {
+            let station = self.session.station.clone();
+            let listener = self
+                .rows
+                .new_item(Matter::Listen { call: id, station }, call.unit)?;
+            self.rows.put_listener(id, listener.id);
+        }
+        Ok(Answer::with(id))
+    }
+
+    pub(crate) fn later(&mut self, id: ItemId, minutes: u32) -> Result<Answer, Stop> {
+        let mut item = self.held(id)?;
+        let wait = u64::from(minutes.min(24 * 60)).saturating_mul(60_000);
+        item.not_before = self.rows.now.saturating_add(wait);
+        // An item that a supervisor has looked at and put back is available to everybody again.
+        if self.person.role == Role::Supervisor && self.rows.follows(RuleChange::Supervision)? {
+            item.for_supervisor = false;
+        }
+        self.rows.put_back(item)?;
+        Ok(Answer::DONE)
+    }
+
+    pub(crate) fn hand_over(&mut self, id: ItemId, why: &str) -> Result<Answer, Stop> {
+        let mut item = self.held(id)?;
+        remark(&mut item, Some(self.person.number), why)?;
+        item.for_supervisor = true;
+        self.rows.put_back(item)?;
+        Ok(Answer::DONE)
+    }
+
+    /// Ends an item. A report from a call also ends the item of the other person on the call. Everybody whose reading
+    /// became the report is credited.
+    pub(crate) fn end(&mut self, id: ItemId, ending: &Ending) -> Result<Answer, Stop> {
+        let item = self.held(id)?;
+        if let Ending::Recorded { leaf } = ending {
+            self.rows.check_recorded(&item, leaf)?;
+        }
+        let beside = match &item.matter {
+            Matter::Listen { call, .. } if matches!(ending, Ending::Recorded { .. }) => {
+                self.rows.open_item(*call)?
+            }
+            Matter::Call { .. } => self.rows.listener_of(id)?,
+            Matter::Listen { .. } | Matter::Photo { .. } | Matter::Review { .. } => None,
+        };
+        if let Matter::Photo {
+            mail: Some(mail), ..
+        } = &item.matter
+            && matches!(ending, Ending::Recorded { .. })
+            && self.rows.follows(RuleChange::PhotographLimits)?
+        {
+            self.rows
+                .put(SENDERS, &limits::address(&mail.sender), &true);
+        }
+        let me = self.person.number;
+        let mut credited = BTreeSet::from([me]);
+        for ended in [Some(item), beside].into_iter().flatten() {
+            // Every reader is credited, not only the one who submitted the report.
+            if matches!(ending, Ending::Recorded { .. })
+                && self.rows.follows(RuleChange::SeparateEntries)?
+            {
+                credited.extend(ended.readings.iter().map(|reading| reading.by));
+            }
+            self.rows.end_item(ended, me, ending.clone())?;
+        }
+        for number in credited {
+            let Some(mut person) = self.rows.person(number)? else {
+                continue;
+            };
+            person.ended = person.ended.saturating_add(1);
+            if self.rows.held_by(number)?.is_none() {
+                person.free_since = self.rows.now;
+            }
+            self.rows.put_person(&person);
+        }
+        Ok(Answer::DONE)
+    }
+}
+
+impl<T: Tables> Rows<'_, T> {
+    /// Refuses an end whose leaf is missing from the log or belongs to another unit.
+    fn check_recorded(&self, item: &Item, leaf: &str) -> Result<(), Stop> {
+        let ledger = self.ledger();
+        if !ledger.follows(RuleChange::RecordedLeafExists)? {
+            return Ok(());
+        }
+        let hash = Hash::from_hex(leaf).map(LeafHash::from_hash);
+        let index = hash.map_or(Ok(None), |hash| ledger.leaf_by_hash(&hash))?;
+        let entry = index.map_or(Ok(None), |index| ledger.leaf(index))?;
+        let found = entry.and_then(|entry| Leaf::parse_entry(&entry).ok());
+        let unit = found
+            .as_ref()
+            .and_then(|(leaf, _)| leaf.unit())
+            .map(UnitId::as_str);
+        if unit.is_none() || unit != item.unit.as_deref() {
+            return Err(Refusal::NotRecorded.into());
+        }
+        Ok(())
+    }
+
+    fn end_item(&mut self, item: Item, by: PersonNumber, how: Ending) -> Result<(), Fault> {
+        let mut counts = self.counts()?;
+        let held = item.held_for(self.now);
+        if let Some(ended) = counts.of(&item.matter) {
+            ended.items = ended.items.saturating_add(1);
+            ended.held_ms = ended.held_ms.saturating_add(held);
+        }
+        self.put_counts(&counts);
+        self.close(item, Some(by), how);
+        Ok(())
+    }
+}
+
+pub(crate) fn bounded(cells: &BTreeMap<String, String>) -> Result<(), Refusal> {
+    let fits = |text: &String| text.len() <= 100;
+    if cells.len() > MOST_CELLS || !cells.iter().all(|(name, cell)| fits(name) && fits(cell)) {
+        return Err(Refusal::malformed(
+            "more or longer figures than a sheet has",
+        ));
+    }
+    Ok(())
+}

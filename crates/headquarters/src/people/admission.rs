@@ -1,0 +1,160 @@
+//! People without a card: a desk asks for admission, and a supervisor admits or dismisses people.
+
+use ledger::{RuleChange, Tables};
+
+use crate::answer::{Answer, Refusal};
+use crate::people::pin;
+use crate::people::staff::{Author, FIRST_WITHOUT_CARD, line, plain, sound_key};
+use crate::state::person::{Door, Person, PersonNumber, Role};
+use crate::state::rows::{CARD_KEYS, DOORS, PEOPLE, Rows};
+use crate::state::secret::SecretHash;
+use crate::stop::Stop;
+
+/// Most desks that may wait at the same time. This is enough for a whole second site.
+const MOST_DOORS: usize = 100;
+
+/// Most desks behind one address that may wait. A room stays below this, because a supervisor admits people faster than
+/// they arrive.
+const MOST_OF_SOURCE: usize = 20;
+
+impl<T: Tables> Author<'_, '_, T> {
+    /// Admits the desk that displays this code.
+    pub(crate) fn admit(
+        &mut self,
+        code: &str,
+        role: Role,
+        key: Option<&str>,
+    ) -> Result<Answer, Stop> {
+        self.acts_as(Role::Supervisor)?;
+        if role == Role::Publisher {
+            self.rows.require(RuleChange::Publishers)?;
+        }
+        let mut door = self.rows.get(DOORS, code)?;
+        let is_guarded = self.rows.follows(RuleChange::GuardedDesks)?;
+        if is_guarded {
+            self.just_signed_in()?;
+            if !matches!(role, Role::Operator | Role::Reviewer) {
+                let what = "supervisors and programs come from the registrars' list";
+                return Err(Refusal::malformed(what).into());
+            }
+            door = door.filter(|door| door.waits(self.rows.now));
+        }
+        let door = door.ok_or(Refusal::NoDoor)?;
+        // A supervisor who signs her acts admits only the key that her page displayed, not another one under the same
+        // code.
+        if self.session.key.is_some() && key != door.key.as_deref() {
+            return Err(Refusal::NoDoor.into());
+        }
+        let numbers = self
+            .rows
+            .all(PEOPLE)?
+            .into_iter()
+            .map(|person| person.number.0);
+        let last = numbers.max().unwrap_or_default();
+        let number = PersonNumber(last.saturating_add(1).max(FIRST_WITHOUT_CARD));
+        let admission = is_guarded.then(|| self.decides());
+        self.rows.put_person(&Person {
+            free_since: self.rows.now,
+            proven: self.person.proven && door.key.is_some(),
+            admission,
+            ..Person::new(number, door.name, role)
+        });
+        self.rows.remove(DOORS, code);
+        self.rows
+            .begin_session(number, &door.session, door.station, door.key)
+    }
+
+    /// Gives a card to a person who was admitted without one. Only the person's browser has its code.
+    pub(crate) fn take_card(&mut self, key: String, pin: SecretHash) -> Result<Answer, Stop> {
+        self.rows.require(RuleChange::GuardedDesks)?;
+        let mut person = self.person.clone();
+        sound_key(&key)?;
+        if person.has_card() || self.rows.get(CARD_KEYS, &key)?.is_some() {
+            return Err(Refusal::NotYours.into());
+        }
+        self.rows.put(CARD_KEYS, &key, &person.number);
+        person.card_key = Some(key);
+        person.pin = Some(pin);
+        self.rows.put_person(&person);
+        Ok(Answer::DONE)
+    }
+
+    /// Unlocks a card that was locked after wrong PINs.
+    pub(crate) fn unlock(&mut self, number: PersonNumber) -> Result<Answer, Stop> {
+        self.rows.require(RuleChange::GuardedDesks)?;
+        self.acts_as(Role::Supervisor)?;
+        self.just_signed_in()?;
+        let mut person = self.rows.person(number)?.ok_or(Refusal::UnknownCard)?;
+        pin::unlock(&mut person);
+        self.rows.put_person(&person);
+        Ok(Answer::DONE)
+    }
+
+    /// Disables a card. Its sessions end, and its owner's item goes back to its queue.
+    pub(crate) fn dismiss(&mut self, number: PersonNumber) -> Result<Answer, Stop> {
+        self.acts_as(Role::Supervisor)?;
+        let mut person = self.rows.person(number)?.ok_or(Refusal::UnknownCard)?;
+        if self.rows.follows(RuleChange::GuardedDesks)? {
+            self.just_signed_in()?;
+            person.dismissal = Some(self.decides());
+        }
+        person.dismissed = true;
+        self.rows.put_person(&person);
+        self.rows.remove_sessions_of(number)?;
+        self.rows.let_go(number)?;
+        Ok(Answer::DONE)
+    }
+}
+
+impl<T: Tables> Rows<'_, T> {
+    /// Adds a desk to those that wait for admission.
+    pub(crate) fn knock(&mut self, mut door: Door) -> Result<Answer, Stop> {
+        door.key = match door.key {
+            Some(key) if self.follows(RuleChange::ProvenActs)? => {
+                sound_key(&key)?;
+                Some(key)
+            }
+            Some(_) | None => None,
+        };
+        let is_guarded = self.follows(RuleChange::GuardedDesks)?;
+        door.source = door.source.filter(|_| is_guarded);
+        let (mut waiting, mut of_source, mut taken) = (0_usize, 0_usize, None);
+        for other in self.all(DOORS)? {
+            if !other.waits(door.since) || other.session == door.session {
+                self.remove(DOORS, &other.code);
+            } else {
+                waiting = waiting.saturating_add(1);
+                of_source = of_source.saturating_add(usize::from(other.source == door.source));
+                taken = taken.or_else(|| (other.code == door.code).then_some(other.station));
+            }
+        }
+        if let Some(by) = taken {
+            return Err(Refusal::Taken { by }.into());
+        }
+        if waiting >= MOST_DOORS {
+            let what =
+                "too many desks are waiting already; a supervisor has to admit some of them first";
+            return Err(Refusal::malformed(what).into());
+        }
+        if is_guarded && of_source >= MOST_OF_SOURCE {
+            let what = format!(
+                "{MOST_OF_SOURCE} people at your location are waiting already; a supervisor has to admit some of them first"
+            );
+            return Err(Refusal::malformed(what).into());
+        }
+        if is_guarded {
+            plain(&door.station)?;
+            plain(&door.name)?;
+        }
+        let code = &door.code;
+        let is_code =
+            (3..=8).contains(&code.len()) && code.bytes().all(|byte| byte.is_ascii_digit());
+        if !is_code {
+            return Err(Refusal::malformed("a code is three to eight digits").into());
+        }
+        door.station = line(door.station)?;
+        door.name = line(door.name)?;
+        self.put(DOORS, &door.code, &door);
+        Ok(Answer::DONE)
+    }
+}

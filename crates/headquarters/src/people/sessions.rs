@@ -1,0 +1,177 @@
+//! Sessions: signing in and out, and finding the author of an act.
+
+use std::collections::BTreeMap;
+
+use ledger::{Fault, RuleChange, Tables};
+
+use crate::answer::{Answer, Refusal};
+use crate::people::pin;
+use crate::people::staff::{Author, line};
+use crate::state::person::{Person, PersonNumber, Role, Session};
+use crate::state::rows::{CARDS, Rows, SESSIONS};
+use crate::state::secret::SecretHash;
+use crate::stop::Stop;
+
+/// Wrong PINs in a row that locked a card permanently, before [`RuleChange::GuardedDesks`].
+const MOST_WRONG_PINS: u8 = 5;
+
+impl<T: Tables> Author<'_, '_, T> {
+    /// Ends a session, and puts the author's item back. For the mailbox's program, this ends all its sessions,
+    /// including those of earlier runs that were killed. An abandoned session would otherwise make the mailbox look
+    /// unattended.
+    pub(crate) fn sign_out(&mut self, session: &SecretHash) -> Result<Answer, Stop> {
+        self.rows.let_go(self.person.number)?;
+        match self.person.role {
+            Role::Mailbox => self.rows.remove_sessions_of(self.person.number)?,
+            Role::Operator | Role::Reviewer | Role::Supervisor | Role::Publisher => {
+                self.rows.remove(SESSIONS, session.as_str());
+            }
+        }
+        Ok(Answer::DONE)
+    }
+
+    /// Refuses the act unless the author has just entered the PIN. An abandoned desk therefore cannot be used to decide
+    /// about people and keys.
+    pub(crate) const fn just_signed_in(&self) -> Result<(), Refusal> {
+        if self.session.is_young(self.rows.now) {
+            Ok(())
+        } else {
+            Err(Refusal::SignInAgain)
+        }
+    }
+}
+
+impl<'a, T: Tables> Rows<'a, T> {
+    /// Signs in the owner of a card.
+    pub(crate) fn sign_in(
+        &mut self,
+        card: &SecretHash,
+        pin: &SecretHash,
+        session: &SecretHash,
+        station: String,
+    ) -> Result<Answer, Stop> {
+        let number = self
+            .get(CARDS, card.as_str())?
+            .ok_or(Refusal::UnknownCard)?;
+        let mut person = self.person(number)?.ok_or(Refusal::UnknownCard)?;
+        let before = person.clone();
+        let tried = self.try_pin(&mut person, pin)?;
+        if person != before {
+            self.put_person(&person);
+        }
+        match tried {
+            Ok(()) => self.begin_session(number, session, station, None),
+            Err(refusal) => Ok(Answer::Refused(refusal)),
+        }
+    }
+
+    /// Checks a PIN and counts wrong ones. The first use of a card sets its PIN.
+    pub(crate) fn try_pin(
+        &self,
+        person: &mut Person,
+        pin: &SecretHash,
+    ) -> Result<Result<(), Refusal>, Fault> {
+        Ok(if person.dismissed {
+            Err(Refusal::Dismissed)
+        } else if self.follows(RuleChange::GuardedDesks)? {
+            pin::try_pin(person, pin, self.now)
+        } else {
+            try_pin_without_time(person, pin)
+        })
+    }
+
+    /// Signs in a person whose security key one node has checked. This is enough only for people whom any node could
+    /// sign in.
+    pub(crate) fn sign_in_vouched(
+        &mut self,
+        number: PersonNumber,
+        session: &SecretHash,
+        station: String,
+    ) -> Result<Answer, Stop> {
+        let person = self.person(number)?.ok_or(Refusal::UnknownCard)?;
+        if person.dismissed {
+            return Err(Refusal::Dismissed.into());
+        }
+        if person.proven {
+            return Err(Refusal::BadSignature.into());
+        }
+        self.begin_session(number, session, station, None)
+    }
+
+    /// Begins a session. If it has a `key`, the acts in it must be signed with that key.
+    pub(crate) fn begin_session(
+        &mut self,
+        person: PersonNumber,
+        hash: &SecretHash,
+        station: String,
+        key: Option<String>,
+    ) -> Result<Answer, Stop> {
+        let station = line(station)?;
+        if self
+            .session(hash)?
+            .is_some_and(|before| before.key.is_some())
+        {
+            return Err(Refusal::malformed("this session has begun already").into());
+        }
+        if self.follows(RuleChange::GuardedDesks)? {
+            self.remove_sessions(|rows, session| {
+                let person = rows.person(session.person)?;
+                Ok(person.is_none_or(|person| has_ended(&person, session, rows.now)))
+            })?;
+        }
+        let session = Session {
+            person,
+            station,
+            since: self.now,
+            seen: self.now,
+            key,
+            answers: BTreeMap::new(),
+        };
+        self.put_session(hash, &session);
+        Ok(Answer::DONE)
+    }
+
+    /// Refuses a command that needs a rule change, in the same way as earlier releases, until the change is in force.
+    pub(crate) fn require(&self, change: RuleChange) -> Result<(), Stop> {
+        if self.follows(change)? {
+            Ok(())
+        } else {
+            Err(Refusal::malformed("headquarters knows no such command").into())
+        }
+    }
+
+    /// The author of an act in this session.
+    pub(crate) fn author(&mut self, hash: &SecretHash) -> Result<Author<'_, 'a, T>, Stop> {
+        let mut session = self.session(hash)?.ok_or(Refusal::SignedOut)?;
+        let person = self.person(session.person)?.ok_or(Refusal::SignedOut)?;
+        if self.follows(RuleChange::GuardedDesks)? && has_ended(&person, &session, self.now) {
+            return Err(Refusal::SignedOut.into());
+        }
+        session.seen = self.now;
+        self.put_session(hash, &session);
+        Ok(Author {
+            rows: self,
+            person,
+            session,
+        })
+    }
+}
+
+fn try_pin_without_time(person: &mut Person, pin: &SecretHash) -> Result<(), Refusal> {
+    if person.wrong_pins >= MOST_WRONG_PINS {
+        return Err(Refusal::WrongPin { left: 0 });
+    }
+    if person.pin.get_or_insert_with(|| pin.clone()) != pin {
+        person.wrong_pins = person.wrong_pins.saturating_add(1);
+        let left = MOST_WRONG_PINS.saturating_sub(person.wrong_pins);
+        return Err(Refusal::WrongPin { left });
+    }
+    person.wrong_pins = 0;
+    Ok(())
+}
+
+/// Whether a session has ended because the browser sent nothing for too long. A program's session does not end: it has
+/// no screen that could be left unlocked, and supervisors must notice when it stops.
+pub(crate) fn has_ended(person: &Person, session: &Session, now: u64) -> bool {
+    person.role != Role::Mailbox && session.is_idle(now)
+}

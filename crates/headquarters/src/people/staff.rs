@@ -1,0 +1,176 @@
+//! The people at headquarters, and the author of a command.
+
+use std::collections::BTreeSet;
+
+use ledger::{Fault, RuleChange, Tables};
+use note::VerifierKey;
+
+use crate::answer::{Answer, Refusal};
+use crate::people::proof::DeskKey;
+use crate::signed::{ListedCard, Staff};
+use crate::state::person::{Decision, Person, Role, Session};
+use crate::state::rows::{CARD_KEYS, CARDS, Rows};
+use crate::state::secret::SecretHash;
+use crate::stop::Stop;
+
+/// The longest name of a person, a desk or anything else that is displayed on one line, in bytes.
+const LONGEST_NAME: usize = 200;
+
+/// The person who acts, with the session.
+#[derive(Debug)]
+pub(crate) struct Author<'r, 'a, T> {
+    pub(crate) rows: &'r mut Rows<'a, T>,
+    pub(crate) person: Person,
+    pub(crate) session: Session,
+}
+
+/// Numbers of people whom a supervisor admits start here. Cards have lower ones.
+pub(crate) const FIRST_WITHOUT_CARD: u32 = 10_001;
+
+/// How far a signer's clock may differ from the nodes' clocks, in milliseconds.
+pub(crate) const CLOCKS_DIFFER_MS: u64 = 10 * 60 * 1000;
+
+impl<T: Tables> Author<'_, '_, T> {
+    /// A decision that this person takes now.
+    pub(crate) const fn decides(&self) -> Decision {
+        Decision {
+            by: self.person.number,
+            at: self.rows.now,
+        }
+    }
+
+    /// Refuses an author who has another role.
+    pub(crate) fn acts_as(&self, role: Role) -> Result<(), Refusal> {
+        if self.person.role == role {
+            Ok(())
+        } else {
+            Err(Refusal::NotYours)
+        }
+    }
+}
+
+impl<T: Tables> Rows<'_, T> {
+    /// Applies a registrar's list. A list that has a time never replaces a later one.
+    pub(crate) fn list_people(&mut self, staff: Staff) -> Result<Answer, Stop> {
+        let by_proof = self.follows(RuleChange::ProvenActs)?;
+        let time = staff.time.filter(|_| by_proof);
+        self.check_list_time(time.unwrap_or_default())?;
+        for listed in staff.people {
+            if listed.number.0 >= FIRST_WITHOUT_CARD {
+                let what = format!("the number of a card is below {FIRST_WITHOUT_CARD}");
+                return Err(Refusal::malformed(what).into());
+            }
+            if listed.role == Role::Publisher {
+                self.require(RuleChange::Publishers)?;
+            }
+            let before = self.person(listed.number)?;
+            let (card, card_key) = known_by(listed.card, by_proof)?;
+            let (mut queue, mut ended, mut lost_keys) = (None, 0, BTreeSet::new());
+            if let Some(before) = before {
+                if (&before.card, &before.card_key) == (&card, &card_key) {
+                    continue;
+                }
+                if before.listed.is_some_and(|later| time <= Some(later)) {
+                    let what = format!("a later list has a new card for {}", listed.number.0);
+                    return Err(Refusal::malformed(what).into());
+                }
+                self.end_card(&before)?;
+                (queue, ended) = (before.queue, before.ended);
+                lost_keys = before.lost_keys;
+                lost_keys.extend(before.vouched_keys.into_keys());
+                if before.dismissed {
+                    lost_keys.extend(before.keys);
+                }
+            }
+            let mut person = Person {
+                queue,
+                ended,
+                proven: card_key.is_some(),
+                card_key,
+                card,
+                listed: time,
+                lost_keys,
+                ..Person::new(listed.number, line(listed.name)?, listed.role)
+            };
+            if let (Some(note), true) = (listed.signing, by_proof) {
+                let vkey = DeskKey::named_by(&note).ok_or(Refusal::BadSignature)?;
+                self.add_signing_key(&mut person, vkey, Some(note))?;
+            }
+            if let Some(card) = &person.card {
+                self.put(CARDS, card.as_str(), &listed.number);
+            }
+            if let Some(key) = &person.card_key {
+                self.put(CARD_KEYS, key, &listed.number);
+            }
+            self.put_person(&person);
+        }
+        Ok(Answer::DONE)
+    }
+
+    /// Refuses a registrar's list that is dated in the future.
+    pub(crate) fn check_list_time(&self, time: u64) -> Result<(), Refusal> {
+        if time > self.now.saturating_add(CLOCKS_DIFFER_MS) {
+            let what =
+                "the list is dated in the future; set the clock of the machine that signed it";
+            return Err(Refusal::malformed(what));
+        }
+        Ok(())
+    }
+
+    /// Removes a person's card and ends all of the person's sessions.
+    fn end_card(&mut self, person: &Person) -> Result<(), Fault> {
+        if let Some(old) = &person.card {
+            self.remove(CARDS, old.as_str());
+        }
+        if let Some(old) = &person.card_key {
+            self.remove(CARD_KEYS, old);
+        }
+        self.remove_sessions_of(person.number)
+    }
+}
+
+/// How a listed card is identified: by the hash of its code or by its public key.
+fn known_by(
+    card: ListedCard,
+    by_proof: bool,
+) -> Result<(Option<SecretHash>, Option<String>), Refusal> {
+    match card {
+        ListedCard::Code(hash) => Ok((Some(hash), None)),
+        ListedCard::Key(key) if by_proof => {
+            sound_key(&key)?;
+            Ok((None, Some(key)))
+        }
+        ListedCard::Key(_) => {
+            let what = "cards can have keys only after all nodes are upgraded";
+            Err(Refusal::malformed(what))
+        }
+    }
+}
+
+/// Parses a public key, or refuses it.
+pub(crate) fn sound_key(vkey: &str) -> Result<VerifierKey, Refusal> {
+    VerifierKey::parse(vkey).map_err(|error| Refusal::malformed(error.to_string()))
+}
+
+/// Refuses control characters and characters that change the direction of reading, for names that strangers type.
+pub(crate) fn plain(text: &str) -> Result<(), Refusal> {
+    let steers = |character: char| {
+        character.is_control()
+            || matches!(character, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
+    };
+    if text.contains(steers) {
+        let what = "this has characters that change the direction of reading; type it again";
+        return Err(Refusal::malformed(what));
+    }
+    Ok(())
+}
+
+/// Refuses a text that is too long for one line.
+pub(crate) fn line(text: String) -> Result<String, Refusal> {
+    if text.len() > LONGEST_NAME {
+        return Err(Refusal::malformed(format!(
+            "a name has more than {LONGEST_NAME} bytes"
+        )));
+    }
+    Ok(text)
+}

@@ -1,0 +1,94 @@
+//! Limits for photographs: from one precinct, from one sender, by mail and in total. A person who has one chair's key
+//! or knows the mailbox's address therefore cannot fill the nodes' disks, and mail leaves room for chairs.
+
+use ledger::{Fault, Tables};
+
+use crate::answer::Refusal;
+use crate::command::MailedImage;
+use crate::state::item::Message;
+use crate::state::rows::{IMAGES, KnownImage, Rows, SENDERS};
+use crate::stop::Stop;
+
+/// A limit on the number of photographs and on their bytes.
+#[derive(Debug, Clone, Copy)]
+struct Most {
+    images: usize,
+    bytes: u64,
+}
+
+/// For one precinct or one sender. A volunteer may send the sheets of a whole county.
+const OF_ONE: Most = Most {
+    images: 200,
+    bytes: 256 << 20,
+};
+
+/// For all photographs that come by mail.
+const BY_MAIL: Most = Most {
+    images: 10_000,
+    bytes: 8 << 30,
+};
+
+/// In total: ten for each of 2,000 precincts.
+const IN_ALL: Most = Most {
+    images: 20_000,
+    bytes: 16 << 30,
+};
+
+/// The prefix of `KnownImage::from` for photographs that came by mail.
+const MAILED: &str = "mail ";
+
+impl<T: Tables> Rows<'_, T> {
+    /// Refuses photographs that would exceed a limit.
+    pub(crate) fn check_volume(&self, origin: &str, sent: &[MailedImage]) -> Result<(), Stop> {
+        let known = self.all(IMAGES)?;
+        let is_mailed = |image: &KnownImage| {
+            image
+                .from
+                .as_ref()
+                .is_some_and(|from| from.starts_with(MAILED))
+        };
+        let is_of = |image: &KnownImage| image.from.as_deref() == Some(origin);
+        let full = |most: Most, counted: &dyn Fn(&KnownImage) -> bool| {
+            let counted = known.iter().filter(|image| counted(image));
+            let sizes = counted
+                .map(|image| image.bytes)
+                .chain(sent.iter().map(|image| image.bytes));
+            let (images, bytes) = sizes.fold((0_usize, 0_u64), |(images, bytes), size| {
+                (images.saturating_add(1), bytes.saturating_add(size))
+            });
+            images > most.images || bytes > most.bytes
+        };
+        let why = if full(OF_ONE, &is_of) {
+            "headquarters cannot accept more photographs from this sender; ask to be called instead"
+        } else if origin.starts_with(MAILED) && full(BY_MAIL, &is_mailed) {
+            "headquarters cannot accept more photographs by mail; ask to be called instead"
+        } else if full(IN_ALL, &|_| true) {
+            "headquarters cannot accept more photographs; ask to be called instead"
+        } else {
+            return Ok(());
+        };
+        Err(Refusal::malformed(why).into())
+    }
+
+    /// Whether an item's sender is known: a chair's page, or an address whose earlier message became a report.
+    pub(crate) fn knows_sender_of(&self, mail: Option<&Message>) -> Result<bool, Fault> {
+        match mail {
+            Some(mail) => Ok(self.get(SENDERS, &address(&mail.sender))?.is_some()),
+            None => Ok(true),
+        }
+    }
+}
+
+/// The sender's address or the precinct, whose limit the photographs count towards.
+pub(crate) fn origin(mail: Option<&Message>, unit: Option<&str>) -> String {
+    match mail {
+        Some(Message { sender, .. }) => format!("{MAILED}{}", address(sender)),
+        None => format!("unit {}", unit.unwrap_or_default()),
+    }
+}
+
+/// The address of a sender: the last word, after any name.
+pub(crate) fn address(sender: &str) -> String {
+    let last = sender.split_whitespace().next_back();
+    last.unwrap_or_default().to_lowercase()
+}

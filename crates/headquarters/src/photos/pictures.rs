@@ -1,0 +1,86 @@
+//! The pictures of items: their display settings, and the sheets in one picture.
+
+use ledger::{Fault, RuleChange, Tables};
+
+use crate::answer::{Answer, Refusal};
+use crate::item_id::ItemId;
+use crate::people::staff::Author;
+use crate::state::item::{Image, Item, Matter, Shown};
+use crate::state::rows::{ENDED, IMAGES, KnownImage, Rows, item_key};
+use crate::stop::Stop;
+
+/// Most sheets in one picture. More would be illegible.
+const MOST_SHEETS: usize = 12;
+
+impl<T: Tables> Author<'_, '_, T> {
+    /// Saves the display settings of an image, for this item and for later items with the same image.
+    pub(crate) fn adjust(
+        &mut self,
+        id: ItemId,
+        image: usize,
+        shown: Shown,
+    ) -> Result<Answer, Stop> {
+        let mut item = self.held(id)?;
+        if let Some(image) = item.matter.images_mut().get_mut(image) {
+            image.shown = shown;
+            if let Some(known) = self.rows.get(IMAGES, &image.hash)? {
+                self.rows.put_image(&KnownImage { shown, ..known });
+            }
+            self.rows.put_item(&item);
+        }
+        Ok(Answer::DONE)
+    }
+
+    /// Creates an item for another sheet in a photograph. It has its own precinct, readings and outcome.
+    pub(crate) fn add_sheet(&mut self, id: ItemId) -> Result<Answer, Stop> {
+        let item = self.held(id)?;
+        if !matches!(item.matter, Matter::Photo { .. }) {
+            return Err(Refusal::malformed("this is not a photograph").into());
+        }
+        self.rows.require(RuleChange::SettledReadings)?;
+        let mut sheets = item.sheets;
+        if sheets.is_empty() {
+            sheets.push(id);
+        }
+        if sheets.len() >= MOST_SHEETS {
+            let what =
+                format!("a picture has at most {MOST_SHEETS} sheets; ask for another picture");
+            return Err(Refusal::malformed(what).into());
+        }
+        let added = self.rows.new_item(item.matter, None)?.id;
+        sheets.push(added);
+        for sheet in &sheets {
+            if let Some(mut item) = self.rows.any_item(*sheet)? {
+                item.sheets.clone_from(&sheets);
+                if item.end.is_some() {
+                    self.rows.put_ended(&item);
+                } else {
+                    self.rows.put_item(&item);
+                }
+            }
+        }
+        Ok(Answer::with(added))
+    }
+}
+
+impl<T: Tables> Rows<'_, T> {
+    /// An item, open or ended.
+    pub(crate) fn any_item(&self, id: ItemId) -> Result<Option<Item>, Fault> {
+        match self.open_item(id)? {
+            Some(item) => Ok(Some(item)),
+            None => self.get(ENDED, &item_key(id)),
+        }
+    }
+
+    /// Applies the display settings that people have saved for these images in other items.
+    pub(crate) fn show_as_left(&self, images: &mut [Image]) -> Result<(), Fault> {
+        for image in images {
+            let known = self.get(IMAGES, &image.hash)?;
+            let left = known.map(|known| known.shown);
+            if let Some(shown) = left.filter(|shown| *shown != Shown::default()) {
+                image.shown = shown;
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,340 @@
+//! Scans of sheets for the public: copies of photographs with the names covered. Two people must sign to release a
+//! copy; one can withdraw it. The photograph itself is never published.
+//!
+//! ```text
+//! precinct-tally/scan/v1 LF
+//! JSON of ScanRelease LF
+//! ```
+//! A copy that one person has signed waits for a second person, who signs the same text. Publishers and reviewers can
+//! sign.
+
+use ledger::{Fault, RuleChange, Tables};
+use merkle::Hash;
+use note::b64;
+use receipt::Leaf;
+use receipt::leaf::Role as Place;
+use serde::{Deserialize, Serialize};
+
+use crate::answer::{Answer, Refusal};
+use crate::command::MailedImage;
+use crate::people::staff::CLOCKS_DIFFER_MS;
+use crate::signed::Signable;
+use crate::state::item::{Ending, Matter, Shown};
+use crate::state::rows::{ENDED, IMAGES, Kind, KnownImage, Rows};
+use crate::stop::Stop;
+use crate::view::Headquarters;
+
+/// The signed notes about a photographed sheet, by its unit and its hash.
+pub(crate) const SCANS: Kind<Scan> = Kind::new("work/scan/");
+/// The key of a released copy's row in [`SCANS`], by the copy's hash.
+pub(crate) const SCAN_COPIES: Kind<String> = Kind::new("work/scan-copy/");
+
+/// How many people must sign to release a copy.
+const RELEASED_BY: usize = 2;
+
+/// The largest copy, in bytes.
+const LARGEST_COPY: u64 = 8 << 20;
+
+/// The media types that a copy may have: images that browsers display without running anything in them.
+pub const COPY_MEDIA_TYPES: [&str; 3] = ["image/jpeg", "image/png", "image/webp"];
+
+/// The value of `KnownImage::from` for images of copies.
+const COPY: &str = "scan";
+
+/// Releases a copy of a photographed sheet to the public, or withdraws it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ScanRelease {
+    /// The election's id.
+    pub election: String,
+    /// The hash of its first manifest, in base64.
+    pub genesis: String,
+    /// The precinct.
+    pub unit: String,
+    /// SHA-256 of the photograph, in base64, as in the `evidence` lines of the log.
+    pub original: String,
+    /// The copy with names covered. None withdraws the released copy.
+    pub copy: Option<MailedImage>,
+    /// When it was signed, in Unix milliseconds. The latest text about a photograph counts.
+    pub time: u64,
+}
+
+impl Signable for ScanRelease {
+    const HEAD: &'static str = "precinct-tally/scan/v1";
+}
+
+/// The signed notes about one photograph.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Scan {
+    /// The precinct.
+    pub unit: String,
+    /// SHA-256 of the photograph, in base64.
+    pub original: String,
+    /// When the latest text was signed, in Unix milliseconds.
+    time: u64,
+    /// The copy that is released to the public.
+    pub released: Option<SignedCopy>,
+    /// The copy that waits for a second person's signature.
+    pub waiting: Option<SignedCopy>,
+}
+
+/// A copy, with the note about it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SignedCopy {
+    /// The copy.
+    pub copy: MailedImage,
+    /// A signed [`ScanRelease`].
+    pub note: String,
+}
+
+/// A photographed sheet, as displayed to people who cover names.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ScanView {
+    /// The precinct.
+    pub unit: String,
+    /// SHA-256 of the photograph, in base64.
+    pub original: String,
+    /// Its media type. Empty if headquarters does not have the photograph.
+    pub media_type: String,
+    /// The state of its copy.
+    pub state: ScanState,
+    /// The latest note about it.
+    pub note: Option<String>,
+    /// The copy in that note.
+    pub copy: Option<MailedImage>,
+}
+
+/// The state of the copy of a photographed sheet.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ScanState {
+    /// There is no copy.
+    Uncovered,
+    /// One person has signed it.
+    Waiting,
+    /// It is released to the public.
+    Released,
+    /// It was withdrawn.
+    Withdrawn,
+}
+
+impl Scan {
+    /// The key of its row. The rows of one unit are next to each other.
+    pub(crate) fn key(&self) -> String {
+        format!("{}/{}", self.unit, self.original)
+    }
+
+    /// Whether this repeats the latest signed text about the photograph.
+    fn is_known(&self, says: &ScanRelease) -> bool {
+        let latest = self.waiting.as_ref().or(self.released.as_ref());
+        says.time == self.time && latest.map(|latest| &latest.copy) == says.copy.as_ref()
+    }
+
+    fn view(&self, media_type: String) -> ScanView {
+        let (state, latest) = match (&self.waiting, &self.released) {
+            (Some(waiting), _) => (ScanState::Waiting, Some(waiting)),
+            (None, Some(released)) => (ScanState::Released, Some(released)),
+            (None, None) => (ScanState::Withdrawn, None),
+        };
+        ScanView {
+            unit: self.unit.clone(),
+            original: self.original.clone(),
+            media_type,
+            state,
+            note: latest.map(|latest| latest.note.clone()),
+            copy: latest.map(|latest| latest.copy.clone()),
+        }
+    }
+}
+
+impl<T: Tables> Rows<'_, T> {
+    /// The rows of released copies, which remain when personal data is deleted. Waiting copies are dropped.
+    pub(crate) fn keep_released_scans(&mut self) -> Result<Vec<String>, Fault> {
+        let mut kept = Vec::new();
+        for mut scan in self.all(SCANS)? {
+            scan.waiting = None;
+            let Some(released) = &scan.released else {
+                continue;
+            };
+            let copy = &released.copy.hash;
+            kept.extend([
+                SCANS.row(&scan.key()),
+                SCAN_COPIES.row(copy),
+                IMAGES.row(copy),
+            ]);
+            self.put(SCANS, &scan.key(), &scan);
+        }
+        Ok(kept)
+    }
+
+    /// Applies a note about a copy. With one signature the copy waits, with two it is released.
+    pub(crate) fn release_scan(&mut self, note: &str) -> Result<Answer, Stop> {
+        self.require(RuleChange::ReleasedScans)?;
+        let mut keys = self.ledger().keys_of(Place::Publisher)?;
+        keys.extend(self.ledger().keys_of(Place::Reviewer)?);
+        let (says, signers) = self.verify::<ScanRelease>(note, 1, |_| Ok(keys))?;
+        let unit = self.known_unit(&says.unit)?.to_string();
+        let key = format!("{unit}/{}", says.original);
+        let mut scan = self.get(SCANS, &key)?.unwrap_or_else(|| Scan {
+            unit,
+            original: says.original.clone(),
+            ..Scan::default()
+        });
+        if !scan.is_known(&says) {
+            self.check_scan(&scan, &says)?;
+        }
+        scan.time = says.time;
+        let Some(copy) = says.copy else {
+            if let Some(old) = scan.released.take() {
+                self.remove(SCAN_COPIES, &old.copy.hash);
+            }
+            scan.waiting = None;
+            self.put(SCANS, &key, &scan);
+            return Ok(Answer::DONE);
+        };
+        self.announce_copy(&copy)?;
+        let signed = SignedCopy {
+            copy,
+            note: note.to_owned(),
+        };
+        if signers >= RELEASED_BY {
+            if let Some(old) = scan.released.take() {
+                self.remove(SCAN_COPIES, &old.copy.hash);
+            }
+            self.put(SCAN_COPIES, &signed.copy.hash, &key);
+            (scan.released, scan.waiting) = (Some(signed), None);
+        } else if scan
+            .released
+            .as_ref()
+            .is_none_or(|known| known.copy != signed.copy)
+        {
+            // The released copy remains until two people have signed the new one.
+            scan.waiting = Some(signed);
+        }
+        self.put(SCANS, &key, &scan);
+        Ok(Answer::DONE)
+    }
+
+    /// Refuses a text that is older than the latest one, or about a photograph that the log does not have.
+    fn check_scan(&self, scan: &Scan, says: &ScanRelease) -> Result<(), Stop> {
+        if says.time <= scan.time || says.time > self.now.saturating_add(CLOCKS_DIFFER_MS) {
+            let what =
+                "something newer was signed about this photograph, or a clock is wrong; sign again";
+            return Err(Refusal::malformed(what).into());
+        }
+        match b64::decode_hash(&says.original) {
+            Some(original) if self.shows_sheet(scan, &original)? => Ok(()),
+            Some(_) | None => Err(Refusal::NotRecorded.into()),
+        }
+    }
+
+    /// Whether a leaf of the unit refers to the photograph.
+    fn shows_sheet(&self, scan: &Scan, original: &Hash) -> Result<bool, Stop> {
+        let (ledger, unit) = (self.ledger(), self.known_unit(&scan.unit)?);
+        for change in ledger.trail(&unit)? {
+            let entry = ledger.leaf(change.leaf.index)?.unwrap_or_default();
+            let Ok((leaf, _)) = Leaf::parse_entry(&entry) else {
+                continue;
+            };
+            let mut images = leaf.evidence().iter();
+            if images.any(|image| {
+                image.hash == *original && image.media_type.as_str().starts_with("image/")
+            }) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// Announces a copy, so that the nodes accept its bytes. Refuses photographs that came to headquarters, because
+    /// their names are not covered.
+    fn announce_copy(&mut self, copy: &MailedImage) -> Result<(), Stop> {
+        let is_sound = b64::decode_hash(&copy.hash).is_some()
+            && (1..=LARGEST_COPY).contains(&copy.bytes)
+            && COPY_MEDIA_TYPES.contains(&copy.media_type.as_str());
+        if !is_sound {
+            let what = "a copy is a JPEG, PNG or WebP picture of at most 8 MiB";
+            return Err(Refusal::malformed(what).into());
+        }
+        match self.get(IMAGES, &copy.hash)? {
+            None => self.put_image(&KnownImage {
+                hash: copy.hash.clone(),
+                bytes: copy.bytes,
+                stored: false,
+                from: Some(COPY.to_owned()),
+                shown: Shown::default(),
+            }),
+            Some(known) if known.is_copy() => {}
+            Some(_) => {
+                let what = "this is the original photograph; cover the names on a copy of it";
+                return Err(Refusal::malformed(what).into());
+            }
+        }
+        Ok(())
+    }
+}
+
+impl<T: Tables> Headquarters<'_, T> {
+    /// The released copies of a unit's sheets that a majority of the nodes has stored.
+    pub fn released_scans(&self, unit: &str) -> Result<Vec<Scan>, Fault> {
+        let mut shown = Vec::new();
+        for scan in self.rows.under(SCANS, &format!("{unit}/"))? {
+            if let Some(released) = &scan.released
+                && self.rows.is_stored(&released.copy.hash)?
+            {
+                shown.push(scan);
+            }
+        }
+        Ok(shown)
+    }
+
+    /// The scan whose released copy has this hash, in base64.
+    pub fn scan_of_copy(&self, copy: &str) -> Result<Option<Scan>, Fault> {
+        match self.rows.get(SCAN_COPIES, copy)? {
+            Some(key) if self.rows.is_stored(copy)? => self.rows.get(SCANS, &key),
+            Some(_) | None => Ok(None),
+        }
+    }
+
+    /// Every photographed sheet whose report is in the log, with the state of its copy.
+    pub fn scans(&self) -> Result<Vec<ScanView>, Fault> {
+        let mut signed = self.rows.all(SCANS)?;
+        let mut views = Vec::new();
+        for item in self.rows.all(ENDED)? {
+            let is_recorded = item
+                .end
+                .as_ref()
+                .is_some_and(|end| matches!(end.how, Ending::Recorded { .. }));
+            let (Matter::Photo { images, .. }, Some(unit), true) =
+                (item.matter, item.unit, is_recorded)
+            else {
+                continue;
+            };
+            for image in images {
+                let is_same = |scan: &Scan| scan.unit == unit && scan.original == image.hash;
+                let view = match signed.iter().position(is_same) {
+                    Some(place) => signed.swap_remove(place).view(image.media_type),
+                    None => ScanView {
+                        unit: unit.clone(),
+                        original: image.hash,
+                        media_type: image.media_type,
+                        state: ScanState::Uncovered,
+                        note: None,
+                        copy: None,
+                    },
+                };
+                views.push(view);
+            }
+        }
+        views.extend(signed.iter().map(|scan| scan.view(String::new())));
+        views.sort_by(|one, other| (&one.unit, &one.original).cmp(&(&other.unit, &other.original)));
+        views.dedup_by(|one, other| (&one.unit, &one.original) == (&other.unit, &other.original));
+        Ok(views)
+    }
+}
+
+impl KnownImage {
+    /// Whether it is a copy with covered names.
+    pub(crate) fn is_copy(&self) -> bool {
+        self.from.as_deref() == Some(COPY)
+    }
+}

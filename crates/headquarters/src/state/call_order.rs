@@ -1,0 +1,58 @@
+//! The order in which calls are taken: builds a [`hotline::Queue`] from the open items.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use hotline::{CallId, History, Lane, Placed, Standing};
+
+use crate::state::counts::{Counts, Ended};
+use crate::state::item::{Caller, Item, Matter};
+use crate::state::person::PersonNumber;
+
+/// The assumed length of a call, until enough calls have ended to compute it.
+pub(crate) const PLANNED: Duration = Duration::from_mins(8);
+
+/// Builds the queue. If the person who took a call is not `present`, the call waits again.
+pub(crate) fn queue<'a>(
+    items: impl IntoIterator<Item = &'a Item>,
+    counts: &Counts,
+    present: &BTreeSet<PersonNumber>,
+) -> hotline::Queue {
+    let calls = items.into_iter().filter_map(|item| {
+        let Matter::Call { lane, .. } = &item.matter else {
+            return None;
+        };
+        let standing = match item.holder.filter(|_| item.is_held(present)) {
+            Some(holder) => Standing::Taken {
+                since: Duration::from_millis(holder.since),
+            },
+            None => Standing::Waits {
+                not_before: Duration::from_millis(item.not_before),
+            },
+        };
+        Some(Placed {
+            id: CallId(item.id.0),
+            lane: lane_of(*lane),
+            asked: Duration::from_millis(item.came),
+            standing,
+        })
+    });
+    let [chairs, others, ..] = counts.ended;
+    let history = History {
+        turns: counts.turns,
+        chairs: taken(chairs),
+        others: taken(others),
+    };
+    hotline::Queue::restore(calls, history)
+}
+
+const fn lane_of(caller: Caller) -> Lane {
+    match caller {
+        Caller::Chair => Lane::Chair,
+        Caller::Other => Lane::Other,
+    }
+}
+
+const fn taken(ended: Ended) -> (u32, Duration) {
+    (ended.items, Duration::from_millis(ended.held_ms))
+}

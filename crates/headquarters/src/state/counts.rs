@@ -1,0 +1,45 @@
+//! Statistics over all items. They remain when personal data is deleted.
+
+use serde::{Deserialize, Serialize};
+
+use crate::state::item::{Caller, Matter};
+
+/// Statistics over all items.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Counts {
+    /// How many items were ever created.
+    pub(crate) items: u64,
+    /// How many calls were taken, of chairs and of others. The queue derives from it whose turn it is.
+    #[serde(default)]
+    pub(crate) turns: u32,
+    /// Ended items by kind: calls of chairs, calls of others, photographs, reviews.
+    #[serde(default)]
+    pub(crate) ended: [Ended; 4],
+}
+
+impl Counts {
+    /// The statistics for items of this kind. Listening to a call is not counted.
+    pub(crate) fn of(&mut self, matter: &Matter) -> Option<&mut Ended> {
+        let [chairs, others, photos, reviews] = &mut self.ended;
+        match matter {
+            Matter::Call {
+                lane: Caller::Chair,
+                ..
+            } => Some(chairs),
+            Matter::Call {
+                lane: Caller::Other,
+                ..
+            } => Some(others),
+            Matter::Listen { .. } => None,
+            Matter::Photo { .. } => Some(photos),
+            Matter::Review { .. } => Some(reviews),
+        }
+    }
+}
+
+/// The number of ended items, and how long people worked on them.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Ended {
+    pub(crate) items: u32,
+    pub(crate) held_ms: u64,
+}

@@ -1,0 +1,353 @@
+//! Typed access to this crate's rows, including the changes of the current command.
+
+use std::marker::PhantomData;
+use std::ops::ControlFlow;
+
+use ledger::{Changes, Fault, Overlay, Row, RuleChange, Table, Tables, View};
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+
+use crate::item_id::ItemId;
+use crate::queue::Queue;
+use crate::state::counts::Counts;
+use crate::state::item::{Holder, Item, Shown};
+use crate::state::person::{Door, Person, PersonNumber, Session};
+use crate::state::secret::SecretHash;
+
+/// A kind of rows: the prefix of their keys and the type of their values. A module that defines the type also defines
+/// the kind.
+pub(crate) struct Kind<V>(&'static str, PhantomData<V>);
+
+impl<V> Kind<V> {
+    pub(crate) const fn new(prefix: &'static str) -> Self {
+        Self(prefix, PhantomData)
+    }
+
+    /// The whole key of a row.
+    pub(crate) fn row(self, key: &str) -> String {
+        format!("{}{key}", self.0)
+    }
+}
+
+impl<V> Clone for Kind<V> {
+    fn clone(&self) -> Self {
+        *self
+    }
+}
+
+impl<V> Copy for Kind<V> {}
+
+pub(crate) const PEOPLE: Kind<Person> = Kind::new("work/person/");
+/// The number of a card's owner, by the hash of the card's code.
+pub(crate) const CARDS: Kind<PersonNumber> = Kind::new("work/card/");
+/// The number of a card's owner, by the card's public key.
+pub(crate) const CARD_KEYS: Kind<PersonNumber> = Kind::new("work/card-key/");
+pub(crate) const SESSIONS: Kind<Session> = Kind::new("work/session/");
+pub(crate) const DOORS: Kind<Door> = Kind::new("work/door/");
+pub(crate) const OPEN: Kind<Item> = Kind::new("work/open/");
+pub(crate) const TAKEN: Kind<ItemId> = Kind::new("work/taken/");
+/// The last item that a supervisor has assigned to a person.
+pub(crate) const GIVEN: Kind<ItemId> = Kind::new("work/given/");
+/// The item of the second person who listens to a call, by the call.
+pub(crate) const LISTENERS: Kind<ItemId> = Kind::new("work/listener/");
+pub(crate) const ENDED: Kind<Item> = Kind::new("work/ended/");
+/// The item that was made from a request or a message, by the hash of its source.
+pub(crate) const SOURCES: Kind<ItemId> = Kind::new("work/source/");
+pub(crate) const IMAGES: Kind<KnownImage> = Kind::new("work/image/");
+/// Addresses whose earlier message became a report.
+pub(crate) const SENDERS: Kind<bool> = Kind::new("work/sender/");
+pub(crate) const COUNTS: Kind<Counts> = Kind::new("work/counts");
+pub(crate) const FORGOTTEN: Kind<Forgotten> = Kind::new("work/forgotten");
+
+/// The prefix of every key of this crate.
+const ALL: &str = "work/";
+
+/// An announced image. Nodes accept only the bytes of announced images.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct KnownImage {
+    /// SHA-256 of its bytes, in base64.
+    pub hash: String,
+    /// Size in bytes.
+    pub bytes: u64,
+    /// Whether a majority of the nodes has stored it.
+    pub stored: bool,
+    /// The precinct or sender whose limit it counts towards. None for images that came before there were limits.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub from: Option<String>,
+    /// Its display settings, as last saved.
+    #[serde(default)]
+    pub shown: Shown,
+}
+
+/// The deletions of all personal data.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Forgotten {
+    /// How many there were.
+    pub times: u64,
+    /// When the last one was, in Unix milliseconds.
+    pub at: u64,
+}
+
+/// The rows, including the changes of the current command.
+#[derive(Debug)]
+pub(crate) struct Rows<'a, T> {
+    overlay: Overlay<'a, T>,
+    /// The time of the command or, when only reading, the current time, in Unix milliseconds.
+    pub(crate) now: u64,
+}
+
+impl<'a, T: Tables> Rows<'a, T> {
+    pub(crate) fn new(tables: &'a T, now: u64) -> Self {
+        Self {
+            overlay: Overlay::new(tables),
+            now,
+        }
+    }
+
+    /// Read access to the ledger.
+    pub(crate) fn ledger(&self) -> View<'_, Overlay<'a, T>> {
+        View::new(&self.overlay)
+    }
+
+    pub(crate) fn follows(&self, change: RuleChange) -> Result<bool, Fault> {
+        self.ledger().follows(change)
+    }
+
+    pub(crate) fn into_changes(self) -> Changes {
+        self.overlay.into_changes()
+    }
+
+    pub(crate) fn counts(&self) -> Result<Counts, Fault> {
+        Ok(self.get(COUNTS, "")?.unwrap_or_default())
+    }
+
+    pub(crate) fn put_counts(&mut self, counts: &Counts) {
+        self.put(COUNTS, "", counts);
+    }
+
+    pub(crate) fn person(&self, number: PersonNumber) -> Result<Option<Person>, Fault> {
+        self.get(PEOPLE, &person_key(number))
+    }
+
+    /// The name of a person, if there is such a person.
+    pub(crate) fn name_of(&self, number: Option<PersonNumber>) -> Result<Option<String>, Fault> {
+        let person = number.map_or(Ok(None), |number| self.person(number))?;
+        Ok(person.map(|person| person.name))
+    }
+
+    pub(crate) fn put_person(&mut self, person: &Person) {
+        self.put(PEOPLE, &person_key(person.number), person);
+    }
+
+    pub(crate) fn session(&self, session: &SecretHash) -> Result<Option<Session>, Fault> {
+        self.get(SESSIONS, session.as_str())
+    }
+
+    pub(crate) fn put_session(&mut self, hash: &SecretHash, session: &Session) {
+        self.put(SESSIONS, hash.as_str(), session);
+    }
+
+    /// Signs a person out everywhere.
+    pub(crate) fn remove_sessions_of(&mut self, person: PersonNumber) -> Result<(), Fault> {
+        self.remove_sessions(|_, session| Ok(session.person == person))
+    }
+
+    /// Removes the sessions for which `is_over` is true.
+    pub(crate) fn remove_sessions(
+        &mut self,
+        is_over: impl Fn(&Self, &Session) -> Result<bool, Fault>,
+    ) -> Result<(), Fault> {
+        let mut sessions = Vec::new();
+        self.visit(SESSIONS, "", |hash, session| {
+            sessions.push((hash.to_owned(), session));
+        })?;
+        for (hash, session) in sessions {
+            if is_over(self, &session)? {
+                self.remove(SESSIONS, &hash);
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether a majority of the nodes has stored an image.
+    pub(crate) fn is_stored(&self, image: &str) -> Result<bool, Fault> {
+        Ok(self.get(IMAGES, image)?.is_some_and(|known| known.stored))
+    }
+
+    pub(crate) fn put_image(&mut self, image: &KnownImage) {
+        self.put(IMAGES, &image.hash, image);
+    }
+
+    pub(crate) fn open_item(&self, id: ItemId) -> Result<Option<Item>, Fault> {
+        self.get(OPEN, &item_key(id))
+    }
+
+    pub(crate) fn put_item(&mut self, item: &Item) {
+        self.put(OPEN, &item_key(item.id), item);
+    }
+
+    /// The item that this person works on: the one taken last, unless it has ended, was put back or has gone to
+    /// somebody else.
+    pub(crate) fn held_by(&self, person: PersonNumber) -> Result<Option<Item>, Fault> {
+        let item = self.open_item_named(TAKEN, &person_key(person))?;
+        Ok(item.filter(|item| item.is_with(person)))
+    }
+
+    /// Gives an item to a person.
+    pub(crate) fn give(&mut self, item: &mut Item, to: Holder) {
+        item.holder = Some(to);
+        self.put_item(item);
+        self.put(TAKEN, &person_key(to.person), &item.id);
+    }
+
+    /// The item that a supervisor has assigned to this person, if it still waits.
+    pub(crate) fn given_to(&self, person: PersonNumber) -> Result<Option<Item>, Fault> {
+        let item = self.open_item_named(GIVEN, &person_key(person))?;
+        let waiting = item.filter(|item| item.holder.is_none());
+        Ok(waiting.filter(|item| item.reserved_for(self.now) == Some(person)))
+    }
+
+    /// Reserves an item for a person.
+    pub(crate) fn keep_for(&mut self, item: &mut Item, to: Holder) {
+        item.given = Some(to);
+        self.put_item(item);
+        self.put(GIVEN, &person_key(to.person), &item.id);
+    }
+
+    /// The item of the second person who listens to a call.
+    pub(crate) fn listener_of(&self, call: ItemId) -> Result<Option<Item>, Fault> {
+        self.open_item_named(LISTENERS, &item_key(call))
+    }
+
+    /// The open item whose id is in this row.
+    fn open_item_named(&self, kind: Kind<ItemId>, key: &str) -> Result<Option<Item>, Fault> {
+        let id = self.get(kind, key)?;
+        id.map_or(Ok(None), |id| self.open_item(id))
+    }
+
+    pub(crate) fn put_listener(&mut self, call: ItemId, listener: ItemId) {
+        self.put(LISTENERS, &item_key(call), &listener);
+    }
+
+    /// Moves an item to the ended ones.
+    pub(crate) fn put_ended(&mut self, item: &Item) {
+        let key = item_key(item.id);
+        self.remove(OPEN, &key);
+        self.put(ENDED, &key, item);
+    }
+
+    /// Removes an item from the ended ones and returns it.
+    pub(crate) fn take_ended(&mut self, id: ItemId) -> Result<Option<Item>, Fault> {
+        let key = item_key(id);
+        let item = self.get(ENDED, &key)?;
+        self.remove(ENDED, &key);
+        Ok(item)
+    }
+
+    /// All open items of one queue.
+    pub(crate) fn open_in(&self, queue: Queue) -> Result<Vec<Item>, Fault> {
+        let mut items = self.all(OPEN)?;
+        items.retain(|item| item.queue() == queue);
+        Ok(items)
+    }
+
+    /// Removes every row of this crate except `kept`.
+    pub(crate) fn remove_all_but(&mut self, kept: &[String]) -> Result<(), Fault> {
+        let mut keys = Vec::new();
+        self.overlay
+            .scan(Table::Side, ALL.as_bytes(), &mut |key, _| {
+                keys.push(String::from_utf8_lossy(key).into_owned());
+                ControlFlow::Continue(())
+            })?;
+        keys.retain(|key| !kept.contains(key));
+        for key in &keys {
+            self.write(key, None);
+        }
+        Ok(())
+    }
+
+    pub(crate) fn get<V: DeserializeOwned>(
+        &self,
+        kind: Kind<V>,
+        key: &str,
+    ) -> Result<Option<V>, Fault> {
+        let key = kind.row(key);
+        let bytes = self.overlay.read(Table::Side, key.as_bytes())?;
+        bytes.map(|bytes| decode(&bytes)).transpose()
+    }
+
+    /// All rows of a kind.
+    pub(crate) fn all<V: DeserializeOwned>(&self, kind: Kind<V>) -> Result<Vec<V>, Fault> {
+        self.under(kind, "")
+    }
+
+    /// The rows of a kind whose keys begin with `beginning`.
+    pub(crate) fn under<V: DeserializeOwned>(
+        &self,
+        kind: Kind<V>,
+        beginning: &str,
+    ) -> Result<Vec<V>, Fault> {
+        let mut found = Vec::new();
+        self.visit(kind, beginning, |_, value| found.push(value))?;
+        Ok(found)
+    }
+
+    pub(crate) fn visit<V: DeserializeOwned>(
+        &self,
+        kind: Kind<V>,
+        beginning: &str,
+        mut see: impl FnMut(&str, V),
+    ) -> Result<(), Fault> {
+        let mut broken = None;
+        self.overlay.scan(
+            Table::Side,
+            kind.row(beginning).as_bytes(),
+            &mut |key, value| match decode(value) {
+                Ok(value) => {
+                    let key = String::from_utf8_lossy(key);
+                    see(key.strip_prefix(kind.0).unwrap_or_default(), value);
+                    ControlFlow::Continue(())
+                }
+                Err(fault) => {
+                    broken = Some(fault);
+                    ControlFlow::Break(())
+                }
+            },
+        )?;
+        broken.map_or(Ok(()), Err)
+    }
+
+    pub(crate) fn put<V: Serialize>(&mut self, kind: Kind<V>, key: &str, value: &V) {
+        // Serialising cannot fail: rows consist of numbers, texts and maps with texts as keys.
+        let value = serde_json::to_vec(value).unwrap_or_default();
+        self.write(&kind.row(key), Some(value));
+    }
+
+    pub(crate) fn remove<V>(&mut self, kind: Kind<V>, key: &str) {
+        self.write(&kind.row(key), None);
+    }
+
+    fn write(&mut self, key: &str, value: Option<Vec<u8>>) {
+        let row = Row {
+            table: Table::Side,
+            key: key.as_bytes().to_vec(),
+            value: value.map(Into::into),
+        };
+        self.overlay.absorb(Changes { rows: vec![row] });
+    }
+}
+
+fn decode<V: DeserializeOwned>(bytes: &[u8]) -> Result<V, Fault> {
+    serde_json::from_slice(bytes).map_err(|_| Fault::Corrupt {
+        table: Table::Side,
+        what: "a row of headquarters' work",
+    })
+}
+
+fn person_key(number: PersonNumber) -> String {
+    format!("{:010}", number.0)
+}
+
+pub(crate) fn item_key(id: ItemId) -> String {
+    format!("{:020}", id.0)
+}

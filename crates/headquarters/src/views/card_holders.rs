@@ -1,0 +1,57 @@
+//! Who has which card number. Registrars see this before they make new cards.
+
+use ledger::{Fault, Tables};
+use note::VerifierKey;
+use receipt::leaf::Role as Place;
+use serde::{Deserialize, Serialize};
+
+use crate::people::staff::FIRST_WITHOUT_CARD;
+use crate::state::person::{PersonNumber, Role};
+use crate::view::Headquarters;
+
+/// The card numbers in use.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CardHolders {
+    /// The people on the registrars' lists.
+    pub holders: Vec<CardHolder>,
+    /// The highest number in use. It includes those that only the log still knows, after a deletion or a recovery.
+    pub last_number: u32,
+}
+
+/// A person with a card.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CardHolder {
+    /// The number on the card.
+    pub number: PersonNumber,
+    /// The name.
+    pub name: String,
+    /// The person's role.
+    pub role: Role,
+}
+
+impl<T: Tables> Headquarters<'_, T> {
+    /// The card numbers in use.
+    pub fn card_holders(&self) -> Result<CardHolders, Fault> {
+        let has_card = |number: &PersonNumber| number.0 < FIRST_WITHOUT_CARD;
+        let people = self.people()?.into_iter();
+        let holders: Vec<CardHolder> = people
+            .filter(|person| has_card(&person.number))
+            .map(|person| CardHolder {
+                number: person.number,
+                name: person.name,
+                role: person.role,
+            })
+            .collect();
+        let mut numbers: Vec<PersonNumber> = holders.iter().map(|it| it.number).collect();
+        for place in [Place::Operator, Place::Reviewer, Place::Publisher] {
+            let keys = self.rows.ledger().keys_of(place)?;
+            let keys = keys.iter().flat_map(|key| VerifierKey::parse_enrolled(key));
+            numbers.extend(keys.filter_map(|key| PersonNumber::of_key(key.name())));
+        }
+        let last = numbers.into_iter().filter(has_card).max();
+        Ok(CardHolders {
+            holders,
+            last_number: last.map_or(0, |number| number.0),
+        })
+    }
+}

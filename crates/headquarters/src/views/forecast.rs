@@ -1,0 +1,91 @@
+//! Forecasts when the last precinct will report. It counts all missing reports, not only the items in the queues.
+
+use std::time::Duration;
+
+use hotline::Outstanding;
+use ledger::{Fault, Tables};
+use serde::{Deserialize, Serialize};
+
+use crate::state::call_order;
+use crate::state::counts::Ended;
+use crate::state::item::Matter;
+use crate::state::person::Role;
+use crate::state::rows::{OPEN, PEOPLE};
+use crate::view::{Headquarters, count, sum};
+
+/// How fast reports have come in, according to the log.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Pace {
+    /// Precincts that have reported.
+    pub reported: u64,
+    /// Precincts that meet.
+    pub expected: u64,
+    /// How many precincts have reported recently, within the time [`Pace::within`].
+    pub came: u64,
+    /// How long ago "recently" begins.
+    pub within: Duration,
+}
+
+/// The forecast of the last report.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Forecast {
+    /// Precincts that have reported.
+    pub reported: u64,
+    /// Precincts that meet.
+    pub expected: u64,
+    /// In how many seconds the last precinct reports at the current pace. None if too few reported recently to estimate
+    /// it.
+    pub last_in_seconds: Option<u64>,
+    /// Idle operators who could take waiting calls.
+    pub free_people: u32,
+    /// The same forecast if these people take calls.
+    pub last_with_them_seconds: Option<u64>,
+}
+
+impl<T: Tables> Headquarters<'_, T> {
+    /// Computes the forecast from the pace and the people who are present.
+    pub fn forecast(&self, pace: Pace) -> Result<Forecast, Fault> {
+        let [chairs, others, ..] = self.rows.counts()?.ended;
+        let outstanding = Outstanding {
+            missing: pace.expected.saturating_sub(pace.reported),
+            came: pace.came,
+            within: pace.within,
+            call: sum(chairs, others).length(),
+        };
+        let free_people = self.free_for_calls()?;
+        let seconds = |people| outstanding.last_in(people).map(|left| left.as_secs());
+        Ok(Forecast {
+            reported: pace.reported,
+            expected: pace.expected,
+            last_in_seconds: seconds(0),
+            free_people,
+            last_with_them_seconds: (free_people > 0).then(|| seconds(free_people)).flatten(),
+        })
+    }
+
+    /// The number of operators who work on nothing, or the number of waiting calls if that is lower.
+    fn free_for_calls(&self) -> Result<u32, Fault> {
+        let present = self.rows.present()?;
+        let items = self.rows.all(OPEN)?;
+        let waiting = items.iter().filter(|item| {
+            let is_call = matches!(item.matter, Matter::Call { .. });
+            is_call && !item.is_held(&present) && item.not_before <= self.rows.now
+        });
+        let people = self.rows.all(PEOPLE)?;
+        let free = people.iter().filter(|person| {
+            person.role == Role::Operator
+                && present.contains(&person.number)
+                && !items.iter().any(|item| item.is_with(person.number))
+        });
+        let free = count(free.count()).min(count(waiting.count()));
+        Ok(u32::try_from(free).unwrap_or(u32::MAX))
+    }
+}
+
+impl Ended {
+    /// The average time that people worked on one item, or the planned time if no item has ended.
+    pub(crate) fn length(self) -> Duration {
+        let each = self.held_ms.checked_div(u64::from(self.items));
+        each.map_or(call_order::PLANNED, Duration::from_millis)
+    }
+}

@@ -1,0 +1,65 @@
+//! The items of one precinct, for people who talk to its chair.
+
+use ledger::{Fault, Tables};
+use serde::{Deserialize, Serialize};
+
+use crate::item_id::ItemId;
+use crate::queue::Queue;
+use crate::state::item::{Ending, Image, Item, Matter};
+use crate::state::rows::{ENDED, OPEN};
+use crate::view::Headquarters;
+
+/// An item of a precinct, without the figures that people have read in it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ItemOfUnit {
+    /// Its number.
+    pub id: ItemId,
+    /// Its queue.
+    pub queue: Queue,
+    /// When it arrived, in Unix milliseconds.
+    pub came: u64,
+    /// When it ended, in Unix milliseconds.
+    pub ended: Option<u64>,
+    /// Its outcome. None while it is open.
+    pub how: Option<Ending>,
+    /// Name of the person who works on it or has ended it.
+    pub by: Option<String>,
+    /// Its photographs.
+    pub images: Vec<Image>,
+}
+
+impl<T: Tables> Headquarters<'_, T> {
+    /// All items of this precinct, the oldest first. Items of people who only listen to a call are left out.
+    pub fn history_of(&self, unit: &str) -> Result<Vec<ItemOfUnit>, Fault> {
+        let (open, ended) = (self.rows.all(OPEN)?, self.rows.all(ENDED)?);
+        let items = open.into_iter().chain(ended);
+        let items = items.filter(|item| {
+            item.unit.as_deref() == Some(unit) && !matches!(item.matter, Matter::Listen { .. })
+        });
+        let mut found = items
+            .map(|item| self.of_unit(item))
+            .collect::<Result<Vec<_>, _>>()?;
+        found.sort_by_key(|item| (item.came, item.id));
+        Ok(found)
+    }
+
+    fn of_unit(&self, item: Item) -> Result<ItemOfUnit, Fault> {
+        let by = match &item.end {
+            Some(end) => end.by,
+            None => item.holder.map(|holder| holder.person),
+        };
+
+        Ok(ItemOfUnit {
+            id: item.id,
+            queue: item.queue(),
+            came: item.came,
+            ended: item.end.as_ref().map(|end| end.at),
+            how: item.end.map(|end| end.how),
+            by: self.rows.name_of(by)?,
+            images: match item.matter {
+                Matter::Photo { images, .. } => images,
+                Matter::Call { .. } | Matter::Listen { .. } | Matter::Review { .. } => Vec::new(),
+            },
+        })
+    }
+}

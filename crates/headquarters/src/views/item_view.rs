@@ -1,0 +1,244 @@
+//! An item as the person at a desk sees it.
+
+use std::collections::BTreeMap;
+
+use ledger::{Fault, Tables};
+use serde::{Deserialize, Serialize};
+
+use crate::chairs::phone_list::ChairView;
+use crate::item_id::ItemId;
+use crate::queue::Queue;
+use crate::state::item::{Image, Item, Matter, Question, Remark, Typed, UNREAD};
+use crate::state::person::PersonNumber;
+use crate::view::Headquarters;
+
+/// An item as displayed to the person who works on it, without other people's readings.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ItemView {
+    /// Its number.
+    pub id: ItemId,
+    /// Its queue.
+    pub queue: Queue,
+    /// When it arrived, in Unix milliseconds.
+    pub came: u64,
+    /// What kind of work it is, with its details.
+    pub matter: Matter,
+    /// The precinct that it is about, as far as known.
+    pub unit: Option<String>,
+    /// What was typed so far.
+    pub typed: Option<Typed>,
+    /// Name of the second person who listens to this call, if there is one.
+    pub listener: Option<String>,
+    /// Whether this person has read the whole sheet.
+    pub read: bool,
+    /// How many other people have read it.
+    pub read_by_others: usize,
+    /// The names of the figures that others have read differently.
+    pub differs_in: Vec<String>,
+    /// These figures with both readings. They are disclosed only after both people have read the whole sheet.
+    #[serde(default)]
+    pub differences: Vec<Difference>,
+    /// The code that the caller has read out. Her report includes it.
+    #[serde(default)]
+    pub voucher: Option<String>,
+    /// Every sheet in the picture; empty if it shows one.
+    #[serde(default)]
+    pub sheets: Vec<SheetView>,
+    /// The chair's answers about illegible figures.
+    #[serde(default)]
+    pub answers: BTreeMap<String, String>,
+    /// The report of another person with the same figures, which this person must also sign.
+    pub to_sign: Option<String>,
+    /// Notes and questions about it.
+    pub remarks: Vec<RemarkView>,
+    /// The code word that the operator says first when calling a chair, so that she can trust the caller.
+    #[serde(default)]
+    pub word: Option<String>,
+    /// The chair of the precinct, for people who may have to call her.
+    #[serde(default)]
+    pub chair: Option<ChairView>,
+    /// Questions that she has sent from her page.
+    #[serde(default)]
+    pub asked: Vec<String>,
+}
+
+/// A figure that two people have read differently.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Difference {
+    /// The figure's name.
+    pub name: String,
+    /// This person's reading.
+    pub own: Option<String>,
+    /// The other person's reading.
+    pub other: Option<String>,
+    /// The other person's name.
+    pub by: String,
+}
+
+/// One of several sheets in a picture.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SheetView {
+    /// Its item.
+    pub id: ItemId,
+    /// Its precinct, as far as known.
+    pub unit: Option<String>,
+    /// Whether it has a result.
+    pub has_ended: bool,
+}
+
+/// A remark with its author's name.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RemarkView {
+    /// The author's name; empty for the system.
+    pub by: String,
+    /// The text.
+    pub text: String,
+    /// When, in Unix milliseconds, if that was recorded.
+    #[serde(default)]
+    pub at: Option<u64>,
+    /// The question to the chair, if the remark is one.
+    #[serde(default)]
+    pub question: Option<QuestionView>,
+}
+
+/// A question to the chair, with the pictures that it is about.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct QuestionView {
+    /// The item that waits for the answer.
+    pub about: ItemId,
+    /// The names of the illegible figures. Empty if the answer is free text.
+    pub cells: Vec<String>,
+    /// The photographs of the sheet.
+    pub images: Vec<Image>,
+}
+
+impl<T: Tables> Headquarters<'_, T> {
+    /// The item that this person works on.
+    pub fn item_of(&self, person: PersonNumber) -> Result<Option<ItemView>, Fault> {
+        let item = self.rows.held_by(person)?;
+        item.map(|item| self.seen_by(item, person)).transpose()
+    }
+
+    fn seen_by(&self, item: Item, person: PersonNumber) -> Result<ItemView, Fault> {
+        // The listener's reading is stored with the call.
+        let call = match item.matter {
+            Matter::Listen { call, .. } => self.rows.open_item(call)?,
+            Matter::Call { .. } | Matter::Photo { .. } | Matter::Review { .. } => None,
+        };
+        let sheet = call.as_ref().unwrap_or(&item);
+        let own = sheet.reading_of(person).is_some();
+        let remarks = item.remarks.iter().map(|remark| self.remark(remark));
+        let remarks = remarks.collect::<Result<_, _>>()?;
+        let listener = self.rows.listener_of(item.id)?.and_then(|item| item.holder);
+        let listener = self.rows.name_of(listener.map(|holder| holder.person))?;
+        let differences = match sheet.agreeing_with(person) {
+            Some(_) => Vec::new(),
+            None => self.differences(sheet, person)?,
+        };
+        let mut matter = item.matter.clone();
+        self.rows.show_as_left(matter.images_mut())?;
+        let sheets = item.sheets.iter().map(|id| self.sheet(*id));
+        let sheets = sheets.collect::<Result<_, _>>()?;
+        let chair = item.unit_id().map(|unit| self.rows.view_of(&unit));
+        Ok(ItemView {
+            id: item.id,
+            queue: item.queue(),
+            came: item.came,
+            unit: item.unit.clone(),
+            typed: typed_for(&item, person),
+            listener,
+            read: own,
+            read_by_others: sheet.readings.len().saturating_sub(usize::from(own)),
+            differs_in: differences
+                .iter()
+                .map(|figure| figure.name.clone())
+                .collect(),
+            differences,
+            voucher: sheet.voucher.clone(),
+            sheets,
+            answers: item.answers.clone(),
+            to_sign: sheet.to_sign(person).map(ToOwned::to_owned),
+            remarks,
+            word: item.word().map(ToOwned::to_owned),
+            chair: chair.transpose()?,
+            asked: item.asked,
+            matter,
+        })
+    }
+
+    /// Another sheet in the same picture.
+    fn sheet(&self, id: ItemId) -> Result<SheetView, Fault> {
+        let sheet = self.rows.any_item(id)?;
+        Ok(SheetView {
+            id,
+            has_ended: sheet.as_ref().is_none_or(|sheet| sheet.end.is_some()),
+            unit: sheet.and_then(|sheet| sheet.unit),
+        })
+    }
+
+    fn question(&self, asks: &Question) -> Result<QuestionView, Fault> {
+        let about = self.rows.any_item(asks.about)?;
+        let mut images = about.map_or_else(Vec::new, |mut item| item.matter.images_mut().to_vec());
+        self.rows.show_as_left(&mut images)?;
+        Ok(QuestionView {
+            about: asks.about,
+            cells: asks.cells.clone(),
+            images,
+        })
+    }
+
+    /// The figures in which this person's reading differs from the other one.
+    fn differences(&self, sheet: &Item, person: PersonNumber) -> Result<Vec<Difference>, Fault> {
+        let (Some(own), Some(other)) = (sheet.reading_of(person), sheet.other_reading(person))
+        else {
+            return Ok(Vec::new());
+        };
+        let by = self.rows.name_of(Some(other.by))?.unwrap_or_default();
+        let names = own.differs_from(other).into_iter();
+        Ok(names
+            .map(|name| Difference {
+                own: own.figures.get(&name).cloned(),
+                other: other.figures.get(&name).cloned(),
+                by: by.clone(),
+                name,
+            })
+            .collect())
+    }
+
+    /// A remark with its author's name.
+    pub(crate) fn remark(&self, remark: &Remark) -> Result<RemarkView, Fault> {
+        Ok(RemarkView {
+            by: self.rows.name_of(remark.by)?.unwrap_or_default(),
+            text: remark.text.clone(),
+            at: remark.at,
+            question: match &remark.asks {
+                Some(asks) => Some(self.question(asks)?),
+                None => None,
+            },
+        })
+    }
+}
+
+/// What was typed for an item, as far as this person may see it. The next person continues a call where it stopped, but
+/// nobody sees a sheet that another person has finished, because both must enter it independently. The chair's answers
+/// are filled in.
+fn typed_for(item: &Item, person: PersonNumber) -> Option<Typed> {
+    let is_call = matches!(item.matter, Matter::Call { .. });
+    let own = item.reading_of(person);
+    let typed = item.typed.clone().filter(|typed| {
+        typed.by == person || is_call && own.is_none() && item.reading_of(typed.by).is_none()
+    });
+    let by = typed.as_ref().map_or(person, |typed| typed.by);
+    let read = || own.map(|own| own.figures.clone());
+    let mut cells = typed
+        .map(|typed| typed.cells)
+        .or_else(read)
+        .unwrap_or_default();
+    for (name, answer) in &item.answers {
+        let cell = cells.entry(name.clone()).or_default();
+        if cell.is_empty() || cell == UNREAD {
+            cell.clone_from(answer);
+        }
+    }
+    (!cells.is_empty()).then_some(Typed { by, cells })
+}

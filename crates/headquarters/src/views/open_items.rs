@@ -1,0 +1,142 @@
+//! The list of all open items, for supervisors.
+
+use ledger::{Fault, Tables};
+use serde::{Deserialize, Serialize};
+
+use crate::item_id::ItemId;
+use crate::queue::Queue;
+use crate::state::item::{Item, Matter};
+use crate::state::person::PersonNumber;
+use crate::state::rows::OPEN;
+use crate::view::Headquarters;
+use crate::views::item_view::RemarkView;
+
+/// An open item, without figures, telephone numbers and pictures.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OpenItem {
+    /// Its number.
+    pub id: ItemId,
+    /// Its queue.
+    pub queue: Queue,
+    /// What it is.
+    pub kind: ItemKind,
+    /// When it arrived, in Unix milliseconds.
+    pub came: u64,
+    /// The precinct that it is about, as far as known.
+    pub unit: Option<String>,
+    /// The precinct's name.
+    pub name: Option<String>,
+    /// The caller or sender, as given by themselves. For a call that needs a listener, the operator's desk.
+    pub from: String,
+    /// Who or what it waits for while nobody works on it.
+    pub awaits: Awaits,
+    /// The person who works on it.
+    pub holder: Option<PersonNumber>,
+    /// The person to whom a supervisor has assigned it.
+    pub given_to: Option<PersonNumber>,
+    /// The people who have read the sheet. The second reader must be another person.
+    pub read_by: Vec<PersonNumber>,
+    /// Who handed it to a supervisor, and why.
+    pub handed_over: Option<RemarkView>,
+}
+
+/// What kind of work an item is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ItemKind {
+    /// A person wants to be called.
+    Call,
+    /// A call that needs a second person who listens.
+    Listen,
+    /// Photographs of a sheet.
+    Photo,
+    /// A report under review.
+    Review,
+}
+
+/// Who or what an item waits for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Awaits {
+    /// Anybody who works on its queue.
+    Anybody,
+    /// A supervisor.
+    Supervisor,
+    /// A person who has not read or signed it yet.
+    SecondPerson,
+    /// The time at which the chair is to be called back.
+    Time,
+    /// Its pictures, which are still being stored.
+    Pictures,
+}
+
+impl<T: Tables> Headquarters<'_, T> {
+    /// All open items, the oldest first.
+    pub fn open_items(&self) -> Result<Vec<OpenItem>, Fault> {
+        let present = self.rows.present()?;
+        let items = self.rows.all(OPEN)?.into_iter();
+        let items = items.map(|mut item| {
+            // The items of people who have left are waiting again.
+            item.holder = item.holder.filter(|_| item.is_held(&present));
+            self.listed(item)
+        });
+        items.collect()
+    }
+
+    /// The item that a supervisor has assigned to this person, who has not taken it yet.
+    pub fn given_to(&self, person: PersonNumber) -> Result<Option<OpenItem>, Fault> {
+        let given = self.rows.given_to(person)?;
+        given.map(|item| self.listed(item)).transpose()
+    }
+
+    fn listed(&self, item: Item) -> Result<OpenItem, Fault> {
+        let roster = self.rows.ledger().shared_roster()?;
+        let name = roster
+            .zip(item.unit_id())
+            .and_then(|(roster, unit)| Some(roster.unit(&unit)?.name.clone()));
+        let mut said = item
+            .remarks
+            .iter()
+            .rev()
+            .filter(|remark| !remark.is_question);
+        let handed_over = said.next().filter(|_| item.for_supervisor);
+        let (kind, from) = match &item.matter {
+            Matter::Call { caller, .. } => (ItemKind::Call, caller.clone()),
+            Matter::Listen { station, .. } => (ItemKind::Listen, station.clone()),
+            Matter::Photo { mail, .. } => {
+                let sender = mail.as_ref().map(|mail| mail.sender.clone());
+                (ItemKind::Photo, sender.unwrap_or_default())
+            }
+            Matter::Review { .. } => (ItemKind::Review, String::new()),
+        };
+
+        Ok(OpenItem {
+            id: item.id,
+            queue: item.queue(),
+            kind,
+            came: item.came,
+            name,
+            from,
+            awaits: self.awaits(&item),
+            holder: item.holder.map(|holder| holder.person),
+            given_to: item.reserved_for(self.rows.now),
+            read_by: item.readings.iter().map(|reading| reading.by).collect(),
+            handed_over: handed_over.map(|remark| self.remark(remark)).transpose()?,
+            unit: item.unit,
+        })
+    }
+
+    fn awaits(&self, item: &Item) -> Awaits {
+        if item.for_supervisor {
+            Awaits::Supervisor
+        } else if !item.is_whole() {
+            Awaits::Pictures
+        } else if item.not_before > self.rows.now {
+            Awaits::Time
+        } else if item.readings.is_empty() {
+            Awaits::Anybody
+        } else {
+            Awaits::SecondPerson
+        }
+    }
+}
