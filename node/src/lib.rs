@@ -20,6 +20,7 @@ mod directory;
 mod figures;
 mod front;
 mod grpc;
+mod headquarters;
 mod http;
 mod identity;
 mod operations;
@@ -27,7 +28,6 @@ mod orders;
 pub mod process;
 pub mod start;
 mod submission;
-mod work;
 
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard};

@@ -9,6 +9,7 @@ pub(crate) mod outlook;
 pub(crate) mod rows;
 pub(crate) mod snapshot;
 pub(crate) mod timeline;
+pub(crate) mod timeline_reader;
 pub(crate) mod trace;
 pub(crate) mod unit;
 

@@ -182,3 +182,13 @@ fn national(night: &Night) -> Vec<NationalResult> {
     };
     night.rules.groups().iter().map(of_group).collect()
 }
+
+/// A snapshot without the fields that differ between responses. They are sent in a header or in `alive` events instead.
+pub(crate) fn published(snapshot: &ResultsSnapshot) -> serde_json::Value {
+    let mut value = serde_json::to_value(snapshot).unwrap_or_default();
+    if let Some(fields) = value.as_object_mut() {
+        fields.remove("confirmed_by_majority");
+        fields.remove("leader_heard_ms_ago");
+    }
+    value
+}

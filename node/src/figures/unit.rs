@@ -1,9 +1,10 @@
 //! The row of one unit in the results, with its current report.
 
-use caucus::{Basis, Kind, Roster, Rules, Unit};
+use caucus::{Basis, Kind, Roster, Rules, Standing, Unit};
 use export::NightUnit;
 use ledger::Release;
 use proto::v1::UnitResult;
+use serde::Serialize;
 
 use super::rows;
 
@@ -39,6 +40,27 @@ pub(crate) fn result(unit: &Unit, shown: &NightUnit, rules: &Rules) -> UnitResul
         }
     }
     result
+}
+
+/// A unit in a list.
+#[derive(Serialize)]
+pub(crate) struct UnitRow {
+    unit: String,
+    name: String,
+    /// The name of its county; empty for a satellite.
+    county: String,
+    standing: &'static str,
+}
+
+impl UnitRow {
+    pub(crate) fn new(roster: &Roster, unit: &Unit, standing: Standing) -> Self {
+        Self {
+            unit: unit.id.to_string(),
+            name: unit.name.clone(),
+            county: county_name(roster, unit),
+            standing: standing.as_str(),
+        }
+    }
 }
 
 /// The name of a unit's county; empty for a satellite.

@@ -13,6 +13,7 @@
 //! Code behind this module counts no calls. It only reports whether a note was authentic.
 
 mod acceptor;
+pub(crate) mod answer;
 pub(crate) mod claim;
 pub(crate) mod connections;
 mod elsewhere;
@@ -20,6 +21,7 @@ mod enter;
 mod guarded;
 pub(crate) mod listeners;
 mod origin;
+pub(crate) mod path;
 pub(crate) mod peers;
 mod permits;
 pub(crate) mod policy;

@@ -29,11 +29,11 @@ use crate::cosigning::gossip;
 use crate::front::listeners::{ANSWER, ASK, HEADERS, STREAMS};
 use crate::front::peers::incoming;
 use crate::grpc::status;
+use crate::headquarters::images;
+use crate::headquarters::work;
 use crate::identity::tls::TlsIdentity;
 use crate::process::blocking;
 use crate::submission;
-use crate::work;
-use crate::work::images;
 use crate::{Core, ReadError};
 
 /// Serves consensus and the other calls between nodes.

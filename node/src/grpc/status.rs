@@ -19,8 +19,8 @@ use tonic::metadata::MetadataValue;
 use crate::ReadError;
 use crate::figures::issues::NotIssued;
 use crate::front::{SOON, TurnedAway, retry_after};
+use crate::headquarters::images::NotTaken;
 use crate::submission::NotRecorded;
-use crate::work::images::NotTaken;
 
 /// The header for when to retry, in milliseconds. gRPC defines its name.
 const PUSHBACK: &str = "grpc-retry-pushback-ms";

@@ -15,19 +15,18 @@ use axum::http::{HeaderMap, HeaderName, HeaderValue, header};
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use export::Shown;
-use proto::v1::ResultsSnapshot;
 use replica::Progress;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, sleep_until};
 
-use super::Shared;
 use super::packed::Packed;
-use super::problem::Problem;
 use crate::Core;
 use crate::figures::Detail;
 use crate::figures::newest::Newest;
 use crate::figures::outlook::{self, Questions};
-use crate::figures::snapshot;
+use crate::figures::snapshot::{self, published};
+use crate::figures::timeline_reader::TimelineReader;
+use crate::front::problem::Problem;
 
 /// The time since a leader last confirmed this node's state, in milliseconds.
 const HEARD: HeaderName = HeaderName::from_static("tally-leader-heard-ms-ago");
@@ -40,6 +39,9 @@ const FRESH: Duration = Duration::from_millis(500);
 
 /// The largest age of the complete results and of the outlook.
 const FRESH_ENOUGH: Duration = Duration::from_secs(2);
+
+/// The largest age of the timeline.
+const TIMELINE_AGE: Duration = Duration::from_secs(10);
 
 /// The interval between two `alive` events while nothing changes. If they stop, a page reports that its figures are
 /// old.
@@ -57,6 +59,7 @@ pub(super) struct Board {
     results: Newest<(Detail, Shown), Packed>,
     events: Newest<Shown, Event>,
     outlook: Newest<(Questions, Shown), Packed>,
+    timeline: Newest<(), Packed>,
 }
 
 /// One event, encoded once for all clients.
@@ -68,7 +71,8 @@ struct Event {
 
 /// `GET /v1/results?areas=&units=&unreleased=`
 pub(super) async fn results(
-    State(Shared { core, board, .. }): State<Shared>,
+    State(core): State<Arc<Core>>,
+    State(board): State<Arc<Board>>,
     Query(query): Query<BTreeMap<String, String>>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
@@ -96,7 +100,8 @@ pub(super) async fn results(
 
 /// `GET /v1/outlook`
 pub(super) async fn outlook(
-    State(Shared { core, board, .. }): State<Shared>,
+    State(core): State<Arc<Core>>,
+    State(board): State<Arc<Board>>,
     Query(query): Query<BTreeMap<String, String>>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
@@ -124,9 +129,29 @@ pub(super) async fn outlook(
     Ok(newest.await?.answer(&headers))
 }
 
+/// `GET /v1/timeline`: the course of the night.
+pub(super) async fn timeline(
+    State(core): State<Arc<Core>>,
+    State(board): State<Arc<Board>>,
+    State(reader): State<Arc<TimelineReader>>,
+    headers: HeaderMap,
+) -> Result<Response, Problem> {
+    let make = async || {
+        let timeline = reader.read(&core).await?;
+        let read = Packed::read(&core, move |_, view| {
+            Ok((timeline.size().get(), timeline.told(view)?))
+        });
+        read.await
+    };
+    let size = core.applied_size().get();
+    let newest = board.timeline.get((), size, TIMELINE_AGE, make);
+    Ok(newest.await?.answer(&headers))
+}
+
 /// `GET /v1/results/events?unreleased=`: server-sent events.
 pub(super) async fn events(
-    State(Shared { core, board, .. }): State<Shared>,
+    State(core): State<Arc<Core>>,
+    State(board): State<Arc<Board>>,
     Query(query): Query<BTreeMap<String, String>>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
@@ -221,16 +246,6 @@ impl Board {
 fn alive(core: &Core) -> Bytes {
     let heard = snapshot::confirmed_ms_ago(core);
     format!("event: alive\ndata: {{\"leader_heard_ms_ago\":{heard}}}\n\n").into()
-}
-
-/// A snapshot without the fields that differ between responses. They are sent in a header or in `alive` events instead.
-pub(super) fn published(snapshot: &ResultsSnapshot) -> serde_json::Value {
-    let mut value = serde_json::to_value(snapshot).unwrap_or_default();
-    if let Some(fields) = value.as_object_mut() {
-        fields.remove("confirmed_by_majority");
-        fields.remove("leader_heard_ms_ago");
-    }
-    value
 }
 
 fn shown(query: &BTreeMap<String, String>) -> Result<Shown, Problem> {

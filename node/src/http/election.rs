@@ -8,8 +8,8 @@ use axum::response::Response;
 use merkle::Hash;
 use serde::Serialize;
 
-use super::answer;
-use super::problem::Problem;
+use crate::front::answer;
+use crate::front::problem::Problem;
 use crate::{Core, ReadFor};
 
 /// A manifest version in the list.

@@ -1,24 +1,25 @@
 //! The changes since a position in the log, and the results as files.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, header};
 use axum::response::{IntoResponse, Response};
 use export::Format;
 
-use super::Shared;
-use super::answer::{JSON, NOW, Tagged};
 use super::packed::smaller;
-use super::problem::Problem;
+use crate::figures::issues::Issues;
 use crate::figures::issues::NotIssued;
+use crate::front::answer::{JSON, NOW, Tagged};
+use crate::front::problem::Problem;
 
 /// The size of the log that a file was made from.
 const TREE_SIZE: HeaderName = HeaderName::from_static("tally-tree-size");
 
 /// `GET /v1/feed?cursor=&limit=`
 pub(super) async fn page(
-    State(Shared { issues, .. }): State<Shared>,
+    State(issues): State<Arc<Issues>>,
     Query(query): Query<BTreeMap<String, String>>,
 ) -> Result<Response, Problem> {
     let number = |name: &str| match query.get(name) {
@@ -33,7 +34,7 @@ pub(super) async fn page(
 
 /// `GET /v1/exports/{format}`
 pub(super) async fn file(
-    State(Shared { issues, .. }): State<Shared>,
+    State(issues): State<Arc<Issues>>,
     Path(format): Path<String>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {

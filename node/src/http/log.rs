@@ -11,10 +11,10 @@ use ledger::{Fault, Tables, View};
 use merkle::{EntryBundle, LeafIndex, Tile, TreeSize};
 use witness::AddCheckpoint;
 
-use super::answer;
-use super::problem::Problem;
 use crate::Core;
 use crate::cosigning::receipts;
+use crate::front::answer;
+use crate::front::problem::Problem;
 
 /// `GET /checkpoint`
 pub(super) async fn checkpoint(State(core): State<Arc<Core>>) -> Result<Response, Problem> {

@@ -2,35 +2,18 @@
 //! Each route has its description next to its handler below. `/v1/openapi.json` serves these descriptions. The formats
 //! of the public log are those of c2sp.org/tlog-tiles, tlog-proof and tlog-witness.
 
-mod answer;
 mod board;
-mod caller;
-mod calls;
-mod chairs;
-mod desk;
-mod desk_network;
 mod election;
 mod feed;
-mod images;
 mod log;
 mod node_status;
 mod openapi;
 mod packed;
 mod pages;
-mod preview;
 mod receipts;
-mod refused;
-mod room;
-mod scans;
-mod sheets;
-mod sign_in;
-mod signed_in;
 mod submit;
-mod timeline;
 mod unit_search;
 mod units;
-mod waiting;
-mod work;
 
 use std::sync::Arc;
 
@@ -42,25 +25,28 @@ use tonic::Status;
 
 use self::board::Board;
 use self::openapi::Route;
-use self::timeline::Timeline;
-use self::waiting::Waiting;
 use crate::Core;
 use crate::figures::issues::Issues;
+use crate::figures::timeline_reader::TimelineReader;
 use crate::front::policy::{
     DESK, EVENTS, PAGE, PHOTOGRAPH, POSTED_NOTE, PROBE, PUBLIC, PUBLIC_RESULTS, Policies, Policy,
     REPORT, SHEET, WORK,
 };
 use crate::front::problem::Problem;
-use crate::front::{problem, speaks_grpc};
-use crate::work::security_keys::Challenges;
+use crate::front::speaks_grpc;
+use crate::headquarters::http::waiting::Waiting;
+use crate::headquarters::http::{
+    acts, calls, chairs, desk, images, lookups, preview, room, scans, sheets,
+};
+use crate::headquarters::security_keys::Challenges;
 
-/// The data that all handlers share.
+/// The parts that handlers share. Each handler names the ones that it needs, as `State<Arc<Part>>`.
 #[derive(Debug, Clone)]
 pub(crate) struct Shared {
     core: Arc<Core>,
     issues: Arc<Issues>,
     board: Arc<Board>,
-    timeline: Arc<Timeline>,
+    timeline: Arc<TimelineReader>,
     waiting: Arc<Waiting>,
     challenges: Arc<Challenges>,
 }
@@ -78,11 +64,17 @@ impl Shared {
     }
 }
 
-impl FromRef<Shared> for Arc<Core> {
-    fn from_ref(shared: &Shared) -> Self {
-        Self::clone(&shared.core)
-    }
+macro_rules! parts {
+    ($($field:ident: $part:ty),*) => {$(
+        impl FromRef<Shared> for Arc<$part> {
+            fn from_ref(shared: &Shared) -> Self {
+                Self::clone(&shared.$field)
+            }
+        }
+    )*};
 }
+
+parts!(core: Core, issues: Issues, board: Board, timeline: TimelineReader, waiting: Waiting, challenges: Challenges);
 
 /// The routes that programs use.
 fn routes() -> impl Iterator<Item = Route> {
@@ -170,7 +162,7 @@ fn results() -> Vec<Route> {
             )
             .query("unreleased", "true: also figures that the publishers have not released")
             .json("Outlook"),
-        Route::get("/v1/timeline", PUBLIC_RESULTS, timeline::timeline)
+        Route::get("/v1/timeline", PUBLIC_RESULTS, board::timeline)
             .says("The course of the night: reported units by time, and changes of recorded figures")
             .json("Timeline"),
         Route::get("/v1/feed", PUBLIC_RESULTS, feed::page)
@@ -234,10 +226,10 @@ fn headquarters() -> Vec<Route> {
         Route::get("/v1/headquarters", DESK, desk::desk)
             .says("The data for a desk at headquarters: its queues, and the item that it works on")
             .json("Desk"),
-        Route::get("/v1/headquarters/units/{unit}", DESK, caller::history)
+        Route::get("/v1/headquarters/units/{unit}", DESK, lookups::history)
             .says("A precinct's items at headquarters tonight, for signed-in people")
             .list("ItemOfUnit"),
-        Route::post("/v1/headquarters/acts", WORK, work::act)
+        Route::post("/v1/headquarters/acts", WORK, acts::act)
             .says(
                 "An action at headquarters or a chair's request; returns the updated desk",
             )

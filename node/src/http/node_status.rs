@@ -9,10 +9,10 @@ use axum::response::Response;
 use note::b64;
 use serde::Serialize;
 
-use super::answer;
-use super::problem::Problem;
 use crate::Core;
 use crate::config::ZoneName;
+use crate::front::answer;
+use crate::front::problem::Problem;
 use crate::operations::readiness;
 
 /// The data that a page shows about its node.

@@ -11,7 +11,8 @@ use serde_json::{Map, Value, json};
 use tower_http::CompressionLevel;
 use tower_http::compression::CompressionLayer;
 
-use super::{Shared, answer, routes};
+use super::{Shared, routes};
+use crate::front::answer;
 use crate::front::policy::Policy;
 
 /// A route for programs: its admission rules, its handler and its description.

@@ -10,10 +10,10 @@ use ledger::{Fault, View};
 use replica::rocks::FrozenTables;
 use serde::Serialize;
 
-use super::answer::{JSON, NOW, Tagged, takes};
-use super::problem::Problem;
 use crate::Core;
 use crate::figures::Compressed;
+use crate::front::answer::{JSON, NOW, Tagged, takes};
+use crate::front::problem::Problem;
 
 /// JSON, plain and compressed, with a tag that changes with its content.
 #[derive(Debug)]

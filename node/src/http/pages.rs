@@ -13,9 +13,9 @@ use bytes::Bytes;
 use note::b64;
 use rust_embed::{EmbeddedFile, RustEmbed};
 
-use super::answer::{FOR_EVER, NOW, Tagged, takes};
-use super::desk_network;
 use crate::Core;
+use crate::front::answer::{FOR_EVER, NOW, Tagged, takes};
+use crate::headquarters::http::networks;
 
 #[derive(RustEmbed)]
 #[folder = "../client/web/dist"]
@@ -43,7 +43,7 @@ pub(super) async fn desk(
     uri: Uri,
     headers: HeaderMap,
 ) -> Response {
-    match desk_network::check(&state, &extensions) {
+    match networks::check(&state.desks, &extensions) {
         Ok(()) => page(state, uri, headers).await,
         Err(outside) => outside.page(),
     }

@@ -7,7 +7,6 @@ use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::Response;
 use bytes::Bytes;
-use caucus::UnitId;
 use ledger::{Head, LeafRef};
 use merkle::{Hash, LeafHash};
 use proto::json::ReceiptJson;
@@ -15,11 +14,12 @@ use proto::v1::Beside;
 use receipt::{ReceiptLevel, ShortCode, UnverifiedReceipt};
 use serde::Serialize;
 
-use super::answer::{self, Form};
-use super::problem::Problem;
 use crate::cosigning::checkpoints::Grade;
 use crate::cosigning::receipts::{self, ReceiptLookup};
 use crate::figures::trace;
+use crate::front::answer::{self, Form};
+use crate::front::path::unit_id;
+use crate::front::problem::Problem;
 use crate::{Core, ReadFor};
 
 /// `GET /v1/receipts/{leaf hash or code}?level=receipt|final`
@@ -192,11 +192,6 @@ pub(super) async fn head(
         head: head.into(),
     };
     Ok(answer::json(StatusCode::OK, &report))
-}
-
-/// Reads the id of a unit from a path.
-pub(super) fn unit_id(unit: &str) -> Result<UnitId, Problem> {
-    UnitId::parse(unit).map_err(|_| Problem::bad(format!("`{unit}` cannot be the id of a unit")))
 }
 
 #[cfg(test)]

@@ -18,12 +18,12 @@ use ledger::{Head, Outcome};
 use proto::convert::answer::Answer;
 use serde::Serialize;
 
-use super::answer::{self, Form};
-use super::problem::Problem;
 use super::receipts::{self, HeadJson};
 use crate::Core;
 use crate::front::Caller;
+use crate::front::answer::{self, Form};
 use crate::front::claim::submitted_note;
+use crate::front::problem::Problem;
 use crate::submission::{self, DEFAULT_WAIT, NotRecorded};
 
 /// The header with the effect of recording a note: the name of the outcome.

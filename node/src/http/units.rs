@@ -6,45 +6,25 @@ use std::sync::Arc;
 use axum::extract::{Path, Query, State};
 use axum::http::StatusCode;
 use axum::response::Response;
-use caucus::{Kind, Roster, Standing, Unit};
+use caucus::{Kind, Standing};
 use note::b64;
 use proto::convert::answer::read_head;
 use proto::v1::{UnitResult, UnitTrace};
 use serde::Serialize;
 
-use super::answer;
-use super::problem::Problem;
-use super::receipts::{HeadJson, unit_id};
-use super::scans::{self, ReleasedScan};
+use super::receipts::HeadJson;
 use super::unit_search::UnitSearch;
 use crate::figures::trace;
-use crate::figures::unit::county_name;
+use crate::figures::unit::{UnitRow, county_name};
+use crate::front::answer;
+use crate::front::path::unit_id;
+use crate::front::problem::Problem;
+use crate::headquarters::http::scans::{self, ReleasedScan};
 use crate::{Core, ReadFor};
 
 /// The largest number of units in one response, unless `standing` is given. No county has more units, and nobody reads
 /// through a longer list.
 const MOST_LISTED: usize = 200;
-
-/// A unit in a list.
-#[derive(Serialize)]
-pub(super) struct UnitRow {
-    unit: String,
-    name: String,
-    /// The name of its county; empty for a satellite.
-    county: String,
-    standing: &'static str,
-}
-
-impl UnitRow {
-    pub(super) fn new(roster: &Roster, unit: &Unit, standing: Standing) -> Self {
-        Self {
-            unit: unit.id.to_string(),
-            name: unit.name.clone(),
-            county: county_name(roster, unit),
-            standing: standing.as_str(),
-        }
-    }
-}
 
 /// `GET /v1/units?county=&search=&standing=`: the units of a county, those whose name, id or county contains all words
 /// (the best matches first), or all with one standing.

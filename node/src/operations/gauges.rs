@@ -7,8 +7,8 @@ use headquarters::Queue;
 use replica::{ReplicaStatus, Role};
 use telemetry::{Standing, WorkQueue};
 
+use crate::headquarters::work;
 use crate::operations::readiness::{self, Readiness};
-use crate::work;
 use crate::{Core, ReadFor};
 
 /// A voter that has not answered the leader for this long does not count as present. The time allows for several

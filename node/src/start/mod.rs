@@ -41,6 +41,7 @@ use crate::front::listeners::{Listeners, Port, sweep};
 use crate::front::policy::Policies;
 use crate::grpc;
 use crate::grpc::peer_service;
+use crate::headquarters::{erase, images};
 use crate::http;
 use crate::identity::credentials::Credentials;
 use crate::identity::keys::NodeKeys;
@@ -55,7 +56,6 @@ use crate::process::start_error::StartError;
 use crate::process::tasks::Tasks;
 use crate::process::trace_file::{TraceFile, Witnessed};
 use crate::submission::hand_out;
-use crate::work;
 
 /// The parts of the machine that a node uses. Tests supply their own.
 #[derive(Debug, Clone)]
@@ -547,8 +547,8 @@ fn spawn_tasks(tasks: &Tasks, core: &Arc<Core>, health: &HealthReporter) {
     tasks.spawn("publish", publish::run(core()));
     tasks.spawn("flush", publish::flush(core()));
     tasks.spawn("gossip", gossip::run(core()));
-    tasks.spawn("images", work::images::run(core()));
-    tasks.spawn("erase", work::erase::run(core()));
+    tasks.spawn("images", images::run(core()));
+    tasks.spawn("erase", erase::run(core()));
     tasks.spawn("observe", observe::run(core(), health.clone()));
     tasks.spawn("leaders", observe::leaders(core()));
     tasks.spawn("step_down", step_down::run(core()));

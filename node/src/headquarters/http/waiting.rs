@@ -13,7 +13,7 @@ use std::time::Duration;
 use headquarters::{CallStanding, ChairsBoard, Messages};
 
 use crate::figures::newest::Newest;
-use crate::work::{self, Waits};
+use crate::headquarters::work::{self, Waits};
 use crate::{Core, ReadError, ReadFor};
 
 /// The largest age of the queues on a desk. A desk requests them every two seconds, and after each saved keystroke.
@@ -27,7 +27,7 @@ const WITHOUT_A_LEAF: u64 = u64::MAX;
 
 /// The last results.
 #[derive(Debug, Default)]
-pub(super) struct Waiting {
+pub(crate) struct Waiting {
     waits: Newest<(), Waits>,
     calls: Newest<(), BTreeMap<String, CallStanding>>,
     messages: Newest<(), Messages>,

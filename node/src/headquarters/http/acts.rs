@@ -14,20 +14,20 @@ use receipt::VoucherCode;
 use serde::Serialize;
 use telemetry::Lane;
 
-use super::Shared;
-use super::answer;
-use super::caller;
 use super::desk::{By, shown};
-use super::desk_network;
-use super::problem::Problem;
+use super::lookups;
+use super::networks;
 use super::refused::refused;
 use super::sign_in;
+use super::waiting::Waiting;
 use crate::Core;
 use crate::consensus::barrier;
 use crate::front::Caller;
+use crate::front::answer;
 use crate::front::claim::session;
-use crate::work;
-use crate::work::security_keys::Challenges;
+use crate::front::problem::Problem;
+use crate::headquarters::security_keys::Challenges;
+use crate::headquarters::work;
 
 /// The minimum length of a session: 128 random bits in base64.
 const SESSION: usize = 22;
@@ -43,13 +43,10 @@ struct Drawn {
 }
 
 /// `POST /v1/headquarters/acts`
-pub(super) async fn act(
-    State(Shared {
-        core,
-        waiting,
-        challenges,
-        ..
-    }): State<Shared>,
+pub(crate) async fn act(
+    State(core): State<Arc<Core>>,
+    State(waiting): State<Arc<Waiting>>,
+    State(challenges): State<Arc<Challenges>>,
     extensions: Extensions,
     headers: HeaderMap,
     body: Bytes,
@@ -57,14 +54,14 @@ pub(super) async fn act(
     let asked: Asked = serde_json::from_slice(&body)
         .map_err(|error| Problem::bad(format!("the request must be JSON: {error}")))?;
     if !is_signed(&asked) {
-        desk_network::check(&core, &extensions)?;
+        networks::check(&core.desks, &extensions)?;
     }
     if let Asked::Card { key, card } = &asked {
         let known = sign_in::card(&core, key, card).await?;
         return Ok(answer::json(StatusCode::OK, &known));
     }
     if let Asked::FindCode { code, unit } = asked {
-        return caller::find_code(&core, &headers, code, unit).await;
+        return lookups::find_code(&core, &headers, code, unit).await;
     }
     if let Asked::SignIn { card, pin, .. } = &asked
         && sign_in::chooses_trivial(&core, card, pin).await?

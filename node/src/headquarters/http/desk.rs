@@ -14,23 +14,23 @@ use ledger::{Fault, RuleChange, Tables, View};
 use note::b64;
 use receipt::leaf::Role as Place;
 
-use super::Shared;
-use super::answer;
-use super::desk_network;
-use super::problem::Problem;
+use super::networks;
 use super::waiting::Waiting;
+use crate::front::answer;
 use crate::front::claim::session;
-use crate::work::erase;
+use crate::front::problem::Problem;
+use crate::headquarters::erase;
 use crate::{Core, ReadFor};
 
 /// `GET /v1/headquarters`
-pub(super) async fn desk(
-    State(Shared { core, waiting, .. }): State<Shared>,
+pub(crate) async fn desk(
+    State(core): State<Arc<Core>>,
+    State(waiting): State<Arc<Waiting>>,
     extensions: Extensions,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let session = session(&headers);
-    let by = match desk_network::check(&core, &extensions) {
+    let by = match networks::check(&core.desks, &extensions) {
         Ok(()) => By::AnybodyElse,
         // Registrars sign lists from any network, and need the nodes' time for it.
         Err(_outside) if session.is_none() => By::Outsider,

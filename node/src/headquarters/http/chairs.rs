@@ -1,18 +1,22 @@
 //! The chairs' phone list and progress, for people at headquarters who may have to call them.
 
+use std::sync::Arc;
+
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Response;
 use headquarters::Refusal;
 
-use super::Shared;
-use super::answer;
-use super::problem::Problem;
 use super::signed_in::SignedIn;
+use super::waiting::Waiting;
+use crate::Core;
+use crate::front::answer;
+use crate::front::problem::Problem;
 
 /// `GET /v1/headquarters/chairs`
-pub(super) async fn chairs(
-    State(Shared { core, waiting, .. }): State<Shared>,
+pub(crate) async fn chairs(
+    State(core): State<Arc<Core>>,
+    State(waiting): State<Arc<Waiting>>,
     SignedIn(person): SignedIn,
 ) -> Result<Response, Problem> {
     if !person.ok_or(Refusal::SignedOut)?.role.calls_people() {

@@ -11,10 +11,10 @@ use note::SignedNote;
 use receipt::VoucherCode;
 use serde::Serialize;
 
-use super::problem::Problem;
 use crate::Core;
 use crate::consensus::barrier;
-use crate::work;
+use crate::front::problem::Problem;
+use crate::headquarters::work;
 
 /// The command for a card, and the session that it starts.
 pub(super) async fn with_card(

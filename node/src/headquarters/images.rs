@@ -13,7 +13,7 @@ use store::{Arrived, HashedFiles};
 use telemetry::ImageRefusal;
 use tokio::task::JoinSet;
 
-use super::{Left, carry, next_look, read};
+use super::work::{Left, carry, next_look, read};
 use crate::consensus::barrier;
 use crate::process::start_error::in_full;
 use crate::submission::NotRecorded;

@@ -13,12 +13,13 @@ use merkle::Hash;
 use note::b64;
 use serde::Serialize;
 
-use super::answer::{self, Tagged};
-use super::images::{check_viewer, hash};
-use super::problem::Problem;
+use super::images::check_viewer;
 use super::signed_in::SignedIn;
 use crate::figures::unit::county_name;
-use crate::work::images::find;
+use crate::front::answer::{self, Tagged};
+use crate::front::path::image_hash;
+use crate::front::problem::Problem;
+use crate::headquarters::images::find;
 use crate::{Core, ReadFor};
 
 /// How long caches keep a copy. A withdrawn copy is gone after this time.
@@ -26,7 +27,7 @@ const FOR_AN_HOUR: &str = "public, max-age=3600";
 
 /// A released copy of a sheet.
 #[derive(Debug, Serialize)]
-pub(super) struct ReleasedScan {
+pub(crate) struct ReleasedScan {
     /// SHA-256 of the photograph, as in the log, and of the copy, in base64.
     original: String,
     copy: String,
@@ -36,7 +37,7 @@ pub(super) struct ReleasedScan {
 }
 
 /// The released copies of a unit's sheets. There are none while its results are withheld, because the sheet shows them.
-pub(super) fn of_unit<T: Tables>(tables: &T, unit: &UnitId) -> Result<Vec<ReleasedScan>, Fault> {
+pub(crate) fn of_unit<T: Tables>(tables: &T, unit: &UnitId) -> Result<Vec<ReleasedScan>, Fault> {
     if View::new(tables).released(unit)? != Some(Release::Released) {
         return Ok(Vec::new());
     }
@@ -54,13 +55,13 @@ pub(super) fn of_unit<T: Tables>(tables: &T, unit: &UnitId) -> Result<Vec<Releas
 }
 
 /// `GET /v1/scans/{image}`: a released copy. The public can read images only here.
-pub(super) async fn scan(
+pub(crate) async fn scan(
     State(core): State<Arc<Core>>,
     Path(image): Path<String>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let missing = || Problem::not_found("no released scan has this hash");
-    let hash = hash(&image)?;
+    let hash = image_hash(&image)?;
     let kind = core.read_tables(ReadFor::Public, move |_, tables| {
         released_kind(tables, &hash)
     });
@@ -108,7 +109,7 @@ struct List {
 }
 
 /// `GET /v1/headquarters/scans`, for signed-in people.
-pub(super) async fn list(
+pub(crate) async fn list(
     State(core): State<Arc<Core>>,
     caller: SignedIn,
 ) -> Result<Response, Problem> {

@@ -1,6 +1,7 @@
 //! The sheets of all precincts, for people at headquarters.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use axum::extract::{Path, State};
 use axum::http::StatusCode;
@@ -11,12 +12,14 @@ use ledger::{Fault, Tables, View};
 use receipt::leaf::Channel;
 use serde::Serialize;
 
-use super::problem::Problem;
 use super::signed_in::SignedIn;
-use super::units::UnitRow;
-use super::{Shared, answer};
+use crate::Core;
 use crate::ReadFor;
-use crate::work;
+use crate::figures::timeline_reader::TimelineReader;
+use crate::figures::unit::UnitRow;
+use crate::front::answer;
+use crate::front::problem::Problem;
+use crate::headquarters::work;
 
 /// One sheet in the list.
 #[derive(Serialize)]
@@ -42,8 +45,9 @@ struct SheetNotes {
 }
 
 /// `GET /v1/headquarters/sheets`
-pub(super) async fn list(
-    State(Shared { core, timeline, .. }): State<Shared>,
+pub(crate) async fn list(
+    State(core): State<Arc<Core>>,
+    State(timeline): State<Arc<TimelineReader>>,
     SignedIn(person): SignedIn,
 ) -> Result<Response, Problem> {
     person.ok_or(Refusal::NotYours)?;
@@ -84,8 +88,8 @@ fn names<T: Tables>(work: &Headquarters<'_, T>) -> Result<BTreeMap<PersonNumber,
 }
 
 /// `GET /v1/headquarters/sheets/{unit}`
-pub(super) async fn sheet(
-    State(Shared { core, .. }): State<Shared>,
+pub(crate) async fn sheet(
+    State(core): State<Arc<Core>>,
     Path(unit): Path<String>,
     SignedIn(person): SignedIn,
 ) -> Result<Response, Problem> {

@@ -7,14 +7,14 @@ use axum::body::Bytes;
 use axum::extract::{Path, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use merkle::Hash;
 use serde::Serialize;
 
-use super::answer;
-use super::problem::Problem;
 use super::signed_in::SignedIn;
 use crate::Core;
-use crate::work::images::{NotTaken, Sent, find, take};
+use crate::front::answer;
+use crate::front::path::image_hash;
+use crate::front::problem::Problem;
+use crate::headquarters::images::{NotTaken, Sent, find, take};
 
 /// The progress of an upload.
 #[derive(Serialize)]
@@ -27,12 +27,12 @@ struct Received {
 
 /// `POST /v1/images/{image}/from/{at}`: the body is the part that begins at this offset. A part with another offset
 /// than expected changes nothing, so clients can send an empty part to read the progress.
-pub(super) async fn part(
+pub(crate) async fn part(
     State(core): State<Arc<Core>>,
     Path((image, at)): Path<(String, u64)>,
     body: Bytes,
 ) -> Result<Response, Problem> {
-    let received = match take(&core, hash(&image)?, at, body).await? {
+    let received = match take(&core, image_hash(&image)?, at, body).await? {
         Sent::Part(bytes) => Received {
             bytes,
             stored: false,
@@ -52,12 +52,12 @@ pub(super) async fn part(
 }
 
 /// `GET /v1/images/{image}`: for signed-in people only, because a photograph may show names.
-pub(super) async fn image(
+pub(crate) async fn image(
     State(core): State<Arc<Core>>,
     Path(image): Path<String>,
     caller: Result<SignedIn, Problem>,
 ) -> Result<Response, Problem> {
-    let hash = hash(&image)?;
+    let hash = image_hash(&image)?;
     check_viewer(&caller?)?;
     let bytes = find(&core, hash).await?;
     let bytes = bytes.ok_or_else(|| Problem::not_found("no node has this image yet"))?;
@@ -80,11 +80,6 @@ pub(super) fn check_viewer(SignedIn(person): &SignedIn) -> Result<(), Problem> {
         ));
     }
     Ok(())
-}
-
-pub(super) fn hash(image: &str) -> Result<Hash, Problem> {
-    Hash::from_hex(image)
-        .ok_or_else(|| Problem::bad("an image is named by its SHA-256: 64 lower-case hex digits"))
 }
 
 impl From<NotTaken> for Problem {

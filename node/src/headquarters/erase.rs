@@ -25,7 +25,7 @@ use replica::ReplicaStatus;
 use store::StateDb;
 use tokio::time::{sleep, timeout};
 
-use super::{Left, next_look, read};
+use super::work::{Left, next_look, read};
 use crate::Core;
 
 /// The interval between two checks.

@@ -7,32 +7,32 @@ use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use serde::Serialize;
 
-pub(super) use crate::front::claim::JSON;
+pub(crate) use crate::front::claim::JSON;
 use crate::front::claim::media;
-pub(super) use crate::front::problem::{NOW, TEXT};
+pub(crate) use crate::front::problem::{NOW, TEXT};
 
 /// For content that never changes. Caches may keep it for a year, the longest time in use.
-pub(super) const FOR_EVER: &str = "public, max-age=31536000, immutable";
+pub(crate) const FOR_EVER: &str = "public, max-age=31536000, immutable";
 
 const BYTES: &str = "application/octet-stream";
 
 /// Bytes that never change.
-pub(super) fn fixed_bytes(bytes: impl Into<Bytes>) -> Response {
+pub(crate) fn fixed_bytes(bytes: impl Into<Bytes>) -> Response {
     answer(BYTES, FOR_EVER, bytes.into())
 }
 
 /// Text that never changes.
-pub(super) fn fixed_text(bytes: impl Into<Bytes>) -> Response {
+pub(crate) fn fixed_text(bytes: impl Into<Bytes>) -> Response {
     answer(TEXT, FOR_EVER, bytes.into())
 }
 
 /// Text that may change.
-pub(super) fn text(bytes: impl Into<Bytes>) -> Response {
+pub(crate) fn text(bytes: impl Into<Bytes>) -> Response {
     answer(TEXT, NOW, bytes.into())
 }
 
 /// JSON that may change.
-pub(super) fn json(status: StatusCode, value: &impl Serialize) -> Response {
+pub(crate) fn json(status: StatusCode, value: &impl Serialize) -> Response {
     match serde_json::to_vec(value) {
         Ok(bytes) => (status, answer(JSON, NOW, bytes.into())).into_response(),
         Err(error) => (StatusCode::INTERNAL_SERVER_ERROR, error.to_string()).into_response(),
@@ -46,15 +46,15 @@ fn answer(kind: &'static str, keep: &'static str, bytes: Bytes) -> Response {
 
 /// Content with a tag that changes with it, so that clients that have the current version are not sent it again.
 #[derive(Debug)]
-pub(super) struct Tagged<'a> {
-    pub(super) tag: &'a HeaderValue,
-    pub(super) keep: &'static str,
-    pub(super) kind: &'static str,
+pub(crate) struct Tagged<'a> {
+    pub(crate) tag: &'a HeaderValue,
+    pub(crate) keep: &'static str,
+    pub(crate) kind: &'static str,
 }
 
 impl Tagged<'_> {
     /// The response to a request with these headers. `body` returns the bytes, and their encoding if they have one.
-    pub(super) fn answer(
+    pub(crate) fn answer(
         &self,
         asked: &HeaderMap,
         body: impl FnOnce() -> (Option<&'static str>, Bytes),
@@ -74,7 +74,7 @@ impl Tagged<'_> {
 }
 
 /// Whether the client accepts this encoding.
-pub(super) fn takes(asked: &HeaderMap, encoding: &str) -> bool {
+pub(crate) fn takes(asked: &HeaderMap, encoding: &str) -> bool {
     let accepted = asked.get_all(header::ACCEPT_ENCODING).iter();
     let accepted = accepted.filter_map(|accepted| accepted.to_str().ok());
     accepted
@@ -87,7 +87,7 @@ pub(super) fn takes(asked: &HeaderMap, encoding: &str) -> bool {
 
 /// The requested form of a receipt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Form {
+pub(crate) enum Form {
     /// The `.tlog-proof` file.
     File,
     /// JSON with the same content.
@@ -96,7 +96,7 @@ pub(super) enum Form {
 
 impl Form {
     /// The form of a receipt that the caller prefers. If it prefers both equally, the first one in the header wins.
-    pub(super) fn asked(headers: &HeaderMap) -> Self {
+    pub(crate) fn asked(headers: &HeaderMap) -> Self {
         headers
             .get_all(header::ACCEPT)
             .iter()
@@ -114,7 +114,7 @@ impl Form {
 }
 
 /// The weight of a media range or an encoding, in thousandths (RFC 9110, section 12.4.2). The default is 1000.
-pub(super) fn weight(range: &str) -> u16 {
+pub(crate) fn weight(range: &str) -> u16 {
     const WHOLLY: u16 = 1000;
     let given = range.split(';').skip(1).find_map(|parameter| {
         let (name, value) = parameter.split_once('=')?;

@@ -2,25 +2,30 @@
 
 use std::sync::Arc;
 
-use axum::extract::FromRequestParts;
+use axum::extract::{FromRef, FromRequestParts};
 use axum::http::HeaderMap;
 use axum::http::request::Parts;
 use headquarters::Person;
 
-use super::problem::Problem;
-use super::{Shared, desk_network};
+use super::networks;
+use crate::Core;
 use crate::front::claim::session;
-use crate::{Core, work};
+use crate::front::problem::Problem;
+use crate::headquarters::work;
 
 /// The person who calls; `None` without a valid session. Callers outside the networks of headquarters are refused.
-pub(super) struct SignedIn(pub(super) Option<Person>);
+pub(crate) struct SignedIn(pub(super) Option<Person>);
 
-impl FromRequestParts<Shared> for SignedIn {
+impl<S: Sync> FromRequestParts<S> for SignedIn
+where
+    Arc<Core>: FromRef<S>,
+{
     type Rejection = Problem;
 
-    async fn from_request_parts(parts: &mut Parts, shared: &Shared) -> Result<Self, Problem> {
-        desk_network::check(&shared.core, &parts.extensions)?;
-        person(&shared.core, &parts.headers).await.map(Self)
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
+        let core = Arc::<Core>::from_ref(state);
+        networks::check(&core.desks, &parts.extensions)?;
+        person(&core, &parts.headers).await.map(Self)
     }
 }
 

@@ -2,19 +2,22 @@
 //! her. Only the chair herself can read this. Anyone who knew which chairs are waiting for a call could phone them and
 //! claim to be headquarters.
 
+use std::sync::Arc;
+
 use axum::extract::{Path, State};
 use axum::http::{Extensions, HeaderMap, StatusCode};
 use axum::response::Response;
 use headquarters::CallStanding;
 use serde::Serialize;
 
-use super::Shared;
-use super::answer;
-use super::problem::Problem;
-use super::receipts::unit_id;
+use super::waiting::Waiting;
+use crate::Core;
 use crate::front::Caller;
+use crate::front::answer;
 use crate::front::claim::question;
-use crate::work;
+use crate::front::path::unit_id;
+use crate::front::problem::Problem;
+use crate::headquarters::work;
 
 /// The status of the call for a unit.
 #[derive(Default, Serialize)]
@@ -38,8 +41,9 @@ struct MessageToChair {
 
 /// `GET /v1/units/{unit}/call`. A caller without a signed request, such as a page of an earlier release, gets an empty
 /// status.
-pub(super) async fn call(
-    State(Shared { core, waiting, .. }): State<Shared>,
+pub(crate) async fn call(
+    State(core): State<Arc<Core>>,
+    State(waiting): State<Arc<Waiting>>,
     extensions: Extensions,
     headers: HeaderMap,
     Path(unit): Path<String>,

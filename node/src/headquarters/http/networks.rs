@@ -6,25 +6,25 @@ use std::sync::Arc;
 use axum::http::{Extensions, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 
-use super::answer::NOW;
-use super::problem::Problem;
-use crate::Core;
+use crate::config::Desks;
+use crate::front::answer::NOW;
 use crate::front::connections::Connection;
+use crate::front::problem::Problem;
 use crate::front::proxy::Caller;
 
 /// The address of a caller outside these networks.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Outside(IpAddr);
+pub(crate) struct Outside(IpAddr);
 
 /// Refuses callers outside the networks of headquarters, if any are configured. A connection from a proxy's machine
 /// without a header counts as outside, because any caller may have sent it.
-pub(super) fn check(core: &Core, extensions: &Extensions) -> Result<(), Outside> {
+pub(crate) fn check(desks: &Desks, extensions: &Extensions) -> Result<(), Outside> {
     let connection = extensions.get::<Arc<Connection>>();
     // If the address of a connection is unknown, the call counts as this machine's own.
     let here = IpAddr::V4(Ipv4Addr::LOCALHOST);
     let address = connection.map_or(here, |connection| connection.address);
     let unnamed = matches!(extensions.get::<Caller>(), Some(Caller::ProxyMachine(_)));
-    match &core.desks.networks {
+    match &desks.networks {
         Some(networks) if unnamed || !networks.have(address) => Err(Outside(address)),
         Some(_) | None => Ok(()),
     }
@@ -32,7 +32,7 @@ pub(super) fn check(core: &Core, extensions: &Extensions) -> Result<(), Outside>
 
 impl Outside {
     /// The page that a browser shows instead of headquarters.
-    pub(super) fn page(self) -> Response {
+    pub(crate) fn page(self) -> Response {
         let Self(address) = self;
         let html = format!(
             "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n\
@@ -60,5 +60,22 @@ impl From<Outside> for Problem {
              configuration of the nodes names them"
         );
         Self::new(StatusCode::FORBIDDEN, sentence)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn desks(network: &str) -> Desks {
+        toml::from_str(&format!("networks = [\"{network}\"]")).unwrap()
+    }
+
+    #[test]
+    fn check_counts_an_unknown_address_as_this_machine() {
+        let unknown = Extensions::new();
+        assert!(check(&Desks::default(), &unknown).is_ok());
+        assert!(check(&desks("127.0.0.0/8"), &unknown).is_ok());
+        assert!(check(&desks("10.20.0.0/16"), &unknown).is_err());
     }
 }

@@ -14,15 +14,15 @@ use note::b64;
 use receipt::leaf::Scope;
 use serde::Serialize;
 
-use super::answer;
-use super::board::published;
-use super::problem::Problem;
 use crate::consensus::barrier;
+use crate::figures::snapshot::published;
 use crate::figures::{Detail, effect, snapshot};
+use crate::front::answer;
+use crate::front::problem::Problem;
 use crate::{Core, ReadFor};
 
 /// `GET /v1/headquarters/preview?act=&county=&unit=&named=`
-pub(super) async fn preview(
+pub(crate) async fn preview(
     State(core): State<Arc<Core>>,
     Query(query): Query<BTreeMap<String, String>>,
 ) -> Result<Response, Problem> {
@@ -51,7 +51,7 @@ pub(super) async fn preview(
 }
 
 /// `GET /v1/headquarters/effect?text=`
-pub(super) async fn effect(
+pub(crate) async fn effect(
     State(core): State<Arc<Core>>,
     Query(query): Query<BTreeMap<String, String>>,
 ) -> Result<Response, Problem> {
@@ -71,7 +71,7 @@ struct Totals {
 }
 
 /// `GET /v1/headquarters/totals`: the newest totals in the log, if no figure has changed since.
-pub(super) async fn totals(State(core): State<Arc<Core>>) -> Result<Response, Problem> {
+pub(crate) async fn totals(State(core): State<Arc<Core>>) -> Result<Response, Problem> {
     let newest = core.read_for_caller(|_, view| {
         Ok(match view.newest_totals()? {
             Some(totals) if view.are_current(&totals)? => Some(Totals {

@@ -1,5 +1,6 @@
 //! `GET /v1/headquarters/room`: the overview for supervisors, in addition to the people and the queues.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use axum::extract::State;
@@ -9,9 +10,10 @@ use headquarters::{Forecast, Headquarters, OpenItem, Pace, Refusal, Role};
 use ledger::View;
 use serde::Serialize;
 
-use super::problem::Problem;
 use super::signed_in::SignedIn;
-use super::{Shared, answer};
+use crate::figures::timeline_reader::TimelineReader;
+use crate::front::answer;
+use crate::front::problem::Problem;
 use crate::{Core, ReadFor};
 
 /// The overview for supervisors.
@@ -34,8 +36,9 @@ struct Machines {
 }
 
 /// `GET /v1/headquarters/room`
-pub(super) async fn room(
-    State(Shared { core, timeline, .. }): State<Shared>,
+pub(crate) async fn room(
+    State(core): State<Arc<Core>>,
+    State(timeline): State<Arc<TimelineReader>>,
     SignedIn(person): SignedIn,
 ) -> Result<Response, Problem> {
     if person.is_none_or(|person| person.role != Role::Supervisor) {

@@ -5,8 +5,8 @@ use axum::response::Response;
 use headquarters::Refusal;
 use serde::Serialize;
 
-use super::answer;
-use super::problem::Problem;
+use crate::front::answer;
+use crate::front::problem::Problem;
 
 /// The reason for a refusal.
 #[derive(Serialize)]

@@ -9,12 +9,12 @@ use axum::response::Response;
 use headquarters::{FoundCode, Refusal};
 use serde::Serialize;
 
-use super::answer;
-use super::problem::Problem;
 use super::refused::refused;
 use super::signed_in::{SignedIn, person};
 use crate::Core;
-use crate::work;
+use crate::front::answer;
+use crate::front::problem::Problem;
+use crate::headquarters::work;
 
 /// The voucher for a typed code, if there is one.
 #[derive(Serialize)]
@@ -38,7 +38,7 @@ pub(super) async fn find_code(
 }
 
 /// `GET /v1/headquarters/units/{unit}`: for signed-in people.
-pub(super) async fn history(
+pub(crate) async fn history(
     State(core): State<Arc<Core>>,
     Path(unit): Path<String>,
     SignedIn(person): SignedIn,

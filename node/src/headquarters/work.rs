@@ -1,16 +1,12 @@
 //! Headquarters' work on this node: brings commands into the log, and reads the recorded work.
 //!
 //! A command takes the same path as a note. It is forwarded once to the leader and stored by a majority, and then every
-//! node applies it (crate [`headquarters`]). Images are stored outside the log: [`images`].
+//! node applies it (crate [`headquarters`]). Images are stored outside the log: [`images`](super::images).
 
 #![expect(
     clippy::redundant_closure_for_method_calls,
     reason = "a closure accepts any lifetime, but the path of a method only one"
 )]
-
-pub(crate) mod erase;
-pub(crate) mod images;
-pub(crate) mod security_keys;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -105,13 +101,17 @@ async fn ready(core: &Arc<Core>) -> Result<(), String> {
 
 /// Whether a check of headquarters' work has left something to do.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Left {
+pub(super) enum Left {
     Something,
     Nothing,
 }
 
 /// Waits until the next check is due: after a pause, and if nothing is left to do, also until new entries were applied.
-async fn next_look(applied: &mut watch::Receiver<Progress>, pause: Duration, left: Left) {
+pub(super) async fn next_look(
+    applied: &mut watch::Receiver<Progress>,
+    pause: Duration,
+    left: Left,
+) {
     sleep(pause).await;
     if left == Left::Nothing {
         // This fails when consensus ends, and with it this node.

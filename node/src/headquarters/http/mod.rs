@@ -1,0 +1,17 @@
+//! The handlers of headquarters' routes. `crate::http` lists the routes with their limits.
+
+pub(crate) mod acts;
+pub(crate) mod calls;
+pub(crate) mod chairs;
+pub(crate) mod desk;
+pub(crate) mod images;
+pub(crate) mod lookups;
+pub(crate) mod networks;
+pub(crate) mod preview;
+mod refused;
+pub(crate) mod room;
+pub(crate) mod scans;
+pub(crate) mod sheets;
+mod sign_in;
+mod signed_in;
+pub(crate) mod waiting;
