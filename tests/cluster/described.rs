@@ -89,7 +89,7 @@ async fn next(stream: &mut reqwest::Response, kind: &str) -> (u64, Value) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_follows_the_results_is_told_of_each_change_and_that_the_node_lives() {
+async fn events_announce_each_change_and_that_the_node_lives() {
     let stage = Stage::open(3).await.unwrap();
     let door = Door::of(&stage, 1);
     let events = "/v1/results/events?unreleased=true";
@@ -145,7 +145,7 @@ async fn the_timeline_ends_with_the_results_and_tells_what_a_correction_changed(
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_can_still_change_is_of_released_figures() {
+async fn outlook_uses_only_released_figures() {
     let stage = Stage::open(3).await.unwrap();
     for unit in 0..2 {
         stage.report(unit).await.unwrap();

@@ -18,7 +18,7 @@ use super::doors::carry;
 use super::http_door::Door;
 
 /// The tree, the heads and the results of the nodes. A refused note must not change them.
-async fn what_counts(stage: &Stage) -> (u64, Vec<u8>, Vec<u8>, proto::v1::ResultsSnapshot) {
+async fn recorded_state(stage: &Stage) -> (u64, Vec<u8>, Vec<u8>, proto::v1::ResultsSnapshot) {
     let size = stage.cluster.statuses().await[0]
         .as_ref()
         .unwrap()
@@ -100,10 +100,10 @@ fn operators(stage: &Stage) -> Vec<&SignerKey> {
 
 /// Malformed notes, notes that name unknown things, and notes signed with the wrong key are refused.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_is_not_authentic_is_refused_by_name() {
+async fn inauthentic_notes_are_refused_by_name() {
     let stage = Stage::open(8).await.unwrap();
     stage.report(0).await.unwrap();
-    let before = what_counts(&stage).await;
+    let before = recorded_state(&stage).await;
     let good = stage.note(1).unwrap();
     let key = stage.chair(&submission(&stage, 1, 0).unit).unwrap();
 
@@ -153,7 +153,7 @@ async fn what_is_not_authentic_is_refused_by_name() {
     let one = &operators(&stage)[..1];
     refused(&stage, &signed(alone, one), "too_few_signers").await;
 
-    assert_eq!(what_counts(&stage).await, before);
+    assert_eq!(recorded_state(&stage).await, before);
 }
 
 /// A note is sent repeatedly, each time with one flipped bit at another position. None is recorded, and the original
@@ -162,7 +162,7 @@ async fn what_is_not_authentic_is_refused_by_name() {
 async fn a_flipped_bit_is_refused_wherever_it_is() {
     let stage = Stage::open(8).await.unwrap();
     stage.report(0).await.unwrap();
-    let before = what_counts(&stage).await;
+    let before = recorded_state(&stage).await;
     let good = stage.note(1).unwrap();
     let mut reasons = std::collections::BTreeSet::new();
     for place in 0..good.bytes().len() {
@@ -190,7 +190,7 @@ async fn a_flipped_bit_is_refused_wherever_it_is() {
         expected.iter().all(|code| reasons.contains(*code)),
         "{reasons:?}"
     );
-    assert_eq!(what_counts(&stage).await, before);
+    assert_eq!(recorded_state(&stage).await, before);
     assert_eq!(stage.report(1).await.unwrap().effect, Effect::Recorded);
 }
 
@@ -202,7 +202,7 @@ async fn recorded(stage: &Stage, bytes: &[u8]) {
 
 /// An id and a voucher can be used once. A report without the chair's signature needs a voucher or a photograph.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_was_used_is_refused_by_name() {
+async fn used_ids_and_vouchers_are_refused_by_name() {
     let stage = Stage::open(8).await.unwrap();
     let operators = operators(&stage);
     let first = submission(&stage, 0, 10);
@@ -212,7 +212,7 @@ async fn what_was_used_is_refused_by_name() {
     by_phone.channel = Some(Channel::Phone);
     by_phone.voucher = Some(stage.cluster.made.units[&by_phone.unit].vouchers[0].clone());
     recorded(&stage, &signed(by_phone.clone(), &operators)).await;
-    let before = what_counts(&stage).await;
+    let before = recorded_state(&stage).await;
 
     let mut reused = first.clone();
     reused.figures.worksheet = with_more(reused.figures.worksheet, 1);
@@ -239,7 +239,7 @@ async fn what_was_used_is_refused_by_name() {
         "evidence_missing",
     )
     .await;
-    assert_eq!(what_counts(&stage).await, before);
+    assert_eq!(recorded_state(&stage).await, before);
 
     bare.figures.evidence = vec![Evidence {
         hash: Hash::from_bytes([3; 32]),
@@ -273,9 +273,9 @@ async fn a_revoked_key_is_refused_by_name() {
     });
     let sent = stage.act(&revoke, &registrars(&stage)).await.unwrap();
     sent.receipted().unwrap();
-    let before = what_counts(&stage).await;
+    let before = recorded_state(&stage).await;
     refused(&stage, &signed(lost, &[key]), "revoked_key").await;
-    assert_eq!(what_counts(&stage).await, before);
+    assert_eq!(recorded_state(&stage).await, before);
 }
 
 /// A second authentic report that does not correct the current one is recorded as a rival, with a receipt. A correction
@@ -288,7 +288,7 @@ async fn rivals_and_corrections_are_recorded() {
     assert_eq!(again.effect, Effect::AlreadyRecorded);
     assert_eq!(again.receipt.index(), first.receipt.index());
 
-    let before = what_counts(&stage).await;
+    let before = recorded_state(&stage).await;
     let rival = submission(&stage, 0, 20);
     let key = stage.chair(&rival.unit).unwrap();
     let mut rival_sheet = rival.clone();
@@ -296,7 +296,7 @@ async fn rivals_and_corrections_are_recorded() {
     let note = SignedNote::parse(&signed(rival_sheet, &[key])).unwrap();
     let recorded = stage.desk.send(&note).await.unwrap().receipted().unwrap();
     assert_eq!(recorded.effect, Effect::Rival);
-    let after = what_counts(&stage).await;
+    let after = recorded_state(&stage).await;
     assert_eq!(
         (after.0, &after.3.statewide),
         (before.0 + 1, &before.3.statewide)
@@ -332,7 +332,7 @@ async fn rivals_and_corrections_are_recorded() {
     let note = SignedNote::parse(&signed(correction, &[key])).unwrap();
     let corrected = stage.desk.send(&note).await.unwrap().receipted().unwrap();
     assert_eq!(corrected.effect, Effect::Corrected);
-    let last = what_counts(&stage).await;
+    let last = recorded_state(&stage).await;
     assert_eq!(unit(&last.3).seq, 2);
     let header: &Header = corrected.receipt.leaf().header().unwrap();
     assert_eq!(header.election, *stage.desk.client.election().id());

@@ -113,7 +113,7 @@ fn impatient(stage: &Stage) -> Client {
 /// Before the first start, any caller can reach the nodes and has the public bundle. The nodes must start only the
 /// cluster that an administrator has ordered, including the addresses for clients.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn nobody_but_an_administrator_founds_a_cluster() {
+async fn cluster_starts_only_by_an_administrators_order() {
     let stage = Stage::prepare(2, 3).unwrap();
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.start_node(ordinal).unwrap();

@@ -54,7 +54,7 @@ fn held(desk: &Desk) -> Option<ItemId> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_waits_slows_nobody_who_works() {
+async fn long_queue_slows_no_desk() {
     let stage = Stage::open(4).await.unwrap();
     let mut people = vec![("the mailbox", Role::Mailbox)];
     people.extend([("Ana", Role::Operator); DESKS]);

@@ -152,7 +152,7 @@ async fn nothing_is_deleted_while_the_election_is_open(stage: &Stage) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_was_known_of_people_leaves_every_disk_also_of_a_node_that_was_down() {
+async fn personal_data_leaves_every_disk_also_of_a_node_that_was_down() {
     let stage = Stage::open(4).await.unwrap();
     stage.report(0).await.unwrap();
     has_known_people(&stage).await;

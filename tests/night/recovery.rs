@@ -63,7 +63,7 @@ fn laptop(stage: &Stage) -> Laptop<'_> {
 }
 
 /// Lists the missing leaves, using only the receipts.
-fn what_is_missing(laptop: &Laptop<'_>, folders: &Folders) {
+fn missing_leaves(laptop: &Laptop<'_>, folders: &Folders) {
     let list = ["recover", "list", "--from", &folders.copy];
     let alone = laptop.json(&list, 0);
     assert_eq!(alone["leaves"], COPIED + 1, "{alone}");
@@ -144,7 +144,7 @@ async fn from_a_copy_and_receipts_to_a_new_log_that_verifies() {
     let folders = Folders::of(&stage);
     everything_is_lost(&stage, &folders).await;
     let laptop = laptop(&stage);
-    what_is_missing(&laptop, &folders);
+    missing_leaves(&laptop, &folders);
     let (nodes, running) = new_nodes(&laptop, &folders);
     let there = ["--bundle", &folders.bundle, "--nodes", &nodes];
     let with = |words: &[&str]| laptop.json(&[words, &there[..]].concat(), 0);

@@ -71,7 +71,7 @@ fn one_command_sets_up_a_nodes_folder_and_never_twice() {
 
 /// All faults are reported at once, each with a way to fix it.
 #[test]
-fn what_does_not_fit_is_named_with_its_remedy_and_nothing_is_written() {
+fn install_names_each_fault_with_its_remedy_and_writes_nothing() {
     let (stage, fingerprint) = stage();
     let install = format!("{INSTALL} --fingerprint {fingerprint} --passphrase-file passphrase");
     let missing = stage.refused(&install);

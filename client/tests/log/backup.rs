@@ -44,7 +44,7 @@ fn refused(file: &Path) -> (String, Damage) {
 }
 
 #[test]
-fn what_was_saved_is_there_again_and_the_log_in_it_holds() {
+fn backup_reads_back_and_its_log_verifies() {
     let fixture = fixture(20);
     let (folder, file, inventory) = saved(&fixture, 300);
     let out = folder.path().join("out");

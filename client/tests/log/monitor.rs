@@ -137,7 +137,7 @@ async fn a_log_rewritten_between_two_runs_is_found() {
 /// A witness serves the log under the hash of its origin. It may agree, have seen a longer log than
 /// the nodes show, have seen another log, or show a checkpoint that no node signed.
 #[tokio::test]
-async fn what_a_witness_saw_is_compared() {
+async fn monitor_compares_the_checkpoint_of_a_witness() {
     let fixture = fixture(20);
     let (node, longer, other) = three();
     let seen = publish(&fixture, 60, node.path());

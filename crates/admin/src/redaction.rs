@@ -167,7 +167,7 @@ mod tests {
 
     /// Text that helps to find a fault is not changed.
     #[test]
-    fn what_is_no_secret_stays() {
+    fn redaction_keeps_text_without_secrets() {
         let text = "{\"level\":\"WARN\",\"target\":\"node::tasks::session\",\"root\":\"gKNvdszaApXHKXyXyQUZv0E7m8kD2tk3Bi+EoLYZ2Zg=\"}\n\
                     passphrase_file = \"/etc/tally/n1/passphrase\"\n\
                     certificate = \"api.crt\"\n\

@@ -130,7 +130,7 @@ mod tests {
     const EVEN: [(&str, u64, u64); 3] = [("biden", 10, 2), ("sanders", 10, 1), ("warren", 10, 1)];
 
     #[test]
-    fn what_the_rules_settle_counts_whatever_was_reported() {
+    fn recomputed_award_ignores_reported_delegates_if_the_rules_settle_it() {
         let settled = sheet(3, 30, &[("biden", 20, 1), ("sanders", 10, 2)]);
         assert_eq!(
             shown(&settled),
@@ -154,7 +154,7 @@ mod tests {
     }
 
     #[test]
-    fn without_either_only_what_nobody_can_lose_counts() {
+    fn recomputed_award_counts_only_certain_delegates_in_an_open_tie() {
         let [_, sanders, warren] = EVEN;
         let three = sheet(4, 30, &[("biden", 10, 3), sanders, warren]);
         let each = alloc::vec![("biden", 1), ("sanders", 1), ("warren", 1)];

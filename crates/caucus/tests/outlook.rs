@@ -302,7 +302,7 @@ fn a_margin_is_decided_only_above_what_is_open() {
 
 /// One precinct of eight delegates decides. Before it reports, it can reverse a lead of five, and then it does.
 #[test]
-fn what_flips_was_not_called_decided() {
+fn outlook_does_not_call_a_reversible_lead_decided() {
     let mut night = [
         told(
             "unit P-1 precinct C 5 One",

@@ -110,7 +110,7 @@ proptest! {
 
     /// Every award of the rules is permitted. The same award with one more delegate for each of its groups is not.
     #[test]
-    fn what_is_awarded_is_permitted((elect, room, sizes) in rooms()) {
+    fn award_of_the_rules_is_permitted((elect, room, sizes) in rooms()) {
         let rules = Rules::iowa_2020();
         let unit = unit(elect);
         let mut sheet = sheet(&rules, room, &sizes, &[]);
@@ -269,7 +269,7 @@ proptest! {
     /// If a file of one of the three grammars can be read, it equals the text that is written for its content. So every
     /// content has only one text, and a damaged file is refused or has another content.
     #[test]
-    fn whatever_text_is_read_is_the_text_that_is_written(
+    fn parsed_files_are_written_back_unchanged(
         edits in proptest::collection::vec((any::<prop::sample::Index>(), any::<u8>(), b' '..=b'~'), 0..4),
     ) {
         let rules = damaged(&Rules::iowa_2020().to_string(), &edits);

@@ -138,7 +138,7 @@ mod tests {
 
     /// Otherwise, if all administrators were replaced, no administrator could order the log to continue.
     #[test]
-    fn who_was_let_in_on_the_night_is_named_in_the_place_of_whom_he_replaced() {
+    fn recovering_lists_enrolled_keys_in_place_of_replaced_ones() {
         let (one, two) = (admin("desk/hq/admin-1", 1), admin("desk/hq/admin-2", 2));
         let enrol = |person: &PersonKey, replaces: Option<&PersonKey>| Enrol {
             header: Header {

@@ -43,12 +43,12 @@ mod tests {
     const WRITTEN: &str = "first\nsecond\n\nlast \u{2014} one\n";
 
     #[test]
-    fn what_was_written_stays() {
+    fn as_written_borrows_unchanged_text() {
         assert!(matches!(as_written(WRITTEN.as_bytes()), Cow::Borrowed(_)));
     }
 
     #[test]
-    fn what_programs_put_around_a_text_is_taken_off() {
+    fn as_written_undoes_line_ends_and_encodings() {
         let windows = WRITTEN.replace('\n', "\r\n");
         let utf16 = |order: fn(u16) -> [u8; 2]| -> Vec<u8> {
             let marked = format!("\u{feff}{windows}");
@@ -68,7 +68,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_changed_within_stays_changed() {
+    fn as_written_keeps_changes_inside_the_text() {
         for changed in [
             "first\rsecond\n",
             "first \nsecond\n",

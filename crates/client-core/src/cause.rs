@@ -130,7 +130,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_node_says_is_one_short_line() {
+    fn said_cuts_a_nodes_text_to_one_printable_line() {
         let words = format!("no\u{1b}[2J\nReceived. {}", "a".repeat(9_000));
         let shown = said(&words);
         assert!(shown.starts_with("no\\u{1b}[2J Received. aaa"), "{shown}");

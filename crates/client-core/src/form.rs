@@ -176,7 +176,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_mail_program_has_wrapped_was_a_receipt() {
+    fn was_receipt_recognises_a_receipt_that_mail_has_wrapped() {
         let file = String::from_utf8(receipt().to_bytes()).unwrap();
         let wrapped = file.replacen("\nextra ", "\nextra=20\n", 1);
         let quoted = file.replace('\n', "\n> ");

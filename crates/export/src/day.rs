@@ -110,7 +110,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_moment_is_not_read_as_one() {
+    fn parse_refuses_invalid_timestamps() {
         for bad in [
             "2020-02-04T03:15:00.5Z",
             "2020-02-04T03:15:00",

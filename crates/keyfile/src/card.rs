@@ -325,7 +325,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_typed_from_a_card_gives_the_seed_however_it_is_typed() {
+    fn typed_card_gives_its_seed_in_any_spelling() {
         for first in [0, 1, 77, 255] {
             for (seed, symbols) in seeds(first).into_iter().zip([35, 65]) {
                 let groups = card(&seed);

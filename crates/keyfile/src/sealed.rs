@@ -213,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_key_file_is_refused() {
+    fn key_file_parse_refuses_other_text() {
         for text in ["", "\n", "PRIVATE+KEY+x", "hello\nworld\n"] {
             assert!(KeyFile::parse(text).is_err(), "{text:?}");
         }

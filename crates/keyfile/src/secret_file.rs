@@ -172,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn who_does_not_own_the_file_is_given_it() {
+    fn remedy_changes_the_owner_if_another_user_has_the_file() {
         assert_eq!(remedy("a.key", 7, 7), "`chmod 600 a.key` fixes that");
         assert_eq!(remedy("-a b", 7, 0), "`chmod 600 ./'-a b'` fixes that");
         assert_eq!(

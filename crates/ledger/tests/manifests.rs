@@ -113,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn what_leaves_have_changed_persists_over_a_later_version() {
+    fn later_version_keeps_the_changes_of_leaves() {
         let mut election = Election::new("night");
         let mut night = Night::of(&election);
         applied(&mut night, &revoke(&election, "P-1/a"));
@@ -143,7 +143,7 @@ mod tests {
     }
 
     #[test]
-    fn what_differs_in_a_later_version_takes_effect() {
+    fn later_version_applies_its_differences() {
         let mut election = Election::new("night");
         let mut night = Night::of(&election);
         let second = second_version(&mut election);

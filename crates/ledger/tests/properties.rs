@@ -119,7 +119,7 @@ mod tests {
         /// Leaves that were examined beforehand, with all keys known, give the same state as without known keys. A leaf
         /// with a changed signature is refused in the same way.
         #[test]
-        fn what_is_known_beforehand_changes_nothing(
+        fn examining_beforehand_gives_the_same_state(
             actions in actions(),
             place in any::<prop::sample::Index>(),
         ) {

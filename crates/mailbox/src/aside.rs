@@ -176,7 +176,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_reader_writes_is_what_was_taken() {
+    fn serve_writes_the_parsed_message() {
         let raw = b"From: ana@example.org\r\nSubject: our sheet\r\n\r\nhello";
         let mut output = Vec::new();
         serve(&raw[..], &mut output).unwrap();

@@ -263,7 +263,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_shown_is_said_and_holds_up_nothing() {
+    fn unreadable_attachment_is_named_and_keeps_no_picture_back() {
         let roster = Night::small(20).roster;
         let pictures: Vec<Vec<u8>> = (0..14).map(|shade| photograph(shade * 9)).collect();
         let mut attachments: Vec<(&str, &[u8])> = vec![("scan.jpg", b"%PDF-1.4 a scan")];

@@ -140,7 +140,7 @@ fn convert(
     let reader = ImageReader::new(Cursor::new(bytes)).with_guessed_format();
     let mut reader = reader.map_err(|_| Unfit::Broken)?;
     if reader.format().is_none() {
-        return Err(what_else(bytes));
+        return Err(other_file_kind(bytes));
     }
     let mut limits = Limits::default();
     limits.max_alloc = Some(MOST_BYTES);
@@ -171,7 +171,7 @@ fn convert(
 }
 
 /// The kind of a file that is not a photograph.
-pub(super) fn what_else(bytes: &[u8]) -> Unfit {
+pub(super) fn other_file_kind(bytes: &[u8]) -> Unfit {
     let begins = |(at, with, _): &&(usize, &[u8], &str)| {
         bytes.get(*at..).is_some_and(|rest| rest.starts_with(with))
     };
@@ -313,7 +313,7 @@ mod tests {
     }
 
     #[test]
-    fn whatever_else_is_sent_is_named() {
+    fn other_files_are_refused_with_their_kind() {
         for (bytes, expected) in [
             (&b"%PDF-1.7 ..."[..], Unfit::Is("a PDF")),
             (b"PK\x03\x04....", Unfit::Is("a document or an archive")),

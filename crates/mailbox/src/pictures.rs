@@ -10,7 +10,7 @@ use headquarters::MailedImage;
 
 use super::convert::Foreign;
 use super::line::line;
-use super::photo::{MEDIA_TYPE, SMALLEST_SIDE, Unfit, size, what_else, with_smallest_side};
+use super::photo::{MEDIA_TYPE, SMALLEST_SIDE, Unfit, other_file_kind, size, with_smallest_side};
 use super::tnef;
 
 /// The most photographs that one item shows; for more, people open the message.
@@ -81,7 +81,7 @@ impl Pictures {
         let Some(foreign) = Foreign::of(bytes) else {
             return match size(bytes) {
                 Some(size) => self.add_picture(name, bytes.to_vec(), size),
-                None => self.cannot_show(name, &what_else(bytes)),
+                None => self.cannot_show(name, &other_file_kind(bytes)),
             };
         };
         let left = MOST_CONVERTING.saturating_sub(self.begun.elapsed());

@@ -75,14 +75,14 @@ mod tests {
     use std::borrow::Cow;
 
     #[test]
-    fn what_people_write_stays_as_it_is() {
+    fn text_keeps_ordinary_writing_unchanged() {
         for text in ["", "Julián Castro, 東京 — “yes”", "two\nlines\tand a tab\n"] {
             assert!(matches!(super::text(text), Cow::Borrowed(same) if same == text));
         }
     }
 
     #[test]
-    fn what_steers_a_terminal_or_the_eye_is_shown_as_its_number() {
+    fn text_escapes_control_and_invisible_characters() {
         for (text, shown) in [
             ("\u{1b}[2Jgone", "\\u{1b}[2Jgone"),
             ("\u{9b}31mred", "\\u{9b}31mred"),

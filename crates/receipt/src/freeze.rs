@@ -159,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn what_names_no_build_is_refused() {
+    fn freeze_refuses_an_invalid_list_of_builds() {
         let text = freeze(100, "1.0.0,1.0.1").text();
         for builds in [
             "",

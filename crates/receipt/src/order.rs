@@ -242,7 +242,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_order_is_refused() {
+    fn order_refuses_text_outside_its_grammar() {
         let text = order(OrderVerb::Voters([1, 2].into())).text();
         for (from, to) in [
             ("order/v1", "order/v2"),

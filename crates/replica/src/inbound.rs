@@ -322,7 +322,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_leader_sends_is_let_in() {
+    fn check_append_accepts_a_leaders_requests() {
         check_append(1, sent(request())).unwrap();
         let mut heartbeat = request();
         heartbeat.entries.clear();
@@ -334,7 +334,7 @@ mod tests {
     type Damage = (&'static str, fn(&mut AppendEntries));
 
     #[test]
-    fn what_no_leader_sends_is_refused() {
+    fn check_append_refuses_requests_that_no_leader_sends() {
         let breaks: [Damage; 9] = [
             ("a gap", |r| r.entries[1].log_id.index = 9),
             ("a gap after previous", |r| r.prev_log_id = Some(at(2, 5))),

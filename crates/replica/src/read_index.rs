@@ -91,7 +91,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn nobody_gets_the_answer_of_a_round_that_began_before_they_asked() {
+    async fn read_index_comes_from_a_round_that_began_after_the_call() {
         let (peers, begun) = (Peers::default(), Instant::now());
         let all = (0..1_000).map(|n| {
             let peers = &peers;
@@ -108,7 +108,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn who_asks_alone_does_not_wait() {
+    async fn read_index_of_a_single_caller_is_not_delayed() {
         let (peers, begun) = (Peers::default(), Instant::now());
         for _ in 0..10 {
             let (round, at) = peers.ask(begun).await;

@@ -98,7 +98,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_never_good_is_not_remembered() {
+    fn verified_lines_remember_no_invalid_signature() {
         let name = KeyName::parse("chair.example").unwrap();
         let key = SignerKey::from_seed(name, [7; 32]);
         let line = key.sign("a text\n");

@@ -431,7 +431,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn what_is_stored_comes_back(entry in entries(), vote in votes(), log_id in log_ids()) {
+        fn entries_and_votes_decode_to_their_originals(entry in entries(), vote in votes(), log_id in log_ids()) {
             prop_assert_eq!(entry_from_bytes(entry_to_bytes(entry.clone())).unwrap(), entry);
             prop_assert_eq!(vote_from_bytes(vote_to_bytes(&vote)).unwrap(), vote);
             prop_assert_eq!(log_id_from_bytes(log_id_to_bytes(log_id)).unwrap(), log_id);

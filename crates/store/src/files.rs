@@ -221,7 +221,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_crash_left_beside_is_not_read_and_is_overwritten() {
+    fn durable_file_ignores_and_overwrites_a_crashed_temporary() {
         let folder = tempfile::tempdir().unwrap();
         let file = DurableFile::new(folder.path().join("state"));
         file.replace(b"old").unwrap();

@@ -52,7 +52,7 @@ fn sheet(ballots: u64, rejected: u64, votes: [u64; 3]) -> Worksheet {
 }
 
 #[test]
-fn what_contradicts_itself_is_found_on_the_sheet() {
+fn findings_name_the_contradictions_of_a_sheet() {
     let right: [FindingCode; 0] = [];
     assert_eq!(found(202, 9, [122, 71, 0]), right);
     for (told, codes) in [

@@ -167,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_text_is_called_what_it_is() {
+    fn decode_names_the_kind_of_a_binary_file() {
         assert_eq!(decode(b"PK\x03\x04\x14\x00"), Err(NotText::Workbook));
         assert_eq!(decode(b"one\ntwo\0\n"), Err(NotText::Zero { line: 2 }));
         let mut cut = utf16(TEXT, true, u16::to_le_bytes);

@@ -53,7 +53,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_nobody_sees_is_left_out_and_lines_keep_their_numbers() {
+    fn lines_drop_invisible_characters_and_keep_their_numbers() {
         let saved = "heading \n\n \t\ncounty\t1\u{a0}2\n  unit Jose\u{301}";
         let lines = lines(saved);
         assert_eq!(lines.text, "heading\ncounty 1 2\nunit Jos\u{e9}\n");

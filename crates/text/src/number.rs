@@ -93,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn a_number_that_has_two_meanings_or_none_is_not() {
+    fn ambiguous_or_empty_numbers_are_refused() {
         for text in [
             "",
             " ",

@@ -286,7 +286,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_node_does_not_hold_is_not_signed_yet() {
+    fn gate_waits_for_a_tree_that_is_not_flushed() {
         check(vec![
             Row {
                 says: "the size asked for is not flushed",

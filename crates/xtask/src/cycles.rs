@@ -257,7 +257,7 @@ mod tests {
     /// A parent and its child, a test and the code that it tests, two crates: none of them is a
     /// cycle.
     #[test]
-    fn what_may_name_each_other_is_left_alone() {
+    fn cycles_exclude_parents_tests_and_other_crates() {
         let files = [
             ("a/src/lib.rs", "mod x; mod y; #[cfg(test)] mod suite;"),
             (

@@ -59,7 +59,7 @@ fn the_example_for_operators_parses() {
 
 /// Each fault is reported as one sentence with the file and the line.
 #[test]
-fn what_is_wrong_is_said_with_its_line() {
+fn parse_reports_each_fault_with_its_line() {
     for (from, to, expected) in [
         ("id = \"n1\"\n", "", "line 1: missing field `id`"),
         (

@@ -353,7 +353,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_signed_stands_on_the_disk_before_and_survives_a_restart() {
+    fn cosigner_stores_a_tree_before_signing_and_keeps_it_over_a_restart() {
         let folder = tempfile::tempdir().unwrap();
         let cosigner = open(folder.path(), true).unwrap();
         let size = TreeSize::new(7);

@@ -191,7 +191,7 @@ mod tests {
     }
 
     #[test]
-    fn what_could_not_be_written_takes_no_room() {
+    fn evidence_that_was_not_written_counts_against_no_limit() {
         let (_folder, _metrics, evidence) = open();
         std::fs::write(&evidence.folder, "no folder").unwrap();
         for size in 0..100 {

@@ -121,7 +121,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn nobody_gets_an_answer_from_before_they_asked() {
+    async fn newest_never_answers_with_a_state_from_before_the_call() {
         let (tree, begun) = (Tree::default(), Instant::now());
         for size in 1..=20 {
             tree.size.set(size);

@@ -337,7 +337,7 @@ mod tests {
     }
 
     #[test]
-    fn what_sends_no_call_rests_too_long_or_does_not_take_its_answer_is_swept_away() {
+    fn sweep_closes_silent_idle_and_stalled_connections() {
         let (connections, now) = (Connections::new(RULES), Instant::now());
         let at = |seconds| now + Duration::from_secs(seconds);
         let silent = connections.admit(from(1), now).unwrap();

@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn whatever_else_comes_is_an_error() {
+    async fn invalid_proxy_header_is_an_error() {
         let endless = format!("PROXY TCP4 {}", "1".repeat(2 * LONGEST));
         let too_long = [V2_SIGNATURE.as_slice(), &[0x21, 0x11, 0xff, 0xff]].concat();
         for header in [

@@ -118,7 +118,7 @@ mod tests {
     }
 
     #[test]
-    fn who_was_authentic_keeps_the_lane_whatever_others_claim() {
+    fn reputation_keeps_an_authentic_caller_in_its_lane() {
         let (reputation, now) = (Reputation::default(), Instant::now());
         let here = source(1);
         assert!(!reputation.is_proven(here, now));

@@ -239,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn who_was_heard_lately_is_present() {
+    fn present_counts_nodes_that_answered_lately() {
         let (mut observed, voters) = (Observed::default(), BTreeSet::from([1, 2, 3]));
         assert_eq!(observed.present(&voters, 1, at(9)), 1);
         observed.hear_clock(2, 0, at(9));

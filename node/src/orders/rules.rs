@@ -249,7 +249,7 @@ mod tests {
     }
 
     #[test]
-    fn who_has_left_does_not_come_back() {
+    fn joining_refuses_a_node_that_has_left() {
         let lines = swapped();
         assert_eq!(lines.joining(3).unwrap_err().code, "has_left");
         assert_eq!(lines.joining(9).unwrap_err().code, "no_line");

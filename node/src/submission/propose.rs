@@ -278,7 +278,7 @@ mod tests {
 
     /// The manifest may have reached other nodes before this one.
     #[test]
-    fn what_this_node_does_not_know_yet_is_doubtful_and_not_junk() {
+    fn note_of_an_unknown_manifest_is_doubtful_and_not_junk() {
         let fixture = Fixture::small();
         let note = fixture.submission(&fixture.night.reports[0]);
         let doubtful = look(&Memory::new(), note.bytes()).unwrap();

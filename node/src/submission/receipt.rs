@@ -149,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn who_has_given_up_is_not_kept() {
+    fn awaited_receipts_forget_callers_that_gave_up() {
         let awaited = AwaitedReceipts::default();
         let leaf = LeafIndex::new(3);
         let (receiver, gone) = (awaited.add(leaf), awaited.add(leaf));

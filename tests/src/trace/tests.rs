@@ -110,7 +110,7 @@ fn each_rule_is_broken_by_a_trace_that_breaks_it() {
 }
 
 #[test]
-fn what_is_no_line_is_not_read() {
+fn line_parse_refuses_incomplete_json() {
     for text in ["", "{}", r#"{"at":1,"node":1,"incarnation":1}"#] {
         assert!(Line::parse(text).is_err(), "{text}");
     }

@@ -74,7 +74,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_typed_is_there_again_until_it_is_done() {
+    fn draft_keeps_typed_figures_until_it_is_done() {
         let outbox = tempfile::tempdir().unwrap();
         let unit = UnitId::parse("P-1").unwrap();
         let draft = Draft::of(outbox.path(), &unit).unwrap();

@@ -415,7 +415,7 @@ mod tests {
 
     /// Nodes of an earlier version do not report on their machines.
     #[test]
-    fn what_is_not_said_is_no_fault() {
+    fn checkup_accepts_nodes_that_do_not_report_on_their_machines() {
         let mut nodes = three(&[]);
         for node in &mut nodes {
             (node.time, node.free_bytes, node.certificate_expires) = (None, None, None);

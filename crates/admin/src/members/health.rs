@@ -158,7 +158,7 @@ mod tests {
     }
 
     #[test]
-    fn what_follows_from_another_fault_is_not_said_twice() {
+    fn health_omits_a_fault_that_follows_from_another() {
         let behind = node(
             Some(true),
             &[

@@ -119,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn what_has_no_place_in_a_header_is_refused() {
+    fn header_refuses_a_long_name_and_a_large_size() {
         assert!(header(&"n".repeat(100), 0).is_none());
         assert!(header("n", 1 << 33).is_none());
     }

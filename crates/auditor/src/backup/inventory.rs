@@ -175,7 +175,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_written_is_read() {
+    fn inventory_parses_its_own_text() {
         assert_eq!(Inventory::parse(&inventory().text()), Some(inventory()));
     }
 

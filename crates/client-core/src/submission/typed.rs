@@ -58,7 +58,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_typed_is_read_or_explained() {
+    fn whole_number_reads_typed_text_or_explains_the_fault() {
         for (text, number) in [
             ("60", 60),
             (" 60 ", 60),

@@ -89,7 +89,7 @@ fn a_sound_file_has_no_problem() {
 
 /// The official schema accepts each of these (a date only if the validator does not check formats).
 #[test]
-fn what_the_official_schema_lets_pass_is_found() {
+fn check_finds_faults_that_the_official_schema_accepts() {
     type Mutation = fn(&mut Value);
     let mutations: [(ProblemKind, Mutation); 8] = [
         (ProblemKind::Dangling, |file| {
@@ -131,7 +131,7 @@ fn what_the_official_schema_lets_pass_is_found() {
 }
 
 #[test]
-fn what_contradicts_itself_is_found() {
+fn check_finds_contradictions_within_a_file() {
     type Mutation = fn(&mut Value);
     let mutations: [(ProblemKind, Mutation); 15] = [
         (ProblemKind::BadId, |file| {

@@ -31,7 +31,7 @@ fn an_item_is_in_one_pair_of_hands_and_a_person_holds_one_item() {
 
 /// If a tablet's battery is empty, the next person continues with what was typed there.
 #[test]
-fn what_a_silent_desk_held_goes_back_with_every_keystroke_that_was_kept() {
+fn item_of_a_silent_desk_returns_to_the_queue_with_its_cells() {
     let mut room = Room::with(&[(1, Role::Operator), (2, Role::Operator)]);
     room.sign_in(1);
     room.wants_a_call(0);

@@ -43,7 +43,7 @@ fn a_lost_card_ends_with_the_next_list_and_everything_signed_in_with_it() {
 }
 
 #[test]
-fn nobody_but_a_registrar_says_who_works_here() {
+fn staff_list_needs_a_registrars_signature() {
     let mut room = Room::with(&[]);
     let staff = Staff {
         election: room.fixture.election.to_string(),

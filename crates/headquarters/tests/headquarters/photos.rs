@@ -71,7 +71,7 @@ fn a_photograph_that_is_sent_again_is_the_same_item() {
 /// The precinct of a mail is a guess. If a report was signed for the wrong precinct, nobody is asked to sign
 /// it too.
 #[test]
-fn what_was_read_for_another_precinct_counts_for_none() {
+fn reading_for_another_precinct_is_discarded() {
     let mut room = Room::with(&[(1, Role::Operator), (2, Role::Operator)]);
     room.sign_in(1);
     room.sign_in(2);

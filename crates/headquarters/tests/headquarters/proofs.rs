@@ -118,7 +118,7 @@ fn people_sign_in_however_old_the_last_command_is() {
 }
 
 #[test]
-fn nobody_signs_in_for_the_holder_of_a_card_with_a_key() {
+fn sign_in_with_a_keyed_card_needs_its_signature() {
     let mut room = room(&[(1, Role::Supervisor), (2, Role::Operator)]);
     // With the hashes of the code and the PIN, in case a node has obtained them.
     let by_hash = Command::SignIn {

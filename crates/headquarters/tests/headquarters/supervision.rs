@@ -75,7 +75,7 @@ fn a_supervisor_opens_what_was_handed_over_and_sees_who_did_it_and_why() {
 }
 
 #[test]
-fn nobody_loses_what_they_hold_to_a_supervisor() {
+fn supervisor_cannot_take_an_item_from_its_holder() {
     let mut room = room(1);
     let item = room.next(2, Queue::Calls).unwrap().id;
     let taken = Refusal::Taken {
@@ -93,7 +93,7 @@ fn nobody_loses_what_they_hold_to_a_supervisor() {
 }
 
 #[test]
-fn what_a_supervisor_gives_to_somebody_is_next_for_them_and_kept_from_the_others() {
+fn given_item_is_next_for_its_person_and_hidden_from_others() {
     let mut room = room(2);
     let [first, second] = [0, 1].map(|at| items(&room)[at].id);
     assert_eq!(room.act(1, give(first, 3)), DONE);
@@ -107,7 +107,7 @@ fn what_a_supervisor_gives_to_somebody_is_next_for_them_and_kept_from_the_others
 }
 
 #[test]
-fn what_was_given_to_somebody_who_does_not_take_it_goes_to_the_next() {
+fn given_item_returns_to_the_queue_if_it_is_not_taken() {
     let mut room = room(1);
     let item = items(&room)[0].id;
     assert_eq!(room.act(1, give(item, 3)), DONE);

@@ -147,7 +147,7 @@ fn a_difference_does_not_wait_for_somebody_who_has_left() {
 }
 
 #[test]
-fn what_was_typed_before_calling_back_later_is_there_again() {
+fn postponed_call_keeps_its_typed_cells() {
     let mut room = operators(2);
     let call = answers(&mut room, 1, 0).id;
     let cells = figures(&[("attendees", 41)]);
@@ -178,7 +178,7 @@ fn what_was_typed_before_calling_back_later_is_there_again() {
 }
 
 #[test]
-fn whatever_was_left_for_others_can_be_taken_back() {
+fn reopen_takes_back_an_item_however_it_was_left() {
     let mut room = operators(2);
     let call = answers(&mut room, 1, 0).id;
     let reopen = Act::Reopen { item: call };

@@ -188,7 +188,7 @@ mod tests {
     type Row = (u64, (String, (Option<u64>, Vec<Slot>)));
 
     #[test]
-    fn what_is_written_is_read_back_and_nothing_else_is() {
+    fn row_codec_reads_back_exactly_its_own_bytes() {
         let row: Row = (1 << 40, ("P-12".into(), (Some(3), vec![Slot::B, Slot::S])));
         let bytes = row.to_row();
         assert_eq!(Row::of_row(&bytes), Ok(row));

@@ -93,7 +93,7 @@ fn photographs_of_iphones_pages_of_pdfs_and_attachments_of_outlook_are_shown() {
 
 #[test]
 #[ignore = "needs the tools that ./ops/test installs"]
-fn what_cannot_be_shown_is_named_and_asked_for_again() {
+fn damaged_picture_is_named_and_requested_again() {
     let whole = heic(&sheet(800, 600, 200));
     let damaged = &whole[..whole.len() / 2];
     for (name, bytes, why) in [

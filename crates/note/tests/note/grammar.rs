@@ -32,7 +32,7 @@ fn a_note_keeps_its_exact_bytes_and_its_parts() {
 }
 
 #[test]
-fn what_is_no_note_is_refused_with_its_line() {
+fn parse_refuses_a_malformed_note_with_its_line() {
     let line = signer("chair").sign(TEXT).to_string();
     let bytes = line.rsplit_once(' ').map(|(_, bytes)| bytes).unwrap();
     let two = format!("{line}\n{line}");
@@ -361,7 +361,7 @@ fn the_largest_checkpoint_fits_its_limit() {
 
 proptest! {
     #[test]
-    fn what_is_assembled_is_what_is_read(
+    fn assembled_note_parses_to_the_same_note(
         lines in prop::collection::vec("[ -~]{1,40}", 1..20),
         signers in prop::collection::btree_set("[a-z./]{1,12}", 1..5),
     ) {

@@ -94,7 +94,7 @@ fn a_policy_is_written_as_it_is_read() {
 }
 
 #[test]
-fn what_the_specification_forbids_is_refused() {
+fn policy_refuses_forms_that_the_specification_forbids() {
     let text = nested();
     let log_line = format!("log {}\n", log().verifier());
     let same_key = CosignerKey::from_seed(name("other.example"), [11; 32]);

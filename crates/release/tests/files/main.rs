@@ -320,7 +320,7 @@ fn bytes_that_are_no_text_are_refused_at_their_field() {
 }
 
 #[test]
-fn what_is_not_there_is_named() {
+fn read_names_a_missing_file() {
     let dir = tempfile::tempdir().unwrap();
     let error = read(dir.path()).unwrap_err().to_string();
     assert!(error.contains("counties.csv"), "{error}");

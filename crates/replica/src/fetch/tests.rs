@@ -100,7 +100,7 @@ async fn a_snapshot_that_agrees_with_the_log_leaves_the_log_as_it_is() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn what_contradicts_the_snapshot_goes_from_the_log() {
+async fn fetch_removes_entries_that_contradict_the_snapshot() {
     let came = fetched(&[(2, at(2, 15))]).await;
     assert_eq!(came.from, Ok(Some(2)));
     assert_eq!((came.applied, came.last), (Some(at(2, 15)), Some(14)));
@@ -120,7 +120,7 @@ async fn a_member_that_is_away_or_behind_is_passed_over() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn nobody_is_asked_where_nothing_is_missing() {
+async fn fetch_asks_no_member_if_the_log_is_whole() {
     let disk = SimDisk::new(1, 0..1);
     let (log, state) = (disk.log(), Arc::new(disk.state()));
     let config = ReplicaConfig::new(1, 1);

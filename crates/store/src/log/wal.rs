@@ -369,7 +369,7 @@ mod tests {
     }
 
     #[test]
-    fn what_an_opening_has_judged_is_not_judged_again() {
+    fn wal_check_skips_records_from_before_the_last_opening() {
         let mut after = payload(9, Some(8));
         let watermark = Watermark {
             opened: 8,

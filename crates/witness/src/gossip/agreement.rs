@@ -123,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_heard_long_ago_does_not_count() {
+    fn agreement_ignores_old_comparisons() {
         let mut agreement = Agreement::default();
         agreement.note(2, Comparison::Differs, Duration::ZERO);
         assert_eq!(agreement.stand(3, FRESH), Stand::InDoubt);

@@ -148,7 +148,7 @@ fn the_logs_own_key_accuses_nobody() {
 }
 
 #[test]
-fn nobody_is_accused_by_a_line_that_does_not_verify() {
+fn gossip_accuses_no_node_by_an_invalid_line() {
     let (mine, theirs) = (head(9, "x", &[1, 2]), head(9, "y", &[3]));
     // n1's line of one tree under the other one's text.
     let borrowed = mine.line_of(cosigner(1).verifier()).unwrap().clone();

@@ -125,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_read_back_is_compared_group_by_group() {
+    fn compare_checks_a_code_group_by_group() {
         compare(&code(), "g2hp yxpc v8i9 bhs9 fa").unwrap();
         let misread = compare(&code(), "G2HP-YXPC-V819-BHS9-FB").unwrap_err();
         assert_eq!(misread.exit, Exit::Usage);

@@ -195,7 +195,7 @@ mod tests {
     }
 
     #[test]
-    fn who_has_not_signed_is_named() {
+    fn missing_names_nodes_and_witnesses_that_have_not_signed() {
         let fin = ReceiptLevel::Final;
         assert_eq!(
             said(3, &["w1"], fin, &["n1", "n2"]),
@@ -218,7 +218,7 @@ mod tests {
 
     /// Five nodes: four make the strong quorum, three a majority.
     #[test]
-    fn nobody_is_named_whose_hand_is_not_needed() {
+    fn missing_omits_signers_that_the_quorum_does_not_need() {
         assert_eq!(
             said(5, &["w1"], ReceiptLevel::Final, &["n1", "n2", "n4", "n5"]),
             "outside witness w1 has not signed; signed by n1, n2, n4, n5"

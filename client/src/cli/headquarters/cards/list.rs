@@ -117,7 +117,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_used_is_named_with_its_line() {
+    fn list_refuses_an_unusable_row_with_its_line() {
         for (text, words) in [
             ("name,role\nAna,chair\n", "line 2"),
             (

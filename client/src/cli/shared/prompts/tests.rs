@@ -137,7 +137,7 @@ fn every_answer_is_kept_before_the_next_question() {
 }
 
 #[test]
-fn what_was_typed_before_is_offered_again() {
+fn prompts_offer_earlier_answers_again() {
     let mut first = tied();
     first.choices = VecDeque::from([0, 1]);
     let (typed, _) = ask(&mut first, RawWorksheet::default());

@@ -317,7 +317,7 @@ fn a_name_holds_one_note_for_ever() {
 }
 
 #[test]
-fn what_a_node_said_is_remembered_and_a_receipt_counts_most() {
+fn outbox_keeps_answers_and_prefers_a_receipt() {
     let folder = tempfile::tempdir().unwrap();
     let outbox = Outbox::new(Directory::open(folder.path()).unwrap());
     outbox.keep(&name(3), &note(3)).unwrap();

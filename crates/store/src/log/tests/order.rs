@@ -40,7 +40,7 @@ fn gated() -> (Commit, Receiver<()>, Sender<()>) {
 }
 
 #[test]
-fn what_queues_up_during_one_fsync_shares_the_next_and_completes_in_order() {
+fn writes_queued_during_an_fsync_share_the_next_in_order() {
     let desk = Desk::new();
     let (commit, arrivals, gate) = gated();
     let listener = Arc::new(Listener::default());
