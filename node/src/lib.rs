@@ -50,12 +50,12 @@ use crate::cosigning::active_manifest::{ActiveManifest, ActiveManifests};
 use crate::cosigning::completions::Completions;
 use crate::cosigning::evidence::Evidence;
 use crate::cosigning::stop::{CosigningStop, StopKind};
-use crate::cosigning::vetting::Vetted;
+use crate::cosigning::vetting::VettedDatabase;
 use crate::directory::open::Disk;
 use crate::front::Admission;
 use crate::front::request_id::RequestIds;
 use crate::identity::whoami::Whoami;
-use crate::operations::observed::Observed;
+use crate::operations::observed::Observations;
 use crate::orders::seen_orders::SeenOrders;
 use crate::process::blocking;
 use crate::process::clock::Clock;
@@ -113,7 +113,7 @@ pub(crate) struct Core {
     pub(crate) disk: Disk,
     pub(crate) evidence: Evidence,
     pub(crate) manifests: ActiveManifests,
-    pub(crate) vetted: Vetted,
+    pub(crate) vetted: VettedDatabase,
     pub(crate) peers: PeerCalls,
     /// When this process started, in Unix milliseconds: tells its runs apart.
     pub(crate) run: u64,
@@ -146,7 +146,7 @@ pub(crate) struct Core {
     chair_reads: Semaphore,
     started: Instant,
     gossip: Mutex<Gossip>,
-    observed: Mutex<Observed>,
+    observed: Mutex<Observations>,
     /// Whether a manifest of this node's own origin has been active. It never becomes false again.
     own_origin: AtomicBool,
     /// Which nodes need not be sent the newest checkpoint at once.
@@ -206,7 +206,7 @@ impl Core {
             admission: Admission::new(config.limits, Arc::clone(&metrics)),
             metrics,
             // All reports on the disk were checked when it was opened.
-            vetted: Vetted::new(replica.state()),
+            vetted: VettedDatabase::new(replica.state()),
             replica,
             evidence,
             manifests: ActiveManifests::default(),
@@ -451,7 +451,7 @@ impl Core {
     }
 
     /// What this node has observed lately. Do not keep the lock during slow work.
-    pub(crate) fn observed(&self) -> MutexGuard<'_, Observed> {
+    pub(crate) fn observed(&self) -> MutexGuard<'_, Observations> {
         lock(&self.observed)
     }
 

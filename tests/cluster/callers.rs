@@ -84,7 +84,7 @@ fn http(stage: &Stage) -> reqwest::Client {
 
 /// The state that unauthorized calls must not change: the tree, the tables and the members.
 #[derive(Debug, PartialEq)]
-struct Standing {
+struct ProtectedState {
     tree_size: u64,
     root: Vec<u8>,
     side_digest: Vec<u8>,
@@ -93,9 +93,9 @@ struct Standing {
     members: Vec<(u64, String, bool)>,
 }
 
-async fn standing(stage: &Stage, size: u64) -> Vec<Standing> {
+async fn standing(stage: &Stage, size: u64) -> Vec<ProtectedState> {
     let statuses = stage.cluster.settled(size).await.unwrap();
-    let what = |status: v1::NodeStatus| Standing {
+    let what = |status: v1::NodeStatus| ProtectedState {
         tree_size: status.tree_size,
         root: status.root.to_vec(),
         side_digest: status.side_digest.to_vec(),

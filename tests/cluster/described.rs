@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use tests::stage::Stage;
 use tokio::time::{sleep, timeout};
 
-use crate::http_door::Door;
+use crate::http_door::HttpClient;
 
 /// A results page should be at most two seconds behind, but the test machine may be busy.
 const SOON: Duration = Duration::from_secs(10);
@@ -32,7 +32,7 @@ async fn every_answer_in_json_is_as_it_is_described() {
     let stage = Stage::open(3).await.unwrap();
     stage.report(0).await.unwrap();
     let (unit, _) = stage.unit(0).unwrap();
-    let door = Door::of(&stage, stage.cluster.leader().await.unwrap());
+    let door = HttpClient::of(&stage, stage.cluster.leader().await.unwrap());
     let described = door.get("/v1/openapi.json").await.json();
     let mut schemas = described["components"]["schemas"].clone();
     closed(&mut schemas);
@@ -91,7 +91,7 @@ async fn next(stream: &mut reqwest::Response, kind: &str) -> (u64, Value) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn events_announce_each_change_and_that_the_node_lives() {
     let stage = Stage::open(3).await.unwrap();
-    let door = Door::of(&stage, 1);
+    let door = HttpClient::of(&stage, 1);
     let events = "/v1/results/events?unreleased=true";
     let mut board = door.follow(events, &[]).await;
     let (size, before) = next(&mut board, "results").await;
@@ -116,13 +116,13 @@ async fn the_timeline_ends_with_the_results_and_tells_what_a_correction_changed(
     let first = stage.report(0).await.unwrap();
     stage.report(1).await.unwrap();
     stage.correct(&first).await.unwrap();
-    let door = Door::of(&stage, stage.cluster.leader().await.unwrap());
+    let door = HttpClient::of(&stage, stage.cluster.leader().await.unwrap());
     let withheld = door.get("/v1/timeline").await.json();
     assert_eq!(withheld["changes"][0]["cells"], json!([]), "{withheld}");
 
     let publishers = stage.people(Role::Publisher).unwrap();
     stage.desk.publish_all(publishers).await.unwrap();
-    let door = Door::of(&stage, 2);
+    let door = HttpClient::of(&stage, 2);
     let told = timeline_of(&door, 5).await;
     let results = door.get("/v1/results").await.json();
     let newest = told["moments"].as_array().unwrap().last().unwrap();
@@ -150,7 +150,7 @@ async fn outlook_uses_only_released_figures() {
     for unit in 0..2 {
         stage.report(unit).await.unwrap();
     }
-    let door = Door::of(&stage, stage.cluster.leader().await.unwrap());
+    let door = HttpClient::of(&stage, stage.cluster.leader().await.unwrap());
     let margin = |outlook: &Value| outlook["contests"][0]["rivals"][0]["margin"].clone();
     let kinds = |outlook: &Value| {
         let units = outlook["contests"][0]["units"].as_array().unwrap().iter();
@@ -170,7 +170,7 @@ async fn outlook_uses_only_released_figures() {
 
     let publishers = stage.people(Role::Publisher).unwrap();
     stage.desk.publish_all(publishers).await.unwrap();
-    let door = Door::of(&stage, stage.cluster.leader().await.unwrap());
+    let door = HttpClient::of(&stage, stage.cluster.leader().await.unwrap());
     let results = door.get("/v1/results").await.json();
     assert_eq!(results["units_released"], 2, "{results}");
     let leaves = results["tree_size"].as_u64().unwrap();
@@ -180,12 +180,12 @@ async fn outlook_uses_only_released_figures() {
 }
 
 /// The timeline, once the log has at least `leaves` leaves.
-async fn timeline_of(door: &Door, leaves: u64) -> Value {
+async fn timeline_of(door: &HttpClient, leaves: u64) -> Value {
     answer_of(door, "/v1/timeline", leaves).await
 }
 
 /// The answer, once the log has at least `leaves` leaves. Nodes may answer with slightly older figures.
-async fn answer_of(door: &Door, path: &str, leaves: u64) -> Value {
+async fn answer_of(door: &HttpClient, path: &str, leaves: u64) -> Value {
     let asked = async {
         loop {
             let told = door.get(path).await.json();

@@ -72,7 +72,7 @@ async fn lose(stage: &Stage, ordinal: u64) {
 }
 
 /// The running nodes of the recovered log.
-struct Again {
+struct RecoveredNodes {
     nodes: Vec<NodeProcess>,
     addresses: String,
     bundle: PathBuf,
@@ -81,7 +81,7 @@ struct Again {
 
 /// Creates the manifest version that continues the log from a copy, starts new nodes for it, and restores the copy's
 /// leaves.
-async fn go_on(stage: &Stage, copy: &Path) -> Again {
+async fn go_on(stage: &Stage, copy: &Path) -> RecoveredNodes {
     let cluster = &stage.cluster;
     let folder = stage.folder().join("recovery");
     let mut manifest = Words::of("recover manifest")
@@ -117,7 +117,7 @@ async fn go_on(stage: &Stage, copy: &Path) -> Again {
         .collect();
     let authority = std::fs::read(&cluster.written.authority).unwrap();
     let connections = Connections::open(&known, &authority).unwrap();
-    let again = Again {
+    let again = RecoveredNodes {
         nodes,
         addresses: api.join(","),
         bundle: folder.join("bundle"),
@@ -142,7 +142,7 @@ async fn go_on(stage: &Stage, copy: &Path) -> Again {
     again
 }
 
-impl Again {
+impl RecoveredNodes {
     /// Sends all notes in the stage's outbox again.
     async fn refill(&self, stage: &Stage) -> Answer {
         Words::of("recover refill")

@@ -144,17 +144,17 @@ async fn a_node_whose_fsync_fails_ends_and_acknowledges_nothing_more() {
 }
 
 /// Three nodes. The first has a separate file system for its data.
-struct Own {
+struct SeparateDiskCluster {
     stage: Stage,
     volume: Volume,
 }
 
-impl Own {
-    async fn set_up(units: u64) -> Own {
+impl SeparateDiskCluster {
+    async fn set_up(units: u64) -> SeparateDiskCluster {
         let stage = Stage::prepare(units, 3).unwrap();
         let data = stage.cluster.folder(1).unwrap().join("data");
         let volume = Volume::open(&stage.folder().join("disk"), &data, 192).unwrap();
-        let own = Own { stage, volume };
+        let own = SeparateDiskCluster { stage, volume };
         own.start();
         for ordinal in [2, 3] {
             own.stage.cluster.start_node(ordinal).unwrap();
@@ -185,7 +185,7 @@ impl Own {
 #[ignore = "needs root and a loop device"]
 async fn a_node_without_room_ends_and_the_others_go_on() {
     const UNITS: usize = 60;
-    let own = Own::set_up(64).await;
+    let own = SeparateDiskCluster::set_up(64).await;
     let stage = &own.stage;
     stage.report(0).await.unwrap();
 
@@ -234,7 +234,7 @@ async fn a_node_without_room_ends_and_the_others_go_on() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs root and a loop device"]
 async fn a_leader_without_room_hands_over() {
-    let own = Own::set_up(24).await;
+    let own = SeparateDiskCluster::set_up(24).await;
     let stage = &own.stage;
     let cluster = &stage.cluster;
     let controls = controls(stage, &cluster.connections, 0);
@@ -268,7 +268,7 @@ async fn a_leader_without_room_hands_over() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs root and a loop device"]
 async fn a_node_whose_file_system_turns_read_only_ends_and_the_others_go_on() {
-    let own = Own::set_up(24).await;
+    let own = SeparateDiskCluster::set_up(24).await;
     let stage = &own.stage;
     for n in 0..3 {
         stage.report(n).await.unwrap();

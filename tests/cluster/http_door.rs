@@ -13,20 +13,20 @@ pub(crate) const IMMUTABLE: &str = "public, max-age=31536000, immutable";
 pub(crate) const TEXT: &str = "text/plain; charset=utf-8";
 
 /// A client for one node's public port.
-pub(crate) struct Door {
+pub(crate) struct HttpClient {
     client: reqwest::Client,
     base: String,
 }
 
 /// An HTTP response.
-pub(crate) struct Said {
+pub(crate) struct HttpResponse {
     pub(crate) status: StatusCode,
     headers: BTreeMap<String, String>,
     pub(crate) body: Vec<u8>,
 }
 
-impl Door {
-    pub(crate) fn of(stage: &Stage, ordinal: u64) -> Door {
+impl HttpClient {
+    pub(crate) fn of(stage: &Stage, ordinal: u64) -> HttpClient {
         let pem = std::fs::read(&stage.cluster.written.authority).unwrap();
         let authority = reqwest::Certificate::from_pem(&pem).unwrap();
         let client = reqwest::Client::builder()
@@ -38,7 +38,7 @@ impl Door {
             .unwrap();
         let plan = &stage.cluster.made.plan.nodes;
         let node = plan.iter().find(|node| node.ordinal == ordinal).unwrap();
-        Door {
+        HttpClient {
             client,
             base: format!("https://{}", node.api),
         }
@@ -50,7 +50,7 @@ impl Door {
         path: &str,
         headers: &[(&str, &str)],
         body: &[u8],
-    ) -> Said {
+    ) -> HttpResponse {
         let mut request = self.client.request(method, format!("{}{path}", self.base));
         for (name, value) in headers {
             request = request.header(*name, *value);
@@ -63,7 +63,7 @@ impl Door {
             let value = value.to_str().unwrap().to_owned();
             (name.as_str().to_owned(), value)
         });
-        Said {
+        HttpResponse {
             status: answer.status(),
             headers: headers.collect(),
             body: answer.bytes().await.unwrap().to_vec(),
@@ -79,22 +79,22 @@ impl Door {
         request.send().await.unwrap()
     }
 
-    pub(crate) async fn get(&self, path: &str) -> Said {
+    pub(crate) async fn get(&self, path: &str) -> HttpResponse {
         self.ask(Method::GET, path, &[], &[]).await
     }
 
-    pub(crate) async fn get_json(&self, path: &str) -> Said {
+    pub(crate) async fn get_json(&self, path: &str) -> HttpResponse {
         let accept = [("accept", "application/json")];
         self.ask(Method::GET, path, &accept, &[]).await
     }
 
-    pub(crate) async fn post(&self, headers: &[(&str, &str)], note: &[u8]) -> Said {
+    pub(crate) async fn post(&self, headers: &[(&str, &str)], note: &[u8]) -> HttpResponse {
         self.ask(Method::POST, "/v1/submissions", headers, note)
             .await
     }
 }
 
-impl Said {
+impl HttpResponse {
     /// Checks for success with these two headers, and that pages of any origin may read the answer. Returns the body.
     #[track_caller]
     pub(crate) fn kept(self, kind: &str, keep: &str) -> Vec<u8> {

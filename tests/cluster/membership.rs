@@ -15,7 +15,7 @@ use admin::members::{Controls, Error, View, view};
 use client_core::connection::Connections;
 use receipt::leaf::Role;
 use tests::audit::verify_receipts;
-use tests::load::{Load, Seen, Tally};
+use tests::load::{Load, LoadReceipts, Tally};
 use tests::spares::{Spares, named};
 use tests::stage::Stage;
 
@@ -37,7 +37,7 @@ async fn under_load<T>(
     stage: &Stage,
     chairs: usize,
     work: impl AsyncFnOnce(&Tally) -> T,
-) -> (T, Seen) {
+) -> (T, LoadReceipts) {
     let load = Load {
         chairs,
         ..Load::steady()

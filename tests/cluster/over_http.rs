@@ -10,7 +10,7 @@ use reqwest::StatusCode;
 use serde_json::Value;
 use tests::stage::Stage;
 
-use crate::http_door::{Door, TEXT};
+use crate::http_door::{HttpClient, TEXT};
 
 /// A receipt is found by the leaf's hash and by its spoken code, as a file and as JSON. The head of the unit shows
 /// whether the report still counts.
@@ -21,7 +21,7 @@ async fn a_receipt_is_found_by_hash_and_by_spoken_code() {
     let (unit, _) = stage.unit(0).unwrap();
     let (silent, _) = stage.unit(1).unwrap();
     let statuses = stage.cluster.settled(2).await.unwrap();
-    let door = Door::of(&stage, statuses.last().unwrap().ordinal);
+    let door = HttpClient::of(&stage, statuses.last().unwrap().ordinal);
     let verified = |bytes: &[u8]| {
         let receipt = UnverifiedReceipt::parse(bytes).unwrap();
         let verification = receipt.verify(&stage.cluster.election);
@@ -85,7 +85,7 @@ async fn a_note_is_handed_in_over_http() {
 
     let mut effects = Vec::new();
     for ordinal in stage.cluster.ordinals() {
-        let door = Door::of(&stage, ordinal);
+        let door = HttpClient::of(&stage, ordinal);
         let plain = door.post(&[], note.bytes()).await;
         let in_json = door.post(&json, &wrapped).await;
         for said in [plain, in_json] {
@@ -109,14 +109,14 @@ async fn a_note_is_handed_in_over_http() {
         "{again:?}"
     );
 
-    let door = Door::of(&stage, 1);
+    let door = HttpClient::of(&stage, 1);
     refusals(&stage, &door, &json).await;
     let statuses = stage.cluster.settled(2).await.unwrap();
     assert_eq!(statuses[0].tree_size, 2);
 }
 
 /// A refusal has a fitting HTTP status and says why.
-async fn refusals(stage: &Stage, door: &Door, json: &[(&str, &str)]) {
+async fn refusals(stage: &Stage, door: &HttpClient, json: &[(&str, &str)]) {
     let said = door.post(&[], b"junk").await;
     assert_eq!(said.status, StatusCode::UNPROCESSABLE_ENTITY);
     let refusal = said.json();
@@ -168,7 +168,7 @@ async fn recorded_is_not_receipted() {
     let expected = serde_json::json!({
         "status": "recorded-not-receipted", "index": 1, "leaf_hash": hash.to_hex(),
     });
-    let door = Door::of(&stage, 1);
+    let door = HttpClient::of(&stage, 1);
     let mut said = door.post(&[], note.bytes()).await;
     // The nodes have just restarted. As chairs' programs do, the test sends the note again until a node accepts it.
     while said.status == StatusCode::SERVICE_UNAVAILABLE {
@@ -207,7 +207,7 @@ const STOPPED: &str = "stopped for a test of receipts that are not there yet\nch
 async fn the_status_is_answered_however_often_it_is_asked_for() {
     let stage = Stage::prepare_patient(40).unwrap().run().await.unwrap();
     let leader = stage.cluster.leader().await.unwrap();
-    let door = Door::of(&stage, leader);
+    let door = HttpClient::of(&stage, leader);
     let asked = async {
         for _ in 0..tests::figures::times(500, 2_000) {
             let answers = [(); 4].map(|()| door.get("/v1/status"));

@@ -326,7 +326,7 @@ async fn terms(stage: &Stage) -> Vec<u64> {
 }
 
 /// The measurements of both phases and of the burst after them.
-struct Seen {
+struct Measurements {
     quiet: Phase,
     flooded: Phase,
     flood: Arc<Answers>,
@@ -353,7 +353,7 @@ async fn ten_times_as_much_junk_does_not_keep_chairs_waiting() {
     assert_eq!(statuses[0].tree_size, leaves);
 }
 
-async fn both_phases(stage: &Stage, chairs: &mut Chairs<'_>, junk: &Arc<Junk>) -> Seen {
+async fn both_phases(stage: &Stage, chairs: &mut Chairs<'_>, junk: &Arc<Junk>) -> Measurements {
     let phase = u64::try_from(figures::times(PHASE.0, PHASE.1)).unwrap();
     let phase = Duration::from_secs(phase);
     let quiet = chairs.report(phase).await.unwrap();
@@ -373,7 +373,7 @@ async fn both_phases(stage: &Stage, chairs: &mut Chairs<'_>, junk: &Arc<Junk>) -
     };
     let ((), (flooded, during)) = tokio::join!(flooding, working);
     let terms_after = terms(stage).await;
-    Seen {
+    Measurements {
         quiet,
         flooded,
         flood: answers,
@@ -406,7 +406,7 @@ fn ms(time: Duration) -> u64 {
     u64::try_from(time.as_millis()).unwrap()
 }
 
-impl Seen {
+impl Measurements {
     fn print(&self) {
         let (quiet, flooded, flood) = (&self.quiet, &self.flooded, &self.flood);
         let slower = ms(flooded.percentile(99)) * 100 / ms(quiet.percentile(99)).max(1);

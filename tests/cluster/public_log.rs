@@ -9,7 +9,7 @@ use reqwest::{Method, StatusCode};
 use tests::stage::Stage;
 use witness::AddCheckpoint;
 
-use crate::http_door::{Door, IMMUTABLE, TEXT};
+use crate::http_door::{HttpClient, IMMUTABLE, TEXT};
 
 /// The hashes of the tile's nodes, computed from the leaves alone.
 fn hashes_of(tile: &Tile, leaves: &[LeafHash]) -> Vec<Hash> {
@@ -55,11 +55,11 @@ async fn a_stranger_reads_the_whole_log_in_tiles() {
         .unwrap();
     let size = TreeSize::new(REPORTS + 1);
     stage.cluster.settled(size.get()).await.unwrap();
-    let doors: Vec<Door> = stage
+    let doors: Vec<HttpClient> = stage
         .cluster
         .ordinals()
         .into_iter()
-        .map(|ordinal| Door::of(&stage, ordinal))
+        .map(|ordinal| HttpClient::of(&stage, ordinal))
         .collect();
 
     let mut leaves: Vec<LeafHash> = Vec::new();
@@ -103,7 +103,7 @@ async fn a_stranger_reads_the_whole_log_in_tiles() {
 }
 
 /// Entries are compressed for a client that accepts it. Hashes are never compressed.
-async fn shorter_for_who_unpacks_it(door: &Door) {
+async fn shorter_for_who_unpacks_it(door: &HttpClient) {
     let packed = [("accept-encoding", "gzip, br")];
     let whole = door.get("/tile/entries/000").await;
     let entries = door.ask(Method::GET, "/tile/entries/000", &packed, &[]);
@@ -117,7 +117,7 @@ async fn shorter_for_who_unpacks_it(door: &Door) {
 }
 
 /// Checks the first tile and the first bundle at each of their widths.
-async fn every_width(door: &Door, leaves: &[LeafHash]) {
+async fn every_width(door: &HttpClient, leaves: &[LeafHash]) {
     for width in 1..=TILE_WIDTH {
         let tile = Tile {
             level: 0,
@@ -148,7 +148,7 @@ async fn every_width(door: &Door, leaves: &[LeafHash]) {
 }
 
 /// Tiles that the published tree does not have, and paths that name no tile, return 404.
-async fn nothing_beyond(door: &Door, size: TreeSize) {
+async fn nothing_beyond(door: &HttpClient, size: TreeSize) {
     let wider = size.get() % u64::from(TILE_WIDTH) + 1;
     for path in [
         format!("/tile/0/001.p/{wider}"),
@@ -195,7 +195,7 @@ async fn nothing_beyond(door: &Door, size: TreeSize) {
 }
 
 /// The newest tree is proven to start with the tree of every earlier size.
-async fn sizes_are_consistent(door: &Door, size: TreeSize, roots: &[Hash]) {
+async fn sizes_are_consistent(door: &HttpClient, size: TreeSize, roots: &[Hash]) {
     for from in (0..=size.get())
         .step_by(7)
         .chain([1, 255, 256, 257, size.get()])
@@ -261,7 +261,7 @@ async fn a_stranger_fetches_what_to_verify_with() {
     let stage = Stage::open(3).await.unwrap();
     stage.report(0).await.unwrap();
     stage.cluster.settled(2).await.unwrap();
-    let door = Door::of(&stage, 2);
+    let door = HttpClient::of(&stage, 2);
     let made = &stage.cluster.made;
 
     let list = door.get("/v1/manifests").await;

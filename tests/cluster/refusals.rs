@@ -8,14 +8,15 @@ use client_core::random::SeededRandom;
 use merkle::{Hash, LeafHash};
 use note::{KeyName, SignedNote, SignerKey, UnixSeconds};
 use receipt::leaf::{
-    Channel, Earlier, Evidence, Figures, KeyReference, MediaType, Reason, Revoke, Role, Submission,
+    Channel, Earlier, Evidence, Figures, KeyReference, MediaType, Revoke, Role, StatedReason,
+    Submission,
 };
 use receipt::{Header, Leaf};
 use serde_json::json;
 use tests::stage::{Stage, with_more};
 
 use super::doors::carry;
-use super::http_door::Door;
+use super::http_door::HttpClient;
 
 /// The tree, the heads and the results of the nodes. A refused note must not change them.
 async fn recorded_state(stage: &Stage) -> (u64, Vec<u8>, Vec<u8>, proto::v1::ResultsSnapshot) {
@@ -269,7 +270,7 @@ async fn a_revoked_key_is_refused_by_name() {
             id: verifier.id(),
         },
         earlier: Earlier::Stand,
-        reason: Reason::parse("left in a taxi").unwrap(),
+        reason: StatedReason::parse("left in a taxi").unwrap(),
     });
     let sent = stage.act(&revoke, &registrars(&stage)).await.unwrap();
     sent.receipted().unwrap();
@@ -311,7 +312,7 @@ async fn rivals_and_corrections_are_recorded() {
     };
     assert_eq!((unit(&after.3).rivals, unit(&after.3).seq), (1, 1));
     // A chair's page uses this to show that another report counts.
-    let door = Door::of(&stage, 1);
+    let door = HttpClient::of(&stage, 1);
     let head = door
         .get(&format!("/v1/units/{}/head", rival.unit))
         .await

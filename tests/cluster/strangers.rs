@@ -8,7 +8,7 @@ use admin::members::Controls;
 use client_core::clock::{Clock, SystemClock};
 use note::{KeyName, SignedNote, SignerKey};
 use proto::v1;
-use receipt::leaf::{Earlier, KeyReference, Reason, Revoke, Role};
+use receipt::leaf::{Earlier, KeyReference, Revoke, Role, StatedReason};
 use receipt::{Election, Leaf, PersonKey};
 use tests::process::NodeProcess;
 use tests::stage::Stage;
@@ -147,7 +147,7 @@ async fn revoke(stage: &Stage, key: &SignerKey) {
             id: key.verifier().id(),
         },
         earlier: Earlier::Stand,
-        reason: Reason::parse("left the party").unwrap(),
+        reason: StatedReason::parse("left the party").unwrap(),
     });
     let registrars: Vec<_> = stage.people(Role::Registrar).unwrap().iter().collect();
     let sent = stage.act(&leaf, &registrars[..2]).await.unwrap();

@@ -1,7 +1,7 @@
 //! Only the chair can see that her call is waiting. A shared word lets her recognize the operator who calls.
 
 use desk_client::call_question;
-use headquarters::{CallStanding, Queue, Role, Wish};
+use headquarters::{CallProgress, Queue, Role, Wish};
 use note::SignerKey;
 use serde_json::Value;
 use tests::desks::Headquarters;
@@ -45,7 +45,7 @@ async fn only_the_chair_is_told_of_her_call_and_the_operator_has_her_word() {
     assert_eq!(status, 200);
     let hers = hers.unwrap();
     assert_eq!(hers["waits"], true);
-    let standing: CallStanding = serde_json::from_value(hers).unwrap();
+    let standing: CallProgress = serde_json::from_value(hers).unwrap();
     let word = standing.word.expect("no word");
 
     // Pages of earlier releases sign no question. They get the same answer as if no call were waiting.

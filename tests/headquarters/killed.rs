@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use headquarters::{Act, Desk, Ending, ItemId, Matter, Queue, Role, Wish};
+use headquarters::{Act, Desk, Ending, ItemContent, ItemId, Queue, Role, Wish};
 use tests::desks::{Headquarters, Person};
 use tests::stage::Stage;
 
@@ -52,7 +52,7 @@ async fn a_node_that_dies_at_any_step_loses_no_item_no_claim_and_no_keystroke() 
     without_its_leader(&stage, ana.act(Act::Listen { item })).await;
     let heard = without_its_leader(&stage, jose.next(Queue::Calls)).await;
     let listens = heard.item.unwrap();
-    assert!(matches!(listens.matter, Matter::Listen { .. }));
+    assert!(matches!(listens.matter, ItemContent::Listen { .. }));
     let read = |person: &Person, item, note: Option<&str>| {
         let act = Act::Read {
             item,

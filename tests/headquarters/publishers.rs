@@ -7,9 +7,11 @@ use client_core::answer::Effect;
 use client_core::random::SystemRandom;
 use client_core::retry::Delivery;
 use client_core::{Client, chair};
-use headquarters::{Act, Asked, Forget, PersonNumber, Role, ScanRelease, Signable, text_of};
+use headquarters::{
+    Act, DeskRequest, Forget, PersonNumber, Role, ScanRelease, Signable, signed_text,
+};
 use note::{SignedNote, SignerKey, UnixSeconds, b64};
-use receipt::leaf::{Close, Gate, Reason, Role as Place, Scope};
+use receipt::leaf::{Close, Gate, Role as Place, Scope, StatedReason};
 use receipt::{Leaf, Receipt};
 use tests::desks::Headquarters;
 use tests::stage::Stage;
@@ -20,7 +22,7 @@ async fn send(stage: &Stage, leaf: fn(Gate) -> Leaf, keys: &[SignerKey]) -> Deli
     let leaf = leaf(Gate {
         header: chair::header(election, &mut SystemRandom, UnixSeconds::new(1_580_774_400)),
         scope: Scope::All,
-        reason: Reason::parse("first results").unwrap(),
+        reason: StatedReason::parse("first results").unwrap(),
     });
     let note = chair::sign(&leaf, &[&keys[0], &keys[1]]).unwrap();
     let client = Client::new(stage.cluster.connections.clone(), Arc::clone(election));
@@ -63,7 +65,7 @@ async fn two_cards_publish_and_a_lost_one_does_not() {
         time: 1,
     };
     let note = signed(&scan, &keys);
-    let refused = place.desks.ask(None, &Asked::Scan { note }).await;
+    let refused = place.desks.ask(None, &DeskRequest::Scan { note }).await;
     assert!(refused.unwrap_err().to_string().contains("out of use"));
 
     // The deletion also removes the record that the card was lost.
@@ -78,7 +80,7 @@ async fn two_cards_publish_and_a_lost_one_does_not() {
     let note = signed(&forget, stage.people(Place::Registrar).unwrap());
     place
         .desks
-        .ask(None, &Asked::Forget { note })
+        .ask(None, &DeskRequest::Forget { note })
         .await
         .unwrap();
     let deleted = async || {
@@ -100,7 +102,7 @@ fn is_refused(sent: Delivery<Receipt>) {
 
 /// A request with the signatures of the first two keys.
 fn signed(says: &impl Signable, keys: &[SignerKey]) -> String {
-    let text = text_of(says);
+    let text = signed_text(says);
     let lines = keys[..2].iter().map(|key| key.sign(&text)).collect();
     String::from_utf8(SignedNote::assemble(&text, lines).unwrap().bytes().to_vec()).unwrap()
 }

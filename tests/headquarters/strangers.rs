@@ -7,7 +7,7 @@ use std::time::Duration;
 use client_core::clock::{Clock as _, SystemClock};
 use desk_client::{NotDone, Session, request};
 use futures::future::join_all;
-use headquarters::{Act, Asked, Role, Wish};
+use headquarters::{Act, DeskRequest, Role, Wish};
 use receipt::VoucherCode;
 use reqwest::StatusCode;
 use tests::desks::{Headquarters, Person};
@@ -21,12 +21,12 @@ const KNOCKS: usize = 300;
 const MOST_KNOCKS: usize = 200;
 
 /// A client for one node's headquarters that does not retry.
-struct Door {
+struct SingleNodeClient {
     client: reqwest::Client,
     acts: String,
 }
 
-impl Door {
+impl SingleNodeClient {
     fn of(stage: &Stage, ordinal: u64) -> Self {
         let authority = std::fs::read(&stage.cluster.written.authority).unwrap();
         let client = reqwest::Client::builder()
@@ -40,7 +40,7 @@ impl Door {
         Self { client, acts }
     }
 
-    async fn ask(&self, headers: &[(&str, &str)], asked: &Asked) -> StatusCode {
+    async fn ask(&self, headers: &[(&str, &str)], asked: &DeskRequest) -> StatusCode {
         let mut request = self.client.post(&self.acts);
         for (name, value) in headers {
             request = request.header(*name, *value);
@@ -54,8 +54,8 @@ fn session(number: usize) -> String {
     format!("an invented session number {number}")
 }
 
-fn knock(number: usize) -> Asked {
-    Asked::Knock {
+fn knock(number: usize) -> DeskRequest {
+    DeskRequest::Knock {
         session: session(number),
         station: "a tablet".to_owned(),
         name: "somebody".to_owned(),
@@ -93,7 +93,7 @@ async fn opened(stage: &Stage) -> (Headquarters, Person) {
 }
 
 /// A chair's request, signed with the key of another unit's chair.
-fn forged(stage: &Stage) -> Asked {
+fn forged(stage: &Stage) -> DeskRequest {
     let unit = stage.unit(0).unwrap().0;
     let other = stage.unit(1).unwrap().0;
     let now = SystemClock::start().unix();
@@ -118,10 +118,10 @@ async fn invented_cards_sessions_and_signatures_never_reach_the_log() {
     let forged = forged(&stage);
     let mut answers = BTreeMap::new();
     for ordinal in stage.cluster.ordinals() {
-        let door = Door::of(&stage, ordinal);
+        let door = SingleNodeClient::of(&stage, ordinal);
         for number in 0..20 {
             let card = VoucherCode::from_bytes([u8::try_from(number).unwrap(); 10]);
-            let sign_in = Asked::SignIn {
+            let sign_in = DeskRequest::SignIn {
                 card: card.to_string(),
                 pin: "5831".to_owned(),
                 session: session(number),
@@ -131,7 +131,10 @@ async fn invented_cards_sessions_and_signatures_never_reach_the_log() {
             let act = [("authorization", bearer.as_str())];
             for (kind, status) in [
                 ("card", door.ask(&[], &sign_in).await),
-                ("session", door.ask(&act, &Asked::Act(Act::Stay)).await),
+                (
+                    "session",
+                    door.ask(&act, &DeskRequest::Act(Act::Stay)).await,
+                ),
                 ("signature", door.ask(&[], &forged).await),
             ] {
                 *answers.entry((kind, status.as_u16())).or_insert(0) += 1;
@@ -154,8 +157,8 @@ async fn strangers_are_slowed_down_and_people_with_cards_and_chairs_are_not() {
     let jo = place.add_unproven(&stage.cluster, "Jo", Role::Operator);
     let jo = jo.await.unwrap();
     let before = entries(&stage).await;
-    let door = Door::of(&stage, 1);
-    let knocks: Vec<Asked> = (0..KNOCKS).map(knock).collect();
+    let door = SingleNodeClient::of(&stage, 1);
+    let knocks: Vec<DeskRequest> = (0..KNOCKS).map(knock).collect();
     let answers = join_all(knocks.iter().map(|knock| door.ask(&[], knock))).await;
     let turned_away = answers
         .iter()
@@ -176,7 +179,7 @@ async fn strangers_are_slowed_down_and_people_with_cards_and_chairs_are_not() {
     );
     // From the same address, at the same time.
     let card = place.cards[jo - 1].code.to_string();
-    let sign_in = Asked::SignIn {
+    let sign_in = DeskRequest::SignIn {
         card,
         pin: "5831".to_owned(),
         session: session(0),
@@ -197,7 +200,7 @@ async fn strangers_are_slowed_down_and_people_with_cards_and_chairs_are_not() {
 async fn pages_of_other_web_sites_ask_for_nothing() {
     let stage = Stage::open(1).await.unwrap();
     let _opened = opened(&stage).await;
-    let door = Door::of(&stage, 1);
+    let door = SingleNodeClient::of(&stage, 1);
     let plan = &stage.cluster.made.plan.nodes;
     let [own, other] = [0, 1].map(|node| format!("https://{}", plan[node].api));
     for (number, (headers, expected)) in [

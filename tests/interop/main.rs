@@ -15,8 +15,8 @@ use std::process::Command;
 use admin::members::replace::{Replacement, Successor};
 use admin::members::{Controls, View};
 use client_core::connection::Connections;
-use receipt::leaf::{Reason, Role};
-use tests::chairs::Receipted;
+use receipt::leaf::{Role, StatedReason};
+use tests::chairs::ReceiptedNote;
 use tests::spares::{Spares, named, prepared, until_up};
 use tests::stage::Stage;
 
@@ -68,7 +68,7 @@ async fn programs_of_other_authors_accept_our_receipts_and_nothing_else() {
 }
 
 /// Writes the receipts of one manifest version, and the policy that they must satisfy.
-fn keep(folder: &Path, version: &str, policy: &[u8], receipts: &[Receipted]) {
+fn keep(folder: &Path, version: &str, policy: &[u8], receipts: &[ReceiptedNote]) {
     for (number, receipted) in receipts.iter().enumerate() {
         let file = folder.join(format!("{number}.{version}.receipt"));
         std::fs::write(file, receipted.receipt.to_bytes()).unwrap();
@@ -89,7 +89,7 @@ async fn replaced(stage: &Stage, dead: u64) -> (Spares, Connections, Successor) 
         out: format!("n{dead}"),
         by: "n4".to_owned(),
         successors: prepared(cluster, &second).unwrap(),
-        reason: Reason::parse("it does not start again").unwrap(),
+        reason: StatedReason::parse("it does not start again").unwrap(),
     };
     let admins = stage.people(Role::Admin).unwrap();
     let desk = Controls {

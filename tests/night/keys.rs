@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use client_core::sheet::Sheet;
 use note::SignerKey;
-use receipt::leaf::{Activate, Reason};
+use receipt::leaf::{Activate, StatedReason};
 use receipt::{Header, Leaf};
 use serde_json::Value;
 use tests::stage::{Stage, with_more};
@@ -234,7 +234,7 @@ fn activation(stage: &Stage, id: u8) -> Leaf {
             time: note::UnixSeconds::new(1),
         },
         manifest: merkle::sha256(b"a successor"),
-        reason: Reason::parse("site A is lost").unwrap(),
+        reason: StatedReason::parse("site A is lost").unwrap(),
     })
 }
 

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use tests::figures::Figures;
 use tests::stage::Stage;
-use tests::watching::{Heard, Watching};
+use tests::watching::{Notification, Watching};
 
 #[test]
 #[ignore = "needs the tools that ./ops/test installs"]
@@ -170,7 +170,7 @@ async fn an_unreachable_cluster_is_called_unreachable() {
 async fn the_dead_mans_switch_hears_each_minute() {
     let (_stage, watching) = watch_nothing().await;
     let after = |last: Duration| {
-        move |heard: &Heard| heard.receiver == "dead-mans-switch" && heard.at > last
+        move |heard: &Notification| heard.receiver == "dead-mans-switch" && heard.at > last
     };
     // When Prometheus sends the first message, it has not found Alertmanager yet. It repeats the message after a
     // minute.

@@ -27,14 +27,14 @@ const LOOKS: [&str; 11] = [
 
 /// A command in a page.
 #[derive(Debug)]
-struct Given {
+struct RunbookCommand {
     /// The subcommand: `cluster transfer` in `tally cluster transfer ID --key ADMIN.key`.
     verb: String,
     typed: String,
 }
 
 /// Every `tally` command in these pages, without duplicates.
-fn given() -> Vec<Given> {
+fn given() -> Vec<RunbookCommand> {
     let ops = xtask::root().join("ops");
     let runbooks = fs::read_dir(ops.join("runbooks")).unwrap();
     let pages = runbooks.map(|entry| entry.unwrap().path());
@@ -66,7 +66,7 @@ fn given() -> Vec<Given> {
                 .split(' ')
                 .take_while(|word| is_verb(word) && !word.starts_with('-'));
             let verb = words.collect::<Vec<_>>().join(" ");
-            Given { verb, typed }
+            RunbookCommand { verb, typed }
         })
         .collect()
 }
@@ -95,7 +95,7 @@ async fn every_command_of_a_runbook_does_what_it_is_given_for() {
         ("LOG", log.to_str().unwrap()),
     ];
     let mut looked = BTreeSet::new();
-    for Given { verb, typed } in given() {
+    for RunbookCommand { verb, typed } in given() {
         if LOOKS.contains(&verb.as_str()) && !typed.contains('<') {
             let file = if verb.starts_with("backup") {
                 "night.tar"

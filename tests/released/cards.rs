@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use anyhow::{Context, ensure};
 use desk_client::{Card, Desks, NotDone, Session};
-use headquarters::{Act, Desk, Matter, Queue, Role};
+use headquarters::{Act, Desk, ItemContent, Queue, Role};
 use merkle::sha256;
 use note::b64;
 use receipt::{Election, VoucherCode};
@@ -160,7 +160,7 @@ async fn check_signing_key(
 async fn check_photograph(desks: &Desks, operator: &Session) -> anyhow::Result<()> {
     let queue = Some(Queue::Photos);
     let item = operator.act(Act::Next { queue }).await?.item;
-    let Some(Matter::Photo { images, .. }) = item.map(|item| item.matter) else {
+    let Some(ItemContent::Photo { images, .. }) = item.map(|item| item.matter) else {
         anyhow::bail!("the operator gets no photograph");
     };
     let hash = images.first().and_then(|one| b64::decode_hash(&one.hash));

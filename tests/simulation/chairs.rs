@@ -16,12 +16,12 @@ use client_core::retry::{Courier, Delivery, Schedule, SlowNodes, deliver};
 use ledger::Outcome;
 use note::UnixSeconds;
 use receipt::Receipt;
-use tests::history::{Op, What, Written};
+use tests::history::{Op, OperationKind, WriteOutcome};
 use tokio::time::{sleep, timeout};
 
 use crate::place::{Place, now_micros};
 use crate::promises::Promises;
-use crate::sim::luck::Luck;
+use crate::sim::generator::Generator;
 use crate::stage::Stage;
 use crate::wire::{self, Request, Silence, Submit};
 
@@ -139,7 +139,7 @@ impl Courier for Doors {
 
 /// What the clients of a run have observed, and counts of their actions.
 #[derive(Default)]
-pub struct Seen {
+pub struct Observations {
     /// Every operation.
     pub ops: Vec<Op>,
     /// Number of laptops that lost power during a delivery.
@@ -162,7 +162,7 @@ pub struct Crowd {
     /// The election.
     pub stage: Arc<Stage>,
     /// The clients' observations.
-    pub seen: Arc<Mutex<Seen>>,
+    pub seen: Arc<Mutex<Observations>>,
     /// The receipts that they got.
     pub promises: Arc<Mutex<Promises>>,
     /// The nodes' hosts, to check their disks at the moment of a receipt.
@@ -178,21 +178,21 @@ pub struct Crowd {
 /// One chair. It puts every `of`-th note, starting with `number`, into its outbox and sends it to
 /// the nodes.
 pub async fn chair(crowd: Crowd, number: u64, of: u64) -> Result<(), Box<dyn std::error::Error>> {
-    let mut luck = Luck::new(crowd.seed * 31 + number);
+    let mut generator = Generator::new(crowd.seed * 31 + number);
     let outbox = Outbox::new(Laptop::default());
     let notes = crowd.stage.notes.iter().enumerate();
     let own = notes.filter(|(index, _)| *index > 0 && *index as u64 % of == number);
     if number == 0 {
         let name = name(0);
         outbox.keep(&name, crowd.stage.notes[0].bytes())?;
-        while crowd.carry(number, &outbox, &name, &mut luck).await {}
+        while crowd.carry(number, &outbox, &name, &mut generator).await {}
     }
     while !crowd.seen.lock().unwrap().receipted.contains(&0) {
         sleep(Duration::from_millis(10)).await;
     }
     for (index, note) in own {
         sleep(Duration::from_millis(
-            crowd.pause_ms / 2 + luck.below(crowd.pause_ms),
+            crowd.pause_ms / 2 + generator.below(crowd.pause_ms),
         ))
         .await;
         let name = name(index);
@@ -212,7 +212,9 @@ pub async fn chair(crowd: Crowd, number: u64, of: u64) -> Result<(), Box<dyn std
                 break;
             }
             for entry in open {
-                crowd.carry(number, &outbox, &entry.name, &mut luck).await;
+                crowd
+                    .carry(number, &outbox, &entry.name, &mut generator)
+                    .await;
             }
         }
     }
@@ -232,7 +234,7 @@ impl Crowd {
         client: u64,
         outbox: &Outbox<Laptop>,
         name: &EntryName,
-        luck: &mut Luck,
+        generator: &mut Generator,
     ) -> bool {
         let bytes = outbox.disk().read(&format!("{name}.note")).unwrap();
         let number = self.number(&bytes);
@@ -255,31 +257,31 @@ impl Crowd {
             &bytes,
             |receipt| self.believe(number, receipt),
         );
-        let cut = luck.below(1_000) < self.laptop_cuts;
-        let life = Duration::from_millis(if cut { 1 + luck.below(40) } else { 60_000 });
+        let cut = generator.below(1_000) < self.laptop_cuts;
+        let life = Duration::from_millis(if cut { 1 + generator.below(40) } else { 60_000 });
         let Ok(delivery) = timeout(life, delivering).await else {
             outbox.disk().lose_power();
             self.seen.lock().unwrap().laptops += 1;
-            self.wrote(client, invoked, number, Written::Unknown);
+            self.wrote(client, invoked, number, WriteOutcome::Unknown);
             return true;
         };
         match delivery {
             Delivery::Receipted(receipted) => {
                 let index = receipted.receipt.index().get();
-                self.wrote(client, invoked, number, Written::At(index));
+                self.wrote(client, invoked, number, WriteOutcome::At(index));
                 self.seen.lock().unwrap().receipted.insert(number);
                 outbox.keep_receipt(name, &receipted.bytes).unwrap();
                 false
             }
             Delivery::Refused { refusal, .. } => {
-                self.wrote(client, invoked, number, Written::Refused);
+                self.wrote(client, invoked, number, WriteOutcome::Refused);
                 let mut seen = self.seen.lock().unwrap();
                 seen.refused.push((number, refusal.message.clone()));
                 outbox.mark_refused(name, &refusal).unwrap();
                 false
             }
             Delivery::NotYet(known) => {
-                self.wrote(client, invoked, number, Written::Unknown);
+                self.wrote(client, invoked, number, WriteOutcome::Unknown);
                 if let Some((effect, leaf)) = known.recorded {
                     let leaf_index = leaf.index.get();
                     let recorded = Recorded { leaf_index, effect };
@@ -303,12 +305,12 @@ impl Crowd {
         self.stage.numbers[bytes]
     }
 
-    fn wrote(&self, client: u64, invoked: u64, number: usize, written: Written) {
+    fn wrote(&self, client: u64, invoked: u64, number: usize, written: WriteOutcome) {
         let op = Op {
             client,
             invoked,
-            returned: (written != Written::Unknown).then(now_micros),
-            what: What::Write {
+            returned: (written != WriteOutcome::Unknown).then(now_micros),
+            what: OperationKind::Write {
                 id: number as u64,
                 written,
             },
@@ -324,26 +326,26 @@ impl Crowd {
 
 /// A client that sends notes again that others have sent, immediately or much later.
 pub async fn repeater(crowd: Crowd) -> Result<(), Box<dyn std::error::Error>> {
-    let mut luck = Luck::new(crowd.seed * 37);
+    let mut generator = Generator::new(crowd.seed * 37);
     let doors = Doors {
         nodes: crowd.stage.nodes as usize,
     };
     while !crowd.is_over() {
-        sleep(Duration::from_millis(20 + luck.below(160))).await;
+        sleep(Duration::from_millis(20 + generator.below(160))).await;
         let known: Vec<usize> = {
             let seen = crowd.seen.lock().unwrap();
             let writes = seen.ops.iter().filter_map(|op| match &op.what {
-                What::Write { id, .. } => Some(*id as usize),
-                What::Read { .. } => None,
+                OperationKind::Write { id, .. } => Some(*id as usize),
+                OperationKind::Read { .. } => None,
             });
             writes.collect()
         };
         if known.is_empty() {
             continue;
         }
-        let number = known[luck.below(known.len() as u64) as usize];
+        let number = known[generator.below(known.len() as u64) as usize];
         let note = crowd.stage.notes[number].bytes().to_vec();
-        let node = luck.below(crowd.stage.nodes) as usize;
+        let node = generator.below(crowd.stage.nodes) as usize;
         let invoked = now_micros();
         let carried = doors.carry(node, &note, Duration::from_millis(400)).await;
         crowd.seen.lock().unwrap().repeats += 1;
@@ -353,14 +355,14 @@ pub async fn repeater(crowd: Crowd) -> Result<(), Box<dyn std::error::Error>> {
                 if let Some(Err(why)) = believed {
                     crowd.promises.lock().unwrap().broken(number, why);
                 }
-                crowd.wrote(99, invoked, number, Written::At(leaf.index.get()));
+                crowd.wrote(99, invoked, number, WriteOutcome::At(leaf.index.get()));
             }
             Ok((Outcome::Refused { refusal, .. }, _)) => {
-                crowd.wrote(99, invoked, number, Written::Refused);
+                crowd.wrote(99, invoked, number, WriteOutcome::Refused);
                 let mut seen = crowd.seen.lock().unwrap();
                 seen.refused.push((number, refusal.message));
             }
-            Err(_) => crowd.wrote(99, invoked, number, Written::Unknown),
+            Err(_) => crowd.wrote(99, invoked, number, WriteOutcome::Unknown),
         }
     }
     Ok(())
@@ -368,14 +370,14 @@ pub async fn repeater(crowd: Crowd) -> Result<(), Box<dyn std::error::Error>> {
 
 /// A client that repeatedly reads the size of the tree.
 pub async fn reader(crowd: Crowd, number: u64) -> Result<(), Box<dyn std::error::Error>> {
-    let mut luck = Luck::new(crowd.seed * 41 + number);
+    let mut generator = Generator::new(crowd.seed * 41 + number);
     let request = Request {
         read: true,
         ..Request::default()
     };
     while !crowd.is_over() {
-        sleep(Duration::from_millis(10 + luck.below(40))).await;
-        let to = 1 + luck.below(crowd.stage.nodes);
+        sleep(Duration::from_millis(10 + generator.below(40))).await;
+        let to = 1 + generator.below(crowd.stage.nodes);
         let invoked = now_micros();
         let answer = wire::ask(to, &request, Duration::from_millis(900)).await;
         let Some(head) = answer.ok().and_then(|answer| answer.head) else {
@@ -385,7 +387,7 @@ pub async fn reader(crowd: Crowd, number: u64) -> Result<(), Box<dyn std::error:
             client: 100 + number,
             invoked,
             returned: Some(now_micros()),
-            what: What::Read {
+            what: OperationKind::Read {
                 size: head.size,
                 root: head.root,
             },

@@ -11,7 +11,7 @@ use crate::host;
 use crate::nemesis::leads;
 use crate::place::{Lines, Place};
 use crate::sim::disk::SimDisk;
-use crate::sim::luck::Luck;
+use crate::sim::generator::Generator;
 use crate::sim::net::host as host_name;
 use crate::stage::Stage;
 use crate::swarm::Plan;
@@ -93,22 +93,22 @@ impl Cluster {
     }
 
     /// A random node that is up and does not lead.
-    pub fn follower(&self, luck: &mut Luck) -> Option<u64> {
+    pub fn follower(&self, generator: &mut Generator) -> Option<u64> {
         self.leader()?;
         let up = self.up();
-        pick(up.into_iter().filter(|node| !leads(self, *node)), luck)
+        pick(up.into_iter().filter(|node| !leads(self, *node)), generator)
     }
 
     /// A random node that is up.
-    pub fn anyone(&self, luck: &mut Luck) -> Option<u64> {
-        pick(self.up().into_iter(), luck)
+    pub fn anyone(&self, generator: &mut Generator) -> Option<u64> {
+        pick(self.up().into_iter(), generator)
     }
 
     /// Two random nodes that are up, one of them the leader if there is one.
-    pub fn pair(&self, luck: &mut Luck) -> Option<(u64, u64)> {
-        let one = self.leader().or_else(|| self.anyone(luck))?;
-        let other = pick(self.up().into_iter().filter(|node| *node != one), luck)?;
-        Some(if luck.below(2) == 0 {
+    pub fn pair(&self, generator: &mut Generator) -> Option<(u64, u64)> {
+        let one = self.leader().or_else(|| self.anyone(generator))?;
+        let other = pick(self.up().into_iter().filter(|node| *node != one), generator)?;
+        Some(if generator.below(2) == 0 {
             (one, other)
         } else {
             (other, one)
@@ -116,11 +116,11 @@ impl Cluster {
     }
 
     /// All nodes in random order.
-    pub fn shuffled(&self, luck: &mut Luck) -> Vec<u64> {
+    pub fn shuffled(&self, generator: &mut Generator) -> Vec<u64> {
         let mut left: Vec<u64> = (1..=self.plan.nodes).collect();
         let mut order = Vec::new();
         while !left.is_empty() {
-            order.push(left.remove(luck.below(left.len() as u64) as usize));
+            order.push(left.remove(generator.below(left.len() as u64) as usize));
         }
         order
     }
@@ -137,12 +137,12 @@ impl Cluster {
 
     /// A random node whose log lacks its first entries. `None` unless every other node still has
     /// its state.
-    pub fn forgetful(&self, luck: &mut Luck) -> Option<u64> {
+    pub fn forgetful(&self, generator: &mut Generator) -> Option<u64> {
         let up = self.up();
         let missing = |place: &&Place| place.disk.lacks_state() || place.replica().is_none();
         let lacking = self.places.iter().filter(missing).count();
         let purged = |node: &u64| self.disk(*node).has_purged();
-        (lacking == self.wiped.len()).then(|| pick(up.into_iter().filter(purged), luck))?
+        (lacking == self.wiped.len()).then(|| pick(up.into_iter().filter(purged), generator))?
     }
 
     /// Cuts a node's power and removes its state. Its log remains.
@@ -195,10 +195,10 @@ impl Cluster {
     }
 
     /// Removes all faults: of power, links, disks and clocks.
-    pub fn heal(&mut self, luck: &mut Luck) {
+    pub fn heal(&mut self, generator: &mut Generator) {
         self.bury();
-        for one in self.shuffled(luck) {
-            for other in self.shuffled(luck) {
+        for one in self.shuffled(generator) {
+            for other in self.shuffled(generator) {
                 if one != other {
                     self.sim.release(host_name(one), host_name(other));
                     self.sim.repair(host_name(one), host_name(other));
@@ -246,7 +246,9 @@ impl Cluster {
     }
 }
 
-fn pick(nodes: impl Iterator<Item = u64>, luck: &mut Luck) -> Option<u64> {
+fn pick(nodes: impl Iterator<Item = u64>, generator: &mut Generator) -> Option<u64> {
     let nodes: Vec<u64> = nodes.collect();
-    nodes.get(luck.below(nodes.len() as u64) as usize).copied()
+    nodes
+        .get(generator.below(nodes.len() as u64) as usize)
+        .copied()
 }

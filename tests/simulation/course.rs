@@ -6,13 +6,13 @@ use std::collections::VecDeque;
 use crate::chairs::Crowd;
 use crate::cluster::Cluster;
 use crate::nemesis::{self, Counts, Fault, Kind};
-use crate::sim::luck::Luck;
+use crate::sim::generator::Generator;
 use crate::swarm::Plan;
 
 /// The progress through the faults of a run, and the violations found.
 pub struct Course {
     /// The source of random decisions.
-    pub luck: Luck,
+    pub generator: Generator,
     faults: VecDeque<Fault>,
     under_way: Option<Fault>,
     /// Delay of the plan in milliseconds, because a fault had to wait for a suitable node.
@@ -34,7 +34,7 @@ impl Course {
     /// Starts the plan.
     pub fn new(plan: &Plan) -> Self {
         Self {
-            luck: Luck::new(plan.seed * 7 + 3),
+            generator: Generator::new(plan.seed * 7 + 3),
             faults: plan.faults.iter().copied().collect(),
             under_way: None,
             shift: 0,
@@ -96,16 +96,16 @@ impl Course {
         // There is one fault at a time. A node that came back during the damage to snapshots had
         // until now to fetch one.
         cluster.damage_snapshots(false);
-        let done = nemesis::strike(cluster, kind, &mut self.luck);
+        let done = nemesis::strike(cluster, kind, &mut self.generator);
         if done {
-            self.feel(cluster);
+            self.count_last_fault(cluster);
             self.last = Some((kind, before));
         }
         done
     }
 
     /// Counts the last fault if it had a measurable effect.
-    pub fn feel(&mut self, cluster: &Cluster) {
+    pub fn count_last_fault(&mut self, cluster: &Cluster) {
         let Some((kind, before)) = self.last.take() else {
             return;
         };
@@ -125,7 +125,7 @@ impl Course {
                 ));
             }
         }
-        nemesis::relieve(cluster, &mut self.luck);
+        nemesis::relieve(cluster, &mut self.generator);
         self.under_way = None;
     }
 

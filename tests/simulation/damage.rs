@@ -6,7 +6,7 @@ use std::sync::atomic::Ordering;
 use bytes::Bytes;
 use futures::stream::{BoxStream, StreamExt};
 use proto::raft::{self, snapshot_frame::Frame};
-use replica::seams::{AppendResponses, Lost, Peer, SnapshotFrames};
+use replica::seams::{AppendResponses, Peer, PeerFailure, SnapshotFrames};
 
 use crate::place::Place;
 use crate::sim::mutant;
@@ -22,7 +22,10 @@ pub struct Damaging {
 
 impl Damaging {
     /// Makes a call, and counts it if no answer arrives, even if the caller gives up first.
-    async fn counted<T>(&self, calling: impl Future<Output = Result<T, Lost>>) -> Result<T, Lost> {
+    async fn counted<T>(
+        &self,
+        calling: impl Future<Output = Result<T, PeerFailure>>,
+    ) -> Result<T, PeerFailure> {
         let mut call = Call {
             place: &self.place,
             answered: false,
@@ -49,7 +52,7 @@ impl Peer for Damaging {
     async fn append(
         &self,
         requests: BoxStream<'static, raft::AppendRequest>,
-    ) -> Result<AppendResponses, Lost> {
+    ) -> Result<AppendResponses, PeerFailure> {
         let place = self.place.clone();
         let answers = self.counted(self.inner.append(requests)).await?;
         let answers = answers.inspect(move |answer| {
@@ -60,11 +63,14 @@ impl Peer for Damaging {
         Ok(answers.boxed())
     }
 
-    async fn vote(&self, request: raft::VoteRequest) -> Result<raft::VoteResponse, Lost> {
+    async fn vote(&self, request: raft::VoteRequest) -> Result<raft::VoteResponse, PeerFailure> {
         self.counted(self.inner.vote(request)).await
     }
 
-    async fn pre_vote(&self, request: raft::VoteRequest) -> Result<raft::VoteResponse, Lost> {
+    async fn pre_vote(
+        &self,
+        request: raft::VoteRequest,
+    ) -> Result<raft::VoteResponse, PeerFailure> {
         if mutant("no-pre-vote") {
             return Ok(raft::VoteResponse {
                 vote: request.vote,
@@ -78,7 +84,7 @@ impl Peer for Damaging {
     async fn snapshot(
         &self,
         frames: BoxStream<'static, raft::SnapshotFrame>,
-    ) -> Result<raft::SnapshotResponse, Lost> {
+    ) -> Result<raft::SnapshotResponse, PeerFailure> {
         let place = self.place.clone();
         let (mut leaves, mut sent) = (false, Vec::new());
         let frames = frames.map(move |mut frame| {
@@ -117,14 +123,14 @@ impl Peer for Damaging {
     async fn transfer_leader(
         &self,
         request: raft::TransferLeaderRequest,
-    ) -> Result<raft::TransferLeaderResponse, Lost> {
+    ) -> Result<raft::TransferLeaderResponse, PeerFailure> {
         self.inner.transfer_leader(request).await
     }
 
     async fn fetch_snapshot(
         &self,
         request: raft::FetchSnapshotRequest,
-    ) -> Result<SnapshotFrames, Lost> {
+    ) -> Result<SnapshotFrames, PeerFailure> {
         self.counted(self.inner.fetch_snapshot(request)).await
     }
 }

@@ -65,7 +65,7 @@ const MOST_SEEDS: u64 = 60;
 
 /// The result for one mutant.
 #[derive(Debug, Serialize)]
-struct Caught {
+struct MutantResult {
     name: &'static str,
     mutant: &'static str,
     /// The seed that found the defect.
@@ -76,8 +76,8 @@ struct Caught {
     by: String,
 }
 
-fn hunt(mutant: &'static str) -> Caught {
-    let mut caught = Caught {
+fn hunt(mutant: &'static str) -> MutantResult {
+    let mut caught = MutantResult {
         name: "mutant",
         mutant,
         seed: None,

@@ -7,7 +7,7 @@ use replica::Role;
 
 use crate::cluster::Cluster;
 use crate::place::{Order, Place};
-use crate::sim::luck::Luck;
+use crate::sim::generator::Generator;
 use crate::sim::net::host;
 
 /// A kind of fault.
@@ -144,10 +144,10 @@ pub struct Fault {
 pub type Counts = BTreeMap<&'static str, u64>;
 
 /// Causes a fault. Returns false if there is no suitable node yet.
-pub fn strike(cluster: &mut Cluster, kind: Kind, luck: &mut Luck) -> bool {
+pub fn strike(cluster: &mut Cluster, kind: Kind, generator: &mut Generator) -> bool {
     match kind {
         Kind::CrashLeader => on(cluster.leader(), |node| cluster.crash(node)),
-        Kind::CrashFollower => on(cluster.follower(luck), |node| cluster.crash(node)),
+        Kind::CrashFollower => on(cluster.follower(generator), |node| cluster.crash(node)),
         Kind::CrashAll => {
             for node in cluster.up() {
                 cluster.crash(node);
@@ -155,40 +155,44 @@ pub fn strike(cluster: &mut Cluster, kind: Kind, luck: &mut Luck) -> bool {
             true
         }
         Kind::Bounce => {
-            let node = cluster.anyone(luck);
+            let node = cluster.anyone(generator);
             on(node, |node| {
                 cluster.crash(node);
                 cluster.restart(node);
             })
         }
         Kind::IsolateLeader => on(cluster.leader(), |node| cluster.isolate(node)),
-        Kind::IsolateFollower | Kind::DamagedSnapshot => on(cluster.follower(luck), |node| {
+        Kind::IsolateFollower | Kind::DamagedSnapshot => on(cluster.follower(generator), |node| {
             if kind == Kind::DamagedSnapshot {
                 cluster.damage_snapshots(true);
             }
             cluster.isolate(node);
         }),
-        Kind::Partition => on(cluster.pair(luck), |(one, other)| {
+        Kind::Partition => on(cluster.pair(generator), |(one, other)| {
             cluster.sim.partition(host(one), host(other));
         }),
-        Kind::OneWay => on(cluster.pair(luck), |(one, other)| {
+        Kind::OneWay => on(cluster.pair(generator), |(one, other)| {
             cluster.sim.partition_oneway(host(one), host(other));
         }),
-        Kind::Bridge => on(cluster.leader(), |leader| bridge(cluster, leader, luck)),
+        Kind::Bridge => on(cluster.leader(), |leader| {
+            bridge(cluster, leader, generator)
+        }),
         Kind::Swizzle => {
-            let order = cluster.shuffled(luck);
-            let few = 1 + luck.below(cluster.plan.nodes);
+            let order = cluster.shuffled(generator);
+            let few = 1 + generator.below(cluster.plan.nodes);
             for node in order.into_iter().take(few as usize) {
                 cluster.isolate(node);
             }
             true
         }
-        Kind::Hold => on(cluster.pair(luck), |(one, other)| {
+        Kind::Hold => on(cluster.pair(generator), |(one, other)| {
             cluster.sim.hold(host(one), host(other));
         }),
-        Kind::SlowDisk => on(cluster.anyone(luck), |node| cluster.disk(node).slow(30)),
-        Kind::DiskError => on(cluster.anyone(luck), |node| cluster.disk(node).fail()),
-        Kind::Wipe => on(cluster.follower(luck), |node| cluster.wipe(node)),
+        Kind::SlowDisk => on(cluster.anyone(generator), |node| {
+            cluster.disk(node).slow(30)
+        }),
+        Kind::DiskError => on(cluster.anyone(generator), |node| cluster.disk(node).fail()),
+        Kind::Wipe => on(cluster.follower(generator), |node| cluster.wipe(node)),
         Kind::HandOver => on(cluster.leader(), |node| {
             cluster.place(node).order(Order::HandOver);
         }),
@@ -198,25 +202,27 @@ pub fn strike(cluster: &mut Cluster, kind: Kind, luck: &mut Luck) -> bool {
             }
             true
         }
-        Kind::ClockStep => on(cluster.anyone(luck), |node| {
+        Kind::ClockStep => on(cluster.anyone(generator), |node| {
             let step = [-3_600, -5, 45, 7_200, 31_536_000][luck_of(node)];
             let skew = &cluster.place(node).skew;
             skew.store(step, Relaxed);
         }),
-        Kind::StateLost => on(cluster.forgetful(luck), |node| cluster.lose_state(node)),
+        Kind::StateLost => on(cluster.forgetful(generator), |node| {
+            cluster.lose_state(node)
+        }),
     }
 }
 
 /// Connects the leader's side and the other side only through one node.
-fn bridge(cluster: &mut Cluster, leader: u64, luck: &mut Luck) {
-    let mut others = cluster.shuffled(luck);
+fn bridge(cluster: &mut Cluster, leader: u64, generator: &mut Generator) {
+    let mut others = cluster.shuffled(generator);
     others.retain(|node| *node != leader);
     let rest = others.split_off(1);
     let beside = rest[0];
     for other in &rest[1..] {
         cluster.sim.partition(host(leader), host(*other));
     }
-    if luck.below(2) == 0 {
+    if generator.below(2) == 0 {
         // Without the middle node neither side has a majority, and the leader has none even with
         // it.
         cluster.isolate(beside);
@@ -265,8 +271,8 @@ pub fn trace(cluster: &Cluster, kind: Kind) -> u64 {
 }
 
 /// Removes all faults: cuts, crashes, slow disks and wrong clocks.
-pub fn relieve(cluster: &mut Cluster, luck: &mut Luck) {
-    cluster.heal(luck);
+pub fn relieve(cluster: &mut Cluster, generator: &mut Generator) {
+    cluster.heal(generator);
 }
 
 /// Whether a node leads.

@@ -3,7 +3,7 @@
 use std::sync::atomic::{AtomicI64, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
-use node::cosigning::cosigner::Sealed;
+use node::cosigning::cosigner::SealedFile;
 use prost::Message as _;
 use proto::raft;
 use replica::Replica;
@@ -28,7 +28,7 @@ impl SimFile {
     }
 }
 
-impl Sealed for SimFile {
+impl SealedFile for SimFile {
     fn read_sealed(&self) -> Result<Option<String>, store::Error> {
         Ok(self.text())
     }

@@ -6,15 +6,15 @@ use std::time::Duration;
 
 use caucus::Slot;
 use headquarters::{
-    Act, Answer, ChairRequest, Command, ItemId, Listed, ListedCard, PersonNumber, Queue, Role,
-    SecretHash, Signable, Staff, Wish, text_of,
+    Act, Answer, ChairRequest, Command, ItemId, ListedCard, ListedPerson, PersonNumber, Queue,
+    Role, SecretHash, Signable, Staff, Wish, signed_text,
 };
 use note::{SignedNote, SignerKey, b64};
 use testkit::Person;
 use tokio::time::sleep;
 
 use crate::chairs::Crowd;
-use crate::sim::luck::Luck;
+use crate::sim::generator::Generator;
 use crate::wire::{self, Request};
 
 /// The longest pause between two keystrokes, in milliseconds.
@@ -25,14 +25,14 @@ const SECRET: &str = "desk";
 
 /// Works until the run is over.
 pub async fn desk(crowd: Crowd) -> Result<(), Box<dyn std::error::Error>> {
-    let mut luck = Luck::new(crowd.seed * 43);
+    let mut generator = Generator::new(crowd.seed * 43);
     while !crowd.is_over() && !crowd.seen.lock().unwrap().receipted.contains(&0) {
         sleep(Duration::from_millis(10)).await;
     }
     let mut item = None;
     let mut begun = false;
     while !crowd.is_over() {
-        sleep(Duration::from_millis(luck.below(PAUSE_MS))).await;
+        sleep(Duration::from_millis(generator.below(PAUSE_MS))).await;
         let Some(held) = item else {
             // Answers may be lost, so each of these commands is repeated until it is answered. It may take effect
             // twice.
@@ -43,7 +43,7 @@ pub async fn desk(crowd: Crowd) -> Result<(), Box<dyn std::error::Error>> {
             }
             continue;
         };
-        let count = luck.below(400).to_string();
+        let count = generator.below(400).to_string();
         let cells = BTreeMap::from([("attendees".to_owned(), count)]);
         match ask(&crowd, &act(Act::Keep { item: held, cells })).await {
             Some(Answer::Done { .. }) => crowd.seen.lock().unwrap().keystrokes += 1,
@@ -61,7 +61,7 @@ async fn begin(crowd: &Crowd) -> bool {
         election: fixture.election.to_string(),
         genesis: b64::encode_hash(&fixture.genesis()),
         time: None,
-        people: vec![Listed {
+        people: vec![ListedPerson {
             number: PersonNumber(1),
             name: "Ana".to_owned(),
             role: Role::Operator,
@@ -129,7 +129,7 @@ async fn ask(crowd: &Crowd, command: &Command) -> Option<Answer> {
 }
 
 fn signed<S: Signable>(says: &S, key: &SignerKey) -> String {
-    let text = text_of(says);
+    let text = signed_text(says);
     let line = key.sign(&text);
     let note = SignedNote::assemble(&text, vec![line]).unwrap();
     String::from_utf8(note.bytes().to_vec()).unwrap()

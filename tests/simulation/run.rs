@@ -7,7 +7,7 @@ use merkle::sha256;
 use serde::{Deserialize, Serialize};
 use tokio::task::spawn_local;
 
-use crate::chairs::{self, Crowd, Seen};
+use crate::chairs::{self, Crowd, Observations};
 use crate::cluster::Cluster;
 use crate::course::Course;
 use crate::disaster;
@@ -17,7 +17,7 @@ use crate::panics::Panics;
 use crate::place::Lines;
 use crate::promises::Promises;
 use crate::room;
-use crate::sim::luck::Luck;
+use crate::sim::generator::Generator;
 use crate::stage::Stage;
 use crate::swarm::{Plan, plan};
 
@@ -69,7 +69,7 @@ pub fn run(seed: u64) -> Report {
     let chairs_done = open_doors(&mut cluster, &crowd);
     let mut invariants = invariants::all();
     let mut course = Course::new(&plan);
-    let mut healed: Option<Healed> = None;
+    let mut healed: Option<HealingPhase> = None;
     let mut step = 0_u64;
     loop {
         let now = cluster.sim.elapsed().as_millis() as u64;
@@ -78,8 +78,8 @@ pub fn run(seed: u64) -> Report {
             if course.is_over() && now >= plan.heal_at + course.shift {
                 cluster.damage_snapshots(false);
                 cluster.sim.set_fail_rate(0.0);
-                nemesis::relieve(&mut cluster, &mut course.luck);
-                healed = Some(Healed::new(now));
+                nemesis::relieve(&mut cluster, &mut course.generator);
+                healed = Some(HealingPhase::new(now));
             }
         }
         if let Err(error) = cluster.sim.step() {
@@ -119,7 +119,7 @@ pub fn run(seed: u64) -> Report {
         }
     }
     crowd.seen.lock().unwrap().over = true;
-    course.feel(&cluster);
+    course.count_last_fault(&cluster);
     let converged = healed.and_then(|healed| healed.converged);
     conclude(Ending {
         plan: &plan,
@@ -135,7 +135,7 @@ pub fn run(seed: u64) -> Report {
 
 fn crowd(plan: &Plan, stage: &Arc<Stage>, cluster: &Cluster) -> Crowd {
     let promises = Promises {
-        keep_after: 1_000_000 + Luck::new(plan.seed + 5).below(plan.heal_at) * 1_000,
+        keep_after: 1_000_000 + Generator::new(plan.seed + 5).below(plan.heal_at) * 1_000,
         ..Promises::default()
     };
     Crowd {
@@ -178,7 +178,7 @@ fn open_doors(cluster: &mut Cluster, crowd: &Crowd) -> Arc<Mutex<u64>> {
 }
 
 /// The phase without faults, in which the cluster must recover.
-struct Healed {
+struct HealingPhase {
     /// When it started, in milliseconds.
     at: u64,
     /// The last entry applied on any node when the first operation of this phase was answered.
@@ -187,7 +187,7 @@ struct Healed {
     converged: Option<u64>,
 }
 
-impl Healed {
+impl HealingPhase {
     const fn new(at: u64) -> Self {
         Self {
             at,
@@ -316,7 +316,7 @@ fn named(counts: &Counts) -> BTreeMap<String, u64> {
 
 fn effects(
     cluster: &Cluster,
-    seen: &Seen,
+    seen: &Observations,
     promises: &Promises,
     lines: &[crate::place::Line],
 ) -> BTreeMap<String, u64> {

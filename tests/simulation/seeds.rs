@@ -59,7 +59,7 @@ pub struct Total {
 
 /// The result of a seed's process.
 #[derive(Debug)]
-pub struct Ended {
+pub struct SeedResult {
     /// The seed.
     pub seed: u64,
     /// Its report, unless the run was aborted.
@@ -115,14 +115,14 @@ fn start(seed: u64, mutant: Option<&str>, entropy: &Path) -> Running {
 
 impl Running {
     /// The result, once the process has ended.
-    fn ended(&mut self) -> Option<Ended> {
+    fn ended(&mut self) -> Option<SeedResult> {
         let seed = self.seed;
         let over = match self.child.try_wait().unwrap() {
             Some(status) => status,
             None if self.since.elapsed() > PATIENCE => {
                 self.child.kill().unwrap();
                 self.child.wait().unwrap();
-                return Some(Ended {
+                return Some(SeedResult {
                     seed,
                     report: None,
                     wrong: Some("it hangs".to_owned()),
@@ -153,7 +153,7 @@ impl Running {
             Some(some) if !some.is_empty() => Some(some.join("; ")),
             _ => Some(panic_in(&err)),
         };
-        Some(Ended {
+        Some(SeedResult {
             seed,
             report,
             wrong,
@@ -173,7 +173,7 @@ fn panic_in(err: &str) -> String {
 pub fn run(
     seeds: impl Iterator<Item = u64>,
     mutant: Option<&str>,
-    mut enough: impl FnMut(&Ended) -> bool,
+    mut enough: impl FnMut(&SeedResult) -> bool,
 ) {
     let folder = tempfile::tempdir().unwrap();
     let entropy = entropy(folder.path());
@@ -210,7 +210,7 @@ pub fn run(
 
 impl Total {
     /// Adds the result of a run.
-    pub fn add(&mut self, ended: &Ended) {
+    pub fn add(&mut self, ended: &SeedResult) {
         self.seeds += 1;
         if ended.wrong.is_some() {
             self.failed.push(ended.seed);

@@ -7,7 +7,7 @@ use std::time::Duration;
 use replica::{BlockingExecutor, ReplicaConfig};
 
 use crate::nemesis::{Fault, Kind};
-use crate::sim::luck::Luck;
+use crate::sim::generator::Generator;
 use crate::sim::mutant;
 
 /// The settings of a run.
@@ -53,10 +53,10 @@ const FIRST_FAULT_MS: u64 = 1_200;
 
 /// Derives the settings from a seed.
 pub fn plan(seed: u64) -> Plan {
-    let mut luck = Luck::new(seed ^ 0x0074_616c_6c79);
+    let mut generator = Generator::new(seed ^ 0x0074_616c_6c79);
     // One kind of fault rotates with the seeds, so that each occurs regularly.
     let first = Kind::ALL[(seed % Kind::ALL.len() as u64) as usize];
-    let mut nodes = [3, 3, 5][luck.below(3) as usize];
+    let mut nodes = [3, 3, 5][generator.below(3) as usize];
     if first == Kind::Bridge {
         nodes = 5;
     }
@@ -67,15 +67,15 @@ pub fn plan(seed: u64) -> Plan {
         (40, 120, 160),
         (30, 100, 150),
         (60, 200, 300),
-    ][luck.below(4) as usize];
+    ][generator.below(4) as usize];
     config.heartbeat = Duration::from_millis(heartbeat);
     config.election_min = Duration::from_millis(min);
     config.election_max = Duration::from_millis(max);
     config.quorum_loss_probe = Some(config.election_max * 3);
-    config.apply_entries = [1, 4, 128][luck.below(3) as usize];
-    config.append_entries = [1, 64, 1_024][luck.below(3) as usize];
-    config.snapshot_every = [15, 60, 5_000][luck.below(3) as usize];
-    config.tell_after = Duration::from_micros([0, 600, 2_000][luck.below(3) as usize]);
+    config.apply_entries = [1, 4, 128][generator.below(3) as usize];
+    config.append_entries = [1, 64, 1_024][generator.below(3) as usize];
+    config.snapshot_every = [15, 60, 5_000][generator.below(3) as usize];
+    config.tell_after = Duration::from_micros([0, 600, 2_000][generator.below(3) as usize]);
     config.proposal_deadline = Duration::from_secs(1);
     if mutant("no-probe") {
         config.quorum_loss_probe = None;
@@ -86,11 +86,11 @@ pub fn plan(seed: u64) -> Plan {
     // In the simulation, data lost on a cut connection is not sent again, unlike in a real network.
     // A short deadline replaces such a connection.
     config.snapshot_deadline = Duration::from_millis(700);
-    let fsync_micros = [50..200, 400..1_500, 3_000..9_000][luck.below(3) as usize].clone();
-    let latency = Duration::from_micros([300, 1_000, 4_000][luck.below(3) as usize]);
+    let fsync_micros = [50..200, 400..1_500, 3_000..9_000][generator.below(3) as usize].clone();
+    let latency = Duration::from_micros([300, 1_000, 4_000][generator.below(3) as usize]);
     let mut kinds = vec![first];
     while kinds.len() < 3 {
-        let kind = Kind::ALL[luck.below(Kind::ALL.len() as u64) as usize];
+        let kind = Kind::ALL[generator.below(Kind::ALL.len() as u64) as usize];
         if !kinds.contains(&kind) && (kind != Kind::Bridge || nodes == 5) {
             kinds.push(kind);
         }
@@ -101,14 +101,14 @@ pub fn plan(seed: u64) -> Plan {
         config.snapshot_every = 5;
     }
     config.keep_entries = config.snapshot_every;
-    config.snapshot_behind = config.snapshot_every + [3, 10][luck.below(2) as usize];
+    config.snapshot_behind = config.snapshot_every + [3, 10][generator.below(2) as usize];
     let mut faults = Vec::new();
     let mut at = FIRST_FAULT_MS;
     for round in 0..6 {
         // Each kind occurs once, then any of them. A disk is emptied only once, because that node
         // does not return.
         let kind = *kinds.get(round).unwrap_or_else(|| {
-            let any = &kinds[luck.below(kinds.len() as u64) as usize];
+            let any = &kinds[generator.below(kinds.len() as u64) as usize];
             if *any == Kind::Wipe {
                 &Kind::Bounce
             } else {
@@ -116,20 +116,20 @@ pub fn plan(seed: u64) -> Plan {
             }
         });
         let (short, long) = kind.lasts();
-        let lasts = short + luck.below(long - short);
+        let lasts = short + generator.below(long - short);
         faults.push(Fault {
             kind,
             at,
             until: at + lasts,
         });
-        at += lasts + 250 + luck.below(500);
+        at += lasts + 250 + generator.below(500);
     }
     if kinds.contains(&Kind::Wipe) {
         // The disk is emptied last, so that the missing node does not affect the other faults.
         faults.sort_by_key(|fault| fault.kind == Kind::Wipe);
-        retime(&mut faults, &mut luck, &mut at);
+        retime(&mut faults, &mut generator, &mut at);
     }
-    let chairs = 3 + luck.below(4);
+    let chairs = 3 + generator.below(4);
     Plan {
         seed,
         nodes,
@@ -137,24 +137,24 @@ pub fn plan(seed: u64) -> Plan {
         config,
         fsync_micros,
         latency,
-        loss_millionths: [0, 0, 20, 100][luck.below(4) as usize],
+        loss_millionths: [0, 0, 20, 100][generator.below(4) as usize],
         chairs,
         // The pause is chosen so that chairs report as long as there are faults.
         pause_ms: (at * chairs / NOTES).saturating_sub(60).max(40),
-        laptop_cuts: [0, 60][luck.below(2) as usize],
+        laptop_cuts: [0, 60][generator.below(2) as usize],
         kinds,
         faults,
         heal_at: at,
     }
 }
 
-fn retime(faults: &mut [Fault], luck: &mut Luck, end: &mut u64) {
+fn retime(faults: &mut [Fault], generator: &mut Generator, end: &mut u64) {
     let mut at = FIRST_FAULT_MS;
     for fault in faults {
         let lasts = fault.until - fault.at;
         fault.at = at;
         fault.until = at + lasts;
-        at += lasts + 250 + luck.below(500);
+        at += lasts + 250 + generator.below(500);
     }
     *end = at;
 }

@@ -16,7 +16,7 @@ use client_core::random::Random;
 use client_core::retry::{Delivery, Schedule};
 use merkle::sha256;
 use note::{SignedNote, SignerKey, UnixSeconds};
-use receipt::leaf::{Gate, Reason, Scope};
+use receipt::leaf::{Gate, Scope, StatedReason};
 use receipt::{Leaf, Receipt};
 
 /// A schedule with retries that outlast a change of leader.
@@ -43,7 +43,7 @@ pub struct Desk {
 
 /// A note that has its receipt.
 #[derive(Debug, Clone)]
-pub struct Receipted {
+pub struct ReceiptedNote {
     /// The effect of recording it, as the node reported it.
     pub effect: Effect,
     /// The verified receipt.
@@ -58,9 +58,9 @@ pub struct Receipted {
 
 /// The result of sending a note.
 #[derive(Debug)]
-pub enum Sent {
+pub enum SendResult {
     /// Recorded, with a verified receipt.
-    Receipted(Box<Receipted>),
+    Receipted(Box<ReceiptedNote>),
     /// Not recorded.
     Refused {
         /// The reason.
@@ -70,9 +70,9 @@ pub enum Sent {
     },
 }
 
-impl Sent {
+impl SendResult {
     /// The receipt, or an error if the note was refused.
-    pub fn receipted(self) -> anyhow::Result<Receipted> {
+    pub fn receipted(self) -> anyhow::Result<ReceiptedNote> {
         match self {
             Self::Receipted(receipted) => Ok(*receipted),
             Self::Refused { refusal, .. } => {
@@ -124,7 +124,7 @@ impl Desk {
     }
 
     /// Releases all results, starting with the first report. Two publishers sign.
-    pub async fn publish_all(&self, publishers: &[SignerKey]) -> anyhow::Result<Receipted> {
+    pub async fn publish_all(&self, publishers: &[SignerKey]) -> anyhow::Result<ReceiptedNote> {
         let mut ids = Ids {
             seed: 0,
             unit: UnitId::parse("publish").context("a token")?,
@@ -133,21 +133,21 @@ impl Desk {
         let leaf = Leaf::Publish(Gate {
             header: chair::header(self.client.election(), &mut ids, self.time),
             scope: Scope::All,
-            reason: Reason::parse("results are shown as they come in").context("a reason")?,
+            reason: StatedReason::parse("results are shown as they come in").context("a reason")?,
         });
         let keys: Vec<&SignerKey> = publishers.iter().collect();
         self.send(&chair::sign(&leaf, &keys)?).await?.receipted()
     }
 
     /// Keeps a signed note in the outbox, sends it, verifies its receipt and keeps the receipt.
-    pub async fn send(&self, note: &SignedNote) -> anyhow::Result<Sent> {
+    pub async fn send(&self, note: &SignedNote) -> anyhow::Result<SendResult> {
         let name = name_of(note)?;
         self.outbox.keep(&name, note.bytes())?;
         let sent = self.clock.monotonic();
         match self.client.submit_signed(note).await {
             Delivery::Receipted(delivered) => {
                 self.outbox.keep_receipt(&name, &delivered.bytes)?;
-                Ok(Sent::Receipted(Box::new(Receipted {
+                Ok(SendResult::Receipted(Box::new(ReceiptedNote {
                     effect: delivered.effect,
                     receipt: delivered.receipt,
                     head: delivered.head,
@@ -157,7 +157,7 @@ impl Desk {
             }
             Delivery::Refused { refusal, head, .. } => {
                 self.outbox.mark_refused(&name, &refusal)?;
-                Ok(Sent::Refused { refusal, head })
+                Ok(SendResult::Refused { refusal, head })
             }
             Delivery::NotYet(known) => {
                 let troubles: Vec<String> =

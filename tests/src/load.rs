@@ -45,12 +45,12 @@ impl Load {
 
 /// The receipts of a run.
 #[derive(Debug, Default)]
-pub struct Seen {
+pub struct LoadReceipts {
     /// When each receipt was verified, by the desk's clock, in order.
     pub receipts: Vec<Duration>,
 }
 
-impl Seen {
+impl LoadReceipts {
     /// Time from the first receipt to the last.
     pub fn lasted(&self) -> Duration {
         let (first, last) = (self.receipts.first(), self.receipts.last());
@@ -123,7 +123,7 @@ impl Load {
         self,
         stage: &Stage,
         work: impl AsyncFnOnce(&Tally) -> anyhow::Result<T>,
-    ) -> anyhow::Result<(T, Seen)> {
+    ) -> anyhow::Result<(T, LoadReceipts)> {
         let tally = Tally::default();
         let chairs = async {
             let mut working: FuturesUnordered<_> = (0..self.chairs)
@@ -143,7 +143,7 @@ impl Load {
         let done = done?;
         chairs?;
         let receipts = std::mem::take(&mut *tally.receipts());
-        Ok((done, Seen { receipts }))
+        Ok((done, LoadReceipts { receipts }))
     }
 
     /// One chair: sends the first report of a unit, then corrections.

@@ -15,7 +15,7 @@ use receipt::Leaf;
 use receipt::leaf::Role;
 use testkit::{Night, Scale};
 
-use crate::chairs::{Desk, Receipted, Sent};
+use crate::chairs::{Desk, ReceiptedNote, SendResult};
 use crate::cluster::{Cluster, LogKeys, Spec, beside_this_program};
 use crate::net::Network;
 use crate::nightly::is_nightly;
@@ -172,12 +172,12 @@ impl Stage {
     }
 
     /// Sends the first report of the unit with index `n`, until it has its receipt.
-    pub async fn report(&self, n: usize) -> anyhow::Result<Receipted> {
+    pub async fn report(&self, n: usize) -> anyhow::Result<ReceiptedNote> {
         self.desk.send(&self.note(n)?).await?.receipted()
     }
 
     /// Corrects the first report of unit 0. It gets the figures of unit 1.
-    pub async fn correct(&self, first: &Receipted) -> anyhow::Result<Receipted> {
+    pub async fn correct(&self, first: &ReceiptedNote) -> anyhow::Result<ReceiptedNote> {
         let (unit, _) = self.unit(0)?;
         let (_, worksheet) = self.unit(1)?;
         let mut report = chair::Report::first(unit.clone(), worksheet);
@@ -191,7 +191,7 @@ impl Stage {
     }
 
     /// Signs an act with these keys and sends it.
-    pub async fn act(&self, leaf: &Leaf, keys: &[&SignerKey]) -> anyhow::Result<Sent> {
+    pub async fn act(&self, leaf: &Leaf, keys: &[&SignerKey]) -> anyhow::Result<SendResult> {
         self.desk.send(&chair::sign(leaf, keys)?).await
     }
 }

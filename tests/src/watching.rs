@@ -44,14 +44,14 @@ pub struct Watching {
     prometheus: SocketAddr,
     client: Client,
     clock: Arc<SystemClock>,
-    heard: watch::Receiver<Vec<Heard>>,
+    heard: watch::Receiver<Vec<Notification>>,
     processes: [NodeProcess; 2],
     _ear: AbortOnDropHandle<()>,
 }
 
 /// A notification that an alert has started or ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Heard {
+pub struct Notification {
     /// The receiver: `pager`, `desk` or `dead-mans-switch`.
     pub receiver: String,
     /// The name of the alert.
@@ -82,7 +82,7 @@ struct Alert {
 #[derive(Debug, Clone)]
 struct Ear {
     clock: Arc<SystemClock>,
-    heard: watch::Sender<Vec<Heard>>,
+    heard: watch::Sender<Vec<Notification>>,
 }
 
 impl Watching {
@@ -119,7 +119,7 @@ impl Watching {
         format!("http://{}/alerts", self.prometheus)
     }
 
-    /// Time since the start, by the same clock as [`Heard::at`].
+    /// Time since the start, by the same clock as [`Notification::at`].
     pub fn now(&self) -> Duration {
         self.clock.monotonic()
     }
@@ -129,8 +129,8 @@ impl Watching {
         &self,
         what: &str,
         patience: Duration,
-        is_it: impl Fn(&Heard) -> bool,
-    ) -> anyhow::Result<Heard> {
+        is_it: impl Fn(&Notification) -> bool,
+    ) -> anyhow::Result<Notification> {
         let mut heard = self.heard.clone();
         let arrived = heard.wait_for(|heard| heard.iter().any(&is_it));
         let arrived = timeout(patience, arrived).await;
@@ -199,7 +199,7 @@ async fn take(
     Json(told): Json<Webhook>,
 ) {
     let at = ear.clock.monotonic();
-    let alerts = told.alerts.into_iter().map(|mut alert| Heard {
+    let alerts = told.alerts.into_iter().map(|mut alert| Notification {
         receiver: receiver.clone(),
         alert: alert.labels.remove("alertname").unwrap_or_default(),
         instance: alert.labels.remove("instance"),

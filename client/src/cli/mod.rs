@@ -17,7 +17,7 @@ use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
 
-use shared::{Exit, Failure, OrFail, Outcome, Output, Signed};
+use shared::{Exit, Failure, OrFail, Outcome, Output, SignedAct};
 
 /// Send and verify reports, read results, and run the cluster of a caucus night.
 #[derive(Debug, Parser)]
@@ -37,7 +37,7 @@ struct Cli {
     #[arg(long, short, global = true)]
     quiet: bool,
     #[command(subcommand)]
-    verb: Verb,
+    verb: TallyCommand,
 }
 
 const HELP_AFTER: &str = "\
@@ -69,69 +69,69 @@ Try:
 ";
 
 #[derive(Debug, Subcommand)]
-enum Verb {
+enum TallyCommand {
     #[command(subcommand)]
-    Election(authority::Verb),
+    Election(authority::ElectionCommand),
     #[command(subcommand)]
-    Cert(operator::cert::Verb),
+    Cert(operator::cert::CertCommand),
     #[command(subcommand)]
-    Cluster(operator::cluster::Verb),
+    Cluster(operator::cluster::ClusterCommand),
     #[command(subcommand)]
-    Key(headquarters::key::Verb),
+    Key(headquarters::key::KeyCommand),
     #[command(subcommand)]
-    Node(operator::node::Verb),
+    Node(operator::node::NodeCommand),
     Sheet(chair::sheet::Sheet),
     Submit(chair::submit::Submit),
     Correct(chair::correct::Correct),
     #[command(subcommand)]
-    Outbox(chair::outbox::Verb),
+    Outbox(chair::outbox::OutboxCommand),
     #[command(subcommand)]
-    Receipt(chair::receipt::Verb),
+    Receipt(chair::receipt::ReceiptCommand),
     Results(auditor::results::Results),
     Watch(auditor::watch::Watch),
     Outlook(auditor::outlook::Outlook),
     Trace(auditor::trace::Trace),
-    Export(auditor::export::Export),
+    Export(auditor::export::ExportResults),
     CheckExport(auditor::export::CheckExport),
     Feed(auditor::export::Feed),
-    Status(operator::status::Status),
+    Status(operator::status::ShowStatus),
     Doctor(operator::doctor::Doctor),
     Top(operator::top::Top),
     Canary(operator::canary::Canary),
     #[command(subcommand)]
-    Headquarters(headquarters::Verb),
+    Headquarters(headquarters::HeadquartersCommand),
     #[command(subcommand)]
-    Hotline(headquarters::hotline::Verb),
+    Hotline(headquarters::hotline::HotlineCommand),
     #[command(subcommand)]
-    Pages(operator::pages::Verb),
+    Pages(operator::pages::PagesCommand),
     #[command(subcommand)]
-    Debug(operator::debug::Verb),
+    Debug(operator::debug::DebugCommand),
     #[command(subcommand)]
-    Log(auditor::log::Verb),
+    Log(auditor::log::LogCommand),
     #[command(subcommand)]
-    Backup(operator::backup::Verb),
+    Backup(operator::backup::BackupCommand),
     #[command(subcommand)]
-    Recover(operator::recover::Verb),
-    Attest(Signed<headquarters::attest::Attest>),
-    Review(Signed<headquarters::review::Review>),
-    Void(Signed<headquarters::void::Void>),
-    Dispute(Signed<headquarters::dispute::Dispute>),
-    Answer(Signed<headquarters::dispute::Answer>),
-    Recanvass(Signed<headquarters::recount::Recanvass>),
-    Recount(Signed<headquarters::recount::Recount>),
-    Publish(Signed<headquarters::publish::Publish>),
-    Hold(Signed<headquarters::publish::Hold>),
+    Recover(operator::recover::RecoverCommand),
+    Attest(SignedAct<headquarters::attest::Attest>),
+    Review(SignedAct<headquarters::review::Review>),
+    Void(SignedAct<headquarters::void::Void>),
+    Dispute(SignedAct<headquarters::dispute::Dispute>),
+    Answer(SignedAct<headquarters::dispute::AnswerDispute>),
+    Recanvass(SignedAct<headquarters::recount::Recanvass>),
+    Recount(SignedAct<headquarters::recount::Recount>),
+    Publish(SignedAct<headquarters::publish::Publish>),
+    Hold(SignedAct<headquarters::publish::Hold>),
     Scan(Box<headquarters::scan::Scan>),
     #[command(subcommand)]
-    Roster(headquarters::roster::Verb),
-    Enrol(Signed<headquarters::enrol::Enrol>),
-    Revoke(Signed<headquarters::revoke::Revoke>),
-    Close(Signed<headquarters::close::Close>),
-    Certify(Signed<headquarters::certify::Certify>),
+    Roster(headquarters::roster::RosterCommand),
+    Enrol(SignedAct<headquarters::enrol::Enrol>),
+    Revoke(SignedAct<headquarters::revoke::Revoke>),
+    Close(SignedAct<headquarters::close::Close>),
+    Certify(SignedAct<headquarters::certify::Certify>),
     Audit(auditor::audit::Audit),
-    Import(auditor::import::Import),
-    Activate(Signed<operator::activate::Activate>),
-    Sign(headquarters::sign::Sign),
+    Import(auditor::import::ImportReleases),
+    Activate(SignedAct<operator::activate::Activate>),
+    Sign(headquarters::sign::SignNote),
     Completions(completions::Completions),
 }
 
@@ -176,56 +176,56 @@ fn usage(error: &clap::Error, json: bool) -> ExitCode {
     }
 }
 
-fn dispatch(verb: Verb, output: Output) -> Outcome {
+fn dispatch(verb: TallyCommand, output: Output) -> Outcome {
     match verb {
-        Verb::Election(verb) => verb.run(output),
-        Verb::Cert(verb) => verb.run(output),
-        Verb::Cluster(verb) => on_network(verb.run(output)),
-        Verb::Key(verb) => verb.run(output),
-        Verb::Node(verb) => verb.run(output),
-        Verb::Sheet(verb) => verb.run(output),
-        Verb::Submit(verb) => on_network(verb.run(output)),
-        Verb::Correct(verb) => on_network(verb.run(output)),
-        Verb::Outbox(verb) => verb.run(output),
-        Verb::Receipt(verb) => verb.run(output),
-        Verb::Results(verb) => on_network(verb.run(output)),
-        Verb::Watch(verb) => on_network(verb.run(output)),
-        Verb::Outlook(verb) => on_network(verb.run(output)),
-        Verb::Trace(verb) => on_network(verb.run(output)),
-        Verb::Export(verb) => on_network(verb.run(output)),
-        Verb::CheckExport(verb) => verb.run(output),
-        Verb::Feed(verb) => on_network(verb.run(output)),
-        Verb::Status(verb) => on_network(verb.run(output)),
-        Verb::Doctor(verb) => on_network(verb.run(output)),
-        Verb::Top(verb) => on_network(verb.run(output)),
-        Verb::Canary(verb) => on_network(verb.run(output)),
-        Verb::Headquarters(verb) => verb.run(output),
-        Verb::Hotline(verb) => verb.run(output),
-        Verb::Pages(verb) => verb.run(output),
-        Verb::Debug(verb) => verb.run(output),
-        Verb::Log(verb) => verb.run(output),
-        Verb::Backup(verb) => verb.run(output),
-        Verb::Recover(verb) => verb.run(output),
-        Verb::Attest(verb) => verb.run(output),
-        Verb::Review(verb) => verb.run(output),
-        Verb::Void(verb) => verb.run(output),
-        Verb::Dispute(verb) => verb.run(output),
-        Verb::Answer(verb) => verb.run(output),
-        Verb::Recanvass(verb) => verb.run(output),
-        Verb::Recount(verb) => verb.run(output),
-        Verb::Publish(verb) => verb.run(output),
-        Verb::Hold(verb) => verb.run(output),
-        Verb::Scan(verb) => on_network(verb.run(output)),
-        Verb::Roster(verb) => verb.run(output),
-        Verb::Enrol(verb) => verb.run(output),
-        Verb::Revoke(verb) => verb.run(output),
-        Verb::Close(verb) => verb.run(output),
-        Verb::Certify(verb) => verb.run(output),
-        Verb::Audit(verb) => verb.run(output),
-        Verb::Import(verb) => verb.run(output),
-        Verb::Activate(verb) => verb.run(output),
-        Verb::Sign(verb) => on_network(verb.run(output)),
-        Verb::Completions(verb) => verb.run(),
+        TallyCommand::Election(verb) => verb.run(output),
+        TallyCommand::Cert(verb) => verb.run(output),
+        TallyCommand::Cluster(verb) => on_network(verb.run(output)),
+        TallyCommand::Key(verb) => verb.run(output),
+        TallyCommand::Node(verb) => verb.run(output),
+        TallyCommand::Sheet(verb) => verb.run(output),
+        TallyCommand::Submit(verb) => on_network(verb.run(output)),
+        TallyCommand::Correct(verb) => on_network(verb.run(output)),
+        TallyCommand::Outbox(verb) => verb.run(output),
+        TallyCommand::Receipt(verb) => verb.run(output),
+        TallyCommand::Results(verb) => on_network(verb.run(output)),
+        TallyCommand::Watch(verb) => on_network(verb.run(output)),
+        TallyCommand::Outlook(verb) => on_network(verb.run(output)),
+        TallyCommand::Trace(verb) => on_network(verb.run(output)),
+        TallyCommand::Export(verb) => on_network(verb.run(output)),
+        TallyCommand::CheckExport(verb) => verb.run(output),
+        TallyCommand::Feed(verb) => on_network(verb.run(output)),
+        TallyCommand::Status(verb) => on_network(verb.run(output)),
+        TallyCommand::Doctor(verb) => on_network(verb.run(output)),
+        TallyCommand::Top(verb) => on_network(verb.run(output)),
+        TallyCommand::Canary(verb) => on_network(verb.run(output)),
+        TallyCommand::Headquarters(verb) => verb.run(output),
+        TallyCommand::Hotline(verb) => verb.run(output),
+        TallyCommand::Pages(verb) => verb.run(output),
+        TallyCommand::Debug(verb) => verb.run(output),
+        TallyCommand::Log(verb) => verb.run(output),
+        TallyCommand::Backup(verb) => verb.run(output),
+        TallyCommand::Recover(verb) => verb.run(output),
+        TallyCommand::Attest(verb) => verb.run(output),
+        TallyCommand::Review(verb) => verb.run(output),
+        TallyCommand::Void(verb) => verb.run(output),
+        TallyCommand::Dispute(verb) => verb.run(output),
+        TallyCommand::Answer(verb) => verb.run(output),
+        TallyCommand::Recanvass(verb) => verb.run(output),
+        TallyCommand::Recount(verb) => verb.run(output),
+        TallyCommand::Publish(verb) => verb.run(output),
+        TallyCommand::Hold(verb) => verb.run(output),
+        TallyCommand::Scan(verb) => on_network(verb.run(output)),
+        TallyCommand::Roster(verb) => verb.run(output),
+        TallyCommand::Enrol(verb) => verb.run(output),
+        TallyCommand::Revoke(verb) => verb.run(output),
+        TallyCommand::Close(verb) => verb.run(output),
+        TallyCommand::Certify(verb) => verb.run(output),
+        TallyCommand::Audit(verb) => verb.run(output),
+        TallyCommand::Import(verb) => verb.run(output),
+        TallyCommand::Activate(verb) => verb.run(output),
+        TallyCommand::Sign(verb) => on_network(verb.run(output)),
+        TallyCommand::Completions(verb) => verb.run(),
     }
 }
 

@@ -9,7 +9,7 @@ use note::SignerKey;
 use receipt::Leaf;
 use receipt::leaf::{
     Answered, Attest, Channel, ClaimedCell, CountAgain, Decision, Dispute, Enrol, FindingName,
-    Gate, Place, Reason, Review, Role, Scope, Submission, Void,
+    Gate, Place, Review, Role, Scope, StatedReason, Submission, Void,
 };
 
 use super::sheets::{figures, first_report, one_more, photo};
@@ -314,6 +314,6 @@ impl<'d, 'k> Night<'d, 'k> {
     clippy::expect_used,
     reason = "every reason here is a short line of printable characters"
 )]
-pub(super) fn reason(words: &str) -> Reason {
-    Reason::parse(words).expect("every reason in this file is valid")
+pub(super) fn reason(words: &str) -> StatedReason {
+    StatedReason::parse(words).expect("every reason in this file is valid")
 }

@@ -11,7 +11,7 @@ use client::log::packed;
 use client::log::verify::{VerifyError, judge, verify};
 use merkle::{LeafIndex, sha256};
 use note::{SignedNote, UnixSeconds};
-use receipt::leaf::{Activate, Reason, Role};
+use receipt::leaf::{Activate, Role, StatedReason};
 use receipt::{Bundle, BundledManifest, Effect, Election, Leaf, Manifest, Policy};
 use serde_json::Value;
 use testkit::{Fixture, Night, Person, Scale};
@@ -52,7 +52,7 @@ impl Replaced {
         let activate = Leaf::Activate(Activate {
             header: self.fixture.header("activate"),
             manifest: third.text_hash(),
-            reason: Reason::parse("n3 burnt").unwrap(),
+            reason: StatedReason::parse("n3 burnt").unwrap(),
         });
         let admins = [1, 2].map(|number| Person::Of(Role::Admin, number));
         let activate = self.fixture.sign(&activate, &admins);

@@ -8,7 +8,7 @@ use client::log::verify::{Verified, VerifyError, verify};
 use ledger::{Command, Memory, UnixMillis, View, apply};
 use merkle::LeafIndex;
 use receipt::Leaf;
-use receipt::leaf::{Close, Reason, Role};
+use receipt::leaf::{Close, Role, StatedReason};
 use testkit::{Fixture, Person};
 
 use crate::log::made::{Writer, fixture, leaves, publish};
@@ -57,7 +57,7 @@ fn write(fixture: &Fixture, entries: &[Vec<u8>], path: &Path) {
 fn close(fixture: &Fixture) -> Vec<u8> {
     let close = Close {
         header: fixture.header("close"),
-        reason: Reason::parse("every unit has reported").unwrap(),
+        reason: StatedReason::parse("every unit has reported").unwrap(),
     };
     let publishers = [1, 2].map(|number| Person::Of(Role::Publisher, number));
     fixture

@@ -148,7 +148,7 @@ async fn headquarters_is_asked_where_the_nodes_are() {
     let desks = client::headquarters::Desks::open(&[address], ca).unwrap();
     assert!(desks.desk(None).await.unwrap().rehearsal);
     let note = "a list".to_owned();
-    let list = headquarters::Asked::Staff { note };
+    let list = headquarters::DeskRequest::Staff { note };
     desks.ask(None, &list).await.unwrap();
     assert_eq!(node.acts(), [r#"{"staff":{"note":"a list"}}"#]);
     node.change(|says| says.desk = Err((403, r#"{"code":"bad","message":"no"}"#.to_owned())));

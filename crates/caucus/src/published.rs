@@ -235,9 +235,9 @@ pub fn published_county<'a>(
     county: &PublishedRow,
     precincts: impl IntoIterator<Item = &'a PublishedRow>,
 ) -> Option<Finding> {
-    let mut sums: BTreeMap<&GroupId, Sum> = BTreeMap::new();
+    let mut sums: BTreeMap<&GroupId, RowSum> = BTreeMap::new();
     for group in county.keys() {
-        sums.insert(group, Sum::default());
+        sums.insert(group, RowSum::default());
     }
     for (group, figure) in precincts.into_iter().flatten() {
         sums.entry(group).or_default().add(figure);
@@ -257,7 +257,7 @@ pub fn published_pool<'a>(
     pool: &Pool,
     sites: impl IntoIterator<Item = &'a PublishedRow>,
 ) -> Option<Finding> {
-    let mut sum = Sum::default();
+    let mut sum = RowSum::default();
     for figure in sites.into_iter().flat_map(BTreeMap::values) {
         sum.add(figure);
     }
@@ -278,13 +278,13 @@ pub fn published_pool<'a>(
 /// Rows added up. Sums of published figures stay far below 64 bits. If one did not, it would become the largest number,
 /// which equals no row.
 #[derive(Default)]
-struct Sum {
+struct RowSum {
     figure: PublishedFigure,
     /// How many cells of worth were rounded before they were added.
     rounded: u64,
 }
 
-impl Sum {
+impl RowSum {
     fn add(&mut self, figure: &PublishedFigure) {
         let sum = &mut self.figure;
         sum.first = People::sum([sum.first, figure.first].into_iter());

@@ -110,12 +110,12 @@ pub struct Part {
 }
 
 /// `above / below` as text: the fraction, and its whole part with the rest.
-struct Mixed {
+struct MixedFraction {
     above: u128,
     below: u128,
 }
 
-impl Mixed {
+impl MixedFraction {
     fn whole(&self) -> u128 {
         self.above.checked_div(self.below).unwrap_or_default()
     }
@@ -125,7 +125,7 @@ impl Mixed {
     }
 }
 
-impl fmt::Display for Mixed {
+impl fmt::Display for MixedFraction {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}/{}", self.above, self.below)?;
         match (self.whole(), self.rest()) {
@@ -249,7 +249,7 @@ fn needed(
     let Threshold::AtLeast { people, share } = threshold else {
         return f.write_str("no groups are formed");
     };
-    let exact = Mixed {
+    let exact = MixedFraction {
         above: u128::from(attendees.get()).saturating_mul(u128::from(share.numerator())),
         below: u128::from(share.denominator()),
     };
@@ -271,7 +271,7 @@ fn rounded(
     half: Half,
     to: Delegates,
 ) -> fmt::Result {
-    let share = Mixed {
+    let share = MixedFraction {
         above: u128::from(size).saturating_mul(u128::from(elect)),
         below: u128::from(below),
     };

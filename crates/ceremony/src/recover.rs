@@ -125,7 +125,7 @@ fn people(listed: Vec<PersonKey>, let_in: Vec<Enrol>) -> Vec<PersonKey> {
 mod tests {
     use caucus::SubmissionId;
     use note::{KeyName, SignerKey};
-    use receipt::leaf::{KeyReference, Reason, Role};
+    use receipt::leaf::{KeyReference, Role, StatedReason};
 
     use super::*;
 
@@ -153,7 +153,7 @@ mod tests {
                 name: person.key.name().clone(),
                 id: person.key.id(),
             }),
-            reason: Reason::parse("lost").unwrap(),
+            reason: StatedReason::parse("lost").unwrap(),
         };
         let (again, other) = (admin("desk/hq/admin-1", 3), admin("desk/hq/admin-3", 4));
         let let_in = vec![enrol(&again, None), enrol(&other, Some(&two))];

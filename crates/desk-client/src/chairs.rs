@@ -1,6 +1,6 @@
 //! The chairs' phone list in the form that nodes accept: in parts that each fit into a note.
 
-use headquarters::{Asked, ChairList, ListedChair};
+use headquarters::{ChairList, DeskRequest, ListedChair};
 use note::{NoteError, SignerKey, b64};
 use receipt::Election;
 
@@ -12,7 +12,7 @@ pub fn chair_lists(
     chairs: Vec<ListedChair>,
     time: u64,
     registrar: &SignerKey,
-) -> Result<Vec<Asked>, NoteError> {
+) -> Result<Vec<DeskRequest>, NoteError> {
     let list = |chairs| ChairList {
         election: election.id().to_string(),
         genesis: b64::encode_hash(election.genesis()),
@@ -21,6 +21,6 @@ pub fn chair_lists(
     };
     Ok(signed_in_parts(chairs, list, registrar)?
         .into_iter()
-        .map(|note| Asked::Chairs { note })
+        .map(|note| DeskRequest::Chairs { note })
         .collect())
 }

@@ -21,7 +21,7 @@ use std::time::{Duration, Instant};
 
 use client_core::connection::NodeAddress;
 use futures::stream::{FuturesUnordered, StreamExt as _};
-use headquarters::{Asked, Desk, Signable, text_of};
+use headquarters::{Desk, DeskRequest, Signable, signed_text};
 use merkle::{Hash, sha256};
 use note::{NoteError, SignedNote, SignerKey};
 use reqwest::{RequestBuilder, StatusCode};
@@ -86,13 +86,13 @@ impl NotDone {
 }
 
 #[derive(Deserialize)]
-struct Refused {
+struct RefusalBody {
     code: String,
     message: String,
 }
 
 #[derive(Deserialize)]
-struct Received {
+struct UploadProgress {
     bytes: usize,
     stored: bool,
 }
@@ -159,7 +159,7 @@ impl Desks {
     }
 
     /// Sends the same request to every node, and returns each answer.
-    pub async fn ask_each(&self, asked: &Asked) -> Vec<Result<Desk, NotDone>> {
+    pub async fn ask_each(&self, asked: &DeskRequest) -> Vec<Result<Desk, NotDone>> {
         let body = serde_json::to_vec(asked).unwrap_or_default();
         let asked = self.nodes.iter().map(|node| {
             let request = self.client.post(format!("{node}/v1/headquarters/acts"));
@@ -170,7 +170,7 @@ impl Desks {
     }
 
     /// Sends a request for the person who is signed in with this session.
-    pub async fn ask(&self, session: Option<&str>, asked: &Asked) -> Result<Desk, NotDone> {
+    pub async fn ask(&self, session: Option<&str>, asked: &DeskRequest) -> Result<Desk, NotDone> {
         let body = serde_json::to_vec(asked).unwrap_or_default();
         let answer = self.ask_all(|client, node| {
             let asked = client.post(format!("{node}/v1/headquarters/acts"));
@@ -189,7 +189,7 @@ impl Desks {
             let path = format!("/v1/images/{}/from/{at}", hash.to_hex());
             let answer = self
                 .ask_all(|client, node| client.post(format!("{node}{path}")).body(part.clone()));
-            let received: Received = read(&answer.await?)?;
+            let received: UploadProgress = read(&answer.await?)?;
             if received.stored {
                 return Ok(hash);
             }
@@ -202,7 +202,7 @@ impl Desks {
         let path = format!("/v1/images/{}/from/0", hash.to_hex());
         let asked = self.ask_all(|client, node| client.post(format!("{node}{path}")));
         match asked.await {
-            Ok(answer) => Ok(read::<Received>(&answer)?.stored),
+            Ok(answer) => Ok(read::<UploadProgress>(&answer)?.stored),
             Err(NotDone::Refused { .. }) => Ok(false),
             Err(error) => Err(error),
         }
@@ -260,8 +260,8 @@ async fn answer(request: RequestBuilder) -> Result<Vec<u8>, NotDone> {
     {
         return Err(NotDone::Unavailable(said()));
     }
-    Err(match serde_json::from_slice::<Refused>(&body) {
-        Ok(Refused { code, message }) => NotDone::Refused { code, message },
+    Err(match serde_json::from_slice::<RefusalBody>(&body) {
+        Ok(RefusalBody { code, message }) => NotDone::Refused { code, message },
         Err(_) => NotDone::Refused {
             code: status.as_str().to_owned(),
             message: said(),
@@ -271,7 +271,7 @@ async fn answer(request: RequestBuilder) -> Result<Vec<u8>, NotDone> {
 
 /// Signs the text of `says` with `key`.
 fn signed(says: &impl Signable, key: &SignerKey) -> Result<String, NoteError> {
-    let text = text_of(says);
+    let text = signed_text(says);
     let note = SignedNote::assemble(&text, vec![key.sign(&text)])?;
     Ok(String::from_utf8_lossy(note.bytes()).into_owned())
 }
@@ -288,7 +288,7 @@ fn signed_in_parts<T: Clone, S: Signable>(
     let (mut notes, mut part) = (Vec::new(), Vec::new());
     for item in items {
         part.push(item);
-        if part.len() > 1 && text_of(&list(part.clone())).len() > LONGEST_LIST {
+        if part.len() > 1 && signed_text(&list(part.clone())).len() > LONGEST_LIST {
             let rest = part.split_off(part.len().saturating_sub(1));
             notes.push(signed(&list(part), key)?);
             part = rest;

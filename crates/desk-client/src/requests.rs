@@ -1,6 +1,6 @@
 //! The requests of chairs to headquarters.
 
-use headquarters::{Asked, CallQuestion, ChairRequest, Wish};
+use headquarters::{CallQuestion, ChairRequest, DeskRequest, Wish};
 use note::{NoteError, SignerKey, UnixSeconds, b64};
 use receipt::Election;
 
@@ -15,7 +15,7 @@ pub fn request(
     wish: Wish,
     now: UnixSeconds,
     key: &SignerKey,
-) -> Result<Asked, NoteError> {
+) -> Result<DeskRequest, NoteError> {
     let request = ChairRequest {
         election: election.id().to_string(),
         genesis: b64::encode_hash(election.genesis()),
@@ -24,7 +24,7 @@ pub fn request(
         wish,
     };
     let note = signed(&request, key)?;
-    Ok(Asked::Chair { note })
+    Ok(DeskRequest::Chair { note })
 }
 
 /// The header `authorization` with which a chair asks for the state of her call.

@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use client_core::clock::{Clock as _, SystemClock};
 use client_core::random::{Random as _, SystemRandom};
 use headquarters::{
-    Act, Asked, Desk, NewSession, SecretHash, SessionAct, SignInWith, Signable, card_key,
+    Act, Desk, DeskRequest, NewSession, SecretHash, SessionAct, SignInWith, Signable, card_key,
     session_key,
 };
 use note::{SignerKey, b64};
@@ -60,7 +60,7 @@ impl Session {
                 pin: SecretHash::of_pin(&code, pin),
             },
         };
-        let asked = Asked::ProvenSignIn {
+        let asked = DeskRequest::ProvenSignIn {
             note: sign(&new, &own)?,
             card: SecretHash::of_card(&code),
         };
@@ -96,7 +96,7 @@ impl Session {
     pub async fn act(&self, act: Act) -> Result<Desk, NotDone> {
         let asked = match &self.proof {
             Some(proof) => proof.sign(act)?,
-            None => Asked::Act(act),
+            None => DeskRequest::Act(act),
         };
         self.desks.ask(Some(&self.token), &asked).await
     }
@@ -108,7 +108,7 @@ impl Session {
 }
 
 impl Proof {
-    fn sign(&self, act: Act) -> Result<Asked, NotDone> {
+    fn sign(&self, act: Act) -> Result<DeskRequest, NotDone> {
         let act = SessionAct {
             election: self.election.clone(),
             genesis: self.genesis.clone(),
@@ -117,7 +117,7 @@ impl Proof {
             act,
         };
         let note = sign(&act, &self.key)?;
-        Ok(Asked::ProvenAct { note })
+        Ok(DeskRequest::ProvenAct { note })
     }
 }
 

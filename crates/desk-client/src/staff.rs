@@ -3,11 +3,11 @@
 
 use client_core::random::Random;
 use headquarters::{
-    Asked, DeskKey, Listed, ListedCard, PersonNumber, Role, SecretHash, Staff, card_key,
-    signing_key,
+    DeskKey, DeskRequest, ListedCard, ListedPerson, PersonNumber, Role, SecretHash, Staff,
+    card_key, signing_key,
 };
 use note::{NoteError, SignerKey, VerifierKey, b64};
-use receipt::leaf::{Enrol, Place, Reason};
+use receipt::leaf::{Enrol, Place, StatedReason};
 use receipt::{Election, Header, Leaf, VoucherCode};
 
 use super::{signed, signed_in_parts};
@@ -48,8 +48,8 @@ impl Card {
         }
     }
 
-    fn listed(&self, card: ListedCard) -> Listed {
-        Listed {
+    fn listed(&self, card: ListedCard) -> ListedPerson {
+        ListedPerson {
             number: self.number,
             name: self.name.clone(),
             role: self.role,
@@ -59,7 +59,7 @@ impl Card {
     }
 
     /// The card's entry, with its keys. The card's own key signs the one that signs for the person.
-    fn listed_with_keys(&self, election: &Election) -> Result<Listed, NoteError> {
+    fn listed_with_keys(&self, election: &Election) -> Result<ListedPerson, NoteError> {
         let card = card_key(&self.code);
         let vouch = |key: SignerKey| {
             let says = DeskKey {
@@ -70,7 +70,7 @@ impl Card {
             signed(&says, &card)
         };
         let signing = self.signing_key(election).map(vouch).transpose()?;
-        Ok(Listed {
+        Ok(ListedPerson {
             signing,
             ..self.listed(ListedCard::Key(card.verifier().to_string()))
         })
@@ -84,7 +84,7 @@ pub fn notes_of(
     election: &Election,
     cards: &[Card],
     registrar: &SignerKey,
-) -> Result<Vec<Asked>, NoteError> {
+) -> Result<Vec<DeskRequest>, NoteError> {
     let listed = cards.iter().map(|card| {
         let hash = SecretHash::of_card(&card.code.to_string());
         card.listed(ListedCard::Code(hash))
@@ -100,7 +100,7 @@ pub fn notes_with_keys(
     cards: &[Card],
     time: u64,
     registrar: &SignerKey,
-) -> Result<Vec<Asked>, NoteError> {
+) -> Result<Vec<DeskRequest>, NoteError> {
     let listed = cards.iter().map(|card| card.listed_with_keys(election));
     let listed = listed.collect::<Result<_, _>>()?;
     lists(election, listed, Some(time), registrar)
@@ -109,7 +109,7 @@ pub fn notes_with_keys(
 /// The act with which two registrars admit the signing key of a person with this role.
 #[expect(clippy::expect_used, reason = "the reason is one printable line")]
 pub fn enrolment_leaf(header: Header, role: Role, key: VerifierKey) -> Leaf {
-    let reason = Reason::parse("has a card of headquarters for this night");
+    let reason = StatedReason::parse("has a card of headquarters for this night");
     Leaf::Enrol(Enrol {
         header,
         place: Place::Role(role.signs_as()),
@@ -121,10 +121,10 @@ pub fn enrolment_leaf(header: Header, role: Role, key: VerifierKey) -> Leaf {
 
 fn lists(
     election: &Election,
-    people: Vec<Listed>,
+    people: Vec<ListedPerson>,
     time: Option<u64>,
     registrar: &SignerKey,
-) -> Result<Vec<Asked>, NoteError> {
+) -> Result<Vec<DeskRequest>, NoteError> {
     let list = |people| Staff {
         election: election.id().to_string(),
         genesis: b64::encode_hash(election.genesis()),
@@ -132,5 +132,5 @@ fn lists(
         people,
     };
     let notes = signed_in_parts(people, list, registrar)?.into_iter();
-    Ok(notes.map(|note| Asked::Staff { note }).collect())
+    Ok(notes.map(|note| DeskRequest::Staff { note }).collect())
 }

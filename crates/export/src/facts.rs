@@ -134,17 +134,17 @@ pub(crate) struct Key<'a> {
 }
 
 /// Every fact that a file of one format must contain.
-pub(crate) struct Expected<'a> {
+pub(crate) struct ExpectedFacts<'a> {
     format: Format,
-    facts: BTreeMap<Key<'a>, Meant<'a>>,
+    facts: BTreeMap<Key<'a>, IntendedFact<'a>>,
 }
 
-struct Meant<'a> {
+struct IntendedFact<'a> {
     text: Cow<'a, str>,
     met: Cell<bool>,
 }
 
-impl<'a> Expected<'a> {
+impl<'a> ExpectedFacts<'a> {
     /// Splits a publication into the facts of a format.
     pub(crate) fn of(publication: &'a Publication, format: Format) -> Self {
         let mut expected = Self {
@@ -176,7 +176,7 @@ impl<'a> Expected<'a> {
 
     fn add(&mut self, place: Place<'a>, column: Column<'a>, text: impl Into<Cow<'a, str>>) {
         if covers(self.format, place, column) {
-            let meant = Meant {
+            let meant = IntendedFact {
                 text: text.into(),
                 met: Cell::new(false),
             };
@@ -333,7 +333,7 @@ impl<'a> Expected<'a> {
         Ok(())
     }
 
-    /// Like [`Expected::meet`], for facts that a table repeats in each of its rows. Returns whether the fact
+    /// Like [`ExpectedFacts::meet`], for facts that a table repeats in each of its rows. Returns whether the fact
     /// was met before.
     pub(crate) fn repeat(
         &self,
@@ -352,9 +352,9 @@ impl<'a> Expected<'a> {
         Ok(meant.met.replace(true))
     }
 
-    fn get<'k>(&'k self, key: Key<'k>) -> Option<&'k Meant<'k>> {
+    fn get<'k>(&'k self, key: Key<'k>) -> Option<&'k IntendedFact<'k>> {
         // This coercion shortens the lifetime of the map's names.
-        let facts: &'k BTreeMap<Key<'k>, Meant<'k>> = &self.facts;
+        let facts: &'k BTreeMap<Key<'k>, IntendedFact<'k>> = &self.facts;
         facts.get(&key)
     }
 

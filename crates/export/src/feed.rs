@@ -190,14 +190,14 @@ impl<'a> Page<'a> {
         serde_json::to_vec(&self.document())
     }
 
-    fn document(&self) -> Document<'_> {
+    fn document(&self) -> PageJson<'_> {
         let change = |(leaf, kind, time): &(LeafIndex, ChangeKind, u64)| Change {
             leaf: leaf.get(),
             kind: kind.as_str(),
             time: *time,
         };
         let Publication { roster, rules, .. } = self.publication;
-        let rows = self.rows.iter().map(|row| Row {
+        let rows = self.rows.iter().map(|row| RowJson {
             unit: row.unit.as_str(),
             changes: row.changes.iter().map(change).collect(),
             now: row.now.and_then(|now| {
@@ -205,7 +205,7 @@ impl<'a> Page<'a> {
                 Some(json::unit(rules, unit, now))
             }),
         });
-        Document {
+        PageJson {
             schema: SCHEMA,
             election: self.publication.election.as_str(),
             mode: self.publication.mode.as_str(),
@@ -244,18 +244,18 @@ fn pools_moved<'a>(
 }
 
 #[derive(Serialize)]
-struct Document<'a> {
+struct PageJson<'a> {
     schema: &'static str,
     election: &'a str,
     mode: &'static str,
     from: u64,
     next: u64,
     log: json::Log,
-    rows: Vec<Row<'a>>,
+    rows: Vec<RowJson<'a>>,
 }
 
 #[derive(Serialize)]
-struct Row<'a> {
+struct RowJson<'a> {
     unit: &'a str,
     changes: Vec<Change>,
     now: Option<json::Unit<'a>>,

@@ -51,7 +51,7 @@ pub use publication::{
 };
 
 use caucus::words;
-use facts::Expected;
+use facts::ExpectedFacts;
 
 words! {
     /// A format of files.
@@ -106,7 +106,7 @@ pub fn reimport(
     publication: &Publication,
     bytes: &[u8],
 ) -> Result<(), ExportFault> {
-    let expected = Expected::of(publication, format);
+    let expected = ExpectedFacts::of(publication, format);
     match format {
         Format::CsvTidy | Format::CsvWide => table::read(format, &expected, bytes)?,
         Format::Json => json::read(&expected, bytes)?,

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use caucus::{Basis, CountyId, FindingCode, PoolId, Results, Roster, Rules};
 use ledger::{Certification, Counts, Coverage, Fault, Release, Tables, UnitView, View, Worth};
-use receipt::leaf::{Reason, Scope};
+use receipt::leaf::{Scope, StatedReason};
 
 use crate::publication::{Figures, Head, LogHead, Mark, Report, UnitRow};
 
@@ -39,7 +39,7 @@ pub struct Night {
     /// How much of each county has reported and is released.
     pub counties: BTreeMap<CountyId, Coverage>,
     /// Why the publishers withhold counties.
-    pub withheld: BTreeMap<CountyId, Reason>,
+    pub withheld: BTreeMap<CountyId, StatedReason>,
     /// How much of each pool has reported and is released.
     pub pools: BTreeMap<PoolId, Coverage>,
     /// The certification by two publishers, if there is one.

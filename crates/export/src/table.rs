@@ -4,7 +4,7 @@
 use caucus::{Basis, ColumnId};
 
 use crate::Format;
-use crate::facts::{Column, Expected, Fact};
+use crate::facts::{Column, ExpectedFacts, Fact};
 use crate::fault::{Difference, ExportFault};
 use crate::place::{Level, Place, place_of};
 
@@ -23,7 +23,7 @@ enum Heading<'a> {
 
 pub(crate) fn read(
     format: Format,
-    expected: &Expected<'_>,
+    expected: &ExpectedFacts<'_>,
     bytes: &[u8],
 ) -> Result<(), ExportFault> {
     let unreadable = |error: csv::Error| ExportFault::unreadable(format, &error);
@@ -71,7 +71,7 @@ impl Heading<'_> {
     /// table repeats the facts about a place in each of its rows.
     fn meet(
         self,
-        expected: &Expected<'_>,
+        expected: &ExpectedFacts<'_>,
         place: Place<'_>,
         text: &str,
         once: bool,

@@ -29,7 +29,7 @@ use crate::publication::{Figures, Publication};
 
 /// A row; its fields are the columns, in their order.
 #[derive(Default, Serialize)]
-struct Row<'a> {
+struct CsvRow<'a> {
     election: &'a str,
     mode: &'static str,
     log_size: u64,
@@ -61,7 +61,7 @@ type Figure<'a> = (Basis, &'a str, Cow<'a, str>, String);
 /// The table's bytes.
 pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     let mut table = crate::csv_table();
-    let at = |level, place| Row {
+    let at = |level, place| CsvRow {
         election: publication.election.as_str(),
         mode: publication.mode.as_str(),
         log_size: publication.log.size.get(),
@@ -69,10 +69,10 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
         certified_at: certified_at(publication),
         level,
         place,
-        ..Row::default()
+        ..CsvRow::default()
     };
     for area in areas(publication) {
-        let row = Row {
+        let row = CsvRow {
             name: area.name,
             within: area.within.map_or("", DistrictId::as_str),
             units: Some(area.counts.units),
@@ -98,7 +98,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     }
     for (unit, shown) in publication.listed() {
         let head = shown.report.head();
-        let row = Row {
+        let row = CsvRow {
             name: &unit.name,
             within: unit.kind.area(),
             published: shown.report.published().as_str(),
@@ -143,7 +143,7 @@ fn of_group(group: &str, cells: Vec<Cell>) -> impl Iterator<Item = Figure<'_>> {
 /// Writes a row for each figure. If there are none, writes one row without a figure.
 fn write_rows<'a>(
     table: &mut csv::Writer<Vec<u8>>,
-    mut row: Row<'a>,
+    mut row: CsvRow<'a>,
     figures: Vec<Figure<'a>>,
 ) -> Result<(), csv::Error> {
     if figures.is_empty() {

@@ -6,7 +6,7 @@ use crate::answer::{Answer, Refusal};
 use crate::command::Command;
 use crate::people::verify_proofs;
 use crate::signed::ChairRequest;
-use crate::state::person::Door;
+use crate::state::person::AdmissionRequest;
 use crate::state::rows::Rows;
 use crate::stop::Stop;
 
@@ -72,7 +72,7 @@ fn carry_out<T: Tables>(rows: &mut Rows<'_, T>, command: Command) -> Result<Answ
             key,
             source,
         } => {
-            let door = Door {
+            let door = AdmissionRequest {
                 code,
                 station,
                 name,

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::item_id::ItemId;
 use crate::queue::Queue;
-use crate::state::item::{Ending, Shown};
+use crate::state::item::{DisplaySettings, Ending};
 use crate::state::person::{PersonNumber, Role};
 use crate::state::secret::SecretHash;
 use crate::state::security_key::Touch;
@@ -211,7 +211,7 @@ pub enum Act {
         image: usize,
         /// The new display settings.
         #[serde(flatten)]
-        shown: Shown,
+        shown: DisplaySettings,
     },
     /// Submits the figures of the whole sheet.
     Read {

@@ -65,22 +65,29 @@ pub use photos::scans::{COPY_MEDIA_TYPES, Scan, ScanRelease, ScanState, ScanView
 pub use proposals::ProposalView;
 pub use queue::Queue;
 pub use signed::{
-    CallQuestion, ChairRequest, Listed, ListedCard, Signable, Staff, Wish, said_by, text_of,
+    CallQuestion, ChairRequest, ListedCard, ListedPerson, Signable, Staff, Wish, parse_signed_text,
+    signed_text,
 };
 pub use state::item::{
-    Caller, End, Ending, Holder, Image, Item, Matter, Message, Question, Reading, Remark, RowMarks,
-    Shown, Turn, Typed, Zoom,
+    Caller, DisplaySettings, End, Ending, Holder, Image, Item, ItemContent, Message, Question,
+    Reading, Remark, RowMarks, Turn, TypedCells, Zoom,
 };
 pub use state::person::{Decision, Person, PersonNumber, Role, Session};
 pub use state::rows::{Forgotten, KnownImage};
 pub use state::secret::SecretHash;
 pub use state::security_key::{AddedKey, SecurityKey, Touch};
-pub use view::{CallStanding, DecisionView, DoorView, Headquarters, QueueView, StationView};
+pub use view::{
+    AdmissionRequestView, CallProgress, DecisionView, Headquarters, QueueView, StationView,
+};
 pub use views::card_holders::{CardHolder, CardHolders};
 pub use views::desk::{
-    Asked, ChairsBoard, Desk, ForgottenHere, Me, Offer, OfferedKey, SecurityKeyView,
+    ChairsBoard, Desk, DeskRequest, ForgottenHere, Me, Offer, OfferedKey, SecurityKeyView,
 };
 pub use views::forecast::{Forecast, Pace};
 pub use views::history::ItemOfUnit;
 pub use views::item_view::{Difference, ItemView, QuestionView, RemarkView, SheetView};
-pub use views::open_items::{Awaits, ItemKind, OpenItem};
+pub use views::open_items::{ItemKind, OpenItem, WaitReason};
+
+/// The earlier name of [`DeskRequest`], which released functions of `client` take.
+#[deprecated = "it is called `DeskRequest`"]
+pub type Asked = DeskRequest;

@@ -50,12 +50,12 @@ pub struct Staff {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub time: Option<u64>,
     /// The people.
-    pub people: Vec<Listed>,
+    pub people: Vec<ListedPerson>,
 }
 
 /// A person on the list.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Listed {
+pub struct ListedPerson {
     /// The number on the card.
     pub number: PersonNumber,
     /// The name.
@@ -154,7 +154,7 @@ impl Signable for CallQuestion {
 }
 
 /// Returns the text to sign.
-pub fn text_of<S: Signable>(says: &S) -> String {
+pub fn signed_text<S: Signable>(says: &S) -> String {
     let json = serde_json::to_string(says).unwrap_or_default();
     let mut text = format!("{}\n", S::HEAD);
     for character in json.chars() {
@@ -172,7 +172,7 @@ pub fn text_of<S: Signable>(says: &S) -> String {
 }
 
 /// Parses a text, if it is of this kind.
-pub fn said_by<S: Signable>(text: &str) -> Option<S> {
+pub fn parse_signed_text<S: Signable>(text: &str) -> Option<S> {
     read_json::<S, S>(text)
 }
 
@@ -250,6 +250,6 @@ pub(crate) fn has_signed(key: &VerifierKey, note: &SignedNote) -> bool {
 
 pub(crate) fn parse<S: Signable>(note: &str) -> Option<(SignedNote, S)> {
     let note = SignedNote::parse(note.as_bytes()).ok()?;
-    let says = said_by(note.text())?;
+    let says = parse_signed_text(note.text())?;
     Some((note, says))
 }

@@ -14,7 +14,7 @@ use crate::people::sessions::has_ended;
 use crate::queue::Queue;
 use crate::signed::CallQuestion;
 use crate::state::call_order;
-use crate::state::counts::Ended;
+use crate::state::counts::EndedItems;
 use crate::state::item::Item;
 use crate::state::person::{Decision, Person, PersonNumber, Role, Session};
 use crate::state::rows::{
@@ -99,7 +99,7 @@ pub struct DecisionView {
 
 /// A desk that waits for admission, as displayed to supervisors.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct DoorView {
+pub struct AdmissionRequestView {
     /// Always empty: the supervisor types the code that the person tells her.
     pub code: String,
     /// Name of the desk or tablet.
@@ -113,7 +113,7 @@ pub struct DoorView {
 
 /// The state of a chair's call, as displayed to her.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct CallStanding {
+pub struct CallProgress {
     /// How many calls come before hers. None while she is being called.
     pub ahead: Option<usize>,
     /// The expected wait in seconds. None if nobody answers calls.
@@ -327,11 +327,11 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     }
 
     /// Desks that wait for admission.
-    pub fn doors(&self) -> Result<Vec<DoorView>, Fault> {
+    pub fn doors(&self) -> Result<Vec<AdmissionRequestView>, Fault> {
         let doors = self.rows.all(DOORS)?.into_iter();
         let waiting = doors.filter(|door| door.waits(self.rows.now));
         Ok(waiting
-            .map(|door| DoorView {
+            .map(|door| AdmissionRequestView {
                 code: String::new(),
                 station: door.station,
                 name: door.name,
@@ -341,7 +341,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     }
 
     /// The state of the chairs' calls, by unit.
-    pub fn calls(&self) -> Result<BTreeMap<String, CallStanding>, Fault> {
+    pub fn calls(&self) -> Result<BTreeMap<String, CallProgress>, Fault> {
         let items = self.rows.open_in(Queue::Calls)?;
         let present = self.rows.present()?;
         let queue = call_order::queue(&items, &self.rows.counts()?, &present);
@@ -351,7 +351,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
             let id = CallId(call.id.0);
             let wait = queue.expected_wait(id, now, call_order::PLANNED);
             let questions = call.remarks.iter().filter(|remark| remark.is_question);
-            let standing = CallStanding {
+            let standing = CallProgress {
                 ahead: queue.ahead(id),
                 wait_seconds: wait.map(|wait| wait.as_secs()),
                 questions: questions.map(|remark| remark.text.clone()).collect(),
@@ -386,8 +386,8 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     }
 }
 
-pub(crate) const fn sum(one: Ended, other: Ended) -> Ended {
-    Ended {
+pub(crate) const fn sum(one: EndedItems, other: EndedItems) -> EndedItems {
+    EndedItems {
         items: one.items.saturating_add(other.items),
         held_ms: one.held_ms.saturating_add(other.held_ms),
     }
@@ -398,7 +398,7 @@ pub(crate) fn count(items: usize) -> u64 {
 }
 
 /// How long the people who work on items now need for all open items, at the average pace so far.
-fn clears_in(ended: Ended, waiting: u64, held: u64) -> Option<u64> {
+fn clears_in(ended: EndedItems, waiting: u64, held: u64) -> Option<u64> {
     let open = u32::try_from(waiting.saturating_add(held)).unwrap_or(u32::MAX);
     let all = ended.length().saturating_mul(open);
     Some(all.checked_div(u32::try_from(held).ok()?)?.as_secs())

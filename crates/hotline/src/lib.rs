@@ -12,7 +12,7 @@ mod outstanding;
 mod plan;
 mod queue;
 
-pub use night::{Call, Served, play};
+pub use night::{Call, ServedCall, play};
 pub use outstanding::Outstanding;
 pub use plan::{Forecast, Plan};
-pub use queue::{CallId, History, Lane, Placed, Queue, Standing};
+pub use queue::{CallId, CallState, History, Lane, PlacedCall, Queue};

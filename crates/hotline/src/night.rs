@@ -20,7 +20,7 @@ pub struct Call {
 
 /// A call that was taken.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Served {
+pub struct ServedCall {
     /// Its id, which is its index in the simulated calls.
     pub id: CallId,
     /// The call.
@@ -35,7 +35,7 @@ pub fn play(
     calls: &[Call],
     stations: NonZeroU32,
     mut waits: impl FnMut(&Queue, CallId, Duration),
-) -> Vec<Served> {
+) -> Vec<ServedCall> {
     let mut coming: Vec<(CallId, Call)> = (0..).map(CallId).zip(calls.iter().copied()).collect();
     coming.sort_by_key(|(_, call)| call.at);
     let mut coming = coming.into_iter().peekable();
@@ -66,7 +66,7 @@ pub fn play(
         {
             busy.insert((now.saturating_add(call.length), id));
             let waited = now.saturating_sub(call.at);
-            served.push(Served { id, call, waited });
+            served.push(ServedCall { id, call, waited });
         }
         for id in asked.into_iter().filter(|id| waiting.contains_key(id)) {
             waits(&queue, id, now);
@@ -103,7 +103,7 @@ mod tests {
         NonZeroU32::new(number).unwrap()
     }
 
-    fn ninety_fifth(served: &[Served]) -> Duration {
+    fn ninety_fifth(served: &[ServedCall]) -> Duration {
         let chairs = served.iter().filter(|one| one.call.lane == Lane::Chair);
         let mut waits: Vec<Duration> = chairs.map(|one| one.waited).collect();
         waits.sort_unstable();

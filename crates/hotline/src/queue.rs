@@ -39,7 +39,7 @@ struct Waiting {
 
 /// A call that a station has taken.
 #[derive(Debug, Clone, Copy)]
-struct Taken {
+struct TakenCall {
     lane: Lane,
     place: Place,
     since: Duration,
@@ -47,7 +47,7 @@ struct Taken {
 
 /// The state of a call, for restoring a queue.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Placed {
+pub struct PlacedCall {
     /// Its id.
     pub id: CallId,
     /// The lane in which it waits or has waited.
@@ -55,12 +55,12 @@ pub struct Placed {
     /// When it was first requested.
     pub asked: Duration,
     /// Whether a station has taken it.
-    pub standing: Standing,
+    pub standing: CallState,
 }
 
 /// Whether a station has taken a call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Standing {
+pub enum CallState {
     /// It waits.
     Waits {
         /// The earliest time at which it can be taken.
@@ -90,13 +90,13 @@ pub struct Queue {
     chairs: Waiting,
     others: Waiting,
     waiting: BTreeMap<CallId, (Lane, Place)>,
-    taken: BTreeMap<CallId, Taken>,
+    taken: BTreeMap<CallId, TakenCall>,
     turns: u32,
 }
 
 impl Queue {
     /// Restores a queue from its calls and statistics.
-    pub fn restore(calls: impl IntoIterator<Item = Placed>, history: History) -> Self {
+    pub fn restore(calls: impl IntoIterator<Item = PlacedCall>, history: History) -> Self {
         let mut queue = Self {
             turns: history.turns,
             ..Self::default()
@@ -106,9 +106,11 @@ impl Queue {
         for call in calls {
             let (lane, place) = (call.lane, (call.asked, call.id));
             match call.standing {
-                Standing::Waits { not_before } => queue.wait(lane, place, not_before),
-                Standing::Taken { since } => {
-                    queue.taken.insert(call.id, Taken { lane, place, since });
+                CallState::Waits { not_before } => queue.wait(lane, place, not_before),
+                CallState::Taken { since } => {
+                    queue
+                        .taken
+                        .insert(call.id, TakenCall { lane, place, since });
                 }
             }
         }
@@ -139,13 +141,13 @@ impl Queue {
         self.leave(place.1);
         self.turns = self.turns.wrapping_add(1);
         let since = at;
-        self.taken.insert(place.1, Taken { lane, place, since });
+        self.taken.insert(place.1, TakenCall { lane, place, since });
         Some(place.1)
     }
 
     /// Ends a call that is settled.
     pub fn done(&mut self, call: CallId, at: Duration) {
-        if let Some(Taken { lane, since, .. }) = self.taken.remove(&call) {
+        if let Some(TakenCall { lane, since, .. }) = self.taken.remove(&call) {
             let lane = self.lane_mut(lane);
             lane.done = lane.done.saturating_add(1);
             lane.taken = lane.taken.saturating_add(at.saturating_sub(since));
@@ -155,7 +157,7 @@ impl Queue {
     /// Puts a call back, because nobody answered or something has to be looked up. The caller keeps her place and can
     /// be called from `at` on.
     pub fn call_back(&mut self, call: CallId, at: Duration) {
-        if let Some(Taken { lane, place, .. }) = self.taken.remove(&call) {
+        if let Some(TakenCall { lane, place, .. }) = self.taken.remove(&call) {
             self.wait(lane, place, at);
         }
     }
@@ -207,7 +209,7 @@ impl Queue {
     }
 
     /// How much longer a call will take. A call that has exceeded the average length may end at any moment.
-    fn left(&self, taken: &Taken, at: Duration, planned: Duration) -> Duration {
+    fn left(&self, taken: &TakenCall, at: Duration, planned: Duration) -> Duration {
         let length = self.lane(taken.lane).length(planned);
         length.saturating_sub(at.saturating_sub(taken.since))
     }
@@ -319,8 +321,8 @@ mod tests {
             };
             (number, lane)
         }));
-        let mut calls: Vec<Placed> = (0..30)
-            .map(|number| Placed {
+        let mut calls: Vec<PlacedCall> = (0..30)
+            .map(|number| PlacedCall {
                 id: CallId(number),
                 lane: if number % 3 == 0 {
                     Lane::Other
@@ -328,7 +330,7 @@ mod tests {
                     Lane::Chair
                 },
                 asked: at(number),
-                standing: Standing::Waits {
+                standing: CallState::Waits {
                     not_before: at(number),
                 },
             })
@@ -336,7 +338,7 @@ mod tests {
         for _ in 0..12 {
             let id = before.take(at(50)).unwrap();
             let call = calls.iter_mut().find(|call| call.id == id).unwrap();
-            call.standing = Standing::Taken { since: at(50) };
+            call.standing = CallState::Taken { since: at(50) };
         }
         let history = History {
             turns: 12,

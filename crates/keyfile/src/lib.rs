@@ -29,7 +29,7 @@ pub use card::{BadCard, CardForm, TypedCard, card_seed, read_typed, typed};
 pub use disk::{read, write_new, write_over};
 pub use passphrase::{CREDENTIAL, Passphrase, credential_file};
 pub use sealed::Salting;
-pub use secret_file::{Exposed, SecretFile};
+pub use secret_file::{ExposedSecret, SecretFile};
 
 /// The beginning of a plain secret key.
 const PLAIN: &str = "PRIVATE+KEY+";
@@ -49,7 +49,7 @@ pub enum SecretKey {
 pub struct KeyFile {
     verifier: VerifierKey,
     form: Form,
-    exposed: Option<Exposed>,
+    exposed: Option<ExposedSecret>,
 }
 
 /// Whether a passphrase is needed.
@@ -150,7 +150,7 @@ impl KeyFile {
 
     /// Set if every user of the machine may read the key file. This matters for an encrypted key too, because
     /// its passphrase can be guessed.
-    pub const fn exposed(&self) -> Option<&Exposed> {
+    pub const fn exposed(&self) -> Option<&ExposedSecret> {
         self.exposed.as_ref()
     }
 

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use pkcs8::der::zeroize::Zeroizing;
 
-use crate::{Error, Exposed, SecretFile};
+use crate::{Error, ExposedSecret, SecretFile};
 
 /// The name of the service manager's credential.
 pub const CREDENTIAL: &str = "tally-passphrase";
@@ -17,7 +17,7 @@ pub const CREDENTIAL: &str = "tally-passphrase";
 #[debug("Passphrase(not shown)")]
 pub struct Passphrase {
     line: Zeroizing<String>,
-    exposed: Option<Exposed>,
+    exposed: Option<ExposedSecret>,
 }
 
 impl Passphrase {
@@ -58,7 +58,7 @@ impl Passphrase {
     }
 
     /// Set if every user of the machine may read the passphrase's file.
-    pub const fn exposed(&self) -> Option<&Exposed> {
+    pub const fn exposed(&self) -> Option<&ExposedSecret> {
         self.exposed.as_ref()
     }
 

@@ -25,13 +25,13 @@ const LONGEST: u64 = 1024 * 1024;
 #[debug("SecretFile({exposed:?})")]
 pub struct SecretFile {
     bytes: Zeroizing<Vec<u8>>,
-    exposed: Option<Exposed>,
+    exposed: Option<ExposedSecret>,
 }
 
 /// A secret file that every user of the machine may read or change, and how to fix that.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("everybody on this machine may read or change it; {remedy}")]
-pub struct Exposed {
+pub struct ExposedSecret {
     remedy: String,
     read_only: bool,
 }
@@ -41,7 +41,7 @@ impl SecretFile {
     pub fn read(path: &Path) -> io::Result<Self> {
         let file = File::open(path)?;
         let metadata = file.metadata()?;
-        let exposed = Exposed::of(path, &file, &metadata);
+        let exposed = ExposedSecret::of(path, &file, &metadata);
         // Space for the whole file is reserved first, because a growing buffer would leave copies in memory.
         let expected = metadata.len().min(LONGEST).saturating_add(1);
         let mut bytes = Zeroizing::new(Vec::new());
@@ -67,12 +67,12 @@ impl SecretFile {
     }
 
     /// Set if every user of the machine may read or change the file.
-    pub const fn exposed(&self) -> Option<&Exposed> {
+    pub const fn exposed(&self) -> Option<&ExposedSecret> {
         self.exposed.as_ref()
     }
 }
 
-impl Exposed {
+impl ExposedSecret {
     fn of(path: &Path, file: &File, metadata: &Metadata) -> Option<Self> {
         if !metadata.is_file() || metadata.mode() & EVERYBODY == 0 {
             return None;

@@ -18,13 +18,13 @@ use merkle::{Hash, LeafIndex};
 use receipt::Leaf;
 
 use crate::draft::Draft;
-use crate::prints::{self, Hashed};
+use crate::prints::{self, CountHashes};
 use crate::rows::history::{UnitEvent, UnitState};
-use crate::rows::{self, Beside, Counts, HeadRow, RivalStanding, SheetRow, Signer};
+use crate::rows::{self, Counts, HeadRow, OtherRecords, RivalStanding, SheetRow, Signer};
 use crate::second_entry;
 use crate::stop::Stop;
 use crate::tables::{Fault, Table, Tables};
-use sums::Counted;
+use sums::CountedHead;
 
 /// Writes a unit's sheet with its review reasons and its agreeing second entries recomputed. Then it updates
 /// everything that depends on them: counts, sums, prints, and the units with the same counts. Sums change nowhere
@@ -59,8 +59,8 @@ pub(crate) fn settle_as<T: Tables>(
             Some(&stored)
         }
     };
-    let hashed = figures.map(|figures| Hashed::of(rules, figures));
-    let old_hashed = old_figures.as_ref().map(|old| Hashed::of(rules, old));
+    let hashed = figures.map(|figures| CountHashes::of(rules, figures));
+    let old_hashed = old_figures.as_ref().map(|old| CountHashes::of(rules, old));
     if !same_head {
         let head = sheet.head.as_ref().map(|row| row.head.index);
         replace_prints(
@@ -103,8 +103,8 @@ fn counted<'c>(
     unit: &'c Unit,
     worksheet: Option<&'c Worksheet>,
     state: UnitState,
-) -> Option<Counted<'c>> {
-    worksheet.map(|worksheet| Counted {
+) -> Option<CountedHead<'c>> {
+    worksheet.map(|worksheet| CountedHead {
         unit,
         worksheet,
         standing: state.standing,
@@ -128,10 +128,10 @@ fn old_figures<T: Tables>(
 fn replace_prints<T: Tables>(
     draft: &mut Draft<'_, T>,
     unit: &UnitId,
-    before: Option<&Hashed>,
-    after: Option<(&Hashed, LeafIndex)>,
+    before: Option<&CountHashes>,
+    after: Option<(&CountHashes, LeafIndex)>,
 ) {
-    for print in before.into_iter().flat_map(Hashed::each) {
+    for print in before.into_iter().flat_map(CountHashes::each) {
         draft.delete(rows::PRINTS, &(print, unit.clone()));
     }
     if let Some((after, head)) = after {
@@ -184,7 +184,7 @@ fn judged<T: Tables>(
         unit,
         head,
         worksheet,
-        raised: Raised::default(),
+        raised: ReviewReasons::default(),
         witnesses: Vec::new(),
     };
     let at = head.head.index;
@@ -234,9 +234,9 @@ fn judged<T: Tables>(
 
 /// Reasons for a review, each with the last leaf that raised it.
 #[derive(Debug, Default)]
-struct Raised(BTreeMap<FindingCode, LeafIndex>);
+struct ReviewReasons(BTreeMap<FindingCode, LeafIndex>);
 
-impl Raised {
+impl ReviewReasons {
     fn raise(&mut self, code: FindingCode, by: LeafIndex) {
         let last = self.0.entry(code).or_insert(by);
         *last = by.max(*last);
@@ -258,7 +258,7 @@ struct Comparison<'s> {
     unit: &'s Unit,
     head: &'s HeadRow,
     worksheet: &'s Worksheet,
-    raised: Raised,
+    raised: ReviewReasons,
     witnesses: Vec<LeafIndex>,
 }
 
@@ -269,7 +269,7 @@ impl Comparison<'_> {
                 && !second_entry::same_cells(&rows::worksheet_of(draft, index)?, self.worksheet)
             {
                 rival.standing = RivalStanding::Differs;
-                let key = (Beside::Rivals(self.unit.id.clone()), index);
+                let key = (OtherRecords::Rivals(self.unit.id.clone()), index);
                 draft.put(rows::RIVALS, &key, rival.clone());
             }
             match rival.standing {

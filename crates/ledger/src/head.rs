@@ -6,7 +6,7 @@ use merkle::LeafIndex;
 use crate::assess;
 use crate::draft::Draft;
 use crate::release;
-use crate::rows::{self, Beside, HeadRow, RivalStanding, SheetRow};
+use crate::rows::{self, HeadRow, OtherRecords, RivalStanding, SheetRow};
 use crate::stop::Stop;
 use crate::tables::{Fault, Tables};
 
@@ -75,7 +75,7 @@ impl Change<'_> {
         for (index, mut rival) in rows::rivals(draft, &self.unit.id)? {
             if index < until && rival.standing == RivalStanding::Differs {
                 rival.standing = RivalStanding::Agrees;
-                let key = (Beside::Rivals(self.unit.id.clone()), index);
+                let key = (OtherRecords::Rivals(self.unit.id.clone()), index);
                 draft.put(rows::RIVALS, &key, rival);
             }
         }

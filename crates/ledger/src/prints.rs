@@ -19,13 +19,13 @@ pub(crate) const MOST_PARTNERS: usize = 8;
 
 /// A sheet's prints, hashed as rows store them.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Hashed {
+pub(crate) struct CountHashes {
     /// The print of all columns. Units that share it are under review.
     pub(crate) all: Option<Hash>,
     pub(crate) columns: Vec<(ColumnId, Hash)>,
 }
 
-impl Hashed {
+impl CountHashes {
     pub(crate) fn of(rules: &Rules, worksheet: &Worksheet) -> Self {
         let Prints { all, columns } = Prints::of(rules, worksheet);
         let hash = |print: String| merkle::sha256(print.as_bytes());

@@ -16,7 +16,9 @@ use crate::head::{Change, LookedAt};
 use crate::intake::Authentic;
 use crate::outcome::{Head, LeafRef, Outcome};
 use crate::rows::history::UnitEvent;
-use crate::rows::{self, Beside, HeadOrigin, HeadRow, RivalRow, RivalStanding, SheetRow, Signer};
+use crate::rows::{
+    self, HeadOrigin, HeadRow, OtherRecords, RivalRow, RivalStanding, SheetRow, Signer,
+};
 use crate::second_entry;
 use crate::stop::Stop;
 use crate::submit;
@@ -123,7 +125,7 @@ fn take<T: Tables>(
 }
 
 /// A record whose figures may become the head.
-struct Taken {
+struct TakenRecord {
     index: LeafIndex,
     worksheet: Worksheet,
     signers: Vec<Signer>,
@@ -134,12 +136,12 @@ fn takable<T: Tables>(
     draft: &Draft<'_, T>,
     unit: &Unit,
     leaf: &LeafHash,
-) -> Result<Option<Taken>, Stop> {
+) -> Result<Option<TakenRecord>, Stop> {
     let Some(index) = rows::LEAF_HASHES.get(draft, leaf)? else {
         return Ok(None);
     };
-    if let Some(rival) = rows::RIVALS.get(draft, &(Beside::Rivals(unit.id.clone()), index))? {
-        return Ok(Some(Taken {
+    if let Some(rival) = rows::RIVALS.get(draft, &(OtherRecords::Rivals(unit.id.clone()), index))? {
+        return Ok(Some(TakenRecord {
             index,
             worksheet: rows::worksheet_of(draft, index)?,
             signers: rival.signers,
@@ -153,7 +155,7 @@ fn takable<T: Tables>(
     let Leaf::Attest(attest) = &*content else {
         return Ok(None);
     };
-    Ok(attest.figures.as_worksheet().map(|worksheet| Taken {
+    Ok(attest.figures.as_worksheet().map(|worksheet| TakenRecord {
         index,
         worksheet,
         signers: alloc::vec![signer],
@@ -181,13 +183,13 @@ pub(crate) fn void<T: Tables>(
         standing: RivalStanding::Voided,
         signers: old.signers,
     };
-    let key = (Beside::SetAside(unit.id.clone()), old.head.index);
+    let key = (OtherRecords::SetAside(unit.id.clone()), old.head.index);
     draft.put(rows::RIVALS, &key, row);
     draft.did(&unit.id, UnitEvent::Voided);
     let head = match next {
         None => None,
         Some((index, rival)) => {
-            let key = (Beside::Rivals(unit.id.clone()), index);
+            let key = (OtherRecords::Rivals(unit.id.clone()), index);
             draft.delete(rows::RIVALS, &key);
             draft.did(&unit.id, UnitEvent::Promoted);
             Some(promoted(draft, &unit.id, index, rival)?)

@@ -32,8 +32,8 @@ pub(crate) fn check<T: Tables>(
 ) -> Result<Vec<Signer>, Stop> {
     let (note, leaf) = (&read.note, &*read.leaf);
     let known = match first {
-        Some(manifest) => Known::Manifest(authority_of(manifest)),
-        None => Known::Tables(tables),
+        Some(manifest) => KeySource::Manifest(authority_of(manifest)),
+        None => KeySource::Tables(tables),
     };
     let required = leaf.signers();
     let mut keys = Vec::with_capacity(note.signatures().len());
@@ -85,12 +85,12 @@ pub(crate) fn check<T: Tables>(
 }
 
 /// Where a signer's key is looked up.
-enum Known<'a, T> {
+enum KeySource<'a, T> {
     Tables(&'a T),
     Manifest(BTreeMap<KeyReference, Arc<KeyRow>>),
 }
 
-impl<T: Tables> Known<'_, T> {
+impl<T: Tables> KeySource<'_, T> {
     fn key(&self, key: &KeyReference) -> Result<Option<Arc<KeyRow>>, Fault> {
         match self {
             Self::Tables(tables) => rows::KEYS.shared(*tables, key),

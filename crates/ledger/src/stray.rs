@@ -6,7 +6,7 @@ use crate::draft::Draft;
 use crate::intake::Authentic;
 use crate::outcome::{Effect, Outcome};
 use crate::rows::history::UnitEvent;
-use crate::rows::{self, Beside, MAX_RIVALS, RivalRow, RivalStanding};
+use crate::rows::{self, MAX_RIVALS, OtherRecords, RivalRow, RivalStanding};
 use crate::stop::Stop;
 use crate::tables::Tables;
 
@@ -16,7 +16,7 @@ pub(crate) fn check<T: Tables>(
     authentic: &Authentic,
     unit: &UnitId,
 ) -> Result<(), Stop> {
-    let before = rows::RIVALS.of(draft, &Beside::SetAside(unit.clone()))?;
+    let before = rows::RIVALS.of(draft, &OtherRecords::SetAside(unit.clone()))?;
     for signer in &authentic.signers {
         let signed = before.iter().filter(|(_, row)| {
             row.standing == RivalStanding::Stray
@@ -41,7 +41,7 @@ pub(crate) fn record<T: Tables>(
         standing: RivalStanding::Stray,
         signers: authentic.signers.clone(),
     };
-    let key = (Beside::SetAside(unit.clone()), leaf.index);
+    let key = (OtherRecords::SetAside(unit.clone()), leaf.index);
     draft.put(rows::RIVALS, &key, row);
     draft.did(unit, UnitEvent::Stray);
     draft.seal_leaf(leaf.index)?;

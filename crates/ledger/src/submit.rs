@@ -16,8 +16,8 @@ use crate::outcome::{Effect, Head, LeafRef, Outcome};
 use crate::release;
 use crate::rows::history::UnitEvent;
 use crate::rows::{
-    self, Beside, HeadOrigin, HeadRow, MAX_RIVALS, Release, RivalRow, RivalStanding, SheetRow,
-    VoucherRow,
+    self, HeadOrigin, HeadRow, MAX_RIVALS, OtherRecords, Release, RivalRow, RivalStanding,
+    SheetRow, VoucherRow,
 };
 use crate::stop::Stop;
 use crate::stray;
@@ -249,7 +249,7 @@ impl Report<'_> {
 
     /// Records the report beside the head. [`assess::settle`] changes `Agrees` to `Differs` if the figures differ.
     fn put_beside<T: Tables>(&self, draft: &mut Draft<'_, T>, standing: RivalStanding) {
-        let key = (Beside::with(standing, &self.unit.id), self.leaf.index);
+        let key = (OtherRecords::with(standing, &self.unit.id), self.leaf.index);
         let signers = self.authentic.signers.clone();
         let row = RivalRow {
             hash: self.leaf.hash,
@@ -273,13 +273,13 @@ pub(crate) fn name_predecessor<T: Tables>(
             draft.put(rows::AWAITED, &(unit.clone(), hash), ());
             return Ok(());
         };
-        let key = (Beside::Rivals(unit.clone()), index);
+        let key = (OtherRecords::Rivals(unit.clone()), index);
         let Some(mut rival) = rows::RIVALS.get(draft, &key)? else {
             return Ok(());
         };
         draft.delete(rows::RIVALS, &key);
         rival.standing = RivalStanding::Superseded;
-        let key = (Beside::Superseded(unit.clone()), index);
+        let key = (OtherRecords::Superseded(unit.clone()), index);
         draft.put(rows::RIVALS, &key, rival);
         if let Leaf::Submission(submission) = &*rows::content(draft, index)? {
             named = submission.supersedes;

@@ -13,7 +13,7 @@ mod tests {
     };
     use note::{KeyError, SignedNote, VerifierKey};
     use receipt::Leaf;
-    use receipt::leaf::{Close, Reason};
+    use receipt::leaf::{Close, StatedReason};
 
     use crate::common::Night;
     use crate::common::election::{Election, command};
@@ -58,7 +58,7 @@ mod tests {
     fn close(election: &Election, signers: &[&str]) -> SignedNote {
         let close = Close {
             header: election.header("close"),
-            reason: Reason::parse("every unit has reported").unwrap(),
+            reason: StatedReason::parse("every unit has reported").unwrap(),
         };
         election.sign(&Leaf::Close(close), signers)
     }

@@ -7,7 +7,7 @@ mod tests {
     use caucus::{MAX_WRITTEN, UnitId};
     use ledger::{Fault, Memory, Table, Tables, Value, View, Visit, apply};
     use receipt::Leaf;
-    use receipt::leaf::{Close, Reason};
+    use receipt::leaf::{Close, StatedReason};
 
     use crate::common::Night;
     use crate::common::election::{Election, command};
@@ -24,7 +24,7 @@ mod tests {
         }
         let close = Leaf::Close(Close {
             header: election.header("close"),
-            reason: Reason::parse("the night is over").unwrap(),
+            reason: StatedReason::parse("the night is over").unwrap(),
         });
         let close = election.sign(&close, &["publisher1", "publisher2"]);
         assert_eq!(night.apply(&command(&close)).name(), "applied");

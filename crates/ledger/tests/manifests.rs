@@ -6,15 +6,15 @@ mod tests {
     use ledger::{Command, Outcome, ReplayError, Table, View, replay};
     use merkle::{LeafIndex, TreeSize};
     use receipt::leaf::{
-        Activate, Close, Earlier, Enrol, KeyReference, Place, Reason, Revoke, Role,
+        Activate, Close, Earlier, Enrol, KeyReference, Place, Revoke, Role, StatedReason,
     };
     use receipt::{CountedFile, Effect, Leaf, Manifest, Policy, Recovered};
 
     use crate::common::Night;
     use crate::common::election::{Election, command, node_line, note_id, voucher};
 
-    fn reason() -> Reason {
-        Reason::parse("for the test").unwrap()
+    fn reason() -> StatedReason {
+        StatedReason::parse("for the test").unwrap()
     }
 
     /// A version after the first, with another id.

@@ -5,7 +5,7 @@ mod tests {
     use caucus::CountyId;
     use ledger::{Effect, Release, View, as_if_decided};
     use receipt::Leaf;
-    use receipt::leaf::{Gate, Reason, Scope};
+    use receipt::leaf::{Gate, Scope, StatedReason};
 
     use crate::common::Night;
     use crate::common::election::{Election, command};
@@ -19,7 +19,7 @@ mod tests {
         let publish = Gate {
             header: election.header("publish"),
             scope: Scope::All,
-            reason: Reason::parse("all counties agreed").unwrap(),
+            reason: StatedReason::parse("all counties agreed").unwrap(),
         };
         let publish = election.sign(&Leaf::Publish(publish), &["publisher1", "publisher2"]);
         let outcome = night.apply(&command(&publish));

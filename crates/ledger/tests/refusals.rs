@@ -9,7 +9,7 @@ mod tests {
     use ledger::{Command, Outcome, UnixMillis, View};
     use note::{SignatureLine, SignedNote};
     use proptest::prelude::*;
-    use receipt::leaf::{Attest, Channel, Enrol, Place, Reason};
+    use receipt::leaf::{Attest, Channel, Enrol, Place, StatedReason};
     use receipt::{Effect, Leaf};
 
     use crate::common::Night;
@@ -306,7 +306,7 @@ mod tests {
             },
             key: election.key("P-1/a/2").verifier().clone(),
             replaces: None,
-            reason: Reason::parse("the phone was lost").unwrap(),
+            reason: StatedReason::parse("the phone was lost").unwrap(),
         });
         let enrol = election.sign(&enrol, &["registrar1", "registrar2"]);
         assert_eq!(night.apply(&command(&enrol)).head(), head);

@@ -34,7 +34,7 @@ const ENDED: &str =
     "this message crashed or blocked the program that reads it; open it in the mailbox, with care";
 
 #[derive(Serialize, Deserialize)]
-struct Opened {
+struct ReaderOutput {
     mail: Mail,
     /// The words from which the precinct is guessed.
     words: String,
@@ -100,7 +100,7 @@ pub fn serve(mut input: impl Read, mut output: impl Write) -> io::Result<()> {
     let mut raw = Vec::new();
     input.read_to_end(&mut raw)?;
     let (Taken { mail, images }, words) = opened(&raw);
-    serde_json::to_writer(&mut output, &Opened { mail, words })?;
+    serde_json::to_writer(&mut output, &ReaderOutput { mail, words })?;
     output.write_all(b"\n")?;
     for image in images {
         output.write_all(&image)?;
@@ -111,7 +111,7 @@ pub fn serve(mut input: impl Read, mut output: impl Write) -> io::Result<()> {
 fn read(output: &[u8]) -> Option<(Taken, String)> {
     let end = output.iter().position(|byte| *byte == b'\n')?;
     let (json, mut rest) = output.split_at_checked(end)?;
-    let Opened { mail, words } = serde_json::from_slice(json).ok()?;
+    let ReaderOutput { mail, words } = serde_json::from_slice(json).ok()?;
     rest = rest.strip_prefix(b"\n")?;
     let mut images = Vec::with_capacity(mail.images.len());
     for named in &mail.images {

@@ -29,21 +29,21 @@ const ICON: u32 = 100;
 /// The pictures of a message, before it is decided which are shown.
 #[derive(Debug)]
 pub(super) struct Pictures {
-    found: Vec<Found>,
+    found: Vec<FoundPictures>,
     /// One sentence for each file that is not shown, with the reason.
     remarks: Vec<String>,
     begun: Instant,
 }
 
 #[derive(Debug)]
-struct Found {
+struct FoundPictures {
     name: String,
     bytes: Vec<u8>,
     width: u32,
     height: u32,
 }
 
-impl Found {
+impl FoundPictures {
     fn pixels(&self) -> u64 {
         u64::from(self.width).saturating_mul(u64::from(self.height))
     }
@@ -101,7 +101,7 @@ impl Pictures {
     fn add_picture(&mut self, name: &str, bytes: Vec<u8>, (width, height): (u32, u32)) {
         let is_known = self.found.iter().any(|found| found.bytes == bytes);
         if width.max(height) >= ICON && !is_known {
-            self.found.push(Found {
+            self.found.push(FoundPictures {
                 name: name.to_owned(),
                 bytes,
                 width,
@@ -119,16 +119,17 @@ impl Pictures {
     /// The pictures that are shown, as JPEG files, and the remarks on the others. Small pictures are
     /// shown only if there are no others, because then they are what the sender meant.
     pub(super) fn shown(mut self) -> (Vec<(MailedImage, Vec<u8>)>, Vec<String>) {
-        let (small, large): (Vec<Found>, Vec<Found>) = std::mem::take(&mut self.found)
-            .into_iter()
-            .partition(Found::is_small);
+        let (small, large): (Vec<FoundPictures>, Vec<FoundPictures>) =
+            std::mem::take(&mut self.found)
+                .into_iter()
+                .partition(FoundPictures::is_small);
         let (mut candidates, left_out) = if large.is_empty() {
             (small, Vec::new())
         } else {
             (large, small)
         };
         self.leave_out(&left_out, "they are small");
-        let mut sizes: Vec<u64> = candidates.iter().map(Found::pixels).collect();
+        let mut sizes: Vec<u64> = candidates.iter().map(FoundPictures::pixels).collect();
         sizes.sort_unstable_by(|one, other| other.cmp(one));
         if let Some(largest_left_out) = sizes.get(MOST_IMAGES).copied() {
             let mut room = MOST_IMAGES.saturating_sub(
@@ -164,7 +165,7 @@ impl Pictures {
         (images, self.remarks)
     }
 
-    fn leave_out(&mut self, pictures: &[Found], why: &str) {
+    fn leave_out(&mut self, pictures: &[FoundPictures], why: &str) {
         if !pictures.is_empty() {
             let names = pictures.iter().take(MOST_IMAGES);
             let names: Vec<String> = names.map(|found| format!("“{}”", found.name)).collect();

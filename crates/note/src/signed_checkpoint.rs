@@ -4,7 +4,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::line::join;
-use crate::signed_note::{Cut, malformed};
+use crate::signed_note::{NoteParts, malformed};
 use crate::{
     Checkpoint, CheckpointError, KeyId, KeyName, Limits, MAX_SIGNATURES, SignatureLine, VerifierKey,
 };
@@ -19,12 +19,12 @@ pub struct SignedCheckpoint {
     checkpoint: Checkpoint,
     // INVARIANT: no two of the same key; at most MAX_SIGNATURES together with `uncounted`.
     lines: Vec<SignatureLine>,
-    uncounted: Vec<Uncounted>,
+    uncounted: Vec<UncountedLine>,
 }
 
 /// A line that is never counted. It is kept so that the note's bytes stay the same.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Uncounted {
+struct UncountedLine {
     /// The number of other lines before it.
     above: usize,
     /// Without its LF.
@@ -44,7 +44,7 @@ impl SignedCheckpoint {
     /// Reads a signed checkpoint. The order of its lines is kept, so that [`SignedCheckpoint::to_bytes`]
     /// returns the same bytes.
     pub fn parse(bytes: &[u8]) -> Result<Self, CheckpointError> {
-        let cut = Cut::of(bytes, Limits::CHECKPOINT).map_err(CheckpointError::Note)?;
+        let cut = NoteParts::of(bytes, Limits::CHECKPOINT).map_err(CheckpointError::Note)?;
         let (mut lines, mut uncounted) = (Vec::<SignatureLine>::new(), Vec::new());
         for (above, line) in cut.lines().map_err(CheckpointError::Note)? {
             let signature = SignatureLine::parse_any(line)
@@ -53,7 +53,7 @@ impl SignedCheckpoint {
                 Some(signature) if !lines.iter().any(|other| other.same_key(&signature)) => {
                     lines.push(signature);
                 }
-                Some(_) | None => uncounted.push(Uncounted {
+                Some(_) | None => uncounted.push(UncountedLine {
                     above: lines.len(),
                     line: line.to_string(),
                 }),
@@ -118,7 +118,7 @@ impl SignedCheckpoint {
     pub fn to_bytes(&self) -> Vec<u8> {
         let mut lines: Vec<String> = self.lines.iter().map(ToString::to_string).collect();
         // From the last one back, so that an insertion moves no place that is still needed.
-        for Uncounted { above, line } in self.uncounted.iter().rev() {
+        for UncountedLine { above, line } in self.uncounted.iter().rev() {
             lines.insert((*above).min(lines.len()), line.clone());
         }
         join(&self.checkpoint.text(), lines).into_bytes()

@@ -26,7 +26,7 @@ impl SignedNote {
 
     /// Reads a note. A note above the limits is refused before it is parsed.
     pub fn parse_within(bytes: &[u8], limits: Limits) -> Result<Self, NoteError> {
-        let cut = Cut::of(bytes, limits)?;
+        let cut = NoteParts::of(bytes, limits)?;
         let signatures = parse_signatures(&cut)?;
         Ok(Self {
             bytes: bytes.to_vec(),
@@ -90,14 +90,14 @@ pub enum NoteError {
 }
 
 /// A note split at its blank line. Its signature lines are not parsed yet.
-pub(crate) struct Cut<'n> {
+pub(crate) struct NoteParts<'n> {
     /// The text that was signed, including its last LF.
     pub(crate) text: String,
     /// Everything after the blank line.
     signatures: &'n str,
 }
 
-impl<'n> Cut<'n> {
+impl<'n> NoteParts<'n> {
     /// Splits a note and checks its text. A note above the limits is refused before it is parsed.
     pub(crate) fn of(bytes: &'n [u8], limits: Limits) -> Result<Self, NoteError> {
         if bytes.len() > limits.bytes {
@@ -168,7 +168,7 @@ fn check_text(text: &str) -> Result<(), NoteError> {
 
 /// Parses the lines of a note whose signers must all be known: each line matches the grammar, and no key
 /// signs twice.
-fn parse_signatures(cut: &Cut<'_>) -> Result<Vec<SignatureLine>, NoteError> {
+fn parse_signatures(cut: &NoteParts<'_>) -> Result<Vec<SignatureLine>, NoteError> {
     let mut signatures: Vec<SignatureLine> = Vec::new();
     for (above, line) in cut.lines()? {
         let refuse = |what| malformed(above, what);

@@ -46,7 +46,7 @@ impl Type {
 }
 
 /// A text that is encoded for the page.
-pub(crate) struct Set {
+pub(crate) struct EncodedText {
     /// The font's name on the page.
     pub(crate) font: Name<'static>,
     /// The text in the font's encoding.
@@ -55,15 +55,15 @@ pub(crate) struct Set {
 
 /// Noto Sans, regular and bold, with the glyphs that were used.
 pub(crate) struct Fonts {
-    regular: Embedded,
-    heavy: Embedded,
+    regular: EmbeddedFont,
+    heavy: EmbeddedFont,
 }
 
 impl Fonts {
     pub(crate) fn new() -> Self {
         Self {
-            regular: Embedded::new(b"N", b"NotoSans", REGULAR),
-            heavy: Embedded::new(b"M", b"NotoSans-Bold", HEAVY),
+            regular: EmbeddedFont::new(b"N", b"NotoSans", REGULAR),
+            heavy: EmbeddedFont::new(b"M", b"NotoSans-Bold", HEAVY),
         }
     }
 
@@ -81,10 +81,10 @@ impl Fonts {
     }
 
     /// Encodes a text for the page. Characters that no font has are omitted, but such texts were refused before.
-    pub(crate) fn set(&mut self, kind: Type, text: &str) -> Set {
+    pub(crate) fn set(&mut self, kind: Type, text: &str) -> EncodedText {
         if let Some(bytes) = windows_1252(text) {
             let font = kind.name();
-            return Set { font, bytes };
+            return EncodedText { font, bytes };
         }
         let embedded = match kind {
             Type::Plain => &mut self.regular,
@@ -107,14 +107,14 @@ impl Fonts {
     }
 
     /// The embedded fonts that were used.
-    pub(crate) fn used(&self) -> impl Iterator<Item = &Embedded> {
+    pub(crate) fn used(&self) -> impl Iterator<Item = &EmbeddedFont> {
         let both = [&self.regular, &self.heavy].into_iter();
         both.filter(|font| !font.characters.is_empty())
     }
 }
 
 /// One embedded font.
-pub(crate) struct Embedded {
+pub(crate) struct EmbeddedFont {
     /// Its name on every page.
     pub(crate) name: Name<'static>,
     title: &'static [u8],
@@ -126,7 +126,7 @@ pub(crate) struct Embedded {
     characters: BTreeMap<u16, char>,
 }
 
-impl Embedded {
+impl EmbeddedFont {
     fn new(name: &'static [u8], title: &'static [u8], file: &'static [u8]) -> Self {
         Self {
             name: Name(name),
@@ -149,7 +149,7 @@ impl Embedded {
             .map_or(0.0, f32::from)
     }
 
-    fn set(&mut self, text: &str) -> Set {
+    fn set(&mut self, text: &str) -> EncodedText {
         let mut bytes = Vec::with_capacity(text.len().saturating_mul(2));
         for character in text.chars() {
             if let Some(glyph) = self.glyph(character) {
@@ -158,7 +158,7 @@ impl Embedded {
                 bytes.extend(number.to_be_bytes());
             }
         }
-        Set {
+        EncodedText {
             font: self.name,
             bytes,
         }

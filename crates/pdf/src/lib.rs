@@ -11,7 +11,7 @@ mod qr;
 
 use pdf_writer::{Name, Pdf, Rect, Ref};
 
-use self::fonts::{Embedded, Fonts, OBJECTS, Type};
+use self::fonts::{EmbeddedFont, Fonts, OBJECTS, Type};
 use self::qr::TooLarge;
 
 pub use guide::{Guide, Section};
@@ -167,7 +167,7 @@ fn document(paper: Paper, sheets: &[impl Sheet]) -> Result<Vec<u8>, Error> {
     let after = count
         .checked_mul(2)
         .and_then(|pages| pages.checked_add(FIRST_PAGE));
-    let embedded: Vec<(i32, &Embedded)> = (after.ok_or(Error::TooMany)?..)
+    let embedded: Vec<(i32, &EmbeddedFont)> = (after.ok_or(Error::TooMany)?..)
         .step_by(OBJECTS)
         .zip(fonts.used())
         .collect();

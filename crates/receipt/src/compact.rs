@@ -161,7 +161,7 @@ impl CompactReceipt {
             return Err(CompactError::Malformed);
         }
         let bytes = base45::decode(body).map_err(|_| CompactError::Malformed)?;
-        let read = Self::read(&mut Reader(&bytes)).ok_or(CompactError::Malformed)?;
+        let read = Self::read(&mut ByteReader(&bytes)).ok_or(CompactError::Malformed)?;
         // Each content has exactly one text.
         if read.to_text() == text {
             Ok(read)
@@ -170,7 +170,7 @@ impl CompactReceipt {
         }
     }
 
-    fn read(reader: &mut Reader<'_>) -> Option<Self> {
+    fn read(reader: &mut ByteReader<'_>) -> Option<Self> {
         if reader.byte()? != VERSION {
             return None;
         }
@@ -396,9 +396,9 @@ fn count(number: usize) -> u8 {
 }
 
 /// The bytes that are not read yet.
-struct Reader<'b>(&'b [u8]);
+struct ByteReader<'b>(&'b [u8]);
 
-impl<'b> Reader<'b> {
+impl<'b> ByteReader<'b> {
     fn take(&mut self, length: usize) -> Option<&'b [u8]> {
         let (taken, rest) = self.0.split_at_checked(length)?;
         self.0 = rest;

@@ -15,10 +15,10 @@ const BYTES: usize = 20;
 /// The pinned hash of the text of manifest version 1: the whole hash, or the code that party, campaigns and
 /// press publish.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Fingerprint(Pinned);
+pub struct Fingerprint(PinnedHash);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Pinned {
+enum PinnedHash {
     Whole(Hash),
     Code([u8; BYTES]),
     /// The short code that earlier releases published.
@@ -28,7 +28,7 @@ enum Pinned {
 impl Fingerprint {
     /// The whole fingerprint.
     pub const fn of(genesis: Hash) -> Self {
-        Self(Pinned::Whole(genesis))
+        Self(PinnedHash::Whole(genesis))
     }
 
     /// Reads the 44 base64 characters of a hash, or a code as people type it: 34 letters and digits, or the
@@ -36,35 +36,35 @@ impl Fingerprint {
     pub fn parse(text: &str) -> Result<Self, BadCode> {
         let text = text.trim_matches(' ');
         if let Some(hash) = b64::decode_hash(text) {
-            return Ok(Self(Pinned::Whole(hash)));
+            return Ok(Self(PinnedHash::Whole(hash)));
         }
         // If a symbol of the long code is missing, the error must say so and not call the short code wrong.
         if code::symbols_in(text) > 18 {
-            return code::decode(text).map(|bytes| Self(Pinned::Code(bytes)));
+            return code::decode(text).map(|bytes| Self(PinnedHash::Code(bytes)));
         }
-        ShortCode::parse(text).map(|code| Self(Pinned::Short(code)))
+        ShortCode::parse(text).map(|code| Self(PinnedHash::Short(code)))
     }
 
     /// Whether the manifest whose text has this hash is the pinned one.
     pub fn matches(&self, genesis: &Hash) -> bool {
         match &self.0 {
-            Pinned::Whole(hash) => hash == genesis,
-            Pinned::Code(bytes) => *bytes == beginning(genesis),
-            Pinned::Short(code) => code.names(genesis),
+            PinnedHash::Whole(hash) => hash == genesis,
+            PinnedHash::Code(bytes) => *bytes == beginning(genesis),
+            PinnedHash::Short(code) => code.names(genesis),
         }
     }
 
     /// Whether only the short code is known. An attacker can make another election with the same short code.
     pub const fn is_short(&self) -> bool {
-        matches!(self.0, Pinned::Short(_))
+        matches!(self.0, PinnedHash::Short(_))
     }
 
     /// The short code, for file names and conversation.
     pub fn code(&self) -> ShortCode {
         match &self.0 {
-            Pinned::Whole(hash) => ShortCode::of(hash),
-            Pinned::Code(bytes) => ShortCode::of_beginning(bytes),
-            Pinned::Short(code) => *code,
+            PinnedHash::Whole(hash) => ShortCode::of(hash),
+            PinnedHash::Code(bytes) => ShortCode::of_beginning(bytes),
+            PinnedHash::Short(code) => *code,
         }
     }
 }
@@ -81,9 +81,9 @@ fn beginning(hash: &Hash) -> [u8; BYTES] {
 impl fmt::Display for Fingerprint {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.0 {
-            Pinned::Whole(hash) => f.write_str(&code::encode(&beginning(hash))),
-            Pinned::Code(bytes) => f.write_str(&code::encode(bytes)),
-            Pinned::Short(code) => code.fmt(f),
+            PinnedHash::Whole(hash) => f.write_str(&code::encode(&beginning(hash))),
+            PinnedHash::Code(bytes) => f.write_str(&code::encode(bytes)),
+            PinnedHash::Short(code) => code.fmt(f),
         }
     }
 }

@@ -23,7 +23,7 @@ use crate::table::{Row, Table};
 
 /// The count of a night.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Counted {
+pub struct NightCount {
     /// The rules, derived from the files.
     pub rules: Rules,
     /// Every precinct that is in any state.
@@ -59,7 +59,7 @@ struct Precinct {
 }
 
 /// One state, as read from the files.
-struct Read {
+struct CountFiles {
     name: String,
     precincts: BTreeMap<UnitId, Precinct>,
 }
@@ -69,10 +69,10 @@ pub fn is_counted(folder: &Path) -> bool {
     files(folder, "votes-").is_ok_and(|files| !files.is_empty())
 }
 
-impl Counted {
+impl NightCount {
     /// Reads the first vote of a folder.
     pub fn read(folder: &Path) -> Result<Self, ReleaseError> {
-        let mut places = Places::default();
+        let mut places = PlaceNames::default();
         let (mut states, mut others) = (Vec::new(), Vec::new());
         let turnouts = files(folder, "turnout-")?;
         for file in files(folder, "votes-")? {
@@ -87,7 +87,7 @@ impl Counted {
                 .iter()
                 .find(|turnout| day_of(&name_of(turnout)) == day);
             let precincts = places.state(&votes, turnout.map(PathBuf::as_path))?;
-            states.push(Read { name, precincts });
+            states.push(CountFiles { name, precincts });
         }
         if states.is_empty() {
             let folder = folder.display().to_string();
@@ -101,13 +101,13 @@ const VOTES: [&str; 5] = ["county", "precinct_id", "precinct", "candidate", "vot
 
 /// Counties, precincts and candidates as the files name them.
 #[derive(Default)]
-struct Places {
+struct PlaceNames {
     counties: BTreeMap<CountyId, String>,
     precincts: BTreeMap<UnitId, (CountyId, String)>,
     groups: BTreeMap<GroupId, String>,
 }
 
-impl Places {
+impl PlaceNames {
     /// Whether a file belongs to the same vote as those before it: it shares a candidate with them.
     fn is_same_vote(&self, votes: &Table) -> Result<bool, ReleaseError> {
         let mut shares = self.groups.is_empty();
@@ -183,7 +183,11 @@ impl Places {
         Ok(())
     }
 
-    fn put_together(self, states: Vec<Read>, others: Vec<String>) -> Result<Counted, ReleaseError> {
+    fn put_together(
+        self,
+        states: Vec<CountFiles>,
+        others: Vec<String>,
+    ) -> Result<NightCount, ReleaseError> {
         let all = || states.iter().flat_map(|state| &state.precincts);
         let has = |field: fn(&Turnout) -> Option<u64>| {
             all().any(|(_, precinct)| field(&precinct.turnout).is_some())
@@ -205,7 +209,7 @@ impl Places {
             Unit { id, kind, name }
         });
         let roster = Roster::new(counties, units).map_err(made)?;
-        let sheets = |state: Read| State {
+        let sheets = |state: CountFiles| State {
             name: state.name,
             sheets: state
                 .precincts
@@ -213,7 +217,7 @@ impl Places {
                 .map(|(unit, precinct)| (unit.clone(), precinct.sheet(&rules)))
                 .collect(),
         };
-        Ok(Counted {
+        Ok(NightCount {
             states: states.into_iter().map(sheets).collect(),
             rules,
             roster,

@@ -30,7 +30,7 @@ impl fmt::Display for Place {
 
 /// Skipped lines above the column names, such as a title or the details of an export.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Skipped {
+pub struct SkippedLines {
     /// The file, as the caller has named it.
     pub file: String,
     /// The first skipped line, from 1.
@@ -39,7 +39,7 @@ pub struct Skipped {
     pub last: u64,
 }
 
-impl fmt::Display for Skipped {
+impl fmt::Display for SkippedLines {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { file, first, last } = self;
         if first == last {

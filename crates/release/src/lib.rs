@@ -18,7 +18,7 @@
 //! the nearest whole number of delegates is used. Coin tosses were not published at all, so sheets with ties lack their
 //! records.
 //!
-//! Other nights were simple counts. [`Counted`] reads the files that remain of them.
+//! Other nights were simple counts. [`NightCount`] reads the files that remain of them.
 //!
 //! This crate does not judge sheets; `caucus` does. It uses no floating-point numbers.
 
@@ -36,10 +36,10 @@ mod stamp;
 mod table;
 
 pub use arrivals::{Arrival, arrivals};
-pub use audit::{Audit, Part, Population, Reproduction, Subject, Tripped, Worth};
-pub use counted::{Counted, State, is_counted};
-pub use error::{Place, ReleaseError, Skipped, Wrong};
-pub use places::{Places, Sited};
+pub use audit::{Audit, Part, PlacedFinding, Population, Reproduction, Subject, Worth};
+pub use counted::{NightCount, State, is_counted};
+pub use error::{Place, ReleaseError, SkippedLines, Wrong};
+pub use places::{Places, UnitLabel};
 pub use published::Published;
 pub use series::{Series, Step, numbered};
 pub use sheets::Sheets;

@@ -8,7 +8,7 @@ use caucus::{
     UnitId, parse_name,
 };
 
-use crate::error::{ReleaseError, Skipped, Wrong};
+use crate::error::{ReleaseError, SkippedLines, Wrong};
 use crate::stamp::Stamp;
 use crate::table::{Row, Table};
 
@@ -37,14 +37,14 @@ pub struct Places {
     /// Counties and units.
     pub roster: Roster,
     /// The units by their ids in the party's feed.
-    sited: BTreeMap<String, Sited>,
+    sited: BTreeMap<String, UnitLabel>,
     /// The skipped lines above the headers of the two files.
-    pub skipped: Vec<Skipped>,
+    pub skipped: Vec<SkippedLines>,
 }
 
 /// How a release names a unit.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Sited {
+pub struct UnitLabel {
     /// The unit.
     pub unit: UnitId,
     /// The county or, for a satellite, the pool, as the release names it.
@@ -66,7 +66,7 @@ impl Places {
         for row in table.rows() {
             let unit = unit(row, rules, &counties)?;
             let feed = row.text("precinct_id").to_owned();
-            let site = Sited {
+            let site = UnitLabel {
                 unit: unit.id.clone(),
                 county: row.text("county").to_owned(),
                 code: row.text("code").to_owned(),
@@ -95,13 +95,13 @@ impl Places {
     }
 
     /// Finds a unit by its id in the party's feed.
-    pub fn sited(&self, precinct_id: &str) -> Option<&Sited> {
+    pub fn sited(&self, precinct_id: &str) -> Option<&UnitLabel> {
         self.listed(precinct_id).map(|(_, sited)| sited)
     }
 
     /// Like [`Self::sited`], but also returns the id as it is listed. Programs without whole numbers
     /// write 11 as 11.0.
-    pub(crate) fn listed(&self, precinct_id: &str) -> Option<(&String, &Sited)> {
+    pub(crate) fn listed(&self, precinct_id: &str) -> Option<(&String, &UnitLabel)> {
         let exact = self.sited.get_key_value(precinct_id);
         exact.or_else(|| self.sited.get_key_value(precinct_id.strip_suffix(".0")?))
     }

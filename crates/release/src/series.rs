@@ -67,10 +67,10 @@ impl Series {
 }
 
 /// The published figures of each unit that the newest release shows.
-type Shown = BTreeMap<UnitId, Known>;
+type Shown = BTreeMap<UnitId, PublishedCells>;
 
 /// A unit's published cells.
-struct Known {
+struct PublishedCells {
     cells: PublishedRow,
     /// Whether any release has published the unit's equivalents yet.
     equivalents: Equivalents,
@@ -84,7 +84,7 @@ fn shown(before: &Shown, snapshot: &Snapshot) -> Shown {
             Equivalents::Published => None,
             Equivalents::Absent => before.get(id),
         };
-        let known = Known {
+        let known = PublishedCells {
             cells: earlier.map_or_else(
                 || published.cells.clone(),
                 |earlier| with_equivalents(&published.cells, &earlier.cells),
@@ -106,7 +106,7 @@ fn with_equivalents(counts: &PublishedRow, other: &PublishedRow) -> PublishedRow
 }
 
 /// The changed figures. Equivalents that are published for the first time are not a change.
-fn changed(before: &Known, now: &Known) -> Option<Finding> {
+fn changed(before: &PublishedCells, now: &PublishedCells) -> Option<Finding> {
     match (before.equivalents, now.equivalents) {
         (Equivalents::Absent, Equivalents::Published) => {
             changed_after_publication(&with_equivalents(&before.cells, &now.cells), &now.cells)

@@ -70,16 +70,16 @@ impl Sheets {
 }
 
 /// The inferred report behind a unit's published figures.
-struct Behind {
+struct InferredReport {
     attendees: People,
     given: Reported,
     finding: Option<Finding>,
 }
 
-fn precinct(county: &County, published: &Published) -> Behind {
+fn precinct(county: &County, published: &Published) -> InferredReport {
     let attendees = published.counted();
     match published_precinct(county, &published.cells) {
-        Ok(given) => Behind {
+        Ok(given) => InferredReport {
             attendees,
             given,
             finding: None,
@@ -87,7 +87,7 @@ fn precinct(county: &County, published: &Published) -> Behind {
         Err(finding) => {
             let (state, convention) = county.ratio();
             let worth = DelegateWorth::new([state, 1], [convention, 1]);
-            Behind {
+            InferredReport {
                 attendees,
                 given: nearest(worth, published),
                 finding: Some(finding),
@@ -96,7 +96,7 @@ fn precinct(county: &County, published: &Published) -> Behind {
     }
 }
 
-fn site(rules: &Rules, pool: &Pool, all: People, published: &Published) -> Behind {
+fn site(rules: &Rules, pool: &Pool, all: People, published: &Published) -> InferredReport {
     let site = published_site(rules, pool, all, &[], &published.cells);
     let finding = site.finding();
     let counted = published.counted();
@@ -112,7 +112,7 @@ fn site(rules: &Rules, pool: &Pool, all: People, published: &Published) -> Behin
             (counted, nearest(worth, published))
         }
     };
-    Behind {
+    InferredReport {
         // An attendance in the file takes precedence over an inferred one.
         attendees: published.attendees.unwrap_or(attendees),
         given,

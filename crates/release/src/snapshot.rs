@@ -7,8 +7,8 @@ use caucus::{
     GroupId, MAX_WRITTEN, People, PublishedFigure, PublishedRow, RoundedSde, Rules, UnitId,
 };
 
-use crate::error::{ReleaseError, Skipped, Wrong};
-use crate::places::{Places, Sited};
+use crate::error::{ReleaseError, SkippedLines, Wrong};
+use crate::places::{Places, UnitLabel};
 use crate::published::{Published, four_decimals};
 use crate::table::{Row, Table};
 
@@ -43,7 +43,7 @@ pub struct Snapshot {
     /// Whether it has more than counts of people.
     pub equivalents: Equivalents,
     /// The skipped lines above its header.
-    pub skipped: Option<Skipped>,
+    pub skipped: Option<SkippedLines>,
 }
 
 impl Snapshot {
@@ -112,7 +112,10 @@ impl Snapshot {
 
 /// Finds the row's unit. The row's county and code must match it, because a wrong id with valid
 /// figures would pass every other check.
-fn sited<'a>(row: Row<'_>, places: &'a Places) -> Result<(&'a String, &'a Sited), ReleaseError> {
+fn sited<'a>(
+    row: Row<'_>,
+    places: &'a Places,
+) -> Result<(&'a String, &'a UnitLabel), ReleaseError> {
     let id = row.text("precinct_id");
     if id.is_empty() {
         return Err(row.wrong("precinct_id", Wrong::NoUnit));

@@ -10,7 +10,7 @@ use std::path::Path;
 use caucus::{Delegates, MAX_WRITTEN};
 use text::{DecimalMark, NotText, whole_digits};
 
-use crate::error::{Place, ReleaseError, Skipped, Wrong, has_exponent};
+use crate::error::{Place, ReleaseError, SkippedLines, Wrong, has_exponent};
 use header::{Header, normal, records};
 
 /// A file whose header has every required column, and whose rows are as long as the header.
@@ -24,7 +24,7 @@ pub struct Table {
     rows: Vec<(u64, Vec<String>)>,
     decimal_mark: DecimalMark,
     /// Lines above the header.
-    pub skipped: Option<Skipped>,
+    pub skipped: Option<SkippedLines>,
 }
 
 /// How to recognise a header.
@@ -89,7 +89,7 @@ impl Table {
             file: file.to_owned(),
             rows: Vec::new(),
             decimal_mark: DecimalMark::Point,
-            skipped: header.above.map(|(first, last)| Skipped {
+            skipped: header.above.map(|(first, last)| SkippedLines {
                 file: file.to_owned(),
                 first,
                 last,

@@ -33,7 +33,7 @@ pub enum CodecError {
 
 /// A decoded log entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Logged {
+pub struct DecodedEntry {
     /// The command for the ledger. If there is `work`, it is an empty note, which the ledger
     /// refuses. Releases without headquarters refuse it as well, so the state without leaves stays
     /// the same on all nodes.
@@ -90,7 +90,7 @@ pub fn decode(bytes: Bytes) -> Result<Command, CodecError> {
 }
 
 /// Decodes a whole log entry.
-pub fn read(bytes: Bytes) -> Result<Logged, CodecError> {
+pub fn read(bytes: Bytes) -> Result<DecodedEntry, CodecError> {
     if bytes.len() > MAX_COMMAND_BYTES {
         return Err(CodecError::TooLarge { bytes: bytes.len() });
     }
@@ -104,7 +104,7 @@ pub fn read(bytes: Bytes) -> Result<Logged, CodecError> {
             files: manifest.files.into_iter().map(Vec::from).collect(),
         },
     };
-    Ok(Logged {
+    Ok(DecodedEntry {
         command: Command {
             at: UnixMillis::new(message.at_unix_ms),
             act,

@@ -63,7 +63,7 @@ impl Error {
 
 /// Why a peer's message was refused.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Refused {
+pub enum RefusedMessage {
     /// The message breaks a rule of the protocol. It did not reach consensus.
     #[error("message from a peer refused: {0}")]
     Invalid(&'static str),

@@ -16,11 +16,11 @@ use tokio::time::timeout;
 use proto::raft;
 
 use crate::config::ReplicaConfig;
-use crate::error::{Error, Refused};
+use crate::error::{Error, RefusedMessage};
 use crate::machine;
 use crate::machine::Raft;
 use crate::peer_node::PeerNode;
-use crate::seams::{Fact, Lane, Log, Lost, Peer, State, Transport};
+use crate::seams::{Fact, Lane, Log, Peer, PeerFailure, State, Transport};
 use crate::snapshot;
 use crate::trace::Event;
 use crate::types::LogId;
@@ -59,8 +59,8 @@ pub async fn fetch_missing_state<L: Log, S: State, T: Transport>(
                 tracing::info!(from = ordinal, index = last.index, "a snapshot was fetched");
                 return Ok(Some(ordinal));
             }
-            Err(Failed::Peer(why)) => not_from(ordinal, &node, &why),
-            Err(Failed::Here(error)) => return Err(error),
+            Err(FetchFailure::Peer(why)) => not_from(ordinal, &node, &why),
+            Err(FetchFailure::Here(error)) => return Err(error),
         }
     }
     Err(Error::Unavailable {
@@ -99,21 +99,21 @@ pub(crate) fn missing<L: Log, S: State>(log: &L, state: &S) -> Result<Option<Log
 }
 
 /// Why no snapshot came from a member.
-enum Failed {
+enum FetchFailure {
     /// The member sent none, or an unusable one.
     Peer(String),
     /// This node itself failed.
     Here(Error),
 }
 
-impl From<Lost> for Failed {
-    fn from(lost: Lost) -> Self {
+impl From<PeerFailure> for FetchFailure {
+    fn from(lost: PeerFailure) -> Self {
         Self::Peer(lost.to_string())
     }
 }
 
-impl From<Refused> for Failed {
-    fn from(refused: Refused) -> Self {
+impl From<RefusedMessage> for FetchFailure {
+    fn from(refused: RefusedMessage) -> Self {
         Self::Peer(refused.to_string())
     }
 }
@@ -124,26 +124,26 @@ async fn fetch<L: Log, S: State>(
     state: &Arc<S>,
     peer: &impl Peer,
     reach: LogId,
-) -> Result<LogId, Failed> {
+) -> Result<LogId, FetchFailure> {
     let request = raft::FetchSnapshotRequest { reach: reach.index };
     let receiving = async {
         let frames = peer.fetch_snapshot(request).await?;
         let check = |header| snapshot::check_fetched(header, reach);
         let received = snapshot::receive(Arc::clone(state), config.blocking, frames, check);
-        Ok::<_, Failed>(received.await?)
+        Ok::<_, FetchFailure>(received.await?)
     };
     let received = timeout(config.snapshot_deadline, receiving)
         .await
-        .unwrap_or_else(|_| Err(Failed::Peer("it took too long".to_owned())))?;
+        .unwrap_or_else(|_| Err(FetchFailure::Peer("it took too long".to_owned())))?;
     let (last, image) = (received.header, received.image);
     drop_contradicted(config, log, last)
         .await
-        .map_err(|error| Failed::Here(Error::fatal(error)))?;
+        .map_err(|error| FetchFailure::Here(Error::fatal(error)))?;
     let state = Arc::clone(state);
     let installing = config.blocking.run(move || state.install(image));
     installing
         .await
-        .map_err(|error| Failed::Here(Error::fatal(error)))?;
+        .map_err(|error| FetchFailure::Here(Error::fatal(error)))?;
     Ok(last)
 }
 

@@ -17,10 +17,10 @@ use futures::stream::{self, BoxStream, Stream, StreamExt};
 
 use proto::raft;
 
-use self::snapshots::Receiving;
+use self::snapshots::IncomingSnapshots;
 use crate::codec::MAX_COMMAND_BYTES;
 use crate::config::{BlockingExecutor, ReplicaConfig};
-use crate::error::Refused;
+use crate::error::RefusedMessage;
 use crate::machine::Raft;
 use crate::membership;
 use crate::seams::State;
@@ -45,7 +45,7 @@ pub struct Inbound<S: State> {
     ordinal: u64,
     blocking: BlockingExecutor,
     snapshot_deadline: Duration,
-    receiving: Arc<Receiving>,
+    receiving: Arc<IncomingSnapshots>,
 }
 
 impl<S: State> Clone for Inbound<S> {
@@ -99,11 +99,11 @@ impl<S: State> Inbound<S> {
         &self,
         from: u64,
         request: raft::VoteRequest,
-    ) -> Result<raft::VoteResponse, Refused> {
+    ) -> Result<raft::VoteResponse, RefusedMessage> {
         let request = wire::vote_request_in(request).map_err(unreadable)?;
         self.check_candidate(from, &request.vote)?;
         let answer = self.seeds.scope(self.raft.vote(request)).await;
-        let answer = answer.map_err(|_| Refused::Stopped)?;
+        let answer = answer.map_err(|_| RefusedMessage::Stopped)?;
         Ok(wire::vote_response_out(&answer))
     }
 
@@ -112,23 +112,25 @@ impl<S: State> Inbound<S> {
         &self,
         from: u64,
         request: raft::VoteRequest,
-    ) -> Result<raft::VoteResponse, Refused> {
+    ) -> Result<raft::VoteResponse, RefusedMessage> {
         let request = wire::vote_request_in(request).map_err(unreadable)?;
         self.check_candidate(from, &request.vote)?;
         let answer = self.seeds.scope(self.raft.pre_vote(request)).await;
-        let answer = answer.map_err(|_| Refused::Stopped)?;
+        let answer = answer.map_err(|_| RefusedMessage::Stopped)?;
         Ok(wire::vote_response_out(&answer))
     }
 
-    fn check_candidate(&self, from: u64, vote: &Vote) -> Result<(), Refused> {
+    fn check_candidate(&self, from: u64, vote: &Vote) -> Result<(), RefusedMessage> {
         if from == self.ordinal {
-            return Err(Refused::Invalid("this node called itself"));
+            return Err(RefusedMessage::Invalid("this node called itself"));
         }
         if vote.committed || vote.leader_id.node_id != from {
-            return Err(Refused::Invalid("a candidate that names another node"));
+            return Err(RefusedMessage::Invalid(
+                "a candidate that names another node",
+            ));
         }
         if self.torn_log.is_torn() {
-            return Err(Refused::TornLog);
+            return Err(RefusedMessage::TornLog);
         }
         Ok(())
     }
@@ -139,12 +141,12 @@ impl<S: State> Inbound<S> {
         &self,
         from: u64,
         requests: impl Stream<Item = Result<raft::AppendRequest, E>> + Send + 'static,
-    ) -> BoxStream<'static, Result<raft::AppendResponse, Refused>>
+    ) -> BoxStream<'static, Result<raft::AppendResponse, RefusedMessage>>
     where
         E: Display + Send + 'static,
     {
         if from == self.ordinal {
-            let refused = Err(Refused::Invalid("this node called itself"));
+            let refused = Err(RefusedMessage::Invalid("this node called itself"));
             return stream::iter([refused]).boxed();
         }
         let refused = Arc::new(Mutex::new(None));
@@ -183,7 +185,7 @@ impl<S: State> Inbound<S> {
     fn answers(
         &self,
         requests: impl Stream<Item = AppendEntries> + Send + 'static,
-    ) -> impl Stream<Item = Result<raft::AppendResponse, Refused>> + Send + 'static {
+    ) -> impl Stream<Item = Result<raft::AppendResponse, RefusedMessage>> + Send + 'static {
         let (raft, contact) = (self.raft.clone(), Arc::clone(&self.contact));
         let (mut sender, receiver) = mpsc::channel(0);
         let driving = self.seeds.scope(async move {
@@ -194,7 +196,7 @@ impl<S: State> Inbound<S> {
                 }
                 let answer = answer
                     .map(|answer| wire::appended_out(&answer))
-                    .map_err(|_| Refused::Stopped);
+                    .map_err(|_| RefusedMessage::Stopped);
                 if sender.send(answer).await.is_err() {
                     return;
                 }
@@ -210,45 +212,51 @@ impl<S: State> Inbound<S> {
         &self,
         from: u64,
         request: raft::TransferLeaderRequest,
-    ) -> Result<raft::TransferLeaderResponse, Refused> {
+    ) -> Result<raft::TransferLeaderResponse, RefusedMessage> {
         let request = wire::transfer_in(request).map_err(unreadable)?;
         let vote = request.from_leader();
         if from == self.ordinal || !vote.committed || vote.leader_id.node_id != from {
-            return Err(Refused::Invalid("an offer from a node that does not lead"));
+            return Err(RefusedMessage::Invalid(
+                "an offer from a node that does not lead",
+            ));
         }
         let offer = self.raft.handle_transfer_leader(request);
         let answer = self.seeds.scope(offer).await;
-        let answer = answer.map_err(|_| Refused::Stopped)?;
+        let answer = answer.map_err(|_| RefusedMessage::Stopped)?;
         Ok(wire::transferred_out(answer))
     }
 }
 
-fn unreadable(error: Unreadable) -> Refused {
-    Refused::Invalid(error.0)
+fn unreadable(error: Unreadable) -> RefusedMessage {
+    RefusedMessage::Invalid(error.0)
 }
 
 /// Checks an append request: the leader's own vote, entries without a gap that continue `previous`,
 /// none of a later leader, each with a valid payload.
-fn check_append(from: u64, request: raft::AppendRequest) -> Result<AppendEntries, Refused> {
+fn check_append(from: u64, request: raft::AppendRequest) -> Result<AppendEntries, RefusedMessage> {
     let request = wire::append_in(request).map_err(unreadable)?;
     let leader = request.vote.leader_id;
     if !request.vote.committed || leader.node_id != from {
-        return Err(Refused::Invalid("entries from a node that does not lead"));
+        return Err(RefusedMessage::Invalid(
+            "entries from a node that does not lead",
+        ));
     }
     let committed_later = request
         .leader_commit
         .is_some_and(|commit| commit.leader_id > leader);
     if committed_later {
-        return Err(Refused::Invalid("a commit of a later leader"));
+        return Err(RefusedMessage::Invalid("a commit of a later leader"));
     }
     let mut previous = request.prev_log_id;
     if previous.is_some_and(|log_id| log_id.leader_id > leader) {
-        return Err(Refused::Invalid("entries after those of a later leader"));
+        return Err(RefusedMessage::Invalid(
+            "entries after those of a later leader",
+        ));
     }
     for entry in &request.entries {
         check_place(previous, entry.log_id)?;
         if entry.log_id.leader_id > leader {
-            return Err(Refused::Invalid("an entry of a later leader"));
+            return Err(RefusedMessage::Invalid("an entry of a later leader"));
         }
         check_payload(&entry.payload)?;
         previous = Some(entry.log_id);
@@ -256,31 +264,31 @@ fn check_append(from: u64, request: raft::AppendRequest) -> Result<AppendEntries
     Ok(request)
 }
 
-fn check_place(previous: Option<LogId>, log_id: LogId) -> Result<(), Refused> {
+fn check_place(previous: Option<LogId>, log_id: LogId) -> Result<(), RefusedMessage> {
     let index = match previous {
         None => Some(0),
         Some(previous) => previous.index.checked_add(1),
     };
     if Some(log_id.index) != index {
-        return Err(Refused::Invalid("a gap in the entries"));
+        return Err(RefusedMessage::Invalid("a gap in the entries"));
     }
     if previous.is_some_and(|previous| previous.leader_id > log_id.leader_id) {
-        return Err(Refused::Invalid(
+        return Err(RefusedMessage::Invalid(
             "an entry of an earlier leader than before",
         ));
     }
     Ok(())
 }
 
-fn check_payload(payload: &Payload) -> Result<(), Refused> {
+fn check_payload(payload: &Payload) -> Result<(), RefusedMessage> {
     match payload {
         Payload::Normal(command) if command.0.len() > MAX_COMMAND_BYTES => {
-            Err(Refused::Invalid("a command that is too large"))
+            Err(RefusedMessage::Invalid("a command that is too large"))
         }
         Payload::Blank | Payload::Normal(_) => Ok(()),
         Payload::Membership(membership) => match membership::problem_of_received(membership) {
             None => Ok(()),
-            Some(problem) => Err(Refused::Invalid(problem)),
+            Some(problem) => Err(RefusedMessage::Invalid(problem)),
         },
     }
 }

@@ -55,7 +55,7 @@ pub mod trace;
 
 pub use change::Former;
 pub use config::{BlockingExecutor, Observer, ReplicaConfig};
-pub use error::{Error, Refused};
+pub use error::{Error, RefusedMessage};
 pub use fetch::{fetch_missing_state, other_members};
 pub use inbound::Inbound;
 pub use membership::Members;

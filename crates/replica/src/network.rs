@@ -39,7 +39,7 @@ use self::heartbeats::Heartbeats;
 use self::reachability::Reachability;
 use crate::config::{BlockingExecutor, ReplicaConfig};
 use crate::peer_node::PeerNode;
-use crate::seams::{Lane, Lost, Peer, State, Transport};
+use crate::seams::{Lane, Peer, PeerFailure, State, Transport};
 use crate::snapshot::{self, Failure};
 use crate::types::{AppendEntries, Appended, RpcError, Snapshot, TypeConfig, Vote};
 use crate::wire::{self, Unreadable};
@@ -137,7 +137,7 @@ impl<P, S> PeerLink<P, S> {
         &self,
         limit: Duration,
         action: RPCTypes,
-        answer: impl Future<Output = Result<R, Lost>>,
+        answer: impl Future<Output = Result<R, PeerFailure>>,
     ) -> Result<R, RpcError> {
         match timeout(limit, answer).await {
             Ok(answer) => answer.map_err(rpc_error),
@@ -155,10 +155,10 @@ impl<P, S> PeerLink<P, S> {
     }
 }
 
-fn rpc_error(lost: Lost) -> RpcError {
+fn rpc_error(lost: PeerFailure) -> RpcError {
     match lost {
-        Lost::Unreachable(what) => unreachable(what),
-        Lost::Broken(what) => RpcError::Network(NetworkError::from_string(what)),
+        PeerFailure::Unreachable(what) => unreachable(what),
+        PeerFailure::Broken(what) => RpcError::Network(NetworkError::from_string(what)),
     }
 }
 
@@ -281,9 +281,13 @@ impl<P: Peer, S: State> NetSnapshot<TypeConfig> for PeerLink<P, S> {
             .into());
         }
         let answer = answer
-            .unwrap_or_else(|_| Err(Lost::Broken("it was not accepted in time".to_owned())))
+            .unwrap_or_else(|_| {
+                Err(PeerFailure::Broken(
+                    "it was not accepted in time".to_owned(),
+                ))
+            })
             .and_then(|answer| {
-                wire::vote_in(answer.vote).map_err(|error| Lost::Broken(error.to_string()))
+                wire::vote_in(answer.vote).map_err(|error| PeerFailure::Broken(error.to_string()))
             })
             .map_err(|lost| self.not_sent(&lost, begun.elapsed()))?;
         if let (Some(last), true) = (last, answer == vote) {
@@ -299,9 +303,9 @@ impl<P: Peer, S: State> NetSnapshot<TypeConfig> for PeerLink<P, S> {
 impl<P, S> PeerLink<P, S> {
     /// The error for a snapshot that was not accepted or could not be sent. openraft pauses only
     /// for a node that it considers unreachable, so every failure is reported as that.
-    fn not_sent(&self, why: &Lost, took: Duration) -> RpcError {
+    fn not_sent(&self, why: &PeerFailure, took: Duration) -> RpcError {
         match (why, &self.backoff) {
-            (Lost::Broken(why), Some(backoff)) => {
+            (PeerFailure::Broken(why), Some(backoff)) => {
                 let pause = backoff.not_taken(took);
                 tracing::warn!(
                     peer = self.follower.ordinal,
@@ -310,7 +314,7 @@ impl<P, S> PeerLink<P, S> {
                     "a node did not accept its snapshot"
                 );
             }
-            (Lost::Unreachable(_), Some(backoff)) => backoff.not_reached(),
+            (PeerFailure::Unreachable(_), Some(backoff)) => backoff.not_reached(),
             (_, None) => {}
         }
         unreachable(why)

@@ -208,7 +208,7 @@ pub trait Transport: Send + Sync + 'static {
 
 /// Why a peer did not answer.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Lost {
+pub enum PeerFailure {
     /// No connection, or it was refused. An immediate retry is pointless.
     #[error("unreachable: {0}")]
     Unreachable(String),
@@ -217,7 +217,7 @@ pub enum Lost {
     Broken(String),
 }
 
-impl Lost {
+impl PeerFailure {
     /// The cause alone, without the kind of failure.
     pub(crate) fn why(&self) -> &str {
         match self {
@@ -227,10 +227,10 @@ impl Lost {
 }
 
 /// The frames of a snapshot, as they arrive.
-pub type SnapshotFrames = BoxStream<'static, Result<raft::SnapshotFrame, Lost>>;
+pub type SnapshotFrames = BoxStream<'static, Result<raft::SnapshotFrame, PeerFailure>>;
 
 /// The answers to a stream of append requests, in the order of the requests.
-pub type AppendResponses = BoxStream<'static, Result<raft::AppendResponse, Lost>>;
+pub type AppendResponses = BoxStream<'static, Result<raft::AppendResponse, PeerFailure>>;
 
 /// Calls to one node. The replica puts a deadline on each, so an implementation needs none.
 pub trait Peer: Send + Sync + 'static {
@@ -238,35 +238,35 @@ pub trait Peer: Send + Sync + 'static {
     fn append(
         &self,
         requests: BoxStream<'static, raft::AppendRequest>,
-    ) -> impl Future<Output = Result<AppendResponses, Lost>> + Send;
+    ) -> impl Future<Output = Result<AppendResponses, PeerFailure>> + Send;
 
     /// Asks for a vote.
     fn vote(
         &self,
         request: raft::VoteRequest,
-    ) -> impl Future<Output = Result<raft::VoteResponse, Lost>> + Send;
+    ) -> impl Future<Output = Result<raft::VoteResponse, PeerFailure>> + Send;
 
     /// Asks whether a vote would be given.
     fn pre_vote(
         &self,
         request: raft::VoteRequest,
-    ) -> impl Future<Output = Result<raft::VoteResponse, Lost>> + Send;
+    ) -> impl Future<Output = Result<raft::VoteResponse, PeerFailure>> + Send;
 
     /// Sends a snapshot; the answer comes when it is installed.
     fn snapshot(
         &self,
         frames: BoxStream<'static, raft::SnapshotFrame>,
-    ) -> impl Future<Output = Result<raft::SnapshotResponse, Lost>> + Send;
+    ) -> impl Future<Output = Result<raft::SnapshotResponse, PeerFailure>> + Send;
 
     /// Offers leadership.
     fn transfer_leader(
         &self,
         request: raft::TransferLeaderRequest,
-    ) -> impl Future<Output = Result<raft::TransferLeaderResponse, Lost>> + Send;
+    ) -> impl Future<Output = Result<raft::TransferLeaderResponse, PeerFailure>> + Send;
 
     /// Asks for a snapshot.
     fn fetch_snapshot(
         &self,
         request: raft::FetchSnapshotRequest,
-    ) -> impl Future<Output = Result<SnapshotFrames, Lost>> + Send;
+    ) -> impl Future<Output = Result<SnapshotFrames, PeerFailure>> + Send;
 }

@@ -21,7 +21,7 @@ use proto::raft::{
 };
 
 use crate::config::BlockingExecutor;
-use crate::error::Refused;
+use crate::error::RefusedMessage;
 use crate::seams::{Image, ImageFile, Incoming, State};
 use crate::types::{LogId, SnapshotMeta, Vote};
 use crate::{membership, wire};
@@ -186,7 +186,7 @@ fn length(chunk: &Bytes) -> u64 {
 
 /// A snapshot that was received completely and checked, but not yet installed.
 #[derive(Debug)]
-pub(crate) struct Received<H, I> {
+pub(crate) struct ReceivedSnapshot<H, I> {
     /// What the check has read from the header besides the position.
     pub(crate) header: H,
     pub(crate) meta: SnapshotMeta,
@@ -199,23 +199,25 @@ pub(crate) async fn receive<S, H, E>(
     state: Arc<S>,
     blocking: BlockingExecutor,
     frames: impl Stream<Item = Result<SnapshotFrame, E>>,
-    check: impl FnOnce(SnapshotHeader) -> Result<(H, SnapshotMeta), Refused>,
-) -> Result<Received<H, S::Image>, Refused>
+    check: impl FnOnce(SnapshotHeader) -> Result<(H, SnapshotMeta), RefusedMessage>,
+) -> Result<ReceivedSnapshot<H, S::Image>, RefusedMessage>
 where
     S: State,
 {
     let mut frames = std::pin::pin!(frames);
     let mut next = async || match frames.next().await {
         Some(Ok(SnapshotFrame { frame: Some(frame) })) => Ok(frame),
-        Some(Ok(SnapshotFrame { frame: None })) => Err(Refused::Invalid("an empty frame")),
-        Some(Err(_)) | None => Err(Refused::Invalid("the stream of frames ended early")),
+        Some(Ok(SnapshotFrame { frame: None })) => Err(RefusedMessage::Invalid("an empty frame")),
+        Some(Err(_)) | None => Err(RefusedMessage::Invalid("the stream of frames ended early")),
     };
     let Frame::Header(header) = next().await? else {
-        return Err(Refused::Invalid("a snapshot that begins without header"));
+        return Err(RefusedMessage::Invalid(
+            "a snapshot that begins without header",
+        ));
     };
     let (header, meta) = check(header)?;
     let incoming = on_disk(blocking, move || state.receive()).await?;
-    let mut receiving = Receiving {
+    let mut receiving = SnapshotReceiver {
         incoming,
         names: BTreeSet::new(),
         bytes: 0,
@@ -231,10 +233,10 @@ where
     }
     let applied = wire::applied_to_bytes(&meta);
     let image = on_disk(blocking, move || {
-        receiving.incoming.finish(applied).map_err(Failed::Disk)
+        receiving.incoming.finish(applied).map_err(FrameError::Disk)
     })
     .await?;
-    Ok(Received {
+    Ok(ReceivedSnapshot {
         header,
         meta,
         image,
@@ -248,22 +250,24 @@ pub(crate) fn check_sent(
     header: SnapshotHeader,
     from: u64,
     committed: Option<LogId>,
-) -> Result<(Vote, SnapshotMeta), Refused> {
+) -> Result<(Vote, SnapshotMeta), RefusedMessage> {
     let vote = wire::vote_in(header.vote).map_err(unreadable)?;
     if !vote.committed || vote.leader_id.node_id != from {
-        return Err(Refused::Invalid(
+        return Err(RefusedMessage::Invalid(
             "a snapshot from a node that does not lead",
         ));
     }
     let (last, meta) = position(header)?;
     if last.leader_id > vote.leader_id {
-        return Err(Refused::Invalid("a snapshot ahead of its own leader"));
+        return Err(RefusedMessage::Invalid(
+            "a snapshot ahead of its own leader",
+        ));
     }
     if let Some(committed) = committed
         && last > committed
         && last.index <= committed.index
     {
-        return Err(Refused::Invalid(CONTRADICTS));
+        return Err(RefusedMessage::Invalid(CONTRADICTS));
     }
     Ok((vote, meta))
 }
@@ -272,36 +276,40 @@ pub(crate) fn check_sent(
 pub(crate) fn check_fetched(
     header: SnapshotHeader,
     reach: LogId,
-) -> Result<(LogId, SnapshotMeta), Refused> {
+) -> Result<(LogId, SnapshotMeta), RefusedMessage> {
     let (last, meta) = position(header)?;
     if last.index < reach.index {
-        return Err(Refused::Invalid("a snapshot that ends before it is needed"));
+        return Err(RefusedMessage::Invalid(
+            "a snapshot that ends before it is needed",
+        ));
     }
     // A committed entry has exactly one leader, and the entries after it never have an earlier one.
     if last < reach || (last.index == reach.index && last != reach) {
-        return Err(Refused::Invalid(CONTRADICTS));
+        return Err(RefusedMessage::Invalid(CONTRADICTS));
     }
     Ok((last, meta))
 }
 
 const CONTRADICTS: &str = "a snapshot that contradicts committed entries";
 
-fn unreadable(error: wire::Unreadable) -> Refused {
-    Refused::Invalid(error.0)
+fn unreadable(error: wire::Unreadable) -> RefusedMessage {
+    RefusedMessage::Invalid(error.0)
 }
 
 /// The last entry that a snapshot covers, and the membership there.
-fn position(header: SnapshotHeader) -> Result<(LogId, SnapshotMeta), Refused> {
+fn position(header: SnapshotHeader) -> Result<(LogId, SnapshotMeta), RefusedMessage> {
     let last = header
         .last_log_id
-        .ok_or(Refused::Invalid("a snapshot of nothing"))?;
+        .ok_or(RefusedMessage::Invalid("a snapshot of nothing"))?;
     let last = wire::log_id_in(last).map_err(unreadable)?;
     let membership = wire::stored_membership_in(header.last_membership).map_err(unreadable)?;
     if *membership.log_id() > Some(last) {
-        return Err(Refused::Invalid("a snapshot behind its own membership"));
+        return Err(RefusedMessage::Invalid(
+            "a snapshot behind its own membership",
+        ));
     }
     if let Some(problem) = membership::problem_of_received(membership.membership()) {
-        return Err(Refused::Invalid(problem));
+        return Err(RefusedMessage::Invalid(problem));
     }
     let meta = SnapshotMeta {
         last_log_id: Some(last),
@@ -312,31 +320,31 @@ fn position(header: SnapshotHeader) -> Result<(LogId, SnapshotMeta), Refused> {
 
 /// Why a frame was refused.
 #[derive(derive_more::From)]
-enum Failed {
+enum FrameError {
     Frame(&'static str),
     Disk(io::Error),
 }
 
-async fn on_disk<T, E, F>(blocking: BlockingExecutor, work: F) -> Result<T, Refused>
+async fn on_disk<T, E, F>(blocking: BlockingExecutor, work: F) -> Result<T, RefusedMessage>
 where
     T: Send + 'static,
-    E: Into<Failed> + 'static,
+    E: Into<FrameError> + 'static,
     F: FnOnce() -> Result<T, E> + Send + 'static,
 {
     let done = blocking
         .run(move || Ok(work().map_err(|error| refusal(error.into()))))
         .await;
-    done.unwrap_or_else(|error| Err(refusal(Failed::Disk(error))))
+    done.unwrap_or_else(|error| Err(refusal(FrameError::Disk(error))))
 }
 
-fn refusal(failed: Failed) -> Refused {
+fn refusal(failed: FrameError) -> RefusedMessage {
     match failed {
-        Failed::Frame(what) => Refused::Invalid(what),
-        Failed::Disk(error) => Refused::Storage(error.to_string()),
+        FrameError::Frame(what) => RefusedMessage::Invalid(what),
+        FrameError::Disk(error) => RefusedMessage::Storage(error.to_string()),
     }
 }
 
-struct Receiving<I> {
+struct SnapshotReceiver<I> {
     incoming: I,
     names: BTreeSet<String>,
     bytes: u64,
@@ -349,10 +357,10 @@ struct Open {
     hash: Sha256,
 }
 
-impl<I: Incoming> Receiving<I> {
-    fn take(&mut self, frame: Frame) -> Result<(), Failed> {
+impl<I: Incoming> SnapshotReceiver<I> {
+    fn take(&mut self, frame: Frame) -> Result<(), FrameError> {
         match frame {
-            Frame::Header(_) => Err(Failed::Frame("a second header")),
+            Frame::Header(_) => Err(FrameError::Frame("a second header")),
             Frame::File(file) => self.begin(file),
             Frame::Chunk(chunk) => self.write(&chunk),
             Frame::FileEnd(end) => self.close(&end),
@@ -360,23 +368,23 @@ impl<I: Incoming> Receiving<I> {
         }
     }
 
-    fn begin(&mut self, file: FileStart) -> Result<(), Failed> {
+    fn begin(&mut self, file: FileStart) -> Result<(), FrameError> {
         if self.open.is_some() {
-            return Err(Failed::Frame("a file within a file"));
+            return Err(FrameError::Frame("a file within a file"));
         }
         if !is_plain_name(&file.name) {
-            return Err(Failed::Frame("a file name that is not plain"));
+            return Err(FrameError::Frame("a file name that is not plain"));
         }
         if self.names.len() >= MAX_FILES {
-            return Err(Failed::Frame("too many files"));
+            return Err(FrameError::Frame("too many files"));
         }
         self.bytes = self.bytes.saturating_add(file.size_bytes);
         if self.bytes > MAX_IMAGE_BYTES {
-            return Err(Failed::Frame("too large a snapshot"));
+            return Err(FrameError::Frame("too large a snapshot"));
         }
         self.incoming.create(&file.name)?;
         if !self.names.insert(file.name) {
-            return Err(Failed::Frame("a file name twice"));
+            return Err(FrameError::Frame("a file name twice"));
         }
         self.open = Some(Open {
             left: file.size_bytes,
@@ -385,42 +393,42 @@ impl<I: Incoming> Receiving<I> {
         Ok(())
     }
 
-    fn write(&mut self, chunk: &Bytes) -> Result<(), Failed> {
+    fn write(&mut self, chunk: &Bytes) -> Result<(), FrameError> {
         let open = self
             .open
             .as_mut()
-            .ok_or(Failed::Frame("bytes outside a file"))?;
+            .ok_or(FrameError::Frame("bytes outside a file"))?;
         if chunk.is_empty() || chunk.len() > MAX_CHUNK_BYTES {
-            return Err(Failed::Frame("a chunk of no bytes or of too many"));
+            return Err(FrameError::Frame("a chunk of no bytes or of too many"));
         }
         open.left = open
             .left
             .checked_sub(length(chunk))
-            .ok_or(Failed::Frame("a file longer than announced"))?;
+            .ok_or(FrameError::Frame("a file longer than announced"))?;
         open.hash.update(chunk);
         Ok(self.incoming.write(chunk)?)
     }
 
-    fn close(&mut self, end: &FileEnd) -> Result<(), Failed> {
+    fn close(&mut self, end: &FileEnd) -> Result<(), FrameError> {
         let open = self
             .open
             .take()
-            .ok_or(Failed::Frame("the end of no file"))?;
+            .ok_or(FrameError::Frame("the end of no file"))?;
         if open.left != 0 {
-            return Err(Failed::Frame("a file shorter than announced"));
+            return Err(FrameError::Frame("a file shorter than announced"));
         }
         if open.hash.finalize()[..] != end.sha256[..] {
-            return Err(Failed::Frame("a file with a wrong hash"));
+            return Err(FrameError::Frame("a file with a wrong hash"));
         }
         Ok(())
     }
 
-    fn end(&mut self, end: SnapshotEnd) -> Result<(), Failed> {
+    fn end(&mut self, end: SnapshotEnd) -> Result<(), FrameError> {
         if self.open.is_some() {
-            return Err(Failed::Frame("an end within a file"));
+            return Err(FrameError::Frame("an end within a file"));
         }
         if usize::try_from(end.files) != Ok(self.names.len()) {
-            return Err(Failed::Frame("another number of files than announced"));
+            return Err(FrameError::Frame("another number of files than announced"));
         }
         Ok(())
     }

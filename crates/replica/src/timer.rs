@@ -74,12 +74,12 @@ mod tests {
     use tokio::runtime::Handle;
     use tokio::time::{Instant, sleep};
 
-    use crate::suite::joined::Joined;
+    use crate::suite::joined::JoinedNodes;
 
     /// With a paused clock, the runtime parks once for each moment at which a timer fires.
     #[tokio::test(start_paused = true)]
     async fn three_idle_nodes_together_wake_less_often_than_one_running_timer() {
-        let joined = Joined::default();
+        let joined = JoinedNodes::default();
         let _nodes = joined.start_all().await;
         let parks = || Handle::current().metrics().worker_park_count(0);
         let before = parks();
@@ -90,7 +90,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_silent_leader_is_replaced_as_soon_as_with_a_running_timer() {
-        let joined = Joined::default();
+        let joined = JoinedNodes::default();
         let [leader, second, _third] = joined.start_all().await;
         assert_eq!(second.status().leader, Some(1));
         leader.shutdown().await;

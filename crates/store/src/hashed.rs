@@ -27,7 +27,7 @@ pub struct HashedFiles {
 
 /// How much of a file has arrived.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Arrived {
+pub enum ArrivedBytes {
     /// This many bytes have arrived. The next ones must begin there.
     Part(u64),
     /// The file is complete and will survive a power cut.
@@ -77,9 +77,9 @@ impl HashedFiles {
         size: u64,
         at: u64,
         bytes: &[u8],
-    ) -> Result<Arrived, Error> {
+    ) -> Result<ArrivedBytes, Error> {
         if self.has(hash) {
-            return Ok(Arrived::Whole);
+            return Ok(ArrivedBytes::Whole);
         }
         let turn = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
         let part = self.path(hash).with_extension("part");
@@ -88,7 +88,7 @@ impl HashedFiles {
         let more = u64::try_from(bytes.len()).unwrap_or(u64::MAX);
         let now = here.saturating_add(more);
         if here != at || now > size {
-            return Ok(Arrived::Part(here));
+            return Ok(ArrivedBytes::Part(here));
         }
         let mut file = OpenOptions::new()
             .append(true)
@@ -98,15 +98,15 @@ impl HashedFiles {
         file.write_all(bytes).map_err(failed)?;
         drop(file);
         if now < size {
-            return Ok(Arrived::Part(now));
+            return Ok(ArrivedBytes::Part(now));
         }
         let whole = fs::read(&part).map_err(failed)?;
         fs::remove_file(&part).map_err(failed)?;
         drop(turn);
         Ok(if self.put(hash, &whole)? {
-            Arrived::Whole
+            ArrivedBytes::Whole
         } else {
-            Arrived::Wrong
+            ArrivedBytes::Wrong
         })
     }
 
@@ -154,24 +154,27 @@ mod tests {
 
         assert_eq!(
             files.append(&hash, size, 0, &bytes[..9]).unwrap(),
-            Arrived::Part(9)
+            ArrivedBytes::Part(9)
         );
         // The first bytes sent once more, and bytes that come too early.
         assert_eq!(
             files.append(&hash, size, 0, &bytes[..9]).unwrap(),
-            Arrived::Part(9)
+            ArrivedBytes::Part(9)
         );
         assert_eq!(
             files.append(&hash, size, 12, &bytes[12..]).unwrap(),
-            Arrived::Part(9)
+            ArrivedBytes::Part(9)
         );
         assert_eq!(files.read(&hash).unwrap(), None);
         assert_eq!(
             files.append(&hash, size, 9, &bytes[9..]).unwrap(),
-            Arrived::Whole
+            ArrivedBytes::Whole
         );
         assert_eq!(files.read(&hash).unwrap().as_deref(), Some(&bytes[..]));
-        assert_eq!(files.append(&hash, size, 0, &[]).unwrap(), Arrived::Whole);
+        assert_eq!(
+            files.append(&hash, size, 0, &[]).unwrap(),
+            ArrivedBytes::Whole
+        );
     }
 
     #[test]
@@ -200,8 +203,14 @@ mod tests {
         let files = HashedFiles::open(&directory, "images").unwrap();
         let hash = [7; 32];
         assert!(!files.put(&hash, b"something else").unwrap());
-        assert_eq!(files.append(&hash, 4, 0, b"else").unwrap(), Arrived::Wrong);
+        assert_eq!(
+            files.append(&hash, 4, 0, b"else").unwrap(),
+            ArrivedBytes::Wrong
+        );
         assert!(!files.has(&hash));
-        assert_eq!(files.append(&hash, 4, 0, b"el").unwrap(), Arrived::Part(2));
+        assert_eq!(
+            files.append(&hash, 4, 0, b"el").unwrap(),
+            ArrivedBytes::Part(2)
+        );
     }
 }

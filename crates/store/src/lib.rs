@@ -40,7 +40,7 @@ mod stats;
 pub use directory::{DataDir, Space};
 pub use error::Error;
 pub use files::{DurableFile, write_durably};
-pub use hashed::{Arrived, HashedFiles};
+pub use hashed::{ArrivedBytes, HashedFiles};
 pub use identity::{Identity, Incarnation};
 pub use log::{
     BootId, Bounds, Done, Entry, Group, LogDb, LogObserver, LogOptions, Position, Purged, Recovery,

@@ -67,7 +67,7 @@ impl Clone for Memory {
 
 /// How the log database opens a write-ahead log that cannot be read to its end.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Tail {
+pub(crate) enum TornTailPolicy {
     /// Accepts only a file that was cut inside its last record. Anything else is examined first.
     Strict,
     /// Ends the log at the first bad record. For use after a power cut in the middle of a write.
@@ -76,13 +76,17 @@ pub(crate) enum Tail {
 
 /// The options of the log database: sequential keys, each written once, rarely read, and removed
 /// from the front.
-pub(crate) fn log(memory: &Memory, create: bool, tail: Tail) -> Result<Options, rocksdb::Error> {
+pub(crate) fn log(
+    memory: &Memory,
+    create: bool,
+    tail: TornTailPolicy,
+) -> Result<Options, rocksdb::Error> {
     let mut options = common(create);
     options.set_wal_recovery_mode(match tail {
-        Tail::Strict => DBRecoveryMode::TolerateCorruptedTailRecords,
-        Tail::CutAtDamage => DBRecoveryMode::PointInTime,
+        TornTailPolicy::Strict => DBRecoveryMode::TolerateCorruptedTailRecords,
+        TornTailPolicy::CutAtDamage => DBRecoveryMode::PointInTime,
     });
-    if tail == Tail::Strict {
+    if tail == TornTailPolicy::Strict {
         // In addition to the mark, this detects write-ahead logs that are missing altogether. There
         // is no typed option for it.
         options = options.get_options_from_string("track_and_verify_wals=true")?;

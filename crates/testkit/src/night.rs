@@ -5,7 +5,7 @@ use std::path::Path;
 
 use caucus::{Roster, Rules, Unit, UnitId, Worksheet};
 use release::{
-    Counted, Places, Published, ReleaseError, Sheets, Snapshot, arrivals, is_counted, numbered,
+    NightCount, Places, Published, ReleaseError, Sheets, Snapshot, arrivals, is_counted, numbered,
 };
 
 use crate::contest::Contest;
@@ -138,12 +138,12 @@ impl Night {
     /// A real night that was a simple count. A unit's first sheet is its report. A different sheet in a later
     /// state is a correction.
     pub fn counted(folder: &Path) -> Result<Self, ReleaseError> {
-        let Counted {
+        let NightCount {
             rules,
             roster,
             states,
             others,
-        } = Counted::read(folder)?;
+        } = NightCount::read(folder)?;
         let mut remarks: Vec<String> = others
             .into_iter()
             .map(|name| format!("{name} is another vote, which is an election of its own"))

@@ -73,7 +73,7 @@ struct Args {
 
 /// Why a witness does not run.
 #[derive(Debug, thiserror::Error)]
-enum Failed {
+enum StartFailure {
     #[error("read `{0}`")]
     Read(PathBuf, #[source] std::io::Error),
     #[error("set up the connection to the nodes")]
@@ -105,7 +105,7 @@ pub fn run(args: impl IntoIterator<Item = OsString>) -> ExitCode {
         .worker_threads(2)
         .enable_all()
         .build()
-        .map_err(Failed::Start);
+        .map_err(StartFailure::Start);
     match runtime.and_then(|runtime| runtime.block_on(witness(args))) {
         Ok(()) => ExitCode::SUCCESS,
         Err(failed) => {
@@ -118,10 +118,10 @@ pub fn run(args: impl IntoIterator<Item = OsString>) -> ExitCode {
     }
 }
 
-async fn witness(args: Args) -> Result<(), Failed> {
+async fn witness(args: Args) -> Result<(), StartFailure> {
     if let Some(origin) = &args.make_key {
         let memory = Memory::open(&args.state, origin, &args.name, &mut SystemRandom)
-            .map_err(|error| Failed::Memory(args.state.clone(), error))?;
+            .map_err(|error| StartFailure::Memory(args.state.clone(), error))?;
         print(&format!("{}\n", memory.key().verifier()));
         return Ok(());
     }
@@ -131,14 +131,14 @@ async fn witness(args: Args) -> Result<(), Failed> {
     };
     let source = Source::of(&args)?;
     let election = source.open(fingerprint).await?;
-    let followed = Followed {
+    let followed = FollowedElection {
         origin: Pin::origin(&election).clone(),
         current: Arc::new(RwLock::new(Arc::new(election))),
     };
     let memory = Memory::open(&args.state, &followed.origin, &args.name, &mut SystemRandom)
-        .map_err(|error| Failed::Memory(args.state.clone(), error))?;
+        .map_err(|error| StartFailure::Memory(args.state.clone(), error))?;
     let listener = TcpListener::bind(listen).await;
-    let listener = listener.map_err(|error| Failed::Serve(listen, error))?;
+    let listener = listener.map_err(|error| StartFailure::Serve(listen, error))?;
     let at = listener.local_addr().unwrap_or(listen);
     print(&format!("{}\n", memory.key().verifier()));
     say(
@@ -150,11 +150,11 @@ async fn witness(args: Args) -> Result<(), Failed> {
     );
     let current = Arc::clone(&followed.current);
     let reloads = tokio::spawn(reload(source, current));
-    let stop = interrupted().map_err(Failed::Start)?;
+    let stop = interrupted().map_err(StartFailure::Start)?;
     let router = router(Keeper::new(memory), followed, SystemClock::start());
     let served = serve(listener, router, stop).await;
     reloads.abort();
-    served.map_err(|error| Failed::Serve(at, error))
+    served.map_err(|error| StartFailure::Serve(at, error))
 }
 
 /// Resolves when a person or a service manager stops the program.
@@ -176,22 +176,22 @@ enum Source {
 }
 
 impl Source {
-    fn of(args: &Args) -> Result<Source, Failed> {
+    fn of(args: &Args) -> Result<Source, StartFailure> {
         match (&args.bundle, &args.ca) {
             (Some(folder), _) => Ok(Source::Folder(folder.clone())),
             (None, ca) => {
                 let file = ca.clone().unwrap_or_default();
-                let ca = std::fs::read(&file).map_err(|error| Failed::Read(file, error))?;
+                let ca = std::fs::read(&file).map_err(|error| StartFailure::Read(file, error))?;
                 Ok(Source::Nodes(Connections::open(&args.node, &ca)?))
             }
         }
     }
 
-    async fn open(&self, fingerprint: Fingerprint) -> Result<Election, Failed> {
+    async fn open(&self, fingerprint: Fingerprint) -> Result<Election, StartFailure> {
         match self {
             Source::Folder(folder) => {
                 let bundle = bundle::read_folder(folder);
-                let bundle = bundle.map_err(|error| Failed::Read(folder.clone(), error))?;
+                let bundle = bundle.map_err(|error| StartFailure::Read(folder.clone(), error))?;
                 Ok(Election::open(&bundle, fingerprint)?)
             }
             Source::Nodes(connections) => Ok(bundle::fetch(connections, fingerprint).await?.1),
@@ -199,7 +199,7 @@ impl Source {
     }
 
     /// Reads the election again. Asks several nodes if necessary, because one may be behind.
-    async fn reopen(&self, known: &Election) -> Result<Option<Election>, Failed> {
+    async fn reopen(&self, known: &Election) -> Result<Option<Election>, StartFailure> {
         match self {
             Source::Folder(_) => {
                 let pin = Fingerprint::of(*known.genesis());
@@ -214,12 +214,12 @@ impl Source {
 }
 
 /// The election as it was last read.
-struct Followed {
+struct FollowedElection {
     origin: Origin,
     current: Arc<RwLock<Arc<Election>>>,
 }
 
-impl Pin for Followed {
+impl Pin for FollowedElection {
     fn origin(&self) -> &Origin {
         &self.origin
     }

@@ -12,7 +12,7 @@ use crate::process::lock;
 
 /// Looks up a node's incarnation. A node that has left keeps its incarnation, because ordinals are never used again.
 pub(crate) fn of_members(status: watch::Receiver<ReplicaStatus>) -> IncarnationOf {
-    let known = Mutex::new(Known::default());
+    let known = Mutex::new(KnownIncarnations::default());
     Arc::new(move |ordinal| {
         let mut known = lock(&known);
         known.learn(&status.borrow());
@@ -21,13 +21,13 @@ pub(crate) fn of_members(status: watch::Receiver<ReplicaStatus>) -> IncarnationO
 }
 
 #[derive(Debug, Default)]
-struct Known {
+struct KnownIncarnations {
     /// The log position of the membership that was read last.
     at: Option<u64>,
     incarnations: BTreeMap<u64, String>,
 }
 
-impl Known {
+impl KnownIncarnations {
     fn learn(&mut self, status: &ReplicaStatus) {
         let committed = status.committed.max(status.applied);
         if status.membership_index == self.at || status.membership_index > committed {

@@ -38,7 +38,7 @@ const ASIDE: Duration = Duration::from_millis(800);
 
 /// The result of forwarding a command to the presumed leader.
 #[derive(Debug)]
-pub(crate) enum Forwarded<A> {
+pub(crate) enum ForwardAnswer<A> {
     /// The leader's answer.
     Answer(A),
     /// The node does not lead; nothing was proposed.
@@ -77,10 +77,10 @@ impl PeerCalls {
         command: &Command,
         level: RuleLevel,
         authentic: bool,
-    ) -> Forwarded<Outcome> {
+    ) -> ForwardAnswer<Outcome> {
         let command = match replica::codec::encode_raising(command.clone(), level) {
             Ok(command) => command,
-            Err(error) => return Forwarded::Lost(error.to_string()),
+            Err(error) => return ForwardAnswer::Lost(error.to_string()),
         };
         let deadline = replica::deadline_for(command.len(), FORWARD);
         let answer = self.ask(peer, deadline, |mut client| async move {
@@ -93,33 +93,39 @@ impl PeerCalls {
         });
         match answer.await.map(|response| response.result) {
             Ok(Some(forward_response::Result::Outcome(bytes))) => match Outcome::decode(&bytes) {
-                Ok(outcome) => Forwarded::Answer(outcome),
-                Err(what) => Forwarded::Lost(format!("the leader's answer is unreadable: {what}")),
+                Ok(outcome) => ForwardAnswer::Answer(outcome),
+                Err(what) => {
+                    ForwardAnswer::Lost(format!("the leader's answer is unreadable: {what}"))
+                }
             },
-            Ok(Some(forward_response::Result::NotLeader(_))) => Forwarded::NotLeader,
-            Ok(None) => Forwarded::Lost("the leader's answer is empty".to_owned()),
-            Err(lost) => Forwarded::Lost(lost),
+            Ok(Some(forward_response::Result::NotLeader(_))) => ForwardAnswer::NotLeader,
+            Ok(None) => ForwardAnswer::Lost("the leader's answer is empty".to_owned()),
+            Err(lost) => ForwardAnswer::Lost(lost),
         }
     }
 
     /// Forwards a command of headquarters to `peer`, the presumed leader.
-    pub(crate) async fn work(&self, peer: u64, command: Bytes) -> Forwarded<headquarters::Answer> {
+    pub(crate) async fn work(
+        &self,
+        peer: u64,
+        command: Bytes,
+    ) -> ForwardAnswer<headquarters::Answer> {
         let asked = self.ask(peer, FORWARD, |mut client| async move {
             client.work(WorkRequest { command }).await
         });
         match asked.await.map(|response| response.result) {
             Ok(Some(work_response::Result::Answer(bytes))) => {
                 match serde_json::from_slice(&bytes) {
-                    Ok(answer) => Forwarded::Answer(answer),
+                    Ok(answer) => ForwardAnswer::Answer(answer),
                     Err(what) => {
-                        Forwarded::Lost(format!("the leader's answer is unreadable: {what}"))
+                        ForwardAnswer::Lost(format!("the leader's answer is unreadable: {what}"))
                     }
                 }
             }
-            Ok(Some(work_response::Result::NotLeader(_))) => Forwarded::NotLeader,
-            Ok(Some(work_response::Result::NotOpen(what))) => Forwarded::NotOpen(what),
-            Ok(None) => Forwarded::Lost("the leader's answer is empty".to_owned()),
-            Err(lost) => Forwarded::Lost(lost),
+            Ok(Some(work_response::Result::NotLeader(_))) => ForwardAnswer::NotLeader,
+            Ok(Some(work_response::Result::NotOpen(what))) => ForwardAnswer::NotOpen(what),
+            Ok(None) => ForwardAnswer::Lost("the leader's answer is empty".to_owned()),
+            Err(lost) => ForwardAnswer::Lost(lost),
         }
     }
 

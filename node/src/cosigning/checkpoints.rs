@@ -87,7 +87,7 @@ struct Shelf {
     unwritten: Vec<u8>,
     end: u64,
     /// The position of the newest record for each covered size.
-    places: BTreeMap<TreeSize, Place>,
+    places: BTreeMap<TreeSize, RecordPosition>,
     /// The sizes whose checkpoint is final.
     finals: BTreeSet<TreeSize>,
     /// The newest size that the strong quorum has cosigned.
@@ -95,7 +95,7 @@ struct Shelf {
 }
 
 #[derive(Debug, Clone, Copy)]
-struct Place {
+struct RecordPosition {
     /// The offset of the checkpoint, after its grade.
     offset: u64,
     length: usize,
@@ -103,7 +103,7 @@ struct Place {
 
 /// The result of keeping a checkpoint.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Kept {
+pub(crate) enum KeepResult {
     /// It has a new size or new lines.
     Added,
     /// It contained nothing new.
@@ -170,7 +170,7 @@ impl Checkpoints {
         &self,
         signed: SignedCheckpoint,
         grade: impl FnOnce(&SignedCheckpoint) -> Grade,
-    ) -> Result<Kept, KeepError> {
+    ) -> Result<KeepResult, KeepError> {
         let size = signed.checkpoint().size;
         let mut shelf = lock(&self.shelf);
         let known = shelf.read(size)?;
@@ -187,7 +187,7 @@ impl Checkpoints {
                     .cloned()
                     .fold(known, SignedCheckpoint::with_line);
                 if merged.lines().len() == before {
-                    return Ok(Kept::Known);
+                    return Ok(KeepResult::Known);
                 }
                 merged
             }
@@ -203,7 +203,7 @@ impl Checkpoints {
             }
             newer
         });
-        Ok(Kept::Added)
+        Ok(KeepResult::Added)
     }
 
     /// Returns when something was kept since the last call returned.
@@ -355,7 +355,7 @@ impl Shelf {
     /// Indexes a record with `length` bytes of content that ends at `end`.
     fn place(&mut self, size: TreeSize, grade: Grade, length: u64, end: u64) {
         let length = length.saturating_sub(1);
-        let place = Place {
+        let place = RecordPosition {
             offset: end.saturating_sub(length),
             length: usize::try_from(length).unwrap_or(usize::MAX),
         };
@@ -405,7 +405,7 @@ impl Shelf {
 }
 
 /// A record in the file.
-struct Record {
+struct CheckpointRecord {
     size: TreeSize,
     grade: Grade,
     /// The length of its content in bytes.
@@ -418,7 +418,7 @@ fn next_record(
     reader: &mut impl Read,
     remaining: u64,
     content: &mut Vec<u8>,
-) -> io::Result<Option<Record>> {
+) -> io::Result<Option<CheckpointRecord>> {
     if remaining < HEAD {
         return Ok(None);
     }
@@ -446,7 +446,7 @@ fn next_record(
     let (Some(grade), Some(size)) = (Grade::of(*grade), size_of(checkpoint)) else {
         return Ok(None);
     };
-    Ok(Some(Record {
+    Ok(Some(CheckpointRecord {
         size,
         grade,
         length: u64::from(length),

@@ -19,10 +19,10 @@ const CALLER_WAITS: Duration = Duration::from_secs(10);
 
 /// The leader's record of the other nodes, and a follower's request that it has not completed.
 #[derive(Debug, Default)]
-pub(crate) struct Completions(Mutex<Record>);
+pub(crate) struct Completions(Mutex<CompletionRecord>);
 
 #[derive(Debug, Default)]
-struct Record {
+struct CompletionRecord {
     /// The tree of the last request that contained this node's line.
     asked: TreeSize,
     /// The largest tree that each node has signed in answer to such a request, by the node's name.
@@ -81,7 +81,7 @@ impl Completions {
         self.record().deferred.take()
     }
 
-    fn record(&self) -> MutexGuard<'_, Record> {
+    fn record(&self) -> MutexGuard<'_, CompletionRecord> {
         lock(&self.0)
     }
 }

@@ -21,14 +21,14 @@ use crate::process::start_error::StartError;
 mod power_loss;
 
 /// A text file that is always replaced as a whole. The cosigner stores its memory in such files.
-pub trait Sealed {
+pub trait SealedFile {
     /// The text, or `None` if there is no such file. When this returns, the result survives a power failure.
     fn read_sealed(&self) -> Result<Option<String>, store::Error>;
 
     /// Replaces the text. When this returns, the new text survives a power failure.
     fn replace_sealed(&self, text: &str) -> Result<(), store::Error>;
 
-    /// Like [`Sealed::replace_sealed`], for a text that changes with every signature.
+    /// Like [`SealedFile::replace_sealed`], for a text that changes with every signature.
     fn overwrite_sealed(&self, text: &str) -> Result<(), store::Error> {
         self.replace_sealed(text)
     }
@@ -37,7 +37,7 @@ pub trait Sealed {
     fn remove_sealed(&self) -> Result<(), store::Error>;
 }
 
-impl Sealed for DurableFile {
+impl SealedFile for DurableFile {
     fn read_sealed(&self) -> Result<Option<String>, store::Error> {
         Self::read_sealed(self)
     }
@@ -63,7 +63,7 @@ pub struct Cosigner<F = DurableFile> {
     /// Locked from a decision to the end of its flush, and always before `memory`.
     files: Mutex<Files<F>>,
     // INVARIANT: never locked during disk work, because threads that serve clients and consensus read it.
-    memory: Mutex<Memory>,
+    memory: Mutex<CosignerMemory>,
 }
 
 #[derive(Debug)]
@@ -73,7 +73,7 @@ struct Files<F> {
 }
 
 #[derive(Debug)]
-struct Memory {
+struct CosignerMemory {
     /// The tree head that is on disk as signed last.
     last: Option<LastSigned>,
     /// The newest line that this process has signed, with its content.
@@ -106,7 +106,7 @@ pub enum CosignError {
     Disk(#[from] store::Error),
 }
 
-impl<F: Sealed> Cosigner<F> {
+impl<F: SealedFile> Cosigner<F> {
     /// Opens the record of what the key has signed. `fresh` means that the data directory has no owner yet. Only then
     /// may the record be missing, because without it the key could sign contradicting trees.
     pub fn open(
@@ -144,7 +144,7 @@ impl<F: Sealed> Cosigner<F> {
             key,
             origin,
             files: Mutex::new(Files { state, stop }),
-            memory: Mutex::new(Memory {
+            memory: Mutex::new(CosignerMemory {
                 last,
                 line: None,
                 flushing: None,
@@ -271,7 +271,7 @@ impl<F: Sealed> Cosigner<F> {
     }
 
     /// The signature line for `state`. It is computed only once.
-    fn line(&self, memory: &mut Memory, state: &LastSigned) -> SignatureLine {
+    fn line(&self, memory: &mut CosignerMemory, state: &LastSigned) -> SignatureLine {
         if let Some((_, line)) = memory.line.as_ref().filter(|(made, _)| made == state) {
             return line.clone();
         }

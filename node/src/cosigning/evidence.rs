@@ -13,7 +13,8 @@ use telemetry::Counter;
 
 use crate::process::{blocking, lock};
 
-/// The kind whose `about` has the nodes that signed both sides after the size: `40-n1-n3`.
+/// The kind of evidence for two histories. Its file is named by the tree size and the nodes that signed both:
+/// `40-n1-n3`.
 const SPLIT_VIEW: &str = "split-view";
 
 /// The largest number of files of one kind that one run writes.
@@ -71,20 +72,21 @@ impl Evidence {
     }
 
     /// Counts a file towards each of these limits, if at least one of them is not reached.
-    fn take(&self, rooms: &[Room]) -> bool {
+    fn take(&self, rooms: &[FileLimit]) -> bool {
         let mut written = self.written();
-        let free = |room: &Room| written.get(&room.name).copied().unwrap_or_default() < room.places;
+        let free =
+            |room: &FileLimit| written.get(&room.name).copied().unwrap_or_default() < room.places;
         if !rooms.iter().any(free) {
             return false;
         }
-        for Room { name, .. } in rooms {
+        for FileLimit { name, .. } in rooms {
             let taken = written.entry(name.clone()).or_default();
             *taken = taken.saturating_add(1);
         }
         true
     }
 
-    fn give_back(&self, rooms: &[Room]) {
+    fn give_back(&self, rooms: &[FileLimit]) {
         let mut written = self.written();
         for room in rooms {
             if let Some(taken) = written.get_mut(&room.name) {
@@ -100,24 +102,24 @@ impl Evidence {
 
 /// A limit on a number of files.
 #[derive(Debug)]
-struct Room {
+struct FileLimit {
     name: String,
     places: usize,
 }
 
 /// The limits that a file counts towards. A node whose id has a hyphen has one limit for each part of the id.
-fn rooms(kind: &str, about: &str) -> Vec<Room> {
+fn rooms(kind: &str, about: &str) -> Vec<FileLimit> {
     let who = match about.split_once('-') {
         Some((_size, who)) if kind == SPLIT_VIEW => who,
         Some(_) | None => {
-            return vec![Room {
+            return vec![FileLimit {
                 name: kind.to_owned(),
                 places: OF_A_KIND,
             }];
         }
     };
     who.split('-')
-        .map(|node| Room {
+        .map(|node| FileLimit {
             name: format!("{kind}-{node}"),
             places: OF_A_NODE,
         })

@@ -19,7 +19,7 @@ use tokio::task::JoinSet;
 use witness::gossip::{Comparison, Stand, StateComparison};
 
 use crate::cosigning::active_manifest::ActiveManifest;
-use crate::cosigning::checkpoints::{KeepError, Kept};
+use crate::cosigning::checkpoints::{KeepError, KeepResult};
 use crate::cosigning::heads;
 use crate::cosigning::state_digests;
 use crate::cosigning::state_digests::EqualAt;
@@ -302,11 +302,11 @@ fn keep<T: Tables>(
     let signed = active.only_named(signed);
     let checkpoints = &core.disk.checkpoints;
     match checkpoints.keep(signed.clone(), |merged| active.grade(merged)) {
-        Ok(Kept::Added) => {
+        Ok(KeepResult::Added) => {
             core.observed().published = Some(core.uptime());
             Ok(true)
         }
-        Ok(Kept::Known) => Ok(false),
+        Ok(KeepResult::Known) => Ok(false),
         Err(KeepError::Contradiction { size }) => {
             core.metrics.root_mismatch.increment();
             let known = checkpoints.of_size(size).unwrap_or_else(|error| {

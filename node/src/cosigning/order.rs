@@ -13,7 +13,7 @@ use crate::Core;
 use crate::cosigning::gossip;
 use crate::cosigning::state_digests::EqualAt;
 use crate::front::TurnedAway;
-use crate::orders::{Disobeyed, NotDone};
+use crate::orders::{NotDone, OrderRefusal};
 use crate::process::blocking;
 
 /// How long it may take to compare the state with a majority. This allows for several rounds, and is shorter than an
@@ -26,7 +26,7 @@ const PAUSE: Duration = Duration::from_millis(250);
 /// Resumes cosigning on this node if its state equals that of a majority.
 pub(crate) async fn resume(core: &Arc<Core>) -> Result<(), NotDone> {
     let Some(stop) = core.disk.cosigner.stopped() else {
-        return Err(Disobeyed::new(
+        return Err(OrderRefusal::new(
             "cosigns",
             "this node has not stopped cosigning",
             "check `tally cluster cosigning`",
@@ -34,7 +34,7 @@ pub(crate) async fn resume(core: &Arc<Core>) -> Result<(), NotDone> {
         .into());
     };
     if !stop.kind.is_lifted() {
-        return Err(Disobeyed::new(
+        return Err(OrderRefusal::new(
             "not_lifted",
             format!(
                 "it stopped for another reason than a differing state: {}",
@@ -48,7 +48,7 @@ pub(crate) async fn resume(core: &Arc<Core>) -> Result<(), NotDone> {
     match blocking::in_place(|| core.disk.cosigner.resume(&stop)) {
         Ok(true) => {}
         Ok(false) => {
-            return Err(Disobeyed::new(
+            return Err(OrderRefusal::new(
                 "overtaken",
                 "the reason has changed meanwhile",
                 "check `tally cluster cosigning`",
@@ -91,7 +91,7 @@ async fn compare_again(core: &Arc<Core>) -> Result<(), NotDone> {
             // This node itself completes the majority.
             Stand::Sound if same >= nodes.len() / 2 => return Ok(()),
             Stand::Outvoted => {
-                return Err(Disobeyed::new(
+                return Err(OrderRefusal::new(
                     "still_differs",
                     "its state still differs from that of a majority of the nodes",
                     "replace the node (`tally cluster replace`)",
@@ -101,7 +101,7 @@ async fn compare_again(core: &Arc<Core>) -> Result<(), NotDone> {
             Stand::Sound | Stand::InDoubt => {}
         }
         if Instant::now() >= deadline {
-            return Err(Disobeyed::new(
+            return Err(OrderRefusal::new(
                 "not_compared",
                 format!(
                     "its state could be compared with {compared} of the {} other nodes, and {same} of them have the same",

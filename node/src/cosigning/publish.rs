@@ -34,7 +34,7 @@ const SMALL: usize = 3;
 pub(crate) async fn run(core: Arc<Core>) {
     let mut newest = core.disk.checkpoints.watch();
     let mut status = core.replica.watch();
-    let mut board = Board::default();
+    let mut board = Transfers::default();
     loop {
         let checkpoint = newest.borrow_and_update().clone();
         let leads = status.borrow_and_update().role == Role::Leader;
@@ -83,7 +83,7 @@ async fn on_disk(core: &Arc<Core>, work: fn(&Checkpoints) -> io::Result<()>) {
 
 /// The checkpoint that each node has, and the transfers in progress: at most one for each node.
 #[derive(Default)]
-struct Board {
+struct Transfers {
     sending: JoinSet<(u64, Option<Arc<SignedCheckpoint>>)>,
     nodes: BTreeMap<u64, Delivery>,
     /// For each node: the oldest tree that it has not completed yet, and the end of its [`GRACE`].
@@ -100,7 +100,7 @@ enum Delivery {
     },
 }
 
-impl Board {
+impl Transfers {
     /// Sends the checkpoint to every node that is due. Returns when the next node is due.
     fn offer(&mut self, core: &Arc<Core>, checkpoint: &Arc<SignedCheckpoint>) -> Option<Instant> {
         let mut due: Option<Instant> = None;

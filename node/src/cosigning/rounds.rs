@@ -82,16 +82,16 @@ pub(crate) async fn run(core: Arc<Core>) {
 /// Rounds that are already published. They collect the lines for the final level while the next rounds run.
 struct Late {
     rounds: JoinSet<()>,
-    lines: UnboundedReceiver<Gained>,
-    sender: UnboundedSender<Gained>,
+    lines: UnboundedReceiver<ExtendedCheckpoint>,
+    sender: UnboundedSender<ExtendedCheckpoint>,
     /// The newest checkpoint that has gained lines and was not published again yet.
-    gained: Option<Gained>,
+    gained: Option<ExtendedCheckpoint>,
     /// The earliest time to publish it.
     due: Instant,
 }
 
 /// A published checkpoint that has gained a line.
-struct Gained {
+struct ExtendedCheckpoint {
     active: Arc<ActiveManifest>,
     signed: SignedCheckpoint,
 }
@@ -147,7 +147,7 @@ impl Late {
                 if reply.is_ok_and(|reply| round.take(&core, reply)) {
                     let (active, signed) = (Arc::clone(&round.active), round.signed.clone());
                     // The receiver is closed once this node stops.
-                    let _ = sender.send(Gained { active, signed });
+                    let _ = sender.send(ExtendedCheckpoint { active, signed });
                 }
             }
         });
@@ -160,15 +160,15 @@ impl Late {
         }
         let now = Instant::now();
         if now >= self.due
-            && let Some(Gained { active, signed }) = self.gained.take()
+            && let Some(ExtendedCheckpoint { active, signed }) = self.gained.take()
         {
             self.due = now + COMPLETED;
             gossip::publish(core, &active, signed);
         }
     }
 
-    fn take(&mut self, gained: Gained) {
-        let size = |gained: &Gained| gained.signed.checkpoint().size;
+    fn take(&mut self, gained: ExtendedCheckpoint) {
+        let size = |gained: &ExtendedCheckpoint| gained.signed.checkpoint().size;
         let known = self.gained.as_ref().map(size);
         if known <= Some(size(&gained)) {
             self.gained = Some(gained);

@@ -82,7 +82,7 @@ enum Trouble {
 }
 
 /// The result of one request.
-enum Asked {
+enum RequestResult {
     /// The witness signed, and the line is kept.
     Signed,
     /// The witness saw another size than expected. The next request uses that size.
@@ -130,16 +130,16 @@ impl WitnessClient {
             let wait = match checkpoint {
                 Some(newest) if core.leads() => {
                     match self.ask(&core, &self.next(&core, newest)).await {
-                        Ok(Asked::Signed) => {
+                        Ok(RequestResult::Signed) => {
                             (pause, behind, self.conflict) = (FIRST_PAUSE, false, false);
                             Some(PERIOD)
                         }
-                        Ok(Asked::Nothing) => {
+                        Ok(RequestResult::Nothing) => {
                             self.conflict = false;
                             None
                         }
                         // The first such answer tells the witness's size. If it comes again, the request has failed.
-                        Ok(Asked::Behind) if !behind => {
+                        Ok(RequestResult::Behind) if !behind => {
                             behind = true;
                             Some(PERIOD)
                         }
@@ -216,14 +216,18 @@ impl WitnessClient {
         }
     }
 
-    async fn ask(&mut self, core: &Arc<Core>, signed: &SignedCheckpoint) -> Result<Asked, Trouble> {
+    async fn ask(
+        &mut self,
+        core: &Arc<Core>,
+        signed: &SignedCheckpoint,
+    ) -> Result<RequestResult, Trouble> {
         let size = signed.checkpoint().size;
         let active = core.active_manifest(size).await?.ok_or(Trouble::NotNamed)?;
         let key = active.witness(&self.id).ok_or(Trouble::NotNamed)?;
         if signed.line_of(key).is_some() {
             self.signed = self.signed.max(size);
             self.seen = self.seen.max(size);
-            return Ok(Asked::Nothing);
+            return Ok(RequestResult::Nothing);
         }
         let Some(request) = self.request(core, signed).await? else {
             let seen = std::mem::replace(&mut self.seen, TreeSize::ZERO).get();
@@ -237,12 +241,12 @@ impl WitnessClient {
                 let gained = signed.clone().with_line(line);
                 (self.seen, self.signed) = (size, size);
                 gossip::publish(core, &active, gained);
-                Ok(Asked::Signed)
+                Ok(RequestResult::Signed)
             }
             declined => {
                 self.seen = other_size(declined, &body, request.old)?;
                 self.remind(core, key).await?;
-                Ok(Asked::Behind)
+                Ok(RequestResult::Behind)
             }
         }
     }

@@ -39,14 +39,14 @@ const SHUT_OUT: &str = "shut out of its cluster\n";
 
 /// Whether and how the directory takes part in its cluster.
 #[derive(Debug)]
-pub(crate) struct Admitted {
+pub(crate) struct AdmissionState {
     /// Locked during a change. The thread of consensus reads only `place`.
     file: Mutex<DurableFile>,
-    place: Mutex<Place>,
+    place: Mutex<ClusterPlace>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Place {
+enum ClusterPlace {
     Outside,
     /// Admitted before the cluster started, to start with these members.
     Before {
@@ -67,7 +67,7 @@ pub(crate) enum NotAdmitted {
     Disk(#[from] store::Error),
 }
 
-impl Admitted {
+impl AdmissionState {
     /// Reads the decision for this directory.
     pub(crate) fn open(file: DurableFile) -> Result<Self, StartError> {
         let text = file.read_sealed()?;
@@ -75,8 +75,8 @@ impl Admitted {
             return Err(shut_out(reason.trim()));
         }
         let place = match &text {
-            None => Place::Outside,
-            Some(text) => Place::parse(text).ok_or_else(|| StartError::Identity {
+            None => ClusterPlace::Outside,
+            Some(text) => ClusterPlace::parse(text).ok_or_else(|| StartError::Identity {
                 what: format!(
                     "this version cannot read `{}`: it does not say with which members this \
                      directory began",
@@ -93,11 +93,11 @@ impl Admitted {
     /// Shuts the directory out, now and at every start. This takes effect immediately, even if it cannot be saved to
     /// disk.
     pub(crate) fn shut_out(&self, reason: &str) -> StartError {
-        *lock(&self.place) = Place::Outside;
+        *lock(&self.place) = ClusterPlace::Outside;
         let saved = blocking::in_place(|| {
             let file = lock(&self.file);
             // A change that was in progress must not admit it again.
-            *lock(&self.place) = Place::Outside;
+            *lock(&self.place) = ClusterPlace::Outside;
             file.replace_sealed(&format!("{SHUT_OUT}{reason}\n"))
         });
         if let Err(error) = saved {
@@ -108,22 +108,22 @@ impl Admitted {
 
     /// Whether this node accepts calls from other nodes.
     pub(crate) fn is(&self) -> bool {
-        *lock(&self.place) != Place::Outside
+        *lock(&self.place) != ClusterPlace::Outside
     }
 
     /// Admits the directory to a new cluster with these members, given by their hash. The members can be changed until
     /// the directory has agreed to them.
     pub(crate) fn admit(&self, members: Hash) -> Result<(), NotAdmitted> {
         self.change(|place| match place {
-            Place::Before { members: known, .. } if known == members => Ok(place),
-            Place::Before { agreed: true, .. } => Err(NotAdmitted::Otherwise(
+            ClusterPlace::Before { members: known, .. } if known == members => Ok(place),
+            ClusterPlace::Before { agreed: true, .. } => Err(NotAdmitted::Otherwise(
                 "this node has already agreed to start with other members; to start with these, \
                  empty its data directory",
             )),
-            Place::Joined => Err(NotAdmitted::Otherwise(
+            ClusterPlace::Joined => Err(NotAdmitted::Otherwise(
                 "this node was already admitted to a running cluster",
             )),
-            Place::Outside | Place::Before { .. } => Ok(Place::Before {
+            ClusterPlace::Outside | ClusterPlace::Before { .. } => Ok(ClusterPlace::Before {
                 members,
                 agreed: false,
             }),
@@ -133,28 +133,30 @@ impl Admitted {
     /// Agrees to start with these members, and from now on with no others.
     pub(crate) fn agree(&self, members: Hash) -> Result<(), NotAdmitted> {
         self.change(|place| match place {
-            Place::Before { members: known, .. } if known == members => Ok(Place::Before {
-                members,
-                agreed: true,
-            }),
-            Place::Before { .. } | Place::Joined | Place::Outside => Err(NotAdmitted::Otherwise(
-                "this node was not admitted to a cluster of these members",
-            )),
+            ClusterPlace::Before { members: known, .. } if known == members => {
+                Ok(ClusterPlace::Before {
+                    members,
+                    agreed: true,
+                })
+            }
+            ClusterPlace::Before { .. } | ClusterPlace::Joined | ClusterPlace::Outside => Err(
+                NotAdmitted::Otherwise("this node was not admitted to a cluster of these members"),
+            ),
         })
     }
 
     /// Admits a directory that an order has added to a running cluster.
     pub(crate) fn join(&self) -> Result<(), store::Error> {
         self.change(|place| match place {
-            Place::Outside => Ok(Place::Joined),
-            Place::Before { .. } | Place::Joined => Ok(place),
+            ClusterPlace::Outside => Ok(ClusterPlace::Joined),
+            ClusterPlace::Before { .. } | ClusterPlace::Joined => Ok(place),
         })
     }
 
     /// Saves the place that `decide` gives, and only then takes it.
     fn change<E: From<store::Error>>(
         &self,
-        decide: impl FnOnce(Place) -> Result<Place, E>,
+        decide: impl FnOnce(ClusterPlace) -> Result<ClusterPlace, E>,
     ) -> Result<(), E> {
         blocking::in_place(|| {
             let file = lock(&self.file);
@@ -169,7 +171,7 @@ impl Admitted {
     }
 }
 
-impl Place {
+impl ClusterPlace {
     fn text(&self) -> String {
         match self {
             Self::Outside => String::new(),
@@ -206,7 +208,7 @@ fn shut_out(reason: &str) -> StartError {
 
 /// Checks calls from peers: first whether this node takes part, then the caller's name.
 pub(crate) fn door(
-    admitted: std::sync::Arc<Admitted>,
+    admitted: std::sync::Arc<AdmissionState>,
     names: CertificateCheck,
 ) -> CertificateCheck {
     std::sync::Arc::new(move |extensions, from| {
@@ -226,7 +228,7 @@ mod tests {
     #[test]
     fn a_directory_is_let_in_once_and_shut_out_for_good() {
         let folder = tempfile::tempdir().unwrap();
-        let open = || Admitted::open(DurableFile::new(folder.path().join("admitted")));
+        let open = || AdmissionState::open(DurableFile::new(folder.path().join("admitted")));
         let admitted = open().unwrap();
         assert!(!admitted.is());
         admitted.join().unwrap();
@@ -242,7 +244,8 @@ mod tests {
     #[test]
     fn a_directory_agrees_to_one_set_of_members_in_its_life() {
         let folder = tempfile::tempdir().unwrap();
-        let open = || Admitted::open(DurableFile::new(folder.path().join("admitted"))).unwrap();
+        let open =
+            || AdmissionState::open(DurableFile::new(folder.path().join("admitted"))).unwrap();
         let members = |n| merkle::sha256(&[n]);
         let admitted = open();
         admitted.agree(members(1)).unwrap_err();
@@ -262,9 +265,9 @@ mod tests {
     fn one_that_joined_begins_no_cluster() {
         let folder = tempfile::tempdir().unwrap();
         let file = DurableFile::new(folder.path().join("admitted"));
-        let admitted = Admitted::open(file.clone()).unwrap();
+        let admitted = AdmissionState::open(file.clone()).unwrap();
         admitted.join().unwrap();
-        for admitted in [admitted, Admitted::open(file).unwrap()] {
+        for admitted in [admitted, AdmissionState::open(file).unwrap()] {
             admitted.admit(merkle::sha256(b"members")).unwrap_err();
             admitted.agree(merkle::sha256(b"members")).unwrap_err();
         }
@@ -275,7 +278,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let file = DurableFile::new(folder.path().join("admitted"));
         file.replace_sealed(BEFORE).unwrap();
-        let refused = Admitted::open(file).unwrap_err();
+        let refused = AdmissionState::open(file).unwrap_err();
         assert_eq!(refused.exit_code(), 78);
         assert!(
             refused

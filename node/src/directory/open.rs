@@ -23,12 +23,12 @@ use crate::config::Config;
 use crate::cosigning::active_manifest::ActiveManifests;
 use crate::cosigning::checkpoints::Checkpoints;
 use crate::cosigning::cosigner::Cosigner;
-use crate::directory::admitted::Admitted;
-use crate::directory::retired::Retired;
+use crate::directory::admitted::AdmissionState;
+use crate::directory::retired::RetirementMark;
 use crate::identity::keys::NodeKeys;
 use crate::identity::whoami::{self, PublicKeys, Whoami};
 use crate::orders::administrators;
-use crate::orders::build_freeze::{KeptFreeze, Signed};
+use crate::orders::build_freeze::{KeptFreeze, SignedFreeze};
 use crate::process::fatal_error::FatalError;
 use crate::process::start_error::StartError;
 
@@ -37,9 +37,9 @@ use crate::process::start_error::StartError;
 pub(crate) struct Disk {
     pub(crate) directory: DataDir,
     /// Whether the directory takes part in the cluster.
-    pub(crate) admitted: Arc<Admitted>,
+    pub(crate) admitted: Arc<AdmissionState>,
     /// Whether the log was replaced by a recovery.
-    pub(crate) retired: Retired,
+    pub(crate) retired: RetirementMark,
     /// The freeze that limits which builds may take part.
     pub(crate) freeze: KeptFreeze,
     pub(crate) log: Arc<LogDb>,
@@ -91,8 +91,8 @@ pub(crate) fn open(
         Some(identity) => identity,
         None => adopt(&directory, whoami, genesis, incarnation)?,
     };
-    let admitted = Arc::new(Admitted::open(directory.file("admitted"))?);
-    let retired = Retired::open(directory.file("retired"))?;
+    let admitted = Arc::new(AdmissionState::open(directory.file("admitted"))?);
+    let retired = RetirementMark::open(directory.file("retired"))?;
     let freeze = KeptFreeze::open(directory.file("freeze"))?;
     let fatal = Arc::new(FatalError::default());
     let watch = Arc::new(LogWatch {
@@ -224,7 +224,7 @@ pub(crate) async fn admit_build(
     let others = others.into_iter().flatten();
     let asked = others.map(|(peer, node)| ask_for_freeze(peer, node, transport, now));
     for freeze in join_all(asked).await.into_iter().flatten() {
-        if let Ok(signed) = Signed::parse(&freeze) {
+        if let Ok(signed) = SignedFreeze::parse(&freeze) {
             let view = View::new(&*opened.state);
             let genuine = administrators::have_signed(&view, &signed.note);
             if genuine.map_err(StartError::Unreadable)? {

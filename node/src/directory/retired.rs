@@ -9,12 +9,12 @@ use crate::process::blocking;
 
 /// The mark of a log that a recovery has replaced.
 #[derive(Debug)]
-pub(crate) struct Retired {
+pub(crate) struct RetirementMark {
     file: DurableFile,
     is: AtomicBool,
 }
 
-impl Retired {
+impl RetirementMark {
     /// Reads the mark of this directory.
     pub(crate) fn open(file: DurableFile) -> Result<Self, store::Error> {
         let is = AtomicBool::new(file.read_sealed()?.is_some());
@@ -41,7 +41,8 @@ mod tests {
     #[test]
     fn a_retired_log_stays_retired_after_a_restart() {
         let folder = tempfile::tempdir().unwrap();
-        let open = || Retired::open(DurableFile::new(folder.path().join("retired"))).unwrap();
+        let open =
+            || RetirementMark::open(DurableFile::new(folder.path().join("retired"))).unwrap();
         assert!(!open().is());
         open().retire("it goes on as tally.example/r2").unwrap();
         assert!(open().is());

@@ -22,10 +22,10 @@ const SHARE: u32 = 4;
 pub(crate) struct Newest<K, T>(std::sync::Mutex<BTreeMap<K, Last<T>>>);
 
 /// The last response. It is locked while the next one is computed.
-type Last<T> = Arc<Mutex<Option<Made<T>>>>;
+type Last<T> = Arc<Mutex<Option<CachedValue<T>>>>;
 
 #[derive(Debug)]
-struct Made<T> {
+struct CachedValue<T> {
     at: Instant,
     /// The earliest time for the next computation.
     next: Instant,
@@ -61,7 +61,7 @@ impl<K: Ord, T> Newest<K, T> {
         let (size, answer) = make().await?;
         let answer = Arc::new(answer);
         let pause = PACE.max(at.elapsed().saturating_mul(SHARE));
-        *made = Some(Made {
+        *made = Some(CachedValue {
             at,
             next: at.checked_add(pause).unwrap_or(at),
             size,

@@ -31,7 +31,7 @@ pub(crate) struct Timeline {
     moments: Vec<Moment>,
     /// Seconds between two moments, as a power of two.
     spacing: u32,
-    changes: Vec<Arc<Changed>>,
+    changes: Vec<Arc<FigureChange>>,
     sheets: BTreeMap<UnitId, SheetHistory>,
 }
 
@@ -59,7 +59,7 @@ struct Moment {
 
 /// A change of a unit that already had figures.
 #[derive(Debug, Clone)]
-struct Changed {
+struct FigureChange {
     leaf: LeafIndex,
     time: u64,
     kind: ChangeKind,
@@ -67,21 +67,21 @@ struct Changed {
     before: Option<Head>,
     after: Option<Head>,
     /// The cells that differ.
-    cells: Vec<Cell>,
+    cells: Vec<ChangedCell>,
 }
 
 /// The timeline as it is sent to clients.
 #[derive(Debug, Serialize)]
-pub(crate) struct Told {
+pub(crate) struct TimelineJson {
     tree_size: u64,
     /// In ascending order of time.
     moments: Vec<Moment>,
     /// The newest change first.
-    changes: Vec<ToldChange>,
+    changes: Vec<ChangeJson>,
 }
 
 #[derive(Debug, Serialize)]
-struct ToldChange {
+struct ChangeJson {
     leaf: u64,
     time: u64,
     unit: String,
@@ -94,12 +94,12 @@ struct ToldChange {
     #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<String>,
     /// The cells that differ, if the unit's figures may be shown.
-    cells: Vec<Cell>,
+    cells: Vec<ChangedCell>,
 }
 
 /// One cell of a sheet, before and after.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-struct Cell {
+struct ChangedCell {
     column: String,
     /// The name of the group; empty for a number about the whole room.
     group: String,
@@ -163,7 +163,7 @@ impl Timeline {
                     sheet.standing = Some(change.after.standing);
                     sheet.since = moment.time;
                 }
-                let Some(mut changed) = Changed::of(leaf, moment.time, change) else {
+                let Some(mut changed) = FigureChange::of(leaf, moment.time, change) else {
                     continue;
                 };
                 let (before, after) = changed.figures(view)?;
@@ -228,11 +228,11 @@ impl Timeline {
     }
 
     /// The timeline for clients, with names and figures from the current state.
-    pub(crate) fn told<T: Tables>(&self, view: &View<'_, T>) -> Result<Told, Fault> {
+    pub(crate) fn told<T: Tables>(&self, view: &View<'_, T>) -> Result<TimelineJson, Fault> {
         let roster = view.shared_roster()?;
         let changes = self.changes.iter().rev();
         let changes = changes.filter_map(|change| Some(change.told(view, roster.as_ref()?)));
-        Ok(Told {
+        Ok(TimelineJson {
             tree_size: self.size.get(),
             moments: self.moments.clone(),
             changes: changes.collect::<Result<_, _>>()?,
@@ -259,7 +259,7 @@ fn step(count: &mut u64, before: bool, after: bool) {
     };
 }
 
-impl Changed {
+impl FigureChange {
     /// The change that a leaf made to a unit; `None` if the unit had no figures before.
     fn of(leaf: LeafIndex, time: u64, change: UnitChange) -> Option<Self> {
         change.before.head?;
@@ -292,7 +292,7 @@ impl Changed {
         Ok((figures(&self.before)?, figures(&self.after)?))
     }
 
-    fn told<T: Tables>(&self, view: &View<'_, T>, roster: &Roster) -> Result<ToldChange, Fault> {
+    fn told<T: Tables>(&self, view: &View<'_, T>, roster: &Roster) -> Result<ChangeJson, Fault> {
         let unit = roster.unit(&self.unit);
         let county = unit.map(|unit| county_name(roster, unit));
         let is_released = view.released(&self.unit)? == Some(Release::Released);
@@ -302,7 +302,7 @@ impl Changed {
         } else {
             None
         };
-        Ok(ToldChange {
+        Ok(ChangeJson {
             leaf: self.leaf.get(),
             time: self.time,
             unit: self.unit.to_string(),
@@ -343,7 +343,7 @@ fn is_told(kind: ChangeKind) -> bool {
 }
 
 /// The cells in which two sheets differ, in the order of the paper sheet.
-fn cells(rules: &Rules, before: &Worksheet, after: &Worksheet) -> Vec<Cell> {
+fn cells(rules: &Rules, before: &Worksheet, after: &Worksheet) -> Vec<ChangedCell> {
     let mut differences = caucus::differences(rules, before, after);
     let groups = rules.groups();
     let row = |id: &Option<GroupId>| {
@@ -355,7 +355,7 @@ fn cells(rules: &Rules, before: &Worksheet, after: &Worksheet) -> Vec<Cell> {
     differences.sort_by_key(|difference| row(&difference.cell.group));
     let cells = differences.into_iter().map(|difference| {
         let group = row(&difference.cell.group).and_then(|row| groups.get(row));
-        Cell {
+        ChangedCell {
             column: difference.cell.column.to_string(),
             group: group.map(|group| group.name.clone()).unwrap_or_default(),
             before: difference.head,

@@ -18,7 +18,7 @@ use tower::Layer as _;
 
 use super::connections::{Connection, Connections};
 use super::guarded::Guarded;
-use super::proxy::{self, Caller};
+use super::proxy::{self, ConnectionOrigin};
 use crate::config::Proxies;
 use crate::identity::tls::TlsIdentity;
 
@@ -34,7 +34,7 @@ pub(crate) struct Acceptor {
 }
 
 /// Serves one connection, and adds the connection and its caller to each of its calls.
-type Served<S> = AddExtension<AddExtension<S, Caller>, Arc<Connection>>;
+type Served<S> = AddExtension<AddExtension<S, ConnectionOrigin>, Arc<Connection>>;
 
 impl<S: Send + 'static> Accept<TcpStream, S> for Acceptor {
     type Stream = Either<TlsStream<Guarded>, Guarded>;

@@ -46,13 +46,13 @@ fn answer(kind: &'static str, keep: &'static str, bytes: Bytes) -> Response {
 
 /// Content with a tag that changes with it, so that clients that have the current version are not sent it again.
 #[derive(Debug)]
-pub(crate) struct Tagged<'a> {
+pub(crate) struct TaggedContent<'a> {
     pub(crate) tag: &'a HeaderValue,
     pub(crate) keep: &'static str,
     pub(crate) kind: &'static str,
 }
 
-impl Tagged<'_> {
+impl TaggedContent<'_> {
     /// The response to a request with these headers. `body` returns the bytes, and their encoding if they have one.
     pub(crate) fn answer(
         &self,

@@ -3,7 +3,9 @@
 
 use axum::body::Bytes;
 use axum::http::{HeaderMap, header};
-use headquarters::{Asked, Headquarters, NewSession, SecretHash, SignInWith, said_by};
+use headquarters::{
+    DeskRequest, Headquarters, NewSession, SecretHash, SignInWith, parse_signed_text,
+};
 use ledger::{Fault, Tables, View};
 use note::{SignatureLine, SignedNote, b64};
 use receipt::VoucherCode;
@@ -27,11 +29,11 @@ pub(crate) fn claim<T: Tables>(
     if let Some(question) = question(headers) {
         return signer(tables, question.as_bytes());
     }
-    let Ok(asked) = serde_json::from_slice::<Asked>(body) else {
+    let Ok(asked) = serde_json::from_slice::<DeskRequest>(body) else {
         return Ok(Claim::Nothing);
     };
     match asked {
-        Asked::SignIn { card, .. } => {
+        DeskRequest::SignIn { card, .. } => {
             let card = VoucherCode::parse(&card).ok();
             let card = card.map(|card| SecretHash::of_card(&card.to_string()));
             match card {
@@ -39,25 +41,25 @@ pub(crate) fn claim<T: Tables>(
                 Some(_) | None => Ok(Claim::Nothing),
             }
         }
-        Asked::ProvenSignIn { card, .. } if work.knows_card(&card)? => Ok(Claim::Secret),
-        Asked::ProvenSignIn { note, .. } => card(&work, &note),
-        Asked::Staff { note }
-        | Asked::Forget { note }
-        | Asked::Scan { note }
-        | Asked::Chairs { note }
-        | Asked::Chair { note } => signer(tables, note.as_bytes()),
-        Asked::Card { key, card } if work.holder_of(Some(&key), &card)?.is_some() => {
+        DeskRequest::ProvenSignIn { card, .. } if work.knows_card(&card)? => Ok(Claim::Secret),
+        DeskRequest::ProvenSignIn { note, .. } => card(&work, &note),
+        DeskRequest::Staff { note }
+        | DeskRequest::Forget { note }
+        | DeskRequest::Scan { note }
+        | DeskRequest::Chairs { note }
+        | DeskRequest::Chair { note } => signer(tables, note.as_bytes()),
+        DeskRequest::Card { key, card } if work.holder_of(Some(&key), &card)?.is_some() => {
             Ok(Claim::Secret)
         }
-        Asked::Knock { .. }
-        | Asked::Card { .. }
-        | Asked::Challenge { .. }
-        | Asked::AddKey(_)
-        | Asked::Touch { .. }
-        | Asked::ProvenTouch { .. }
-        | Asked::ProvenAct { .. }
-        | Asked::FindCode { .. }
-        | Asked::Act(_) => Ok(Claim::Nothing),
+        DeskRequest::Knock { .. }
+        | DeskRequest::Card { .. }
+        | DeskRequest::Challenge { .. }
+        | DeskRequest::AddKey(_)
+        | DeskRequest::Touch { .. }
+        | DeskRequest::ProvenTouch { .. }
+        | DeskRequest::ProvenAct { .. }
+        | DeskRequest::FindCode { .. }
+        | DeskRequest::Act(_) => Ok(Claim::Nothing),
     }
 }
 
@@ -66,7 +68,7 @@ fn card<T: Tables>(work: &Headquarters<'_, T>, note: &str) -> Result<Claim, Faul
     let Ok(note) = SignedNote::parse(note.as_bytes()) else {
         return Ok(Claim::Nothing);
     };
-    let named = said_by::<NewSession>(note.text()).map(|new| new.with);
+    let named = parse_signed_text::<NewSession>(note.text()).map(|new| new.with);
     match (named, note.signatures().first()) {
         (Some(SignInWith::Card { key, .. }), Some(line)) if work.knows_card_key(&key)? => {
             Ok(Claim::Key(line.id))
@@ -112,12 +114,12 @@ pub(crate) fn submitted_note(headers: &HeaderMap, body: Bytes) -> Result<Bytes, 
 /// A note in JSON, for programs that can only send JSON.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Wrapped {
+struct NoteJson {
     note: String,
 }
 
 fn unwrapped(body: &[u8]) -> Result<Bytes, Problem> {
-    let wrapped: Wrapped = serde_json::from_slice(body).map_err(|error| {
+    let wrapped: NoteJson = serde_json::from_slice(body).map_err(|error| {
         Problem::bad(format!(
             "send the note itself, or JSON {{\"note\": \"…\"}}: {error}"
         ))

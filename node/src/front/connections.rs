@@ -83,7 +83,7 @@ pub(crate) struct OpenConnection {
 
 /// A call in progress. It ends when this is dropped.
 #[derive(Debug)]
-pub(crate) struct Call {
+pub(crate) struct CallGuard {
     connection: Arc<Connection>,
     id: u64,
 }
@@ -192,7 +192,7 @@ impl Open {
 
 impl Connection {
     /// Starts a call. The client must have taken its response by `deadline`.
-    pub(crate) fn call(self: &Arc<Self>, deadline: Option<Instant>) -> Call {
+    pub(crate) fn call(self: &Arc<Self>, deadline: Option<Instant>) -> CallGuard {
         let mut work = lock(&self.work);
         let id = work.next;
         work.next = work.next.wrapping_add(1);
@@ -203,7 +203,7 @@ impl Connection {
         };
         work.calls.insert(id, deadlines);
         drop(work);
-        Call {
+        CallGuard {
             connection: Arc::clone(self),
             id,
         }
@@ -254,7 +254,7 @@ impl Drop for OpenConnection {
     }
 }
 
-impl Call {
+impl CallGuard {
     /// The client must take the next part of the response by `deadline`. Without a deadline, the client is waiting for
     /// the node.
     pub(crate) fn part_due(&self, deadline: Option<Instant>) {
@@ -264,7 +264,7 @@ impl Call {
     }
 }
 
-impl Drop for Call {
+impl Drop for CallGuard {
     fn drop(&mut self) {
         let mut work = lock(&self.connection.work);
         work.calls.remove(&self.id);
@@ -313,7 +313,7 @@ mod tests {
         let entries: Vec<OpenConnection> = (1..=3)
             .map(|last| connections.admit(from(last), now).unwrap())
             .collect();
-        let mut calls: Vec<Call> = entries
+        let mut calls: Vec<CallGuard> = entries
             .iter()
             .map(|entry| entry.connection().call(None))
             .collect();

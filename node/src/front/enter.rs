@@ -34,7 +34,7 @@ const FRAME: usize = 5;
 
 /// The port that a call came to.
 #[derive(Debug, Clone)]
-pub(super) enum Door {
+pub(super) enum PortKind {
     /// The public port, with its certificate if it uses TLS.
     Api(Arc<Core>, Option<TlsIdentity>, Arc<Policies>),
     /// The port for operators.
@@ -42,14 +42,14 @@ pub(super) enum Door {
 }
 
 /// Admits a call, or rejects it with an error in the caller's protocol.
-pub(super) async fn enter(State(door): State<Door>, request: Request, next: Next) -> Response {
+pub(super) async fn enter(State(door): State<PortKind>, request: Request, next: Next) -> Response {
     let id = door.core().request_ids.of(request.headers());
     let (path, name) = (request.uri().path(), id.to_str().unwrap_or_default());
     let span = trace_span!(target: TARGET, "call", otel.kind = "server", path, request = name);
     answer(&door, id, request, next).instrument(span).await
 }
 
-async fn answer(door: &Door, id: HeaderValue, request: Request, next: Next) -> Response {
+async fn answer(door: &PortKind, id: HeaderValue, request: Request, next: Next) -> Response {
     let policy = door.policy(&request);
     let speaks_grpc = speaks_grpc(request.headers());
     let asked = request.uri().clone();
@@ -122,7 +122,7 @@ fn log(id: &HeaderValue, asked: &Uri, response: &Response) {
     }
 }
 
-impl Door {
+impl PortKind {
     const fn core(&self) -> &Arc<Core> {
         match self {
             Self::Api(core, ..) | Self::Operations(core) => core,

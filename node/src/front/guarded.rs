@@ -12,14 +12,14 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::TcpStream;
 use tonic::transport::server::{Connected, TcpConnectInfo};
 
-use super::connections::{Call, Connection, Connections, OpenConnection};
+use super::connections::{CallGuard, Connection, Connections, OpenConnection};
 
 #[derive(Debug)]
 pub(crate) struct Guarded {
     stream: TcpStream,
     entry: OpenConnection,
     /// Set if the whole connection counts as one call without an end.
-    kept: Option<Call>,
+    kept: Option<CallGuard>,
 }
 
 impl Guarded {

@@ -13,7 +13,7 @@ use telemetry::Metrics;
 
 use super::acceptor::Acceptor;
 use super::connections::{ConnectionLimits, Connections};
-use super::enter::{Door, enter};
+use super::enter::{PortKind, enter};
 use super::policy::Policies;
 use crate::Core;
 use crate::config::{Config, Proxies};
@@ -96,7 +96,7 @@ fn bind(listener: &'static str, address: SocketAddr) -> Result<TcpListener, Star
 pub(crate) struct Port {
     listener: TcpListener,
     acceptor: Acceptor,
-    door: Door,
+    door: PortKind,
 }
 
 impl Port {
@@ -109,7 +109,7 @@ impl Port {
         routes: &Arc<Policies>,
     ) -> Self {
         let most = config.limits.connections;
-        let door = Door::Api(Arc::clone(core), Some(identity.clone()), Arc::clone(routes));
+        let door = PortKind::Api(Arc::clone(core), Some(identity.clone()), Arc::clone(routes));
         let mut port = Self::new(listener, most, most.div_ceil(2), door);
         port.acceptor.identity = Some(identity.clone());
         port.acceptor.proxies = config.api.proxies.clone();
@@ -122,7 +122,7 @@ impl Port {
         core: &Arc<Core>,
         identity: Option<TlsIdentity>,
     ) -> Self {
-        let door = Door::Operations(Arc::clone(core));
+        let door = PortKind::Operations(Arc::clone(core));
         let mut port = Self::new(listener, OPERATORS, OPERATORS, door);
         port.acceptor.identity = identity;
         port
@@ -130,11 +130,11 @@ impl Port {
 
     /// The port for the pages and their requests on this machine.
     pub(crate) fn pages(listener: TcpListener, core: &Arc<Core>, routes: &Arc<Policies>) -> Self {
-        let door = Door::Api(Arc::clone(core), None, Arc::clone(routes));
+        let door = PortKind::Api(Arc::clone(core), None, Arc::clone(routes));
         Self::new(listener, BROWSERS, BROWSERS, door)
     }
 
-    fn new(listener: TcpListener, most: usize, most_of_source: usize, door: Door) -> Self {
+    fn new(listener: TcpListener, most: usize, most_of_source: usize, door: PortKind) -> Self {
         let connections = Connections::new(ConnectionLimits {
             most,
             most_of_source,

@@ -33,7 +33,7 @@ const HANDSHAKE: u8 = 0x16;
 
 /// The machine that opened a connection.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Caller {
+pub(crate) enum ConnectionOrigin {
     /// The address of the connection, or the one in the proxy's header.
     Known(SocketAddr),
     /// A connection from a proxy's machine without a header. It comes from a program there, or from a proxy that is
@@ -41,7 +41,7 @@ pub(crate) enum Caller {
     ProxyMachine(SocketAddr),
 }
 
-impl Caller {
+impl ConnectionOrigin {
     /// The address that limits are counted by.
     pub(crate) const fn address(self) -> SocketAddr {
         match self {
@@ -51,29 +51,32 @@ impl Caller {
 }
 
 /// Determines who opened a connection. The proxy's header is removed from the stream.
-pub(super) async fn caller(proxies: &Proxies, stream: &mut TcpStream) -> io::Result<Caller> {
+pub(super) async fn caller(
+    proxies: &Proxies,
+    stream: &mut TcpStream,
+) -> io::Result<ConnectionOrigin> {
     /// The first connection without a header is logged; later ones are not.
     static TOLD: Once = Once::new();
 
     let from = stream.peer_addr()?;
     if !proxies.have(from.ip()) {
-        return Ok(Caller::Known(from));
+        return Ok(ConnectionOrigin::Known(from));
     }
     let said = timeout(SAID_WITHIN, async {
         let mut first = [0];
         stream.peek(&mut first).await?;
         if first == [HANDSHAKE] {
-            return Ok(Caller::ProxyMachine(from));
+            return Ok(ConnectionOrigin::ProxyMachine(from));
         }
         let said = announced(stream).await?;
-        Ok(Caller::Known(said.unwrap_or(from)))
+        Ok(ConnectionOrigin::Known(said.unwrap_or(from)))
     });
     let said = said.await;
     let said = said.unwrap_or_else(|_late| Err(io::Error::from(io::ErrorKind::TimedOut)));
     let said = said.inspect_err(|error| {
         tracing::warn!(proxy = %from, %error, "a proxy did not send a valid PROXY header");
     })?;
-    if matches!(said, Caller::ProxyMachine(_)) {
+    if matches!(said, ConnectionOrigin::ProxyMachine(_)) {
         TOLD.call_once(|| {
             tracing::warn!(
                 proxy = %from.ip(),
@@ -165,7 +168,7 @@ mod tests {
     }
 
     /// The caller of a connection from 127.0.0.1 that begins with `bytes`, on a node with a proxy at that address.
-    async fn caller_of(bytes: &[u8]) -> io::Result<Caller> {
+    async fn caller_of(bytes: &[u8]) -> io::Result<ConnectionOrigin> {
         use tokio::io::AsyncWriteExt as _;
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await?;
         let mut client = TcpStream::connect(listener.local_addr()?).await?;
@@ -173,7 +176,7 @@ mod tests {
         let (mut stream, from) = listener.accept().await?;
         let proxies = Proxies::try_from(vec!["127.0.0.1".to_owned()]).unwrap();
         let opened_by = caller(&proxies, &mut stream).await?;
-        if opened_by == Caller::ProxyMachine(from) {
+        if opened_by == ConnectionOrigin::ProxyMachine(from) {
             let mut rest = vec![0; bytes.len()];
             stream.read_exact(&mut rest).await?;
             assert_eq!(rest, bytes, "the handshake stays in the stream");
@@ -184,10 +187,16 @@ mod tests {
     #[tokio::test]
     async fn programs_on_the_proxys_machine_call_without_a_header() {
         let program = caller_of(b"\x16\x03\x01 a handshake of TLS").await;
-        assert!(matches!(program.unwrap(), Caller::ProxyMachine(_)));
+        assert!(matches!(
+            program.unwrap(),
+            ConnectionOrigin::ProxyMachine(_)
+        ));
         let chair = SocketAddr::from(CHAIR);
         let passed_on = HeaderBuilder::v2_proxy(chair, SocketAddr::from(NODE)).build();
-        assert_eq!(caller_of(&passed_on).await.unwrap(), Caller::Known(chair));
+        assert_eq!(
+            caller_of(&passed_on).await.unwrap(),
+            ConnectionOrigin::Known(chair)
+        );
         assert!(caller_of(b"GET / HTTP/1.1 and more").await.is_err());
     }
 }

@@ -27,10 +27,10 @@ const PROVEN: Duration = Duration::from_hours(1);
 /// invalid signature only affects notes with the same key from the same source. Other callers behind the same address
 /// keep their permits. So does a caller whose own notes there were authentic.
 #[derive(Debug)]
-pub(super) struct Reputation(Mutex<Memory>);
+pub(super) struct Reputation(Mutex<ReputationTables>);
 
 #[derive(Debug)]
-struct Memory {
+struct ReputationTables {
     failures: LruCache<(Source, KeyId), Failures>,
     keys: LruCache<(Source, KeyId), Instant>,
     sources: LruCache<Source, Instant>,
@@ -44,7 +44,7 @@ struct Failures {
 
 impl Default for Reputation {
     fn default() -> Self {
-        Self(Mutex::new(Memory {
+        Self(Mutex::new(ReputationTables {
             failures: LruCache::new(REMEMBERED),
             keys: LruCache::new(REMEMBERED),
             sources: LruCache::new(REMEMBERED),

@@ -9,7 +9,7 @@ use axum::body::{Body, Bytes, HttpBody};
 use http_body::{Frame, SizeHint};
 
 use super::Permit;
-use crate::front::connections::Call;
+use crate::front::connections::CallGuard;
 
 /// Responses are sent in pieces of this size, so that the node notices if the client stops reading.
 const PIECE: usize = 32 * 1024;
@@ -27,12 +27,12 @@ pub(crate) struct ResponseBody {
     rest: Bytes,
     /// The deadline for the next piece; `None` while the client waits for the node.
     due: Option<Instant>,
-    call: Option<Call>,
+    call: Option<CallGuard>,
     _permit: Permit,
 }
 
 impl ResponseBody {
-    pub(crate) fn new(body: Body, call: Option<Call>, permit: Permit) -> Self {
+    pub(crate) fn new(body: Body, call: Option<CallGuard>, permit: Permit) -> Self {
         Self {
             body,
             rest: Bytes::new(),

@@ -20,10 +20,10 @@ use crate::cosigning::order;
 use crate::cosigning::receipts::versions;
 use crate::front::Caller;
 use crate::grpc::status;
-use crate::orders::authority::{self, Given};
+use crate::orders::authority::{self, SignedOrder};
 use crate::orders::members::{self, members_of, not_done};
 use crate::orders::rules::{self, ManifestMembers};
-use crate::orders::{Disobeyed, NotDone, freeze};
+use crate::orders::{NotDone, OrderRefusal, freeze};
 use crate::submission;
 
 impl Service {
@@ -35,7 +35,7 @@ impl Service {
         let examined = authority::examine(&self.core, bytes).await;
         let _alone = self.core.orders.obeying.lock().await;
         let given = examined?;
-        let Given { order, note, .. } = &given;
+        let SignedOrder { order, note, .. } = &given;
         tracing::info!(order = %order.verb, signer = signer(note), "an order");
         obey(&self.core, order).await?;
         Ok(obeyed(&self.core, &given))
@@ -122,7 +122,7 @@ async fn obey(core: &Arc<Core>, order: &Order) -> Result<(), NotDone> {
         OrderVerb::Found(_) => {
             let what = "this node already has an election, so it cannot found a cluster";
             let advice = "check the cluster's status";
-            return Err(Disobeyed::new("runs_already", what, advice).into());
+            return Err(OrderRefusal::new("runs_already", what, advice).into());
         }
         verb @ (OrderVerb::Add { .. } | OrderVerb::Voters(_) | OrderVerb::Leave(_)) => {
             let lines = lines(core).await?;
@@ -143,10 +143,10 @@ async fn lines(core: &Arc<Core>) -> Result<ManifestMembers, Status> {
     lines.ok_or_else(status::not_initialized)
 }
 
-async fn transfer(core: &Arc<Core>, ordinal: u64, expects: u64) -> Result<(), Disobeyed> {
+async fn transfer(core: &Arc<Core>, ordinal: u64, expects: u64) -> Result<(), OrderRefusal> {
     let status = core.replica.status();
     if status.term != expects {
-        return Err(Disobeyed::new(
+        return Err(OrderRefusal::new(
             "overtaken",
             format!("the term is {} by now, not {expects}", status.term),
             "check the cluster's status: another node may already lead",
@@ -156,7 +156,7 @@ async fn transfer(core: &Arc<Core>, ordinal: u64, expects: u64) -> Result<(), Di
         return Ok(());
     }
     if !status.members.voters.contains(&ordinal) {
-        return Err(Disobeyed::new(
+        return Err(OrderRefusal::new(
             "no_vote",
             format!("node {ordinal} does not vote, so it cannot lead"),
             "name a voter",
@@ -168,9 +168,9 @@ async fn transfer(core: &Arc<Core>, ordinal: u64, expects: u64) -> Result<(), Di
 }
 
 /// Checks that an order is for this node and for this run of its process.
-fn is_meant(core: &Core, ordinal: u64, expects: u64) -> Result<(), Disobeyed> {
+fn is_meant(core: &Core, ordinal: u64, expects: u64) -> Result<(), OrderRefusal> {
     if ordinal != core.whoami.ordinal {
-        return Err(Disobeyed::new(
+        return Err(OrderRefusal::new(
             "other_node",
             format!(
                 "this is node {}, the order is for {ordinal}",
@@ -180,7 +180,7 @@ fn is_meant(core: &Core, ordinal: u64, expects: u64) -> Result<(), Disobeyed> {
         ));
     }
     if expects != core.run {
-        return Err(Disobeyed::new(
+        return Err(OrderRefusal::new(
             "overtaken",
             "this process started after the order was given",
             "check the node's status and give the order again",
@@ -190,7 +190,7 @@ fn is_meant(core: &Core, ordinal: u64, expects: u64) -> Result<(), Disobeyed> {
 }
 
 /// Prepares this node to be stopped, or reverts that.
-async fn drain(core: &Arc<Core>, ordinal: u64, expects: u64, on: bool) -> Result<(), Disobeyed> {
+async fn drain(core: &Arc<Core>, ordinal: u64, expects: u64, on: bool) -> Result<(), OrderRefusal> {
     is_meant(core, ordinal, expects)?;
     if !on {
         core.replica.stand_for_election(true);
@@ -208,7 +208,7 @@ async fn drain(core: &Arc<Core>, ordinal: u64, expects: u64, on: bool) -> Result
     Ok(())
 }
 
-fn obeyed(core: &Core, given: &Given) -> Obeyed {
+fn obeyed(core: &Core, given: &SignedOrder) -> Obeyed {
     let join = match given.order.verb {
         OrderVerb::Add { .. } => countersigned(core, &given.note),
         OrderVerb::Found(_)

@@ -23,7 +23,7 @@ use crate::front::TurnedAway;
 use crate::front::policy::ARRIVES;
 use crate::grpc::status;
 use crate::identity::whoami;
-use crate::orders::{Disobeyed, NotDone, authority};
+use crate::orders::{NotDone, OrderRefusal, authority};
 use crate::submission;
 use crate::{Core, ReadFor};
 
@@ -201,7 +201,7 @@ fn ordered(
     order: &[u8],
     manifest: &Manifest,
     members: &InitialMembers,
-) -> Result<(), Disobeyed> {
+) -> Result<(), OrderRefusal> {
     authority::examine_founding(core, order, manifest, members.hash())
 }
 

@@ -67,7 +67,7 @@ pub(crate) fn routes(
         .add_service(reflection)
         .add_service(SubmissionsServer::from_arc(service()))
         .add_service(ReceiptsServer::from_arc(service()))
-        .add_service(results::Service::new(Arc::clone(core)))
+        .add_service(results::ResultsService::new(Arc::clone(core)))
         .add_service(ExportsServer::from_arc(service()))
         .add_service(EffectsServer::from_arc(service()))
         .add_service(TraceServer::from_arc(service()))
@@ -90,7 +90,7 @@ pub(crate) async fn tell_health(reporter: &HealthReporter, ready: bool) {
         "",
         SubmissionsServer::<Service>::NAME,
         ReceiptsServer::<Service>::NAME,
-        results::Service::NAME,
+        results::ResultsService::NAME,
         ExportsServer::<Service>::NAME,
         EffectsServer::<Service>::NAME,
         TraceServer::<Service>::NAME,

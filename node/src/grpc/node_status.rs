@@ -26,7 +26,7 @@ impl StatusService for Service {
             let view = &View::new(tables);
             let size = view.tree_size()?;
             let active = core.manifests.at(view, size)?;
-            Ok(Tree {
+            Ok(TreeStatus {
                 applied_index: tables.applied_index()?.unwrap_or_default(),
                 size: size.get(),
                 root: view.root()?.as_bytes().to_vec(),
@@ -46,7 +46,7 @@ impl StatusService for Service {
 }
 
 /// The state at one moment. Digests of two nodes can be compared only at the same position, so they are read together.
-struct Tree {
+struct TreeStatus {
     applied_index: u64,
     size: u64,
     root: Vec<u8>,
@@ -57,7 +57,7 @@ struct Tree {
     lines: Option<ManifestMembers>,
 }
 
-fn message(core: &Core, tree: Tree, checks: &[ReadinessCheck]) -> NodeStatus {
+fn message(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> NodeStatus {
     let whoami = &core.whoami;
     let lines = tree.lines.as_ref();
     let checkpoint_size = core.disk.checkpoints.newest_size().get();

@@ -46,7 +46,7 @@ pub(crate) async fn serve(
     stopping: CancellationToken,
 ) -> Result<(), tonic::transport::Error> {
     let raft = RaftService::new(core.replica.inbound(), guard.clone());
-    let peer = PeerServer::new(Service {
+    let peer = PeerServer::new(PeerService {
         core,
         guard,
         clients,
@@ -70,7 +70,7 @@ pub(crate) async fn serve(
 }
 
 #[derive(Debug)]
-struct Service {
+struct PeerService {
     core: Arc<Core>,
     guard: PeerGuard,
     /// The runtime that serves clients. Work for them must not delay consensus.
@@ -78,7 +78,7 @@ struct Service {
 }
 
 #[tonic::async_trait]
-impl Peer for Service {
+impl Peer for PeerService {
     async fn forward(
         &self,
         request: Request<ForwardRequest>,

@@ -41,7 +41,7 @@ const MOST_OPEN_UNITS: usize = 2_000;
 type Snapshot = SharedAnswer;
 
 #[derive(Debug, Clone)]
-pub(crate) struct Service {
+pub(crate) struct ResultsService {
     core: Arc<Core>,
     /// The newest snapshot of each kind, encoded.
     newest: Arc<Newest<Kind, Bytes>>,
@@ -54,7 +54,7 @@ type Kind = (Detail, Shown);
 /// most a thousand snapshots a second, which takes a small part of one core.
 const PACE_EACH: Duration = Duration::from_millis(1);
 
-impl Service {
+impl ResultsService {
     pub(crate) fn new(core: Arc<Core>) -> Self {
         Self {
             core,
@@ -107,11 +107,11 @@ pub(super) async fn confirm(core: &Arc<Core>, local: bool) -> Result<(), Status>
     confirmed.map_err(|error| status::unconfirmed(&error))
 }
 
-impl NamedService for Service {
+impl NamedService for ResultsService {
     const NAME: &'static str = SERVICE_NAME;
 }
 
-impl tower::Service<http::Request<Body>> for Service {
+impl tower::Service<http::Request<Body>> for ResultsService {
     type Response = http::Response<Body>;
     type Error = Infallible;
     type Future = BoxFuture<'static, Result<Self::Response, Infallible>>;
@@ -126,7 +126,7 @@ impl tower::Service<http::Request<Body>> for Service {
     }
 }
 
-impl Service {
+impl ResultsService {
     async fn answer(self, request: http::Request<Body>) -> http::Response<Body> {
         let service = &self;
         match request.uri().path() {
@@ -199,7 +199,7 @@ impl Service {
 
 /// Sends a snapshot immediately and after each change, until the reader disconnects or the node drains.
 async fn watch(
-    service: &Service,
+    service: &ResultsService,
     kind: Kind,
     sender: &tokio::sync::mpsc::Sender<Result<Snapshot, Status>>,
 ) {

@@ -25,7 +25,7 @@ use replica::ReplicaStatus;
 use store::StateDb;
 use tokio::time::{sleep, timeout};
 
-use super::work::{Left, next_look, read};
+use super::work::{RemainingWork, next_look, read};
 use crate::Core;
 
 /// The interval between two checks.
@@ -63,22 +63,22 @@ pub(crate) async fn run(core: Arc<Core>) {
     }
 }
 
-async fn look(core: &Arc<Core>) -> Left {
+async fn look(core: &Arc<Core>) -> RemainingWork {
     let Ok(Some(forgotten)) = read(core, |work| work.forgotten()).await else {
-        return Left::Nothing;
+        return RemainingWork::Nothing;
     };
     let state = core.replica.state().database();
     if is_erased(&state, forgotten.times) {
-        return Left::Nothing;
+        return RemainingWork::Nothing;
     }
     match erase(core, &state, forgotten.times).await {
         Ok(()) => {
             tracing::info!("erased data of headquarters has been removed from this disk");
-            Left::Nothing
+            RemainingWork::Nothing
         }
         Err(error) => {
             tracing::debug!(%error, "erased data has not been removed from this disk yet");
-            Left::Something
+            RemainingWork::Something
         }
     }
 }

@@ -9,11 +9,11 @@ use bytes::Bytes;
 use headquarters::{Answer, Command, KnownImage};
 use merkle::Hash;
 use note::b64;
-use store::{Arrived, HashedFiles};
+use store::{ArrivedBytes, HashedFiles};
 use telemetry::ImageRefusal;
 use tokio::task::JoinSet;
 
-use super::work::{Left, carry, next_look, read};
+use super::work::{RemainingWork, carry, next_look, read};
 use crate::consensus::barrier;
 use crate::process::start_error::in_full;
 use crate::submission::NotRecorded;
@@ -24,7 +24,7 @@ const PERIOD: Duration = Duration::from_secs(5);
 
 /// The progress of an upload.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Sent {
+pub(crate) enum UploadState {
     /// The number of bytes that have arrived. The next part starts there.
     Part(u64),
     /// A majority of the nodes has it.
@@ -64,21 +64,21 @@ pub(crate) async fn take(
     hash: Hash,
     at: u64,
     part: Bytes,
-) -> Result<Sent, NotTaken> {
+) -> Result<UploadState, NotTaken> {
     let name = b64::encode_hash(&hash);
     let known = read(core, move |work| work.image(&name)).await?;
     let known = known.ok_or(NotTaken::Unknown)?;
     if known.stored {
-        return Ok(Sent::Stored);
+        return Ok(UploadState::Stored);
     }
     check_room(core)?;
     let append = move |images: &HashedFiles| images.append(hash.as_bytes(), known.bytes, at, &part);
     match on_disk(core, append).await? {
-        Arrived::Part(here) => Ok(Sent::Part(here)),
-        Arrived::Wrong => Ok(Sent::Wrong),
-        Arrived::Whole => {
+        ArrivedBytes::Part(here) => Ok(UploadState::Part(here)),
+        ArrivedBytes::Wrong => Ok(UploadState::Wrong),
+        ArrivedBytes::Whole => {
             spread(core, hash).await?;
-            Ok(Sent::Stored)
+            Ok(UploadState::Stored)
         }
     }
 }
@@ -211,14 +211,14 @@ pub(crate) async fn run(core: Arc<Core>) {
     }
 }
 
-async fn look(core: &Arc<Core>, here: &mut BTreeSet<String>) -> Left {
+async fn look(core: &Arc<Core>, here: &mut BTreeSet<String>) -> RemainingWork {
     if !core.admission.has_room_for_images() {
-        return Left::Something;
+        return RemainingWork::Something;
     }
     let Ok(images) = read(core, |work| work.images()).await else {
-        return Left::Something;
+        return RemainingWork::Something;
     };
-    let mut left = Left::Nothing;
+    let mut left = RemainingWork::Nothing;
     let stored = images.into_iter().filter(|image| image.stored);
     for KnownImage { hash: name, .. } in stored {
         let Some(hash) = b64::decode_hash(&name).filter(|_| !here.contains(&name)) else {
@@ -229,7 +229,7 @@ async fn look(core: &Arc<Core>, here: &mut BTreeSet<String>) -> Left {
         {
             here.insert(name);
         } else {
-            left = Left::Something;
+            left = RemainingWork::Something;
         }
     }
     left

@@ -101,7 +101,7 @@ async fn ready(core: &Arc<Core>) -> Result<(), String> {
 
 /// Whether a check of headquarters' work has left something to do.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Left {
+pub(super) enum RemainingWork {
     Something,
     Nothing,
 }
@@ -110,10 +110,10 @@ pub(super) enum Left {
 pub(super) async fn next_look(
     applied: &mut watch::Receiver<Progress>,
     pause: Duration,
-    left: Left,
+    left: RemainingWork,
 ) {
     sleep(pause).await;
-    if left == Left::Nothing {
+    if left == RemainingWork::Nothing {
         // This fails when consensus ends, and with it this node.
         let _ended = applied.changed().await;
     }
@@ -121,14 +121,14 @@ pub(super) async fn next_look(
 
 /// The waiting work, the same for everyone.
 #[derive(Debug)]
-pub(crate) struct Waits {
+pub(crate) struct WaitingWork {
     pub(crate) queues: Vec<QueueView>,
     /// For how long no program has read the mailbox, in seconds; `None` if there is no mailbox.
     pub(crate) mailbox_silent: Option<u64>,
 }
 
 /// Reads the waiting work. Units under review in the ledger count as waiting, unless a reviewer is working on them.
-pub(crate) fn waits<T: Tables>(core: &Core, tables: &T) -> Result<Waits, Fault> {
+pub(crate) fn waits<T: Tables>(core: &Core, tables: &T) -> Result<WaitingWork, Fault> {
     let work = Headquarters::new(tables, core.clock.millis().get());
     let mut queues = work.queues()?;
     let review = queues.iter_mut().find(|queue| queue.queue == Queue::Review);
@@ -140,7 +140,7 @@ pub(crate) fn waits<T: Tables>(core: &Core, tables: &T) -> Result<Waits, Fault> 
         let since = since.map(|since| since.as_secs());
         review.oldest_seconds = review.oldest_seconds.max(since);
     }
-    Ok(Waits {
+    Ok(WaitingWork {
         queues,
         mailbox_silent: match work.mailbox_silent()? {
             None => mailbox_silent_since_recovery(core, tables, &work)?,

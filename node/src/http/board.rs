@@ -19,7 +19,7 @@ use replica::Progress;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, sleep_until};
 
-use super::packed::Packed;
+use super::packed::PackedJson;
 use crate::Core;
 use crate::figures::Detail;
 use crate::figures::newest::Newest;
@@ -55,11 +55,11 @@ const HELD_UNITS: usize = 200;
 
 /// The last responses.
 #[derive(Debug, Default)]
-pub(super) struct Board {
-    results: Newest<(Detail, Shown), Packed>,
+pub(super) struct ResultsCache {
+    results: Newest<(Detail, Shown), PackedJson>,
     events: Newest<Shown, Event>,
-    outlook: Newest<(Questions, Shown), Packed>,
-    timeline: Newest<(), Packed>,
+    outlook: Newest<(Questions, Shown), PackedJson>,
+    timeline: Newest<(), PackedJson>,
 }
 
 /// One event, encoded once for all clients.
@@ -72,7 +72,7 @@ struct Event {
 /// `GET /v1/results?areas=&units=&unreleased=`
 pub(super) async fn results(
     State(core): State<Arc<Core>>,
-    State(board): State<Arc<Board>>,
+    State(board): State<Arc<ResultsCache>>,
     Query(query): Query<BTreeMap<String, String>>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
@@ -85,7 +85,7 @@ pub(super) async fn results(
     };
     let shown = shown(&query)?;
     let make = async || {
-        let read = Packed::read(&core, move |core, view| {
+        let read = PackedJson::read(&core, move |core, view| {
             let made = snapshot::read(core, view, detail, shown)?;
             Ok((made.tree_size, published(&made)))
         });
@@ -101,7 +101,7 @@ pub(super) async fn results(
 /// `GET /v1/outlook`
 pub(super) async fn outlook(
     State(core): State<Arc<Core>>,
-    State(board): State<Arc<Board>>,
+    State(board): State<Arc<ResultsCache>>,
     Query(query): Query<BTreeMap<String, String>>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
@@ -116,7 +116,7 @@ pub(super) async fn outlook(
         }
     };
     let make = async || {
-        let read = Packed::read(&core, move |_, view| {
+        let read = PackedJson::read(&core, move |_, view| {
             let made = outlook::of(view, shown, questions, listed)?;
             Ok((made.tree_size, made))
         });
@@ -132,13 +132,13 @@ pub(super) async fn outlook(
 /// `GET /v1/timeline`: the course of the night.
 pub(super) async fn timeline(
     State(core): State<Arc<Core>>,
-    State(board): State<Arc<Board>>,
+    State(board): State<Arc<ResultsCache>>,
     State(reader): State<Arc<TimelineReader>>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let make = async || {
         let timeline = reader.read(&core).await?;
-        let read = Packed::read(&core, move |_, view| {
+        let read = PackedJson::read(&core, move |_, view| {
             Ok((timeline.size().get(), timeline.told(view)?))
         });
         read.await
@@ -151,7 +151,7 @@ pub(super) async fn timeline(
 /// `GET /v1/results/events?unreleased=`: server-sent events.
 pub(super) async fn events(
     State(core): State<Arc<Core>>,
-    State(board): State<Arc<Board>>,
+    State(board): State<Arc<ResultsCache>>,
     Query(query): Query<BTreeMap<String, String>>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
@@ -180,7 +180,7 @@ pub(super) async fn events(
 /// One client of the event stream.
 struct Follower {
     core: Arc<Core>,
-    board: Arc<Board>,
+    board: Arc<ResultsCache>,
     applied: watch::Receiver<Progress>,
     shown: Shown,
     /// The number of leaves of the last event.
@@ -225,7 +225,7 @@ impl Follower {
     }
 }
 
-impl Board {
+impl ResultsCache {
     /// The newest event.
     async fn event(&self, core: &Arc<Core>, shown: Shown) -> Result<Arc<Event>, Problem> {
         let make = async || {

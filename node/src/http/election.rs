@@ -14,7 +14,7 @@ use crate::{Core, ReadFor};
 
 /// A manifest version in the list.
 #[derive(Serialize)]
-struct Listed {
+struct ManifestVersion {
     version: u64,
     leaf: u64,
     /// SHA-256 of the manifest's text, in hex.
@@ -26,9 +26,9 @@ pub(super) async fn manifests(State(core): State<Arc<Core>>) -> Result<Response,
     let versions = core
         .read_as(ReadFor::Chair, |_, view| view.manifests())
         .await?;
-    let versions: Vec<Listed> = versions
+    let versions: Vec<ManifestVersion> = versions
         .iter()
-        .map(|version| Listed {
+        .map(|version| ManifestVersion {
             version: version.version,
             leaf: version.index.get(),
             hash: version.text_hash.to_hex(),

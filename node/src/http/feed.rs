@@ -11,7 +11,7 @@ use export::Format;
 use super::packed::smaller;
 use crate::figures::issues::Issues;
 use crate::figures::issues::NotIssued;
-use crate::front::answer::{JSON, NOW, Tagged};
+use crate::front::answer::{JSON, NOW, TaggedContent};
 use crate::front::problem::Problem;
 
 /// The size of the log that a file was made from.
@@ -48,7 +48,7 @@ pub(super) async fn file(
     let size = HeaderValue::from(issue.publication.log.size.get());
     // The same log always gives the same file, except for the time of its creation.
     let tag = HeaderValue::try_from(format!("\"{}\"", merkle::sha256(&file.plain).to_hex()));
-    let tagged = Tagged {
+    let tagged = TaggedContent {
         tag: &tag.unwrap_or_else(|_| HeaderValue::from_static("\"\"")),
         keep: NOW,
         kind: format.media_type(),

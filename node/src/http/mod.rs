@@ -23,7 +23,7 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::{MethodRouter, get};
 use tonic::Status;
 
-use self::board::Board;
+use self::board::ResultsCache;
 use self::openapi::Route;
 use crate::Core;
 use crate::figures::issues::Issues;
@@ -45,7 +45,7 @@ use crate::headquarters::security_keys::Challenges;
 pub(crate) struct Shared {
     core: Arc<Core>,
     issues: Arc<Issues>,
-    board: Arc<Board>,
+    board: Arc<ResultsCache>,
     timeline: Arc<TimelineReader>,
     waiting: Arc<Waiting>,
     challenges: Arc<Challenges>,
@@ -74,7 +74,7 @@ macro_rules! parts {
     )*};
 }
 
-parts!(core: Core, issues: Issues, board: Board, timeline: TimelineReader, waiting: Waiting, challenges: Challenges);
+parts!(core: Core, issues: Issues, board: ResultsCache, timeline: TimelineReader, waiting: Waiting, challenges: Challenges);
 
 /// The routes that programs use.
 fn routes() -> impl Iterator<Item = Route> {

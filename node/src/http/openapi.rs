@@ -24,12 +24,12 @@ pub(super) struct Route {
     method: &'static str,
     summary: &'static str,
     query: Vec<(&'static str, &'static str)>,
-    answer: Answer,
+    answer: ResponseBody,
 }
 
 /// The type of the response.
 #[derive(Debug, Clone, Copy)]
-enum Answer {
+enum ResponseBody {
     /// JSON that matches a schema of the document.
     Schema(&'static str),
     /// A list of such values.
@@ -68,7 +68,7 @@ impl Route {
             method,
             summary: "",
             query: Vec::new(),
-            answer: Answer::Other("text/plain"),
+            answer: ResponseBody::Other("text/plain"),
         }
     }
 
@@ -91,18 +91,18 @@ impl Route {
     }
 
     pub(super) fn json(self, schema: &'static str) -> Self {
-        self.answered(Answer::Schema(schema))
+        self.answered(ResponseBody::Schema(schema))
     }
 
     pub(super) fn list(self, schema: &'static str) -> Self {
-        self.answered(Answer::List(schema))
+        self.answered(ResponseBody::List(schema))
     }
 
     pub(super) fn media(self, kind: &'static str) -> Self {
-        self.answered(Answer::Other(kind))
+        self.answered(ResponseBody::Other(kind))
     }
 
-    fn answered(self, answer: Answer) -> Self {
+    fn answered(self, answer: ResponseBody) -> Self {
         Self { answer, ..self }
     }
 
@@ -119,12 +119,12 @@ impl Route {
         let parameters: Vec<Value> = in_path.chain(in_query).collect();
         let reference = |name: &str| json!({ "$ref": format!("#/components/schemas/{name}") });
         let (kind, schema) = match self.answer {
-            Answer::Schema(name) => ("application/json", reference(name)),
-            Answer::List(name) => {
+            ResponseBody::Schema(name) => ("application/json", reference(name)),
+            ResponseBody::List(name) => {
                 let list = json!({ "type": "array", "items": reference(name) });
                 ("application/json", list)
             }
-            Answer::Other(kind) => (kind, json!({ "type": "string" })),
+            ResponseBody::Other(kind) => (kind, json!({ "type": "string" })),
         };
         let mut operation = json!({
             "summary": self.summary,

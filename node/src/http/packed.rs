@@ -12,17 +12,17 @@ use serde::Serialize;
 
 use crate::Core;
 use crate::figures::Compressed;
-use crate::front::answer::{JSON, NOW, Tagged, takes};
+use crate::front::answer::{JSON, NOW, TaggedContent, takes};
 use crate::front::problem::Problem;
 
 /// JSON, plain and compressed, with a tag that changes with its content.
 #[derive(Debug)]
-pub(super) struct Packed {
+pub(super) struct PackedJson {
     tag: HeaderValue,
     bytes: Compressed,
 }
 
-impl Packed {
+impl PackedJson {
     /// Reads a value from one state and encodes it. Also returns the size of the tree that it was read from.
     pub(super) async fn read<V: Serialize>(
         core: &Arc<Core>,
@@ -51,7 +51,7 @@ impl Packed {
 
     /// The response to a request with these headers. It has no body if the client already has the current version.
     pub(super) fn answer(&self, asked: &HeaderMap) -> Response {
-        let tagged = Tagged {
+        let tagged = TaggedContent {
             tag: &self.tag,
             keep: NOW,
             kind: JSON,
@@ -77,7 +77,7 @@ mod tests {
 
     #[test]
     fn a_client_with_the_file_gets_no_body_and_others_get_an_encoding_they_accept() {
-        let packed = Packed::json(&vec!["a"; 100]).unwrap();
+        let packed = PackedJson::json(&vec!["a"; 100]).unwrap();
         let with = |name, value: &str| {
             let mut headers = HeaderMap::new();
             headers.insert(name, value.parse().unwrap());

@@ -14,13 +14,13 @@ use note::b64;
 use rust_embed::{EmbeddedFile, RustEmbed};
 
 use crate::Core;
-use crate::front::answer::{FOR_EVER, NOW, Tagged, takes};
+use crate::front::answer::{FOR_EVER, NOW, TaggedContent, takes};
 use crate::headquarters::http::networks;
 
 #[derive(RustEmbed)]
 #[folder = "../client/web/dist"]
 #[allow_missing = true]
-struct Built;
+struct PageFiles;
 
 /// The page that is shown if the pages were not built.
 const NOT_BUILT: &str = "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n<title>Tally</title>\n\
@@ -63,7 +63,7 @@ pub(super) async fn page(
         "/desk" => "desk.html",
         path => path.trim_start_matches('/'),
     };
-    let Some(file) = Built::get(path) else {
+    let Some(file) = PageFiles::get(path) else {
         if is_script_of_page(path, &asked_headers) {
             let headers = [
                 (header::CONTENT_TYPE, media_type(path)),
@@ -122,14 +122,14 @@ fn sent(path: &str, file: EmbeddedFile, policy: Option<&str>, asked: &HeaderMap)
     } else {
         NOW
     };
-    let tagged = Tagged {
+    let tagged = TaggedContent {
         tag: &tag,
         keep,
         kind: media_type(path),
     };
     tagged.answer(asked, || {
         let mut packed = PACKED.iter().filter_map(|(encoding, ending)| {
-            let packed = takes(asked, encoding).then(|| Built::get(&format!("{path}{ending}")));
+            let packed = takes(asked, encoding).then(|| PageFiles::get(&format!("{path}{ending}")));
             Some((Some(*encoding), packed??))
         });
         let (encoding, file) = packed.next().unwrap_or((None, file));
@@ -236,7 +236,7 @@ mod tests {
 
     #[test]
     fn a_built_page_begins_with_the_script_that_its_policy_allows() {
-        let Some(page) = Built::get("report.html") else {
+        let Some(page) = PageFiles::get("report.html") else {
             eprintln!("the pages are not built");
             return;
         };

@@ -53,7 +53,7 @@ pub(super) async fn submit(
 
 /// Why a note was not recorded, and the unit's current report.
 #[derive(Serialize)]
-struct Refused {
+struct NoteRefusal {
     status: &'static str,
     code: &'static str,
     message: String,
@@ -62,7 +62,7 @@ struct Refused {
 }
 
 fn refused(refusal: &Refusal, head: Option<Head>) -> Response {
-    let refused = Refused {
+    let refused = NoteRefusal {
         status: "refused",
         code: refusal.code(),
         message: refusal.to_string(),

@@ -36,12 +36,12 @@ pub(crate) struct Credentials {
     pub(crate) api_identity: TlsIdentity,
     /// The certificate of the peers' listener, and the authority that callers' certificates need.
     pub(crate) peers_identity: TlsIdentity,
-    seen: Mutex<[Seen; 2]>,
+    seen: Mutex<[FileHashes; 2]>,
 }
 
 /// The hashes of the files of one certificate.
 #[derive(Debug, Clone, Copy)]
-struct Seen {
+struct FileHashes {
     /// The content that was tried last, with or without success.
     tried: Hash,
     /// The content at the last check.
@@ -51,7 +51,7 @@ struct Seen {
 /// Whether to wait until files have not changed between two checks. Otherwise the node might read them while an
 /// operator is still writing a certificate and its key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Haste {
+enum ReloadTiming {
     AtOnce,
     WhenSettled,
 }
@@ -81,7 +81,7 @@ impl Credentials {
             metrics,
             api_identity: TlsIdentity::new(api_certified),
             peers_identity: TlsIdentity::new(credentials.server()),
-            seen: Mutex::new(seen.map(|hash| Seen {
+            seen: Mutex::new(seen.map(|hash| FileHashes {
                 tried: hash,
                 last: hash,
             })),
@@ -94,16 +94,16 @@ impl Credentials {
         loop {
             tick.tick().await;
             let own = Arc::clone(&self);
-            let _looked = blocking::run(move || own.look(Haste::WhenSettled)).await;
+            let _looked = blocking::run(move || own.look(ReloadTiming::WhenSettled)).await;
         }
     }
 
     /// Checks the files now, and loads new ones immediately.
     pub(crate) fn reload(&self) {
-        self.look(Haste::AtOnce);
+        self.look(ReloadTiming::AtOnce);
     }
 
-    fn look(&self, haste: Haste) {
+    fn look(&self, haste: ReloadTiming) {
         let mut seen = lock(&self.seen);
         let [api, peers] = &mut *seen;
         if api.is_due(of(&api_files(&self.api)), haste) {
@@ -163,9 +163,9 @@ impl Credentials {
     }
 }
 
-impl Seen {
-    fn is_due(&mut self, now: Hash, haste: Haste) -> bool {
-        let settled = now == self.last || haste == Haste::AtOnce;
+impl FileHashes {
+    fn is_due(&mut self, now: Hash, haste: ReloadTiming) -> bool {
+        let settled = now == self.last || haste == ReloadTiming::AtOnce;
         self.last = now;
         if now == self.tried || !settled {
             return false;
@@ -200,18 +200,18 @@ mod tests {
     #[test]
     fn files_are_tried_once_and_when_they_have_settled() {
         let hash = |byte: u8| sha256(&[byte]);
-        let mut seen = Seen {
+        let mut seen = FileHashes {
             tried: hash(0),
             last: hash(0),
         };
         for (now, haste, expected) in [
-            (0, Haste::WhenSettled, false),
-            (1, Haste::WhenSettled, false),
-            (2, Haste::WhenSettled, false),
-            (2, Haste::WhenSettled, true),
-            (2, Haste::WhenSettled, false),
-            (3, Haste::AtOnce, true),
-            (3, Haste::AtOnce, false),
+            (0, ReloadTiming::WhenSettled, false),
+            (1, ReloadTiming::WhenSettled, false),
+            (2, ReloadTiming::WhenSettled, false),
+            (2, ReloadTiming::WhenSettled, true),
+            (2, ReloadTiming::WhenSettled, false),
+            (3, ReloadTiming::AtOnce, true),
+            (3, ReloadTiming::AtOnce, false),
         ] {
             assert_eq!(seen.is_due(hash(now), haste), expected, "{now} {haste:?}");
         }

@@ -28,23 +28,23 @@ pub(crate) struct PeerName {
 /// The certificate of a listener. New connections use the newest one. Open connections keep the one that they started
 /// with.
 #[derive(Debug, Clone)]
-pub(crate) struct TlsIdentity(Arc<RwLock<Certified>>);
+pub(crate) struct TlsIdentity(Arc<RwLock<ActiveCertificate>>);
 
 /// A certificate in use.
 #[derive(Debug, Clone)]
-pub(crate) struct Certified {
+pub(crate) struct ActiveCertificate {
     pub(crate) config: Arc<ServerConfig>,
     /// The host names and addresses in the certificate.
     pub(crate) hosts: Arc<[String]>,
 }
 
 impl TlsIdentity {
-    pub(crate) fn new(certified: Certified) -> Self {
+    pub(crate) fn new(certified: ActiveCertificate) -> Self {
         Self(Arc::new(RwLock::new(certified)))
     }
 
     /// The newest certificate.
-    pub(crate) fn current(&self) -> Certified {
+    pub(crate) fn current(&self) -> ActiveCertificate {
         self.0
             .read()
             .unwrap_or_else(PoisonError::into_inner)
@@ -52,7 +52,7 @@ impl TlsIdentity {
     }
 
     /// Replaces the certificate for new connections.
-    pub(crate) fn exchange(&self, certified: Certified) {
+    pub(crate) fn exchange(&self, certified: ActiveCertificate) {
         *self.0.write().unwrap_or_else(PoisonError::into_inner) = certified;
     }
 }
@@ -62,12 +62,15 @@ pub(crate) struct PeerCredentials {
     pub(crate) name: PeerName,
     /// When the certificate expires, in Unix seconds.
     pub(crate) expires: u64,
-    server: Certified,
+    server: ActiveCertificate,
     client: PeerTls,
 }
 
 /// The public listener's certificate with its key, and when it expires, in Unix seconds.
-pub(crate) fn api(config: &Api, exposure: Exposure) -> Result<(Certified, u64), StartError> {
+pub(crate) fn api(
+    config: &Api,
+    exposure: Exposure,
+) -> Result<(ActiveCertificate, u64), StartError> {
     let unusable = |file, reason: String| StartError::credential("api certificate", file, &reason);
     let chain = chain(&config.certificate, "api certificate")?;
     let expires = expiry(&chain, &config.certificate)?;
@@ -81,7 +84,7 @@ pub(crate) fn api(config: &Api, exposure: Exposure) -> Result<(Certified, u64), 
         .map_err(|error| unusable(&config.certificate, error.to_string()))?;
     server.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];
     let config = Arc::new(server);
-    Ok((Certified { config, hosts }, expires))
+    Ok((ActiveCertificate { config, hosts }, expires))
 }
 
 impl PeerCredentials {
@@ -100,7 +103,7 @@ impl PeerCredentials {
         Ok(Self {
             name,
             expires: expiry(&chain, &config.certificate)?,
-            server: Certified {
+            server: ActiveCertificate {
                 config: Arc::new(peer_server(config, chain, key.bytes())?),
                 hosts: Arc::default(),
             },
@@ -113,7 +116,7 @@ impl PeerCredentials {
     }
 
     /// For the peers' listener. Callers must have a certificate of the same authority.
-    pub(crate) fn server(&self) -> Certified {
+    pub(crate) fn server(&self) -> ActiveCertificate {
         self.server.clone()
     }
 

@@ -25,9 +25,9 @@ const PROMETHEUS: &str = "text/plain; version=0.0.4; charset=utf-8";
 /// The token that callers must send to read metrics. Only its hash is kept. Comparing hashes also takes the same time
 /// for every wrong token.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Token(Hash);
+pub(crate) struct MetricsToken(Hash);
 
-impl Token {
+impl MetricsToken {
     /// Reads the configured token file.
     pub(crate) fn load(
         config: &Operations,
@@ -54,28 +54,28 @@ impl Token {
 }
 
 #[derive(Clone)]
-struct Served {
+struct OperationsState {
     core: Arc<Core>,
-    token: Option<Token>,
+    token: Option<MetricsToken>,
 }
 
-impl Served {
+impl OperationsState {
     /// Whether this caller may read more than the health status.
     fn trusts(&self, headers: &HeaderMap) -> bool {
         self.token.is_none_or(|token| token.is_sent(headers))
     }
 }
 
-pub(crate) fn router(core: Arc<Core>, token: Option<Token>) -> Router {
+pub(crate) fn router(core: Arc<Core>, token: Option<MetricsToken>) -> Router {
     Router::new()
         .route("/metrics", get(metrics))
         .route("/livez", get(livez))
         .route("/readyz", get(readyz))
         .route("/version", get(version))
-        .with_state(Served { core, token })
+        .with_state(OperationsState { core, token })
 }
 
-async fn metrics(State(served): State<Served>, headers: HeaderMap) -> Response {
+async fn metrics(State(served): State<OperationsState>, headers: HeaderMap) -> Response {
     if !served.trusts(&headers) {
         let asked = [(header::WWW_AUTHENTICATE, "Bearer")];
         return (StatusCode::UNAUTHORIZED, asked, "send the token\n").into_response();
@@ -88,7 +88,7 @@ async fn metrics(State(served): State<Served>, headers: HeaderMap) -> Response {
 }
 
 /// Succeeds if the process answers and can read its own disk.
-async fn livez(State(served): State<Served>) -> Response {
+async fn livez(State(served): State<OperationsState>) -> Response {
     match served.core.read(|_, view| view.tree_size()).await {
         Ok(_size) => "ok\n".into_response(),
         Err(error) => (StatusCode::SERVICE_UNAVAILABLE, format!("{error}\n")).into_response(),
@@ -98,7 +98,7 @@ async fn livez(State(served): State<Served>) -> Response {
 /// `?verbose` lists every check. Without it, the answer lists the checks only if one has failed. A caller without the
 /// token, such as Kubernetes, learns only whether the node is ready. `?alone` does not ask for a majority.
 async fn readyz(
-    State(served): State<Served>,
+    State(served): State<OperationsState>,
     Query(options): Query<BTreeMap<String, String>>,
     headers: HeaderMap,
 ) -> Response {

@@ -17,7 +17,7 @@ pub(crate) const LATELY: Duration = Duration::from_secs(2);
 
 /// The observations. All times are measured since the start of the process.
 #[derive(Debug, Default)]
-pub(crate) struct Observed {
+pub(crate) struct Observations {
     /// How many seconds each peer's clock leads this node's, and when the peer last sent its time.
     clocks: BTreeMap<u64, (i64, Duration)>,
     /// When another node last called this one.
@@ -59,7 +59,7 @@ struct Refusing {
     last: Duration,
 }
 
-impl Observed {
+impl Observations {
     /// Records the clock of a peer. The peer then also counts as present.
     pub(crate) fn hear_clock(&mut self, peer: u64, lead: i64, now: Duration) {
         self.clocks.insert(peer, (lead, now));
@@ -240,7 +240,7 @@ mod tests {
 
     #[test]
     fn present_counts_nodes_that_answered_lately() {
-        let (mut observed, voters) = (Observed::default(), BTreeSet::from([1, 2, 3]));
+        let (mut observed, voters) = (Observations::default(), BTreeSet::from([1, 2, 3]));
         assert_eq!(observed.present(&voters, 1, at(9)), 1);
         observed.hear_clock(2, 0, at(9));
         observed.hear_clock(4, 0, at(9));
@@ -250,10 +250,11 @@ mod tests {
 
     #[test]
     fn a_rule_level_is_common_once_every_node_has_said_so_lately() {
-        let mut observed = Observed::default();
+        let mut observed = Observations::default();
         let newest = RuleLevel::NEWEST;
         observed.hear_rule_level(2, newest, at(1));
-        let common = |observed: &mut Observed, now| observed.common_level([2, 3].into_iter(), now);
+        let common =
+            |observed: &mut Observations, now| observed.common_level([2, 3].into_iter(), now);
         assert_eq!(common(&mut observed, at(1)).0, RuleLevel::FIRST);
         observed.hear_rule_level(3, newest, at(2));
         assert_eq!(common(&mut observed, at(2)), (newest, at(0)));
@@ -283,7 +284,7 @@ mod tests {
     /// Nodes that have just become reachable again may not have called yet. That is no fault.
     #[test]
     fn a_node_that_others_answer_and_never_call_is_unreached() {
-        let mut observed = Observed::default();
+        let mut observed = Observations::default();
         observed.answered(at(1));
         assert!(!observed.is_unreached(at(2)));
         assert!(observed.is_unreached(at(6)));
@@ -298,7 +299,7 @@ mod tests {
 
     #[test]
     fn one_signature_ends_a_refusal_and_one_refusal_is_none_yet() {
-        let mut observed = Observed::default();
+        let mut observed = Observations::default();
         observed.note_cosigning(Some(Refusal::NotYet), at(10));
         assert_eq!(observed.refusing(), None);
         observed.note_cosigning(Some(Refusal::NotYet), at(16));

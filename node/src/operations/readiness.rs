@@ -348,9 +348,9 @@ fn leader(core: &Core, status: &ReplicaStatus) -> Readiness {
     let now = core.uptime();
     let observed = core.observed();
     let known = match status.leader {
-        None => Leader::Unknown,
-        Some(_) if observed.is_led(now) => Leader::Proven,
-        Some(_) => Leader::Silent,
+        None => LeaderStatus::Unknown,
+        Some(_) if observed.is_led(now) => LeaderStatus::Proven,
+        Some(_) => LeaderStatus::Silent,
     };
     let voters = &status.members.voters;
     let present = observed.present(voters, status.ordinal, now);
@@ -359,7 +359,7 @@ fn leader(core: &Core, status: &ReplicaStatus) -> Readiness {
 
 /// What this node knows about the leader.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Leader {
+enum LeaderStatus {
     /// No leader is known.
     Unknown,
     /// A leader is known, possibly this node, but it has not shown lately that a majority follows it.
@@ -368,15 +368,17 @@ enum Leader {
     Proven,
 }
 
-fn led(leader: Leader, present: usize, voters: usize) -> Readiness {
+fn led(leader: LeaderStatus, present: usize, voters: usize) -> Readiness {
     let without_majority = voters > 0 && present <= voters / 2;
     match leader {
-        Leader::Proven => Readiness::Passed,
-        Leader::Unknown | Leader::Silent if without_majority => Readiness::Failed(format!(
-            "no majority: nothing can be recorded; {present} of {voters} nodes respond"
-        )),
-        Leader::Unknown => Readiness::Failed("no leader is known".to_owned()),
-        Leader::Silent => Readiness::Failed("no leader has shown lately that it leads".to_owned()),
+        LeaderStatus::Proven => Readiness::Passed,
+        LeaderStatus::Unknown | LeaderStatus::Silent if without_majority => Readiness::Failed(
+            format!("no majority: nothing can be recorded; {present} of {voters} nodes respond"),
+        ),
+        LeaderStatus::Unknown => Readiness::Failed("no leader is known".to_owned()),
+        LeaderStatus::Silent => {
+            Readiness::Failed("no leader has shown lately that it leads".to_owned())
+        }
     }
 }
 
@@ -420,19 +422,22 @@ mod tests {
     fn without_a_majority_nobody_is_called_leader() {
         let nothing = "no majority: nothing can be recorded; 1 of 3 nodes respond";
         for (leader, present, verdict) in [
-            (Leader::Proven, 2, Readiness::Passed),
-            (Leader::Silent, 1, failed(nothing)),
-            (Leader::Unknown, 1, failed(nothing)),
-            (Leader::Unknown, 2, failed("no leader is known")),
+            (LeaderStatus::Proven, 2, Readiness::Passed),
+            (LeaderStatus::Silent, 1, failed(nothing)),
+            (LeaderStatus::Unknown, 1, failed(nothing)),
+            (LeaderStatus::Unknown, 2, failed("no leader is known")),
             (
-                Leader::Silent,
+                LeaderStatus::Silent,
                 2,
                 failed("no leader has shown lately that it leads"),
             ),
         ] {
             assert_eq!(led(leader, present, 3), verdict);
         }
-        assert_eq!(led(Leader::Unknown, 0, 0), failed("no leader is known"));
+        assert_eq!(
+            led(LeaderStatus::Unknown, 0, 0),
+            failed("no leader is known")
+        );
     }
 
     #[test]

@@ -8,7 +8,7 @@ use note::{SignedNote, UnixSeconds, VerifierKey};
 use receipt::leaf::Role;
 use receipt::{Election, Header, Manifest, Order, OrderVerb};
 
-use super::{Disobeyed, NotDone};
+use super::{NotDone, OrderRefusal};
 use crate::Core;
 use crate::consensus::barrier;
 use crate::identity::whoami;
@@ -20,7 +20,7 @@ pub(super) const LONGEST: u64 = 300;
 
 /// An order from an administrator.
 #[derive(Debug)]
-pub(crate) struct Given {
+pub(crate) struct SignedOrder {
     pub(crate) order: Order,
     pub(crate) note: SignedNote,
     /// How long no leader has confirmed the list of administrators to this node; `None` if a leader has just confirmed
@@ -33,7 +33,7 @@ pub(crate) struct Given {
 /// The order must be signed by an administrator in the newest state of the cluster. A node without contact to the
 /// cluster uses its own newest state, because it must still be possible to stop it in an orderly way. The answer then
 /// tells the administrator so.
-pub(crate) async fn examine(core: &Arc<Core>, bytes: &[u8]) -> Result<Given, NotDone> {
+pub(crate) async fn examine(core: &Arc<Core>, bytes: &[u8]) -> Result<SignedOrder, NotDone> {
     let (order, note) = read_in_time(core, bytes)?;
     let confirmed = barrier::pass(core).await;
     let unconfirmed_for = |_cut_off| core.observed().unconfirmed_for(core.uptime());
@@ -50,9 +50,9 @@ pub(crate) async fn examine(core: &Arc<Core>, bytes: &[u8]) -> Result<Given, Not
     {
         let what = "this order was given before";
         let advice = "check the cluster's status and give a new one";
-        return Err(Disobeyed::new("order_seen", what, advice).into());
+        return Err(OrderRefusal::new("order_seen", what, advice).into());
     }
-    Ok(Given {
+    Ok(SignedOrder {
         order,
         note,
         unconfirmed,
@@ -67,13 +67,13 @@ pub(crate) fn examine_founding(
     bytes: &[u8],
     manifest: &Manifest,
     members: Hash,
-) -> Result<(), Disobeyed> {
+) -> Result<(), OrderRefusal> {
     if bytes.is_empty() {
         return Err(nobody());
     }
     let (order, note) = read(core, bytes)?;
     if order.verb != OrderVerb::Found(members) {
-        return Err(Disobeyed::new(
+        return Err(OrderRefusal::new(
             "other_members",
             "the order does not found a cluster of these members",
             "run `tally cluster init` again: a node may have another data directory by now",
@@ -109,7 +109,7 @@ pub(crate) async fn examine_succession(
     if signed_by(&note, &remaining.await?) {
         return Ok(());
     }
-    Err(Disobeyed::new(
+    Err(OrderRefusal::new(
         "no_authority",
         "the recovered log has revoked or replaced the administrator who ordered its succession",
         "run `tally recover start` again with the key of an active administrator",
@@ -123,7 +123,7 @@ pub(crate) fn examine_join(
     core: &Core,
     bytes: &[u8],
     election: &Election,
-) -> Result<(), Disobeyed> {
+) -> Result<(), OrderRefusal> {
     let (order, note) = read_in_time(core, bytes)?;
     let OrderVerb::Add {
         ordinal,
@@ -131,7 +131,7 @@ pub(crate) fn examine_join(
         ..
     } = &order.verb
     else {
-        return Err(Disobeyed::new(
+        return Err(OrderRefusal::new(
             "no_join",
             "this order adds no node",
             "use the order that `tally cluster add` returned",
@@ -139,7 +139,7 @@ pub(crate) fn examine_join(
     };
     let own = core.disk.incarnation.to_string();
     if *ordinal != core.whoami.ordinal || *incarnation != own {
-        return Err(Disobeyed::new(
+        return Err(OrderRefusal::new(
             "other_directory",
             format!(
                 "the order admits node {ordinal} with data directory {incarnation}; this is node \
@@ -156,14 +156,14 @@ pub(crate) fn examine_join(
     let admins: Vec<VerifierKey> = manifest.keys_of(Role::Admin).cloned().collect();
     let leaders: Vec<VerifierKey> = manifest.nodes.iter().map(|line| line.log.clone()).collect();
     if !signed_by(&note, &admins) || !signed_by(&note, &leaders) {
-        return Err(Disobeyed::new(
+        return Err(OrderRefusal::new(
             "not_countersigned",
             "an administrator of the manifest and a node of it must both have signed the order",
             "sign with an administrator's key that the manifest names, and run `add` again",
         ));
     }
     whoami::check_own_line(&core.whoami, &core.disk.public, manifest).map_err(|error| {
-        Disobeyed::new(
+        OrderRefusal::new(
             "no_line",
             error.to_string(),
             "start the node that the manifest names",
@@ -172,32 +172,32 @@ pub(crate) fn examine_join(
 }
 
 /// Reads an order of this election that has not expired.
-fn read_in_time(core: &Core, bytes: &[u8]) -> Result<(Order, SignedNote), Disobeyed> {
+fn read_in_time(core: &Core, bytes: &[u8]) -> Result<(Order, SignedNote), OrderRefusal> {
     let (order, note) = read(core, bytes)?;
     in_time(order.until, core.clock.seconds())?;
     Ok((order, note))
 }
 
 /// Reads an order of this election.
-fn read(core: &Core, bytes: &[u8]) -> Result<(Order, SignedNote), Disobeyed> {
+fn read(core: &Core, bytes: &[u8]) -> Result<(Order, SignedNote), OrderRefusal> {
     let note = SignedNote::parse(bytes).map_err(|error| malformed(error.to_string()))?;
     let order = Order::parse(note.text()).map_err(|error| malformed(error.to_string()))?;
     of_this_election(core, &order.header)?;
     Ok((order, note))
 }
 
-pub(super) fn malformed(what: String) -> Disobeyed {
-    Disobeyed::new(
+pub(super) fn malformed(what: String) -> OrderRefusal {
+    OrderRefusal::new(
         "malformed",
         what,
         "give the order with this version's `tally`",
     )
 }
 
-pub(super) fn of_this_election(core: &Core, header: &Header) -> Result<(), Disobeyed> {
+pub(super) fn of_this_election(core: &Core, header: &Header) -> Result<(), OrderRefusal> {
     let election = header.election.to_string();
     if header.genesis != Some(core.whoami.genesis) || election != core.whoami.election {
-        return Err(Disobeyed::new(
+        return Err(OrderRefusal::new(
             "other_election",
             format!(
                 "the order is for another election; this node belongs to {}",
@@ -209,11 +209,11 @@ pub(super) fn of_this_election(core: &Core, header: &Header) -> Result<(), Disob
     Ok(())
 }
 
-fn in_time(until: UnixSeconds, now: UnixSeconds) -> Result<(), Disobeyed> {
+fn in_time(until: UnixSeconds, now: UnixSeconds) -> Result<(), OrderRefusal> {
     let left = until.get().checked_sub(now.get());
     match left {
         Some(left) if left <= LONGEST => Ok(()),
-        Some(_) | None => Err(Disobeyed::new(
+        Some(_) | None => Err(OrderRefusal::new(
             "out_of_time",
             format!("the order is valid until {until}, and this node's clock shows {now}"),
             "compare the clocks of the two machines and give the order again",
@@ -221,8 +221,8 @@ fn in_time(until: UnixSeconds, now: UnixSeconds) -> Result<(), Disobeyed> {
     }
 }
 
-pub(super) fn nobody() -> Disobeyed {
-    Disobeyed::new(
+pub(super) fn nobody() -> OrderRefusal {
+    OrderRefusal::new(
         "no_authority",
         "no active administrator has signed the order",
         "sign with an administrator's key that was not revoked",

@@ -19,7 +19,7 @@ use crate::process::{blocking, lock};
 pub(crate) struct KeptFreeze {
     /// Locked during a write. Readers need only `newest`.
     file: Mutex<DurableFile>,
-    newest: Mutex<Option<Signed>>,
+    newest: Mutex<Option<SignedFreeze>>,
     /// Whether another member has sent its freeze in this run.
     heard: AtomicBool,
     /// Whether the node was ready in this run.
@@ -28,12 +28,12 @@ pub(crate) struct KeptFreeze {
 
 /// A freeze with the bytes that its administrator signed.
 #[derive(Debug, Clone)]
-pub(crate) struct Signed {
+pub(crate) struct SignedFreeze {
     pub(crate) freeze: BuildFreeze,
     pub(crate) note: SignedNote,
 }
 
-impl Signed {
+impl SignedFreeze {
     /// Parses a freeze. It does not check the signatures.
     pub(crate) fn parse(bytes: &[u8]) -> Result<Self, String> {
         let note = SignedNote::parse(bytes).map_err(|error| error.to_string())?;
@@ -45,17 +45,16 @@ impl Signed {
 impl KeptFreeze {
     /// Reads the freeze from this directory.
     pub(crate) fn open(file: DurableFile) -> Result<Self, StartError> {
-        let kept = match file.read_sealed()? {
-            None => None,
-            Some(text) => {
-                Some(
-                    Signed::parse(text.as_bytes()).map_err(|why| StartError::Identity {
+        let kept =
+            match file.read_sealed()? {
+                None => None,
+                Some(text) => Some(SignedFreeze::parse(text.as_bytes()).map_err(|why| {
+                    StartError::Identity {
                         what: format!("`{}` is not a valid freeze: {why}", file.path().display()),
                         advice: "run the version that made it",
-                    })?,
-                )
-            }
-        };
+                    }
+                })?),
+            };
         Ok(Self {
             file: Mutex::new(file),
             newest: Mutex::new(kept),
@@ -87,7 +86,7 @@ impl KeptFreeze {
     /// Returns an error if this build may not take part.
     pub(crate) fn admits(&self, build: &str) -> Result<(), StartError> {
         match &*lock(&self.newest) {
-            Some(Signed { freeze, .. }) if !freeze.builds.allow(build) => {
+            Some(SignedFreeze { freeze, .. }) if !freeze.builds.allow(build) => {
                 let names = freeze.builds.names().map(ToOwned::to_owned);
                 Err(StartError::BuildNotAllowed {
                     build: build.to_owned(),
@@ -121,7 +120,7 @@ impl KeptFreeze {
     }
 
     /// Saves a freeze if it replaces the known one.
-    pub(crate) fn keep(&self, signed: Signed) -> Result<(), store::Error> {
+    pub(crate) fn keep(&self, signed: SignedFreeze) -> Result<(), store::Error> {
         blocking::in_place(|| {
             let file = lock(&self.file);
             if self.is_news(&signed.freeze) {
@@ -141,7 +140,7 @@ mod tests {
 
     use super::*;
 
-    fn signed(time: u64, builds: &str) -> Signed {
+    fn signed(time: u64, builds: &str) -> SignedFreeze {
         let header = Header {
             election: ElectionId::parse("e").unwrap(),
             genesis: Some(merkle::sha256(b"manifest")),
@@ -151,7 +150,7 @@ mod tests {
         let text = format!("precinct-tally/freeze/v1\n{header}builds {builds}\n");
         let key = SignerKey::from_seed(KeyName::parse("e/hq/admin-1").unwrap(), [1; 32]);
         let note = SignedNote::assemble(&text, vec![key.sign(&text)]).unwrap();
-        Signed::parse(note.bytes()).unwrap()
+        SignedFreeze::parse(note.bytes()).unwrap()
     }
 
     #[test]

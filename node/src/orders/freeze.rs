@@ -6,10 +6,10 @@ use ledger::{Fault, Tables, View};
 use tonic::Status;
 
 use super::authority::{LONGEST, malformed, nobody, of_this_election};
-use super::{Disobeyed, NotDone};
+use super::{NotDone, OrderRefusal};
 use crate::Core;
 use crate::orders::administrators;
-use crate::orders::build_freeze::Signed;
+use crate::orders::build_freeze::SignedFreeze;
 
 /// Accepts an administrator's freeze. A node refuses a freeze that excludes its own build, because the administrator
 /// has probably given a wrong name.
@@ -29,13 +29,13 @@ pub(crate) async fn obey(core: &Arc<Core>, bytes: &[u8]) -> Result<(), NotDone> 
     Ok(())
 }
 
-fn examine(core: &Core, bytes: &[u8]) -> Result<Signed, Disobeyed> {
-    let signed = Signed::parse(bytes).map_err(malformed)?;
+fn examine(core: &Core, bytes: &[u8]) -> Result<SignedFreeze, OrderRefusal> {
+    let signed = SignedFreeze::parse(bytes).map_err(malformed)?;
     let header = &signed.freeze.header;
     of_this_election(core, header)?;
     let now = core.clock.seconds();
     if header.time.get().abs_diff(now.get()) > LONGEST {
-        return Err(Disobeyed::new(
+        return Err(OrderRefusal::new(
             "out_of_time",
             format!(
                 "the freeze was signed at {}, and this node's clock shows {now}",
@@ -46,14 +46,14 @@ fn examine(core: &Core, bytes: &[u8]) -> Result<Signed, Disobeyed> {
     }
     let build = crate::build();
     if !signed.freeze.builds.allow(build) {
-        return Err(Disobeyed::new(
+        return Err(OrderRefusal::new(
             "other_build",
             format!("this node runs build {build} and would exclude itself"),
             "use the name of the build from `tally cluster status`",
         ));
     }
     if !core.disk.freeze.is_news(&signed.freeze) {
-        return Err(Disobeyed::new(
+        return Err(OrderRefusal::new(
             "overtaken",
             "a later freeze is already active",
             "check `tally cluster status`, and give it again if it is still needed",
@@ -70,7 +70,7 @@ pub(crate) fn hear<T: Tables>(
     bytes: &[u8],
 ) -> Result<(), Fault> {
     if !bytes.is_empty() {
-        let Ok(signed) = Signed::parse(bytes) else {
+        let Ok(signed) = SignedFreeze::parse(bytes) else {
             tracing::warn!(peer = from, "a peer's freeze is not valid");
             return Ok(());
         };
@@ -88,7 +88,7 @@ pub(crate) fn hear<T: Tables>(
     Ok(())
 }
 
-fn keep(core: &Core, signed: Signed) {
+fn keep(core: &Core, signed: SignedFreeze) {
     let freeze = &core.disk.freeze;
     if let Err(error) = freeze.keep(signed) {
         core.disk_failed(&error);

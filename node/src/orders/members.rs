@@ -6,7 +6,7 @@ use proto::v1::node_status::Member;
 use receipt::OrderVerb;
 use replica::{Former, PeerNode, ReplicaStatus, Role};
 
-use super::Disobeyed;
+use super::OrderRefusal;
 use super::rules::ManifestMembers;
 use crate::Core;
 
@@ -17,7 +17,7 @@ pub(crate) async fn change(
     lines: &ManifestMembers,
     expects: u64,
     verb: &OrderVerb,
-) -> Result<(), Disobeyed> {
+) -> Result<(), OrderRefusal> {
     let (replica, leader) = (&core.replica, members_of(core, Some(lines)));
     let changed = match verb {
         OrderVerb::Add {
@@ -53,7 +53,7 @@ pub(crate) async fn change(
 }
 
 /// Converts an error of consensus into the answer to an order.
-pub(crate) fn not_done(core: &Core, error: &replica::Error) -> Disobeyed {
+pub(crate) fn not_done(core: &Core, error: &replica::Error) -> OrderRefusal {
     let (code, advice) = match error {
         replica::Error::Overtaken { .. } => (
             "overtaken",
@@ -73,7 +73,7 @@ pub(crate) fn not_done(core: &Core, error: &replica::Error) -> Disobeyed {
         let members = in_words(&members_of(core, None));
         what = format!("{what}; {members}");
     }
-    Disobeyed::new(code, what, advice)
+    OrderRefusal::new(code, what, advice)
 }
 
 fn in_words(leader: &NodeStatus) -> String {

@@ -24,13 +24,13 @@ use tonic::Status;
 /// Why an order is refused: a stable code, the problem, and what to do.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{what}")]
-pub(crate) struct Disobeyed {
+pub(crate) struct OrderRefusal {
     pub(crate) code: &'static str,
     pub(crate) what: String,
     pub(crate) advice: &'static str,
 }
 
-impl Disobeyed {
+impl OrderRefusal {
     pub(crate) fn new(code: &'static str, what: impl Into<String>, advice: &'static str) -> Self {
         Self {
             code,
@@ -45,7 +45,7 @@ impl Disobeyed {
 pub(crate) enum NotDone {
     /// The order was refused. This is an ordinary answer.
     #[from]
-    Disobeyed(Disobeyed),
+    Disobeyed(OrderRefusal),
     /// This node cannot carry it out.
     Failed(Status),
 }
@@ -59,8 +59,8 @@ where
     }
 }
 
-impl From<Disobeyed> for v1::Refusal {
-    fn from(why: Disobeyed) -> Self {
+impl From<OrderRefusal> for v1::Refusal {
+    fn from(why: OrderRefusal) -> Self {
         Self {
             code: why.code.to_owned(),
             message: why.what,

@@ -11,7 +11,7 @@ use proto::members::{self, is_near, majority_answers};
 use proto::v1::NodeStatus;
 use receipt::{Manifest, NodeLine};
 
-use super::Disobeyed;
+use super::OrderRefusal;
 
 /// The active manifest, and the nodes that have left.
 #[derive(Debug)]
@@ -59,7 +59,7 @@ impl ManifestMembers {
     }
 
     /// The line of a node that may join.
-    pub(crate) fn joining(&self, ordinal: u64) -> Result<&NodeLine, Disobeyed> {
+    pub(crate) fn joining(&self, ordinal: u64) -> Result<&NodeLine, OrderRefusal> {
         self.check_stayed(ordinal)?;
         let mut lines = self.manifest.nodes.iter().chain(&self.manifest.spares);
         lines
@@ -72,12 +72,12 @@ impl ManifestMembers {
         &self,
         voters: &BTreeSet<u64>,
         leader: &NodeStatus,
-    ) -> Result<(), Disobeyed> {
+    ) -> Result<(), OrderRefusal> {
         let now = members::voters(leader);
         for voter in voters {
             self.check_stayed(*voter)?;
             if self.word(*voter) != "node" {
-                return Err(Disobeyed::new(
+                return Err(OrderRefusal::new(
                     "no_node_line",
                     format!(
                         "node {voter} has no node line in manifest version {}, so it cannot vote",
@@ -89,7 +89,7 @@ impl ManifestMembers {
         }
         let mut dropped = now.difference(voters);
         if let Some(kept) = dropped.find(|voter| self.word(**voter) == "node") {
-            return Err(Disobeyed::new(
+            return Err(OrderRefusal::new(
                 "still_counts",
                 format!(
                     "node {kept} has a node line in manifest version {}: receipts count it, so it \
@@ -103,7 +103,7 @@ impl ManifestMembers {
             caught_up(*voter, leader)?;
         }
         if !majority_answers(leader, voters) {
-            return Err(Disobeyed::new(
+            return Err(OrderRefusal::new(
                 "no_majority",
                 "fewer than a majority of the new voters answer",
                 "start them first",
@@ -113,16 +113,16 @@ impl ManifestMembers {
     }
 
     /// Checks whether a node without a vote may be removed.
-    pub(crate) fn leaving(&self, ordinal: u64, leader: &NodeStatus) -> Result<(), Disobeyed> {
+    pub(crate) fn leaving(&self, ordinal: u64, leader: &NodeStatus) -> Result<(), OrderRefusal> {
         if members::voters(leader).contains(&ordinal) {
-            return Err(Disobeyed::new(
+            return Err(OrderRefusal::new(
                 "votes",
                 format!("node {ordinal} votes"),
                 "set the voters without it first",
             ));
         }
         if !self.word(ordinal).is_empty() {
-            return Err(Disobeyed::new(
+            return Err(OrderRefusal::new(
                 "still_named",
                 format!(
                     "manifest version {} names node {ordinal}, and its ordinal is never used again",
@@ -134,9 +134,9 @@ impl ManifestMembers {
         Ok(())
     }
 
-    fn check_stayed(&self, ordinal: u64) -> Result<(), Disobeyed> {
+    fn check_stayed(&self, ordinal: u64) -> Result<(), OrderRefusal> {
         if self.left.contains(&ordinal) {
-            return Err(Disobeyed::new(
+            return Err(OrderRefusal::new(
                 "has_left",
                 format!("node {ordinal} has left; an ordinal is never used again"),
                 "use a spare with an ordinal of its own",
@@ -145,8 +145,8 @@ impl ManifestMembers {
         Ok(())
     }
 
-    fn no_line(&self, ordinal: u64) -> Disobeyed {
-        Disobeyed::new(
+    fn no_line(&self, ordinal: u64) -> OrderRefusal {
+        OrderRefusal::new(
             "no_line",
             format!(
                 "manifest version {} has no line for node {ordinal}",
@@ -163,9 +163,9 @@ fn ordinals(manifest: &Manifest) -> BTreeSet<u64> {
 }
 
 /// Checks whether a member is close enough behind the leader to vote or lead.
-pub(crate) fn caught_up(ordinal: u64, leader: &NodeStatus) -> Result<(), Disobeyed> {
+pub(crate) fn caught_up(ordinal: u64, leader: &NodeStatus) -> Result<(), OrderRefusal> {
     let Some(member) = members::member(leader, ordinal) else {
-        return Err(Disobeyed::new(
+        return Err(OrderRefusal::new(
             "no_member",
             format!("node {ordinal} is not a member yet"),
             "add it first",
@@ -174,7 +174,7 @@ pub(crate) fn caught_up(ordinal: u64, leader: &NodeStatus) -> Result<(), Disobey
     if is_near(leader, member) {
         return Ok(());
     }
-    Err(Disobeyed::new(
+    Err(OrderRefusal::new(
         "not_caught_up",
         format!(
             "node {ordinal} has the log up to {}, the leader up to {}, or it does not answer",
@@ -220,7 +220,7 @@ mod tests {
         ManifestMembers::after(vec![first, second]).unwrap()
     }
 
-    fn code(result: Result<(), Disobeyed>) -> &'static str {
+    fn code(result: Result<(), OrderRefusal>) -> &'static str {
         result.map_or_else(|why| why.code, |()| "")
     }
 

@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use keyfile::{Exposed, SecretFile};
+use keyfile::{ExposedSecret, SecretFile};
 
 use crate::process::start_error::StartError;
 
@@ -32,7 +32,7 @@ impl Exposure {
         self,
         what: &'static str,
         file: &Path,
-        exposed: Option<&Exposed>,
+        exposed: Option<&ExposedSecret>,
     ) -> Result<(), StartError> {
         let Some(exposed) = exposed else {
             return Ok(());

@@ -74,12 +74,12 @@ fn append_to(path: &Path) -> io::Result<File> {
 
 /// Passes the durations of applying to the metrics, and events to the trace if there is one.
 #[derive(Debug)]
-pub(crate) struct Witnessed {
+pub(crate) struct TracingObserver {
     pub(crate) metrics: Arc<Metrics>,
     pub(crate) trace: Option<Arc<TraceFile>>,
 }
 
-impl replica::Observer for Witnessed {
+impl replica::Observer for TracingObserver {
     fn applied(&self, _entries: usize, took: Duration) {
         self.metrics.apply_duration.observe(took);
     }

@@ -47,14 +47,14 @@ use crate::identity::credentials::Credentials;
 use crate::identity::keys::NodeKeys;
 use crate::identity::tls::{self, PeerCredentials};
 use crate::identity::whoami::Whoami;
-use crate::operations::{self, Token};
+use crate::operations::{self, MetricsToken};
 use crate::process::blocking;
 use crate::process::clock::{Clock, SystemClock};
 use crate::process::open_files;
 use crate::process::secrets::Exposure;
 use crate::process::start_error::StartError;
 use crate::process::tasks::Tasks;
-use crate::process::trace_file::{TraceFile, Witnessed};
+use crate::process::trace_file::{TraceFile, TracingObserver};
 use crate::submission::hand_out;
 
 /// The parts of the machine that a node uses. Tests supply their own.
@@ -148,7 +148,7 @@ pub fn check(config: &Config) -> Result<(), StartError> {
     NodeKeys::load(config, exposure)?;
     PeerCredentials::load(&config.peers, exposure)?;
     tls::api(&config.api, exposure)?;
-    Token::load(&config.operations, exposure)?;
+    MetricsToken::load(&config.operations, exposure)?;
     Ok(())
 }
 
@@ -171,7 +171,7 @@ impl Node {
         let exposure = Exposure::of_node(&config.data_dir);
         let keys = NodeKeys::load(&config, exposure)?;
         let peer_credentials = PeerCredentials::load(&config.peers, exposure)?;
-        let token = Token::load(&config.operations, exposure)?;
+        let token = MetricsToken::load(&config.operations, exposure)?;
         let listeners = Listeners::bind(&config)?;
         let metrics = Arc::new(metrics()?);
         config.limits.connections = open_files::make_room(config.limits.connections)?;
@@ -195,7 +195,7 @@ impl Node {
             exposure,
         )?;
         let trace = trace(&config, &parts, &whoami)?;
-        let observer = Arc::new(Witnessed {
+        let observer = Arc::new(TracingObserver {
             metrics: Arc::clone(&metrics),
             trace: trace.clone(),
         });
@@ -226,7 +226,7 @@ impl RunningNode {
         listeners: Listeners,
         config: &Config,
         credentials: Arc<Credentials>,
-        token: Option<Token>,
+        token: Option<MetricsToken>,
         consensus: Consensus,
     ) -> Result<Self, StartError> {
         let addresses = addresses(&listeners)?;
@@ -462,7 +462,7 @@ async fn core(
     whoami: Whoami,
     disk: Disk,
     transport: Arc<GrpcTransport>,
-    observer: Arc<Witnessed>,
+    observer: Arc<TracingObserver>,
     consensus: &Consensus,
 ) -> Result<Arc<Core>, StartError> {
     let metrics = Arc::clone(&observer.metrics);
@@ -488,7 +488,7 @@ fn settings(
     config: &Config,
     parts: &Parts,
     whoami: &Whoami,
-    observer: Arc<Witnessed>,
+    observer: Arc<TracingObserver>,
 ) -> ReplicaConfig {
     let mut settings = ReplicaConfig::new(whoami.ordinal, parts.seed);
     settings.cluster.clone_from(&whoami.election);

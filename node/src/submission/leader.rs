@@ -9,14 +9,14 @@ use tokio::time::{Instant, timeout_at};
 
 use super::NotRecorded;
 use crate::Core;
-use crate::consensus::peer_calls::Forwarded;
+use crate::consensus::peer_calls::ForwardAnswer;
 
 /// How long a node searches for a leader before it returns an error to the caller. This is longer than an election, and
 /// shorter than the time after which a chair notices a delay.
 const PATIENCE: Duration = Duration::from_millis(600);
 
 /// The position of the leader.
-enum Leader {
+enum LeaderLocation {
     Here,
     Elsewhere(u64),
 }
@@ -30,22 +30,22 @@ pub(crate) async fn by_leader<A, H, T>(
 ) -> Result<A, NotRecorded>
 where
     H: Future<Output = Result<A, replica::Error>>,
-    T: Future<Output = Forwarded<A>>,
+    T: Future<Output = ForwardAnswer<A>>,
 {
     let mut search = Search::new(core);
     loop {
         match search.next().await? {
-            Leader::Here => match here().await {
+            LeaderLocation::Here => match here().await {
                 Ok(answer) => return Ok(answer),
                 Err(replica::Error::NotLeader { .. }) => search.failed("leadership moved"),
                 Err(replica::Error::Fatal { what }) => return Err(NotRecorded::Stopped(what)),
                 Err(error) => return Err(unavailable(core, error.to_string())),
             },
-            Leader::Elsewhere(peer) => match there(peer).await {
-                Forwarded::Answer(answer) => return Ok(answer),
-                Forwarded::NotOpen(what) => return Err(unavailable(core, what)),
-                Forwarded::NotLeader => search.failed("the node does not lead"),
-                Forwarded::Lost(what) => search.failed(&what),
+            LeaderLocation::Elsewhere(peer) => match there(peer).await {
+                ForwardAnswer::Answer(answer) => return Ok(answer),
+                ForwardAnswer::NotOpen(what) => return Err(unavailable(core, what)),
+                ForwardAnswer::NotLeader => search.failed("the node does not lead"),
+                ForwardAnswer::Lost(what) => search.failed(&what),
             },
         }
     }
@@ -91,7 +91,7 @@ impl<'a> Search<'a> {
     }
 
     /// The first known leader that has not failed.
-    async fn next(&mut self) -> Result<Leader, NotRecorded> {
+    async fn next(&mut self) -> Result<LeaderLocation, NotRecorded> {
         let failed = self.failed;
         let known = self.status.wait_for(|status| {
             status.leader.is_some() && failed != Some((status.leader, status.term))
@@ -104,9 +104,9 @@ impl<'a> Search<'a> {
         self.found = found;
         match found {
             Some((Some(leader), _)) if leader != self.core.whoami.ordinal => {
-                Ok(Leader::Elsewhere(leader))
+                Ok(LeaderLocation::Elsewhere(leader))
             }
-            Some(_) => Ok(Leader::Here),
+            Some(_) => Ok(LeaderLocation::Here),
             None => Err(unavailable(self.core, self.why.clone())),
         }
     }

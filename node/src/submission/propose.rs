@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use ledger::{Act, Command, Effect, Outcome, RuleLevel};
-use replica::codec::Logged;
+use replica::codec::DecodedEntry;
 use telemetry::ForwardResult;
 use telemetry::traces::TARGET;
 use tokio::runtime::Handle;
@@ -20,7 +20,7 @@ use super::NotRecorded;
 use super::batches;
 use super::leader::by_leader;
 use super::lost_cards;
-use crate::consensus::peer_calls::Forwarded;
+use crate::consensus::peer_calls::ForwardAnswer;
 use crate::{Core, ReadError};
 
 /// How many elections to wait for before the start is given up: about five seconds.
@@ -84,9 +84,9 @@ pub(super) async fn carry(
         let forwarding = core.peers.forward(peer, command, level, authentic);
         let forwarded = forwarding.instrument(span).await;
         core.metrics.forwarded.increment(match &forwarded {
-            Forwarded::Answer(_) => ForwardResult::Answered,
-            Forwarded::NotLeader => ForwardResult::NotLeader,
-            Forwarded::NotOpen(_) | Forwarded::Lost(_) => ForwardResult::Failed,
+            ForwardAnswer::Answer(_) => ForwardResult::Answered,
+            ForwardAnswer::NotLeader => ForwardResult::NotLeader,
+            ForwardAnswer::NotOpen(_) | ForwardAnswer::Lost(_) => ForwardResult::Failed,
         });
         forwarded
     };
@@ -98,7 +98,7 @@ pub(super) async fn carry(
 /// checked here if the other node has doubts, or did not check it, as in earlier releases.
 pub(crate) fn record_forwarded(
     core: &Arc<Core>,
-    logged: Logged,
+    logged: DecodedEntry,
     authentic: bool,
 ) -> BoxFuture<'_, Result<Outcome, replica::Error>> {
     Box::pin(async move {

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
-use admin::members::replace::{Replacement, Step, succeed};
+use admin::members::replace::{ReplaceStep, Replacement, succeed};
 use admin::members::{View, view};
 use client_core::connection::Connections;
 use futures::stream::{self, StreamExt};
-use receipt::leaf::{Reason, Role};
+use receipt::leaf::{Role, StatedReason};
 use tests::figures::times;
 use tests::spares::{next_version, prepared, until_up};
 use tests::stage::Stage;
@@ -45,13 +45,15 @@ async fn a_dead_node_is_replaced_under_load() {
         out: format!("n{dead}"),
         by: "n4".to_owned(),
         successors,
-        reason: Reason::parse("its disk is gone").unwrap(),
+        reason: StatedReason::parse("its disk is gone").unwrap(),
     };
     let ((took, steps), seen) = under_load(&stage, CHAIRS, async |_| {
         replace(&stage, &connections, &replacement).await
     })
     .await;
-    let in_force = steps.iter().any(|(step, _)| *step == Step::InForce(3));
+    let in_force = steps
+        .iter()
+        .any(|(step, _)| *step == ReplaceStep::InForce(3));
     assert!(in_force, "{steps:?}");
     let others = (1..=4).filter(|one| *one != dead);
     assert_eq!(voters(&connections).await, others.collect());
@@ -130,7 +132,7 @@ async fn replace(
     stage: &Stage,
     connections: &Connections,
     replacement: &Replacement,
-) -> (Duration, Vec<(Step, Duration)>) {
+) -> (Duration, Vec<(ReplaceStep, Duration)>) {
     let admins = stage.people(Role::Admin).unwrap();
     let desk = controls(stage, connections, 0);
     let begun = Instant::now();

@@ -110,7 +110,7 @@ async fn a_rolling_restart_fails_no_report() {
         let begun = (Instant::now(), stage.desk.clock.monotonic());
         let mut order = Vec::new();
         let done = desk.restart(&plan, |step| {
-            if let restart::Step::Well { node, after, .. } = step {
+            if let restart::RestartStep::Well { node, after, .. } = step {
                 order.push((node.clone(), after.as_millis()));
             }
         });

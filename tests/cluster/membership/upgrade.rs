@@ -17,7 +17,7 @@ use merkle::{LeafHash, sha256};
 use note::UnixSeconds;
 use proto::v1;
 use receipt::Leaf;
-use receipt::leaf::{Amendment, ClaimedCell, Dispute, Reason, Role, RosterChange};
+use receipt::leaf::{Amendment, ClaimedCell, Dispute, Role, RosterChange, StatedReason};
 use rustix::process::Signal;
 use tests::cluster::beside_this_program;
 use tests::figures::Figures;
@@ -113,7 +113,7 @@ fn unread(stage: &Stage) -> Vec<Vec<u8>> {
     let added = Leaf::Roster(RosterChange {
         header: header(1),
         amendment: Amendment::Add(Unit::parse_line(&line).unwrap()),
-        reason: Reason::parse("a new hall").unwrap(),
+        reason: StatedReason::parse("a new hall").unwrap(),
     });
     let claimed = Leaf::Dispute(Dispute {
         header: header(2),
@@ -123,7 +123,7 @@ fn unread(stage: &Stage) -> Vec<Vec<u8>> {
             cell: votes.clone(),
             claimed: 2,
         }],
-        reason: Reason::parse("we counted, too").unwrap(),
+        reason: StatedReason::parse("we counted, too").unwrap(),
     });
     let notes = [
         report(Worksheet::new([(votes, 1)], Vec::new())),
@@ -187,7 +187,7 @@ async fn a_node_of_the_released_version_is_replaced() {
         out: format!("n{dead}"),
         by: "n4".to_owned(),
         successors: prepared(&stage.cluster, &second).unwrap(),
-        reason: Reason::parse("its disk is gone").unwrap(),
+        reason: StatedReason::parse("its disk is gone").unwrap(),
     };
     let desk = controls(&stage, &connections, 0);
     let admins = stage.people(Role::Admin).unwrap();

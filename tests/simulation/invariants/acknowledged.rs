@@ -2,7 +2,7 @@
 
 use ledger::View;
 use merkle::LeafIndex;
-use tests::history::{What, Written};
+use tests::history::{OperationKind, WriteOutcome};
 
 use super::{Invariant, Rest};
 
@@ -23,9 +23,9 @@ impl Invariant for Acknowledged {
         for state in rest.states() {
             let view = View::new(&*state);
             for op in &rest.seen.ops {
-                let What::Write {
+                let OperationKind::Write {
                     id,
-                    written: Written::At(leaf),
+                    written: WriteOutcome::At(leaf),
                 } = &op.what
                 else {
                     continue;

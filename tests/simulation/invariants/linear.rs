@@ -2,7 +2,7 @@
 
 use ledger::View;
 use merkle::TreeSize;
-use tests::history::{Log, Verdict, check};
+use tests::history::{FinalLog, Verdict, check};
 
 use super::{Invariant, Rest};
 
@@ -35,7 +35,7 @@ impl Invariant for Linear {
             root.map(|root| root.as_bytes().to_vec())
         };
         let roots = (0..=size).map(|size| root(size).unwrap_or_default());
-        let log = Log {
+        let log = FinalLog {
             roots: roots.collect(),
             leaves,
         };

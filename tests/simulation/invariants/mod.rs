@@ -13,7 +13,7 @@ mod roots;
 mod states;
 mod tally;
 
-use crate::chairs::Seen;
+use crate::chairs::Observations;
 use crate::cluster::Cluster;
 use crate::place::Line;
 use crate::promises::Promises;
@@ -44,7 +44,7 @@ pub struct Rest<'a> {
     /// The nodes.
     pub cluster: &'a Cluster,
     /// The clients' observations.
-    pub seen: &'a Seen,
+    pub seen: &'a Observations,
     /// The verified receipts.
     pub promises: &'a Promises,
     /// The trace of all nodes.
@@ -85,7 +85,7 @@ pub fn all() -> Vec<Box<dyn Invariant>> {
         Box::new(identical::Identical::default()),
         Box::new(once::Once::default()),
         Box::new(tally::Tally::default()),
-        Box::new(order::Order::default()),
+        Box::new(order::LogOrder::default()),
         Box::new(conflicts::Conflicts::default()),
         Box::new(states::States::default()),
     ]

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use tests::history::{What, Written};
+use tests::history::{OperationKind, WriteOutcome};
 
 use super::{Invariant, Rest};
 
@@ -19,9 +19,9 @@ impl Invariant for Once {
     fn rest(&mut self, rest: &Rest<'_>) -> Result<(), String> {
         let mut named = BTreeMap::new();
         for op in &rest.seen.ops {
-            if let What::Write {
+            if let OperationKind::Write {
                 id,
-                written: Written::At(leaf),
+                written: WriteOutcome::At(leaf),
             } = op.what
             {
                 self.evaluations += 1;

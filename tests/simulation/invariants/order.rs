@@ -5,11 +5,11 @@ use tests::trace::{self, Line};
 use super::{Invariant, Rest};
 
 #[derive(Default)]
-pub struct Order {
+pub struct LogOrder {
     evaluations: u64,
 }
 
-impl Invariant for Order {
+impl Invariant for LogOrder {
     fn name(&self) -> &'static str {
         "I8 the trace keeps the rules"
     }

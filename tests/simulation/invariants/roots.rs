@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use tests::history::What;
+use tests::history::OperationKind;
 
 use super::{Invariant, Rest};
 
@@ -26,8 +26,8 @@ impl Invariant for Roots {
         let promised = rest.promises.all.iter();
         let promised = promised.map(|promise| (promise.size, promise.root.as_bytes().to_vec()));
         let read = rest.seen.ops.iter().filter_map(|op| match &op.what {
-            What::Read { size, root } => Some((*size, root.clone())),
-            What::Write { .. } => None,
+            OperationKind::Read { size, root } => Some((*size, root.clone())),
+            OperationKind::Write { .. } => None,
         });
         for (size, root) in signed.chain(promised).chain(read) {
             self.evaluations += 1;

@@ -33,12 +33,12 @@ const ONE_CHAIR: Load = Load {
 pub struct Elections {
     /// The longest time without a receipt after each kill.
     gaps: Times,
-    overloaded: Overloaded,
+    overloaded: OverloadMeasurements,
 }
 
 /// Measurements while the cores were busy.
 #[derive(Debug)]
-struct Overloaded {
+struct OverloadMeasurements {
     lasted: Duration,
     /// Number of new terms. There should be none.
     terms: u64,
@@ -79,7 +79,7 @@ async fn kill_leaders(stage: &Stage, tally: &Tally) -> anyhow::Result<Times> {
     Ok(gaps)
 }
 
-async fn overload(stage: &Stage, lasts: Duration) -> anyhow::Result<Overloaded> {
+async fn overload(stage: &Stage, lasts: Duration) -> anyhow::Result<OverloadMeasurements> {
     let term = async || {
         let leadership = stage.cluster.leadership().await;
         anyhow::Ok(leadership.context("no leader")?.1)
@@ -98,7 +98,7 @@ async fn overload(stage: &Stage, lasts: Duration) -> anyhow::Result<Overloaded> 
             Ok((until.saturating_sub(from), tally.longest_gap(from, until)))
         })
         .await?;
-    Ok(Overloaded {
+    Ok(OverloadMeasurements {
         lasted,
         terms: term().await? - before,
         receipts: seen.receipts.len(),
@@ -152,7 +152,7 @@ impl Elections {
 
 impl fmt::Display for Elections {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Overloaded {
+        let OverloadMeasurements {
             lasted,
             terms,
             receipts,

@@ -13,7 +13,7 @@ use tonic::transport::Channel;
 
 use super::connections;
 use super::etcd_api::{self, PutRequest};
-use super::generator::{Answer, Record};
+use super::generator::{Record, RequestResult};
 use super::report::System;
 use super::target::{Nodes, Target};
 use crate::ports;
@@ -179,9 +179,9 @@ impl Record for Key {
         Ok(())
     }
 
-    async fn write(&mut self, channel: Channel) -> anyhow::Result<Answer> {
+    async fn write(&mut self, channel: Channel) -> anyhow::Result<RequestResult> {
         let Some(left) = self.ready.checked_sub(1) else {
-            return Ok(Answer::NothingLeft);
+            return Ok(RequestResult::NothingLeft);
         };
         let request = PutRequest {
             key: self.name.clone(),
@@ -189,13 +189,13 @@ impl Record for Key {
         };
         let revision = match etcd_api::put(channel, request).await {
             Ok(answer) => answer.header.unwrap_or_default().revision,
-            Err(status) => return Answer::of_failed(status),
+            Err(status) => return RequestResult::of_failed(status),
         };
         ensure!(revision > self.revision, "etcd has lost a write");
         self.revision = revision;
         self.unchecked += 1;
         self.ready = left;
-        Ok(Answer::Done)
+        Ok(RequestResult::Done)
     }
 
     fn check(&mut self) -> anyhow::Result<usize> {

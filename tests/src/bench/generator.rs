@@ -37,7 +37,7 @@ pub(super) trait Record: Send + 'static {
     fn prepare(&mut self, count: usize) -> anyhow::Result<()>;
 
     /// Sends the next request and waits for its answer.
-    async fn write(&mut self, channel: Channel) -> anyhow::Result<Answer>;
+    async fn write(&mut self, channel: Channel) -> anyhow::Result<RequestResult>;
 
     /// Checks the answers received since the last call. Returns how many there were.
     fn check(&mut self) -> anyhow::Result<usize>;
@@ -45,7 +45,7 @@ pub(super) trait Record: Send + 'static {
 
 /// How a request ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Answer {
+pub(super) enum RequestResult {
     /// The request succeeded.
     Done,
     /// The request must be sent again, for this reason.
@@ -54,7 +54,7 @@ pub(super) enum Answer {
     NothingLeft,
 }
 
-impl Answer {
+impl RequestResult {
     /// Classifies a failed call. If the node is busy or has no leader, the request is sent again. Any other error ends
     /// the run.
     pub(super) fn of_failed(status: Status) -> anyhow::Result<Self> {
@@ -79,14 +79,14 @@ pub(super) enum Pace {
 
 /// The clients, their pace and the length of a run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Load {
+pub(super) struct LoadSettings {
     /// Number of clients that send at the same time.
     pub(super) clients: usize,
     pub(super) pace: Pace,
     pub(super) length: Duration,
 }
 
-impl fmt::Display for Load {
+impl fmt::Display for LoadSettings {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         match (self.pace, self.clients) {
             (Pace::Closed, 1) => formatter.write_str("1 client"),
@@ -110,7 +110,7 @@ pub(super) struct Sample {
 
 /// The measurements of the clients.
 #[derive(Debug, Default)]
-pub(super) struct Seen {
+pub(super) struct ClientMeasurements {
     /// Every answered request.
     pub(super) samples: Vec<Sample>,
     /// How often requests had to be sent again, by reason.
@@ -119,7 +119,7 @@ pub(super) struct Seen {
     pub(super) ended_early: Option<Duration>,
 }
 
-impl Seen {
+impl ClientMeasurements {
     /// Combines the measurements of these clients.
     fn by<R>(clients: Vec<Client<'_, R>>) -> Self {
         let mut seen = Self::default();
@@ -137,8 +137,8 @@ impl Seen {
 pub(super) async fn run<R: Record>(
     records: &mut [R],
     connections: &[Channel],
-    load: Load,
-) -> anyhow::Result<Seen> {
+    load: LoadSettings,
+) -> anyhow::Result<ClientMeasurements> {
     ensure!(records.len() >= load.clients, "fewer records than clients");
     let schedule = Schedule::start(load.pace, load.length);
     let mut clients = share(records, connections, load.clients);
@@ -147,9 +147,9 @@ pub(super) async fn run<R: Record>(
     working
         .await
         .context("a request was not answered in 30 s")??;
-    Ok(Seen {
+    Ok(ClientMeasurements {
         ended_early: schedule.ended_early.get(),
-        ..Seen::by(clients)
+        ..ClientMeasurements::by(clients)
     })
 }
 
@@ -158,12 +158,12 @@ pub(super) async fn write_each_once<R: Record>(
     records: &mut [R],
     connections: &[Channel],
     clients: usize,
-) -> anyhow::Result<Seen> {
+) -> anyhow::Result<ClientMeasurements> {
     let mut clients = share(records, connections, clients);
     let began = Instant::now();
     let writing = clients.iter_mut();
     try_join_all(writing.map(|client| client.write_each_once(began))).await?;
-    Ok(Seen::by(clients))
+    Ok(ClientMeasurements::by(clients))
 }
 
 /// A client. It sends a request when the previous one is answered.
@@ -171,7 +171,7 @@ struct Client<'r, R> {
     records: &'r mut [R],
     /// Every request uses the next connection, which leads to another node.
     connections: Skip<Cycle<slice::Iter<'r, Channel>>>,
-    seen: Seen,
+    seen: ClientMeasurements,
 }
 
 /// Divides the records among this many clients, as evenly as possible.
@@ -187,7 +187,7 @@ fn share<'r, R>(
         Client {
             records: own,
             connections: connections.iter().cycle().skip(number),
-            seen: Seen::default(),
+            seen: ClientMeasurements::default(),
         }
     });
     shares.collect()
@@ -201,8 +201,8 @@ impl<R: Record> Client<'_, R> {
                     return Ok(());
                 };
                 match write(record, &mut self.connections, &mut self.seen).await? {
-                    Written::Done => {}
-                    Written::NothingLeft => {
+                    WriteResult::Done => {}
+                    WriteResult::NothingLeft => {
                         schedule.end_early();
                         return Ok(());
                     }
@@ -229,7 +229,7 @@ impl<R: Record> Client<'_, R> {
 }
 
 /// Whether a record was written.
-enum Written {
+enum WriteResult {
     Done,
     NothingLeft,
 }
@@ -238,13 +238,13 @@ enum Written {
 async fn write<'c, R: Record>(
     record: &mut R,
     connections: &mut impl Iterator<Item = &'c Channel>,
-    seen: &mut Seen,
-) -> anyhow::Result<Written> {
+    seen: &mut ClientMeasurements,
+) -> anyhow::Result<WriteResult> {
     for connection in connections {
         match record.write(connection.clone()).await? {
-            Answer::Done => return Ok(Written::Done),
-            Answer::NothingLeft => return Ok(Written::NothingLeft),
-            Answer::Again(reason) => {
+            RequestResult::Done => return Ok(WriteResult::Done),
+            RequestResult::NothingLeft => return Ok(WriteResult::NothingLeft),
+            RequestResult::Again(reason) => {
                 *seen.repeated.entry(reason).or_default() += 1;
                 tokio::time::sleep(PAUSE).await;
             }
@@ -360,12 +360,12 @@ mod tests {
             Ok(())
         }
 
-        async fn write(&mut self, _channel: Channel) -> anyhow::Result<Answer> {
+        async fn write(&mut self, _channel: Channel) -> anyhow::Result<RequestResult> {
             self.answered += 1;
             if self.answered == 50 {
                 tokio::time::sleep(self.pause).await;
             }
-            Ok(Answer::Done)
+            Ok(RequestResult::Done)
         }
 
         fn check(&mut self) -> anyhow::Result<usize> {
@@ -383,7 +383,7 @@ mod tests {
     async fn a_pause_is_in_the_latency_of_every_request_that_was_due_in_it() {
         let pause = Duration::from_millis(200);
         let mut records = [Pausing { answered: 0, pause }];
-        let load = Load {
+        let load = LoadSettings {
             clients: 1,
             pace: Pace::Open { per_minute: 60_000 },
             length: Duration::from_millis(500),

@@ -11,7 +11,7 @@ use super::hundredths;
 
 /// The measurements at one log size.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Step {
+pub(super) struct GrowthStep {
     pub(super) leaves: u64,
     /// Receipts a second.
     pub(super) per_second: f64,
@@ -37,7 +37,7 @@ pub(super) struct Step {
 /// The name and the value of a figure.
 type Figure = (&'static str, f64);
 
-impl Step {
+impl GrowthStep {
     fn figures(&self) -> [Figure; 10] {
         let milliseconds = |time: Duration| time.as_secs_f64() * 1000.0;
         let count = |count: u64| f64::from(u32::try_from(count).unwrap_or(u32::MAX));
@@ -68,7 +68,7 @@ impl Step {
 /// The measurements at all log sizes.
 #[derive(Debug, Default)]
 pub struct Growth {
-    pub(super) steps: Vec<Step>,
+    pub(super) steps: Vec<GrowthStep>,
 }
 
 impl Growth {
@@ -78,7 +78,7 @@ impl Growth {
         let (Some(first), Some(last)) = (self.steps.first(), self.steps.last()) else {
             return Vec::new();
         };
-        let leaves = |step: &Step| f64::from(u32::try_from(step.leaves).unwrap_or(u32::MAX));
+        let leaves = |step: &GrowthStep| f64::from(u32::try_from(step.leaves).unwrap_or(u32::MAX));
         let grown = (leaves(last) / leaves(first)).ln();
         let pairs = first.figures().into_iter().zip(last.figures());
         let exponents = pairs.map(|((name, first), (_, last))| {
@@ -175,7 +175,7 @@ mod tests {
     use super::*;
 
     fn growth() -> Growth {
-        let step = |leaves, factor: u32| Step {
+        let step = |leaves, factor: u32| GrowthStep {
             leaves,
             per_second: 500.0,
             p99: Duration::from_millis(7) * factor,

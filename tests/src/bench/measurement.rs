@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use hdrhistogram::Histogram;
 
-use super::generator::{Sample, Seen};
+use super::generator::{ClientMeasurements, Sample};
 use crate::usage::Usage;
 
 /// The longest latency that the histogram distinguishes, in microseconds.
@@ -40,7 +40,7 @@ pub(super) struct Measurement {
 
 impl Measurement {
     /// The measurement of one run.
-    pub(super) fn new(clients: usize, seen: Seen, length: Duration) -> Self {
+    pub(super) fn new(clients: usize, seen: ClientMeasurements, length: Duration) -> Self {
         let length = seen.ended_early.unwrap_or(length);
         let in_time = seen.samples.iter().filter(|one| one.at <= length).count();
         Self {
@@ -149,11 +149,11 @@ mod tests {
             at: ms(at),
             took: ms(took),
         };
-        let seen = Seen {
+        let seen = ClientMeasurements {
             samples: [(100, 1), (200, 2), (900, 3), (1100, 200)]
                 .map(sample)
                 .to_vec(),
-            ..Seen::default()
+            ..ClientMeasurements::default()
         };
         let mut round = Measurement::new(2, seen, ms(1000));
         let usage = |processor| Usage {

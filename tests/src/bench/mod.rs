@@ -30,17 +30,17 @@ pub use elections::Elections;
 pub use growth::Growth;
 pub use idle::Idle;
 pub use night::WholeNight;
-pub use options::Options;
+pub use options::BenchOptions;
 pub use readers::{Readers, Reading};
 pub use report::Report;
 
 use crate::cluster::beside_this_program;
 use disk::Disk;
-use generator::{Load, Pace};
+use generator::{LoadSettings, Pace};
 use target::{Nodes, Target};
 
 /// Runs the selected measurements. All processes and files are removed afterwards.
-pub async fn run(options: &Options) -> anyhow::Result<Report> {
+pub async fn run(options: &BenchOptions) -> anyhow::Result<Report> {
     let folder = folder(options)?;
     let mut report = Report::new(Disk::of(folder.path())?, options.compare_etcd);
     say("making keys, starting three nodes, every unit reports once");
@@ -54,7 +54,7 @@ pub async fn run(options: &Options) -> anyhow::Result<Report> {
     let clients = options.clients();
     for round in 1..=options.rounds() {
         for &clients in &clients {
-            let load = Load {
+            let load = LoadSettings {
                 clients,
                 pace: Pace::Closed,
                 length: options.length(),
@@ -67,7 +67,7 @@ pub async fn run(options: &Options) -> anyhow::Result<Report> {
     }
     if let (Some(most), Some(&clients)) = (report.most_per_second(), clients.last()) {
         let per_minute = (most / 2).max(1).saturating_mul(60);
-        let load = Load {
+        let load = LoadSettings {
             clients,
             pace: Pace::Open { per_minute },
             length: options.half_length(),
@@ -81,7 +81,7 @@ pub async fn run(options: &Options) -> anyhow::Result<Report> {
 }
 
 /// Measures how the figures change as the log grows.
-pub async fn run_scale(options: &Options) -> anyhow::Result<Growth> {
+pub async fn run_scale(options: &BenchOptions) -> anyhow::Result<Growth> {
     let folder = folder(options)?;
     say("making keys, starting three nodes, every unit reports once");
     let binary = beside_this_program("tally-node")?;
@@ -98,7 +98,7 @@ pub async fn run_scale(options: &Options) -> anyhow::Result<Growth> {
 
 /// Measures the cost of this many readers that follow the results.
 pub async fn run_readers(
-    options: &Options,
+    options: &BenchOptions,
     kind: Reading,
     readers: usize,
 ) -> anyhow::Result<Readers> {
@@ -111,14 +111,14 @@ pub async fn run_readers(
 }
 
 /// Measures a whole night with this many units.
-pub async fn run_night(options: &Options, units: u32) -> anyhow::Result<WholeNight> {
+pub async fn run_night(options: &BenchOptions, units: u32) -> anyhow::Result<WholeNight> {
     let folder = folder(options)?;
     let binary = beside_this_program("tally-node")?;
     night::run(binary, &folder.path().join("tally"), units).await
 }
 
 /// Measures the activity of idle nodes.
-pub async fn run_idle(options: &Options, seconds: u16) -> anyhow::Result<Idle> {
+pub async fn run_idle(options: &BenchOptions, seconds: u16) -> anyhow::Result<Idle> {
     let folder = folder(options)?;
     let binary = beside_this_program("tally-node")?;
     let (tally, _notes) = tally::start(binary, &folder.path().join("tally"), None).await?;
@@ -126,7 +126,7 @@ pub async fn run_idle(options: &Options, seconds: u16) -> anyhow::Result<Idle> {
 }
 
 /// Measures how quickly a killed leader is replaced, and whether a running one is replaced without need.
-pub async fn run_elections(options: &Options, busy: u16) -> anyhow::Result<Elections> {
+pub async fn run_elections(options: &BenchOptions, busy: u16) -> anyhow::Result<Elections> {
     elections::run(&options.raft, Duration::from_secs(busy.into())).await
 }
 
@@ -139,7 +139,7 @@ async fn measure<N: Nodes>(
     report: &mut Report,
     target: &mut Target<N>,
     round: u8,
-    load: Load,
+    load: LoadSettings,
 ) -> anyhow::Result<()> {
     let system = N::SYSTEM;
     let measured = target.measure(load).await;
@@ -156,7 +156,7 @@ async fn measure<N: Nodes>(
 
 /// Creates a folder for the nodes' data, which is removed afterwards. By default it is next to this program, because
 /// the folder for temporary files is in memory on many machines.
-fn folder(options: &Options) -> anyhow::Result<tempfile::TempDir> {
+fn folder(options: &BenchOptions) -> anyhow::Result<tempfile::TempDir> {
     let program = std::env::current_exe().context("find this program")?;
     let beside = program.parent().map(PathBuf::from);
     let within = options.data.clone().or(beside);

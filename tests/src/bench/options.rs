@@ -27,7 +27,7 @@ examples:
   ./ops/bench --elections 600      how soon a killed leader is replaced, and whether an overloaded machine changes it
   ./ops/bench --elections 600 --raft heartbeat_ms=250,election_min_ms=2000,election_max_ms=3000"
 )]
-pub struct Options {
+pub struct BenchOptions {
     /// Also measure three etcd members in the same run, with values as large as a report
     #[arg(long)]
     pub compare_etcd: bool,
@@ -93,7 +93,7 @@ pub struct Options {
     pub data: Option<PathBuf>,
 }
 
-impl Options {
+impl BenchOptions {
     /// How often every measurement is repeated.
     pub(super) fn rounds(&self) -> u8 {
         self.rounds.unwrap_or(if self.compare_etcd { 2 } else { 1 })

@@ -16,7 +16,7 @@ use tokio::task::JoinSet;
 use tokio::time::Instant;
 use tonic::Streaming;
 
-use super::generator::{Load, Pace};
+use super::generator::{LoadSettings, Pace};
 use super::measurement::Measurement;
 use super::reader::{Got, Reader};
 use super::tally::TallyNodes;
@@ -25,14 +25,14 @@ use super::{boards, milliseconds, say};
 use crate::usage::Usage;
 
 /// 1,765 units report within 18 seconds.
-const RUSH: Load = Load {
+const RUSH: LoadSettings = LoadSettings {
     clients: 64,
     pace: Pace::Open { per_minute: 6_000 },
     length: Duration::ZERO,
 };
 
 /// The same within two hours, as on a real night. Results pages are open all the time.
-const EVENING: Load = Load {
+const EVENING: LoadSettings = LoadSettings {
     pace: Pace::Open { per_minute: 15 },
     ..RUSH
 };
@@ -70,7 +70,7 @@ pub enum Reading {
 }
 
 /// Measurements while the units reported.
-struct Seen {
+struct ReaderMeasurements {
     measured: Measurement,
     processor: Duration,
     elapsed: Duration,
@@ -83,7 +83,7 @@ pub(super) async fn run(
     readers: usize,
     length: Duration,
 ) -> anyhow::Result<Readers> {
-    let load = Load {
+    let load = LoadSettings {
         length,
         ..match kind {
             Reading::Streams => RUSH,
@@ -103,7 +103,7 @@ pub(super) async fn run(
         counter.store(0, Ordering::Relaxed);
     }
     let watched = measure(target, load).await?;
-    let p99 = |seen: &Seen| {
+    let p99 = |seen: &ReaderMeasurements| {
         let [p99] = seen.measured.latencies([0.99]);
         p99
     };
@@ -127,11 +127,14 @@ pub(super) async fn run(
 }
 
 /// Lets the units report, and measures the nodes' processor time.
-async fn measure(target: &mut Target<TallyNodes>, load: Load) -> anyhow::Result<Seen> {
+async fn measure(
+    target: &mut Target<TallyNodes>,
+    load: LoadSettings,
+) -> anyhow::Result<ReaderMeasurements> {
     let (begun, before) = (Instant::now(), processor(target.nodes())?);
     let measured = target.measure(load).await?;
     let after = processor(target.nodes())?;
-    Ok(Seen {
+    Ok(ReaderMeasurements {
         measured,
         processor: after.saturating_sub(before),
         elapsed: begun.elapsed(),

@@ -7,7 +7,7 @@ use comfy_table::{CellAlignment, Table, presets};
 use serde_json::{Map, Value, json};
 
 use super::disk::Disk;
-use super::generator::{Load, Pace};
+use super::generator::{LoadSettings, Pace};
 use super::measurement::Measurement;
 use super::{hundredths, milliseconds};
 
@@ -31,7 +31,7 @@ impl fmt::Display for System {
 #[derive(Debug)]
 pub(super) struct Row {
     pub(super) system: System,
-    pub(super) load: Load,
+    pub(super) load: LoadSettings,
     pub(super) measured: Measurement,
 }
 
@@ -53,7 +53,7 @@ impl Report {
     }
 
     /// Adds a measurement to those at the same load.
-    pub(super) fn add(&mut self, system: System, load: Load, measured: Measurement) {
+    pub(super) fn add(&mut self, system: System, load: LoadSettings, measured: Measurement) {
         let known = self.rows.iter_mut();
         let mut known = known.filter(|row| row.system == system && row.load == load);
         match known.next() {

@@ -10,8 +10,8 @@ use replica::rocks::RocksState;
 use replica::seams::{Image, State};
 use store::DataDir;
 
-use super::generator::{Load, Pace};
-use super::growth::{Growth, Step};
+use super::generator::{LoadSettings, Pace};
+use super::growth::{Growth, GrowthStep};
 use super::measurement::quantiles;
 use super::tally::TallyNodes;
 use super::target::Target;
@@ -65,7 +65,7 @@ async fn fill(target: &mut Target<TallyNodes>, size: u64) -> anyhow::Result<()> 
             return Ok(());
         }
         let needed = per_second.map_or(1, |rate: u64| missing / rate.max(1) + 1);
-        let load = Load {
+        let load = LoadSettings {
             clients: CLIENTS,
             pace: Pace::Closed,
             length: FILL.min(Duration::from_secs(needed)),
@@ -77,8 +77,8 @@ async fn fill(target: &mut Target<TallyNodes>, size: u64) -> anyhow::Result<()> 
 }
 
 /// Takes all measurements at the current log size.
-async fn measure(target: &mut Target<TallyNodes>, length: Duration) -> anyhow::Result<Step> {
-    let load = Load {
+async fn measure(target: &mut Target<TallyNodes>, length: Duration) -> anyhow::Result<GrowthStep> {
+    let load = LoadSettings {
         clients: CLIENTS,
         pace: Pace::Closed,
         length,
@@ -108,7 +108,7 @@ async fn measure(target: &mut Target<TallyNodes>, length: Duration) -> anyhow::R
     let (snapshot, snapshot_bytes) = tokio::task::spawn_blocking(move || freeze(&data)).await??;
     let start = restart(nodes, follower, leaves).await?;
     let restarted = Usage::of(nodes.process(follower)?)?;
-    Ok(Step {
+    Ok(GrowthStep {
         leaves,
         per_second: loaded.per_second(),
         p99,

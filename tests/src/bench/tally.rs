@@ -26,7 +26,7 @@ use testkit::{Night, Scale};
 use tonic::transport::Channel;
 
 use super::connections;
-use super::generator::{Answer, Record};
+use super::generator::{Record, RequestResult};
 use super::report::System;
 use super::target::{Nodes, Target};
 use crate::audit;
@@ -71,7 +71,7 @@ pub(super) fn prepare(
     binary: PathBuf,
     folder: &Path,
     scale: &Scale,
-) -> anyhow::Result<(Cluster, Vec<Report>)> {
+) -> anyhow::Result<(Cluster, Vec<UnitReport>)> {
     let night = Night::generate(SEED, scale);
     let spec = Spec {
         log_keys: LogKeys::Shared,
@@ -126,7 +126,7 @@ impl TallyNodes {
 impl Nodes for TallyNodes {
     const SYSTEM: System = System::Tally;
 
-    type Record = Report;
+    type Record = UnitReport;
 
     fn processes(&self) -> anyhow::Result<Vec<u32>> {
         let ordinals = self.0.ordinals().into_iter();
@@ -142,13 +142,13 @@ impl Nodes for TallyNodes {
 
 /// The reports of every unit. Corrections alternate between the unit's own sheet and the same sheet with two groups
 /// exchanged. Each of them therefore changes the totals, and none is a copy of another unit's sheet.
-fn reports(night: &Night, cluster: &Cluster) -> Vec<Report> {
+fn reports(night: &Night, cluster: &Cluster) -> Vec<UnitReport> {
     let time = SystemClock::start().unix();
     let reports = night
         .reports
         .iter()
         .zip(0..)
-        .map(|(report, number)| Report {
+        .map(|(report, number)| UnitReport {
             unit: report.unit.clone(),
             sheets: [report.worksheet.clone(), exchanged(&report.worksheet)],
             made: Arc::clone(&cluster.made),
@@ -190,14 +190,14 @@ fn exchanged(sheet: &Worksheet) -> Worksheet {
 
 /// A signed note, and the hash of the leaf that it becomes.
 #[derive(Debug)]
-struct Signed {
+struct SignedReport {
     note: Bytes,
     leaf: LeafHash,
 }
 
 /// The report of a unit, which is corrected repeatedly.
 #[derive(Debug)]
-pub(super) struct Report {
+pub(super) struct UnitReport {
     unit: UnitId,
     sheets: [Worksheet; 2],
     made: Arc<Made>,
@@ -208,14 +208,14 @@ pub(super) struct Report {
     signed: u64,
     last: Option<LeafHash>,
     /// Signed notes that have not been sent yet.
-    ready: VecDeque<Signed>,
+    ready: VecDeque<SignedReport>,
     /// Receipts that have not been verified yet, each with the hash of the leaf that it must be for.
     receipts: Vec<(LeafHash, Vec<u8>)>,
 }
 
-impl Report {
+impl UnitReport {
     /// Signs a correction of the last signed note.
-    fn sign(&mut self) -> anyhow::Result<Signed> {
+    fn sign(&mut self) -> anyhow::Result<SignedReport> {
         let [own, other] = &self.sheets;
         let sheet = if self.signed.is_multiple_of(2) {
             own
@@ -233,14 +233,14 @@ impl Report {
         let note = chair::report(header, report, &keys.context("a unit without keys")?.a)?;
         let leaf = note.leaf_hash();
         self.last = Some(leaf);
-        Ok(Signed {
+        Ok(SignedReport {
             note: Bytes::copy_from_slice(note.bytes()),
             leaf,
         })
     }
 }
 
-impl Record for Report {
+impl Record for UnitReport {
     fn prepare(&mut self, count: usize) -> anyhow::Result<()> {
         while self.ready.len() < count {
             let signed = self.sign()?;
@@ -249,9 +249,9 @@ impl Record for Report {
         Ok(())
     }
 
-    async fn write(&mut self, channel: Channel) -> anyhow::Result<Answer> {
+    async fn write(&mut self, channel: Channel) -> anyhow::Result<RequestResult> {
         let Some(signed) = self.ready.front() else {
-            return Ok(Answer::NothingLeft);
+            return Ok(RequestResult::NothingLeft);
         };
         let request = v1::SubmitRequest {
             note: signed.note.clone(),
@@ -259,7 +259,7 @@ impl Record for Report {
         };
         let answer = match SubmissionsClient::new(channel).submit(request).await {
             Ok(answer) => answer.into_inner(),
-            Err(status) => return Answer::of_failed(status),
+            Err(status) => return RequestResult::of_failed(status),
         };
         match answer.result.context("the answer has no result")? {
             Outcome::Receipted(receipted) => {
@@ -275,9 +275,9 @@ impl Record for Report {
                 self.receipts
                     .push((signed.leaf, receipted.receipt.to_vec()));
                 self.ready.pop_front();
-                Ok(Answer::Done)
+                Ok(RequestResult::Done)
             }
-            Outcome::Recorded(_) => Ok(Answer::Again("no receipt in time")),
+            Outcome::Recorded(_) => Ok(RequestResult::Again("no receipt in time")),
             Outcome::Refused(refusal) => {
                 bail!("unit {} was refused: {}", self.unit, refusal.message)
             }

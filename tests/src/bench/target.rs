@@ -5,7 +5,7 @@ use std::time::Duration;
 use anyhow::Context;
 use tonic::transport::Channel;
 
-use super::generator::{self, FIRST_CLIENTS, Load, Record};
+use super::generator::{self, FIRST_CLIENTS, LoadSettings, Record};
 use super::measurement::Measurement;
 use super::report::System;
 use crate::usage::Usage;
@@ -64,8 +64,8 @@ impl<N: Nodes> Target<N> {
     }
 
     /// Warms up with this load, and then measures it.
-    pub(super) async fn measure(&mut self, load: Load) -> anyhow::Result<Measurement> {
-        let warm_up = Load {
+    pub(super) async fn measure(&mut self, load: LoadSettings) -> anyhow::Result<Measurement> {
+        let warm_up = LoadSettings {
             length: Duration::from_secs(WARM_UP_SECONDS.into()),
             ..load
         };
@@ -80,7 +80,7 @@ impl<N: Nodes> Target<N> {
 
     /// Runs the load once. Requests are prepared before it and answers are checked after it, so that neither affects
     /// the measurement.
-    async fn run(&mut self, load: Load, ahead: usize) -> anyhow::Result<Measurement> {
+    async fn run(&mut self, load: LoadSettings, ahead: usize) -> anyhow::Result<Measurement> {
         let each = ahead.div_ceil(self.records.len());
         self.for_each_record(move |record| record.prepare(each).map(|()| 0))
             .await?;

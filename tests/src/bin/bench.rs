@@ -4,11 +4,11 @@ use std::fmt::Display;
 use std::process::ExitCode;
 
 use clap::Parser;
-use tests::bench::{self, Options, Reading};
+use tests::bench::{self, BenchOptions, Reading};
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> ExitCode {
-    let options = Options::parse();
+    let options = BenchOptions::parse();
     let ended = tokio::select! {
         ended = measure(&options) => ended,
         // Dropping the clusters stops the nodes and removes the folder.
@@ -23,7 +23,7 @@ async fn main() -> ExitCode {
     }
 }
 
-async fn measure(options: &Options) -> anyhow::Result<()> {
+async fn measure(options: &BenchOptions) -> anyhow::Result<()> {
     if options.scale {
         let growth = bench::run_scale(options).await?;
         print(options, &growth, &growth.to_json());
@@ -50,7 +50,7 @@ async fn measure(options: &Options) -> anyhow::Result<()> {
 }
 
 /// Prints the result. With `--json` the table goes to standard error, so that standard output has only the JSON line.
-fn print(options: &Options, table: &impl Display, json: &str) {
+fn print(options: &BenchOptions, table: &impl Display, json: &str) {
     if options.json {
         anstream::eprintln!("{table}");
         anstream::println!("{json}");

@@ -3,11 +3,11 @@
 use std::process::ExitCode;
 
 use clap::Parser;
-use tests::demo::{self, Options};
+use tests::demo::{self, DemoOptions};
 
 #[tokio::main(worker_threads = 2)]
 async fn main() -> ExitCode {
-    let options = Options::parse();
+    let options = DemoOptions::parse();
     let ended = tokio::select! {
         ended = demo::run(&options) => ended,
         // Dropping the night stops the nodes and removes the folder.

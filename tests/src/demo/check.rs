@@ -14,7 +14,7 @@ use crate::process::NodeProcess;
 
 /// The results of the checks.
 #[derive(Debug)]
-pub(super) struct Checked {
+pub(super) struct CheckResults {
     /// The receipts on the chairs' disks, verified with the bundle alone.
     pub receipts: Receipts,
     /// Number of reports that have no receipt, or whose leaf is missing at the receipt's index on
@@ -45,7 +45,7 @@ pub(super) async fn after_the_night(
     night: &Night,
     outbox: &Path,
     course: &Course,
-) -> anyhow::Result<Checked> {
+) -> anyhow::Result<CheckResults> {
     // The log has the reports and three more leaves: the manifest, the publishers' act and the
     // totals derived from it.
     let reports: usize = night.states().map(<[_]>::len).sum();
@@ -89,7 +89,7 @@ pub(super) async fn after_the_night(
     // This comes after the memory at rest was measured, because writing and checking four files
     // uses memory.
     let exports = exports::check(cluster, &recomputed.tables).await?;
-    Ok(Checked {
+    Ok(CheckResults {
         receipts,
         lost,
         duplicates: log.duplicates()?,

@@ -8,7 +8,7 @@ use caucus::{Cell, FindingCode, Severity, UnitId, Worksheet, findings};
 use serde::Serialize;
 use testkit::{Night, Report};
 
-use super::check::Checked;
+use super::check::CheckResults;
 
 /// A figure of the cluster and the published one.
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -21,7 +21,7 @@ pub(super) struct Pair {
 
 /// The comparison of the cluster's results with the files.
 #[derive(Debug, Default, Serialize)]
-pub(super) struct Counted {
+pub(super) struct CountComparison {
     /// Precincts in the files.
     units: usize,
     /// Number of precincts whose final numbers equal those in the newest file that has them, cell by cell.
@@ -49,7 +49,7 @@ struct Mistake {
     size: u64,
 }
 
-impl Counted {
+impl CountComparison {
     /// Whether every number equals the one in the files.
     pub(super) fn all_equal(&self) -> bool {
         let mut votes = self.votes.values();
@@ -59,7 +59,7 @@ impl Counted {
     }
 
     /// Compares the results of a node with the last report of each precinct.
-    pub(super) fn of(night: &Night, checked: &Checked) -> anyhow::Result<Self> {
+    pub(super) fn of(night: &Night, checked: &CheckResults) -> anyhow::Result<Self> {
         let mut counted = Self {
             units: night.reports.len(),
             corrections: night.corrections.iter().map(Vec::len).sum(),
@@ -136,7 +136,7 @@ impl Counted {
     }
 }
 
-impl fmt::Display for Counted {
+impl fmt::Display for CountComparison {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self {
             units,

@@ -8,8 +8,8 @@ use caucus::GroupId;
 use serde::Serialize;
 use testkit::{Night, Published};
 
-use super::check::Checked;
-use super::counted::{Counted, Pair};
+use super::check::CheckResults;
+use super::counted::{CountComparison, Pair};
 use crate::audit::alignments;
 
 /// The comparison of a night with the files that it was read from.
@@ -17,16 +17,16 @@ use crate::audit::alignments;
 #[serde(untagged)]
 pub(super) enum Fed {
     /// The releases of Iowa 2020.
-    Release(Compared),
+    Release(FeedComparison),
     /// Another night.
-    Count(Counted),
+    Count(CountComparison),
 }
 
 impl Fed {
     /// Compares the results of a node with the published ones.
-    pub(super) fn of(night: &Night, checked: &Checked) -> anyhow::Result<Self> {
+    pub(super) fn of(night: &Night, checked: &CheckResults) -> anyhow::Result<Self> {
         if night.published.is_empty() {
-            return Counted::of(night, checked).map(Self::Count);
+            return CountComparison::of(night, checked).map(Self::Count);
         }
         compare(night, checked).map(Self::Release)
     }
@@ -42,7 +42,7 @@ impl Fed {
 
 /// The comparison of the night's results with the release.
 #[derive(Debug, Default, Serialize)]
-pub(super) struct Compared {
+pub(super) struct FeedComparison {
     /// Units in the release.
     pub units: usize,
     /// Units whose state delegate equivalents equal the published ones to four decimals, in every group.
@@ -59,7 +59,7 @@ pub(super) struct Compared {
 
 type GroupName = String;
 
-impl Compared {
+impl FeedComparison {
     /// Whether there are no differences.
     fn all_equal(&self) -> bool {
         let pairs = self
@@ -73,10 +73,10 @@ impl Compared {
     }
 }
 
-fn compare(night: &Night, checked: &Checked) -> anyhow::Result<Compared> {
-    let mut compared = Compared {
+fn compare(night: &Night, checked: &CheckResults) -> anyhow::Result<FeedComparison> {
+    let mut compared = FeedComparison {
         units: night.published.len(),
-        ..Compared::default()
+        ..FeedComparison::default()
     };
     for (id, published) in &night.published {
         let shown = checked
@@ -150,7 +150,7 @@ impl fmt::Display for Fed {
     }
 }
 
-impl fmt::Display for Compared {
+impl fmt::Display for FeedComparison {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "\nAgainst the release of 2020")?;
         writeln!(

@@ -32,7 +32,7 @@ const PHOTOGRAPHS: usize = 8;
 
 /// Addresses that sign people in. Each person chooses a PIN of four digits on the first use.
 #[derive(Debug, Serialize)]
-pub(super) struct Furnished {
+pub(super) struct SignInLinks {
     pub(super) operators: Vec<String>,
     pub(super) reviewers: Vec<String>,
     pub(super) supervisor: String,
@@ -50,7 +50,7 @@ pub(super) async fn furnish(
     cluster: &Cluster,
     night: &Night,
     pages: &str,
-) -> anyhow::Result<Furnished> {
+) -> anyhow::Result<SignInLinks> {
     let mut place = Headquarters::open(cluster, &PEOPLE).await?;
     place.let_sign(cluster).await?;
     place
@@ -94,7 +94,7 @@ pub(super) async fn furnish(
         let file = folder.join(format!("keys/registrar/registrar-{number}.key"));
         format!("--key {}", shell::path(file))
     };
-    Ok(Furnished {
+    Ok(SignInLinks {
         operators: vec![card(0)?, card(1)?],
         reviewers: vec![card(2)?, card(3)?],
         supervisor: card(4)?,

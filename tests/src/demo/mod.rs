@@ -23,14 +23,14 @@ use testkit::{Night, Scale};
 use crate::cluster::{Cluster, LogKeys, Spec, beside_this_program};
 use crate::watching::Watching;
 
-pub use options::{Kind, Options};
+pub use options::{DemoOptions, Kind};
 pub use summary::Summary;
 
 /// Headquarters' telephone number in generated nights. Numbers with 555-01 are reserved for fiction.
 const TELEPHONE: &str = "515-555-0100";
 
 /// Runs the night and checks it. All processes and files are removed afterwards, except with `--keep`.
-pub async fn run(options: &Options) -> anyhow::Result<Summary> {
+pub async fn run(options: &DemoOptions) -> anyhow::Result<Summary> {
     let clock = SystemClock::start();
     let night = make_night(options)?;
     let place = Place::make(options.keep)?;
@@ -82,7 +82,7 @@ pub async fn run(options: &Options) -> anyhow::Result<Summary> {
     Ok(summary)
 }
 
-fn make_night(options: &Options) -> anyhow::Result<Night> {
+fn make_night(options: &DemoOptions) -> anyhow::Result<Night> {
     if let Some(folder) = &options.feed {
         let read = Night::read(folder);
         return read.with_context(|| format!("read the night in `{}`", folder.display()));
@@ -162,7 +162,7 @@ fn keep(
         processes.extend(watching.leave_running()?);
     }
     let ids: Vec<String> = processes.iter().map(u32::to_string).collect();
-    summary.kept = Some(summary::Kept {
+    summary.kept = Some(summary::KeptCluster {
         processes,
         board: format!("{node}/"),
         chair,

@@ -20,8 +20,8 @@ use receipt::leaf::Role;
 use testkit::Night;
 use tokio::sync::watch;
 
-use super::options::Options;
-use crate::chairs::{Desk, Receipted, Sent};
+use super::options::DemoOptions;
+use crate::chairs::{Desk, ReceiptedNote, SendResult};
 use crate::cluster::Cluster;
 
 /// The leader is killed when this share of the reports has receipts.
@@ -35,7 +35,7 @@ const AROUND_THE_KILL: Duration = Duration::from_secs(5);
 #[derive(Debug)]
 pub(super) struct Course {
     /// Reports, in the order of their receipts.
-    pub receipted: Vec<Receipted>,
+    pub receipted: Vec<ReceiptedNote>,
     /// The leader at the beginning, and the one after the kill.
     pub leaders: (u64, u64),
     /// When the leader was killed.
@@ -75,7 +75,7 @@ pub(super) async fn hold(
     cluster: &mut Cluster,
     night: &Night,
     folder: &Path,
-    options: &Options,
+    options: &DemoOptions,
 ) -> anyhow::Result<Course> {
     let made = Arc::clone(&cluster.made);
     let client = Client::new(cluster.connections.clone(), Arc::clone(&cluster.election));
@@ -120,9 +120,9 @@ async fn report_all(
     desk: &Desk,
     made: &Made,
     night: &Night,
-    options: &Options,
+    options: &DemoOptions,
     tell: impl Fn(usize),
-) -> anyhow::Result<Vec<Receipted>> {
+) -> anyhow::Result<Vec<ReceiptedNote>> {
     let mut all = Vec::new();
     let mut standing: BTreeMap<UnitId, (u64, LeafHash)> = BTreeMap::new();
     for state in night.states() {
@@ -140,7 +140,7 @@ async fn report_all(
                 let seq = sent.seq;
                 let note = desk.sign(sent, &keys.a, options.seed)?;
                 let sent = desk.send(&note).await;
-                let receipted = sent.and_then(Sent::receipted);
+                let receipted = sent.and_then(SendResult::receipted);
                 let receipted = receipted.with_context(|| format!("unit {unit}"))?;
                 anyhow::Ok((unit, seq, receipted))
             }
@@ -199,7 +199,7 @@ async fn kill_and_restart(
     })
 }
 
-fn progress(units: usize, options: &Options) -> ProgressBar {
+fn progress(units: usize, options: &DemoOptions) -> ProgressBar {
     if options.json {
         return ProgressBar::hidden();
     }

@@ -7,9 +7,9 @@ use anyhow::Context;
 use serde::Serialize;
 
 use super::night::millis;
-use super::options::Options;
+use super::options::DemoOptions;
 use crate::cluster::Cluster;
-use crate::watching::{Heard, Watching};
+use crate::watching::{Notification, Watching};
 
 /// How long each step may take.
 const PATIENCE: Duration = Duration::from_secs(90);
@@ -21,7 +21,7 @@ const MAJORITY_LOST_WITHIN_MS: u64 = 20_000;
 /// How long the alerts took.
 #[derive(Debug, Clone, Copy, Serialize)]
 #[expect(clippy::struct_field_names, reason = "a figure of JSON says its unit")]
-pub(super) struct Observed {
+pub(super) struct AlertTimes {
     /// Time until the desk was told which node had been killed.
     node_down_ms: u64,
     /// Time until the pager was called because the majority had been killed.
@@ -34,8 +34,8 @@ pub(super) struct Observed {
 pub(super) async fn lose_nodes(
     cluster: &Cluster,
     watching: &Watching,
-    options: &Options,
-) -> anyhow::Result<Observed> {
+    options: &DemoOptions,
+) -> anyhow::Result<AlertTimes> {
     let mut nodes = cluster.ordinals();
     watching.is_quiet(nodes.len(), PATIENCE).await?;
     let leader = cluster.leader().await.context("no node leads")?;
@@ -47,7 +47,7 @@ pub(super) async fn lose_nodes(
     let killed = watching.now();
     cluster.kill(*first).await?;
     let node = format!("n{first}");
-    let is_named = |heard: &Heard| {
+    let is_named = |heard: &Notification| {
         let instance = heard.instance.as_ref();
         heard.firing && heard.alert == "TallyNodeDown" && instance == Some(&node)
     };
@@ -86,14 +86,14 @@ pub(super) async fn lose_nodes(
         over.await?;
     }
     watching.is_quiet(nodes.len(), PATIENCE).await?;
-    Ok(Observed {
+    Ok(AlertTimes {
         node_down_ms: millis(node_down),
         majority_lost_ms: millis(woken.at.saturating_sub(killed)),
         all_clear_ms: millis(watching.now().saturating_sub(started)),
     })
 }
 
-impl fmt::Display for Observed {
+impl fmt::Display for AlertTimes {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let seconds = |ms: u64| Duration::from_millis(ms).as_secs_f64();
         let line = |f: &mut fmt::Formatter<'_>, what: &str, ms: u64, within: u64| {

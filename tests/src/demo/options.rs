@@ -26,7 +26,7 @@ examples:
     clippy::struct_excessive_bools,
     reason = "flags of a command line, each by itself"
 )]
-pub struct Options {
+pub struct DemoOptions {
     /// Print one line of JSON instead of the summary
     #[arg(long)]
     pub json: bool,
@@ -57,7 +57,7 @@ pub struct Options {
     pub chairs: u16,
 }
 
-impl Options {
+impl DemoOptions {
     /// Prints progress for people, on standard error. Results go to standard output.
     pub(super) fn say(&self, sentence: &str) {
         if !self.json {

@@ -8,12 +8,12 @@ use hdrhistogram::Histogram;
 use serde::Serialize;
 use testkit::Night;
 
-use super::check::Checked;
+use super::check::CheckResults;
 use super::feed::Fed;
-use super::headquarters::Furnished;
+use super::headquarters::SignInLinks;
 use super::night::{Course, millis};
-use super::observe::Observed;
-use super::options::Options;
+use super::observe::AlertTimes;
+use super::options::DemoOptions;
 use crate::audit::alignments;
 
 /// Everything measured and checked.
@@ -40,14 +40,14 @@ pub struct Summary {
     root: String,
     node_memory_mib: Vec<u64>,
     units_held: u64,
-    results: Vec<Row>,
+    results: Vec<GroupRow>,
     #[serde(skip_serializing_if = "Option::is_none")]
     feed: Option<Fed>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) observed: Option<Observed>,
+    pub(super) observed: Option<AlertTimes>,
     pub(super) elapsed_ms: u64,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) kept: Option<Kept>,
+    pub(super) kept: Option<KeptCluster>,
     /// Receipts that did not verify, with the reason.
     receipts_failed: Vec<String>,
 }
@@ -61,16 +61,16 @@ struct Latency {
 
 /// One group's final figures.
 #[derive(Debug, Serialize)]
-struct Row {
+struct GroupRow {
     group: String,
     #[serde(flatten)]
-    figures: Figures,
+    figures: GroupFigures,
 }
 
 /// The final figures of a group.
 #[derive(Debug, Serialize)]
 #[serde(untagged)]
-enum Figures {
+enum GroupFigures {
     Award {
         first_alignment: u64,
         final_alignment: u64,
@@ -83,7 +83,7 @@ enum Figures {
 
 /// The addresses of a cluster that is kept, and commands to use it.
 #[derive(Debug, Serialize)]
-pub(super) struct Kept {
+pub(super) struct KeptCluster {
     pub apis: Vec<String>,
     pub operations: Vec<String>,
     pub commands: Vec<String>,
@@ -97,7 +97,7 @@ pub(super) struct Kept {
     pub chair: String,
     pub verifier: String,
     /// Headquarters' desks, with valid cards.
-    pub headquarters: Option<Furnished>,
+    pub headquarters: Option<SignInLinks>,
     /// The address where Prometheus shows its alerts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub alerts: Option<String>,
@@ -105,10 +105,10 @@ pub(super) struct Kept {
 
 impl Summary {
     pub(super) fn new(
-        options: &Options,
+        options: &DemoOptions,
         night: &Night,
         course: &Course,
-        checked: Checked,
+        checked: CheckResults,
         feed: Option<Fed>,
     ) -> Self {
         let status = checked.statuses.first();
@@ -167,23 +167,23 @@ impl Summary {
 }
 
 /// The rows of the groups, the largest first.
-fn results(checked: &Checked, rules: &Rules) -> Vec<Row> {
+fn results(checked: &CheckResults, rules: &Rules) -> Vec<GroupRow> {
     let rows = checked.results.statewide.iter().filter_map(|row| {
         let group = rules.group(row.group.as_ref()?)?;
         let result = row.of(rules, rules.form().result());
         let (first, figures) = if rules.award().is_some() {
             let [first_alignment, final_alignment] = alignments(rules, row);
-            let figures = Figures::Award {
+            let figures = GroupFigures::Award {
                 first_alignment,
                 final_alignment,
                 sde: row.sde.decimal(4),
             };
             ((Some(&row.sde), final_alignment), figures)
         } else {
-            ((None, result), Figures::Count { votes: result })
+            ((None, result), GroupFigures::Count { votes: result })
         };
         let group = group.name.clone();
-        Some((first, Row { group, figures }))
+        Some((first, GroupRow { group, figures }))
     });
     let mut rows: Vec<_> = rows.collect();
     rows.sort_by(|(one, _), (other, _)| other.cmp(one));
@@ -320,21 +320,21 @@ impl Summary {
 
     fn write_results(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let heads = match self.results.first().map(|row| &row.figures) {
-            Some(Figures::Count { .. }) => format!("{:>16}", "votes"),
-            Some(Figures::Award { .. }) | None => format!(
+            Some(GroupFigures::Count { .. }) => format!("{:>16}", "votes"),
+            Some(GroupFigures::Award { .. }) | None => format!(
                 "{:>16} {:>16} {:>26}",
                 "first alignment", "final alignment", "state delegate equivalents"
             ),
         };
         writeln!(f, "\n  {:<18} {heads}", "")?;
-        for Row { group, figures } in &self.results {
+        for GroupRow { group, figures } in &self.results {
             match figures {
-                Figures::Award {
+                GroupFigures::Award {
                     first_alignment: first,
                     final_alignment: last,
                     sde,
                 } => writeln!(f, "  {group:<18} {first:>16} {last:>16} {sde:>26}")?,
-                Figures::Count { votes } => writeln!(f, "  {group:<18} {votes:>16}")?,
+                GroupFigures::Count { votes } => writeln!(f, "  {group:<18} {votes:>16}")?,
             }
         }
         Ok(())

@@ -26,18 +26,18 @@ pub struct Op {
     /// When it returned; `None` if the outcome is unknown.
     pub returned: Option<u64>,
     /// The operation and its result.
-    pub what: What,
+    pub what: OperationKind,
 }
 
 /// An operation and its result.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum What {
+pub enum OperationKind {
     /// Records a note. The same note may be sent many times and is one leaf.
     Write {
         /// The note.
         id: u64,
         /// The outcome.
-        written: Written,
+        written: WriteOutcome,
     },
     /// Reads the size of the tree and its root.
     Read {
@@ -50,7 +50,7 @@ pub enum What {
 
 /// The outcome of a write, as its client was told.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Written {
+pub enum WriteOutcome {
     /// The note is this leaf.
     At(u64),
     /// The note was refused. It was not a leaf at that time, and this request will not make it one.
@@ -61,7 +61,7 @@ pub enum Written {
 
 /// The final log.
 #[derive(Clone, Debug, Default)]
-pub struct Log {
+pub struct FinalLog {
     /// The notes in order; `None` for a leaf that no client wrote.
     pub leaves: Vec<Option<u64>>,
     /// The root of every tree size from 0, as far as known.
@@ -80,7 +80,7 @@ pub enum Verdict {
 }
 
 /// Checks `ops` against the log.
-pub fn check(ops: &[Op], log: &Log) -> Verdict {
+pub fn check(ops: &[Op], log: &FinalLog) -> Verdict {
     let leaves = log.leaves.iter().zip(0..);
     let leaves: BTreeMap<u64, u64> = leaves
         .filter_map(|(id, leaf)| id.map(|id| (id, leaf)))
@@ -113,8 +113,8 @@ pub fn check(ops: &[Op], log: &Log) -> Verdict {
 /// Why the history cannot be checked, or `None` if it can.
 fn undecided(ops: &[Op]) -> Option<String> {
     let shown = ops.iter().any(|op| match &op.what {
-        What::Read { size, .. } => *size > 0,
-        What::Write { written, .. } => matches!(written, Written::At(_)),
+        OperationKind::Read { size, .. } => *size > 0,
+        OperationKind::Write { written, .. } => matches!(written, WriteOutcome::At(_)),
     });
     if !shown {
         return Some("no client was shown a leaf".to_owned());
@@ -135,7 +135,7 @@ struct Point {
 }
 
 /// Finds the position of an operation in the log's order. `None` if it left no trace.
-fn place(op: &Op, log: &Log, leaves: &BTreeMap<u64, u64>) -> Result<Option<Point>, Verdict> {
+fn place(op: &Op, log: &FinalLog, leaves: &BTreeMap<u64, u64>) -> Result<Option<Point>, Verdict> {
     let size = u64::try_from(log.leaves.len()).unwrap_or(u64::MAX);
     let point = |rank, writes, returned| Point {
         rank,
@@ -144,7 +144,7 @@ fn place(op: &Op, log: &Log, leaves: &BTreeMap<u64, u64>) -> Result<Option<Point
         writes,
     };
     match &op.what {
-        What::Read { size: seen, root } => {
+        OperationKind::Read { size: seen, root } => {
             if *seen > size {
                 return Err(Verdict::Unknown(format!(
                     "a read saw {seen} leaves, but this log has {size}"
@@ -167,16 +167,16 @@ fn place(op: &Op, log: &Log, leaves: &BTreeMap<u64, u64>) -> Result<Option<Point
             // A read comes after the last leaf that it saw and before the next one.
             Ok(Some(point(seen.saturating_mul(2), None, op.returned)))
         }
-        What::Write { id, written } => {
+        OperationKind::Write { id, written } => {
             let leaf = leaves.get(id).copied();
             match (written, leaf) {
-                (Written::At(named), None) if *named >= size => Err(Verdict::Unknown(format!(
-                    "note {id} was acknowledged as leaf {named}, but this log has {size}"
-                ))),
-                (Written::At(named), leaf) if leaf != Some(*named) => Err(Verdict::Violated(
+                (WriteOutcome::At(named), None) if *named >= size => Err(Verdict::Unknown(
+                    format!("note {id} was acknowledged as leaf {named}, but this log has {size}"),
+                )),
+                (WriteOutcome::At(named), leaf) if leaf != Some(*named) => Err(Verdict::Violated(
                     format!("note {id} was acknowledged as leaf {named} and is {leaf:?}"),
                 )),
-                (Written::At(_) | Written::Unknown, Some(leaf)) => Ok(Some(point(
+                (WriteOutcome::At(_) | WriteOutcome::Unknown, Some(leaf)) => Ok(Some(point(
                     leaf.saturating_mul(2).saturating_add(1),
                     Some(*id),
                     op.returned,
@@ -184,10 +184,12 @@ fn place(op: &Op, log: &Log, leaves: &BTreeMap<u64, u64>) -> Result<Option<Point
                 // A refused write is placed as early as its client allows, so its response time
                 // restricts nothing. But an operation that shows the leaf must not have returned
                 // before the refused write was invoked.
-                (Written::Refused, Some(leaf)) => {
+                (WriteOutcome::Refused, Some(leaf)) => {
                     Ok(Some(point(leaf.saturating_mul(2), None, None)))
                 }
-                (Written::At(_) | Written::Refused | Written::Unknown, _) => Ok(None),
+                (WriteOutcome::At(_) | WriteOutcome::Refused | WriteOutcome::Unknown, _) => {
+                    Ok(None)
+                }
             }
         }
     }

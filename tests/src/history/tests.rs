@@ -4,7 +4,7 @@
 use testkit::Random;
 use todc_utils::{Action, History, Specification, WGLChecker};
 
-use super::{Log, Op, Verdict, What, Written, check};
+use super::{FinalLog, Op, OperationKind, Verdict, WriteOutcome, check};
 
 fn root(prefix: &[u64]) -> Vec<u8> {
     prefix.iter().flat_map(|id| id.to_be_bytes()).collect()
@@ -14,8 +14,8 @@ fn count(leaves: usize) -> u64 {
     u64::try_from(leaves).unwrap()
 }
 
-fn log(ids: &[u64]) -> Log {
-    Log {
+fn log(ids: &[u64]) -> FinalLog {
+    FinalLog {
         leaves: ids.iter().copied().map(Some).collect(),
         roots: (0..=ids.len()).map(|size| root(&ids[..size])).collect(),
     }
@@ -26,15 +26,15 @@ fn write(invoked: u64, returned: u64, id: u64, leaf: u64) -> Op {
         client: id,
         invoked,
         returned: Some(returned),
-        what: What::Write {
+        what: OperationKind::Write {
             id,
-            written: Written::At(leaf),
+            written: WriteOutcome::At(leaf),
         },
     }
 }
 
-fn sent(id: u64, written: Written) -> What {
-    What::Write { id, written }
+fn sent(id: u64, written: WriteOutcome) -> OperationKind {
+    OperationKind::Write { id, written }
 }
 
 fn read(invoked: u64, returned: u64, ids: &[u64]) -> Op {
@@ -42,14 +42,14 @@ fn read(invoked: u64, returned: u64, ids: &[u64]) -> Op {
         client: 90,
         invoked,
         returned: Some(returned),
-        what: What::Read {
+        what: OperationKind::Read {
             size: count(ids.len()),
             root: root(ids),
         },
     }
 }
 
-fn good() -> (Vec<Op>, Log) {
+fn good() -> (Vec<Op>, FinalLog) {
     let ops = vec![
         write(0, 10, 7, 0),
         read(11, 12, &[7]),
@@ -60,7 +60,7 @@ fn good() -> (Vec<Op>, Log) {
     (ops, log(&[7, 8, 9]))
 }
 
-fn violated(ops: &[Op], log: &Log) -> bool {
+fn violated(ops: &[Op], log: &FinalLog) -> bool {
     matches!(check(ops, log), Verdict::Violated(_))
 }
 
@@ -95,14 +95,14 @@ fn histories_made_wrong_are_rejected() {
     early[1] = read(11, 12, &[7, 8]);
     assert!(violated(&early, &right), "a read of what was not sent yet");
     let mut refused = ops.clone();
-    refused[3].what = sent(9, Written::Refused);
+    refused[3].what = sent(9, WriteOutcome::Refused);
     assert!(
         violated(&refused, &right),
         "recorded, and its one sending refused"
     );
     let mut denied = ops;
     denied.push(Op {
-        what: sent(8, Written::Refused),
+        what: sent(8, WriteOutcome::Refused),
         ..write(21, 22, 8, 0)
     });
     assert!(violated(&denied, &right), "refused after it was recorded");
@@ -116,7 +116,7 @@ fn a_note_that_was_refused_once_may_be_recorded_later() {
     for (invoked, returned) in [(13, 14), (16, 29), (29, 60)] {
         let mut ops = ops.clone();
         ops.push(Op {
-            what: sent(9, Written::Refused),
+            what: sent(9, WriteOutcome::Refused),
             ..write(invoked, returned, 9, 0)
         });
         assert_eq!(check(&ops, &log), Verdict::Ok(6), "{invoked}");
@@ -124,7 +124,7 @@ fn a_note_that_was_refused_once_may_be_recorded_later() {
     }
     let mut late = ops;
     late.push(Op {
-        what: sent(9, Written::Refused),
+        what: sent(9, WriteOutcome::Refused),
         ..write(31, 60, 9, 0)
     });
     assert!(violated(&late, &log), "asked after leaf 2 was acknowledged");
@@ -146,7 +146,7 @@ fn a_history_that_shows_nothing_is_not_called_right() {
         read(1, 2, &[]),
         Op {
             returned: None,
-            what: sent(7, Written::Unknown),
+            what: sent(7, WriteOutcome::Unknown),
             ..write(0, 0, 7, 0)
         },
     ];
@@ -165,28 +165,28 @@ struct LogSpec;
 
 impl Specification for LogSpec {
     type State = Vec<u64>;
-    type Operation = What;
+    type Operation = OperationKind;
 
     fn init() -> Vec<u64> {
         Vec::new()
     }
 
-    fn apply(operation: &What, state: &Vec<u64>) -> (bool, Vec<u64>) {
+    fn apply(operation: &OperationKind, state: &Vec<u64>) -> (bool, Vec<u64>) {
         let mut after = state.clone();
         let fits = match operation {
-            What::Read { size, root: shown } => {
+            OperationKind::Read { size, root: shown } => {
                 *size == count(state.len()) && *shown == root(state)
             }
-            What::Write { id, written } => {
+            OperationKind::Write { id, written } => {
                 let known = state.iter().position(|known| known == id);
-                if *written == Written::Refused {
+                if *written == WriteOutcome::Refused {
                     known.is_none()
                 } else {
                     if known.is_none() {
                         after.push(*id);
                     }
                     let place = count(known.unwrap_or(state.len()));
-                    *written == Written::Unknown || *written == Written::At(place)
+                    *written == WriteOutcome::Unknown || *written == WriteOutcome::At(place)
                 }
             }
         };
@@ -197,7 +197,7 @@ impl Specification for LogSpec {
 /// The answer of the search-based checker. The final log is added as a last read, which begins
 /// after every response. Requests without a response end after that read. They may take effect
 /// before it, or after it, which means never.
-fn searched(ops: &[Op], log: &Log) -> bool {
+fn searched(ops: &[Op], log: &FinalLog) -> bool {
     const END: u64 = 1_000_000;
     let leaves: Vec<u64> = log.leaves.iter().copied().flatten().collect();
     let last = read(END, END + 1, &leaves);
@@ -217,7 +217,7 @@ fn searched(ops: &[Op], log: &Log) -> bool {
 
 /// Generates a correct history. Each operation takes effect at an instant between its invocation
 /// and its response, and returns the state at that instant.
-fn happened(random: &mut Random) -> (Vec<Op>, Log) {
+fn happened(random: &mut Random) -> (Vec<Op>, FinalLog) {
     let mut plans: Vec<(u64, u64, u64, u64)> = (0..2 + random.below(5))
         .map(|client| {
             let begin = random.below(30);
@@ -233,17 +233,17 @@ fn happened(random: &mut Random) -> (Vec<Op>, Log) {
         let known = ids.iter().position(|known| *known == id);
         let (returned, what) = match random.below(10) {
             0..=3 => (Some(end), read(0, 0, &ids).what),
-            4 | 5 if known.is_none() => (Some(end), sent(id, Written::Refused)),
-            6 => (None, sent(id, Written::Unknown)),
+            4 | 5 if known.is_none() => (Some(end), sent(id, WriteOutcome::Refused)),
+            6 => (None, sent(id, WriteOutcome::Unknown)),
             other => {
                 let place = count(known.unwrap_or(ids.len()));
                 if known.is_none() {
                     ids.push(id);
                 }
                 if other == 7 {
-                    (None, sent(id, Written::Unknown))
+                    (None, sent(id, WriteOutcome::Unknown))
                 } else {
-                    (Some(end), sent(id, Written::At(place)))
+                    (Some(end), sent(id, WriteOutcome::At(place)))
                 }
             }
         };
@@ -258,7 +258,7 @@ fn happened(random: &mut Random) -> (Vec<Op>, Log) {
 }
 
 /// Changes one operation or the log. Most changes make the history wrong, some do not.
-fn tamper(random: &mut Random, ops: &mut [Op], after: &mut Log) {
+fn tamper(random: &mut Random, ops: &mut [Op], after: &mut FinalLog) {
     let mut ids: Vec<u64> = after.leaves.iter().copied().flatten().collect();
     let leaves = ids.len();
     let one_of = |random: &mut Random, many: usize| {
@@ -275,18 +275,18 @@ fn tamper(random: &mut Random, ops: &mut [Op], after: &mut Log) {
         }
         2 => {
             let size = one_of(random, leaves + 1);
-            if let What::Read { .. } = chosen.what {
+            if let OperationKind::Read { .. } = chosen.what {
                 chosen.what = read(0, 0, &ids[..size]).what;
             }
         }
         kind @ (3 | 4) => {
             let place = random.below(count(leaves) + 1);
-            if let What::Write { written, .. } = &mut chosen.what {
+            if let OperationKind::Write { written, .. } = &mut chosen.what {
                 chosen.returned = chosen.returned.or(Some(chosen.invoked + 5));
                 *written = if kind == 3 {
-                    Written::At(place)
+                    WriteOutcome::At(place)
                 } else {
-                    Written::Refused
+                    WriteOutcome::Refused
                 };
             }
         }
@@ -329,11 +329,11 @@ fn a_checker_that_searches_says_the_same_of_every_small_history() {
             "history {number}: {verdict:?}\n{ops:#?}\n{after:?}"
         );
         let twofold = ops.iter().any(|op| match op.what {
-            What::Write {
+            OperationKind::Write {
                 id,
-                written: Written::Refused,
+                written: WriteOutcome::Refused,
             } => after.leaves.contains(&Some(id)),
-            What::Write { .. } | What::Read { .. } => false,
+            OperationKind::Write { .. } | OperationKind::Read { .. } => false,
         });
         refused_once += u64::from(twofold && explained);
     }

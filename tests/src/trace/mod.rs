@@ -5,11 +5,11 @@ mod line;
 mod rules;
 
 pub use line::{Line, LineError};
-pub use rules::{Broken, Checked, Checker};
+pub use rules::{CheckCounts, Checker, Violation};
 
 /// Checks the lines of all nodes of a run. They may be in any order. `voters` is the number of
 /// voting nodes.
-pub fn check(mut lines: Vec<Line>, voters: usize) -> Result<Checked, Broken> {
+pub fn check(mut lines: Vec<Line>, voters: usize) -> Result<CheckCounts, Violation> {
     lines.sort_by_key(|line| line.at);
     let mut checker = Checker::new(voters);
     for line in &lines {

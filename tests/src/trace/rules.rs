@@ -7,7 +7,7 @@ use super::line::Line;
 /// A violation of a rule.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{rule}: {found} (node {}, incarnation {}, at {} µs, `{}`)", .line.node, .line.incarnation, .line.at, .line.event)]
-pub struct Broken {
+pub struct Violation {
     /// The rule.
     pub rule: &'static str,
     /// What the trace has instead.
@@ -18,7 +18,7 @@ pub struct Broken {
 
 /// The number of checked lines and rules.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Checked {
+pub struct CheckCounts {
     /// Number of lines.
     pub lines: u64,
     /// Number of times that a rule was applied.
@@ -29,7 +29,7 @@ pub struct Checked {
 
 /// The state of one node, from its events.
 #[derive(Clone, Debug, Default)]
-struct Node {
+struct NodeTrace {
     incarnation: u64,
     /// The term and the candidate of its highest vote, over all its incarnations.
     vote: Option<(u64, u64)>,
@@ -51,7 +51,7 @@ struct Node {
 #[derive(Debug)]
 pub struct Checker {
     majority: usize,
-    nodes: BTreeMap<u64, Node>,
+    nodes: BTreeMap<u64, NodeTrace>,
     /// The nodes that voted, by term and candidate.
     votes: BTreeMap<(u64, u64), BTreeSet<u64>>,
     /// The term in which each index was committed.
@@ -60,7 +60,7 @@ pub struct Checker {
     sizes: BTreeMap<u64, u64>,
     /// Root of each cosigned size.
     roots: BTreeMap<u64, u64>,
-    checked: Checked,
+    checked: CheckCounts,
 }
 
 impl Checker {
@@ -73,17 +73,17 @@ impl Checker {
             committed: BTreeMap::new(),
             sizes: BTreeMap::new(),
             roots: BTreeMap::new(),
-            checked: Checked::default(),
+            checked: CheckCounts::default(),
         }
     }
 
     /// The counts so far.
-    pub fn checked(&self) -> Checked {
+    pub fn checked(&self) -> CheckCounts {
         self.checked.clone()
     }
 
     /// Checks the next line.
-    pub fn take(&mut self, line: &Line) -> Result<(), Broken> {
+    pub fn take(&mut self, line: &Line) -> Result<(), Violation> {
         self.checked.lines += 1;
         *self.checked.events.entry(line.event.clone()).or_default() += 1;
         let mut node = self.nodes.remove(&line.node).unwrap_or_default();
@@ -98,19 +98,19 @@ impl Checker {
         rule: &'static str,
         holds: bool,
         found: impl FnOnce() -> String,
-    ) -> Result<(), Broken> {
+    ) -> Result<(), Violation> {
         self.checked.evaluations += 1;
         if holds {
             return Ok(());
         }
-        Err(Broken {
+        Err(Violation {
             rule,
             found: found(),
             line: Box::new(line.clone()),
         })
     }
 
-    fn event(&mut self, line: &Line, node: &mut Node) -> Result<(), Broken> {
+    fn event(&mut self, line: &Line, node: &mut NodeTrace) -> Result<(), Violation> {
         let index = line.number("index");
         let term = line.number("term").unwrap_or_default();
         match line.event.as_str() {
@@ -164,7 +164,7 @@ impl Checker {
         }
     }
 
-    fn started(&mut self, line: &Line, node: &mut Node) -> Result<(), Broken> {
+    fn started(&mut self, line: &Line, node: &mut NodeTrace) -> Result<(), Violation> {
         let (applied, last) = (line.number("applied"), line.number("last"));
         let has = applied.max(last);
         let flushed = node.flushed.max(node.snapshot);
@@ -178,7 +178,7 @@ impl Checker {
             has >= flushed,
             || format!("{flushed:?} was flushed, {has:?} is there"),
         )?;
-        *node = Node {
+        *node = NodeTrace {
             incarnation: now,
             vote: node.vote,
             last: has,
@@ -196,7 +196,7 @@ impl Checker {
 
     /// Leaderships are ordered by term and then by node, and votes only rise in that order. A node may therefore vote
     /// twice in a term, the second time for a node with a higher ordinal.
-    fn voted(&mut self, line: &Line, node: &mut Node, term: u64) -> Result<(), Broken> {
+    fn voted(&mut self, line: &Line, node: &mut NodeTrace, term: u64) -> Result<(), Violation> {
         let vote = (term, line.number("for").unwrap_or_default());
         let before = node.vote;
         node.vote = before.max(Some(vote));
@@ -210,7 +210,7 @@ impl Checker {
         Ok(())
     }
 
-    fn leads(&mut self, line: &Line, term: u64) -> Result<(), Broken> {
+    fn leads(&mut self, line: &Line, term: u64) -> Result<(), Violation> {
         let votes = self.votes.get(&(term, line.node));
         let votes = votes.map_or(0, BTreeSet::len);
         let majority = self.majority;
@@ -225,10 +225,10 @@ impl Checker {
     fn committed(
         &mut self,
         line: &Line,
-        node: &mut Node,
+        node: &mut NodeTrace,
         index: Option<u64>,
         term: u64,
-    ) -> Result<(), Broken> {
+    ) -> Result<(), Violation> {
         let before = node.committed;
         node.committed = node.committed.max(index);
         node.bound = node.bound.max(index);
@@ -246,7 +246,12 @@ impl Checker {
         })
     }
 
-    fn applied(&mut self, line: &Line, node: &mut Node, index: Option<u64>) -> Result<(), Broken> {
+    fn applied(
+        &mut self,
+        line: &Line,
+        node: &mut NodeTrace,
+        index: Option<u64>,
+    ) -> Result<(), Violation> {
         let (before, committed) = (node.applied, node.committed);
         let size = line.number("size").unwrap_or_default();
         let size_before = node.size;
@@ -271,7 +276,7 @@ impl Checker {
         self.same_size(line, index, size)
     }
 
-    fn same_size(&mut self, line: &Line, index: Option<u64>, size: u64) -> Result<(), Broken> {
+    fn same_size(&mut self, line: &Line, index: Option<u64>, size: u64) -> Result<(), Violation> {
         let Some(index) = index else {
             return Ok(());
         };
@@ -285,7 +290,12 @@ impl Checker {
     }
 
     /// An outcome is reported only after a majority has it on disk.
-    fn answered(&mut self, line: &Line, node: &Node, index: Option<u64>) -> Result<(), Broken> {
+    fn answered(
+        &mut self,
+        line: &Line,
+        node: &NodeTrace,
+        index: Option<u64>,
+    ) -> Result<(), Violation> {
         let applied = node.applied;
         self.hold(line, "answered ≤ applied", index <= applied, || {
             format!("{applied:?} is applied")
@@ -305,9 +315,9 @@ impl Checker {
     fn installed(
         &mut self,
         line: &Line,
-        node: &mut Node,
+        node: &mut NodeTrace,
         index: Option<u64>,
-    ) -> Result<(), Broken> {
+    ) -> Result<(), Violation> {
         let before = node.applied;
         let size = line.number("size").unwrap_or_default();
         node.applied = index;
@@ -330,7 +340,7 @@ impl Checker {
         self.same_size(line, index, size)
     }
 
-    fn cosigned(&mut self, line: &Line, node: &mut Node) -> Result<(), Broken> {
+    fn cosigned(&mut self, line: &Line, node: &mut NodeTrace) -> Result<(), Violation> {
         let size = line.number("size").unwrap_or_default();
         let root = line.number("root").unwrap_or_default();
         let durable = line.number("durable").unwrap_or_default();

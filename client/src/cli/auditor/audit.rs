@@ -8,8 +8,8 @@ use caucus::{AwardRules, FindingCode, ResultRow, Rules, Sde, Severity, Sum};
 use clap::Args;
 use client_core::disk::folder_of;
 use release::{
-    Audit as Audited, Equivalents, Part, Places, ReleaseError, Series, Snapshot, Subject, Tripped,
-    numbered,
+    Audit as Audited, Equivalents, Part, PlacedFinding, Places, ReleaseError, Series, Snapshot,
+    Subject, numbered,
 };
 use serde_json::{Value, json};
 
@@ -114,7 +114,7 @@ impl Audit {
         let beside = beside.filter(|(_, count)| *count > 0);
         let unseen = audited.unseen.iter();
         let unseen = unseen.map(|(code, why)| (code.as_str(), *why));
-        let names = |(code, tripped): (&FindingCode, &Vec<Tripped>)| {
+        let names = |(code, tripped): (&FindingCode, &Vec<PlacedFinding>)| {
             let names = tripped.iter().map(|tripped| tripped.subject.as_str());
             (code.as_str(), names.collect::<Value>())
         };
@@ -277,8 +277,8 @@ fn totals_table(audited: &Audited, rules: &Rules) -> String {
 }
 
 /// The codes with findings, the most serious first, then the most frequent.
-fn worst_first(audited: &Audited) -> Vec<(FindingCode, &[Tripped])> {
-    let mut codes: Vec<(FindingCode, &[Tripped])> = audited
+fn worst_first(audited: &Audited) -> Vec<(FindingCode, &[PlacedFinding])> {
+    let mut codes: Vec<(FindingCode, &[PlacedFinding])> = audited
         .findings
         .iter()
         .filter(|(_, tripped)| !tripped.is_empty())
@@ -289,7 +289,7 @@ fn worst_first(audited: &Audited) -> Vec<(FindingCode, &[Tripped])> {
 }
 
 fn findings_table(audited: &Audited) -> String {
-    let row = |(code, tripped): (FindingCode, &[Tripped])| {
+    let row = |(code, tripped): (FindingCode, &[PlacedFinding])| {
         let count = |is: fn(&Subject) -> bool| {
             let subjects = tripped.iter().filter(|tripped| is(&tripped.subject));
             subjects.count().to_string()

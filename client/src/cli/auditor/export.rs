@@ -22,7 +22,7 @@ Examples:
   tally export --format csv > results.csv
   tally export --format nist --out results.json
   tally export --format json | jq '.units[0]'")]
-pub(crate) struct Export {
+pub(crate) struct ExportResults {
     /// The format.
     #[arg(long, value_enum)]
     format: Format,
@@ -96,7 +96,7 @@ impl Format {
     }
 }
 
-impl Export {
+impl ExportResults {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.network.connect()?;
         let (head, bytes) = self.download(&connections).await?;

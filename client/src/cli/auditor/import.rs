@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 
 use super::results::{contest_totals, row_json};
 use crate::cli::on_network;
-use crate::cli::shared::args::{Kept, Network, Patience};
+use crate::cli::shared::args::{Network, OutboxFolder, Patience};
 use crate::cli::shared::{
     Advise, Exit, Failure, OrFail, Outcome, Output, send, table, trust, warn, without_nulls,
 };
@@ -41,7 +41,7 @@ Examples:
   tally import iowa2020 --offline
   tally election new --development night --releases iowa2020
   tally import iowa2020 --election night")]
-pub(crate) struct Import {
+pub(crate) struct ImportReleases {
     /// The folder with precincts.csv, counties.csv and snapshots/.
     folder: PathBuf,
     /// Apply the notes in memory; no cluster is needed.
@@ -58,11 +58,11 @@ pub(crate) struct Import {
     #[command(flatten)]
     network: Network,
     #[command(flatten)]
-    kept: Kept,
+    kept: OutboxFolder,
 }
 
 /// A release that was replayed, and the results after it.
-struct Replayed {
+struct ReplayedRelease {
     release: String,
     added: usize,
     changed: usize,
@@ -75,12 +75,12 @@ struct Replayed {
 }
 
 /// The outcome of sending the same notes to a cluster.
-struct Sent {
+struct SendSummary {
     receipts: usize,
     is_equal: bool,
 }
 
-impl Import {
+impl ImportReleases {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let rules = Rules::iowa_2020_published();
         let unread = "the releases cannot be read";
@@ -147,25 +147,25 @@ impl Import {
         series: &Series,
         places: &Places,
         rules: &Rules,
-    ) -> Result<(Vec<Replayed>, usize, Replayed), replay::Error> {
+    ) -> Result<(Vec<ReplayedRelease>, usize, ReplayedRelease), replay::Error> {
         let mut releases = Vec::new();
         for step in &series.steps {
             let differences = replay::release(desk, rules, &places.roster, step)?;
             let (release, added) = (step.snapshot.name.clone(), step.added.len());
             output.say(&format!("{release}: {added} units"));
-            releases.push(Replayed {
+            releases.push(ReplayedRelease {
                 added,
                 changed: step.changed.len(),
                 is_equal: differences.is_empty(),
                 differences: differences.iter().map(Mismatch::to_string).collect(),
-                ..Replayed::now(release, desk)?
+                ..ReplayedRelease::now(release, desk)?
             });
         }
         let reported = desk.notes().len();
         replay::seventh(desk, &places.roster, self.seed)?;
-        let generated = Replayed {
+        let generated = ReplayedRelease {
             is_equal: desk.results()? == desk.recomputed()?,
-            ..Replayed::now("generated".to_owned(), desk)?
+            ..ReplayedRelease::now("generated".to_owned(), desk)?
         };
         Ok((releases, reported, generated))
     }
@@ -178,7 +178,7 @@ impl Import {
         desk: &Desk<'_>,
         reports: &[Noted],
         acts: &[Noted],
-    ) -> Outcome<Sent> {
+    ) -> Outcome<SendSummary> {
         let outbox = self.kept.open()?;
         let opened = trust::open_at(&night.join("bundle"), None)?;
         let connections = self.network.connect()?;
@@ -213,7 +213,7 @@ impl Import {
             .or_fail(Exit::Invalid, "the cluster's log is not valid")?;
         let there = ledger::View::new(&state).results(caucus::Basis::Reported);
         let here = desk.results()?;
-        Ok(Sent {
+        Ok(SendSummary {
             receipts: desk.notes().len(),
             is_equal: there.is_ok_and(|there| there == here),
         })
@@ -252,7 +252,7 @@ impl From<replay::Error> for Failure {
     }
 }
 
-impl Replayed {
+impl ReplayedRelease {
     /// The current results.
     fn now(release: String, desk: &Desk<'_>) -> Result<Self, replay::Error> {
         let results = desk.results()?;
@@ -305,12 +305,12 @@ impl Replayed {
 /// The report as JSON.
 fn report(
     rules: &Rules,
-    releases: &[Replayed],
-    generated: &Replayed,
+    releases: &[ReplayedRelease],
+    generated: &ReplayedRelease,
     acts: &[Noted],
-    sent: Option<&Sent>,
+    sent: Option<&SendSummary>,
 ) -> Value {
-    let release = |it: &Replayed| {
+    let release = |it: &ReplayedRelease| {
         let differences = (!it.is_equal).then_some(&it.differences);
         it.json(
             rules,
@@ -339,15 +339,15 @@ fn report(
 /// The report for people.
 fn words(
     rules: &Rules,
-    releases: &[Replayed],
-    generated: &Replayed,
+    releases: &[ReplayedRelease],
+    generated: &ReplayedRelease,
     acts: &[Noted],
-    sent: Option<&Sent>,
+    sent: Option<&SendSummary>,
 ) -> String {
     let header = [
         "release", "added", "silent", "received", "verified", "held", "totals",
     ];
-    let rows = releases.iter().chain([generated]).map(Replayed::row);
+    let rows = releases.iter().chain([generated]).map(ReplayedRelease::row);
     let acts = acts.iter().map(|act| {
         let unit = act.unit.as_ref().map(ToString::to_string);
         let unit = unit.unwrap_or_else(|| "the election".to_owned());
@@ -380,7 +380,7 @@ fn words(
     if !differences.is_empty() {
         parts.push(format!("different\n  {}", differences.join("\n  ")));
     }
-    parts.extend(sent.map(|Sent { receipts, is_equal }| {
+    parts.extend(sent.map(|SendSummary { receipts, is_equal }| {
         let totals = if *is_equal {
             "the same totals as in memory"
         } else {

@@ -15,18 +15,18 @@ use crate::cli::shared::{Advise, Exit, OrFail, Outcome, Output};
 
 /// Archive the log, verify the whole night from its leaves, or monitor that the log only grows.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Verb {
-    Verify(verify::Verify),
+pub(crate) enum LogCommand {
+    Verify(verify::VerifyLog),
     Archive(archive::Archive),
     Monitor(monitor::Monitor),
 }
 
-impl Verb {
+impl LogCommand {
     pub(crate) fn run(self, output: Output) -> Outcome {
         match self {
-            Verb::Verify(verify) => on_network(verify.run(output)),
-            Verb::Archive(archive) => on_network(archive.run(output)),
-            Verb::Monitor(monitor) => on_network(monitor.run(output)),
+            LogCommand::Verify(verify) => on_network(verify.run(output)),
+            LogCommand::Archive(archive) => on_network(archive.run(output)),
+            LogCommand::Monitor(monitor) => on_network(monitor.run(output)),
         }
     }
 }

@@ -38,17 +38,17 @@ pub(crate) struct Trace {
 
 /// A node's answer about the unit, and the state of the receipt.
 #[derive(Debug, Serialize)]
-struct Traced {
+struct TracedUnit {
     #[serde(flatten)]
     wire: v1::UnitTrace,
     unit: v1::UnitResult,
-    receipt: Checked,
+    receipt: ReceiptState,
 }
 
 /// The state of the receipt for the current report.
 #[derive(Debug, Serialize)]
 #[serde(tag = "state", rename_all = "snake_case")]
-enum Checked {
+enum ReceiptState {
     /// The unit has no current report.
     NothingStands,
     /// The report is recorded, but too few nodes have cosigned yet.
@@ -86,13 +86,13 @@ impl Trace {
             output.say(&format!("saved in {}", folder.display()));
         }
         let exit = match &checked {
-            Checked::Invalid { .. } => Exit::Invalid,
-            Checked::NothingStands
-            | Checked::Pending
-            | Checked::NotVerified
-            | Checked::Verified { .. } => Exit::Done,
+            ReceiptState::Invalid { .. } => Exit::Invalid,
+            ReceiptState::NothingStands
+            | ReceiptState::Pending
+            | ReceiptState::NotVerified
+            | ReceiptState::Verified { .. } => Exit::Done,
         };
-        let traced = Traced {
+        let traced = TracedUnit {
             // Units without a report also have a row.
             unit: wire.result.take().unwrap_or_default(),
             wire,
@@ -123,19 +123,23 @@ impl Trace {
 const LARGEST: usize = 16 * 1024 * 1024;
 
 /// Verifies the receipt, and that it belongs to the leaf of the current report.
-fn check(found: &FoundReceipt, election: Option<&Election>, head: Option<&v1::Head>) -> Checked {
+fn check(
+    found: &FoundReceipt,
+    election: Option<&Election>,
+    head: Option<&v1::Head>,
+) -> ReceiptState {
     let (unverified, head) = match (found, head) {
-        (FoundReceipt::Unknown, _) | (_, None) => return Checked::NothingStands,
-        (FoundReceipt::Pending(_), Some(_)) => return Checked::Pending,
+        (FoundReceipt::Unknown, _) | (_, None) => return ReceiptState::NothingStands,
+        (FoundReceipt::Pending(_), Some(_)) => return ReceiptState::Pending,
         (FoundReceipt::Receipt(receipt), Some(head)) => (receipt, head),
     };
     let Some(election) = election else {
-        return Checked::NotVerified;
+        return ReceiptState::NotVerified;
     };
     let verification = unverified.verify(election);
     match verification.receipt() {
         Some(receipt) if receipt.leaf_hash().as_bytes().as_slice() == head.leaf_hash.as_ref() => {
-            Checked::Verified {
+            ReceiptState::Verified {
                 code: receipt.code().to_string(),
                 cosigned_by: receipt
                     .signers()
@@ -144,10 +148,10 @@ fn check(found: &FoundReceipt, election: Option<&Election>, head: Option<&v1::He
                     .collect(),
             }
         }
-        Some(_) => Checked::Invalid {
+        Some(_) => ReceiptState::Invalid {
             why: "it is a receipt for another leaf".to_owned(),
         },
-        None => Checked::Invalid {
+        None => ReceiptState::Invalid {
             why: verification.summary(),
         },
     }
@@ -170,7 +174,7 @@ fn save(folder: &Path, wire: &v1::UnitTrace, found: &FoundReceipt) -> Outcome<()
     Ok(())
 }
 
-impl Traced {
+impl TracedUnit {
     fn words(&self) -> String {
         let wire = &self.wire;
         let finding = |finding: &v1::Finding| {
@@ -318,7 +322,7 @@ impl Traced {
     }
 }
 
-impl Checked {
+impl ReceiptState {
     fn words(&self) -> String {
         match self {
             Self::NothingStands => {

@@ -40,7 +40,7 @@ const TRIES: u32 = 40;
 impl Watch {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.network.connect()?;
-        let mut seen = Seen {
+        let mut seen = ShownChanges {
             changes: 0,
             tree_size: 0,
         };
@@ -62,7 +62,7 @@ impl Watch {
         &self,
         output: Output,
         connections: &Connections,
-        seen: &mut Seen,
+        seen: &mut ShownChanges,
     ) -> Outcome<End> {
         let request = v1::WatchResultsRequest {
             units: self.units,
@@ -95,7 +95,7 @@ impl Watch {
 }
 
 /// The changes that were shown so far.
-struct Seen {
+struct ShownChanges {
     changes: u64,
     tree_size: u64,
 }

@@ -27,7 +27,7 @@ The command lists the differences, and `tally election sign` shows them to every
 
 Example:
   tally election next --plan election.toml --bundle caucus-bundle --out version-2")]
-pub(crate) struct Next {
+pub(crate) struct NextVersion {
     /// The edited plan.
     #[arg(long, value_name = "FILE")]
     plan: PathBuf,
@@ -47,7 +47,7 @@ the folder when the envelopes are sealed.
 
 Example:
   tally election chairs --election caucus-2028-ia --roster roster.txt --out sealed")]
-pub(crate) struct Chairs {
+pub(crate) struct MakeChairKeys {
     /// The election's name.
     #[arg(long, value_name = "NAME")]
     election: ElectionId,
@@ -94,7 +94,7 @@ pub(super) fn first(output: Output, file: &Path, out: &Path) -> Outcome {
     write(output, &draft, out, Vec::new())
 }
 
-impl Next {
+impl NextVersion {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let opened = trust::open_folder(&self.trust)?;
         let before = opened.election.latest();
@@ -121,7 +121,7 @@ impl Next {
     }
 }
 
-impl Chairs {
+impl MakeChairKeys {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let roster = wrong_file::roster(&self.roster)?;
         let (chairs, roll_file) = (self.out.join("chairs"), self.out.join("roll.txt"));

@@ -14,7 +14,7 @@ use clap::Args;
 use release::Table;
 
 use crate::cli::shared::guessed_columns::{GuessedColumns, unusable};
-use crate::cli::shared::wrong_file::Expected;
+use crate::cli::shared::wrong_file::ExpectedFileKind;
 use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, args, files, names, output};
 
 /// The election has no name and no vouchers yet, so its size is checked with the defaults of `tally election new`.
@@ -43,7 +43,7 @@ Examples:
   tally election import precincts.csv
   tally election import precincts.csv --night vote --candidate 'Ana Ruiz' --candidate 'Jo Park' --yes
   tally election import precincts.csv --night iowa-2020 --candidates candidates.txt --column 'id=Precinct No.'")]
-pub(crate) struct Import {
+pub(crate) struct ImportPrecincts {
     /// The list of precincts.
     list: PathBuf,
     /// What the precincts report. The command asks if it is missing.
@@ -76,7 +76,7 @@ pub(crate) struct Import {
     yes: bool,
 }
 
-impl Import {
+impl ImportPrecincts {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let folder = files::Room::at(&self.out)?;
         let night = match self.night {
@@ -120,7 +120,7 @@ impl Import {
             Some(time) => rules.with_first_results(time.clone()),
             None => rules,
         };
-        let made = written::Made {
+        let made = written::ImportResult {
             night,
             list,
             roster,
@@ -134,7 +134,7 @@ impl Import {
         let is_known =
             |cell: &str| Columns::is_known(ColumnKind::OF_PRECINCTS, cell, &self.columns);
         // Without this check a roster would pass for a list with one column.
-        Expected::Precincts.check(&self.list)?;
+        ExpectedFileKind::Precincts.check(&self.list)?;
         let table = Table::read_any(&self.list, is_known)
             .or_fail(Exit::Usage, "the list of precincts cannot be read")?;
         if let Some(skipped) = &table.skipped {

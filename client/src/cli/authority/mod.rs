@@ -26,7 +26,7 @@ use release::Places;
 
 use super::on_network;
 use super::shared::args::{self, remark_on};
-use super::shared::wrong_file::{self, Expected};
+use super::shared::wrong_file::{self, ExpectedFileKind};
 use super::shared::{files, names, trust};
 use crate::cli::shared::calendar::Calendar;
 use crate::cli::shared::{
@@ -35,20 +35,20 @@ use crate::cli::shared::{
 
 /// Create an election, fetch its bundle, show its manifest.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Verb {
-    Import(import::Import),
-    New(Box<New>),
+pub(crate) enum ElectionCommand {
+    Import(import::ImportPrecincts),
+    New(Box<NewElection>),
     Plan(plan::Plan),
-    Chairs(drafts::Chairs),
-    Sign(signing::Sign),
+    Chairs(drafts::MakeChairKeys),
+    Sign(signing::SignManifest),
     Assemble(signing::Assemble),
     Successors(drafts::Successors),
-    Next(drafts::Next),
-    Promote(promote::Promote),
+    Next(drafts::NextVersion),
+    Promote(promote::PromoteRehearsal),
     Guide(guide::Guide),
-    Bundle(Bundle),
+    Bundle(FetchBundle),
     Fingerprint(ShowFingerprint),
-    Show(Show),
+    Show(ShowElection),
 }
 
 /// Create an election for development, or the unsigned manifest that an offline authority signs.
@@ -73,7 +73,7 @@ Examples:
   tally election new --development night --roster roster.txt --rules rules.txt
   tally election new --development night --releases iowa2020
   tally election new --plan election.toml --out ceremony")]
-pub(crate) struct New {
+pub(crate) struct NewElection {
     /// The folder to write to; it must be empty or not exist yet.
     #[arg(long, value_name = "DIR", required_unless_present = "plan")]
     development: Option<PathBuf>,
@@ -151,7 +151,7 @@ policies. With it you can verify receipts without a network.
 
 Example:
   tally election bundle caucus-bundle --fingerprint CODE")]
-pub(crate) struct Bundle {
+pub(crate) struct FetchBundle {
     /// The folder to write to.
     folder: PathBuf,
     /// Read the bundle from this folder instead of a node.
@@ -173,7 +173,7 @@ pub(crate) struct ShowFingerprint {
 
 /// Show an election's manifest.
 #[derive(Debug, Args)]
-pub(crate) struct Show {
+pub(crate) struct ShowElection {
     /// Also list every unit.
     #[arg(long)]
     units: bool,
@@ -181,27 +181,27 @@ pub(crate) struct Show {
     trust: Trust,
 }
 
-impl Verb {
+impl ElectionCommand {
     pub(crate) fn run(self, output: Output) -> Outcome {
         match self {
-            Verb::Import(import) => import.run(output),
-            Verb::New(new) => new.run(output),
-            Verb::Plan(plan) => plan.run(),
-            Verb::Chairs(chairs) => chairs.run(output),
-            Verb::Sign(sign) => sign.run(output),
-            Verb::Assemble(assemble) => assemble.run(output),
-            Verb::Successors(successors) => successors.run(output),
-            Verb::Next(next) => next.run(output),
-            Verb::Promote(promote) => promote.run(output),
-            Verb::Guide(guide) => guide.run(output),
-            Verb::Bundle(bundle) => on_network(bundle.run(output)),
-            Verb::Fingerprint(fingerprint) => fingerprint.run(output),
-            Verb::Show(show) => show.run(output),
+            ElectionCommand::Import(import) => import.run(output),
+            ElectionCommand::New(new) => new.run(output),
+            ElectionCommand::Plan(plan) => plan.run(),
+            ElectionCommand::Chairs(chairs) => chairs.run(output),
+            ElectionCommand::Sign(sign) => sign.run(output),
+            ElectionCommand::Assemble(assemble) => assemble.run(output),
+            ElectionCommand::Successors(successors) => successors.run(output),
+            ElectionCommand::Next(next) => next.run(output),
+            ElectionCommand::Promote(promote) => promote.run(output),
+            ElectionCommand::Guide(guide) => guide.run(output),
+            ElectionCommand::Bundle(bundle) => on_network(bundle.run(output)),
+            ElectionCommand::Fingerprint(fingerprint) => fingerprint.run(output),
+            ElectionCommand::Show(show) => show.run(output),
         }
     }
 }
 
-impl New {
+impl NewElection {
     fn run(self, output: Output) -> Outcome {
         let development = match (&self.plan, &self.out, &self.development) {
             (Some(plan), Some(out), _) => return drafts::first(output, plan, out),
@@ -262,7 +262,7 @@ impl New {
             (Some(folder), _) => {
                 let places = Places::read(folder, &rules)
                     .or_fail(Exit::Usage, "the releases cannot be read")
-                    .map_err(|failure| Expected::Releases.or_other(folder, failure))?;
+                    .map_err(|failure| ExpectedFileKind::Releases.or_other(folder, failure))?;
                 names::roster(&places.roster.to_string()).map_err(|error| {
                     wrong("the releases have a name that cannot be used", error.what)
                 })?
@@ -341,7 +341,7 @@ fn tell(output: Output, made: &Made, written: &Written) -> Outcome {
     Ok(Exit::Done)
 }
 
-impl Bundle {
+impl FetchBundle {
     async fn run(self, output: Output) -> Outcome {
         remark_on(Some(self.fingerprint), output);
         let bundle = if let Some(folder) = &self.from {
@@ -385,7 +385,7 @@ impl ShowFingerprint {
     }
 }
 
-impl Show {
+impl ShowElection {
     fn run(self, output: Output) -> Outcome {
         let opened = trust::open_folder(&self.trust)?;
         let election = &opened.election;

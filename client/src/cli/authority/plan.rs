@@ -11,7 +11,7 @@ use receipt::{ElectionKind, Manifest, NodeId, NodeLine, PersonKey, WitnessLine};
 use serde::Deserialize;
 
 use crate::cli::shared::output::{self, Output};
-use crate::cli::shared::wrong_file::Expected;
+use crate::cli::shared::wrong_file::ExpectedFileKind;
 use crate::cli::shared::{Exit, Failure, Outcome, files};
 
 /// Warns if each node has its own log key. Tally works with that, but other programs store one key for a log. Only a
@@ -86,7 +86,7 @@ impl Plan {
 /// The fields of a plan file.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Written {
+struct PlanFile {
     election: String,
     origin: String,
     kind: String,
@@ -109,7 +109,7 @@ pub(super) struct Grammar {
 
 /// Reads a plan and every file that it names.
 pub(super) fn read(output: Output, file: &Path, grammar: Grammar) -> Outcome<Parts> {
-    let written: Written = client_core::sheet::read(&files::read_text(file)?)
+    let written: PlanFile = client_core::sheet::read(&files::read_text(file)?)
         .map_err(|error| wrong(file, &error.to_string()))?;
     let folder = file.parent().unwrap_or_else(|| Path::new(""));
     let text = |name: &Path| {
@@ -121,19 +121,19 @@ pub(super) fn read(output: Output, file: &Path, grammar: Grammar) -> Outcome<Par
         output,
         &in_folder(&written.roster),
         grammar.roster,
-        Expected::Roster,
+        ExpectedFileKind::Roster,
     )?;
     let rules = kept(
         output,
         &in_folder(&written.rules),
         grammar.rules,
-        Expected::Rules,
+        ExpectedFileKind::Rules,
     )?;
     let roll = kept(
         output,
         &in_folder(&written.roll),
         Roll::parse,
-        Expected::Roll,
+        ExpectedFileKind::Roll,
     )?;
     let (people_file, people) = text(&written.people)?;
     let (machines_file, machines) = text(&written.machines)?;
@@ -168,7 +168,7 @@ fn kept<T: ToString>(
     output: Output,
     file: &Path,
     parse: impl FnOnce(&str) -> Result<T, LineError>,
-    expected: Expected,
+    expected: ExpectedFileKind,
 ) -> Outcome<T> {
     let read = files::read_lines(file, parse)
         .and_then(|read| read.map_err(|error| wrong(file, &error.to_string())))

@@ -33,7 +33,7 @@ docs/election.md (`tally election new --plan`).
 Example:
   tally election promote rehearsal --election caucus-2028-ia --origin tally.example/caucus-2028-ia \\
       --opens 1864688400 --closes 1864710000 --out live")]
-pub(crate) struct Promote {
+pub(crate) struct PromoteRehearsal {
     /// The rehearsal's folder, as `tally election new` wrote it.
     rehearsal: PathBuf,
     /// The folder to write to; it must be empty or not exist yet.
@@ -71,7 +71,7 @@ struct Listener {
     listen: SocketAddr,
 }
 
-impl Promote {
+impl PromoteRehearsal {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let opened = trust::open_at(&self.rehearsal.join("bundle"), None)?;
         let rehearsal = &opened.election;

@@ -13,7 +13,7 @@ use super::manifest::ReadManifest;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome};
 
 pub(crate) use assemble::Assemble;
-pub(crate) use sign::Sign;
+pub(crate) use sign::SignManifest;
 
 /// Checks that every signature so far is a valid one of the authority.
 fn check_signed(by: &Manifest, read: &ReadManifest) -> Outcome<()> {

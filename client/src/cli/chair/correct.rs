@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use super::report::{Desk, Signing};
+use super::report::{ReportSession, SigningFlags};
 use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, current_report};
 
 /// Correct a unit's current report with new figures.
@@ -19,12 +19,12 @@ pub(crate) struct Correct {
     /// The whole sheet with its new figures, as TOML or JSON; `-` reads standard input.
     sheet: PathBuf,
     #[command(flatten)]
-    signing: Signing,
+    signing: SigningFlags,
 }
 
 impl Correct {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let mut desk = Desk::open(output, self.signing, Some(&self.sheet), None).await?;
+        let mut desk = ReportSession::open(output, self.signing, Some(&self.sheet), None).await?;
         let worksheet = desk.worksheet()?;
         let Some(connections) = &desk.session.connections else {
             return Err(Failure::new(

@@ -13,10 +13,10 @@ use receipt::Leaf;
 use serde::Serialize;
 
 use crate::cli::on_network;
-use crate::cli::shared::send::{self, Sent};
+use crate::cli::shared::send::{self, SendResult};
 use crate::cli::shared::{
-    Exit, Facts, Failure, Kept, OrFail, Outcome, Output, Patience, Remote, describe, effect, files,
-    trust, warn,
+    Exit, Facts, Failure, OrFail, OutboxFolder, Outcome, Output, Patience, Remote, describe,
+    effect, files, trust, warn,
 };
 
 /// List the saved reports and acts, send those without a receipt, copy them.
@@ -28,20 +28,20 @@ States:
   recorded   a node has recorded it; there is no receipt yet
   receipted  there is a verified receipt
   refused    a majority of the nodes refused it, with a reason")]
-pub(crate) enum Verb {
-    List(List),
+pub(crate) enum OutboxCommand {
+    List(ListOutbox),
     Send(Send),
-    Export(Export),
+    Export(ExportOutbox),
 }
 
 /// List the saved reports and acts.
 #[derive(Debug, Args)]
-pub(crate) struct List {
+pub(crate) struct ListOutbox {
     /// Only entries whose name begins with this: a unit, or a whole name.
     #[arg(default_value = "")]
     start: String,
     #[command(flatten)]
-    kept: Kept,
+    kept: OutboxFolder,
 }
 
 /// Send every entry without a receipt, with the same bytes as before.
@@ -69,19 +69,19 @@ pub(crate) struct Send {
     #[command(flatten)]
     remote: Remote,
     #[command(flatten)]
-    kept: Kept,
+    kept: OutboxFolder,
 }
 
 /// Copy reports and receipts to a folder, for example to take them to another machine.
 #[derive(Debug, Args)]
-pub(crate) struct Export {
+pub(crate) struct ExportOutbox {
     /// The folder to write to.
     folder: PathBuf,
     /// Only entries whose name begins with this: a unit, or a whole name.
     #[arg(default_value = "")]
     start: String,
     #[command(flatten)]
-    kept: Kept,
+    kept: OutboxFolder,
 }
 
 #[derive(Serialize)]
@@ -95,12 +95,12 @@ struct Row {
     refusal: Option<String>,
 }
 
-impl Verb {
+impl OutboxCommand {
     pub(crate) fn run(self, output: Output) -> Outcome {
         match self {
-            Verb::List(list) => list.run(output),
-            Verb::Send(send) => on_network(send.send(output)),
-            Verb::Export(export) => export.run(output),
+            OutboxCommand::List(list) => list.run(output),
+            OutboxCommand::Send(send) => on_network(send.send(output)),
+            OutboxCommand::Export(export) => export.run(output),
         }
     }
 }
@@ -111,7 +111,7 @@ fn entries(outbox: &Outbox<Directory>, start: &str) -> Outcome<Vec<Entry>> {
         .or_fail(Exit::Failed, "cannot read the outbox")
 }
 
-impl List {
+impl ListOutbox {
     fn run(self, output: Output) -> Outcome {
         let outbox = self.kept.open()?;
         let entries: Vec<Row> = entries(&outbox, &self.start)?.iter().map(Row::of).collect();
@@ -244,25 +244,25 @@ fn in_order(entries: Vec<Entry>) -> Vec<(EntryName, SignedNote)> {
     notes
 }
 
-fn held_back(outbox: &Outbox<Directory>, name: &EntryName, note: &SignedNote) -> Sent {
+fn held_back(outbox: &Outbox<Directory>, name: &EntryName, note: &SignedNote) -> SendResult {
     let file = shell::path(outbox.disk().path().join(format!("{name}.note")));
-    Sent {
+    SendResult {
         words: format!("Not sent. Delete {file} if it is outdated, or send it with --yes."),
         exit: Exit::Interrupted,
-        ..Sent::kept(outbox, name, note)
+        ..SendResult::kept(outbox, name, note)
     }
 }
 
-fn tell(output: Output, sent: &[Sent]) -> Outcome {
+fn tell(output: Output, sent: &[SendResult]) -> Outcome {
     let facts = Facts::default().with("sent", sent);
     output.result("tally.outbox-sent/v1", &facts, || {
-        let line = |one: &Sent| format!("{}  {}", one.state, one.entry);
+        let line = |one: &SendResult| format!("{}  {}", one.state, one.entry);
         sent.iter().map(line).collect::<Vec<_>>().join("\n")
     })
 }
 
 /// The exit after several notes were sent: the one that needs action most urgently.
-fn worst(sent: &[Sent]) -> Exit {
+fn worst(sent: &[SendResult]) -> Exit {
     [
         Exit::NoAnswer,
         Exit::Refused,
@@ -274,7 +274,7 @@ fn worst(sent: &[Sent]) -> Exit {
     .unwrap_or(Exit::Done)
 }
 
-impl Export {
+impl ExportOutbox {
     fn run(self, output: Output) -> Outcome {
         let outbox = self.kept.open()?;
         files::make_folder(&self.folder)?;

@@ -19,20 +19,20 @@ use serde_json::json;
 
 use crate::cli::on_network;
 use crate::cli::shared::args::Trust;
-use crate::cli::shared::trust::{self, Pinned};
+use crate::cli::shared::trust::{self, PinSource};
 use crate::cli::shared::{Exit, Failure, Outcome, Output, describe, files};
 
 /// Verify, show, convert, fetch and print receipts.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Verb {
-    Verify(Verify),
-    Show(Show),
+pub(crate) enum ReceiptCommand {
+    Verify(VerifyReceipts),
+    Show(ShowReceipt),
     Qr(qr::Qr),
     Code(code::Code),
     Current(current::Current),
     Page(page::Page),
     Convert(convert::Convert),
-    Upgrade(upgrade::Upgrade),
+    Upgrade(upgrade::UpgradeReceipt),
     Fetch(upgrade::Fetch),
 }
 
@@ -55,7 +55,7 @@ Examples:
   tally receipt verify P-0001.receipt --bundle bundle --fingerprint CODE
   tally receipt verify receipts/*.receipt --bundle bundle --quiet
   tally receipt verify scanned.qr --note P-0001.note --bundle bundle")]
-pub(crate) struct Verify {
+pub(crate) struct VerifyReceipts {
     /// Receipts in any form; `-` reads standard input.
     #[arg(required = true)]
     files: Vec<PathBuf>,
@@ -68,20 +68,20 @@ pub(crate) struct Verify {
 
 /// Show the contents of a receipt without verifying it.
 #[derive(Debug, Args)]
-pub(crate) struct Show {
+pub(crate) struct ShowReceipt {
     /// A receipt file (.tlog-proof); `-` reads standard input.
     file: PathBuf,
 }
 
 #[derive(Serialize)]
-struct Verified {
+struct ReceiptVerdicts {
     pinned: bool,
     rehearsal: bool,
-    receipts: Vec<Judged>,
+    receipts: Vec<ReceiptVerdict>,
 }
 
 #[derive(Default, Serialize)]
-struct Judged {
+struct ReceiptVerdict {
     file: String,
     verdict: &'static str,
     sentence: String,
@@ -113,23 +113,23 @@ struct CheckRow {
     mark: char,
 }
 
-impl Verb {
+impl ReceiptCommand {
     pub(crate) fn run(self, output: Output) -> Outcome {
         match self {
-            Verb::Verify(verify) => verify.run(output),
-            Verb::Show(show) => show.run(output),
-            Verb::Qr(qr) => qr.run(output),
-            Verb::Code(code) => code.run(output),
-            Verb::Current(current) => on_network(current.run(output)),
-            Verb::Page(page) => page.run(output),
-            Verb::Convert(convert) => convert.run(output),
-            Verb::Upgrade(upgrade) => on_network(upgrade.run(output)),
-            Verb::Fetch(fetch) => on_network(fetch.run(output)),
+            ReceiptCommand::Verify(verify) => verify.run(output),
+            ReceiptCommand::Show(show) => show.run(output),
+            ReceiptCommand::Qr(qr) => qr.run(output),
+            ReceiptCommand::Code(code) => code.run(output),
+            ReceiptCommand::Current(current) => on_network(current.run(output)),
+            ReceiptCommand::Page(page) => page.run(output),
+            ReceiptCommand::Convert(convert) => convert.run(output),
+            ReceiptCommand::Upgrade(upgrade) => on_network(upgrade.run(output)),
+            ReceiptCommand::Fetch(fetch) => on_network(fetch.run(output)),
         }
     }
 }
 
-impl Verify {
+impl VerifyReceipts {
     fn run(self, output: Output) -> Outcome {
         self.trust.remark(output);
         let opened = trust::open_folder(&self.trust)?;
@@ -142,15 +142,20 @@ impl Verify {
                     Handed::Whole(receipt) => receipt.verify(election),
                     Handed::Compact(compact) => compact.verify(election, note.as_deref())?,
                 };
-                Ok(Judged::of(file, handed.code(), &verification, election))
+                Ok(ReceiptVerdict::of(
+                    file,
+                    handed.code(),
+                    &verification,
+                    election,
+                ))
             });
-            Ok(judged.unwrap_or_else(|error| Judged::unreadable(file, &bytes, &error)))
+            Ok(judged.unwrap_or_else(|error| ReceiptVerdict::unreadable(file, &bytes, &error)))
         };
         let receipts = self.files.iter().map(judge).collect::<Outcome<Vec<_>>>()?;
-        let pinned = opened.pinned == Pinned::Given;
+        let pinned = opened.pinned == PinSource::Given;
         let exit = worst(&receipts);
         let rehearsal = election.kind() == receipt::ElectionKind::Rehearsal;
-        let verified = Verified {
+        let verified = ReceiptVerdicts {
             pinned,
             rehearsal,
             receipts,
@@ -163,20 +168,20 @@ impl Verify {
 }
 
 /// The exit for all receipts: first an invalid one, then one that cannot be verified.
-fn worst(receipts: &[Judged]) -> Exit {
+fn worst(receipts: &[ReceiptVerdict]) -> Exit {
     [Exit::Invalid, Exit::CannotVerify]
         .into_iter()
         .find(|exit| receipts.iter().any(|one| one.exit == *exit))
         .unwrap_or(Exit::Done)
 }
 
-impl Judged {
+impl ReceiptVerdict {
     fn of(
         file: &Path,
         code: ShortCode,
         verification: &Verification,
         election: &receipt::Election,
-    ) -> Judged {
+    ) -> ReceiptVerdict {
         let (verdict, exit) = match &verification.verdict {
             Verdict::Recorded(_) | Verdict::RecordedUnread(_) => ("recorded", Exit::Done),
             Verdict::NotYetWitnessed { .. } => ("not_yet_witnessed", Exit::CannotVerify),
@@ -184,7 +189,7 @@ impl Judged {
             Verdict::Invalid(_) => ("invalid", Exit::Invalid),
         };
         let leaf = verification.receipt().map(Receipt::leaf);
-        let judged = Judged {
+        let judged = ReceiptVerdict {
             file: file.display().to_string(),
             verdict,
             sentence: verification.summary(),
@@ -193,7 +198,7 @@ impl Judged {
             unit: leaf.and_then(Leaf::unit).map(ToString::to_string),
             exit,
             shown: leaf.map(|leaf| figures(leaf, election)).unwrap_or_default(),
-            ..Judged::default()
+            ..ReceiptVerdict::default()
         };
         let (index, level, signers, lost) = match &verification.verdict {
             Verdict::Recorded(it) => (it.index(), it.level(), it.signers(), it.lost()),
@@ -202,7 +207,7 @@ impl Judged {
             | Verdict::NeedsNewerBundle { .. }
             | Verdict::Invalid(_) => return judged,
         };
-        Judged {
+        ReceiptVerdict {
             leaf_index: Some(index.get()),
             code: Some(code.to_string()),
             level: Some(level.to_string()),
@@ -212,7 +217,7 @@ impl Judged {
         }
     }
 
-    fn unreadable(file: &Path, bytes: &[u8], error: &FormError) -> Judged {
+    fn unreadable(file: &Path, bytes: &[u8], error: &FormError) -> ReceiptVerdict {
         let (verdict, exit, sentence) = if form::was_receipt(bytes) {
             let sentence = format!("CHANGED IN TRANSIT: {error}. {GET_IT_AGAIN}");
             ("changed", Exit::CannotVerify, sentence)
@@ -220,12 +225,12 @@ impl Judged {
             let sentence = format!("NOT A RECEIPT: {error}.");
             ("invalid", Exit::Invalid, sentence)
         };
-        Judged {
+        ReceiptVerdict {
             file: file.display().to_string(),
             verdict,
             sentence,
             exit,
-            ..Judged::default()
+            ..ReceiptVerdict::default()
         }
     }
 }
@@ -310,9 +315,9 @@ fn figures(leaf: &Leaf, election: &receipt::Election) -> String {
         .unwrap_or_default()
 }
 
-fn words(verified: &Verified, genesis: &merkle::Hash, quiet: bool) -> String {
+fn words(verified: &ReceiptVerdicts, genesis: &merkle::Hash, quiet: bool) -> String {
     if quiet {
-        let line = |one: &Judged| format!("{}: {}", one.file, one.sentence);
+        let line = |one: &ReceiptVerdict| format!("{}: {}", one.file, one.sentence);
         return verified
             .receipts
             .iter()
@@ -330,7 +335,7 @@ fn words(verified: &Verified, genesis: &merkle::Hash, quiet: bool) -> String {
         )
     };
     let rehearsal = "REHEARSAL: this receipt does not count for the live election.".to_owned();
-    let receipts = verified.receipts.iter().map(Judged::words);
+    let receipts = verified.receipts.iter().map(ReceiptVerdict::words);
     (verified.rehearsal.then_some(rehearsal).into_iter())
         .chain([pin])
         .chain(receipts)
@@ -338,7 +343,7 @@ fn words(verified: &Verified, genesis: &merkle::Hash, quiet: bool) -> String {
         .join("\n\n")
 }
 
-impl Judged {
+impl ReceiptVerdict {
     fn words(&self) -> String {
         let checks = self
             .checks
@@ -353,7 +358,7 @@ impl Judged {
     }
 }
 
-impl Show {
+impl ShowReceipt {
     fn run(self, output: Output) -> Outcome {
         let receipt = whole(&self.file)?;
         let checkpoint = receipt.checkpoint();

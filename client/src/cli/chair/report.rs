@@ -18,7 +18,7 @@ use super::draft::Draft;
 use super::voucher::Voucher;
 use super::{sheet_file, too_early};
 use crate::cli::shared::prompts::{self, Terminal};
-use crate::cli::shared::send::{self, Sent};
+use crate::cli::shared::send::{self, SendResult};
 use crate::cli::shared::{
     Exit, Failure, Outcome, Output, Signers, SigningSession, current_report, describe, evidence,
     remarks, signers,
@@ -26,7 +26,7 @@ use crate::cli::shared::{
 
 /// The flags for signing and sending a report; `submit` and `correct` share them.
 #[derive(Debug, Args)]
-pub(crate) struct Signing {
+pub(crate) struct SigningFlags {
     /// A photograph of the sheet. The report has its hash. Repeat it for each photograph.
     #[arg(long = "photo", visible_alias = "evidence", value_name = "FILE")]
     photos: Vec<PathBuf>,
@@ -40,7 +40,7 @@ pub(crate) struct Signing {
 }
 
 /// A report in preparation: the unit, the sheet, and the session that signs and sends it.
-pub(crate) struct Desk {
+pub(crate) struct ReportSession {
     pub(crate) session: SigningSession,
     pub(crate) unit: Unit,
     channel: Option<Channel>,
@@ -54,14 +54,14 @@ pub(crate) struct Desk {
     findings: Vec<Finding>,
 }
 
-impl Desk {
+impl ReportSession {
     pub(crate) async fn open(
         output: Output,
-        signing: Signing,
+        signing: SigningFlags,
         sheet: Option<&Path>,
         unit: Option<UnitId>,
-    ) -> Outcome<Desk> {
-        let Signing {
+    ) -> Outcome<ReportSession> {
+        let SigningFlags {
             photos,
             channel,
             voucher,
@@ -79,7 +79,7 @@ impl Desk {
             }
             (Some(_), None) => (sheet_file::unit_to_ask(&session, unit).await?, None),
         };
-        Ok(Desk {
+        Ok(ReportSession {
             evidence: evidence::of_files(&photos)?,
             session,
             unit,
@@ -218,7 +218,7 @@ impl Desk {
         seq: u64,
         supersedes: Option<LeafHash>,
         worksheet: &Worksheet,
-    ) -> Outcome<Option<Sent>> {
+    ) -> Outcome<Option<SendResult>> {
         let leaf = Leaf::from(Submission {
             header: self.session.header(),
             unit: self.unit.id.clone(),
@@ -294,7 +294,7 @@ impl Desk {
     }
 
     /// Asks whether to send a rival report again as a correction of the current one.
-    pub(crate) fn wants_correction(&self, sent: &Sent, head: Head) -> Outcome<bool> {
+    pub(crate) fn wants_correction(&self, sent: &SendResult, head: Head) -> Outcome<bool> {
         if !self.session.output.can_ask() {
             return Ok(false);
         }
@@ -306,7 +306,7 @@ impl Desk {
     }
 
     /// Adds the findings to the outcome.
-    pub(crate) fn with_findings(&self, mut sent: Sent) -> Sent {
+    pub(crate) fn with_findings(&self, mut sent: SendResult) -> SendResult {
         let finding = |finding: &Finding| json!({ "code": finding.code.as_str(), "sentence": finding.for_chair() });
         let findings: Vec<Value> = self.findings.iter().map(finding).collect();
         sent.facts = sent.facts.with_any("findings", findings);

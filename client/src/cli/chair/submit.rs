@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use caucus::UnitId;
 use clap::Args;
 
-use super::report::{Desk, Signing};
+use super::report::{ReportSession, SigningFlags};
 use crate::cli::shared::{Exit, Outcome, Output};
 
 /// Report a unit's figures and get a receipt.
@@ -23,7 +23,7 @@ pub(crate) struct Submit {
     )]
     unit: Option<UnitId>,
     #[command(flatten)]
-    signing: Signing,
+    signing: SigningFlags,
 }
 
 const SUBMIT_HELP: &str = "\
@@ -53,7 +53,8 @@ Examples:
 
 impl Submit {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let mut desk = Desk::open(output, self.signing, self.sheet.as_deref(), self.unit).await?;
+        let mut desk =
+            ReportSession::open(output, self.signing, self.sheet.as_deref(), self.unit).await?;
         let worksheet = desk.worksheet()?;
         let sent = match desk.same_report_before(&worksheet).await? {
             Some(note) => {

@@ -7,7 +7,7 @@ use note::{KeyName, VerifierKey, b64};
 use receipt::{Election, Leaf};
 
 use super::{desks, not_done};
-use crate::cli::shared::send::Sent;
+use crate::cli::shared::send::SendResult;
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, Outcome, Output, Signers, SigningSession, warn,
 };
@@ -82,7 +82,7 @@ pub(super) enum Sending {
     /// All were sent. `people` are those whose keys can sign now; `exit` tells whether the nodes refused any.
     Ended { people: Vec<Facts>, exit: Exit },
     /// The cluster stopped responding.
-    Stopped(Box<Sent>),
+    Stopped(Box<SendResult>),
 }
 
 /// Signs and sends one act for each key.

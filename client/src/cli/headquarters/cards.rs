@@ -13,13 +13,13 @@ use note::SignerKey;
 use pdf::Card as Sheet;
 use receipt::Election;
 
-use self::numbers::Numbered;
+use self::numbers::NumberedPerson;
 use super::admit::{self, Enrolment, Sending};
 use super::key::{Sheets, banner};
 use super::{desks, not_done, restore};
 use crate::cli::on_network;
 use crate::cli::shared::{
-    Exit, Facts, Failure, Kept, OrFail, Outcome, Output, Passphrases, Patience, Remote,
+    Exit, Facts, Failure, OrFail, OutboxFolder, Outcome, Output, Passphrases, Patience, Remote,
     SendOptions, files, trust, warn,
 };
 
@@ -44,7 +44,7 @@ cards work again.
 Example:
   tally headquarters cards people.csv --key registrar-1.key --key registrar-2.key --out cards.pdf \\
       --pages https://report.example")]
-pub(crate) struct Cards {
+pub(crate) struct StaffCards {
     /// The list of people.
     list: PathBuf,
     /// The PDF to write; it must not exist.
@@ -81,10 +81,10 @@ pub(crate) struct Cards {
     #[command(flatten)]
     passphrases: Passphrases,
     #[command(flatten)]
-    kept: Kept,
+    kept: OutboxFolder,
 }
 
-impl Cards {
+impl StaffCards {
     pub(super) fn run(self: Box<Self>, output: Output) -> Outcome {
         let people = list::people(&self.list)?;
         let registrars = self.passphrases.signers(output, &self.keys)?;
@@ -116,7 +116,7 @@ impl Cards {
             let signing = if time.is_some() && registrars.len() > 1 {
                 self.let_sign(output, &cards, registrars).await?
             } else {
-                Signing::Later
+                SigningStart::Later
             };
             Ok((numbered, time.is_some(), signing))
         })?;
@@ -126,15 +126,15 @@ impl Cards {
     fn report(
         &self,
         output: Output,
-        numbered: &[Numbered],
+        numbered: &[NumberedPerson],
         proven: bool,
-        signing: Signing,
+        signing: SigningStart,
     ) -> Outcome {
         if !proven {
             warn(UNPROVEN);
         }
         let numbers: Vec<u32> = numbered.iter().map(|card| card.number).collect();
-        let ended: Vec<String> = numbered.iter().filter_map(Numbered::ending).collect();
+        let ended: Vec<String> = numbered.iter().filter_map(NumberedPerson::ending).collect();
         let facts = Facts::default()
             .with("people", numbered.len())
             .with("numbers", numbers)
@@ -142,17 +142,17 @@ impl Cards {
             .with("file", &self.out)
             .with("lists", self.lists_file())
             .with("proven", proven)
-            .with("signing", signing == Signing::Now);
+            .with("signing", signing == SigningStart::Now);
         let counts = match signing {
-            Signing::Now => ", and their holders' signatures count",
-            Signing::Later => "",
+            SigningStart::Now => ", and their holders' signatures count",
+            SigningStart::Later => "",
         };
         let headline = format!(
             "The cards work now{counts}. Print them, do not trim the pages, and delete the file.\n\
              Keep the lists: they make the cards work again if the log must be recovered."
         );
         output.facts("tally.headquarters-cards/v1", &headline, &facts)?;
-        if signing == Signing::Later {
+        if signing == SigningStart::Later {
             output.say(LATER);
         }
         Ok(Exit::Done)
@@ -163,12 +163,12 @@ impl Cards {
     }
 
     /// Names the cards that will end, and asks unless the list names each by its number.
-    fn confirm(&self, output: Output, numbered: &[Numbered]) -> Outcome<()> {
+    fn confirm(&self, output: Output, numbered: &[NumberedPerson]) -> Outcome<()> {
         if !self.replace {
             numbers::check_owners(numbered)?;
         }
         let unnamed = numbered.iter().filter(|card| card.person.number.is_none());
-        let ending: Vec<String> = unnamed.filter_map(Numbered::ending).collect();
+        let ending: Vec<String> = unnamed.filter_map(NumberedPerson::ending).collect();
         if ending.is_empty() || self.yes || self.replace {
             return Ok(());
         }
@@ -184,8 +184,8 @@ impl Cards {
     }
 
     /// Makes the cards and writes their PDF.
-    fn print(&self, election: &Election, numbered: &[Numbered]) -> Outcome<Vec<Card>> {
-        let card = |Numbered { person, number, .. }: &Numbered| {
+    fn print(&self, election: &Election, numbered: &[NumberedPerson]) -> Outcome<Vec<Card>> {
+        let card = |NumberedPerson { person, number, .. }: &NumberedPerson| {
             Card::new(*number, person.name.clone(), person.role, &mut SystemRandom)
         };
         let cards: Vec<Card> = numbered.iter().map(card).collect();
@@ -203,7 +203,7 @@ impl Cards {
         output: Output,
         cards: &[Card],
         registrars: Vec<SignerKey>,
-    ) -> Outcome<Signing> {
+    ) -> Outcome<SigningStart> {
         let options = SendOptions {
             dry_run: false,
             sign_only: None,
@@ -234,11 +234,11 @@ impl Cards {
         Ok(match admit::send(&session, enrolments).await? {
             Sending::Ended {
                 exit: Exit::Done, ..
-            } => Signing::Now,
-            Sending::Ended { .. } => Signing::Later,
+            } => SigningStart::Now,
+            Sending::Ended { .. } => SigningStart::Later,
             Sending::Stopped(sent) => {
                 warn(&sent.words);
-                Signing::Later
+                SigningStart::Later
             }
         })
     }
@@ -267,7 +267,7 @@ async fn card_holders(
 
 /// When the card holders' signatures count.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Signing {
+enum SigningStart {
     Now,
     /// After two registrars have admitted their keys.
     Later,

@@ -46,7 +46,7 @@ deletes everything from the nodes; delete LIST yourself.
 Examples:
   tally headquarters chairs chairs.csv --key registrar-1.key --ends '8:00 PM'
   tally headquarters chairs chairs.csv --key registrar-1.key --column 'phone=Cell' --yes")]
-pub(crate) struct Chairs {
+pub(crate) struct SendChairList {
     /// The list of chairs.
     list: PathBuf,
     /// A registrar's secret key.
@@ -70,7 +70,7 @@ pub(crate) struct Chairs {
     passphrases: Passphrases,
 }
 
-impl Chairs {
+impl SendChairList {
     pub(super) fn run(self: Box<Self>, output: Output) -> Outcome {
         let election = trust::open_folder(&self.remote.trust)?.election;
         let clock = self.clock(&election)?;

@@ -3,7 +3,7 @@
 use clap::Args;
 use receipt::Leaf;
 
-use crate::cli::shared::{Act, Outcome, SigningSession, Why};
+use crate::cli::shared::{Act, Outcome, ReasonFlag, SigningSession};
 
 /// Mark all reports from now on as late; two publishers sign.
 #[derive(Debug, Args)]
@@ -14,7 +14,7 @@ Example:
   tally close --reason 'all sites have reported' --key publisher-1.key --key publisher-2.key")]
 pub(crate) struct Close {
     #[command(flatten)]
-    why: Why,
+    why: ReasonFlag,
 }
 
 impl Act for Close {

@@ -5,10 +5,10 @@ use clap::Args;
 use receipt::Leaf;
 use receipt::leaf::{Answered, ClaimedCell};
 
-use crate::cli::shared::chosen_report::Of;
-use crate::cli::shared::current_report::Standing;
+use crate::cli::shared::chosen_report::ChosenReport;
+use crate::cli::shared::current_report::CurrentReport;
 use crate::cli::shared::leaf_name::{LeafName, leaf_name};
-use crate::cli::shared::{Act, Exit, Failure, Outcome, SigningSession, Why, describe, warn};
+use crate::cli::shared::{Act, Exit, Failure, Outcome, ReasonFlag, SigningSession, describe, warn};
 
 /// Dispute figures of a unit's current report; one observer signs.
 #[derive(Debug, Args)]
@@ -27,9 +27,9 @@ pub(crate) struct Dispute {
     #[arg(long = "cell", value_name = "CELL", required = true, value_parser = cell)]
     cells: Vec<ClaimedCell>,
     #[command(flatten)]
-    of: Of,
+    of: ChosenReport,
     #[command(flatten)]
-    why: Why,
+    why: ReasonFlag,
 }
 
 /// Answer a dispute; one reviewer signs. Change figures with `tally review`.
@@ -38,7 +38,7 @@ pub(crate) struct Dispute {
 Example:
   tally answer 231 --upheld no --reason 'sheet and photo say 35' --key reviewer-1.key
   tally answer dispute.receipt --upheld yes --reason 'see leaf 240' --key reviewer-1.key")]
-pub(crate) struct Answer {
+pub(crate) struct AnswerDispute {
     /// The dispute: its leaf's number, its hash, or its receipt.
     #[arg(value_name = "LEAF|RECEIPT", value_parser = leaf_name)]
     dispute: LeafName,
@@ -46,7 +46,7 @@ pub(crate) struct Answer {
     #[arg(long, value_name = "YES|NO", value_parser = answered)]
     upheld: Answered,
     #[command(flatten)]
-    why: Why,
+    why: ReasonFlag,
 }
 
 impl Act for Dispute {
@@ -90,7 +90,7 @@ impl Act for Dispute {
     }
 }
 
-impl Act for Answer {
+impl Act for AnswerDispute {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         let found = self.dispute.find(session).await?;
         match &found.leaf {
@@ -117,7 +117,7 @@ impl Act for Answer {
 }
 
 /// Refuses a claim that equals the current figure, because it must be a typing error.
-fn check_claims(standing: &Standing, cells: &[ClaimedCell]) -> Outcome<()> {
+fn check_claims(standing: &CurrentReport, cells: &[ClaimedCell]) -> Outcome<()> {
     let sheet = &standing.worksheet;
     let stands = |claim: &&ClaimedCell| sheet.get(&claim.cell) == Some(&claim.claimed);
     match cells.iter().find(stands) {

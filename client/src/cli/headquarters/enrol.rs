@@ -8,7 +8,7 @@ use receipt::Leaf;
 use receipt::leaf::{Place, Role};
 
 use crate::cli::shared::{
-    Act, Exit, Failure, Outcome, SigningSession, Why, files, key_place, signers,
+    Act, Exit, Failure, Outcome, ReasonFlag, SigningSession, files, key_place, signers,
 };
 
 /// Add a key for a unit's slot or a role; two registrars sign.
@@ -37,7 +37,7 @@ pub(crate) struct Enrol {
     #[arg(long, value_name = "FILE")]
     replaces: Option<PathBuf>,
     #[command(flatten)]
-    why: Why,
+    why: ReasonFlag,
 }
 
 impl Act for Enrol {

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use clap::Args;
 use desk_client::Desks;
-use headquarters::{Asked, Forget as Says, said_by, text_of};
+use headquarters::{DeskRequest, Forget as Says, parse_signed_text, signed_text};
 use note::b64;
 use receipt::Election;
 
@@ -76,7 +76,7 @@ impl Forget {
             }
             None => (request_after(done?, &session.election), Vec::new()),
         };
-        let time = said_by::<Says>(&text).map_or(0, |says| says.time);
+        let time = parse_signed_text::<Says>(&text).map_or(0, |says| says.time);
         warn(if time > 1 {
             "the data was deleted before; this deletes what came since, and ends the cards made since. \
              --check shows the last deletion instead"
@@ -88,7 +88,7 @@ impl Forget {
         let Some(note) = sign_or_save(&session, question, &text, before, next)? else {
             return Ok(Exit::Done);
         };
-        let asked = Asked::Forget {
+        let asked = DeskRequest::Forget {
             note: String::from_utf8_lossy(note.bytes()).into_owned(),
         };
         let answer = desks.ask(None, &asked).await;
@@ -132,7 +132,7 @@ async fn deletions(desks: &Desks) -> Outcome<u64> {
 
 /// The text to sign, with the next number that the nodes expect.
 fn request_after(times: u64, election: &Election) -> String {
-    text_of(&Says {
+    signed_text(&Says {
         election: election.id().to_string(),
         genesis: b64::encode_hash(election.genesis()),
         time: times.saturating_add(1),

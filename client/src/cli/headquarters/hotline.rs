@@ -10,7 +10,7 @@ use crate::cli::shared::{Facts, Outcome, Output};
 
 /// Plan the telephones: waiting times, and the number of stations that are needed.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Verb {
+pub(crate) enum HotlineCommand {
     Plan(Telephones),
 }
 
@@ -40,10 +40,10 @@ pub(crate) struct Telephones {
     patience: Duration,
 }
 
-impl Verb {
+impl HotlineCommand {
     pub(crate) fn run(self, output: Output) -> Outcome {
         match self {
-            Verb::Plan(telephones) => telephones.plan(output),
+            HotlineCommand::Plan(telephones) => telephones.plan(output),
         }
     }
 }

@@ -25,13 +25,13 @@ use crate::cli::shared::{
 A key is one line of text in a file that only its owner can read, or a file encrypted with a
 passphrase. Give the public key to the registrars, who enrol it. The secret key never leaves the
 machine.")]
-pub(crate) enum Verb {
-    New(New),
-    Show(Show),
+pub(crate) enum KeyCommand {
+    New(NewKey),
+    Show(ShowKey),
     Encrypt(Encrypt),
-    Cards(cards::Cards),
+    Cards(cards::KeyCards),
     FromCard(cards::FromCard),
-    Replace(Box<replace::Replace>),
+    Replace(Box<replace::ReplaceKey>),
 }
 
 /// Make a new secret key and print its public key.
@@ -43,7 +43,7 @@ Examples:
 
 With --encrypt the file has the public key as plain text and the secret key as encrypted PKCS#8
 (scrypt and AES-256). The passphrase is typed twice or read from a file; it is never an argument.")]
-pub(crate) struct New {
+pub(crate) struct NewKey {
     /// The election's name.
     #[arg(long, value_name = "NAME")]
     election: ElectionId,
@@ -77,7 +77,7 @@ pub(crate) struct Encrypt {
 
 /// Show the owner of a key without showing the secret.
 #[derive(Debug, Args)]
-pub(crate) struct Show {
+pub(crate) struct ShowKey {
     /// A secret key file.
     file: PathBuf,
 }
@@ -102,20 +102,20 @@ fn key_name(name: &str) -> Outcome<KeyName> {
     })
 }
 
-impl Verb {
+impl KeyCommand {
     pub(crate) fn run(self, output: Output) -> Outcome {
         match self {
-            Verb::New(new) => new.run(output),
-            Verb::Show(show) => show.run(output),
-            Verb::Encrypt(encrypt) => encrypt.run(output),
-            Verb::Cards(cards) => cards.run(output),
-            Verb::FromCard(card) => card.run(output),
-            Verb::Replace(replace) => replace.run(output),
+            KeyCommand::New(new) => new.run(output),
+            KeyCommand::Show(show) => show.run(output),
+            KeyCommand::Encrypt(encrypt) => encrypt.run(output),
+            KeyCommand::Cards(cards) => cards.run(output),
+            KeyCommand::FromCard(card) => card.run(output),
+            KeyCommand::Replace(replace) => replace.run(output),
         }
     }
 }
 
-impl New {
+impl NewKey {
     fn run(self, output: Output) -> Outcome {
         let name = match (&self.unit, self.slot, &self.person) {
             (Some(unit), Some(slot), _) => format!("{}/{unit}/{slot}", self.election),
@@ -140,7 +140,7 @@ impl New {
     }
 }
 
-impl Show {
+impl ShowKey {
     fn run(self, output: Output) -> Outcome {
         let file = secrets::read(&self.file)?;
         output.facts("tally.key/v1", "", &facts_of(file.verifier()))

@@ -18,7 +18,7 @@ use super::not_done;
 use crate::cli::on_network;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, causes, secrets, warn};
-use poll::{Poller, Stopped};
+use poll::{PollError, Poller};
 
 /// The pause between two checks of the mailbox.
 const LOOKS: Duration = Duration::from_secs(10);
@@ -130,19 +130,19 @@ impl Mail {
                     })?;
                     return Ok(Exit::Done);
                 }
-                Err(Stopped::Desk(error))
+                Err(PollError::Desk(error))
                     if self.once || matches!(error, NotDone::Refused { .. }) =>
                 {
                     return Err(not_done("headquarters did not accept the messages", &error));
                 }
-                Err(Stopped::Mail(error)) if self.once => {
+                Err(PollError::Mail(error)) if self.once => {
                     return Err(
                         Failure::new(Exit::Failed, "cannot read the mailbox").because(&error)
                     );
                 }
                 // Errors of the mail server are often short, and only messages that headquarters
                 // has were marked.
-                Err(Stopped::Mail(error)) => {
+                Err(PollError::Mail(error)) => {
                     let why = causes(&error).join(": ");
                     pause = pause.max(error.pause().unwrap_or_default());
                     let seconds = pause.as_secs();
@@ -150,7 +150,7 @@ impl Mail {
                         "cannot read the mailbox: {why}; trying again in {seconds} s"
                     ));
                 }
-                Err(Stopped::Desk(error)) => warn(&format!("{error}; trying again")),
+                Err(PollError::Desk(error)) => warn(&format!("{error}; trying again")),
             }
             tokio::time::sleep(pause).await;
         }
@@ -159,13 +159,13 @@ impl Mail {
 
 impl Secret {
     /// The credentials for one sign-in. An access token is valid for about an hour, which is enough.
-    async fn show(&self) -> Result<SignIn, Stopped> {
+    async fn show(&self) -> Result<SignIn, PollError> {
         match self {
             Self::Password(password) => Ok(SignIn::Password(password.clone())),
             Self::Tokens(file) => {
                 let token = file.token().await;
                 Ok(SignIn::Token(
-                    token.map_err(|error| Stopped::Mail(error.into()))?,
+                    token.map_err(|error| PollError::Mail(error.into()))?,
                 ))
             }
         }

@@ -29,7 +29,7 @@ use ::mailbox::aside;
 use clap::Subcommand;
 use client_core::shell;
 use desk_client::{Desks, NotDone};
-use headquarters::{Signable, said_by, text_of};
+use headquarters::{Signable, parse_signed_text, signed_text};
 use note::{SignatureLine, SignedNote};
 use receipt::Election;
 
@@ -39,28 +39,28 @@ use crate::cli::shared::{Exit, Failure, Network, OrFail, Outcome, Output, Signin
 
 /// Prepare headquarters: cards to sign in with, signing keys for the night, photographs from a mailbox.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Verb {
-    Cards(Box<cards::Cards>),
+pub(crate) enum HeadquartersCommand {
+    Cards(Box<cards::StaffCards>),
     Admit(Box<admit::Admit>),
-    Chairs(Box<chairs::Chairs>),
+    Chairs(Box<chairs::SendChairList>),
     Mailbox(Box<mailbox::Mail>),
     Forget(Box<forget::Forget>),
-    Restore(Box<restore::Restore>),
+    Restore(Box<restore::RestoreReport>),
     /// Parse a message from standard input and write it to standard output, for `mailbox`.
     #[command(hide = true)]
     ReadMessage,
 }
 
-impl Verb {
+impl HeadquartersCommand {
     pub(crate) fn run(self, output: Output) -> Outcome {
         match self {
-            Verb::Cards(cards) => cards.run(output),
-            Verb::Chairs(chairs) => chairs.run(output),
-            Verb::Admit(admit) => on_network(admit.run(output)),
-            Verb::Mailbox(mailbox) => mailbox.run(output),
-            Verb::Forget(forget) => on_network(forget.run(output)),
-            Verb::Restore(restore) => restore.run(output),
-            Verb::ReadMessage => {
+            HeadquartersCommand::Cards(cards) => cards.run(output),
+            HeadquartersCommand::Chairs(chairs) => chairs.run(output),
+            HeadquartersCommand::Admit(admit) => on_network(admit.run(output)),
+            HeadquartersCommand::Mailbox(mailbox) => mailbox.run(output),
+            HeadquartersCommand::Forget(forget) => on_network(forget.run(output)),
+            HeadquartersCommand::Restore(restore) => restore.run(output),
+            HeadquartersCommand::ReadMessage => {
                 let served = aside::serve(std::io::stdin().lock(), std::io::stdout().lock());
                 served
                     .map(|()| Exit::Done)
@@ -98,12 +98,12 @@ fn half_signed<S: Signable>(
             .now("take the file that the same command wrote with --sign-only for this election")
     };
     let note = SignedNote::parse(&files::read(file)?).map_err(|_| wrong())?;
-    let says = said_by::<S>(note.text()).ok_or_else(wrong)?;
+    let says = parse_signed_text::<S>(note.text()).ok_or_else(wrong)?;
     let genesis = note::b64::encode_hash(election.genesis());
     let fields = serde_json::to_value(&says).unwrap_or_default();
     let is_of_election = fields.get("genesis").and_then(|field| field.as_str()) == Some(&genesis);
     // Only the exact text that this program would write may be signed.
-    if !is_of_election || text_of(&says) != note.text() {
+    if !is_of_election || signed_text(&says) != note.text() {
         return Err(wrong());
     }
     Ok((says, note.text().to_owned(), note.signatures().to_vec()))

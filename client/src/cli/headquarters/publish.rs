@@ -6,7 +6,7 @@ use receipt::Leaf;
 use receipt::leaf::{Gate, Scope};
 
 use crate::cli::shared::act::NamedScopes;
-use crate::cli::shared::{Act, Failure, Outcome, SigningSession, Why};
+use crate::cli::shared::{Act, Failure, Outcome, ReasonFlag, SigningSession};
 
 /// Show results on the result pages and feeds; two publishers sign.
 #[derive(Debug, Args)]
@@ -48,7 +48,7 @@ struct GateArgs {
     #[command(flatten)]
     scope: ScopeArgs,
     #[command(flatten)]
-    why: Why,
+    why: ReasonFlag,
 }
 
 /// The scope of the act.

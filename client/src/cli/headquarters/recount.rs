@@ -8,7 +8,9 @@ use receipt::Leaf;
 use receipt::leaf::{Answered, CountAgain, Figures};
 
 use crate::cli::chair::sheet_file;
-use crate::cli::shared::{Act, Outcome, SigningSession, Why, current_report, evidence, remarks};
+use crate::cli::shared::{
+    Act, Outcome, ReasonFlag, SigningSession, current_report, evidence, remarks,
+};
 
 /// Record the result of a recanvass of a unit's paper sheets; two reviewers sign.
 #[derive(Debug, Args)]
@@ -23,7 +25,7 @@ Examples:
       --key reviewer-1.key")]
 pub(crate) struct Recanvass {
     #[command(flatten)]
-    again: Again,
+    again: RecountFlags,
 }
 
 /// Record the result of a recount of a unit's preference cards; two reviewers sign.
@@ -37,12 +39,12 @@ Example:
       --key reviewer-1.key --key reviewer-2.key")]
 pub(crate) struct Recount {
     #[command(flatten)]
-    again: Again,
+    again: RecountFlags,
 }
 
 /// The flags of both commands.
 #[derive(Debug, Args)]
-struct Again {
+struct RecountFlags {
     /// The whole sheet as TOML or JSON; `-` reads standard input.
     sheet: PathBuf,
     /// Use these figures as the unit's figures.
@@ -52,7 +54,7 @@ struct Again {
     #[arg(long, value_name = "FILE")]
     evidence: Vec<PathBuf>,
     #[command(flatten)]
-    why: Why,
+    why: ReasonFlag,
 }
 
 impl Act for Recanvass {
@@ -69,7 +71,7 @@ impl Act for Recount {
     }
 }
 
-impl Again {
+impl RecountFlags {
     async fn read(self, session: &SigningSession) -> Outcome<CountAgain> {
         let raw = sheet_file::read(&self.sheet)?;
         let unit = sheet_file::unit_of_sheet(session, &raw.unit).await?;

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args};
 use desk_client::{Desks, NotDone};
-use headquarters::{Asked, Mail, MailedImage};
+use headquarters::{DeskRequest, Mail, MailedImage};
 use merkle::{Hash, sha256};
 use note::b64;
 use serde::Serialize;
@@ -32,7 +32,7 @@ photographs.
 Example:
   tally headquarters restore --lists cards.lists
   tally headquarters restore --images copy/images --card-file mailbox.card")]
-pub(crate) struct Restore {
+pub(crate) struct RestoreReport {
     /// The saved lists of cards, the oldest first.
     #[arg(long, value_name = "FILE", num_args = 1..)]
     lists: Vec<PathBuf>,
@@ -47,7 +47,7 @@ pub(crate) struct Restore {
 }
 
 #[derive(Debug, Default, Serialize)]
-struct Restored {
+struct RestoredReport {
     /// How many lists of cards work again.
     lists: usize,
     /// How many photographs were put into headquarters' queue.
@@ -56,10 +56,10 @@ struct Restored {
     known: usize,
 }
 
-impl Restore {
+impl RestoreReport {
     pub(super) fn run(self, output: Output) -> Outcome {
         let restored = on_network(async {
-            let mut restored = Restored::default();
+            let mut restored = RestoredReport::default();
             if !self.lists.is_empty() {
                 restored.lists = list_again(&desks(&self.remote.network)?, &self.lists).await?;
             }
@@ -85,7 +85,7 @@ impl Restore {
 }
 
 /// Saves the signed lists of new cards. They contain names and roles, and nothing that can be used to sign in.
-pub(super) fn keep(lists: &[Asked], file: &Path) -> Outcome<()> {
+pub(super) fn keep(lists: &[DeskRequest], file: &Path) -> Outcome<()> {
     let lines = lists.iter().map(serde_json::to_string);
     let lines: Result<Vec<String>, _> = lines.collect();
     let text = lines.or_unwritable(file)?.join("\n") + "\n";
@@ -106,8 +106,8 @@ async fn list_again(desks: &Desks, kept: &[PathBuf]) -> Outcome<usize> {
     let mut taken = 0_usize;
     for file in kept {
         for line in files::read_text(file)?.lines() {
-            let list: Option<Asked> = serde_json::from_str(line).ok();
-            let list = list.filter(|asked| matches!(asked, Asked::Staff { .. }));
+            let list: Option<DeskRequest> = serde_json::from_str(line).ok();
+            let list = list.filter(|asked| matches!(asked, DeskRequest::Staff { .. }));
             let list = list.ok_or_else(|| {
                 let what = format!("`{}` is not a list of cards", file.display());
                 Failure::new(Exit::Usage, what)
@@ -127,7 +127,11 @@ async fn list_again(desks: &Desks, kept: &[PathBuf]) -> Outcome<usize> {
 }
 
 /// Puts every new photograph of a folder into the queue.
-async fn put_back(delivery: &Delivery, folder: &Path, restored: &mut Restored) -> Outcome<()> {
+async fn put_back(
+    delivery: &Delivery,
+    folder: &Path,
+    restored: &mut RestoredReport,
+) -> Outcome<()> {
     let mut names: Vec<String> = std::fs::read_dir(folder)
         .or_unreadable(folder)?
         .filter_map(|entry| entry.ok()?.file_name().into_string().ok())

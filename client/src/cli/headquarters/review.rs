@@ -5,10 +5,10 @@ use clap::{ArgGroup, Args};
 use receipt::Leaf;
 use receipt::leaf::{Decision, FindingName};
 
-use crate::cli::shared::chosen_report::Of;
-use crate::cli::shared::current_report::{self, Standing};
+use crate::cli::shared::chosen_report::ChosenReport;
+use crate::cli::shared::current_report::{self, CurrentReport};
 use crate::cli::shared::leaf_name::{FoundLeaf, LeafName, leaf_name};
-use crate::cli::shared::{Act, Exit, Failure, Outcome, SigningSession, Why, warn};
+use crate::cli::shared::{Act, Exit, Failure, Outcome, ReasonFlag, SigningSession, warn};
 
 /// Decide about a unit under review; one reviewer signs, two if its figures are published.
 #[derive(Debug, Args)]
@@ -48,9 +48,9 @@ pub(crate) struct Review {
     #[arg(long, value_name = "CODE", num_args = 1.., value_delimiter = ',', value_parser = code, conflicts_with = "accept")]
     about: Vec<FindingName>,
     #[command(flatten)]
-    of: Of,
+    of: ChosenReport,
     #[command(flatten)]
-    why: Why,
+    why: ReasonFlag,
 }
 
 impl Act for Review {
@@ -91,7 +91,7 @@ fn takes(
     session: &SigningSession,
     unit: &UnitId,
     found: &FoundLeaf,
-    standing: Option<&Standing>,
+    standing: Option<&CurrentReport>,
 ) -> Outcome<()> {
     let Some(leaf) = &found.leaf else {
         warn("the leaf could not be checked, because neither a node nor a receipt was given");
@@ -129,7 +129,7 @@ fn takes(
 }
 
 /// Warns about codes that are not open, because the nodes would refuse them.
-fn warn_if_not_open(standing: &Standing, findings: &[FindingName]) {
+fn warn_if_not_open(standing: &CurrentReport, findings: &[FindingName]) {
     let codes: Vec<&str> = standing.open.iter().map(|one| one.code.as_str()).collect();
     let open = match codes.as_slice() {
         [] => "nothing".to_owned(),

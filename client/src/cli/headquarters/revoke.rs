@@ -10,7 +10,9 @@ use receipt::leaf::{Earlier, KeyReference, Place, Role};
 
 use super::admit::is_named_after;
 use super::key::{holder, key_id};
-use crate::cli::shared::{Act, Exit, Failure, Outcome, SigningSession, Why, files, signers, warn};
+use crate::cli::shared::{
+    Act, Exit, Failure, Outcome, ReasonFlag, SigningSession, files, signers, warn,
+};
 
 /// Revoke a key, so that it can no longer sign; two registrars sign.
 #[derive(Debug, Args)]
@@ -42,7 +44,7 @@ pub(crate) struct Revoke {
     #[arg(long)]
     doubt: bool,
     #[command(flatten)]
-    why: Why,
+    why: ReasonFlag,
 }
 
 impl Act for Revoke {

@@ -5,15 +5,17 @@ use clap::{Args, Subcommand};
 use receipt::Leaf;
 use receipt::leaf::{Amendment, RosterChange};
 
-use crate::cli::shared::{Act, Exit, Failure, Outcome, Output, Signed, SigningSession, Why, names};
+use crate::cli::shared::{
+    Act, Exit, Failure, Outcome, Output, ReasonFlag, SignedAct, SigningSession, names,
+};
 
 /// Change the roster on the night; two registrars sign.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Verb {
-    Add(Signed<Add>),
-    Close(Signed<CloseUnit>),
-    Merge(Signed<Merge>),
-    Withdraw(Signed<Withdraw>),
+pub(crate) enum RosterCommand {
+    Add(SignedAct<AddUnit>),
+    Close(SignedAct<CloseUnit>),
+    Merge(SignedAct<Merge>),
+    Withdraw(SignedAct<Withdraw>),
 }
 
 /// Add a precinct or a satellite.
@@ -29,7 +31,7 @@ Examples:
       --key registrar-1.key --key registrar-2.key
   tally roster add ames-12 --name 'Ames 12' --county story --voters 840 --reason 'hall split' \\
       --key registrar-1.key --key registrar-2.key")]
-pub(crate) struct Add {
+pub(crate) struct AddUnit {
     /// The new unit's id.
     unit: UnitId,
     /// The unit's name.
@@ -53,7 +55,7 @@ pub(crate) struct Add {
     #[arg(long, value_name = "ID", required_unless_present = "county")]
     pool: Option<PoolId>,
     #[command(flatten)]
-    why: Why,
+    why: ReasonFlag,
 }
 
 /// Close a unit that does not meet. Reports for it are still recorded, but do not count.
@@ -66,7 +68,7 @@ pub(crate) struct CloseUnit {
     /// The precinct or satellite.
     unit: UnitId,
     #[command(flatten)]
-    why: Why,
+    why: ReasonFlag,
 }
 
 /// Merge a precinct with another one, because both meet together.
@@ -89,7 +91,7 @@ pub(crate) struct Merge {
     #[arg(long, value_name = "NUMBER", conflicts_with = "delegates")]
     voters: Option<u64>,
     #[command(flatten)]
-    why: Why,
+    why: ReasonFlag,
 }
 
 /// Withdraw a group. Sheets still list it, and reports that count people for it are flagged.
@@ -102,21 +104,21 @@ pub(crate) struct Withdraw {
     /// The group.
     group: GroupId,
     #[command(flatten)]
-    why: Why,
+    why: ReasonFlag,
 }
 
-impl Verb {
+impl RosterCommand {
     pub(crate) fn run(self, output: Output) -> Outcome {
         match self {
-            Verb::Add(add) => add.run(output),
-            Verb::Close(close) => close.run(output),
-            Verb::Merge(merge) => merge.run(output),
-            Verb::Withdraw(withdraw) => withdraw.run(output),
+            RosterCommand::Add(add) => add.run(output),
+            RosterCommand::Close(close) => close.run(output),
+            RosterCommand::Merge(merge) => merge.run(output),
+            RosterCommand::Withdraw(withdraw) => withdraw.run(output),
         }
     }
 }
 
-impl Act for Add {
+impl Act for AddUnit {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         let kind = match (self.county, self.pool) {
             (Some(county), _) => Kind::Precinct {
@@ -209,7 +211,7 @@ impl Act for Withdraw {
     }
 }
 
-fn change(session: &SigningSession, why: Why, amendment: Amendment) -> Leaf {
+fn change(session: &SigningSession, why: ReasonFlag, amendment: Amendment) -> Leaf {
     Leaf::Roster(RosterChange {
         header: session.header(),
         amendment,

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use caucus::UnitId;
 use clap::{ArgGroup, Args};
 use desk_client::{Desks, NotDone};
-use headquarters::{Asked, MailedImage, ScanRelease, said_by, text_of};
+use headquarters::{DeskRequest, MailedImage, ScanRelease, parse_signed_text, signed_text};
 use mailbox::photo;
 use merkle::{Hash, sha256};
 use note::{SignedNote, b64};
@@ -84,7 +84,10 @@ impl Scan {
             }
             (None, Some(unit), Some(of)) => {
                 session.check_unit(unit);
-                (text_of(&release_of(&session, unit, of, copy)?), Vec::new())
+                (
+                    signed_text(&release_of(&session, unit, of, copy)?),
+                    Vec::new(),
+                )
             }
             (None, ..) => return Err(Failure::new(Exit::Usage, "give the precinct and --of")),
         };
@@ -108,7 +111,7 @@ impl Scan {
 /// Refuses a copy that is the photograph in the signed text, or looks like the file `of`.
 fn refuse_original(copy: &Path, picture: &[u8], of: Option<&str>, text: &str) -> Outcome<()> {
     let hash = b64::encode_hash(&sha256(&files::read(copy)?));
-    let is_file = said_by::<ScanRelease>(text).is_some_and(|says| says.original == hash);
+    let is_file = parse_signed_text::<ScanRelease>(text).is_some_and(|says| says.original == hash);
     let original = of.and_then(|of| std::fs::read(of).ok());
     let original = original.and_then(|bytes| photo::upright(&bytes).ok());
     if is_file || original.is_some_and(|original| photo::look_alike(&original, picture)) {
@@ -139,7 +142,7 @@ fn show(session: &SigningSession, picture: &[u8]) -> Outcome<()> {
 async fn send(output: Output, desks: &Desks, note: &SignedNote, picture: Option<&[u8]>) -> Outcome {
     let signatures = note.signatures().len();
     let note = String::from_utf8_lossy(note.bytes()).into_owned();
-    let asked = desks.ask(None, &Asked::Scan { note }).await;
+    let asked = desks.ask(None, &DeskRequest::Scan { note }).await;
     asked.map_err(|error| {
         if matches!(&error, NotDone::Refused { code, .. } if code == "not_recorded") {
             let what = "no report of this precinct names this photograph; nothing was changed";

@@ -9,7 +9,7 @@ use note::SignedNote;
 use receipt::Leaf;
 
 use super::certify;
-use crate::cli::shared::settle::{Acts, Unsigned};
+use crate::cli::shared::settle::{Acts, PendingAct};
 use crate::cli::shared::{
     Exit, Failure, Outcome, Output, SendOptions, Signers, SigningSession, effect, files,
 };
@@ -27,7 +27,7 @@ Examples:
   tally sign all.note --key publisher-2.key
   tally sign new.note new.revoke.note --key registrar-2.key
   tally sign all.note --dry-run                       # only shows its content")]
-pub(crate) struct Sign {
+pub(crate) struct SignNote {
     /// The notes, as --sign-only or `tally key replace` wrote them. They are signed one after the other.
     #[arg(required = true, value_name = "NOTE")]
     notes: Vec<PathBuf>,
@@ -46,7 +46,7 @@ pub(crate) struct Sign {
     options: SendOptions,
 }
 
-impl Sign {
+impl SignNote {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         if self.notes.len() > 1 && self.options.sign_only.is_some() {
             return Err(Failure::new(
@@ -91,17 +91,17 @@ fn read(file: &Path) -> Outcome<Acts> {
         }
         let leaf = Leaf::parse(&note).map_err(|error| no_note().because(&error))?;
         let before = note.signatures().to_vec();
-        Ok(Unsigned { leaf, before })
+        Ok(PendingAct { leaf, before })
     };
     let bytes = files::read(file)?;
     let notes = split(&as_written(&bytes));
     let mut acts = notes.iter().map(|note| act(note));
     let first = acts.next().ok_or_else(no_note)??;
-    let named = acts.collect::<Outcome<Vec<Unsigned>>>()?;
+    let named = acts.collect::<Outcome<Vec<PendingAct>>>()?;
     // The signer is shown only the scopes of the others, so nothing else in them may differ.
     let shown = |leaf: &Leaf| Some((leaf.kind(), effect::gate(leaf)?.reason.clone()));
     let is_alike =
-        |act: &Unsigned| shown(&act.leaf).is_some_and(|it| Some(it) == shown(&first.leaf));
+        |act: &PendingAct| shown(&act.leaf).is_some_and(|it| Some(it) == shown(&first.leaf));
     if !named.iter().all(is_alike) {
         return Err(no_note().why("it has several notes of different acts"));
     }
@@ -125,7 +125,7 @@ fn split(bytes: &[u8]) -> Vec<Vec<u8>> {
 
 async fn add_hand(session: &SigningSession, acts: &Acts) -> Outcome {
     let (election, leaf) = (&session.election, &acts.first.leaf);
-    let is_ours = |act: &Unsigned| act.leaf.is_of(election.id(), election.genesis());
+    let is_ours = |act: &PendingAct| act.leaf.is_of(election.id(), election.genesis());
     if !acts.all().all(is_ours) {
         return Err(
             Failure::new(Exit::Usage, "this note belongs to another election")

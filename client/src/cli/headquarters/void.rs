@@ -4,8 +4,8 @@ use caucus::UnitId;
 use clap::Args;
 use receipt::Leaf;
 
-use crate::cli::shared::chosen_report::Of;
-use crate::cli::shared::{Act, Outcome, SigningSession, Why};
+use crate::cli::shared::chosen_report::ChosenReport;
+use crate::cli::shared::{Act, Outcome, ReasonFlag, SigningSession};
 
 /// Void a unit's current report that was sent for the wrong precinct; two registrars sign.
 #[derive(Debug, Args)]
@@ -20,9 +20,9 @@ pub(crate) struct Void {
     /// The precinct or satellite.
     unit: UnitId,
     #[command(flatten)]
-    of: Of,
+    of: ChosenReport,
     #[command(flatten)]
-    why: Why,
+    why: ReasonFlag,
 }
 
 impl Act for Void {

@@ -6,7 +6,7 @@ use clap::Args;
 use note::SignedNote;
 use receipt::Leaf;
 
-use crate::cli::shared::{Act, Exit, Failure, Outcome, SigningSession, Why, files};
+use crate::cli::shared::{Act, Exit, Failure, Outcome, ReasonFlag, SigningSession, files};
 
 /// Activate a successor manifest that was signed before the night; two administrators sign.
 #[derive(Debug, Args)]
@@ -20,7 +20,7 @@ pub(crate) struct Activate {
     /// The successor manifest's note.
     manifest: PathBuf,
     #[command(flatten)]
-    why: Why,
+    why: ReasonFlag,
 }
 
 impl Act for Activate {

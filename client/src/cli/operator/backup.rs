@@ -21,12 +21,12 @@ use crate::cli::shared::{Exit, Failure, Outcome, Output, trust};
 
 /// Save the log in one file; inspect, verify and restore such files.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Verb {
+pub(crate) enum BackupCommand {
     Save(save::Save),
     Keep(keep::Keep),
     Inspect(Inspect),
-    Verify(Verify),
-    Restore(restore::Restore),
+    Verify(VerifyBackup),
+    Restore(restore::RestoreBackup),
 }
 
 /// Check the hashes of a backup's files and show what it contains.
@@ -51,21 +51,21 @@ Exit codes: 0 if the backup is valid, 10 if it is not.
 
 Example:
   tally backup verify night.tar --fingerprint CODE")]
-pub(crate) struct Verify {
+pub(crate) struct VerifyBackup {
     /// The backup file.
     file: PathBuf,
     #[command(flatten)]
     trust: Trust,
 }
 
-impl Verb {
+impl BackupCommand {
     pub(crate) fn run(self, output: Output) -> Outcome {
         match self {
-            Verb::Save(save) => on_network(save.run(output)),
-            Verb::Keep(keep) => on_network(keep.run(output)),
-            Verb::Inspect(inspect) => inspect.run(output),
-            Verb::Verify(verify) => verify.run(output),
-            Verb::Restore(restore) => restore.run(output),
+            BackupCommand::Save(save) => on_network(save.run(output)),
+            BackupCommand::Keep(keep) => on_network(keep.run(output)),
+            BackupCommand::Inspect(inspect) => inspect.run(output),
+            BackupCommand::Verify(verify) => verify.run(output),
+            BackupCommand::Restore(restore) => restore.run(output),
         }
     }
 }
@@ -123,7 +123,7 @@ impl Inspect {
     }
 }
 
-impl Verify {
+impl VerifyBackup {
     fn run(self, output: Output) -> Outcome {
         self.trust.remark(output);
         let passing = temporary_folder()?;

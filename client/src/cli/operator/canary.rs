@@ -58,7 +58,7 @@ pub(crate) struct Canary {
 
 /// A report that got its receipt.
 #[derive(Debug, Serialize)]
-struct Receipted {
+struct ReceiptedReport {
     unit: String,
     leaf_index: u64,
     /// The time from the first byte sent to the verified receipt.
@@ -96,7 +96,7 @@ impl Canary {
         &self,
         key: &'k SignerKey,
         reporter: &mut Option<Reporter<'k>>,
-    ) -> Outcome<Receipted> {
+    ) -> Outcome<ReceiptedReport> {
         let reporter = match reporter {
             Some(reporter) => reporter,
             None => reporter.insert(self.connect(key).await?),
@@ -132,7 +132,7 @@ impl Canary {
 
 impl Reporter<'_> {
     /// Sends the empty sheet as a correction of the previous one, and waits for the receipt.
-    async fn report(&self) -> Outcome<Receipted> {
+    async fn report(&self) -> Outcome<ReceiptedReport> {
         let election = self.client.election();
         let rules = election.latest().rules();
         let standing = current_report::find(self.client.connections(), &self.unit.id).await?;
@@ -162,7 +162,7 @@ impl Reporter<'_> {
         let delivery = self.client.submit_signed(&note).await;
         let took = self.clock.monotonic().saturating_sub(began);
         let receipt = receipt_of(delivery)?;
-        Ok(Receipted {
+        Ok(ReceiptedReport {
             unit: self.unit.id.to_string(),
             leaf_index: receipt.index().get(),
             milliseconds: u64::try_from(took.as_millis()).unwrap_or(u64::MAX),

@@ -20,15 +20,15 @@ Example:
   tally cert init ca --election caucus-2028
   tally cert issue n4 --ca ca --election caucus-2028 --id n4 --ordinal 4 --host n4.example
   tally cert show n4/api.crt")]
-pub(crate) enum Verb {
-    Init(Init),
+pub(crate) enum CertCommand {
+    Init(InitAuthority),
     Issue(Issue),
-    Show(Show),
+    Show(ShowCertificate),
 }
 
 /// Make a certificate authority: ca.crt, which is public, and ca.key, which signs.
 #[derive(Debug, Args)]
-pub(crate) struct Init {
+pub(crate) struct InitAuthority {
     /// The folder to write to.
     folder: PathBuf,
     /// The election's name.
@@ -60,23 +60,23 @@ pub(crate) struct Issue {
 
 /// Show the names and the period for which a certificate is valid.
 #[derive(Debug, Args)]
-pub(crate) struct Show {
+pub(crate) struct ShowCertificate {
     /// PEM files.
     #[arg(required = true)]
     files: Vec<PathBuf>,
 }
 
-impl Verb {
+impl CertCommand {
     pub(crate) fn run(self, output: Output) -> Outcome {
         match self {
-            Verb::Init(init) => init.run(output),
-            Verb::Issue(issue) => issue.run(output),
-            Verb::Show(show) => show.run(output),
+            CertCommand::Init(init) => init.run(output),
+            CertCommand::Issue(issue) => issue.run(output),
+            CertCommand::Show(show) => show.run(output),
         }
     }
 }
 
-impl Init {
+impl InitAuthority {
     fn run(self, output: Output) -> Outcome {
         let authority = Authority::new(&self.election, SystemClock::start().unix())?;
         output.files(&write(&self.folder, &[("ca", authority.pair())])?)
@@ -106,7 +106,7 @@ impl Issue {
     }
 }
 
-impl Show {
+impl ShowCertificate {
     fn run(self, output: Output) -> Outcome {
         let describe = |file: &PathBuf| {
             certificate::describe(&files::read_text(file)?)

@@ -28,8 +28,8 @@ const PAGES: [&str; 3] = ["metrics", "readyz?verbose", "version"];
 
 /// Collect data that helps others to find a fault.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Verb {
-    Bundle(Bundle),
+pub(crate) enum DebugCommand {
+    Bundle(DebugBundle),
 }
 
 /// Write the nodes' status, the results of `tally doctor`, and logs to one file, without secrets.
@@ -43,7 +43,7 @@ archive of text files.
 Example:
   journalctl -u tally-node@n1 --since -2h > n1.log
   tally debug bundle --out night.tar --operations 127.0.0.1:7102 --add n1.log --add /etc/tally/n1/node.toml")]
-pub(crate) struct Bundle {
+pub(crate) struct DebugBundle {
     /// The file to write.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
@@ -57,7 +57,7 @@ pub(crate) struct Bundle {
     network: Network,
 }
 
-impl Verb {
+impl DebugCommand {
     pub(crate) fn run(self, output: Output) -> Outcome {
         match self {
             Self::Bundle(verb) => on_network(verb.run(output)),
@@ -65,7 +65,7 @@ impl Verb {
     }
 }
 
-impl Bundle {
+impl DebugBundle {
     async fn run(self, output: Output) -> Outcome {
         let connections = self.network.connect()?;
         let view = View::of(&connections).await;

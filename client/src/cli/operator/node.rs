@@ -21,7 +21,7 @@ use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
 
 /// Make a node's keys and set up its folder, on its own machine.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Verb {
+pub(crate) enum NodeCommand {
     Keygen(Keygen),
     Install(install::Install),
     Renew(renew::Renew),
@@ -71,13 +71,13 @@ pub(crate) struct Keygen {
     passphrases: Passphrases,
 }
 
-impl Verb {
+impl NodeCommand {
     pub(crate) fn run(self, output: Output) -> Outcome {
         match self {
-            Verb::Keygen(keygen) => keygen.run(output),
-            Verb::Install(install) => install.run(output),
-            Verb::Renew(renew) => renew.run(output),
-            Verb::Service(service) => service.run(output),
+            NodeCommand::Keygen(keygen) => keygen.run(output),
+            NodeCommand::Install(install) => install.run(output),
+            NodeCommand::Renew(renew) => renew.run(output),
+            NodeCommand::Service(service) => service.run(output),
         }
     }
 }

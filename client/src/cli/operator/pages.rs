@@ -18,7 +18,7 @@ use crate::cli::shared::{Exit, Failure, Outcome, Output};
 #[derive(RustEmbed)]
 #[folder = "web/dist"]
 #[allow_missing = true]
-struct Built;
+struct PageFiles;
 
 /// The content security policy of the pages. Nodes that serve pages send the same one.
 const POLICY: &str = include_str!("../../../web/pages/policy.txt");
@@ -31,8 +31,8 @@ const PACKED: [&str; 2] = [".br", ".gz"];
 
 /// Write the pages as files, for a web server that no node controls.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Verb {
-    Export(Export),
+pub(crate) enum PagesCommand {
+    Export(ExportPages),
 }
 
 /// Write the pages to a folder for a web server.
@@ -45,7 +45,7 @@ Set its address in `api.pages` of each node's configuration.
 
 Example:
   tally pages export /srv/report.example --nodes n1.example:443,n2.example:443,n3.example:443")]
-pub(crate) struct Export {
+pub(crate) struct ExportPages {
     /// The folder to write to; it must be new or empty.
     folder: PathBuf,
     /// The addresses of all nodes, as browsers reach them.
@@ -59,7 +59,7 @@ pub(crate) struct Export {
     nodes: Vec<NodeAddress>,
 }
 
-impl Verb {
+impl PagesCommand {
     pub(crate) fn run(self, output: Output) -> Outcome {
         match self {
             Self::Export(export) => export.run(output),
@@ -67,7 +67,7 @@ impl Verb {
     }
 }
 
-impl Export {
+impl ExportPages {
     fn run(self, output: Output) -> Outcome {
         let nodes: Vec<String> = self
             .nodes
@@ -76,11 +76,11 @@ impl Export {
             .collect();
         let room = Room::at(&self.folder)?;
         let mut written = 0_usize;
-        for name in Built::iter() {
+        for name in PageFiles::iter() {
             if PACKED.iter().any(|end| name.ends_with(end)) {
                 continue;
             }
-            let file = Built::get(&name)
+            let file = PageFiles::get(&name)
                 .map(|file| file.data.into_owned())
                 .unwrap_or_default();
             if let Err(failure) = write(&self.folder, &name, file, &nodes) {

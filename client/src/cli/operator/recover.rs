@@ -35,12 +35,12 @@ use crate::cli::on_network;
 use crate::cli::shared::args::{Patience, Remote, Trust};
 use crate::cli::shared::trust::VerifiedElection;
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, files, trust};
-pub(crate) use list::{HandedIn, Listed};
+pub(crate) use list::{CopySummary, HandedIn};
 
 /// Continue from a copy of the log after a majority of the nodes was lost for good.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Verb {
-    List(list::List),
+pub(crate) enum RecoverCommand {
+    List(list::ListMissing),
     Rebuild(rebuild::Rebuild),
     Manifest(manifest::Manifest),
     Start(Start),
@@ -99,15 +99,15 @@ pub(crate) struct Refill {
     remote: Remote,
 }
 
-impl Verb {
+impl RecoverCommand {
     pub(crate) fn run(self, output: Output) -> Outcome {
         match self {
-            Verb::List(list) => list.run(output),
-            Verb::Rebuild(rebuild) => rebuild.run(output),
-            Verb::Manifest(manifest) => manifest.run(output),
-            Verb::Start(start) => on_network(start.start(output)),
-            Verb::Retire(retire) => on_network(retire.retire(output)),
-            Verb::Refill(refill) => on_network(refill.refill(output)),
+            RecoverCommand::List(list) => list.run(output),
+            RecoverCommand::Rebuild(rebuild) => rebuild.run(output),
+            RecoverCommand::Manifest(manifest) => manifest.run(output),
+            RecoverCommand::Start(start) => on_network(start.start(output)),
+            RecoverCommand::Retire(retire) => on_network(retire.retire(output)),
+            RecoverCommand::Refill(refill) => on_network(refill.refill(output)),
         }
     }
 }

@@ -18,7 +18,7 @@ cosign; 5 if any of this is not true; 3 if no node responds.
 
 Example:
   tally status --json | jq '.healthy, .problems'")]
-pub(crate) struct Status {
+pub(crate) struct ShowStatus {
     #[command(flatten)]
     network: Network,
 }
@@ -31,7 +31,7 @@ pub(super) struct Cluster {
     restartable: Vec<String>,
 }
 
-impl Status {
+impl ShowStatus {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.network.connect()?;
         let cluster = Cluster::of(View::of(&connections).await);

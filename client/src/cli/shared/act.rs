@@ -5,7 +5,7 @@ use proto::v1::{ActEffect, Exception};
 use receipt::Leaf;
 use receipt::leaf::{Gate, Scope};
 
-use super::settle::{Acts, Unsigned};
+use super::settle::{Acts, PendingAct};
 use super::{Outcome, Output, Signers, SigningSession, effect};
 use crate::cli::on_network;
 
@@ -40,7 +40,7 @@ pub(crate) enum NamedScopes {
     about = command::<A>().get_about().cloned().unwrap_or_default(),
     after_help = command::<A>().get_after_help().cloned().unwrap_or_default()
 )]
-pub(crate) struct Signed<A: Args> {
+pub(crate) struct SignedAct<A: Args> {
     #[command(flatten)]
     act: A,
     #[command(flatten)]
@@ -52,7 +52,7 @@ fn command<A: Args>() -> Command {
     A::augment_args(Command::new(""))
 }
 
-impl<A: Act> Signed<A> {
+impl<A: Act> SignedAct<A> {
     /// Opens the election, shows the leaf, asks, signs, sends, and prints the outcome.
     pub(crate) fn run(self, output: Output) -> Outcome {
         on_network(async {
@@ -94,7 +94,7 @@ fn follow(
 }
 
 /// The same publish or hold for each of these scopes.
-fn by_name(session: &SigningSession, leaf: &Leaf, exceptions: &[Exception]) -> Vec<Unsigned> {
+fn by_name(session: &SigningSession, leaf: &Leaf, exceptions: &[Exception]) -> Vec<PendingAct> {
     let act = |exception: &Exception| {
         let gate = Gate {
             header: session.header(),
@@ -108,5 +108,5 @@ fn by_name(session: &SigningSession, leaf: &Leaf, exceptions: &[Exception]) -> V
         })
     };
     let acts = exceptions.iter().filter_map(act);
-    acts.map(Unsigned::from).collect()
+    acts.map(PendingAct::from).collect()
 }

@@ -105,13 +105,13 @@ pub(crate) fn remark_on(fingerprint: Option<Fingerprint>, output: Output) {
 /// The outbox folder.
 #[derive(Debug, Clone, Args)]
 #[command(next_help_heading = "Outbox")]
-pub(crate) struct Kept {
+pub(crate) struct OutboxFolder {
     /// Folder in which every signed report or act is saved before it is sent [default: ~/.local/share/tally/outbox].
     #[arg(long, env = "TALLY_OUTBOX", value_name = "DIR", hide_env_values = true)]
     pub(crate) outbox: Option<PathBuf>,
 }
 
-impl Kept {
+impl OutboxFolder {
     /// The folder, or its default.
     pub(crate) fn folder(&self) -> Outcome<PathBuf> {
         if let Some(folder) = &self.outbox {

@@ -4,26 +4,26 @@ use caucus::UnitId;
 use clap::Args;
 use merkle::LeafHash;
 
-use super::current_report::{self, Standing};
+use super::current_report::{self, CurrentReport};
 use super::leaf_name::{LeafName, leaf_name};
 use super::{Exit, Failure, Outcome, SigningSession, warn};
 
 /// The report that an act is about.
 #[derive(Debug, Args)]
-pub(crate) struct Of {
+pub(crate) struct ChosenReport {
     /// The unit's current report: a leaf's number, hash or receipt. Without it, a node is asked.
     #[arg(long, value_name = "LEAF|RECEIPT", value_parser = leaf_name)]
     of: Option<LeafName>,
 }
 
-impl Of {
+impl ChosenReport {
     /// Finds the hash of the report to name in the act, and the node's facts about it if a node was asked. Warns if the
     /// given report is not the current one, because the act would then be stale.
     pub(crate) async fn find(
         &self,
         session: &SigningSession,
         unit: &UnitId,
-    ) -> Outcome<(LeafHash, Option<Standing>)> {
+    ) -> Outcome<(LeafHash, Option<CurrentReport>)> {
         let given = match &self.of {
             Some(name) => Some(name.find(session).await?.hash),
             None => None,

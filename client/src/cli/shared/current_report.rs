@@ -13,7 +13,7 @@ use super::{Exit, Failure, Outcome, trust, warn};
 /// A unit's current report and the figures that count for it, as a node reports them. A false answer can only make an
 /// act stale or a rival, because the act names the report by its hash.
 #[derive(Debug, Clone)]
-pub(crate) struct Standing {
+pub(crate) struct CurrentReport {
     pub(crate) leaf_index: u64,
     pub(crate) hash: LeafHash,
     pub(crate) seq: u64,
@@ -32,7 +32,10 @@ pub(crate) struct Standing {
 }
 
 /// Fetches a unit's current report; `None` if the unit has not reported.
-pub(crate) async fn find(connections: &Connections, unit: &UnitId) -> Outcome<Option<Standing>> {
+pub(crate) async fn find(
+    connections: &Connections,
+    unit: &UnitId,
+) -> Outcome<Option<CurrentReport>> {
     let request = v1::GetUnitRequest {
         unit: unit.to_string(),
         local: false,
@@ -64,7 +67,7 @@ pub(crate) async fn find(connections: &Connections, unit: &UnitId) -> Outcome<Op
     let worksheet =
         worksheet.ok_or_else(|| contradiction("the leaf that should have the figures has none"))?;
     let open = trace.findings.iter().filter(|one| one.state == "open");
-    Ok(Some(Standing {
+    Ok(Some(CurrentReport {
         leaf_index: head.leaf_index,
         hash,
         seq: head.seq,
@@ -107,7 +110,7 @@ fn contradiction(why: &str) -> Failure {
 }
 
 /// Fetches the current report of a unit; fails if there is none.
-pub(crate) async fn find_some(connections: &Connections, unit: &UnitId) -> Outcome<Standing> {
+pub(crate) async fn find_some(connections: &Connections, unit: &UnitId) -> Outcome<CurrentReport> {
     find(connections, unit).await?.ok_or_else(|| {
         Failure::new(Exit::Usage, format!("`{unit}` has no report yet"))
             .now("check the unit's id; a first report is sent with `tally submit`")
@@ -138,7 +141,7 @@ pub(crate) async fn entry(connections: &Connections, index: u64) -> Outcome<Vec<
         })
 }
 
-impl Standing {
+impl CurrentReport {
     /// Whether a leaf had one of these effects on the unit when it was recorded.
     pub(crate) fn did(&self, leaf: u64, any_of: &[&str]) -> bool {
         let entry = self.trail.iter().rfind(|entry| entry.leaf_index == leaf);

@@ -11,7 +11,7 @@ use receipt::Election;
 use super::{Advise, Exit, Failure, OrFail, Outcome, Output, files, secrets, signers};
 
 /// The result of reading a card.
-pub(crate) enum Taken {
+pub(crate) enum CardContent {
     /// The code was scanned; it includes the key's name.
     Scanned(Box<SignerKey>),
     /// The groups were typed; they do not include the key's name.
@@ -19,7 +19,7 @@ pub(crate) enum Taken {
 }
 
 /// Reads a card at the terminal, or from standard input if there is no terminal.
-pub(crate) fn read(output: Output, show: bool) -> Outcome<Taken> {
+pub(crate) fn read(output: Output, show: bool) -> Outcome<CardContent> {
     let text = if output.can_ask() {
         ask(show)?
     } else {
@@ -30,11 +30,11 @@ pub(crate) fn read(output: Output, show: bool) -> Outcome<Taken> {
         return KeyFile::parse(secret)
             .and_then(|scanned| scanned.open(None))
             .and_then(SecretKey::into_signer)
-            .map(|key| Taken::Scanned(Box::new(key)))
+            .map(|key| CardContent::Scanned(Box::new(key)))
             .map_err(|error| secrets::failure(Path::new("the scanned code"), &error));
     }
     keyfile::read_typed(text)
-        .map(Taken::Typed)
+        .map(CardContent::Typed)
         .or_fail(Exit::Usage, "the card was not read")
 }
 
@@ -43,22 +43,22 @@ pub(crate) fn signer(output: Output, election: &Election, named: &str) -> Outcom
     let name = full_name(election, named)?;
     output.say(&format!("the card of {name}:"));
     let key = match read(output, false)? {
-        Taken::Scanned(key) if *key.verifier().name() == name => return Ok(*key),
-        Taken::Scanned(key) => {
+        CardContent::Scanned(key) if *key.verifier().name() == name => return Ok(*key),
+        CardContent::Scanned(key) => {
             return Err(Failure::new(
                 Exit::Usage,
                 format!("this is the card of {}", key.verifier().name()),
             )
             .now(format!("take the card of {name}, or name the other one")));
         }
-        Taken::Typed(card) if !card.may_be_of(election.genesis().as_bytes()) => {
+        CardContent::Typed(card) if !card.may_be_of(election.genesis().as_bytes()) => {
             return Err(
                 Failure::new(Exit::Usage, "this card is for another election")
                     .why(format!("the bundle is that of {}", election.id()))
                     .now("take the card of this election, or give --bundle and --fingerprint of the other one"),
             );
         }
-        Taken::Typed(card) => SignerKey::from_seed(name, card.seed),
+        CardContent::Typed(card) => SignerKey::from_seed(name, card.seed),
     };
     let name = key.verifier().name();
     let listed = signers::known(election, name.as_str());

@@ -31,8 +31,8 @@ pub(crate) mod table;
 pub(crate) mod trust;
 pub(crate) mod wrong_file;
 
-pub(crate) use act::{Act, Signed};
-pub(crate) use args::{Kept, Network, Patience, Remote, Trust};
+pub(crate) use act::{Act, SignedAct};
+pub(crate) use args::{Network, OutboxFolder, Patience, Remote, Trust};
 pub(crate) use client_core::cause::causes;
 pub(crate) use exit::Exit;
 pub(crate) use facts::Facts;
@@ -40,5 +40,5 @@ pub(crate) use failure::{Advise, Failure, OrFail, Outcome};
 pub(crate) use output::{Output, print, warn, without_nulls};
 pub(crate) use progress::Progress;
 pub(crate) use secrets::Passphrases;
-pub(crate) use signing_session::{SendOptions, Signers, SigningSession, Why};
+pub(crate) use signing_session::{ReasonFlag, SendOptions, Signers, SigningSession};
 pub(crate) use table::table;

@@ -22,7 +22,7 @@ pub(crate) struct Output {
 
 /// A JSON object with the name of its schema.
 #[derive(Serialize)]
-struct Named<'a, T> {
+struct WithSchema<'a, T> {
     schema: &'a str,
     #[serde(flatten)]
     value: &'a T,
@@ -39,7 +39,7 @@ impl Output {
         if !self.json {
             return print(&printable::text(&words()));
         }
-        let line = serde_json::to_string(&Named { schema, value })
+        let line = serde_json::to_string(&WithSchema { schema, value })
             .or_fail(Exit::Failed, "cannot write JSON")?;
         print(&printable::json(&line))
     }

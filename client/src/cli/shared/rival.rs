@@ -13,7 +13,7 @@ use super::{Exit, current_report};
 
 /// How a recorded report relates to the unit's current report.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Beside {
+pub(crate) enum RivalStatus {
     /// It is the current report.
     Stands,
     /// The current report has the same figures.
@@ -30,7 +30,7 @@ pub(crate) enum Beside {
 }
 
 /// Compares a report with the current one. Returns `None` if its effect already says everything, and for other acts.
-pub(crate) async fn look(client: &Client, receipted: &Receipted<Receipt>) -> Option<Beside> {
+pub(crate) async fn look(client: &Client, receipted: &Receipted<Receipt>) -> Option<RivalStatus> {
     let Leaf::Submission(report) = receipted.receipt.leaf() else {
         return None;
     };
@@ -44,55 +44,59 @@ pub(crate) async fn look(client: &Client, receipted: &Receipted<Receipt>) -> Opt
             | Effect::Applied,
             _,
         ) => return None,
-        (Effect::AlreadyRecorded, None) => return Some(Beside::Nowhere),
+        (Effect::AlreadyRecorded, None) => return Some(RivalStatus::Nowhere),
         (Effect::AlreadyRecorded, Some(head)) if head.hash == own => return None,
         (Effect::AlreadyRecorded | Effect::Rival, _) => {}
     }
     let found = current_report::find(client.connections(), &report.unit).await;
     // The current report could not be fetched. The client then assumes that the two differ.
     let Ok(Some(standing)) = found else {
-        return Some(Beside::Rival);
+        return Some(RivalStatus::Rival);
     };
     let index = receipted.receipt.index().get();
     Some(if standing.hash == own {
-        Beside::Stands
+        RivalStatus::Stands
     } else if standing.did(index, &["stray"]) {
-        Beside::Nowhere
+        RivalStatus::Nowhere
     } else if standing.worksheet == report.figures.worksheet {
-        Beside::SameFigures {
+        RivalStatus::SameFigures {
             standing: standing.leaf_index,
         }
     } else if standing.did(index, &["reported", "corrected", "superseded"]) {
-        Beside::Replaced
+        RivalStatus::Replaced
     } else {
-        Beside::Rival
+        RivalStatus::Rival
     })
 }
 
-impl Beside {
+impl RivalStatus {
     /// The exit of the command.
     pub(crate) const fn exit(self) -> Exit {
         match self {
-            Beside::Stands | Beside::SameFigures { .. } | Beside::Replaced => Exit::Done,
-            Beside::Rival | Beside::Nowhere => Exit::Conflict,
+            RivalStatus::Stands | RivalStatus::SameFigures { .. } | RivalStatus::Replaced => {
+                Exit::Done
+            }
+            RivalStatus::Rival | RivalStatus::Nowhere => Exit::Conflict,
         }
     }
 
     /// The first line that the chair reads.
     pub(crate) fn verdict(self) -> String {
         match self {
-            Beside::Stands => "Received: it counts for this unit.".to_owned(),
-            Beside::SameFigures { standing } => format!(
+            RivalStatus::Stands => "Received: it counts for this unit.".to_owned(),
+            RivalStatus::SameFigures { standing } => format!(
                 "Already reported with the same figures: leaf {standing} counts for this unit."
             ),
-            Beside::Replaced => "Received before: a correction has replaced it.".to_owned(),
-            Beside::Rival => {
+            RivalStatus::Replaced => "Received before: a correction has replaced it.".to_owned(),
+            RivalStatus::Rival => {
                 "Received, but another report counts for this unit. Headquarters will look at both."
                     .to_owned()
             }
-            Beside::Nowhere => "Received before, but it does not count: it was voided, or this \
+            RivalStatus::Nowhere => {
+                "Received before, but it does not count: it was voided, or this \
                                 unit does not meet. Call headquarters."
-                .to_owned(),
+                    .to_owned()
+            }
         }
     }
 }

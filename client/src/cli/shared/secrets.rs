@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use clap::Args;
 use client_core::random::{Random as _, SystemRandom};
-use keyfile::{Exposed, KeyFile, Passphrase, Salting, SecretFile, SecretKey};
+use keyfile::{ExposedSecret, KeyFile, Passphrase, Salting, SecretFile, SecretKey};
 use note::SignerKey;
 
 use super::output::{self};
@@ -164,7 +164,7 @@ fn passphrase(path: &Path) -> Outcome<Passphrase> {
 
 /// Warns if other users can read a secret file, and how to fix it. The file is still accepted: a chair's key may be on
 /// a memory stick without file permissions, and the report must be sent.
-fn warn_of(path: &Path, exposed: Option<&Exposed>) {
+fn warn_of(path: &Path, exposed: Option<&ExposedSecret>) {
     /// How many warnings are printed, for example for a whole folder of keys.
     const OFTEN: usize = 3;
     static SAID: AtomicUsize = AtomicUsize::new(0);

@@ -13,14 +13,14 @@ use note::SignedNote;
 use receipt::Leaf;
 use serde::Serialize;
 
-use super::rival::{self, Beside};
+use super::rival::{self, RivalStatus};
 use super::{Exit, Facts, Failure, OrFail, Outcome, Output, Patience};
 
 /// The outcome of a signed note. As JSON it is the result of `submit`, `correct`, `outbox send` and the acts of
 /// headquarters.
 #[derive(Debug, Serialize)]
 #[serde(transparent)]
-pub(crate) struct Sent {
+pub(crate) struct SendResult {
     pub(crate) facts: Facts,
     /// The name of the outbox entry.
     #[serde(skip)]
@@ -42,13 +42,17 @@ pub(crate) struct Sent {
     pub(crate) contradicts: Option<Head>,
 }
 
-impl Sent {
+impl SendResult {
     /// A note that is saved in the outbox but not sent yet.
-    pub(crate) fn kept(outbox: &Outbox<Directory>, name: &EntryName, note: &SignedNote) -> Sent {
+    pub(crate) fn kept(
+        outbox: &Outbox<Directory>,
+        name: &EntryName,
+        note: &SignedNote,
+    ) -> SendResult {
         let leaf = Leaf::parse(note).ok();
         let leaf = leaf.as_ref();
         let file = outbox.disk().path().join(format!("{name}.note"));
-        Sent {
+        SendResult {
             facts: Facts::default()
                 .with("entry", name.as_str())
                 .with("act", leaf.map(|leaf| leaf.kind().to_string()))
@@ -128,10 +132,10 @@ pub(crate) async fn deliver(
     name: &EntryName,
     note: &SignedNote,
     patience: Patience,
-) -> Outcome<Sent> {
+) -> Outcome<SendResult> {
     let client = client.clone().with_schedule(patience.schedule());
     let known = client.connections();
-    let sent = Sent::kept(outbox, name, note);
+    let sent = SendResult::kept(outbox, name, note);
     match client.submit_signed(note).await {
         Delivery::Receipted(receipted) => {
             // The receipt has been verified. The note is delivered once the receipt is saved.
@@ -166,30 +170,30 @@ pub(crate) async fn deliver(
 }
 
 fn receipted_sent(
-    sent: Sent,
+    sent: SendResult,
     path: &Path,
     receipted: &Receipted<receipt::Receipt>,
-    beside: Option<Beside>,
-) -> Sent {
+    beside: Option<RivalStatus>,
+) -> SendResult {
     let proof = &receipted.receipt;
     let (exit, verdict) = match beside {
         Some(beside) => (beside.exit(), beside.verdict()),
         None => verdict(receipted.effect, proof.leaf().unit().is_some()),
     };
     // A rival stays a rival, even if the node only answers that it is already recorded.
-    let effect = if matches!(beside, Some(Beside::Rival)) {
+    let effect = if matches!(beside, Some(RivalStatus::Rival)) {
         Effect::Rival
     } else {
         receipted.effect
     };
-    let is_same = matches!(beside, Some(Beside::SameFigures { .. }));
+    let is_same = matches!(beside, Some(RivalStatus::SameFigures { .. }));
     let paper = if matches!(proof.leaf(), Leaf::Submission(_)) {
         "   write it on the paper sheet"
     } else {
         ""
     };
     let nodes: Vec<&str> = proof.signers().iter().map(|one| one.id.as_str()).collect();
-    Sent {
+    SendResult {
         words: format!(
             "{verdict}\n  leaf     {}\n  code     {}{paper}\n  cosigned by {}\n  receipt  {}",
             proof.index(),
@@ -227,7 +231,7 @@ fn verdict(effect: Effect, of_unit: bool) -> (Exit, String) {
             Exit::Done,
             "Received late: a correction has already replaced it.",
         ),
-        (Effect::Rival, _) => return (Beside::Rival.exit(), Beside::Rival.verdict()),
+        (Effect::Rival, _) => return (RivalStatus::Rival.exit(), RivalStatus::Rival.verdict()),
         (Effect::Stray, _) => (
             Exit::Conflict,
             "Received, but this unit was closed or meets with another: it does not count. Call headquarters.",
@@ -236,13 +240,13 @@ fn verdict(effect: Effect, of_unit: bool) -> (Exit, String) {
     (exit, words.to_owned())
 }
 
-fn refused_sent(sent: Sent, refusal: Refused, node: &str, others: bool) -> Sent {
+fn refused_sent(sent: SendResult, refusal: Refused, node: &str, others: bool) -> SendResult {
     let others = if others {
         " and most of the others"
     } else {
         ""
     };
-    Sent {
+    SendResult {
         words: format!(
             "Refused ({}): {}\n  now: {}\n  answered by {node}{others}; the report stays in the outbox",
             refusal.code, refusal.message, refusal.advice,
@@ -260,7 +264,7 @@ fn refused_sent(sent: Sent, refusal: Refused, node: &str, others: bool) -> Sent 
     }
 }
 
-fn not_yet_sent(sent: Sent, not_yet: &NotYet, known: &Connections) -> Sent {
+fn not_yet_sent(sent: SendResult, not_yet: &NotYet, known: &Connections) -> SendResult {
     let (state, mut facts, mut lines) = match &not_yet.recorded {
         Some((effect, leaf)) => (
             "recorded",
@@ -284,7 +288,7 @@ fn not_yet_sent(sent: Sent, not_yet: &NotYet, known: &Connections) -> Sent {
         lines.push(format!("  {address}: {trouble}"));
     }
     lines.push("Try again with `tally outbox send`; sending twice is harmless.".to_owned());
-    Sent {
+    SendResult {
         facts,
         state,
         words: lines.join("\n"),

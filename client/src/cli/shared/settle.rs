@@ -8,7 +8,7 @@ use receipt::leaf::Scope;
 
 use super::describe::{self, row};
 use super::effect::{self, Effect};
-use super::send::{self, Sent};
+use super::send::{self, SendResult};
 use super::{Exit, Failure, Outcome, Output, SigningSession, warn};
 
 /// How many acts are on their way at the same time.
@@ -16,7 +16,7 @@ const AT_ONCE: usize = 8;
 
 /// An act, with the signatures that others have already made.
 #[derive(Debug, Clone)]
-pub(crate) struct Unsigned {
+pub(crate) struct PendingAct {
     pub(crate) leaf: Leaf,
     pub(crate) before: Vec<SignatureLine>,
 }
@@ -24,12 +24,12 @@ pub(crate) struct Unsigned {
 /// What one confirmation signs.
 #[derive(Debug)]
 pub(crate) struct Acts {
-    pub(crate) first: Unsigned,
+    pub(crate) first: PendingAct,
     /// The same publish or hold for counties and units that an earlier act has named.
-    pub(crate) named: Vec<Unsigned>,
+    pub(crate) named: Vec<PendingAct>,
 }
 
-impl From<Leaf> for Unsigned {
+impl From<Leaf> for PendingAct {
     fn from(leaf: Leaf) -> Self {
         let before = Vec::new();
         Self { leaf, before }
@@ -38,7 +38,7 @@ impl From<Leaf> for Unsigned {
 
 impl Acts {
     /// The first act and the others.
-    pub(crate) fn all(&self) -> impl Iterator<Item = &Unsigned> {
+    pub(crate) fn all(&self) -> impl Iterator<Item = &PendingAct> {
         std::iter::once(&self.first).chain(&self.named)
     }
 
@@ -137,7 +137,7 @@ impl SigningSession {
     }
 
     /// Adds the state after a recorded act to its outcome.
-    async fn with_state(&self, mut sent: Sent, leaf: &Leaf) -> Sent {
+    async fn with_state(&self, mut sent: SendResult, leaf: &Leaf) -> SendResult {
         if sent.state != "receipted" {
             return sent;
         }
@@ -153,7 +153,7 @@ impl SigningSession {
     }
 
     /// Sends the first note, and then the others. The outcome is the first note's, with the others that have no receipt.
-    async fn send_all(&self, notes: &[SignedNote]) -> Outcome<Sent> {
+    async fn send_all(&self, notes: &[SignedNote]) -> Outcome<SendResult> {
         let Some((first, named)) = notes.split_first() else {
             return Err(Failure::new(Exit::Usage, "there is nothing to send"));
         };

@@ -12,14 +12,14 @@ use super::{Exit, Failure, Outcome};
 
 /// The signers of a note: those who have signed, and those who sign now.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Hands {
+pub(crate) struct NoteSigners {
     /// The names of the keys.
     pub(crate) signers: Vec<String>,
     /// How many signatures the act needs.
     pub(crate) needed: usize,
 }
 
-impl Hands {
+impl NoteSigners {
     /// The signers, and how many are missing.
     pub(crate) fn words(&self) -> String {
         let names = self.signers.join(" and ");
@@ -39,7 +39,7 @@ pub(crate) fn check(
     before: &[SignatureLine],
     keys: &[SignerKey],
     ends_here: bool,
-) -> Outcome<Hands> {
+) -> Outcome<NoteSigners> {
     let asked = leaf.signers();
     let text = leaf.text();
     for line in before {
@@ -98,7 +98,7 @@ pub(crate) fn check(
                      `tally sign FILE --key …` on the other person's machine",
         ));
     }
-    Ok(Hands { signers, needed })
+    Ok(NoteSigners { signers, needed })
 }
 
 fn allowed(asked: &Signers, unit: Option<&UnitId>, place: &Place, name: &str) -> Outcome<()> {

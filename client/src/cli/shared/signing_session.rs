@@ -17,13 +17,13 @@ use client_core::outbox::Outbox;
 use client_core::random::SystemRandom;
 use client_core::shell;
 use note::{SignatureLine, SignedNote, SignerKey};
-use receipt::leaf::{KeyReference, Reason};
+use receipt::leaf::{KeyReference, StatedReason};
 use receipt::{Election, Header, Leaf};
 
-use super::send::{self, Sent};
-use super::signers::{self, Hands};
+use super::send::{self, SendResult};
+use super::signers::{self, NoteSigners};
 use super::{
-    Exit, Facts, Failure, Kept, OrFail, Outcome, Output, Passphrases, Patience, Remote,
+    Exit, Facts, Failure, OrFail, OutboxFolder, Outcome, Output, Passphrases, Patience, Remote,
     current_report, describe, files, key_card, trust, warn,
 };
 
@@ -63,17 +63,17 @@ pub(crate) struct SendOptions {
     #[command(flatten)]
     pub(crate) remote: Remote,
     #[command(flatten)]
-    pub(crate) kept: Kept,
+    pub(crate) kept: OutboxFolder,
     #[command(flatten)]
     pub(crate) passphrases: Passphrases,
 }
 
 /// The reason for an act.
 #[derive(Debug, Args)]
-pub(crate) struct Why {
+pub(crate) struct ReasonFlag {
     /// The reason, in one line. It is public in the log.
     #[arg(long, value_parser = reason)]
-    pub(crate) reason: Reason,
+    pub(crate) reason: StatedReason,
 }
 
 /// An opened election with the keys that sign, the outbox, and the connections if nodes were given.
@@ -178,7 +178,7 @@ impl SigningSession {
     }
 
     /// The signers of this leaf, checked as far as the bundle has their keys.
-    pub(crate) fn hands(&self, leaf: &Leaf, before: &[SignatureLine]) -> Outcome<Hands> {
+    pub(crate) fn hands(&self, leaf: &Leaf, before: &[SignatureLine]) -> Outcome<NoteSigners> {
         let ends_here = self.options.sign_only.is_some() || self.options.dry_run;
         signers::check(&self.election, leaf, before, &self.keys, ends_here)
     }
@@ -216,7 +216,7 @@ impl SigningSession {
         &self,
         leaf: &Leaf,
         before: Vec<SignatureLine>,
-    ) -> Outcome<Option<Sent>> {
+    ) -> Outcome<Option<SendResult>> {
         let hands = self.hands(leaf, &before)?;
         if self.options.dry_run {
             self.plan(leaf, &describe::says(leaf, &self.election), &hands)?;
@@ -251,15 +251,19 @@ impl SigningSession {
     }
 
     /// Saves a note in the outbox and sends it to the cluster.
-    pub(crate) async fn send(&self, note: &SignedNote) -> Outcome<Sent> {
+    pub(crate) async fn send(&self, note: &SignedNote) -> Outcome<SendResult> {
         self.send_saying(self.output, note).await
     }
 
     /// As [`Self::send`], with another output for its progress.
-    pub(super) async fn send_saying(&self, output: Output, note: &SignedNote) -> Outcome<Sent> {
+    pub(super) async fn send_saying(
+        &self,
+        output: Output,
+        note: &SignedNote,
+    ) -> Outcome<SendResult> {
         let name = send::keep(&self.outbox, note)?;
         let Some(connections) = &self.connections else {
-            let mut sent = Sent::kept(&self.outbox, &name, note);
+            let mut sent = SendResult::kept(&self.outbox, &name, note);
             sent.facts = sent.facts.with("state", sent.state).with("attempts", 0);
             sent.words.push_str("\nSend it with `tally outbox send`.");
             return Ok(sent);
@@ -281,7 +285,7 @@ impl SigningSession {
     }
 
     /// Prints the result of a dry run.
-    pub(super) fn plan(&self, leaf: &Leaf, says: &[String], hands: &Hands) -> Outcome {
+    pub(super) fn plan(&self, leaf: &Leaf, says: &[String], hands: &NoteSigners) -> Outcome {
         let facts = facts_of(leaf)
             .with("says", says)
             .with("signers", &hands.signers)
@@ -299,7 +303,7 @@ impl SigningSession {
         file: &Path,
         leaf: &Leaf,
         notes: &[SignedNote],
-        hands: &Hands,
+        hands: &NoteSigners,
     ) -> Outcome {
         let bytes: Vec<&[u8]> = notes.iter().map(SignedNote::bytes).collect();
         files::write_new(file, &bytes.concat())?;
@@ -323,7 +327,7 @@ fn facts_of(leaf: &Leaf) -> Facts {
         .with_any("unit", leaf.unit().map(ToString::to_string))
 }
 
-fn reason(text: &str) -> Result<Reason, String> {
-    Reason::parse(text)
+fn reason(text: &str) -> Result<StatedReason, String> {
+    StatedReason::parse(text)
         .ok_or_else(|| "a reason is 1 to 200 printable characters on one line".to_owned())
 }

@@ -18,12 +18,12 @@ pub(crate) struct VerifiedElection {
     /// The verified election.
     pub(crate) election: Arc<Election>,
     /// Whether the fingerprint came from outside the bundle.
-    pub(crate) pinned: Pinned,
+    pub(crate) pinned: PinSource,
 }
 
 /// Where the fingerprint came from.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Pinned {
+pub(crate) enum PinSource {
     /// It was given by the user.
     Given,
     /// It was computed from the bundle itself, so the bundle is trusted without a check.
@@ -63,7 +63,7 @@ pub(crate) fn open_at(
             format!("cannot read the bundle in `{}`", folder.display()),
         )
         .now("`tally election bundle DIR` fetches one from a node")?;
-    let pinned = fingerprint.map_or(Pinned::FromBundle, |_| Pinned::Given);
+    let pinned = fingerprint.map_or(PinSource::FromBundle, |_| PinSource::Given);
     let pin = fingerprint
         .or_else(|| own_fingerprint(&bundle))
         .ok_or_else(|| {
@@ -125,7 +125,7 @@ pub(crate) async fn open_for_sending(
             let opened = VerifiedElection {
                 bundle,
                 election: Arc::new(election),
-                pinned: Pinned::Given,
+                pinned: PinSource::Given,
             };
             Ok((opened, Some(connections), true))
         }

@@ -10,7 +10,7 @@ use super::{Exit, Failure, OrFail as _, Outcome, files, names};
 
 /// The kind of file that a command expects.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Expected {
+pub(crate) enum ExpectedFileKind {
     /// Counties and units.
     Roster,
     /// A rule file.
@@ -27,7 +27,7 @@ pub(crate) enum Expected {
 
 /// The kind of file that was found.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Found {
+enum FoundFileKind {
     Roster,
     Rules,
     Table,
@@ -39,29 +39,39 @@ enum Found {
 /// Reads the roster of a new election.
 pub(crate) fn roster(path: &Path) -> Outcome<Roster> {
     let read = files::read_lines(path, names::roster);
-    or_other(path, read, Expected::Roster, "the roster cannot be read")
+    or_other(
+        path,
+        read,
+        ExpectedFileKind::Roster,
+        "the roster cannot be read",
+    )
 }
 
 /// Reads the rules of a new election.
 pub(crate) fn rules(path: &Path) -> Outcome<Rules> {
     let read = files::read_lines(path, names::rules);
-    or_other(path, read, Expected::Rules, "the rules cannot be read")
+    or_other(
+        path,
+        read,
+        ExpectedFileKind::Rules,
+        "the rules cannot be read",
+    )
 }
 
 fn or_other<T>(
     path: &Path,
     read: Outcome<Result<T, LineError>>,
-    expected: Expected,
+    expected: ExpectedFileKind,
     what: &str,
 ) -> Outcome<T> {
     read.and_then(|read| read.or_fail(Exit::Usage, what))
         .map_err(|failure| expected.or_other(path, failure))
 }
 
-impl Expected {
+impl ExpectedFileKind {
     /// Refuses a file of another kind.
     pub(crate) fn check(self, path: &Path) -> Outcome<()> {
-        let Some(found) = Found::at(path).filter(|found| !self.may_be(*found)) else {
+        let Some(found) = FoundFileKind::at(path).filter(|found| !self.may_be(*found)) else {
             return Ok(());
         };
         let path_shown = path.display();
@@ -74,13 +84,13 @@ impl Expected {
         self.check(path).err().unwrap_or(failure)
     }
 
-    const fn may_be(self, found: Found) -> bool {
+    const fn may_be(self, found: FoundFileKind) -> bool {
         matches!(
             (self, found),
-            (Self::Roster, Found::Roster)
-                | (Self::Rules, Found::Rules)
-                | (Self::People | Self::Precincts, Found::Table)
-                | (Self::Releases, Found::Releases)
+            (Self::Roster, FoundFileKind::Roster)
+                | (Self::Rules, FoundFileKind::Rules)
+                | (Self::People | Self::Precincts, FoundFileKind::Table)
+                | (Self::Releases, FoundFileKind::Releases)
         )
     }
 
@@ -96,20 +106,20 @@ impl Expected {
     }
 
     /// How to get the right file.
-    fn remedy(self, found: Found, path: &Path) -> String {
+    fn remedy(self, found: FoundFileKind, path: &Path) -> String {
         let file = shell::path(path);
         let text = match (self, found) {
-            (Self::Roster | Self::Releases, Found::Table) => {
+            (Self::Roster | Self::Releases, FoundFileKind::Table) => {
                 return format!(
                     "`tally election import {file}` makes a roster from a list of precincts"
                 );
             }
-            (Self::Precincts, Found::Roster) => {
+            (Self::Precincts, FoundFileKind::Roster) => {
                 return format!(
                     "`tally election new --development DIR --roster {file}` makes an election from it"
                 );
             }
-            (Self::Roster | Self::Precincts, Found::Workbook) => {
+            (Self::Roster | Self::Precincts, FoundFileKind::Workbook) => {
                 "save the sheet with the precincts as `CSV UTF-8`; `tally election import FILE.csv` makes a roster from it"
             }
             (Self::Roster, _) => {
@@ -134,7 +144,7 @@ impl Expected {
     }
 }
 
-impl Found {
+impl FoundFileKind {
     /// Guesses the kind of a file from its first lines; `None` if it cannot be read or is of an unknown kind.
     fn at(path: &Path) -> Option<Self> {
         // Standard input can be read only once.

@@ -49,13 +49,16 @@ pub async fn phones(servers: &[NodeAddress], named: bool) -> Option<Check> {
 }
 
 /// One sentence for each reason, with the servers that it applies to.
-fn refusals<'s>(looked: impl Iterator<Item = (&'s NodeAddress, Look)>, named: bool) -> Vec<String> {
+fn refusals<'s>(
+    looked: impl Iterator<Item = (&'s NodeAddress, PhoneCheck)>,
+    named: bool,
+) -> Vec<String> {
     let mut by_reason: BTreeMap<String, Vec<String>> = BTreeMap::new();
     for (server, look) in looked {
         let why = match look {
-            Look::Refused(why) => why.to_string(),
-            Look::NoAnswer if named => "it does not answer".to_owned(),
-            Look::Accepted | Look::NoAnswer => continue,
+            PhoneCheck::Refused(why) => why.to_string(),
+            PhoneCheck::NoAnswer if named => "it does not answer".to_owned(),
+            PhoneCheck::Accepted | PhoneCheck::NoAnswer => continue,
         };
         let servers = by_reason.entry(why).or_default();
         servers.push(format!("https://{server}"));
@@ -65,7 +68,7 @@ fn refusals<'s>(looked: impl Iterator<Item = (&'s NodeAddress, Look)>, named: bo
         .collect()
 }
 
-enum Look {
+enum PhoneCheck {
     Accepted,
     Refused(Unfit),
     NoAnswer,
@@ -82,21 +85,21 @@ fn is_public(server: &NodeAddress) -> bool {
     host.contains('.') && host.parse::<IpAddr>().is_err()
 }
 
-async fn look(server: &NodeAddress, trust: Arc<ClientConfig>) -> Look {
+async fn look(server: &NodeAddress, trust: Arc<ClientConfig>) -> PhoneCheck {
     let (host, port) = parts(server);
     let Ok(name) = ServerName::try_from(host.to_owned()) else {
-        return Look::Refused(Unfit::OtherName(host.to_owned()));
+        return PhoneCheck::Refused(Unfit::OtherName(host.to_owned()));
     };
     let shaking = async {
         let stream = TcpStream::connect((host, port)).await?;
         TlsConnector::from(trust).connect(name, stream).await
     };
     match timeout(HANDSHAKE, shaking).await {
-        Ok(Ok(_)) => Look::Accepted,
-        Ok(Err(error)) => refusal(&error).map_or(Look::NoAnswer, |error| {
-            Look::Refused(Unfit::of(error, host))
+        Ok(Ok(_)) => PhoneCheck::Accepted,
+        Ok(Err(error)) => refusal(&error).map_or(PhoneCheck::NoAnswer, |error| {
+            PhoneCheck::Refused(Unfit::of(error, host))
         }),
-        Err(_) => Look::NoAnswer,
+        Err(_) => PhoneCheck::NoAnswer,
     }
 }
 

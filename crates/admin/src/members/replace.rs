@@ -26,7 +26,7 @@ use note::{SignedNote, SignerKey};
 use proto::members::next_voters;
 use proto::v1;
 use proto::v1::cluster_client::ClusterClient;
-use receipt::leaf::{Activate, Reason};
+use receipt::leaf::{Activate, StatedReason};
 use receipt::{Leaf, Manifest, NodeLine, OrderVerb};
 
 use super::orders::Controls;
@@ -52,7 +52,7 @@ pub struct Replacement {
     /// Versions that the authority signed before the night.
     pub successors: Vec<Successor>,
     /// The reason, for the log.
-    pub reason: Reason,
+    pub reason: StatedReason,
 }
 
 /// A signed version with the files that only it names.
@@ -66,9 +66,13 @@ pub struct Successor {
     pub files: Vec<Vec<u8>>,
 }
 
+/// The earlier name of [`ReplaceStep`].
+#[deprecated = "it is called `ReplaceStep`"]
+pub type Step = ReplaceStep;
+
 /// The progress of a replacement.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Step {
+pub enum ReplaceStep {
     /// The spare is receiving the log.
     Joining,
     /// The spare has caught up.
@@ -125,23 +129,23 @@ impl Controls<'_> {
         &self,
         replacement: &Replacement,
         signers: &[SignerKey],
-        mut told: impl FnMut(Step),
+        mut told: impl FnMut(ReplaceStep),
     ) -> Result<(), Error> {
         let by = &replacement.by;
-        told(Step::Joining);
+        told(ReplaceStep::Joining);
         self.add(by).await?;
         self.caught_up(by, REPLAY).await?;
-        told(Step::CaughtUp);
+        told(ReplaceStep::CaughtUp);
         let manifest = self.bring_in(replacement, signers).await?;
-        told(Step::InForce(manifest.version));
+        told(ReplaceStep::InForce(manifest.version));
         self.voters_follow(&manifest, replacement).await?;
-        told(Step::Voting);
+        told(ReplaceStep::Voting);
         self.until(&format!("`{by}` to be ready"), READY, |view| {
             view.node(by).ok()?.says.ready.then_some(())
         })
         .await?;
         self.shown(manifest.version).await?;
-        told(Step::Ready);
+        told(ReplaceStep::Ready);
         Ok(())
     }
 

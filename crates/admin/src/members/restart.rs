@@ -27,9 +27,13 @@ pub struct Restart {
     pub patience: Duration,
 }
 
+/// The earlier name of [`RestartStep`].
+#[deprecated = "it is called `RestartStep`"]
+pub type Step = RestartStep;
+
 /// The progress of the restarts.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Step {
+pub enum RestartStep {
     /// A node takes no more submissions and does not lead.
     Drained(String),
     /// Its command has succeeded.
@@ -47,7 +51,7 @@ pub enum Step {
 
 /// What a restart requires of the other nodes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Others {
+pub enum OtherNodes {
     /// All must be healthy before the first node is restarted.
     Healthy,
     /// The first node is restarted even if others are not healthy.
@@ -57,19 +61,23 @@ pub enum Others {
 impl Controls<'_> {
     /// Restarts nodes one after the other. After an error, no other node is touched. If the node with the
     /// error still runs, it is ordered to take part again.
-    pub async fn restart(&self, restart: &Restart, told: impl FnMut(&Step)) -> Result<(), Error> {
-        self.restart_with(restart, Others::Healthy, told).await
+    pub async fn restart(
+        &self,
+        restart: &Restart,
+        told: impl FnMut(&RestartStep),
+    ) -> Result<(), Error> {
+        self.restart_with(restart, OtherNodes::Healthy, told).await
     }
 
     /// Like [`Self::restart`], with a choice of what the other nodes must be.
     pub async fn restart_with(
         &self,
         restart: &Restart,
-        others: Others,
-        mut told: impl FnMut(&Step),
+        others: OtherNodes,
+        mut told: impl FnMut(&RestartStep),
     ) -> Result<(), Error> {
         let what = "every node to be healthy before the first is restarted";
-        let well = |view: &View| (others == Others::Ignored || all_well(view)).then_some(());
+        let well = |view: &View| (others == OtherNodes::Ignored || all_well(view)).then_some(());
         self.until(what, restart.patience, well).await?;
         let view = self.led().await?;
         let members = view.leader()?.says.members.iter();
@@ -103,28 +111,28 @@ impl Controls<'_> {
         view: &View,
         id: &str,
         restart: &Restart,
-        others: Others,
-        told: &mut impl FnMut(&Step),
+        others: OtherNodes,
+        told: &mut impl FnMut(&RestartStep),
     ) -> Result<(), Error> {
         let node = self.only_node(view, id).await?;
         let run = node.says.run;
         let command = command_for(&restart.command, node);
         let begun = self.clock.monotonic();
         self.drain(id).await?;
-        told(&Step::Drained(id.to_owned()));
+        told(&RestartStep::Drained(id.to_owned()));
         if let Err(error) = carry_out(id, &command).await {
             // The node may still run as before. If so, it is needed.
             let _ = self.resume(id).await;
             return Err(error);
         }
-        told(&Step::Restarted(id.to_owned()));
+        told(&RestartStep::Restarted(id.to_owned()));
         let what = format!("`{id}` to restart and every node to be healthy");
         let version = self
             .until(&what, restart.patience, |view| {
                 let node = view.node(id).ok()?.says;
                 let is_well = match others {
-                    Others::Healthy => all_well(view),
-                    Others::Ignored => node.ready,
+                    OtherNodes::Healthy => all_well(view),
+                    OtherNodes::Ignored => node.ready,
                 };
                 (node.run != run && is_well).then(|| node.version.clone())
             })
@@ -137,7 +145,7 @@ impl Controls<'_> {
             }
         }
         let version = version?;
-        told(&Step::Well {
+        told(&RestartStep::Well {
             node: id.to_owned(),
             after: self.clock.monotonic().saturating_sub(begun),
             version,

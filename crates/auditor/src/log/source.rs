@@ -64,7 +64,7 @@ pub enum BadWeb {
 
 /// A version in the list `v1/manifests`.
 #[derive(Deserialize)]
-struct Listed {
+struct ListedVersion {
     version: u64,
 }
 
@@ -211,10 +211,10 @@ impl Web {
 
     /// The bundle as a node serves it: versions by number, files by hash.
     async fn bundle_of_a_node(&self, list: &[u8]) -> Result<Bundle, Trouble> {
-        let listed: Vec<Listed> = serde_json::from_slice(list)
+        let listed: Vec<ListedVersion> = serde_json::from_slice(list)
             .map_err(|error| Trouble::Misbehaved(format!("`v1/manifests`: {error}")))?;
         let mut bundle = Bundle::default();
-        for Listed { version } in listed {
+        for ListedVersion { version } in listed {
             let note = self.must(&format!("v1/manifests/{version}")).await?;
             let note = manifest_note(&note)?;
             for (_, hash) in named(&note) {

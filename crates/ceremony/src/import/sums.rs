@@ -73,12 +73,12 @@ pub struct SumLine {
 
 /// A number of precincts, and the sum of their sizes.
 #[derive(Debug, Clone, Copy, Default)]
-struct Added {
+struct PrecinctSum {
     precincts: u64,
     size: u64,
 }
 
-impl Added {
+impl PrecinctSum {
     fn add(&mut self, precinct: &Precinct) {
         self.precincts = self.precincts.saturating_add(1);
         self.size = self.size.saturating_add(precinct.size.unwrap_or(0));
@@ -88,8 +88,8 @@ impl Added {
 /// The sums of the whole list and of each county.
 #[derive(Default)]
 struct Sums<'a> {
-    all: Added,
-    counties: BTreeMap<&'a str, Added>,
+    all: PrecinctSum,
+    counties: BTreeMap<&'a str, PrecinctSum>,
 }
 
 impl<'a> Sums<'a> {
@@ -160,7 +160,7 @@ fn is_sum_word(word: impl AsRef<str>) -> bool {
 /// their county.
 pub(super) fn suspects(precincts: &[Precinct]) -> Vec<Problem> {
     let sums = Sums::of(precincts);
-    let is_half = |size: u64, added: &Added| {
+    let is_half = |size: u64, added: &PrecinctSum| {
         size >= TELLING && added.precincts > FEWEST && size.checked_mul(2) == Some(added.size)
     };
     let found = precincts.iter().filter_map(|precinct| {

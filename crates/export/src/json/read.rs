@@ -9,7 +9,7 @@ use serde_json::value::RawValue;
 
 use super::{COUNT_SCHEMA, SCHEMA};
 use crate::Format;
-use crate::facts::{Column, Expected, Fact};
+use crate::facts::{Column, ExpectedFacts, Fact};
 use crate::fault::{Difference, ExportFault};
 use crate::place::{Level, Place, place_of};
 
@@ -46,9 +46,9 @@ impl<'a> Deserialize<'a> for Object<'a> {
 }
 
 /// Reads the document back and compares every fact with the publication.
-pub(crate) fn read(expected: &Expected<'_>, bytes: &[u8]) -> Result<(), ExportFault> {
+pub(crate) fn read(expected: &ExpectedFacts<'_>, bytes: &[u8]) -> Result<(), ExportFault> {
     let document: Object<'_> = serde_json::from_slice(bytes).map_err(|error| unreadable(&error))?;
-    let meet = Meet(expected);
+    let meet = JsonFacts(expected);
     for (name, value) in &document.0 {
         match *name {
             "schema" if [SCHEMA, COUNT_SCHEMA].contains(&parse::<&str>(value)?) => {}
@@ -117,9 +117,9 @@ impl<'a> Object<'a> {
     }
 }
 
-struct Meet<'e, 'a>(&'e Expected<'a>);
+struct JsonFacts<'e, 'a>(&'e ExpectedFacts<'a>);
 
-impl Meet<'_, '_> {
+impl JsonFacts<'_, '_> {
     /// Compares everything about a place, including its figures.
     fn place(&self, place: Place<'_>, members: &Object<'_>) -> Result<(), ExportFault> {
         for (name, value) in &members.0 {

@@ -13,7 +13,7 @@ use crate::number::Decimal;
 use crate::publication::{Figures, Head, LogHead, Publication, UnitRow};
 
 #[derive(Serialize)]
-struct Document<'a> {
+struct SnapshotFile<'a> {
     schema: &'static str,
     election: &'a str,
     title: &'a str,
@@ -54,11 +54,11 @@ struct AreaRow<'a> {
     counts: Counts,
     percent_reporting: Decimal,
     percent_verified: Decimal,
-    results: BTreeMap<&'static str, Vec<Row<'a>>>,
+    results: BTreeMap<&'static str, Vec<GroupRow<'a>>>,
 }
 
 #[derive(Serialize)]
-struct Row<'a> {
+struct GroupRow<'a> {
     /// `None` for the room.
     group: Option<&'a str>,
     #[serde(flatten)]
@@ -133,7 +133,7 @@ struct UnitFigures<'a> {
     room: Numbers,
     #[serde(skip_serializing_if = "Option::is_none")]
     undecided: Option<u64>,
-    groups: Vec<Row<'a>>,
+    groups: Vec<GroupRow<'a>>,
 }
 
 /// The document's bytes.
@@ -150,7 +150,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
     });
     let units = publication.listed();
     let units = units.map(|(of, row)| unit(&publication.rules, of, row));
-    let document = Document {
+    let document = SnapshotFile {
         schema: match publication.rules.form().column(ColumnId::ATTENDEES) {
             Some(_) => SCHEMA,
             None => COUNT_SCHEMA,
@@ -215,13 +215,13 @@ fn area_row<'a>(publication: &'a Publication, area: &Area<'a>) -> AreaRow<'a> {
     }
 }
 
-fn row<'a>(rules: &Rules, row: &'a ResultRow) -> Row<'a> {
+fn row<'a>(rules: &Rules, row: &'a ResultRow) -> GroupRow<'a> {
     let columns = match &row.group {
         Some(_) => rules.form().columns(),
         None => rules.form().room(),
     };
     let columns = columns.iter().map(|column| column.id);
-    Row {
+    GroupRow {
         group: row.group.as_ref().map(GroupId::as_str),
         numbers: Numbers(columns.zip(row.numbers.iter().copied()).collect()),
         worth: rules.award().map(|_| Worth {
@@ -268,7 +268,7 @@ fn unit_figures<'a>(rules: &'a Rules, figures: &Figures) -> UnitFigures<'a> {
     }
 }
 
-fn group_row<'a>(rules: &Rules, figures: &Figures, group: &'a GroupId) -> Row<'a> {
+fn group_row<'a>(rules: &Rules, figures: &Figures, group: &'a GroupId) -> GroupRow<'a> {
     let worth = |sdes| {
         rules.award().map(|_| Worth {
             sde: Decimal(decimal(sdes, group)),
@@ -278,7 +278,7 @@ fn group_row<'a>(rules: &Rules, figures: &Figures, group: &'a GroupId) -> Row<'a
     let form = rules.form();
     let is_result = |column: &&Column| form.result().columns().eq([column.id]);
     let result: Vec<Column> = form.columns().iter().filter(is_result).cloned().collect();
-    Row {
+    GroupRow {
         group: Some(group.as_str()),
         numbers: numbers(form.columns(), figures, Basis::Reported, Some(group), rules),
         worth: worth(&figures.sde),

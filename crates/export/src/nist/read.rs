@@ -9,16 +9,16 @@ use super::{
     ELECTION, LEAF, LOG_ROOT, LOG_SIZE, POOL, RECEIPT, REHEARSAL, SATELLITE, SEQ, column_of,
 };
 use crate::Format;
-use crate::facts::{Column, Expected, Fact, joined};
+use crate::facts::{Column, ExpectedFacts, Fact, joined};
 use crate::fault::{Difference, ExportFault};
 use crate::place::{Level, Place, place_of};
 use crate::publication::Mark;
 
 /// Reads the document back and compares every fact with the publication.
-pub(crate) fn read(expected: &Expected<'_>, bytes: &[u8]) -> Result<(), ExportFault> {
+pub(crate) fn read(expected: &ExpectedFacts<'_>, bytes: &[u8]) -> Result<(), ExportFault> {
     let file: File<'_> = serde_json::from_slice(bytes)
         .map_err(|error| ExportFault::unreadable(Format::Nist, &error))?;
-    let meet = Meet(expected);
+    let meet = NistFacts(expected);
     meet.whole(&file)?;
     for gp_unit in &file.gp_unit {
         meet.gp_unit(gp_unit)?;
@@ -47,9 +47,9 @@ fn group_of(id: &str) -> Result<&str, ExportFault> {
     id.strip_prefix("cand-").ok_or_else(|| stranger(id))
 }
 
-struct Meet<'e, 'a>(&'e Expected<'a>);
+struct NistFacts<'e, 'a>(&'e ExpectedFacts<'a>);
 
-impl Meet<'_, '_> {
+impl NistFacts<'_, '_> {
     fn fact(&self, place: Place<'_>, fact: Fact, text: &str) -> Result<(), ExportFault> {
         self.0.meet(place, Column::Fact(fact), text)
     }

@@ -14,7 +14,7 @@ use crate::number::Decimal;
     rename = "ElectionResults.ElectionReport",
     rename_all = "PascalCase"
 )]
-pub(super) struct Report<'a> {
+pub(super) struct OutputReport<'a> {
     pub(super) format: &'static str,
     pub(super) generated_date: String,
     pub(super) issuer: String,
@@ -27,10 +27,10 @@ pub(super) struct Report<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) test_type: Option<&'static str>,
     pub(super) notes: String,
-    pub(super) external_identifier: Vec<Identifier<'a>>,
-    pub(super) gp_unit: Vec<GpUnit<'a>>,
+    pub(super) external_identifier: Vec<OutputIdentifier<'a>>,
+    pub(super) gp_unit: Vec<OutputGpUnit<'a>>,
     pub(super) party: [Party<'a>; 1],
-    pub(super) election: [Election<'a>; 1],
+    pub(super) election: [OutputElection<'a>; 1],
 }
 
 #[derive(Serialize)]
@@ -39,7 +39,7 @@ pub(super) struct Report<'a> {
     rename = "ElectionResults.ExternalIdentifier",
     rename_all = "PascalCase"
 )]
-pub(super) struct Identifier<'a> {
+pub(super) struct OutputIdentifier<'a> {
     pub(super) r#type: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) other_type: Option<&'static str>,
@@ -52,8 +52,8 @@ pub(super) struct Identifier<'a> {
     rename = "ElectionResults.InternationalizedText",
     rename_all = "PascalCase"
 )]
-pub(super) struct Text<'a> {
-    pub(super) text: [Words<'a>; 1],
+pub(super) struct OutputText<'a> {
+    pub(super) text: [OutputWords<'a>; 1],
 }
 
 #[derive(Default, Serialize)]
@@ -62,7 +62,7 @@ pub(super) struct Text<'a> {
     rename = "ElectionResults.LanguageString",
     rename_all = "PascalCase"
 )]
-pub(super) struct Words<'a> {
+pub(super) struct OutputWords<'a> {
     pub(super) content: &'a str,
     pub(super) language: &'static str,
 }
@@ -73,13 +73,13 @@ pub(super) struct Words<'a> {
     rename = "ElectionResults.ReportingUnit",
     rename_all = "PascalCase"
 )]
-pub(super) struct GpUnit<'a> {
+pub(super) struct OutputGpUnit<'a> {
     #[serde(rename = "@id")]
     pub(super) id: String,
     pub(super) r#type: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) other_type: Option<&'static str>,
-    pub(super) name: Text<'a>,
+    pub(super) name: OutputText<'a>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) composing_gp_unit_ids: Vec<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -91,9 +91,9 @@ pub(super) struct GpUnit<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) voters_registered: Option<u64>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub(super) count_status: Vec<Status>,
+    pub(super) count_status: Vec<OutputStatus>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub(super) external_identifier: Vec<Identifier<'a>>,
+    pub(super) external_identifier: Vec<OutputIdentifier<'a>>,
 }
 
 #[derive(Serialize)]
@@ -102,7 +102,7 @@ pub(super) struct GpUnit<'a> {
     rename = "ElectionResults.CountStatus",
     rename_all = "PascalCase"
 )]
-pub(super) struct Status {
+pub(super) struct OutputStatus {
     pub(super) r#type: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) other_type: Option<String>,
@@ -118,7 +118,7 @@ pub(super) struct Status {
 pub(super) struct Party<'a> {
     #[serde(rename = "@id")]
     pub(super) id: &'static str,
-    pub(super) name: Text<'a>,
+    pub(super) name: OutputText<'a>,
 }
 
 #[derive(Serialize)]
@@ -127,17 +127,17 @@ pub(super) struct Party<'a> {
     rename = "ElectionResults.Election",
     rename_all = "PascalCase"
 )]
-pub(super) struct Election<'a> {
-    pub(super) name: Text<'a>,
+pub(super) struct OutputElection<'a> {
+    pub(super) name: OutputText<'a>,
     pub(super) start_date: String,
     pub(super) end_date: String,
     pub(super) r#type: &'static str,
     pub(super) other_type: &'static str,
     pub(super) election_scope_id: &'static str,
-    pub(super) external_identifier: [Identifier<'a>; 1],
-    pub(super) candidate: Vec<Candidate<'a>>,
-    pub(super) ballot_counts: Vec<BallotCounts>,
-    pub(super) contest: [Contest<'a>; 1],
+    pub(super) external_identifier: [OutputIdentifier<'a>; 1],
+    pub(super) candidate: Vec<OutputCandidate<'a>>,
+    pub(super) ballot_counts: Vec<OutputBallotCounts>,
+    pub(super) contest: [OutputContest<'a>; 1],
 }
 
 #[derive(Serialize)]
@@ -146,10 +146,10 @@ pub(super) struct Election<'a> {
     rename = "ElectionResults.Candidate",
     rename_all = "PascalCase"
 )]
-pub(super) struct Candidate<'a> {
+pub(super) struct OutputCandidate<'a> {
     #[serde(rename = "@id")]
     pub(super) id: String,
-    pub(super) ballot_name: Text<'a>,
+    pub(super) ballot_name: OutputText<'a>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) party_id: Option<&'static str>,
 }
@@ -160,7 +160,7 @@ pub(super) struct Candidate<'a> {
     rename = "ElectionResults.BallotCounts",
     rename_all = "PascalCase"
 )]
-pub(super) struct BallotCounts {
+pub(super) struct OutputBallotCounts {
     pub(super) gp_unit_id: String,
     pub(super) r#type: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -177,7 +177,7 @@ pub(super) struct BallotCounts {
     rename = "ElectionResults.CandidateContest",
     rename_all = "PascalCase"
 )]
-pub(super) struct Contest<'a> {
+pub(super) struct OutputContest<'a> {
     #[serde(rename = "@id")]
     pub(super) id: &'static str,
     pub(super) name: &'a str,
@@ -189,7 +189,7 @@ pub(super) struct Contest<'a> {
     pub(super) primary_party_ids: [&'static str; 1],
     pub(super) sub_units_reported: u64,
     pub(super) total_sub_units: u64,
-    pub(super) contest_selection: Vec<Selection>,
+    pub(super) contest_selection: Vec<OutputSelection>,
 }
 
 #[derive(Serialize)]
@@ -198,11 +198,11 @@ pub(super) struct Contest<'a> {
     rename = "ElectionResults.CandidateSelection",
     rename_all = "PascalCase"
 )]
-pub(super) struct Selection {
+pub(super) struct OutputSelection {
     #[serde(rename = "@id")]
     pub(super) id: String,
     pub(super) candidate_ids: [String; 1],
-    pub(super) vote_counts: Vec<VoteCounts>,
+    pub(super) vote_counts: Vec<OutputVoteCounts>,
 }
 
 #[derive(Serialize)]
@@ -211,7 +211,7 @@ pub(super) struct Selection {
     rename = "ElectionResults.VoteCounts",
     rename_all = "PascalCase"
 )]
-pub(super) struct VoteCounts {
+pub(super) struct OutputVoteCounts {
     pub(super) gp_unit_id: String,
     pub(super) r#type: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]

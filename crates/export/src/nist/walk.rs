@@ -90,7 +90,7 @@ pub(super) fn walk(bytes: &[u8]) -> Result<Walk<'_>, serde_json::Error> {
 }
 
 /// The content of a value that the object around it needs.
-enum Left<'a> {
+enum ChildContent<'a> {
     Nothing,
     Text(Cow<'a, str>),
     Texts(Vec<Cow<'a, str>>),
@@ -99,62 +99,65 @@ enum Left<'a> {
 struct Node<'w, 'a>(&'w mut Walk<'a>);
 
 impl<'a> DeserializeSeed<'a> for Node<'_, 'a> {
-    type Value = Left<'a>;
+    type Value = ChildContent<'a>;
 
-    fn deserialize<D: Deserializer<'a>>(self, deserializer: D) -> Result<Left<'a>, D::Error> {
+    fn deserialize<D: Deserializer<'a>>(
+        self,
+        deserializer: D,
+    ) -> Result<ChildContent<'a>, D::Error> {
         deserializer.deserialize_any(self)
     }
 }
 
 impl<'a> Visitor<'a> for Node<'_, 'a> {
-    type Value = Left<'a>;
+    type Value = ChildContent<'a>;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("any value")
     }
 
-    fn visit_unit<E>(self) -> Result<Left<'a>, E> {
-        Ok(Left::Nothing)
+    fn visit_unit<E>(self) -> Result<ChildContent<'a>, E> {
+        Ok(ChildContent::Nothing)
     }
 
-    fn visit_bool<E>(self, _: bool) -> Result<Left<'a>, E> {
-        Ok(Left::Nothing)
+    fn visit_bool<E>(self, _: bool) -> Result<ChildContent<'a>, E> {
+        Ok(ChildContent::Nothing)
     }
 
-    fn visit_u64<E>(self, _: u64) -> Result<Left<'a>, E> {
-        Ok(Left::Nothing)
+    fn visit_u64<E>(self, _: u64) -> Result<ChildContent<'a>, E> {
+        Ok(ChildContent::Nothing)
     }
 
-    fn visit_i64<E>(self, _: i64) -> Result<Left<'a>, E> {
-        Ok(Left::Nothing)
+    fn visit_i64<E>(self, _: i64) -> Result<ChildContent<'a>, E> {
+        Ok(ChildContent::Nothing)
     }
 
-    fn visit_f64<E>(self, _: f64) -> Result<Left<'a>, E> {
-        Ok(Left::Nothing)
+    fn visit_f64<E>(self, _: f64) -> Result<ChildContent<'a>, E> {
+        Ok(ChildContent::Nothing)
     }
 
-    fn visit_borrowed_str<E>(self, text: &'a str) -> Result<Left<'a>, E> {
-        Ok(Left::Text(Cow::Borrowed(text)))
+    fn visit_borrowed_str<E>(self, text: &'a str) -> Result<ChildContent<'a>, E> {
+        Ok(ChildContent::Text(Cow::Borrowed(text)))
     }
 
-    fn visit_str<E>(self, text: &str) -> Result<Left<'a>, E> {
-        Ok(Left::Text(Cow::Owned(text.to_owned())))
+    fn visit_str<E>(self, text: &str) -> Result<ChildContent<'a>, E> {
+        Ok(ChildContent::Text(Cow::Owned(text.to_owned())))
     }
 
-    fn visit_seq<A: SeqAccess<'a>>(self, mut list: A) -> Result<Left<'a>, A::Error> {
+    fn visit_seq<A: SeqAccess<'a>>(self, mut list: A) -> Result<ChildContent<'a>, A::Error> {
         let mut texts = Vec::new();
         while let Some(item) = list.next_element_seed(Node(self.0))? {
             match item {
-                Left::Text(text) => texts.push(text),
-                Left::Nothing | Left::Texts(_) => {}
+                ChildContent::Text(text) => texts.push(text),
+                ChildContent::Nothing | ChildContent::Texts(_) => {}
             }
         }
-        Ok(Left::Texts(texts))
+        Ok(ChildContent::Texts(texts))
     }
 
-    fn visit_map<A: MapAccess<'a>>(self, mut map: A) -> Result<Left<'a>, A::Error> {
-        let mut fields: Vec<(Cow<'a, str>, Left<'a>)> = Vec::new();
-        while let Some(Left::Text(name)) = map.next_key_seed(Node(self.0))? {
+    fn visit_map<A: MapAccess<'a>>(self, mut map: A) -> Result<ChildContent<'a>, A::Error> {
+        let mut fields: Vec<(Cow<'a, str>, ChildContent<'a>)> = Vec::new();
+        while let Some(ChildContent::Text(name)) = map.next_key_seed(Node(self.0))? {
             let value = map.next_value_seed(Node(self.0))?;
             if fields.iter().any(|(other, _)| *other == name) {
                 self.0.doubles.push(name.to_string());
@@ -162,16 +165,16 @@ impl<'a> Visitor<'a> for Node<'_, 'a> {
             fields.push((name, value));
         }
         self.0.object(fields);
-        Ok(Left::Nothing)
+        Ok(ChildContent::Nothing)
     }
 }
 
 impl<'a> Walk<'a> {
-    fn object(&mut self, fields: Vec<(Cow<'a, str>, Left<'a>)>) {
+    fn object(&mut self, fields: Vec<(Cow<'a, str>, ChildContent<'a>)>) {
         let text = |name: &str| {
             fields.iter().find_map(|(field, value)| match value {
-                Left::Text(text) if field == name => Some(text.clone()),
-                Left::Text(_) | Left::Nothing | Left::Texts(_) => None,
+                ChildContent::Text(text) if field == name => Some(text.clone()),
+                ChildContent::Text(_) | ChildContent::Nothing | ChildContent::Texts(_) => None,
             })
         };
         let class = text("@type").unwrap_or_default();
@@ -199,9 +202,9 @@ impl<'a> Walk<'a> {
                 continue;
             }
             let targets = match value {
-                Left::Nothing => Vec::new(),
-                Left::Text(text) => vec![text],
-                Left::Texts(texts) => texts,
+                ChildContent::Nothing => Vec::new(),
+                ChildContent::Text(text) => vec![text],
+                ChildContent::Texts(texts) => texts,
             };
             self.references
                 .extend(targets.into_iter().map(|to| Reference {

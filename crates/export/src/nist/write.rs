@@ -7,8 +7,9 @@ use std::collections::BTreeMap;
 use caucus::{Basis, ColumnId, GroupId, Kind, Rules, Standing, Unit};
 
 use super::shape::{
-    BallotCounts, Candidate, Contest, Election, GpUnit, Identifier, Party, Report, Selection,
-    Status, Text, VoteCounts, Words,
+    OutputBallotCounts, OutputCandidate, OutputContest, OutputElection, OutputGpUnit,
+    OutputIdentifier, OutputReport, OutputSelection, OutputStatus, OutputText, OutputVoteCounts,
+    OutputWords, Party,
 };
 use super::{BALLOTS, EARLY, REGISTERED, REJECTED};
 use super::{
@@ -35,7 +36,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
     let units = publication.listed();
     let units = units.map(|(of, row)| unit(&publication.rules, of, row));
     let log = publication.log;
-    let report = Report {
+    let report = OutputReport {
         format: "precinct-level",
         generated_date: publication.generated.to_string(),
         issuer: format!("{prefix}{}", publication.issuer.name),
@@ -59,7 +60,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
             .iter()
             .map(|area| area_unit(publication, &areas, area))
             .chain(units)
-            .map(|unit| GpUnit {
+            .map(|unit| OutputGpUnit {
                 voters_registered: registered.get(&unit.id).copied(),
                 ..unit
             })
@@ -117,28 +118,28 @@ fn notes(publication: &Publication) -> String {
 }
 
 /// An identifier of a kind that the standard does not name.
-fn other<'a>(kind: &'static str, value: impl Into<Cow<'a, str>>) -> Identifier<'a> {
-    Identifier {
+fn other<'a>(kind: &'static str, value: impl Into<Cow<'a, str>>) -> OutputIdentifier<'a> {
+    OutputIdentifier {
         r#type: "other",
         other_type: Some(kind),
         value: value.into(),
     }
 }
 
-fn identifier<'a>(kind: &'static str, value: &'a str) -> Identifier<'a> {
-    Identifier {
+fn identifier<'a>(kind: &'static str, value: &'a str) -> OutputIdentifier<'a> {
+    OutputIdentifier {
         r#type: kind,
         other_type: None,
         value: Cow::Borrowed(value),
     }
 }
 
-fn text(content: &str) -> Text<'_> {
-    let words = Words {
+fn text(content: &str) -> OutputText<'_> {
+    let words = OutputWords {
         content,
         language: "en",
     };
-    Text { text: [words] }
+    OutputText { text: [words] }
 }
 
 /// An id that is also valid in the standard's XML, because it begins with a letter.
@@ -149,7 +150,11 @@ fn gp_id(place: Place<'_>) -> String {
     }
 }
 
-fn area_unit<'a>(publication: &'a Publication, areas: &[Area<'a>], area: &Area<'a>) -> GpUnit<'a> {
+fn area_unit<'a>(
+    publication: &'a Publication,
+    areas: &[Area<'a>],
+    area: &Area<'a>,
+) -> OutputGpUnit<'a> {
     let place = area.place;
     let id = |kind| vec![identifier(kind, place.id)];
     let (r#type, other_type, identifiers) = match place.level {
@@ -173,7 +178,7 @@ fn area_unit<'a>(publication: &'a Publication, areas: &[Area<'a>], area: &Area<'
         .map(|part| part.place)
         .chain(units.map(|unit| Level::Unit.of(unit.id.as_str())))
         .map(gp_id);
-    GpUnit {
+    OutputGpUnit {
         id: gp_id(place),
         r#type,
         other_type,
@@ -182,11 +187,11 @@ fn area_unit<'a>(publication: &'a Publication, areas: &[Area<'a>], area: &Area<'
         sub_units_reported: Some(area.counts.reported),
         total_sub_units: Some(area.counts.units),
         external_identifier: identifiers,
-        ..GpUnit::default()
+        ..OutputGpUnit::default()
     }
 }
 
-fn unit<'a>(rules: &Rules, unit: &'a Unit, row: &'a UnitRow) -> GpUnit<'a> {
+fn unit<'a>(rules: &Rules, unit: &'a Unit, row: &'a UnitRow) -> OutputGpUnit<'a> {
     let (r#type, other_type) = match &unit.kind {
         Kind::Precinct { .. } => ("precinct", None),
         Kind::Satellite { .. } => ("other", Some(SATELLITE)),
@@ -197,7 +202,7 @@ fn unit<'a>(rules: &Rules, unit: &'a Unit, row: &'a UnitRow) -> GpUnit<'a> {
         identifiers.push(other(LEAF, head.leaf.to_string()));
         identifiers.push(other(SEQ, head.seq.to_string()));
     }
-    GpUnit {
+    OutputGpUnit {
         id: gp_id(Level::Unit.of(row.unit.as_str())),
         r#type,
         other_type,
@@ -208,11 +213,11 @@ fn unit<'a>(rules: &Rules, unit: &'a Unit, row: &'a UnitRow) -> GpUnit<'a> {
         }),
         count_status: statuses(rules, row),
         external_identifier: identifiers,
-        ..GpUnit::default()
+        ..OutputGpUnit::default()
     }
 }
 
-fn statuses(rules: &Rules, row: &UnitRow) -> Vec<Status> {
+fn statuses(rules: &Rules, row: &UnitRow) -> Vec<OutputStatus> {
     let total = match row.report.published() {
         Published::Silent => "not-processed",
         Published::Withheld => "in-process",
@@ -248,7 +253,7 @@ fn statuses(rules: &Rules, row: &UnitRow) -> Vec<Status> {
             (Some(mark.as_str()), "completed")
         }
     }));
-    let status = |(other_type, status): (Option<&str>, _)| Status {
+    let status = |(other_type, status): (Option<&str>, _)| OutputStatus {
         r#type: other_type.map_or("total", |_| "other"),
         other_type: other_type.map(str::to_owned),
         status,
@@ -256,12 +261,12 @@ fn statuses(rules: &Rules, row: &UnitRow) -> Vec<Status> {
     statuses.into_iter().map(status).collect()
 }
 
-fn election<'a>(publication: &'a Publication, areas: &[Area<'a>]) -> Election<'a> {
+fn election<'a>(publication: &'a Publication, areas: &[Area<'a>]) -> OutputElection<'a> {
     let whole = areas.first().map(|area| area.counts).unwrap_or_default();
     let groups = publication.rules.groups().iter();
     let award = publication.rules.award();
     let day = publication.day.to_string();
-    Election {
+    OutputElection {
         name: text(&publication.title),
         start_date: day.clone(),
         end_date: day,
@@ -271,7 +276,7 @@ fn election<'a>(publication: &'a Publication, areas: &[Area<'a>]) -> Election<'a
         external_identifier: [other(ELECTION, publication.election.as_str())],
         candidate: groups
             .clone()
-            .map(|group| Candidate {
+            .map(|group| OutputCandidate {
                 id: format!("cand-{}", group.id),
                 ballot_name: text(&group.name),
                 // These two groups are not people, so they are no party's candidates.
@@ -279,7 +284,7 @@ fn election<'a>(publication: &'a Publication, areas: &[Area<'a>]) -> Election<'a
             })
             .collect(),
         ballot_counts: ballots(publication, areas),
-        contest: [Contest {
+        contest: [OutputContest {
             id: "contest-preference",
             name: publication.rules.title(),
             election_district_id: STATE,
@@ -297,7 +302,7 @@ fn election<'a>(publication: &'a Publication, areas: &[Area<'a>]) -> Election<'a
 }
 
 /// The numbers of the room for the released units, and their sums for areas.
-fn ballots(publication: &Publication, areas: &[Area<'_>]) -> Vec<BallotCounts> {
+fn ballots(publication: &Publication, areas: &[Area<'_>]) -> Vec<OutputBallotCounts> {
     let numbers = |name| of_room(publication, areas, name);
     let mut totals: BTreeMap<String, (Option<u64>, Option<u64>)> = BTreeMap::new();
     for (place, cast) in numbers(BALLOTS) {
@@ -308,7 +313,7 @@ fn ballots(publication: &Publication, areas: &[Area<'_>]) -> Vec<BallotCounts> {
     }
     let totals = totals
         .into_iter()
-        .map(|(gp_unit_id, (cast, rejected))| BallotCounts {
+        .map(|(gp_unit_id, (cast, rejected))| OutputBallotCounts {
             gp_unit_id,
             r#type: "total",
             other_type: None,
@@ -321,7 +326,7 @@ fn ballots(publication: &Publication, areas: &[Area<'_>]) -> Vec<BallotCounts> {
     let others = others.flat_map(|name| {
         numbers(name).into_iter().map(move |(gp_unit_id, cast)| {
             let (r#type, other_type) = count_type(name);
-            BallotCounts {
+            OutputBallotCounts {
                 gp_unit_id,
                 r#type,
                 other_type,
@@ -377,7 +382,7 @@ fn of_room(publication: &Publication, areas: &[Area<'_>], name: &str) -> Vec<(St
     sums.chain(units).collect()
 }
 
-fn selection(publication: &Publication, areas: &[Area<'_>], group: &GroupId) -> Selection {
+fn selection(publication: &Publication, areas: &[Area<'_>], group: &GroupId) -> OutputSelection {
     let mut vote_counts = Vec::new();
     let mut add = |place, cells: Vec<Cell>, result: Option<String>| {
         let reported = cells
@@ -385,7 +390,7 @@ fn selection(publication: &Publication, areas: &[Area<'_>], group: &GroupId) -> 
             .filter(|(basis, ..)| *basis == Basis::Reported);
         vote_counts.extend(reported.map(|(_, column, count)| {
             let (r#type, other_type) = count_type(other_type(&column));
-            VoteCounts {
+            OutputVoteCounts {
                 gp_unit_id: gp_id(place),
                 r#type,
                 other_type,
@@ -397,7 +402,7 @@ fn selection(publication: &Publication, areas: &[Area<'_>], group: &GroupId) -> 
                 count: Decimal(count),
             }
         }));
-        vote_counts.extend(result.map(|count| VoteCounts {
+        vote_counts.extend(result.map(|count| OutputVoteCounts {
             gp_unit_id: gp_id(place),
             r#type: "total",
             other_type: None,
@@ -422,7 +427,7 @@ fn selection(publication: &Publication, areas: &[Area<'_>], group: &GroupId) -> 
             add(place, of_unit(rules, figures, group), result);
         }
     }
-    Selection {
+    OutputSelection {
         id: format!("sel-{group}"),
         candidate_ids: [format!("cand-{group}")],
         vote_counts,

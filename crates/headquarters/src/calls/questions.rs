@@ -10,7 +10,7 @@ use crate::item_id::ItemId;
 use crate::items::lifecycle::remark;
 use crate::items::work::bounded;
 use crate::people::staff::Author;
-use crate::state::item::{Caller, Ending, Item, Matter, Question, Remark, UNREAD};
+use crate::state::item::{Caller, Ending, Item, ItemContent, Question, Remark, UNREAD};
 use crate::state::rows::{ENDED, Rows};
 use crate::stop::Stop;
 
@@ -108,13 +108,13 @@ impl<T: Tables> Rows<'_, T> {
         };
         let earlier = calls.into_iter().rev().find_map(|item| {
             let is_hers = item.is_of_chair() && item.unit.as_ref() == Some(&unit);
-            let Matter::Call { phone, caller, .. } = item.matter else {
+            let ItemContent::Call { phone, caller, .. } = item.matter else {
                 return None;
             };
             (is_hers && !phone.is_empty()).then_some((phone, caller))
         });
         let (phone, caller) = earlier.unwrap_or_default();
-        let matter = Matter::call(phone, caller, Caller::Chair);
+        let matter = ItemContent::call(phone, caller, Caller::Chair);
         let mut call = self.new_item(matter, Some(unit))?;
         call.only_asks = only_asks;
         Ok(call)

@@ -9,7 +9,7 @@ use crate::command::Contact;
 use crate::item_id::ItemId;
 use crate::items::lifecycle::remark;
 use crate::people::staff::{Author, line};
-use crate::state::item::{Caller, Ending, Item, Matter};
+use crate::state::item::{Caller, Ending, Item, ItemContent};
 use crate::stop::Stop;
 
 impl<T: Tables> Author<'_, '_, T> {
@@ -17,7 +17,7 @@ impl<T: Tables> Author<'_, '_, T> {
     pub(crate) fn take_call(&mut self) -> Result<Answer, Stop> {
         self.may_enter_alone()?;
         self.rows.let_go(self.person.number)?;
-        let matter = Matter::call(String::new(), String::new(), Caller::Other);
+        let matter = ItemContent::call(String::new(), String::new(), Caller::Other);
         let mut item = self.rows.new_item(matter, None)?;
         self.take(&mut item)
     }
@@ -48,7 +48,7 @@ impl<T: Tables> Author<'_, '_, T> {
             item.unit = Some(unit);
         }
         item.voucher = Some(code.to_string());
-        let Matter::Call { lane, .. } = &mut item.matter else {
+        let ItemContent::Call { lane, .. } = &mut item.matter else {
             return Err(Refusal::malformed("this is not a call").into());
         };
         *lane = Caller::Chair;
@@ -60,7 +60,7 @@ impl<T: Tables> Author<'_, '_, T> {
     pub(crate) fn reach(&mut self, id: ItemId, contact: Contact) -> Result<Answer, Stop> {
         self.may_enter_alone()?;
         let mut item = self.held(id)?;
-        let Matter::Call { phone, caller, .. } = &mut item.matter else {
+        let ItemContent::Call { phone, caller, .. } = &mut item.matter else {
             return Err(Refusal::malformed("this is not a call").into());
         };
         (*phone, *caller) = (line(contact.phone)?, line(contact.caller)?);
@@ -99,8 +99,8 @@ impl<T: Tables> Author<'_, '_, T> {
     /// Merges the new call into the waiting one, which continues.
     fn join(&mut self, begun: Item, mut waiting: Item) -> Item {
         if let (
-            Matter::Call { phone, caller, .. },
-            Matter::Call {
+            ItemContent::Call { phone, caller, .. },
+            ItemContent::Call {
                 phone: to,
                 caller: who,
                 ..

@@ -19,7 +19,7 @@ use crate::answer::{Answer, Refusal};
 use crate::chairs::phone_list::CHAIRS;
 use crate::people::staff::Author;
 use crate::signed::{Signable, parse};
-use crate::state::item::{Ending, Item, Matter};
+use crate::state::item::{Ending, Item, ItemContent};
 use crate::state::person::{PersonNumber, Role};
 use crate::state::rows::{Kind, Rows};
 use crate::stop::Stop;
@@ -222,7 +222,7 @@ impl<T: Tables> Author<'_, '_, T> {
     /// her.
     fn answered(&mut self, mut item: Item) -> Result<Answer, Stop> {
         let only_asked = !item.asked.is_empty()
-            && matches!(&item.matter, Matter::Call { phone, .. } if phone.is_empty())
+            && matches!(&item.matter, ItemContent::Call { phone, .. } if phone.is_empty())
             && !item.remarks.iter().any(|remark| remark.is_question);
         item.asked.clear();
         self.rows.put_item(&item);

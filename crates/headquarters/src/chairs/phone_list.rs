@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use crate::answer::{Answer, Refusal};
 use crate::people::staff::{Author, line};
 use crate::signed::Signable;
-use crate::state::item::{Caller, Item, Matter};
+use crate::state::item::{Caller, Item, ItemContent};
 use crate::state::person::Role;
 use crate::state::rows::{Kind, Rows};
 use crate::stop::Stop;
@@ -218,7 +218,7 @@ impl<T: Tables> Rows<'_, T> {
         if let Some(call) = self.call_of(&unit)? {
             return Ok(call);
         }
-        let matter = Matter::call(String::new(), String::new(), Caller::Chair);
+        let matter = ItemContent::call(String::new(), String::new(), Caller::Chair);
         self.new_item(matter, Some(unit))
     }
 }

@@ -12,7 +12,7 @@ use crate::people::staff::{Author, line};
 use crate::photos::limits;
 use crate::queue::Queue;
 use crate::signed::{ChairRequest, Wish};
-use crate::state::item::{Caller, Ending, Image, Item, Matter, Message, Shown};
+use crate::state::item::{Caller, DisplaySettings, Ending, Image, Item, ItemContent, Message};
 use crate::state::person::Role;
 use crate::state::rows::{IMAGES, KnownImage, Rows, SOURCES};
 use crate::stop::Stop;
@@ -39,7 +39,8 @@ impl<T: Tables> Author<'_, '_, T> {
                     .chairs_call(unit.to_string(), call.phone, call.caller)?
             }
             (unit, None | Some(_)) => {
-                let matter = Matter::call(line(call.phone)?, line(call.caller)?, Caller::Other);
+                let matter =
+                    ItemContent::call(line(call.phone)?, line(call.caller)?, Caller::Other);
                 self.rows
                     .new_item(matter, unit.map(|unit| unit.to_string()))?
             }
@@ -128,7 +129,7 @@ impl<T: Tables> Rows<'_, T> {
 
     /// Creates or updates a chair's call. If she asks again, she keeps her place.
     fn chairs_call(&mut self, unit: String, phone: String, caller: String) -> Result<Item, Stop> {
-        let matter = Matter::call(line(phone)?, line(caller)?, Caller::Chair);
+        let matter = ItemContent::call(line(phone)?, line(caller)?, Caller::Chair);
         match self.call_of(&unit)? {
             Some(mut item) => {
                 item.matter = matter;
@@ -173,7 +174,7 @@ impl<T: Tables> Rows<'_, T> {
                 hash: image.hash,
                 media_type: image.media_type,
                 bytes: image.bytes,
-                shown: Shown::default(),
+                shown: DisplaySettings::default(),
             });
         }
         for image in kept.iter().filter(|image| !image.stored) {
@@ -182,11 +183,11 @@ impl<T: Tables> Rows<'_, T> {
                 bytes: image.bytes,
                 stored: false,
                 from: from.clone(),
-                shown: Shown::default(),
+                shown: DisplaySettings::default(),
             });
         }
         let images = kept;
-        Ok(self.new_item(Matter::Photo { mail, images }, unit)?)
+        Ok(self.new_item(ItemContent::Photo { mail, images }, unit)?)
     }
 
     /// Marks an image as stored, in every open photo item that displays it.
@@ -200,7 +201,7 @@ impl<T: Tables> Rows<'_, T> {
             ..known
         });
         for mut item in self.open_in(Queue::Photos)? {
-            let Matter::Photo { images, .. } = &mut item.matter else {
+            let ItemContent::Photo { images, .. } = &mut item.matter else {
                 continue;
             };
             let mut is_shown = false;

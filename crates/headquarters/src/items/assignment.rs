@@ -11,7 +11,7 @@ use crate::item_id::ItemId;
 use crate::people::staff::Author;
 use crate::queue::Queue;
 use crate::state::call_order;
-use crate::state::item::{End, Ending, Holder, Item, Matter};
+use crate::state::item::{End, Ending, Holder, Item, ItemContent};
 use crate::state::person::{PersonNumber, Role};
 use crate::state::rows::{OPEN, Rows, SESSIONS};
 use crate::stop::Stop;
@@ -40,19 +40,19 @@ impl<T: Tables> Author<'_, '_, T> {
                 && item.reserved_for(now).is_none_or(may_take_from)
                 && (!item.for_supervisor || me.role == Role::Supervisor)
                 && match item.matter {
-                    Matter::Call { .. } if separate => item.suits(me.number, &present),
-                    Matter::Photo { .. } | Matter::Review { .. } if settles => {
+                    ItemContent::Call { .. } if separate => item.suits(me.number, &present),
+                    ItemContent::Photo { .. } | ItemContent::Review { .. } if settles => {
                         item.suits(me.number, &present) && !item.waits_for_chair(&items)
                     }
-                    Matter::Call { .. }
-                    | Matter::Listen { .. }
-                    | Matter::Photo { .. }
-                    | Matter::Review { .. } => item.reading_of(me.number).is_none(),
+                    ItemContent::Call { .. }
+                    | ItemContent::Listen { .. }
+                    | ItemContent::Photo { .. }
+                    | ItemContent::Review { .. } => item.reading_of(me.number).is_none(),
                 }
         };
         let first = match queue {
             Queue::Calls => {
-                let listens = |item: &&Item| matches!(item.matter, Matter::Listen { .. });
+                let listens = |item: &&Item| matches!(item.matter, ItemContent::Listen { .. });
                 let listen = items.iter().filter(fits).find(listens).map(|item| item.id);
                 match listen {
                     Some(listen) => Some(listen),
@@ -105,13 +105,13 @@ impl<T: Tables> Author<'_, '_, T> {
             item
         } else {
             let (note, images) = (None, Vec::new());
-            let matter = Matter::Review { note, images };
+            let matter = ItemContent::Review { note, images };
             self.rows.new_item(matter, Some(unit))?
         };
         if let Some(other) = item.worker(&present).filter(|worker| *worker != me) {
             return Err(self.rows.taken(other)?.into());
         }
-        if let Matter::Review { images, .. } = &mut item.matter {
+        if let ItemContent::Review { images, .. } = &mut item.matter {
             *images = self.rows.evidence_of(&id)?;
         }
         self.rows.let_go(me)?;
@@ -183,7 +183,7 @@ impl<T: Tables> Rows<'_, T> {
         let known_first = self.follows(RuleChange::PhotographLimits)?;
         let mut first = None;
         for item in items {
-            let Matter::Photo { mail, .. } = &item.matter else {
+            let ItemContent::Photo { mail, .. } = &item.matter else {
                 continue;
             };
             if !known_first || self.knows_sender_of(mail.as_ref())? {
@@ -230,7 +230,7 @@ impl<T: Tables> Rows<'_, T> {
         if keeps {
             item.left_by = holder.map(|holder| holder.person);
         }
-        if let Matter::Call { .. } = item.matter {
+        if let ItemContent::Call { .. } = item.matter {
             if !keeps {
                 item.readings.clear();
             }

@@ -7,7 +7,7 @@ use crate::answer::Refusal;
 use crate::item_id::ItemId;
 use crate::people::staff::Author;
 use crate::queue::Queue;
-use crate::state::item::{End, Ending, Item, Matter, Remark};
+use crate::state::item::{End, Ending, Item, ItemContent, Remark};
 use crate::state::person::PersonNumber;
 use crate::state::rows::Rows;
 use crate::stop::Stop;
@@ -28,7 +28,11 @@ impl<T: Tables> Author<'_, '_, T> {
 }
 
 impl<T: Tables> Rows<'_, T> {
-    pub(crate) fn new_item(&mut self, matter: Matter, unit: Option<String>) -> Result<Item, Fault> {
+    pub(crate) fn new_item(
+        &mut self,
+        matter: ItemContent,
+        unit: Option<String>,
+    ) -> Result<Item, Fault> {
         let mut counts = self.counts()?;
         counts.items = counts.items.saturating_add(1);
         self.put_counts(&counts);

@@ -15,7 +15,7 @@ use crate::item_id::ItemId;
 use crate::items::lifecycle::{LONGEST_TEXT, remark};
 use crate::people::staff::Author;
 use crate::queue::Queue;
-use crate::state::item::{Image, Item, Matter, Reading, Shown};
+use crate::state::item::{DisplaySettings, Image, Item, ItemContent, Reading};
 use crate::state::rows::{IMAGES, Rows};
 use crate::stop::Stop;
 
@@ -23,7 +23,7 @@ impl<T: Tables> Author<'_, '_, T> {
     /// Leaves a review with its first signature to a second reviewer.
     pub(crate) fn countersign(&mut self, id: ItemId, note: String) -> Result<Answer, Stop> {
         let mut item = self.held(id)?;
-        let Matter::Review { note: signed, .. } = &mut item.matter else {
+        let ItemContent::Review { note: signed, .. } = &mut item.matter else {
             return Err(Refusal::malformed("this is not a review").into());
         };
         if note.len() > LONGEST_TEXT {
@@ -47,8 +47,10 @@ impl<T: Tables> Author<'_, '_, T> {
         self.rows.require(RuleChange::SettledReadings)?;
         let mut item = self.held(id)?;
         let decided = match &mut item.matter {
-            Matter::Review { note, .. } => note.take(),
-            Matter::Call { .. } | Matter::Listen { .. } | Matter::Photo { .. } => None,
+            ItemContent::Review { note, .. } => note.take(),
+            ItemContent::Call { .. } | ItemContent::Listen { .. } | ItemContent::Photo { .. } => {
+                None
+            }
         };
         if decided.is_none() {
             return Err(Refusal::malformed("there is no decision to disagree with").into());
@@ -119,7 +121,7 @@ impl<T: Tables> Rows<'_, T> {
                         media_type: evidence.media_type.as_str().to_owned(),
                         bytes: evidence.bytes,
                         stored: known.stored,
-                        shown: Shown::default(),
+                        shown: DisplaySettings::default(),
                         hash,
                     });
                 }

@@ -12,7 +12,7 @@ use crate::item_id::ItemId;
 use crate::items::lifecycle::{LONGEST_TEXT, remark};
 use crate::people::staff::Author;
 use crate::photos::limits;
-use crate::state::item::{Ending, Item, Matter, Reading, Typed};
+use crate::state::item::{Ending, Item, ItemContent, Reading, TypedCells};
 use crate::state::person::{PersonNumber, Role};
 use crate::state::rows::{Rows, SENDERS};
 use crate::stop::Stop;
@@ -28,7 +28,7 @@ impl<T: Tables> Author<'_, '_, T> {
     ) -> Result<Answer, Stop> {
         let mut item = self.held(id)?;
         bounded(&cells)?;
-        item.typed = Some(Typed {
+        item.typed = Some(TypedCells {
             by: self.person.number,
             cells,
         });
@@ -45,7 +45,7 @@ impl<T: Tables> Author<'_, '_, T> {
         // The readings so far were signed for another precinct, and the caller's code belongs to that precinct too.
         item.readings.clear();
         item.voucher = None;
-        if let Matter::Call { .. } = item.matter
+        if let ItemContent::Call { .. } = item.matter
             && let Some(mut listener) = self.rows.listener_of(id)?
         {
             listener.unit = Some(unit.clone());
@@ -69,8 +69,12 @@ impl<T: Tables> Author<'_, '_, T> {
             return Err(Refusal::malformed("the note is too long").into());
         }
         let mut sheet = match item.matter {
-            Matter::Listen { call, .. } => self.rows.open_item(call)?.ok_or(Refusal::NoItem)?,
-            Matter::Call { .. } | Matter::Photo { .. } | Matter::Review { .. } => item,
+            ItemContent::Listen { call, .. } => {
+                self.rows.open_item(call)?.ok_or(Refusal::NoItem)?
+            }
+            ItemContent::Call { .. } | ItemContent::Photo { .. } | ItemContent::Review { .. } => {
+                item
+            }
         };
         let by = self.person.number;
         sheet.readings.retain(|reading| reading.by != by);
@@ -90,7 +94,7 @@ impl<T: Tables> Author<'_, '_, T> {
             let station = self.session.station.clone();
             let listener = self
                 .rows
-                .new_item(Matter::Listen { call: id, station }, call.unit)?;
+                .new_item(ItemContent::Listen { call: id, station }, call.unit)?;
             self.rows.put_listener(id, listener.id);
         }
         Ok(Answer::with(id))
@@ -124,13 +128,15 @@ impl<T: Tables> Author<'_, '_, T> {
             self.rows.check_recorded(&item, leaf)?;
         }
         let beside = match &item.matter {
-            Matter::Listen { call, .. } if matches!(ending, Ending::Recorded { .. }) => {
+            ItemContent::Listen { call, .. } if matches!(ending, Ending::Recorded { .. }) => {
                 self.rows.open_item(*call)?
             }
-            Matter::Call { .. } => self.rows.listener_of(id)?,
-            Matter::Listen { .. } | Matter::Photo { .. } | Matter::Review { .. } => None,
+            ItemContent::Call { .. } => self.rows.listener_of(id)?,
+            ItemContent::Listen { .. } | ItemContent::Photo { .. } | ItemContent::Review { .. } => {
+                None
+            }
         };
-        if let Matter::Photo {
+        if let ItemContent::Photo {
             mail: Some(mail), ..
         } = &item.matter
             && matches!(ending, Ending::Recorded { .. })

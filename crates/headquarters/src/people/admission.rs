@@ -5,7 +5,7 @@ use ledger::{RuleChange, Tables};
 use crate::answer::{Answer, Refusal};
 use crate::people::pin;
 use crate::people::staff::{Author, FIRST_WITHOUT_CARD, line, plain, sound_key};
-use crate::state::person::{Door, Person, PersonNumber, Role};
+use crate::state::person::{AdmissionRequest, Person, PersonNumber, Role};
 use crate::state::rows::{CARD_KEYS, DOORS, PEOPLE, Rows};
 use crate::state::secret::SecretHash;
 use crate::stop::Stop;
@@ -108,7 +108,7 @@ impl<T: Tables> Author<'_, '_, T> {
 
 impl<T: Tables> Rows<'_, T> {
     /// Adds a desk to those that wait for admission.
-    pub(crate) fn knock(&mut self, mut door: Door) -> Result<Answer, Stop> {
+    pub(crate) fn knock(&mut self, mut door: AdmissionRequest) -> Result<Answer, Stop> {
         door.key = match door.key {
             Some(key) if self.follows(RuleChange::ProvenActs)? => {
                 sound_key(&key)?;

@@ -7,7 +7,7 @@ use merkle::sha256;
 use crate::answer::{Answer, Refusal};
 use crate::people::proof::{NewSession, SessionAct, SignInWith};
 use crate::people::staff::{CLOCKS_DIFFER_MS, sound_key};
-use crate::signed::said_by;
+use crate::signed::parse_signed_text;
 use crate::state::person::Person;
 use crate::state::rows::{CARD_KEYS, Rows};
 use crate::state::security_key::Touch;
@@ -49,7 +49,7 @@ impl<T: Tables> Rows<'_, T> {
     pub(crate) fn sign_in_by_touch(&mut self, text: &str, touch: &Touch) -> Result<Answer, Stop> {
         self.require(RuleChange::ProvenActs)?;
         let genesis = self.genesis()?;
-        let new = said_by::<NewSession>(text)
+        let new = parse_signed_text::<NewSession>(text)
             .filter(|new| genesis.as_ref() == Some(&new.genesis))
             .ok_or_else(|| Refusal::malformed("this does not begin a session of this election"))?;
         let SignInWith::SecurityKey { person } = new.with else {

@@ -5,7 +5,7 @@ use ledger::{Fault, RuleChange, Tables};
 use crate::answer::{Answer, Refusal};
 use crate::item_id::ItemId;
 use crate::people::staff::Author;
-use crate::state::item::{Image, Item, Matter, Shown};
+use crate::state::item::{DisplaySettings, Image, Item, ItemContent};
 use crate::state::rows::{ENDED, IMAGES, KnownImage, Rows, item_key};
 use crate::stop::Stop;
 
@@ -18,7 +18,7 @@ impl<T: Tables> Author<'_, '_, T> {
         &mut self,
         id: ItemId,
         image: usize,
-        shown: Shown,
+        shown: DisplaySettings,
     ) -> Result<Answer, Stop> {
         let mut item = self.held(id)?;
         if let Some(image) = item.matter.images_mut().get_mut(image) {
@@ -34,7 +34,7 @@ impl<T: Tables> Author<'_, '_, T> {
     /// Creates an item for another sheet in a photograph. It has its own precinct, readings and outcome.
     pub(crate) fn add_sheet(&mut self, id: ItemId) -> Result<Answer, Stop> {
         let item = self.held(id)?;
-        if !matches!(item.matter, Matter::Photo { .. }) {
+        if !matches!(item.matter, ItemContent::Photo { .. }) {
             return Err(Refusal::malformed("this is not a photograph").into());
         }
         self.rows.require(RuleChange::SettledReadings)?;
@@ -77,7 +77,7 @@ impl<T: Tables> Rows<'_, T> {
         for image in images {
             let known = self.get(IMAGES, &image.hash)?;
             let left = known.map(|known| known.shown);
-            if let Some(shown) = left.filter(|shown| *shown != Shown::default()) {
+            if let Some(shown) = left.filter(|shown| *shown != DisplaySettings::default()) {
                 image.shown = shown;
             }
         }

@@ -19,7 +19,7 @@ use crate::answer::{Answer, Refusal};
 use crate::command::MailedImage;
 use crate::people::staff::CLOCKS_DIFFER_MS;
 use crate::signed::Signable;
-use crate::state::item::{Ending, Matter, Shown};
+use crate::state::item::{DisplaySettings, Ending, ItemContent};
 use crate::state::rows::{ENDED, IMAGES, Kind, KnownImage, Rows};
 use crate::stop::Stop;
 use crate::view::Headquarters;
@@ -261,7 +261,7 @@ impl<T: Tables> Rows<'_, T> {
                 bytes: copy.bytes,
                 stored: false,
                 from: Some(COPY.to_owned()),
-                shown: Shown::default(),
+                shown: DisplaySettings::default(),
             }),
             Some(known) if known.is_copy() => {}
             Some(_) => {
@@ -304,7 +304,7 @@ impl<T: Tables> Headquarters<'_, T> {
                 .end
                 .as_ref()
                 .is_some_and(|end| matches!(end.how, Ending::Recorded { .. }));
-            let (Matter::Photo { images, .. }, Some(unit), true) =
+            let (ItemContent::Photo { images, .. }, Some(unit), true) =
                 (item.matter, item.unit, is_recorded)
             else {
                 continue;

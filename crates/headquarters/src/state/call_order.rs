@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use hotline::{CallId, History, Lane, Placed, Standing};
+use hotline::{CallId, CallState, History, Lane, PlacedCall};
 
-use crate::state::counts::{Counts, Ended};
-use crate::state::item::{Caller, Item, Matter};
+use crate::state::counts::{Counts, EndedItems};
+use crate::state::item::{Caller, Item, ItemContent};
 use crate::state::person::PersonNumber;
 
 /// The assumed length of a call, until enough calls have ended to compute it.
@@ -19,18 +19,18 @@ pub(crate) fn queue<'a>(
     present: &BTreeSet<PersonNumber>,
 ) -> hotline::Queue {
     let calls = items.into_iter().filter_map(|item| {
-        let Matter::Call { lane, .. } = &item.matter else {
+        let ItemContent::Call { lane, .. } = &item.matter else {
             return None;
         };
         let standing = match item.holder.filter(|_| item.is_held(present)) {
-            Some(holder) => Standing::Taken {
+            Some(holder) => CallState::Taken {
                 since: Duration::from_millis(holder.since),
             },
-            None => Standing::Waits {
+            None => CallState::Waits {
                 not_before: Duration::from_millis(item.not_before),
             },
         };
-        Some(Placed {
+        Some(PlacedCall {
             id: CallId(item.id.0),
             lane: lane_of(*lane),
             asked: Duration::from_millis(item.came),
@@ -53,6 +53,6 @@ const fn lane_of(caller: Caller) -> Lane {
     }
 }
 
-const fn taken(ended: Ended) -> (u32, Duration) {
+const fn taken(ended: EndedItems) -> (u32, Duration) {
     (ended.items, Duration::from_millis(ended.held_ms))
 }

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::state::item::{Caller, Matter};
+use crate::state::item::{Caller, ItemContent};
 
 /// Statistics over all items.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -14,32 +14,32 @@ pub(crate) struct Counts {
     pub(crate) turns: u32,
     /// Ended items by kind: calls of chairs, calls of others, photographs, reviews.
     #[serde(default)]
-    pub(crate) ended: [Ended; 4],
+    pub(crate) ended: [EndedItems; 4],
 }
 
 impl Counts {
     /// The statistics for items of this kind. Listening to a call is not counted.
-    pub(crate) fn of(&mut self, matter: &Matter) -> Option<&mut Ended> {
+    pub(crate) fn of(&mut self, matter: &ItemContent) -> Option<&mut EndedItems> {
         let [chairs, others, photos, reviews] = &mut self.ended;
         match matter {
-            Matter::Call {
+            ItemContent::Call {
                 lane: Caller::Chair,
                 ..
             } => Some(chairs),
-            Matter::Call {
+            ItemContent::Call {
                 lane: Caller::Other,
                 ..
             } => Some(others),
-            Matter::Listen { .. } => None,
-            Matter::Photo { .. } => Some(photos),
-            Matter::Review { .. } => Some(reviews),
+            ItemContent::Listen { .. } => None,
+            ItemContent::Photo { .. } => Some(photos),
+            ItemContent::Review { .. } => Some(reviews),
         }
     }
 }
 
 /// The number of ended items, and how long people worked on them.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Ended {
+pub(crate) struct EndedItems {
     pub(crate) items: u32,
     pub(crate) held_ms: u64,
 }

@@ -21,7 +21,7 @@ pub struct Item {
     /// When it arrived, in Unix milliseconds.
     pub came: u64,
     /// What kind of work it is, with its details.
-    pub matter: Matter,
+    pub matter: ItemContent,
     /// The precinct that it is about, as far as known.
     pub unit: Option<String>,
     /// The earliest time at which it can be taken, in Unix milliseconds.
@@ -37,7 +37,7 @@ pub struct Item {
     pub for_supervisor: bool,
     /// What the last person who worked on it has typed.
     #[serde(default)]
-    pub typed: Option<Typed>,
+    pub typed: Option<TypedCells>,
     /// The latest reading of each person who has read the sheet.
     #[serde(default)]
     pub readings: Vec<Reading>,
@@ -73,7 +73,7 @@ pub struct Item {
 /// The kinds of items, with their details.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Matter {
+pub enum ItemContent {
     /// A person wants to be called.
     Call {
         /// The number.
@@ -107,7 +107,7 @@ pub enum Matter {
     },
 }
 
-impl Matter {
+impl ItemContent {
     /// A call to this number and person.
     pub(crate) const fn call(phone: String, caller: String, lane: Caller) -> Self {
         Self::Call {
@@ -161,12 +161,12 @@ pub struct Image {
     pub stored: bool,
     /// How it is displayed to everybody.
     #[serde(flatten)]
-    pub shown: Shown,
+    pub shown: DisplaySettings,
 }
 
 /// How an image is displayed: the settings of the last person who adjusted it.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Shown {
+pub struct DisplaySettings {
     /// The rotation that makes it upright.
     #[serde(default)]
     pub turn: Turn,
@@ -238,7 +238,7 @@ const KEPT_FOR_MS: u64 = 10 * 60 * 1000;
 
 /// The cells of a sheet, as last saved.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Typed {
+pub struct TypedCells {
     /// Who typed them.
     pub by: PersonNumber,
     /// The cells.
@@ -315,7 +315,7 @@ pub struct End {
 }
 
 impl Item {
-    pub(crate) fn new(id: ItemId, came: u64, matter: Matter, unit: Option<String>) -> Self {
+    pub(crate) fn new(id: ItemId, came: u64, matter: ItemContent, unit: Option<String>) -> Self {
         Self {
             id,
             came,
@@ -342,9 +342,9 @@ impl Item {
     /// The queue that it belongs to.
     pub const fn queue(&self) -> Queue {
         match &self.matter {
-            Matter::Call { .. } | Matter::Listen { .. } => Queue::Calls,
-            Matter::Photo { .. } => Queue::Photos,
-            Matter::Review { .. } => Queue::Review,
+            ItemContent::Call { .. } | ItemContent::Listen { .. } => Queue::Calls,
+            ItemContent::Photo { .. } => Queue::Photos,
+            ItemContent::Review { .. } => Queue::Review,
         }
     }
 
@@ -384,7 +384,7 @@ impl Item {
     pub(crate) const fn is_of_chair(&self) -> bool {
         matches!(
             self.matter,
-            Matter::Call {
+            ItemContent::Call {
                 lane: Caller::Chair,
                 ..
             }
@@ -405,8 +405,10 @@ impl Item {
     /// Whether everything has arrived that is needed to start work on it.
     pub fn is_whole(&self) -> bool {
         match &self.matter {
-            Matter::Photo { images, .. } => images.iter().all(|image| image.stored),
-            Matter::Call { .. } | Matter::Listen { .. } | Matter::Review { .. } => true,
+            ItemContent::Photo { images, .. } => images.iter().all(|image| image.stored),
+            ItemContent::Call { .. } | ItemContent::Listen { .. } | ItemContent::Review { .. } => {
+                true
+            }
         }
     }
 

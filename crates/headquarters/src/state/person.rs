@@ -217,7 +217,7 @@ pub struct Session {
 
 /// A desk that waits for admission.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Door {
+pub(crate) struct AdmissionRequest {
     /// The code on its screen.
     pub(crate) code: String,
     /// Name of the desk or tablet.
@@ -238,7 +238,7 @@ pub(crate) struct Door {
 /// How long a desk can wait for admission. After this time, it has to ask again.
 const KNOCKS_FOR_MS: u64 = 10 * 60 * 1000;
 
-impl Door {
+impl AdmissionRequest {
     /// Whether the desk still waits.
     pub(crate) const fn waits(&self, now: u64) -> bool {
         now.saturating_sub(self.since) < KNOCKS_FOR_MS

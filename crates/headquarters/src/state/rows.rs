@@ -10,8 +10,8 @@ use serde::{Deserialize, Serialize};
 use crate::item_id::ItemId;
 use crate::queue::Queue;
 use crate::state::counts::Counts;
-use crate::state::item::{Holder, Item, Shown};
-use crate::state::person::{Door, Person, PersonNumber, Session};
+use crate::state::item::{DisplaySettings, Holder, Item};
+use crate::state::person::{AdmissionRequest, Person, PersonNumber, Session};
 use crate::state::secret::SecretHash;
 
 /// A kind of rows: the prefix of their keys and the type of their values. A module that defines the type also defines
@@ -43,7 +43,7 @@ pub(crate) const CARDS: Kind<PersonNumber> = Kind::new("work/card/");
 /// The number of a card's owner, by the card's public key.
 pub(crate) const CARD_KEYS: Kind<PersonNumber> = Kind::new("work/card-key/");
 pub(crate) const SESSIONS: Kind<Session> = Kind::new("work/session/");
-pub(crate) const DOORS: Kind<Door> = Kind::new("work/door/");
+pub(crate) const DOORS: Kind<AdmissionRequest> = Kind::new("work/door/");
 pub(crate) const OPEN: Kind<Item> = Kind::new("work/open/");
 pub(crate) const TAKEN: Kind<ItemId> = Kind::new("work/taken/");
 /// The last item that a supervisor has assigned to a person.
@@ -76,7 +76,7 @@ pub struct KnownImage {
     pub from: Option<String>,
     /// Its display settings, as last saved.
     #[serde(default)]
-    pub shown: Shown,
+    pub shown: DisplaySettings,
 }
 
 /// The deletions of all personal data.

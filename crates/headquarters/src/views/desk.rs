@@ -11,7 +11,7 @@ use crate::queue::Queue;
 use crate::state::person::{PersonNumber, Role};
 use crate::state::secret::SecretHash;
 use crate::state::security_key::{AddedKey, Touch};
-use crate::view::{DecisionView, DoorView, QueueView, StationView};
+use crate::view::{AdmissionRequestView, DecisionView, QueueView, StationView};
 use crate::views::card_holders::CardHolders;
 use crate::views::item_view::ItemView;
 use crate::views::open_items::OpenItem;
@@ -45,7 +45,7 @@ pub struct Desk {
     /// Everybody at headquarters. Only for supervisors.
     pub stations: Vec<StationView>,
     /// Desks that wait for admission. Only for supervisors.
-    pub doors: Vec<DoorView>,
+    pub doors: Vec<AdmissionRequestView>,
     /// Signing keys that two registrars must enrol. Only for callers who have proved to be a registrar.
     pub offered: Vec<Offer>,
     /// For registrars: the card numbers in use. Nodes of earlier releases do not send them.
@@ -166,7 +166,7 @@ pub struct OfferedKey {
     missing_debug_implementations,
     reason = "it holds secrets, which are not to be printed"
 )]
-pub enum Asked {
+pub enum DeskRequest {
     /// A person signs in with a card.
     SignIn {
         /// The code on the card.

@@ -7,8 +7,8 @@ use ledger::{Fault, Tables};
 use serde::{Deserialize, Serialize};
 
 use crate::state::call_order;
-use crate::state::counts::Ended;
-use crate::state::item::Matter;
+use crate::state::counts::EndedItems;
+use crate::state::item::ItemContent;
 use crate::state::person::Role;
 use crate::state::rows::{OPEN, PEOPLE};
 use crate::view::{Headquarters, count, sum};
@@ -68,7 +68,7 @@ impl<T: Tables> Headquarters<'_, T> {
         let present = self.rows.present()?;
         let items = self.rows.all(OPEN)?;
         let waiting = items.iter().filter(|item| {
-            let is_call = matches!(item.matter, Matter::Call { .. });
+            let is_call = matches!(item.matter, ItemContent::Call { .. });
             is_call && !item.is_held(&present) && item.not_before <= self.rows.now
         });
         let people = self.rows.all(PEOPLE)?;
@@ -82,7 +82,7 @@ impl<T: Tables> Headquarters<'_, T> {
     }
 }
 
-impl Ended {
+impl EndedItems {
     /// The average time that people worked on one item, or the planned time if no item has ended.
     pub(crate) fn length(self) -> Duration {
         let each = self.held_ms.checked_div(u64::from(self.items));

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::item_id::ItemId;
 use crate::queue::Queue;
-use crate::state::item::{Ending, Image, Item, Matter};
+use crate::state::item::{Ending, Image, Item, ItemContent};
 use crate::state::rows::{ENDED, OPEN};
 use crate::view::Headquarters;
 
@@ -34,7 +34,7 @@ impl<T: Tables> Headquarters<'_, T> {
         let (open, ended) = (self.rows.all(OPEN)?, self.rows.all(ENDED)?);
         let items = open.into_iter().chain(ended);
         let items = items.filter(|item| {
-            item.unit.as_deref() == Some(unit) && !matches!(item.matter, Matter::Listen { .. })
+            item.unit.as_deref() == Some(unit) && !matches!(item.matter, ItemContent::Listen { .. })
         });
         let mut found = items
             .map(|item| self.of_unit(item))
@@ -57,8 +57,10 @@ impl<T: Tables> Headquarters<'_, T> {
             how: item.end.map(|end| end.how),
             by: self.rows.name_of(by)?,
             images: match item.matter {
-                Matter::Photo { images, .. } => images,
-                Matter::Call { .. } | Matter::Listen { .. } | Matter::Review { .. } => Vec::new(),
+                ItemContent::Photo { images, .. } => images,
+                ItemContent::Call { .. }
+                | ItemContent::Listen { .. }
+                | ItemContent::Review { .. } => Vec::new(),
             },
         })
     }

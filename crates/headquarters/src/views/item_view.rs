@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::chairs::phone_list::ChairView;
 use crate::item_id::ItemId;
 use crate::queue::Queue;
-use crate::state::item::{Image, Item, Matter, Question, Remark, Typed, UNREAD};
+use crate::state::item::{Image, Item, ItemContent, Question, Remark, TypedCells, UNREAD};
 use crate::state::person::PersonNumber;
 use crate::view::Headquarters;
 
@@ -22,11 +22,11 @@ pub struct ItemView {
     /// When it arrived, in Unix milliseconds.
     pub came: u64,
     /// What kind of work it is, with its details.
-    pub matter: Matter,
+    pub matter: ItemContent,
     /// The precinct that it is about, as far as known.
     pub unit: Option<String>,
     /// What was typed so far.
-    pub typed: Option<Typed>,
+    pub typed: Option<TypedCells>,
     /// Name of the second person who listens to this call, if there is one.
     pub listener: Option<String>,
     /// Whether this person has read the whole sheet.
@@ -122,8 +122,10 @@ impl<T: Tables> Headquarters<'_, T> {
     fn seen_by(&self, item: Item, person: PersonNumber) -> Result<ItemView, Fault> {
         // The listener's reading is stored with the call.
         let call = match item.matter {
-            Matter::Listen { call, .. } => self.rows.open_item(call)?,
-            Matter::Call { .. } | Matter::Photo { .. } | Matter::Review { .. } => None,
+            ItemContent::Listen { call, .. } => self.rows.open_item(call)?,
+            ItemContent::Call { .. } | ItemContent::Photo { .. } | ItemContent::Review { .. } => {
+                None
+            }
         };
         let sheet = call.as_ref().unwrap_or(&item);
         let own = sheet.reading_of(person).is_some();
@@ -222,8 +224,8 @@ impl<T: Tables> Headquarters<'_, T> {
 /// What was typed for an item, as far as this person may see it. The next person continues a call where it stopped, but
 /// nobody sees a sheet that another person has finished, because both must enter it independently. The chair's answers
 /// are filled in.
-fn typed_for(item: &Item, person: PersonNumber) -> Option<Typed> {
-    let is_call = matches!(item.matter, Matter::Call { .. });
+fn typed_for(item: &Item, person: PersonNumber) -> Option<TypedCells> {
+    let is_call = matches!(item.matter, ItemContent::Call { .. });
     let own = item.reading_of(person);
     let typed = item.typed.clone().filter(|typed| {
         typed.by == person || is_call && own.is_none() && item.reading_of(typed.by).is_none()
@@ -240,5 +242,5 @@ fn typed_for(item: &Item, person: PersonNumber) -> Option<Typed> {
             cell.clone_from(answer);
         }
     }
-    (!cells.is_empty()).then_some(Typed { by, cells })
+    (!cells.is_empty()).then_some(TypedCells { by, cells })
 }

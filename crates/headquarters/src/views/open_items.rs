@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::item_id::ItemId;
 use crate::queue::Queue;
-use crate::state::item::{Item, Matter};
+use crate::state::item::{Item, ItemContent};
 use crate::state::person::PersonNumber;
 use crate::state::rows::OPEN;
 use crate::view::Headquarters;
@@ -29,7 +29,7 @@ pub struct OpenItem {
     /// The caller or sender, as given by themselves. For a call that needs a listener, the operator's desk.
     pub from: String,
     /// Who or what it waits for while nobody works on it.
-    pub awaits: Awaits,
+    pub awaits: WaitReason,
     /// The person who works on it.
     pub holder: Option<PersonNumber>,
     /// The person to whom a supervisor has assigned it.
@@ -57,7 +57,7 @@ pub enum ItemKind {
 /// Who or what an item waits for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Awaits {
+pub enum WaitReason {
     /// Anybody who works on its queue.
     Anybody,
     /// A supervisor.
@@ -101,13 +101,13 @@ impl<T: Tables> Headquarters<'_, T> {
             .filter(|remark| !remark.is_question);
         let handed_over = said.next().filter(|_| item.for_supervisor);
         let (kind, from) = match &item.matter {
-            Matter::Call { caller, .. } => (ItemKind::Call, caller.clone()),
-            Matter::Listen { station, .. } => (ItemKind::Listen, station.clone()),
-            Matter::Photo { mail, .. } => {
+            ItemContent::Call { caller, .. } => (ItemKind::Call, caller.clone()),
+            ItemContent::Listen { station, .. } => (ItemKind::Listen, station.clone()),
+            ItemContent::Photo { mail, .. } => {
                 let sender = mail.as_ref().map(|mail| mail.sender.clone());
                 (ItemKind::Photo, sender.unwrap_or_default())
             }
-            Matter::Review { .. } => (ItemKind::Review, String::new()),
+            ItemContent::Review { .. } => (ItemKind::Review, String::new()),
         };
 
         Ok(OpenItem {
@@ -126,17 +126,17 @@ impl<T: Tables> Headquarters<'_, T> {
         })
     }
 
-    fn awaits(&self, item: &Item) -> Awaits {
+    fn awaits(&self, item: &Item) -> WaitReason {
         if item.for_supervisor {
-            Awaits::Supervisor
+            WaitReason::Supervisor
         } else if !item.is_whole() {
-            Awaits::Pictures
+            WaitReason::Pictures
         } else if item.not_before > self.rows.now {
-            Awaits::Time
+            WaitReason::Time
         } else if item.readings.is_empty() {
-            Awaits::Anybody
+            WaitReason::Anybody
         } else {
-            Awaits::SecondPerson
+            WaitReason::SecondPerson
         }
     }
 }

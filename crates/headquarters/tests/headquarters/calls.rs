@@ -1,7 +1,7 @@
 //! Calls: their order, the people who listen, and how a call leads to a report.
 
 use headquarters::{
-    Act, Answer, Caller, Command, Ending, Matter, NewCall, Queue, Refusal, Role, Wish,
+    Act, Answer, Caller, Command, Ending, ItemContent, NewCall, Queue, Refusal, Role, Wish,
 };
 use testkit::Person;
 
@@ -92,7 +92,7 @@ fn a_caller_proves_the_precinct_and_other_callers_wait_apart() {
     let first = room.next(1, Queue::Calls).unwrap();
     assert!(matches!(
         first.matter,
-        Matter::Call {
+        ItemContent::Call {
             lane: Caller::Chair,
             ..
         }
@@ -120,7 +120,7 @@ fn a_chair_who_telephones_keeps_the_place_that_she_has() {
     room.act(1, call("somebody who asks about her precinct", None));
     assert_eq!(room.view().queues().unwrap()[0].waiting, 3);
     let first = room.next(1, Queue::Calls).unwrap();
-    let Matter::Call { phone, caller, .. } = first.matter else {
+    let ItemContent::Call { phone, caller, .. } = first.matter else {
         panic!("no call");
     };
     assert_eq!(
@@ -256,7 +256,7 @@ fn two_people_hear_a_report_and_one_ends_the_call_for_both() {
         Answer::Done { item: Some(call) }
     );
     let heard = room.next(2, Queue::Calls).unwrap();
-    assert!(matches!(heard.matter, Matter::Listen { .. }));
+    assert!(matches!(heard.matter, ItemContent::Listen { .. }));
 
     let read = |item, cells: &[(&str, u64)], note: Option<&str>| Act::Read {
         item,

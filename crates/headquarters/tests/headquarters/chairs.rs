@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 
 use headquarters::{
     Act, Addressees, Answer, ChairContact, ChairList, ChairMessage, ChairView, Command, Ending,
-    ItemId, ListedChair, Matter, Queue, Refusal, Role, Wish,
+    ItemContent, ItemId, ListedChair, Queue, Refusal, Role, Wish,
 };
 use note::{KeyName, SignerKey, b64};
 use receipt::Leaf;
-use receipt::leaf::{self, Enrol, Place, Reason};
+use receipt::leaf::{self, Enrol, Place, StatedReason};
 use testkit::Person;
 
 use crate::room::{Room, refused, signed};
@@ -88,7 +88,7 @@ fn enrol(room: &mut Room, person: u32) -> SignerKey {
         place: Place::Role(leaf::Role::Operator),
         key: key.verifier().clone(),
         replaces: None,
-        reason: Reason::parse("works here").unwrap(),
+        reason: StatedReason::parse("works here").unwrap(),
     };
     let registrars = [1, 2].map(|number| Person::Of(leaf::Role::Registrar, number));
     room.record(&Leaf::Enrol(enrol), &registrars);
@@ -359,7 +359,7 @@ fn an_answer_does_not_end_a_call_that_she_wants_as_well() {
         },
     );
     let item = room.next(2, Queue::Calls).unwrap();
-    assert!(matches!(&item.matter, Matter::Call { phone, .. } if !phone.is_empty()));
+    assert!(matches!(&item.matter, ItemContent::Call { phone, .. } if !phone.is_empty()));
     let act = message(
         &room,
         Addressees::Unit(room.unit(0).to_string()),

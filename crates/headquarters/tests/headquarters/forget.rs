@@ -4,7 +4,7 @@ use caucus::{Cell, ColumnId, Slot};
 use headquarters::{Act, Answer, Command, Forget, Mail, Refusal, Role, Wish};
 use merkle::sha256;
 use note::{SignerKey, b64};
-use receipt::leaf::{Answer as Reply, Answered, ClaimedCell, Close, Dispute, Reason};
+use receipt::leaf::{Answer as Reply, Answered, ClaimedCell, Close, Dispute, StatedReason};
 use receipt::{Leaf, leaf};
 use testkit::Person;
 
@@ -65,8 +65,8 @@ fn forget(room: &mut Room, time: u64, registrars: &[u8]) -> Answer {
     room.apply(&Command::Forget { note })
 }
 
-fn reason() -> Reason {
-    Reason::parse("all is counted").unwrap()
+fn reason() -> StatedReason {
+    StatedReason::parse("all is counted").unwrap()
 }
 
 fn close(room: &mut Room) {

@@ -1,7 +1,8 @@
 //! People: signing in, admission, dismissal, and what happens to their items and keys.
 
 use headquarters::{
-    Act, Answer, Command, Listed, ListedCard, PersonNumber, Queue, Refusal, Role, SecretHash, Staff,
+    Act, Answer, Command, ListedCard, ListedPerson, PersonNumber, Queue, Refusal, Role, SecretHash,
+    Staff,
 };
 use note::b64;
 use testkit::Person;
@@ -29,7 +30,7 @@ fn the_first_use_of_a_card_chooses_its_pin_and_five_wrong_ones_lock_it() {
 fn a_lost_card_ends_with_the_next_list_and_everything_signed_in_with_it() {
     let mut room = Room::with(&[(1, Role::Operator)]);
     room.sign_in(1);
-    let new = Listed {
+    let new = ListedPerson {
         number: PersonNumber(1),
         name: "Person 1".to_owned(),
         role: Role::Operator,

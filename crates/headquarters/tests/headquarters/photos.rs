@@ -2,7 +2,8 @@
 //! figures.
 
 use headquarters::{
-    Act, Answer, Ending, Mail, MailedImage, Matter, Queue, Refusal, Role, Shown, Turn, Wish, Zoom,
+    Act, Answer, DisplaySettings, Ending, ItemContent, Mail, MailedImage, Queue, Refusal, Role,
+    Turn, Wish, Zoom,
 };
 use merkle::sha256;
 use note::b64;
@@ -143,11 +144,11 @@ fn a_sheet_is_read_blind_by_two_and_they_sign_one_report() {
     }
     photographed(&mut room, 0, "sheet");
     let item = room.next(1, Queue::Photos).unwrap().id;
-    let shown = Shown {
+    let shown = DisplaySettings {
         turn: Turn::Left,
         zoom: Zoom::Double,
         contrast: 2,
-        ..Shown::default()
+        ..DisplaySettings::default()
     };
     let turned = Act::Adjust {
         item,
@@ -173,7 +174,7 @@ fn a_sheet_is_read_blind_by_two_and_they_sign_one_report() {
 
     let seen = room.next(2, Queue::Photos).unwrap();
     assert_eq!((seen.typed, seen.read_by_others), (None, 1));
-    let Matter::Photo { images, .. } = seen.matter else {
+    let ItemContent::Photo { images, .. } = seen.matter else {
         panic!("no photograph");
     };
     assert_eq!(images[0].shown, shown);
@@ -434,7 +435,7 @@ fn photographs_of_known_senders_come_before_those_of_strangers() {
             ),
             DONE
         );
-        let Matter::Photo { mail, .. } = item.matter else {
+        let ItemContent::Photo { mail, .. } = item.matter else {
             panic!("{:?}", item.matter);
         };
         mail.map(|mail| mail.subject)

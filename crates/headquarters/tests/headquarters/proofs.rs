@@ -3,8 +3,8 @@
 
 use caucus::ElectionId;
 use headquarters::{
-    Act, Answer, Command, DeskKey, Listed, ListedCard, NewSession, PersonNumber, Queue, Refusal,
-    Role, SecretHash, SessionAct, SignInWith, card_key, session_key, signing_key,
+    Act, Answer, Command, DeskKey, ListedCard, ListedPerson, NewSession, PersonNumber, Queue,
+    Refusal, Role, SecretHash, SessionAct, SignInWith, card_key, session_key, signing_key,
 };
 use note::{KeyName, SignerKey, b64};
 use receipt::VoucherCode;
@@ -24,7 +24,7 @@ fn key_of(person: u32) -> SignerKey {
     card_key(&code(person))
 }
 
-fn with_key(person: u32, role: Role) -> Listed {
+fn with_key(person: u32, role: Role) -> ListedPerson {
     let key = key_of(person).verifier().to_string();
     listed(person, role, ListedCard::Key(key))
 }
@@ -267,7 +267,7 @@ fn a_security_key_signs_the_session_that_it_begins() {
         let with = SignInWith::SecurityKey {
             person: PersonNumber(person),
         };
-        headquarters::text_of(&begins(room, at, with))
+        headquarters::signed_text(&begins(room, at, with))
     };
     let text = text_for(&room, 1, 5);
     let touch = token.touched(&text);
@@ -447,7 +447,7 @@ fn keys_and_texts_are_those_of_the_vectors() {
         let election = ElectionId::parse(&session.election).unwrap();
         let signing = signing_key(&card, &election, PersonNumber(7));
         assert_eq!(signing.verifier().to_string(), code.signing);
-        assert_eq!(headquarters::text_of(&session), text);
+        assert_eq!(headquarters::signed_text(&session), text);
         assert_eq!(signed(&session, &key), note);
     }
 }
@@ -458,7 +458,7 @@ fn with_signing_key(
     person: u32,
     card: &VoucherCode,
     role: Role,
-) -> (Listed, SignerKey) {
+) -> (ListedPerson, SignerKey) {
     let signing = signing_key(card, &room.fixture.election, PersonNumber(person));
     let says = DeskKey {
         election: room.fixture.election.to_string(),
@@ -466,7 +466,7 @@ fn with_signing_key(
         vkey: signing.verifier().to_string(),
     };
     let key = card_key(card);
-    let listed = Listed {
+    let listed = ListedPerson {
         signing: Some(signed(&says, &key)),
         ..listed(person, role, ListedCard::Key(key.verifier().to_string()))
     };
@@ -515,7 +515,7 @@ fn a_list_names_no_signing_key_of_somebody_else() {
     let (ana, _) = with_signing_key(&room, 7, &code(7), Role::Operator);
     let (eve, _) = with_signing_key(&room, 8, &code(8), Role::Operator);
     for signing in [eve.signing, Some("no note".to_owned())] {
-        let listed = Listed {
+        let listed = ListedPerson {
             signing,
             ..ana.clone()
         };

@@ -3,7 +3,7 @@
 use caucus::SubmissionId;
 use headquarters::{Act, Answer, ListedCard, Refusal, Role, SecretHash};
 use note::{KeyName, SignedNote, SignerKey, UnixSeconds};
-use receipt::leaf::{Gate, Reason, Scope};
+use receipt::leaf::{Gate, Scope, StatedReason};
 use receipt::{Header, Leaf};
 use testkit::Person;
 
@@ -26,7 +26,7 @@ fn publish(room: &Room) -> Leaf {
             time: UnixSeconds::new(room.now / 1_000),
         },
         scope: Scope::All,
-        reason: Reason::parse("first results").unwrap(),
+        reason: StatedReason::parse("first results").unwrap(),
     })
 }
 

@@ -1,8 +1,8 @@
 //! Reviews: units under review, and two reviewers who may disagree.
 
-use headquarters::{Act, Answer, Matter, Queue, Role};
+use headquarters::{Act, Answer, ItemContent, Queue, Role};
 use receipt::Leaf;
-use receipt::leaf::{self, Decision, Reason, Review};
+use receipt::leaf::{self, Decision, Review, StatedReason};
 use testkit::Person;
 
 use crate::room::Room;
@@ -28,7 +28,7 @@ fn hold(room: &mut Room) -> String {
         of,
         decision: Decision::Hold,
         findings: Vec::new(),
-        reason: Reason::parse("the chair has telephoned").unwrap(),
+        reason: StatedReason::parse("the chair has telephoned").unwrap(),
     };
     let reviewer = Person::Of(leaf::Role::Reviewer, 1);
     room.record(&Leaf::Review(review), &[reviewer]);
@@ -65,5 +65,8 @@ fn a_second_reviewer_disagrees_and_the_first_is_told_why() {
     assert_eq!(room.act(2, Act::Disagree { item, why }), DONE);
     let seen = room.next(1, Queue::Review).unwrap();
     assert_eq!(seen.remarks[0].text, "nine are elected");
-    assert!(matches!(seen.matter, Matter::Review { note: None, .. }));
+    assert!(matches!(
+        seen.matter,
+        ItemContent::Review { note: None, .. }
+    ));
 }

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 
 use caucus::{Slot, UnitId};
 use headquarters::{
-    Act, Answer, ChairRequest, Command, Headquarters, Item, ItemView, Listed, ListedCard,
-    PersonNumber, Queue, Refusal, Role, SecretHash, Signable, Staff, Wish, text_of,
+    Act, Answer, ChairRequest, Command, Headquarters, Item, ItemView, ListedCard, ListedPerson,
+    PersonNumber, Queue, Refusal, Role, SecretHash, Signable, Staff, Wish, signed_text,
 };
 use ledger::{Fault, Memory, Outcome, RuleLevel, Table, Tables, UnixMillis, Value, Visit};
 use merkle::LeafHash;
@@ -73,18 +73,18 @@ impl Room {
         room
     }
 
-    pub(crate) fn list(&mut self, people: Vec<Listed>) -> Answer {
+    pub(crate) fn list(&mut self, people: Vec<ListedPerson>) -> Answer {
         self.list_at(None, people)
     }
 
     /// Applies a registrar's list with this time.
-    pub(crate) fn list_at(&mut self, time: Option<u64>, people: Vec<Listed>) -> Answer {
+    pub(crate) fn list_at(&mut self, time: Option<u64>, people: Vec<ListedPerson>) -> Answer {
         let note = self.list_of(time, people);
         self.apply(&Command::Staff { note })
     }
 
     /// The signed note of such a list.
-    pub(crate) fn list_of(&self, time: Option<u64>, people: Vec<Listed>) -> String {
+    pub(crate) fn list_of(&self, time: Option<u64>, people: Vec<ListedPerson>) -> String {
         let registrar = Person::Of(receipt::leaf::Role::Registrar, 1);
         let staff = Staff {
             election: self.fixture.election.to_string(),
@@ -262,8 +262,8 @@ impl Room {
     }
 }
 
-pub(crate) fn listed(number: u32, role: Role, card: ListedCard) -> Listed {
-    Listed {
+pub(crate) fn listed(number: u32, role: Role, card: ListedCard) -> ListedPerson {
+    ListedPerson {
         number: PersonNumber(number),
         name: format!("Person {number}"),
         role,
@@ -281,7 +281,7 @@ pub(crate) fn signed(says: &impl Signable, key: &SignerKey) -> String {
 }
 
 pub(crate) fn signed_by(says: &impl Signable, keys: &[SignerKey]) -> String {
-    let text = text_of(says);
+    let text = signed_text(says);
     let lines = keys.iter().map(|key| key.sign(&text));
     let note = SignedNote::assemble(&text, lines.collect()).unwrap();
     String::from_utf8(note.bytes().to_vec()).unwrap()

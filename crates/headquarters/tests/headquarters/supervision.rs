@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use headquarters::{
-    Act, Answer, Awaits, Ending, ItemId, OpenItem, Pace, PersonNumber, Queue, Refusal, Role,
+    Act, Answer, Ending, ItemId, OpenItem, Pace, PersonNumber, Queue, Refusal, Role, WaitReason,
 };
 
 use crate::room::{Room, figures, refused};
@@ -58,7 +58,7 @@ fn a_supervisor_opens_what_was_handed_over_and_sees_who_did_it_and_why() {
     assert_eq!(room.act(2, Act::HandOver { item, why }), DONE);
     assert_eq!(room.next(3, Queue::Calls), None);
     let [open] = items(&room).try_into().unwrap();
-    assert_eq!((open.awaits, open.holder), (Awaits::Supervisor, None));
+    assert_eq!((open.awaits, open.holder), (WaitReason::Supervisor, None));
     let said = open.handed_over.unwrap();
     assert_eq!(
         (said.by.as_str(), said.text.as_str()),
@@ -71,7 +71,7 @@ fn a_supervisor_opens_what_was_handed_over_and_sees_who_did_it_and_why() {
     );
     assert_eq!(room.item(1).unwrap().id, item);
     room.act(1, Act::Later { item, minutes: 0 });
-    assert_eq!(items(&room)[0].awaits, Awaits::Anybody);
+    assert_eq!(items(&room)[0].awaits, WaitReason::Anybody);
 }
 
 #[test]

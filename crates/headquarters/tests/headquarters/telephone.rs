@@ -4,7 +4,8 @@
 use std::collections::BTreeMap;
 
 use headquarters::{
-    Act, Answer, Caller, Contact, Ending, ItemId, ItemView, Matter, NewCall, Queue, Refusal, Role,
+    Act, Answer, Caller, Contact, Ending, ItemContent, ItemId, ItemView, NewCall, Queue, Refusal,
+    Role,
 };
 
 use crate::room::{Room, figures, refused};
@@ -73,7 +74,7 @@ fn twelve_operators_on_calls_never_wait_for_each_other() {
     // Each operator immediately gets a call that another one has taken down, without its figures.
     for person in 1..=12 {
         let call = room.next(person, Queue::Calls).unwrap();
-        assert!(matches!(call.matter, Matter::Call { .. }));
+        assert!(matches!(call.matter, ItemContent::Call { .. }));
         assert_eq!(
             (call.typed, call.read, call.read_by_others),
             (None, false, 1)
@@ -229,7 +230,7 @@ fn a_caller_who_waits_already_keeps_what_was_taken_down() {
     room.act(1, put_back(call));
     let again = answers(&mut room, 2, 0);
     assert_eq!((again.id, again.read_by_others), (call, 1));
-    let Matter::Call {
+    let ItemContent::Call {
         phone,
         caller,
         lane,

@@ -17,13 +17,13 @@ use crate::value::Keepable;
 
 /// A head as it enters the sums: its unit, its figures and the unit's standing.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Counted<'a> {
+pub(crate) struct CountedHead<'a> {
     pub(crate) unit: &'a Unit,
     pub(crate) worksheet: &'a Worksheet,
     pub(crate) standing: Standing,
 }
 
-impl<'a> Counted<'a> {
+impl<'a> CountedHead<'a> {
     fn on(self, basis: Basis, rules: &Rules) -> Option<(&'a Unit, BasisSheet)> {
         let sheet = basis.sheet(rules, self.unit, self.worksheet, self.standing)?;
         Some((self.unit, sheet))
@@ -42,10 +42,10 @@ impl<'a> Counted<'a> {
 pub(crate) fn move_unit<T: Tables>(
     draft: &mut Draft<'_, T>,
     rules: &Rules,
-    before: Option<Counted<'_>>,
-    after: Option<Counted<'_>>,
+    before: Option<CountedHead<'_>>,
+    after: Option<CountedHead<'_>>,
 ) -> Result<(), Stop> {
-    let mut moved = Moved::new(rules);
+    let mut moved = ChangedSums::new(rules);
     for basis in Basis::ALL {
         let before = before.and_then(|counted| counted.on(basis, rules));
         let after = after.and_then(|counted| counted.on(basis, rules));
@@ -62,8 +62,8 @@ pub(crate) fn move_unit<T: Tables>(
     moved.write(draft);
     move_held(
         draft,
-        before.and_then(Counted::held_in),
-        after.and_then(Counted::held_in),
+        before.and_then(CountedHead::held_in),
+        after.and_then(CountedHead::held_in),
     )?;
     Ok(())
 }
@@ -101,22 +101,22 @@ fn count_held<T: Tables>(
 
 /// The data of a precinct's county that the sums need.
 #[derive(Debug)]
-struct Ground {
+struct CountyInputs {
     ratio: Ratio,
     district: Option<DistrictId>,
 }
 
 /// The rows that one unit's move changes, each read once and written once.
 #[derive(Debug)]
-struct Moved<'m> {
+struct ChangedSums<'m> {
     rules: &'m Rules,
-    grounds: BTreeMap<CountyId, Ground>,
+    grounds: BTreeMap<CountyId, CountyInputs>,
     counties: BTreeMap<(Basis, CountyId), CountyTotal>,
     pools: BTreeMap<(Basis, PoolId), PoolTotal>,
     precincts: BTreeMap<(Basis, Option<DistrictId>), PrecinctsTotal>,
 }
 
-impl<'m> Moved<'m> {
+impl<'m> ChangedSums<'m> {
     const fn new(rules: &'m Rules) -> Self {
         Self {
             rules,
@@ -208,7 +208,7 @@ fn write_sums<T: Tables, K: RowKey, V: Keepable>(
     }
 }
 
-fn ground<T: Tables>(tables: &T, county: &CountyId) -> Result<Ground, Fault> {
+fn ground<T: Tables>(tables: &T, county: &CountyId) -> Result<CountyInputs, Fault> {
     let county = rows::COUNTIES
         .get(tables, county)?
         .ok_or(corrupt(Table::County, "a precinct's county is missing"))?;
@@ -216,7 +216,7 @@ fn ground<T: Tables>(tables: &T, county: &CountyId) -> Result<Ground, Fault> {
         .get(tables)?
         .and_then(|scale| scale.ratio(&county))
         .ok_or(corrupt(Table::Meta, "the scale does not fit a county"))?;
-    Ok(Ground {
+    Ok(CountyInputs {
         ratio,
         district: county.district,
     })
@@ -250,8 +250,8 @@ mod tests {
         read.into()
     }
 
-    fn received<'a>(unit: &'a Unit, worksheet: &'a Worksheet) -> Counted<'a> {
-        Counted {
+    fn received<'a>(unit: &'a Unit, worksheet: &'a Worksheet) -> CountedHead<'a> {
+        CountedHead {
             unit,
             worksheet,
             standing: Standing::Received,
@@ -312,7 +312,7 @@ mod tests {
             let units = read(&draft, basis).unwrap().units();
             assert_eq!(units, u64::from(basis != Basis::Verified), "{basis}");
         }
-        let verified = counted.map(|counted| Counted {
+        let verified = counted.map(|counted| CountedHead {
             standing: Standing::Verified,
             ..counted
         });

@@ -42,7 +42,7 @@ pub(crate) use acts::{CountAgainRow, DisputeRow, GateRow, GoneRow, ManifestRow, 
 pub(crate) use key::{Grant, KeyRow, Revocation, Tenure, Use, keys_named};
 pub(crate) use row_key::{Area, RowKey};
 pub(crate) use sheet::{
-    AttestRow, Beside, HeadRow, RivalRow, SheetRow, VoucherRow, attests, figures_of, head_of,
+    AttestRow, HeadRow, OtherRecords, RivalRow, SheetRow, VoucherRow, attests, figures_of, head_of,
     head_that_is, rivals, sheet, worksheet_of,
 };
 pub(crate) use typed_table::{NamedRow, TypedTable, scan};
@@ -61,7 +61,8 @@ pub(crate) const SIGNER_IDS: TypedTable<(KeyReference, SubmissionId), LeafIndex>
 /// The roster in force.
 pub(crate) const UNITS: TypedTable<UnitId, Unit> = TypedTable::decoded(Table::Unit);
 pub(crate) const SHEETS: TypedTable<UnitId, SheetRow> = TypedTable::decoded(Table::UnitSheet);
-pub(crate) const RIVALS: TypedTable<(Beside, LeafIndex), RivalRow> = TypedTable::new(Table::Rival);
+pub(crate) const RIVALS: TypedTable<(OtherRecords, LeafIndex), RivalRow> =
+    TypedTable::new(Table::Rival);
 /// The predecessors that heads' chains name and that have not arrived.
 pub(crate) const AWAITED: TypedTable<(UnitId, LeafHash), ()> = TypedTable::new(Table::Awaited);
 pub(crate) const ATTESTS: TypedTable<(UnitId, KeyReference), AttestRow> =

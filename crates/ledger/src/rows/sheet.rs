@@ -117,7 +117,7 @@ coded!(struct SheetRow {
 /// The records of a unit beside its head. Superseded ones are separate, because their number is unlimited and they are
 /// never compared again. Key: the unit's id and 0x00, 0x01 or 0x02.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Beside {
+pub(crate) enum OtherRecords {
     /// Reports that compete with the head. [`MAX_RIVALS`] limits their number.
     Rivals(UnitId),
     /// Reports that the head's chain names as predecessors, but that never were the head.
@@ -126,7 +126,7 @@ pub(crate) enum Beside {
     SetAside(UnitId),
 }
 
-impl Beside {
+impl OtherRecords {
     /// The group that contains a record with this standing.
     pub(crate) fn with(standing: RivalStanding, unit: &UnitId) -> Self {
         match standing {
@@ -137,7 +137,7 @@ impl Beside {
     }
 }
 
-impl RowKey for Beside {
+impl RowKey for OtherRecords {
     fn write_key(&self, key: &mut Vec<u8>) {
         let (unit, place) = match self {
             Self::Rivals(unit) => (unit, 0),
@@ -221,7 +221,7 @@ pub(crate) fn rivals<T: Tables>(
     tables: &T,
     unit: &UnitId,
 ) -> Result<Vec<(LeafIndex, RivalRow)>, Fault> {
-    RIVALS.of(tables, &Beside::Rivals(unit.clone()))
+    RIVALS.of(tables, &OtherRecords::Rivals(unit.clone()))
 }
 
 /// The newest attestation of each signer of a unit.

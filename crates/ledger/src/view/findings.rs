@@ -15,7 +15,7 @@ use receipt::leaf::KeyReference;
 
 use super::View;
 use super::membership::Membership;
-use crate::prints::{self, Hashed};
+use crate::prints::{self, CountHashes};
 use crate::rows::{self, Area, HeadOrigin, HeadRow, Revocation, RivalStanding, SheetRow};
 use crate::second_entry;
 use crate::tables::{Fault, Tables};
@@ -138,7 +138,7 @@ impl<T: Tables> View<'_, T> {
             let partners = prints::partners(self.tables, &unit.id, print)?;
             Ok(partners.into_iter().map(|(partner, _)| partner).collect())
         };
-        let hashed = Hashed::of(rules, worksheet);
+        let hashed = CountHashes::of(rules, worksheet);
         let same_row = partners(hashed.all)?;
         for (column, print) in hashed.columns {
             let mut same_half = partners(Some(print))?;

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use caucus::{Kind, UnitId, Worksheet};
 use merkle::LeafIndex;
 use note::UnixSeconds;
-use receipt::leaf::{Decision, KeyReference, Leaf, LeafKind, Reason, Scope};
+use receipt::leaf::{Decision, KeyReference, Leaf, LeafKind, Scope, StatedReason};
 
 use super::View;
 use crate::outcome::{Head, LeafRef};
@@ -66,7 +66,7 @@ impl<T: Tables> View<'_, T> {
 
     /// The reason that a leaf states, if its type has one. `None` if the leaf does not exist yet, as in the preview of
     /// a decision by [`as_if_decided`](crate::as_if_decided).
-    pub fn reason_of(&self, index: LeafIndex) -> Result<Option<Reason>, Fault> {
+    pub fn reason_of(&self, index: LeafIndex) -> Result<Option<StatedReason>, Fault> {
         if index.get() >= self.tree_size()?.get() {
             return Ok(None);
         }

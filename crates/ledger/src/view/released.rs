@@ -93,7 +93,7 @@ impl<T: Tables> View<'_, T> {
         };
         let reported = self.released_totals(Basis::Reported, &ground)?;
         let (counties, pools) = self.coverage(&reported)?;
-        let Ground {
+        let ResultInputs {
             roster,
             rules,
             scale,
@@ -145,13 +145,13 @@ impl<T: Tables> View<'_, T> {
         Ok((counties, pools))
     }
 
-    fn ground(&self) -> Result<Option<Ground>, Fault> {
+    fn ground(&self) -> Result<Option<ResultInputs>, Fault> {
         let (Some(roster), Some(rules), Some(scale)) =
             (self.shared_roster()?, self.shared_rules()?, self.scale()?)
         else {
             return Ok(None);
         };
-        Ok(Some(Ground {
+        Ok(Some(ResultInputs {
             roster,
             rules,
             scale,
@@ -159,7 +159,7 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// The sums of the released units.
-    fn released_totals(&self, basis: Basis, ground: &Ground) -> Result<Totals, Fault> {
+    fn released_totals(&self, basis: Basis, ground: &ResultInputs) -> Result<Totals, Fault> {
         let Totals {
             counties: mut shown,
             mut pools,
@@ -204,9 +204,9 @@ impl<T: Tables> View<'_, T> {
         basis: Basis,
         unit: &Unit,
         release: Release,
-        ground: &Ground,
+        ground: &ResultInputs,
     ) -> Result<(), Fault> {
-        let Ground {
+        let ResultInputs {
             roster,
             rules,
             scale,
@@ -229,7 +229,7 @@ impl<T: Tables> View<'_, T> {
 }
 
 /// The data that turns sums into results.
-struct Ground {
+struct ResultInputs {
     roster: Arc<Roster>,
     rules: Arc<Rules>,
     scale: Scale,

@@ -14,7 +14,7 @@ use super::membership::Membership;
 use crate::outcome::{Head, LeafRef};
 use crate::release;
 use crate::rows::{
-    self, Beside, CountKind, GoneRow, HeadOrigin, Release, RivalRow, RivalStanding, SheetRow,
+    self, CountKind, GoneRow, HeadOrigin, OtherRecords, Release, RivalRow, RivalStanding, SheetRow,
     Signer,
 };
 use crate::second_entry;
@@ -275,7 +275,11 @@ impl<T: Tables> View<'_, T> {
 
     fn rivals(&self, unit: &UnitId) -> Result<Vec<RivalView>, Fault> {
         let mut rows = Vec::new();
-        for beside in [Beside::Rivals, Beside::Superseded, Beside::SetAside] {
+        for beside in [
+            OtherRecords::Rivals,
+            OtherRecords::Superseded,
+            OtherRecords::SetAside,
+        ] {
             rows.extend(rows::RIVALS.of(self.tables, &beside(unit.clone()))?);
         }
         rows.sort_unstable_by_key(|(index, _)| *index);

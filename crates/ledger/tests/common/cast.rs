@@ -8,8 +8,8 @@ use proptest::prelude::*;
 use receipt::Leaf;
 use receipt::leaf::{
     Amendment, Answer, Answered, Attest, Channel, ClaimedCell, Close, CountAgain, Decision,
-    Dispute, Earlier, Enrol, FindingName, Gate, KeyReference, Place, Reason, Review, Revoke,
-    RosterChange, Scope, Void,
+    Dispute, Earlier, Enrol, FindingName, Gate, KeyReference, Place, Review, Revoke, RosterChange,
+    Scope, StatedReason, Void,
 };
 
 use super::election::{Election, photograph, voucher};
@@ -571,8 +571,8 @@ fn unit_id(unit: usize) -> UnitId {
     UnitId::parse(UNITS[unit]).unwrap()
 }
 
-fn reason() -> Reason {
-    Reason::parse("as it came").unwrap()
+fn reason() -> StatedReason {
+    StatedReason::parse("as it came").unwrap()
 }
 
 fn two(role: &str) -> Vec<String> {

@@ -41,7 +41,7 @@ pub(super) struct Answers {
     /// The numbers that a search has found.
     pub(super) found: Vec<u32>,
     /// The reports about messages.
-    pub(super) messages: Vec<Told>,
+    pub(super) messages: Vec<MessageEvent>,
     /// The flags that the folder can store, if the server names them.
     pub(super) permanent_flags: Option<Vec<String>>,
     /// The number for this state of the folder.
@@ -50,7 +50,7 @@ pub(super) struct Answers {
 
 /// A report about a message.
 #[derive(Debug, Default)]
-pub(super) struct Told {
+pub(super) struct MessageEvent {
     /// Its number.
     pub(super) number: Option<u32>,
     pub(super) flags: Vec<String>,
@@ -151,7 +151,7 @@ impl Answers {
     fn add(&mut self, answer: &Response<'_>) {
         match answer {
             Response::MailboxData(MailboxDatum::Search(numbers)) => self.found.extend(numbers),
-            Response::Fetch(_, parts) => self.messages.push(Told::of(parts)),
+            Response::Fetch(_, parts) => self.messages.push(MessageEvent::of(parts)),
             Response::Data { outcome, .. } => match &outcome.code {
                 Some(ResponseCode::PermanentFlags(flags)) => {
                     self.permanent_flags = Some(owned(flags));
@@ -164,7 +164,7 @@ impl Answers {
     }
 }
 
-impl Told {
+impl MessageEvent {
     fn of(parts: &[AttributeValue<'_>]) -> Self {
         let mut told = Self::default();
         for part in parts {

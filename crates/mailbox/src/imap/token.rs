@@ -54,7 +54,7 @@ pub enum TokenError {
 
 /// A token server's answer.
 #[derive(Deserialize)]
-struct Granted {
+struct TokenResponse {
     access_token: Option<String>,
     error: Option<String>,
     error_description: Option<String>,
@@ -88,9 +88,9 @@ impl TokenFile {
         let answer = asking.body(self.form()).send().await.map_err(unreachable)?;
         let status = answer.status();
         let body = answer.bytes().await.map_err(unreachable)?;
-        let granted: Option<Granted> = serde_json::from_slice(&body).ok();
+        let granted: Option<TokenResponse> = serde_json::from_slice(&body).ok();
         match granted {
-            Some(Granted {
+            Some(TokenResponse {
                 access_token: Some(token),
                 ..
             }) if status.is_success() => Ok(token),

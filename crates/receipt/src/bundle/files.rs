@@ -16,14 +16,14 @@ use crate::leaf::manifest::Manifest;
 use crate::policy::Policy;
 
 /// The files by hash, and the parsed ones, because most versions share their files.
-pub(super) struct Files<'b> {
+pub(super) struct FileCache<'b> {
     bytes: &'b BTreeMap<Hash, Vec<u8>>,
     rolls: BTreeMap<Hash, Arc<Roll>>,
     rosters: BTreeMap<Hash, Arc<Roster>>,
     rules: BTreeMap<Hash, Arc<Rules>>,
 }
 
-impl<'b> Files<'b> {
+impl<'b> FileCache<'b> {
     pub(super) fn of(bundle: &'b Bundle) -> Result<Self, BundleError> {
         if bundle
             .files
@@ -63,7 +63,7 @@ impl<'b> Files<'b> {
         })
     }
 
-    fn text(&self, place: &Place<'_>, hash: &Hash) -> Result<&'b str, BundleError> {
+    fn text(&self, place: &FileOfVersion<'_>, hash: &Hash) -> Result<&'b str, BundleError> {
         let bytes = self.bytes.get(hash).ok_or_else(|| place.missing())?;
         core::str::from_utf8(bytes).map_err(|_| place.bad("it is not text"))
     }
@@ -71,7 +71,7 @@ impl<'b> Files<'b> {
     /// Checks that the policy files contain exactly the policies that follow from the manifest, because
     /// quorums are counted over the manifest's node lines.
     fn policies(&self, manifest: &Manifest) -> Result<(Policy, Option<Policy>), BundleError> {
-        let place = Place {
+        let place = FileOfVersion {
             manifest,
             what: "receipt policy",
         };
@@ -84,7 +84,7 @@ impl<'b> Files<'b> {
         {
             return Err(place.bad("it must require a majority of the node lines"));
         }
-        let place = Place {
+        let place = FileOfVersion {
             manifest,
             what: "final policy",
         };
@@ -98,7 +98,7 @@ impl<'b> Files<'b> {
         if let Some(rules) = self.rules.get(&manifest.rules) {
             return Ok(Arc::clone(rules));
         }
-        let place = Place {
+        let place = FileOfVersion {
             manifest,
             what: "rule",
         };
@@ -110,7 +110,7 @@ impl<'b> Files<'b> {
     }
 
     fn roster(&mut self, manifest: &Manifest, rules: &Rules) -> Result<Arc<Roster>, BundleError> {
-        let place = Place {
+        let place = FileOfVersion {
             manifest,
             what: "roster",
         };
@@ -128,7 +128,7 @@ impl<'b> Files<'b> {
     }
 
     fn roll(&mut self, manifest: &Manifest, roster: &Roster) -> Result<Arc<Roll>, BundleError> {
-        let place = Place {
+        let place = FileOfVersion {
             manifest,
             what: "roll",
         };
@@ -176,12 +176,12 @@ fn chairs(manifest: &Manifest, roll: &Roll, roster: &Roster) -> Result<(), Strin
 }
 
 /// A file of a manifest version, for error messages.
-struct Place<'m> {
+struct FileOfVersion<'m> {
     manifest: &'m Manifest,
     what: &'static str,
 }
 
-impl Place<'_> {
+impl FileOfVersion<'_> {
     fn missing(&self) -> BundleError {
         BundleError::MissingFile {
             version: self.manifest.version,

@@ -81,7 +81,7 @@ impl Election {
     /// Verifies a bundle against the pinned fingerprint.
     pub fn open(bundle: &Bundle, fingerprint: Fingerprint) -> Result<Self, BundleError> {
         let links = chain::verify(bundle, fingerprint)?;
-        let mut files = files::Files::of(bundle)?;
+        let mut files = files::FileCache::of(bundle)?;
         let versions = links.into_iter().map(|link| files.open(link));
         let versions = versions.collect::<Result<Vec<_>, BundleError>>()?;
         let mut election = Self::of_chain(versions).ok_or(BundleError::NoManifest)?;

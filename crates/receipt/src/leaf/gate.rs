@@ -7,7 +7,7 @@ use caucus::{CountyId, UnitId, parse_number};
 use merkle::{Hash, LeafHash, LeafIndex};
 use note::b64;
 
-use super::header::{Header, Reason};
+use super::header::{Header, StatedReason};
 use super::part::{Part, parts};
 use crate::lines::{self, Lines, Malformed};
 
@@ -25,7 +25,7 @@ pub struct Gate {
     /// The results that it applies to.
     pub scope: Scope,
     /// Why.
-    pub reason: Reason,
+    pub reason: StatedReason,
 }
 
 /// The results that a publish or hold applies to. The latest leaf with the narrowest scope decides.
@@ -68,7 +68,7 @@ pub struct Close {
     /// The election, the note's id and its time.
     pub header: Header,
     /// Why now.
-    pub reason: Reason,
+    pub reason: StatedReason,
 }
 
 parts!(Close: reason);
@@ -97,12 +97,12 @@ pub struct CertifiedTotals {
 
 impl CertifiedTotals {
     /// The reason text that names these totals.
-    pub fn reason(&self) -> Reason {
+    pub fn reason(&self) -> StatedReason {
         let hash = b64::encode_hash(self.hash.as_hash());
-        Reason(format!("certified totals {} {hash}", self.index))
+        StatedReason(format!("certified totals {} {hash}", self.index))
     }
 
-    fn named_in(reason: &Reason) -> Option<Self> {
+    fn named_in(reason: &StatedReason) -> Option<Self> {
         let (index, hash) = reason
             .as_str()
             .strip_prefix("certified totals ")?
@@ -127,7 +127,7 @@ pub struct Activate {
     /// SHA-256 of the manifest's text.
     pub manifest: Hash,
     /// Why.
-    pub reason: Reason,
+    pub reason: StatedReason,
 }
 
 parts!(Activate: manifest, reason);

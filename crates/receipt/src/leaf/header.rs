@@ -86,9 +86,9 @@ words! {
 
 /// The reason that the signers gave: 1 to 200 printable ASCII characters.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, derive_more::Display)]
-pub struct Reason(pub(super) String);
+pub struct StatedReason(pub(super) String);
 
-impl Reason {
+impl StatedReason {
     /// Maximum length in bytes. A reason is read on one line of a log.
     pub const MAX_LEN: usize = 200;
 

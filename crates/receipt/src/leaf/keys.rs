@@ -5,7 +5,7 @@ use core::fmt;
 use caucus::{Slot, UnitId};
 use note::{Algorithm, VerifierKey};
 
-use super::header::{Header, KeyReference, Reason, Role};
+use super::header::{Header, KeyReference, Role, StatedReason};
 use super::part::{Part, parts};
 use crate::lines::{Lines, Malformed};
 use crate::words::words;
@@ -31,7 +31,7 @@ pub struct Enrol {
     /// The lost key that it replaces.
     pub replaces: Option<KeyReference>,
     /// Why.
-    pub reason: Reason,
+    pub reason: StatedReason,
 }
 
 /// What a key is for: a slot of a unit, or a role.
@@ -82,7 +82,7 @@ impl Enrol {
             place,
             key,
             replaces,
-            reason: Reason::read(lines, "reason")?,
+            reason: StatedReason::read(lines, "reason")?,
         })
     }
 
@@ -125,7 +125,7 @@ pub struct Revoke {
     /// What happens to the notes that it signed before.
     pub earlier: Earlier,
     /// Why.
-    pub reason: Reason,
+    pub reason: StatedReason,
 }
 
 words! {

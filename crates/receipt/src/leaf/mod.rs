@@ -27,7 +27,7 @@ pub use figures::{
     AttestedFigures, Channel, Count, Evidence, Figures, MAX_EVIDENCE, MediaType, Round,
 };
 pub use gate::{Activate, CertifiedTotals, Close, Gate, Scope};
-pub use header::{Answered, Header, KeyReference, Reason, Role};
+pub use header::{Answered, Header, KeyReference, Role, StatedReason};
 pub(crate) use keys::person_key;
 pub use keys::{Earlier, Enrol, Place, Revoke};
 pub use report::{Attest, CountAgain, Submission};
@@ -38,6 +38,10 @@ pub use totals::{DerivedTotals, SdeText, TotalsRow};
 
 use crate::lines::{Lines, Malformed, line_at};
 use crate::words::words;
+
+/// The earlier name of [`StatedReason`].
+#[deprecated = "it is called `StatedReason`"]
+pub type Reason = StatedReason;
 
 /// A column of the sheet.
 #[deprecated = "the rule file names the columns, see `caucus::ColumnId`"]
@@ -194,7 +198,7 @@ impl Leaf {
         lines.end()?;
         // The grammar should allow only one text for each content. If it ever allows two, the note is
         // refused. Otherwise one text would be hashed and the other one shown.
-        let mut expected = Expected(text);
+        let mut expected = ExpectedText(text);
         if write!(expected, "{leaf}").is_err() || !expected.0.is_empty() {
             return Err(Malformed::new(1, "not the canonical form of its content"));
         }
@@ -207,7 +211,7 @@ impl Leaf {
     }
 
     /// The reason that the signers gave. Reports, second records, manifests and totals have none.
-    pub fn reason(&self) -> Option<&Reason> {
+    pub fn reason(&self) -> Option<&StatedReason> {
         match self {
             Self::Activate(leaf) => Some(&leaf.reason),
             Self::Review(leaf) => Some(&leaf.reason),
@@ -344,9 +348,9 @@ impl Leaf {
 }
 
 /// The part of an expected text that has not been written yet.
-struct Expected<'t>(&'t str);
+struct ExpectedText<'t>(&'t str);
 
-impl fmt::Write for Expected<'_> {
+impl fmt::Write for ExpectedText<'_> {
     fn write_str(&mut self, part: &str) -> fmt::Result {
         self.0 = self.0.strip_prefix(part).ok_or(fmt::Error)?;
         Ok(())

@@ -6,7 +6,7 @@ use caucus::UnitId;
 use merkle::{Hash, LeafHash};
 use note::b64;
 
-use super::{Answered, Channel, Earlier, KeyReference, Reason, Scope};
+use super::{Answered, Channel, Earlier, KeyReference, Scope, StatedReason};
 use crate::lines::{self, Lines, Malformed};
 
 /// A field of a leaf.
@@ -58,7 +58,7 @@ values! {
     Channel: "<paper|phone|photo|room>", |text| Self::parse(text);
     Earlier: "<doubt|stand>", |text| Self::parse(text);
     KeyReference: "<key name> <key id>", |text| Self::parse(text);
-    Reason: "<1 to 200 printable characters>", |text| Self::parse(text);
+    StatedReason: "<1 to 200 printable characters>", |text| Self::parse(text);
     Scope: "<all|county <county>|unit <unit>>", |text| Self::parse(text);
     UnitId: "<unit>", |text| Self::parse(text).ok();
 }

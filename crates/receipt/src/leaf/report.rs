@@ -6,7 +6,7 @@ use caucus::UnitId;
 use merkle::LeafHash;
 
 use super::figures::{AttestedFigures, Channel, Figures};
-use super::header::{Answered, Header, Reason};
+use super::header::{Answered, Header, StatedReason};
 use super::part::{Part, parts};
 use crate::code::VoucherCode;
 use crate::lines::{self, Lines, Malformed};
@@ -114,7 +114,7 @@ pub struct CountAgain {
     /// Whether these figures become the unit's.
     pub adopt: Answered,
     /// Why it was counted again.
-    pub reason: Reason,
+    pub reason: StatedReason,
 }
 
 parts!(CountAgain: unit, figures, adopt, reason);

@@ -9,7 +9,7 @@ use merkle::LeafHash;
 use note::b64;
 
 use super::figures;
-use super::header::{Answered, Header, Reason};
+use super::header::{Answered, Header, StatedReason};
 use super::part::{Part, parts};
 use crate::lines::{self, Lines, Malformed};
 use crate::words::words;
@@ -40,7 +40,7 @@ pub struct Review {
     /// The findings that the decision is about, ascending.
     pub findings: Vec<FindingName>,
     /// Why.
-    pub reason: Reason,
+    pub reason: StatedReason,
 }
 
 /// What a reviewer may decide.
@@ -157,7 +157,7 @@ pub struct Void {
     /// The report that is withdrawn.
     pub of: LeafHash,
     /// Why.
-    pub reason: Reason,
+    pub reason: StatedReason,
 }
 
 parts!(Void: unit, of, reason);
@@ -181,7 +181,7 @@ pub struct Dispute {
     /// The disputed cells with the claimed numbers: at least one, ascending by column and group.
     pub cells: Vec<ClaimedCell>,
     /// Why.
-    pub reason: Reason,
+    pub reason: StatedReason,
 }
 
 /// One cell and the number that the campaign claims.
@@ -246,7 +246,7 @@ pub struct Answer {
     /// Whether the campaign was right.
     pub upheld: Answered,
     /// Why.
-    pub reason: Reason,
+    pub reason: StatedReason,
 }
 
 parts!(Answer: to, upheld, reason);

@@ -5,7 +5,7 @@ use core::fmt;
 
 use caucus::{Delegates, GroupId, Unit, UnitId, parse_number};
 
-use super::header::{Header, Reason};
+use super::header::{Header, StatedReason};
 use super::part::{Part, parts};
 use crate::lines::{self, Lines, Malformed};
 
@@ -22,7 +22,7 @@ pub struct RosterChange {
     /// The amendment.
     pub amendment: Amendment,
     /// Why.
-    pub reason: Reason,
+    pub reason: StatedReason,
 }
 
 /// The kinds of amendments.

@@ -7,7 +7,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::fmt::Write as _;
 
-use super::{Group, Needed, Policy, PolicyLog, PolicyWitness, Quorum};
+use super::{Group, Policy, PolicyLog, PolicyWitness, Quorum, Threshold};
 use crate::leaf::manifest::Manifest;
 
 /// The end of the final-level policy file if the manifest names no outside witness. The key's bytes are the
@@ -47,12 +47,12 @@ impl Policy {
             .map(|witness| witness.id.to_string());
         let outside = Group {
             name: OUTSIDE.to_string(),
-            needed: Needed::Any,
+            needed: Threshold::Any,
             members: witnesses.collect(),
         };
         let both = Group {
             name: FINAL.to_string(),
-            needed: Needed::All,
+            needed: Threshold::All,
             members: [NODES.to_string(), OUTSIDE.to_string()].into(),
         };
         let nodes = nodes(manifest, manifest.final_quorum());
@@ -120,7 +120,7 @@ fn nodes_alone(manifest: &Manifest) -> String {
 fn nodes(manifest: &Manifest, count: usize) -> Group {
     Group {
         name: NODES.to_string(),
-        needed: Needed::Count(count),
+        needed: Threshold::Count(count),
         members: manifest
             .nodes
             .iter()

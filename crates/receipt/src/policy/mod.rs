@@ -57,13 +57,13 @@ pub struct PolicyWitness {
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct Group {
     name: String,
-    needed: Needed,
+    needed: Threshold,
     members: Vec<String>,
 }
 
 /// How many members of a group are enough.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Needed {
+enum Threshold {
     All,
     Any,
     Count(usize),
@@ -207,9 +207,9 @@ impl Policy {
 impl Group {
     fn threshold(&self) -> usize {
         match self.needed {
-            Needed::All => self.members.len(),
-            Needed::Any => 1,
-            Needed::Count(count) => count,
+            Threshold::All => self.members.len(),
+            Threshold::Any => 1,
+            Threshold::Count(count) => count,
         }
     }
 }
@@ -252,9 +252,9 @@ impl fmt::Display for Group {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "group {} ", self.name)?;
         match self.needed {
-            Needed::All => write!(f, "all")?,
-            Needed::Any => write!(f, "any")?,
-            Needed::Count(count) => write!(f, "{count}")?,
+            Threshold::All => write!(f, "all")?,
+            Threshold::Any => write!(f, "any")?,
+            Threshold::Count(count) => write!(f, "{count}")?,
         }
         for member in &self.members {
             write!(f, " {member}")?;

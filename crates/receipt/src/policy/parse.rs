@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use caucus::parse_number;
 use note::{Algorithm, VerifierKey};
 
-use super::{Group, Needed, Policy, PolicyLog, PolicyWitness, Quorum};
+use super::{Group, Policy, PolicyLog, PolicyWitness, Quorum, Threshold};
 use crate::lines::Malformed;
 
 /// Maximum size of a policy file in bytes.
@@ -24,7 +24,7 @@ impl Policy {
         if text.len() > MAX_BYTES {
             return Err(Malformed::new(1, format!("more than {MAX_BYTES} bytes")));
         }
-        let mut reader = Reader::default();
+        let mut reader = PolicyReader::default();
         for line in text.strip_suffix('\n').unwrap_or(text).split('\n') {
             reader.line = reader.line.saturating_add(1);
             let control = |byte: u8| byte < 0x20 && byte != b'\t' || byte == 0x7f;
@@ -53,7 +53,7 @@ impl Policy {
 }
 
 #[derive(Default)]
-struct Reader {
+struct PolicyReader {
     line: u32,
     logs: Vec<PolicyLog>,
     witnesses: Vec<PolicyWitness>,
@@ -65,7 +65,7 @@ struct Reader {
     members: BTreeSet<String>,
 }
 
-impl Reader {
+impl PolicyReader {
     fn fault(&self, what: impl Into<String>) -> Malformed {
         Malformed::new(self.line, what)
     }
@@ -133,12 +133,12 @@ impl Reader {
             }
         }
         let needed = match needed {
-            "all" => Needed::All,
-            "any" => Needed::Any,
+            "all" => Threshold::All,
+            "any" => Threshold::Any,
             count => parse_number(count)
                 .and_then(|count| usize::try_from(count).ok())
                 .filter(|count| (1..=members.len()).contains(count))
-                .map(Needed::Count)
+                .map(Threshold::Count)
                 .ok_or_else(|| self.fault("a group needs `all`, `any` or 1 to all members"))?,
         };
         self.room(self.groups.len())?;

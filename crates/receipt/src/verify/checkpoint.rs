@@ -13,7 +13,7 @@ use crate::election::{Election, Version};
 use crate::leaf::manifest::NodeLine;
 
 /// The result of checking the lines.
-pub(super) struct Examined {
+pub(super) struct CheckedLines {
     pub(super) log: Check,
     pub(super) cosignatures: Check,
     /// Nodes by ordinal, then witnesses.
@@ -26,9 +26,9 @@ pub(super) struct Examined {
 }
 
 /// The result if the log is not this election's. Then no line can be checked.
-pub(super) fn not_examined() -> Examined {
+pub(super) fn not_examined() -> CheckedLines {
     const WHY: &str = "Not checked: the log is not this election's.";
-    Examined {
+    CheckedLines {
         log: Check::not_checked(CheckName::LogSignature, WHY),
         cosignatures: Check::not_checked(CheckName::Cosignatures, WHY),
         signers: Vec::new(),
@@ -43,7 +43,7 @@ pub(super) fn examine(
     signed: &SignedCheckpoint,
     election: &Election,
     version: &Version,
-) -> Examined {
+) -> CheckedLines {
     let mut tally = Tally::default();
     for line in signed.lines() {
         tally.line(line, signed, election, version);
@@ -62,7 +62,7 @@ pub(super) fn examine(
         .final_policy()
         .is_some_and(|policy| policy.quorum_met(&ids));
     let enough = version.receipt_policy().quorum_met(&ids);
-    Examined {
+    CheckedLines {
         log: tally.log_check(),
         cosignatures: tally.cosignature_check(version, enough),
         level: if is_final {

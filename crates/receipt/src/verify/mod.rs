@@ -56,7 +56,7 @@ pub(crate) struct Claim<'r> {
 }
 
 /// The findings of the checks, without their results.
-struct Found {
+struct Findings {
     leaf: Option<Leaf>,
     author: Author,
     level: ReceiptLevel,
@@ -90,7 +90,7 @@ impl Claim<'_> {
             .unwrap_or_else(|| election.latest())
             .manifest()
             .version;
-        let found = Found {
+        let found = Findings {
             leaf: read.leaf,
             author,
             level: examined.level,
@@ -105,7 +105,7 @@ impl Claim<'_> {
         }
     }
 
-    fn verdict(&self, election: &Election, checks: &[Check], found: Found) -> Verdict {
+    fn verdict(&self, election: &Election, checks: &[Check], found: Findings) -> Verdict {
         let (level, signers, manifest) = (found.level, found.signers, found.manifest);
         match (failure(checks), self.entry, found.leaf) {
             (Some(Failure::Short(_)), _, _) if found.other_nodes => {

@@ -7,8 +7,8 @@ use merkle::{LeafHash, LeafIndex, sha256};
 use receipt::leaf::{
     Activate, Amendment, Answer, Answered, Attest, AttestedFigures, Channel, ClaimedCell, Close,
     CountAgain, Decision, DerivedTotals, Dispute, Earlier, Enrol, Evidence, Figures, FindingName,
-    Gate, KeyReference, Leaf, MediaType, Place, Reason, Review, Revoke, Role, RosterChange, Scope,
-    SdeText, Submission, TotalsRow, Void,
+    Gate, KeyReference, Leaf, MediaType, Place, Review, Revoke, Role, RosterChange, Scope, SdeText,
+    StatedReason, Submission, TotalsRow, Void,
 };
 use receipt::{Header, VoucherCode};
 
@@ -24,8 +24,8 @@ fn some_leaf() -> LeafHash {
     merkle::leaf_hash(b"some leaf")
 }
 
-fn reason() -> Reason {
-    Reason::parse("the clerk read the wrong line").unwrap()
+fn reason() -> StatedReason {
+    StatedReason::parse("the clerk read the wrong line").unwrap()
 }
 
 fn figures() -> Figures {

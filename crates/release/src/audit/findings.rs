@@ -7,7 +7,7 @@ use caucus::{
     UnitId, Worksheet, findings, published_empty, published_pool,
 };
 
-use super::{Subject, Tripped};
+use super::{PlacedFinding, Subject};
 use crate::published::Published;
 use crate::series::Series;
 use crate::sheets::Sheets;
@@ -63,7 +63,7 @@ pub(super) struct CheckedSnapshot<'a> {
     pub(super) sheets: &'a Sheets,
 }
 
-type Found = BTreeMap<FindingCode, Vec<Tripped>>;
+type Found = BTreeMap<FindingCode, Vec<PlacedFinding>>;
 
 impl CheckedSnapshot<'_> {
     /// The findings by code, with an entry for every code.
@@ -180,7 +180,7 @@ impl CheckedSnapshot<'_> {
             if let Some(finding) = pool.and_then(|pool| published_pool(pool, rows)) {
                 let subject = Subject::Pool(id.clone());
                 let tripped = found.entry(finding.code).or_default();
-                tripped.push(Tripped { subject, finding });
+                tripped.push(PlacedFinding { subject, finding });
             }
         }
     }
@@ -198,7 +198,7 @@ impl CheckedSnapshot<'_> {
                 before.finding.cells.extend(finding.cells);
                 before.finding.figures = format!("{}; {}", before.finding.figures, finding.figures);
             }
-            None => tripped.push(Tripped { subject, finding }),
+            None => tripped.push(PlacedFinding { subject, finding }),
         }
     }
 }

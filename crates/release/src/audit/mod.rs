@@ -33,7 +33,7 @@ pub struct Audit {
     /// of 0, and the results contain only counts of people.
     pub equivalents: Equivalents,
     /// The findings by code, with an entry for every code. The worst codes come first.
-    pub findings: BTreeMap<FindingCode, Vec<Tripped>>,
+    pub findings: BTreeMap<FindingCode, Vec<PlacedFinding>>,
     /// How well the rules reproduce the published awards.
     pub reproduction: Reproduction,
     /// How many units have exactly the published equivalents.
@@ -46,7 +46,7 @@ pub struct Audit {
 
 /// A finding, with its place.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Tripped {
+pub struct PlacedFinding {
     /// The place.
     pub subject: Subject,
     /// The finding.
@@ -258,7 +258,9 @@ impl Subject {
 }
 
 /// The codes that each unit trips.
-fn by_unit(findings: &BTreeMap<FindingCode, Vec<Tripped>>) -> BTreeMap<&UnitId, Vec<FindingCode>> {
+fn by_unit(
+    findings: &BTreeMap<FindingCode, Vec<PlacedFinding>>,
+) -> BTreeMap<&UnitId, Vec<FindingCode>> {
     let mut units: BTreeMap<&UnitId, Vec<FindingCode>> = BTreeMap::new();
     for (code, tripped) in findings {
         for unit in tripped.iter().filter_map(|tripped| tripped.subject.unit()) {

@@ -8,7 +8,7 @@ use crate::config::{BlockingExecutor, Observer, ReplicaConfig};
 use crate::error::Error;
 use crate::machine;
 use crate::seams::{Fact, Log, Position, Record};
-use crate::suite::others::{Others, members};
+use crate::suite::others::{OtherMembers, members};
 use crate::suite::sim::disk::{SimDisk, SimLog, SimState};
 use crate::trace::Event;
 use crate::types::{CommandBytes, Entry, LeaderId, LogId, Payload};
@@ -78,7 +78,7 @@ async fn fetched(others: &[(u64, LogId)]) -> Came {
     config.observer = observer;
     // The node's own snapshot would do, if the node called itself by mistake.
     let own = [(1, at(1, LAST))].into_iter();
-    let others = Others::giving(own.chain(others.iter().copied()));
+    let others = OtherMembers::giving(own.chain(others.iter().copied()));
     let from = fetch_missing_state(&config, &log, &state, &others).await;
     let told = told.0.lock().unwrap().clone();
     Came {
@@ -124,7 +124,7 @@ async fn fetch_asks_no_member_if_the_log_is_whole() {
     let disk = SimDisk::new(1, 0..1);
     let (log, state) = (disk.log(), Arc::new(disk.state()));
     let config = ReplicaConfig::new(1, 1);
-    let others = Others::default();
+    let others = OtherMembers::default();
     let asked = fetch_missing_state(&config, &log, &state, &others).await;
     assert_eq!(asked, Ok(None));
 }

@@ -7,7 +7,7 @@ use proto::raft;
 use proto::raft::raft_server::{Raft, RaftServer};
 
 use super::{MAX_MESSAGE_BYTES, PeerGuard};
-use crate::error::Refused;
+use crate::error::RefusedMessage;
 use crate::inbound::Inbound;
 use crate::seams::State;
 
@@ -32,18 +32,20 @@ impl<S: State> RaftService<S> {
     }
 }
 
-fn status(from: u64, refused: &Refused) -> Status {
+fn status(from: u64, refused: &RefusedMessage) -> Status {
     match refused {
-        Refused::Invalid(_) => {
+        RefusedMessage::Invalid(_) => {
             tracing::warn!(peer = from, error = %refused, "message from a peer refused");
             Status::invalid_argument(refused.to_string())
         }
-        Refused::Storage(_) => {
+        RefusedMessage::Storage(_) => {
             tracing::warn!(peer = from, error = %refused, "snapshot from a peer not stored");
             Status::internal(refused.to_string())
         }
-        Refused::TornLog | Refused::Behind => Status::failed_precondition(refused.to_string()),
-        Refused::Stopped => Status::unavailable(refused.to_string()),
+        RefusedMessage::TornLog | RefusedMessage::Behind => {
+            Status::failed_precondition(refused.to_string())
+        }
+        RefusedMessage::Stopped => Status::unavailable(refused.to_string()),
     }
 }
 

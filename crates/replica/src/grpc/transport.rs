@@ -30,7 +30,7 @@ use super::{
 };
 use crate::error::Error;
 use crate::peer_node::PeerNode;
-use crate::seams::{AppendResponses, Lane, Lost, Peer, SnapshotFrames, Transport};
+use crate::seams::{AppendResponses, Lane, Peer, PeerFailure, SnapshotFrames, Transport};
 
 /// A client for calls between nodes outside consensus.
 pub type PeerConnection = PeerClient<InterceptedService<Channel, Headers>>;
@@ -140,11 +140,11 @@ struct Channels {
     tls: Mutex<ClientTlsConfig>,
     /// The runtime that consensus runs on. It also drives the channels of consensus.
     runtime: Handle,
-    kept: Mutex<BTreeMap<(u64, Lane), Kept>>,
+    kept: Mutex<BTreeMap<(u64, Lane), CachedChannel>>,
     strangers: Strangers,
 }
 
-struct Kept {
+struct CachedChannel {
     address: String,
     name: String,
     channel: Channel,
@@ -221,7 +221,7 @@ impl Channels {
             // Its calls are other work of the node and must not run on consensus' thread.
             Lane::Aside => endpoint.connect_lazy(),
         };
-        let kept = Kept {
+        let kept = CachedChannel {
             address: node.peer_address.clone(),
             name: node.name.clone(),
             channel: channel.clone(),
@@ -296,7 +296,7 @@ impl Channels {
         self.tls.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn kept(&self) -> MutexGuard<'_, BTreeMap<(u64, Lane), Kept>> {
+    fn kept(&self) -> MutexGuard<'_, BTreeMap<(u64, Lane), CachedChannel>> {
         self.kept.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -328,7 +328,7 @@ pub struct GrpcPeer {
 }
 
 impl GrpcPeer {
-    fn client(&self) -> Result<RaftConnection, Lost> {
+    fn client(&self) -> Result<RaftConnection, PeerFailure> {
         // An invalid address is detected only here, when it is used.
         self.channels
             .channel(self.ordinal, &self.node, self.lane)
@@ -337,10 +337,10 @@ impl GrpcPeer {
                     .max_decoding_message_size(MAX_MESSAGE_BYTES)
                     .max_encoding_message_size(MAX_MESSAGE_BYTES)
             })
-            .map_err(Lost::Unreachable)
+            .map_err(PeerFailure::Unreachable)
     }
 
-    fn answer<T>(&self, answer: Result<tonic::Response<T>, Status>) -> Result<T, Lost> {
+    fn answer<T>(&self, answer: Result<tonic::Response<T>, Status>) -> Result<T, PeerFailure> {
         self.channels
             .answered(self.ordinal, &self.node, answer)
             .map_err(|status| lost(&status))
@@ -361,13 +361,13 @@ fn why(status: &Status) -> String {
 
 /// Classifies a failed call. An immediate retry is pointless after a refused or missing connection,
 /// or if the node refuses calls from this one.
-fn lost(status: &Status) -> Lost {
+fn lost(status: &Status) -> PeerFailure {
     match status.code() {
         Code::Unavailable
         | Code::DeadlineExceeded
         | Code::Unauthenticated
         | Code::PermissionDenied
-        | Code::FailedPrecondition => Lost::Unreachable(why(status)),
+        | Code::FailedPrecondition => PeerFailure::Unreachable(why(status)),
         Code::Ok
         | Code::Cancelled
         | Code::Unknown
@@ -379,7 +379,7 @@ fn lost(status: &Status) -> Lost {
         | Code::OutOfRange
         | Code::Unimplemented
         | Code::Internal
-        | Code::DataLoss => Lost::Broken(why(status)),
+        | Code::DataLoss => PeerFailure::Broken(why(status)),
     }
 }
 
@@ -399,7 +399,7 @@ impl Peer for GrpcPeer {
     async fn append(
         &self,
         requests: BoxStream<'static, raft::AppendRequest>,
-    ) -> Result<AppendResponses, Lost> {
+    ) -> Result<AppendResponses, PeerFailure> {
         let answers = self.answer(
             self.client()?
                 .append(self.headers.on(Outgoing(requests)))
@@ -410,18 +410,21 @@ impl Peer for GrpcPeer {
             .boxed())
     }
 
-    async fn vote(&self, request: raft::VoteRequest) -> Result<raft::VoteResponse, Lost> {
+    async fn vote(&self, request: raft::VoteRequest) -> Result<raft::VoteResponse, PeerFailure> {
         self.answer(self.client()?.vote(self.headers.on(request)).await)
     }
 
-    async fn pre_vote(&self, request: raft::VoteRequest) -> Result<raft::VoteResponse, Lost> {
+    async fn pre_vote(
+        &self,
+        request: raft::VoteRequest,
+    ) -> Result<raft::VoteResponse, PeerFailure> {
         self.answer(self.client()?.pre_vote(self.headers.on(request)).await)
     }
 
     async fn snapshot(
         &self,
         frames: BoxStream<'static, raft::SnapshotFrame>,
-    ) -> Result<raft::SnapshotResponse, Lost> {
+    ) -> Result<raft::SnapshotResponse, PeerFailure> {
         self.answer(
             self.client()?
                 .snapshot(self.headers.on(Outgoing(frames)))
@@ -432,7 +435,7 @@ impl Peer for GrpcPeer {
     async fn transfer_leader(
         &self,
         request: raft::TransferLeaderRequest,
-    ) -> Result<raft::TransferLeaderResponse, Lost> {
+    ) -> Result<raft::TransferLeaderResponse, PeerFailure> {
         self.answer(
             self.client()?
                 .transfer_leader(self.headers.on(request))
@@ -443,7 +446,7 @@ impl Peer for GrpcPeer {
     async fn fetch_snapshot(
         &self,
         request: raft::FetchSnapshotRequest,
-    ) -> Result<SnapshotFrames, Lost> {
+    ) -> Result<SnapshotFrames, PeerFailure> {
         let frames = self.answer(
             self.client()?
                 .fetch_snapshot(self.headers.on(request))

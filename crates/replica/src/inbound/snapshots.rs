@@ -10,9 +10,9 @@ use tokio::time::timeout;
 use proto::raft;
 
 use super::Inbound;
-use crate::error::Refused;
+use crate::error::RefusedMessage;
 use crate::seams::State;
-use crate::snapshot::{self, Received};
+use crate::snapshot::{self, ReceivedSnapshot};
 use crate::types::{LogId, Snapshot, Vote};
 use crate::wire;
 
@@ -23,12 +23,14 @@ impl<S: State> Inbound<S> {
         &self,
         from: u64,
         frames: impl Stream<Item = Result<raft::SnapshotFrame, E>> + Send,
-    ) -> Result<raft::SnapshotResponse, Refused> {
+    ) -> Result<raft::SnapshotResponse, RefusedMessage> {
         if from == self.ordinal {
-            return Err(Refused::Invalid("this node called itself"));
+            return Err(RefusedMessage::Invalid("this node called itself"));
         }
         let Some(superseded) = self.receiving.begin(from) else {
-            return Err(Refused::Invalid("another snapshot is being received"));
+            return Err(RefusedMessage::Invalid(
+                "another snapshot is being received",
+            ));
         };
         // The stream ends only between frames, so that a write in progress is finished first.
         let frames = frames.take_until(superseded.notified());
@@ -43,7 +45,9 @@ impl<S: State> Inbound<S> {
         };
         timeout(self.snapshot_deadline, install)
             .await
-            .unwrap_or(Err(Refused::Invalid("a snapshot that took too long")))
+            .unwrap_or(Err(RefusedMessage::Invalid(
+                "a snapshot that took too long",
+            )))
     }
 
     /// Gives a snapshot to consensus. An installation that has begun continues if the call is
@@ -52,9 +56,9 @@ impl<S: State> Inbound<S> {
     /// that.
     async fn install(
         &self,
-        received: Received<Vote, S::Image>,
+        received: ReceivedSnapshot<Vote, S::Image>,
         alone: OwnedMutexGuard<()>,
-    ) -> Result<raft::SnapshotResponse, Refused> {
+    ) -> Result<raft::SnapshotResponse, RefusedMessage> {
         let (vote, last) = (received.header, received.meta.last_log_id);
         let snapshot = Snapshot {
             meta: received.meta,
@@ -67,8 +71,8 @@ impl<S: State> Inbound<S> {
             drop(alone);
             answer
         });
-        let answer = installing.await.map_err(|_| Refused::Stopped)?;
-        let answer = answer.map_err(|_| Refused::Stopped)?;
+        let answer = installing.await.map_err(|_| RefusedMessage::Stopped)?;
+        let answer = answer.map_err(|_| RefusedMessage::Stopped)?;
         if answer.vote == vote {
             // openraft answers at once if the snapshot is not newer than what is committed here,
             // although those entries may not be on disk yet. The leader relies on them being on
@@ -88,14 +92,15 @@ impl<S: State> Inbound<S> {
         &self,
         from: u64,
         request: raft::FetchSnapshotRequest,
-    ) -> Result<BoxStream<'static, Result<raft::SnapshotFrame, Refused>>, Refused> {
+    ) -> Result<BoxStream<'static, Result<raft::SnapshotFrame, RefusedMessage>>, RefusedMessage>
+    {
         if from == self.ordinal {
-            return Err(Refused::Invalid("this node called itself"));
+            return Err(RefusedMessage::Invalid("this node called itself"));
         }
         let making = self.snapshot_reaching(request.reach);
         let snapshot = timeout(self.snapshot_deadline, making)
             .await
-            .unwrap_or(Err(Refused::Behind))?;
+            .unwrap_or(Err(RefusedMessage::Behind))?;
         let header = snapshot::header(None, &snapshot.meta);
         let failure = snapshot::Failure::default();
         let frames = snapshot::frames(
@@ -109,7 +114,7 @@ impl<S: State> Inbound<S> {
                 .lock()
                 .unwrap_or_else(PoisonError::into_inner)
                 .take();
-            failed.map(|error| Err(Refused::Storage(error.to_string())))
+            failed.map(|error| Err(RefusedMessage::Storage(error.to_string())))
         });
         Ok(frames
             .map(Ok)
@@ -119,11 +124,11 @@ impl<S: State> Inbound<S> {
     }
 
     /// The current snapshot, or a new one if the current one does not cover the log up to `reach`.
-    async fn snapshot_reaching(&self, reach: u64) -> Result<Snapshot<S::Image>, Refused> {
+    async fn snapshot_reaching(&self, reach: u64) -> Result<Snapshot<S::Image>, RefusedMessage> {
         let reaches = |last: Option<LogId>| last.is_some_and(|last| last.index >= reach);
         let current = || async {
             let asked = self.seeds.scope(self.raft.get_snapshot());
-            let current = asked.await.map_err(|_| Refused::Stopped)?;
+            let current = asked.await.map_err(|_| RefusedMessage::Stopped)?;
             Ok(current.filter(|snapshot| reaches(snapshot.meta.last_log_id)))
         };
         if let Some(snapshot) = current().await? {
@@ -131,21 +136,24 @@ impl<S: State> Inbound<S> {
         }
         let mut metrics = self.raft.metrics();
         if !reaches(metrics.borrow_watched().last_applied) {
-            return Err(Refused::Behind);
+            return Err(RefusedMessage::Behind);
         }
         let trigger = self.raft.trigger();
         let making = self.seeds.scope(trigger.snapshot());
-        making.await.map_err(|_| Refused::Stopped)?;
+        making.await.map_err(|_| RefusedMessage::Stopped)?;
         while !reaches(metrics.borrow_watched().snapshot) {
-            metrics.changed().await.map_err(|_| Refused::Stopped)?;
+            metrics
+                .changed()
+                .await
+                .map_err(|_| RefusedMessage::Stopped)?;
         }
-        current().await?.ok_or(Refused::Behind)
+        current().await?.ok_or(RefusedMessage::Behind)
     }
 }
 
 /// Incoming snapshots, one at a time, because a state has room for only one.
 #[derive(Debug, Default)]
-pub(super) struct Receiving {
+pub(super) struct IncomingSnapshots {
     /// Locked while a snapshot is received, and until it is installed.
     place: Arc<tokio::sync::Mutex<()>>,
     sender: Mutex<Option<Sender>>,
@@ -158,7 +166,7 @@ struct Sender {
     superseded: Arc<Notify>,
 }
 
-impl Receiving {
+impl IncomingSnapshots {
     /// Begins to receive a snapshot from a node, unless another node's is in progress. The returned
     /// [`Notify`] fires when this snapshot is superseded. A node that begins again has given up its
     /// earlier transfer, which may hang on a broken connection until its deadline.

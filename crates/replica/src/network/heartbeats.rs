@@ -10,7 +10,7 @@ use futures::channel::mpsc::{self, UnboundedSender};
 
 use super::follower::{Answers, Follower};
 use super::rpc_error;
-use crate::seams::{Lost, Peer};
+use crate::seams::{Peer, PeerFailure};
 use crate::types::{AppendEntries, Appended, RpcError};
 
 /// The stream between two heartbeats.
@@ -33,7 +33,11 @@ impl Heartbeats {
         peer: &impl Peer,
         heartbeat: AppendEntries,
     ) -> Result<Appended, RpcError> {
-        let ended = || rpc_error(Lost::Broken("the heartbeat stream has ended".to_owned()));
+        let ended = || {
+            rpc_error(PeerFailure::Broken(
+                "the heartbeat stream has ended".to_owned(),
+            ))
+        };
         let kept = self.lock().take();
         let mut open = if let Some(open) = kept.filter(|open| !open.requests.is_closed()) {
             open.requests

@@ -8,7 +8,7 @@ use futures::stream::{self, Stream, StreamExt};
 use tokio::time::{Instant, timeout_at};
 
 use super::{rpc_error, unreachable, unreadable};
-use crate::seams::{AppendResponses, Lost};
+use crate::seams::{AppendResponses, PeerFailure};
 use crate::types::{Appended, RpcError};
 use crate::wire;
 
@@ -31,7 +31,7 @@ pub(super) fn watched(
                 // good.
                 Ok(None) if progress.has_unanswered() => {
                     let what = "the append stream ended before all was answered";
-                    return Some((Err(rpc_error(Lost::Broken(what.to_owned()))), None));
+                    return Some((Err(rpc_error(PeerFailure::Broken(what.to_owned()))), None));
                 }
                 Ok(None) => return None,
                 Ok(Some(Ok(answer))) => {

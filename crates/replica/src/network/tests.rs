@@ -6,7 +6,7 @@ use ledger::{Command, UnixMillis};
 use tokio::time::{sleep, timeout};
 
 use crate::Replica;
-use crate::suite::joined::Joined;
+use crate::suite::joined::JoinedNodes;
 use crate::suite::sim::disk::SimState;
 
 /// Waits until node 1 leads, which creates the cluster, and writes so many entries that its log drops the beginning.
@@ -33,7 +33,7 @@ async fn applied(replica: &Replica<SimState>, index: u64) {
 /// because it is small, and the disk accepts it once it has room.
 #[tokio::test(start_paused = true)]
 async fn a_snapshot_that_is_refused_is_sent_again_at_growing_intervals() {
-    let joined = Joined::default();
+    let joined = JoinedNodes::default();
     let (leader, _second) = (joined.start(1).await, joined.start(2).await);
     leads_without_its_beginning(&leader).await;
     joined.refuse_snapshots(true);
@@ -66,7 +66,7 @@ async fn a_leader_says_once_that_a_member_is_not_reached_and_once_that_it_is_aga
             .map(str::to_owned)
             .collect::<Vec<_>>()
     };
-    let joined = Joined::default();
+    let joined = JoinedNodes::default();
     let leader = joined.start(1).await;
     let (_second, third) = (joined.start(2).await, joined.start(3).await);
     applied(&third, 0).await;
@@ -93,7 +93,7 @@ async fn a_leader_says_once_that_a_member_is_not_reached_and_once_that_it_is_aga
 
 #[tokio::test(start_paused = true)]
 async fn heartbeats_share_one_stream_and_open_another_after_a_failure() {
-    let joined = Joined::default();
+    let joined = JoinedNodes::default();
     let [leader, _second, _third] = joined.start_all().await;
     let answers_lately = || leader.status().answered_ms_ago[&3] < Some(100);
     let before = joined.append_streams();

@@ -126,7 +126,7 @@ impl RocksState {
         let (pending, snapshot) = self.unwritten.beside(snapshot);
         let frozen = FrozenTables {
             state: self,
-            stored: Stored(snapshot),
+            stored: StoredRows(snapshot),
             pending,
             commits,
         };
@@ -207,15 +207,15 @@ impl Tables for RocksState {
 )]
 pub struct FrozenTables<'a> {
     state: &'a RocksState,
-    stored: Stored<'a>,
+    stored: StoredRows<'a>,
     pending: Pending,
     commits: Commits,
 }
 
 /// The rows that the database had at one moment.
-struct Stored<'a>(StateSnapshot<'a>);
+struct StoredRows<'a>(StateSnapshot<'a>);
 
-impl Tables for Stored<'_> {
+impl Tables for StoredRows<'_> {
     fn read(&self, table: Table, key: &[u8]) -> Result<Option<Value>, Fault> {
         let row = self.0.get(table.name(), key).map_err(storage(table))?;
         Ok(row.map(Value::from))

@@ -42,8 +42,8 @@ impl Unwritten {
         pending.0.iter().map(|commit| commit.rows.len()).sum()
     }
 
-    /// The commits that wait now, and the result of `snapshot`, before which no later commit is written. Together they
-    /// are the state at one moment.
+    /// Returns the pending commits and a snapshot of the database. No later commit is written until `snapshot` has
+    /// returned, so the two together are the state at one moment.
     pub(super) fn beside<S>(&self, snapshot: impl FnOnce() -> S) -> (Pending, S) {
         let pending = self.shared();
         (pending.clone(), snapshot())

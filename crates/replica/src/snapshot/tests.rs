@@ -10,9 +10,11 @@ use ledger::{Changes, Row, Table};
 use proto::raft::snapshot_frame::Frame;
 use proto::raft::{FileEnd, SnapshotEnd, SnapshotFrame};
 
-use super::{CHUNK_BYTES, Failure, Received, check_fetched, check_sent, frames, header, receive};
+use super::{
+    CHUNK_BYTES, Failure, ReceivedSnapshot, check_fetched, check_sent, frames, header, receive,
+};
 use crate::config::BlockingExecutor;
-use crate::error::Refused;
+use crate::error::RefusedMessage;
 use crate::peer_node::PeerNode;
 use crate::seams::State;
 use crate::suite::sim::disk::{SimDisk, SimImage, SimState};
@@ -76,9 +78,9 @@ async fn sent(state: &SimState) -> Vec<SnapshotFrame> {
 async fn received(
     frames: Vec<SnapshotFrame>,
     committed: Option<LogId>,
-) -> Result<Received<Vote, SimImage>, Refused> {
+) -> Result<ReceivedSnapshot<Vote, SimImage>, RefusedMessage> {
     let state = Arc::new(SimDisk::new(2, 0..1).state());
-    let frames = stream::iter(frames.into_iter().map(Ok::<_, Refused>));
+    let frames = stream::iter(frames.into_iter().map(Ok::<_, RefusedMessage>));
     let check = |header| check_sent(header, LEADER, committed);
     receive(state, BlockingExecutor::InPlace, frames, check).await
 }

@@ -12,12 +12,12 @@ use proto::raft;
 use super::others::members;
 use super::sim::disk::{SimDisk, SimState};
 use crate::config::BlockingExecutor;
-use crate::seams::{AppendResponses, Lane, Lost, Peer, SnapshotFrames, Transport};
-use crate::{Inbound, PeerNode, Refused, Replica, ReplicaConfig};
+use crate::seams::{AppendResponses, Lane, Peer, PeerFailure, SnapshotFrames, Transport};
+use crate::{Inbound, PeerNode, RefusedMessage, Replica, ReplicaConfig};
 
 /// The nodes that can be called.
 #[derive(Clone, Default)]
-pub(crate) struct Joined(Arc<Mutex<Wires>>);
+pub(crate) struct JoinedNodes(Arc<Mutex<Wires>>);
 
 #[derive(Default)]
 struct Wires {
@@ -30,7 +30,7 @@ struct Wires {
     append_streams: usize,
 }
 
-impl Joined {
+impl JoinedNodes {
     /// Starts node `ordinal` on an empty disk. Node 1 creates the cluster.
     pub(crate) async fn start(&self, ordinal: u64) -> Replica<SimState> {
         let disk = SimDisk::new(ordinal, 100..200);
@@ -104,21 +104,21 @@ impl Joined {
 /// The transport of one node.
 pub(crate) struct Caller {
     from: u64,
-    joined: Joined,
+    joined: JoinedNodes,
 }
 
 /// One node's client for another.
-pub(crate) struct Called {
+pub(crate) struct JoinedClient {
     from: u64,
     to: u64,
-    joined: Joined,
+    joined: JoinedNodes,
 }
 
 impl Transport for Caller {
-    type Peer = Called;
+    type Peer = JoinedClient;
 
-    fn peer(&self, ordinal: u64, _node: &PeerNode, _lane: Lane) -> Called {
-        Called {
+    fn peer(&self, ordinal: u64, _node: &PeerNode, _lane: Lane) -> JoinedClient {
+        JoinedClient {
             from: self.from,
             to: ordinal,
             joined: self.joined.clone(),
@@ -126,39 +126,42 @@ impl Transport for Caller {
     }
 }
 
-impl Called {
-    fn inbound(&self) -> Result<Inbound<SimState>, Lost> {
+impl JoinedClient {
+    fn inbound(&self) -> Result<Inbound<SimState>, PeerFailure> {
         let inbound = self.joined.lock().up.get(&self.to).cloned();
-        inbound.ok_or_else(|| Lost::Unreachable("connection refused".to_owned()))
+        inbound.ok_or_else(|| PeerFailure::Unreachable("connection refused".to_owned()))
     }
 }
 
-fn lost(refused: &Refused) -> Lost {
-    Lost::Broken(refused.to_string())
+fn lost(refused: &RefusedMessage) -> PeerFailure {
+    PeerFailure::Broken(refused.to_string())
 }
 
-impl Peer for Called {
+impl Peer for JoinedClient {
     async fn append(
         &self,
         requests: BoxStream<'static, raft::AppendRequest>,
-    ) -> Result<AppendResponses, Lost> {
+    ) -> Result<AppendResponses, PeerFailure> {
         self.joined.lock().append_streams += 1;
         let (joined, to) = (self.joined.clone(), self.to);
         let requests = requests.take_while(move |_| ready(joined.lock().up.contains_key(&to)));
         let answers = self
             .inbound()?
-            .append(self.from, requests.map(Ok::<_, Refused>));
+            .append(self.from, requests.map(Ok::<_, RefusedMessage>));
         Ok(answers
             .map(|answer| answer.map_err(|refused| lost(&refused)))
             .boxed())
     }
 
-    async fn vote(&self, request: raft::VoteRequest) -> Result<raft::VoteResponse, Lost> {
+    async fn vote(&self, request: raft::VoteRequest) -> Result<raft::VoteResponse, PeerFailure> {
         let answer = self.inbound()?.vote(self.from, request).await;
         answer.map_err(|refused| lost(&refused))
     }
 
-    async fn pre_vote(&self, request: raft::VoteRequest) -> Result<raft::VoteResponse, Lost> {
+    async fn pre_vote(
+        &self,
+        request: raft::VoteRequest,
+    ) -> Result<raft::VoteResponse, PeerFailure> {
         let answer = self.inbound()?.pre_vote(self.from, request).await;
         answer.map_err(|refused| lost(&refused))
     }
@@ -166,7 +169,7 @@ impl Peer for Called {
     async fn snapshot(
         &self,
         frames: BoxStream<'static, raft::SnapshotFrame>,
-    ) -> Result<raft::SnapshotResponse, Lost> {
+    ) -> Result<raft::SnapshotResponse, PeerFailure> {
         let inbound = self.inbound()?;
         let full = {
             let mut wires = self.joined.lock();
@@ -175,12 +178,12 @@ impl Peer for Called {
         };
         if full {
             let _all = frames.count().await;
-            return Err(lost(&Refused::Storage(
+            return Err(lost(&RefusedMessage::Storage(
                 "no space left on device".to_owned(),
             )));
         }
         let answer = inbound
-            .snapshot(self.from, frames.map(Ok::<_, Refused>))
+            .snapshot(self.from, frames.map(Ok::<_, RefusedMessage>))
             .await;
         answer.map_err(|refused| lost(&refused))
     }
@@ -188,7 +191,7 @@ impl Peer for Called {
     async fn transfer_leader(
         &self,
         request: raft::TransferLeaderRequest,
-    ) -> Result<raft::TransferLeaderResponse, Lost> {
+    ) -> Result<raft::TransferLeaderResponse, PeerFailure> {
         let answer = self.inbound()?.transfer_leader(self.from, request).await;
         answer.map_err(|refused| lost(&refused))
     }
@@ -196,7 +199,7 @@ impl Peer for Called {
     async fn fetch_snapshot(
         &self,
         request: raft::FetchSnapshotRequest,
-    ) -> Result<SnapshotFrames, Lost> {
+    ) -> Result<SnapshotFrames, PeerFailure> {
         let frames = self.inbound()?.fetch_snapshot(self.from, request).await;
         let frames = frames.map_err(|refused| lost(&refused))?;
         Ok(frames

@@ -11,7 +11,7 @@ use proto::raft;
 
 use super::sim::disk::SimDisk;
 use crate::config::BlockingExecutor;
-use crate::seams::{AppendResponses, Lane, Lost, Peer, SnapshotFrames, State, Transport};
+use crate::seams::{AppendResponses, Lane, Peer, PeerFailure, SnapshotFrames, State, Transport};
 use crate::snapshot::{self, Failure};
 use crate::types::{LeaderId, LogId, Membership, SnapshotMeta, StoredMembership, Vote};
 use crate::{PeerNode, wire};
@@ -33,12 +33,12 @@ type Stand = (Vote, Option<LogId>);
 
 /// The members that answer.
 #[derive(Default)]
-pub(crate) struct Others {
+pub(crate) struct OtherMembers {
     snapshots: BTreeMap<u64, LogId>,
     votes: BTreeMap<u64, Stand>,
 }
 
-impl Others {
+impl OtherMembers {
     /// Members that send a snapshot, with the last entry that each has applied.
     pub(crate) fn giving(snapshots: impl IntoIterator<Item = (u64, LogId)>) -> Self {
         Self {
@@ -62,7 +62,7 @@ pub(crate) struct Other {
     vote: Option<Stand>,
 }
 
-impl Transport for Others {
+impl Transport for OtherMembers {
     type Peer = Other;
 
     fn peer(&self, ordinal: u64, _node: &PeerNode, _lane: Lane) -> Other {
@@ -73,23 +73,26 @@ impl Transport for Others {
     }
 }
 
-fn nobody<T>() -> Result<T, Lost> {
-    Err(Lost::Unreachable("no answer".to_owned()))
+fn nobody<T>() -> Result<T, PeerFailure> {
+    Err(PeerFailure::Unreachable("no answer".to_owned()))
 }
 
 impl Peer for Other {
     async fn append(
         &self,
         _requests: BoxStream<'static, raft::AppendRequest>,
-    ) -> Result<AppendResponses, Lost> {
+    ) -> Result<AppendResponses, PeerFailure> {
         nobody()
     }
 
-    async fn vote(&self, _request: raft::VoteRequest) -> Result<raft::VoteResponse, Lost> {
+    async fn vote(&self, _request: raft::VoteRequest) -> Result<raft::VoteResponse, PeerFailure> {
         nobody()
     }
 
-    async fn pre_vote(&self, _request: raft::VoteRequest) -> Result<raft::VoteResponse, Lost> {
+    async fn pre_vote(
+        &self,
+        _request: raft::VoteRequest,
+    ) -> Result<raft::VoteResponse, PeerFailure> {
         let Some((vote, last)) = self.vote else {
             return nobody();
         };
@@ -101,21 +104,21 @@ impl Peer for Other {
     async fn snapshot(
         &self,
         _frames: BoxStream<'static, raft::SnapshotFrame>,
-    ) -> Result<raft::SnapshotResponse, Lost> {
+    ) -> Result<raft::SnapshotResponse, PeerFailure> {
         nobody()
     }
 
     async fn transfer_leader(
         &self,
         _request: raft::TransferLeaderRequest,
-    ) -> Result<raft::TransferLeaderResponse, Lost> {
+    ) -> Result<raft::TransferLeaderResponse, PeerFailure> {
         nobody()
     }
 
     async fn fetch_snapshot(
         &self,
         _request: raft::FetchSnapshotRequest,
-    ) -> Result<SnapshotFrames, Lost> {
+    ) -> Result<SnapshotFrames, PeerFailure> {
         let Some(last) = self.snapshot else {
             return nobody();
         };

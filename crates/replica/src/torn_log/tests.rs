@@ -7,10 +7,10 @@ use futures::stream::{self, StreamExt};
 use proto::raft;
 
 use crate::seams::{Fact, Log as _, Position, Record};
-use crate::suite::others::{Others, members};
+use crate::suite::others::{OtherMembers, members};
 use crate::suite::sim::disk::{SimDisk, SimState};
 use crate::types::{AppendEntries, Entry, LeaderId, LogId, Payload, Vote};
-use crate::{Error, Refused, Replica, ReplicaConfig, wire};
+use crate::{Error, RefusedMessage, Replica, ReplicaConfig, wire};
 
 /// A disk with the founding membership and a vote for the first leader, whose log is torn.
 async fn torn_disk() -> SimDisk {
@@ -29,7 +29,7 @@ async fn torn_disk() -> SimDisk {
     disk
 }
 
-async fn node_three(disk: &SimDisk, others: Others) -> Result<Replica<SimState>, Error> {
+async fn node_three(disk: &SimDisk, others: OtherMembers) -> Result<Replica<SimState>, Error> {
     let log = Arc::new(disk.log());
     let state = Arc::new(disk.state());
     let config = ReplicaConfig::new(3, 1);
@@ -70,7 +70,7 @@ async fn send(replica: &Replica<SimState>, term: u64, after: LogId, entries: Vec
         entries,
         leader_commit: None,
     });
-    let requests = stream::iter([Ok::<_, Refused>(request)]);
+    let requests = stream::iter([Ok::<_, RefusedMessage>(request)]);
     let mut answers = replica.inbound().append(1, requests);
     let answer = answers.next().await.unwrap().unwrap();
     wire::appended_in(answer).unwrap().is_ok()
@@ -80,7 +80,7 @@ async fn send(replica: &Replica<SimState>, term: u64, after: LogId, entries: Vec
 async fn a_torn_log_takes_no_part_before_enough_others_say_how_they_have_voted() {
     let disk = torn_disk().await;
     let first = (Vote::new_committed(1, 1), Some(at(1, 0)));
-    for silent in [Others::default(), Others::voting([(1, first)])] {
+    for silent in [OtherMembers::default(), OtherMembers::voting([(1, first)])] {
         let refused = node_three(&disk, silent).await;
         assert!(matches!(refused, Err(Error::Unavailable { .. })));
         assert!(disk.is_torn());
@@ -93,7 +93,7 @@ async fn a_torn_log_refuses_the_leader_that_its_lost_vote_has_deposed() {
     let disk = torn_disk().await;
     let deposed = (Vote::new_committed(1, 1), Some(at(1, 5)));
     let newer = (Vote::new_committed(2, 2), Some(at(1, 0)));
-    let others = Others::voting([(1, deposed), (2, newer)]);
+    let others = OtherMembers::voting([(1, deposed), (2, newer)]);
     let replica = node_three(&disk, others).await.unwrap();
     assert!(!send(&replica, 1, at(1, 0), vec![blank(1, 1)]).await);
     assert!(send(&replica, 3, at(1, 0), vec![blank(3, 1)]).await);
@@ -105,19 +105,22 @@ async fn a_torn_log_does_not_vote_before_it_goes_as_far_as_the_leaders() {
     let disk = torn_disk().await;
     let leader = (Vote::new_committed(2, 1), Some(at(2, 2)));
     let follower = (Vote::new_committed(2, 1), Some(at(2, 1)));
-    let others = Others::voting([(1, leader), (2, follower)]);
+    let others = OtherMembers::voting([(1, leader), (2, follower)]);
     let replica = node_three(&disk, others).await.unwrap();
     let inbound = replica.inbound();
-    assert_eq!(inbound.vote(1, candidate(1)).await, Err(Refused::TornLog));
+    assert_eq!(
+        inbound.vote(1, candidate(1)).await,
+        Err(RefusedMessage::TornLog)
+    );
     // One entry of the leader is not enough: this node may have acknowledged the later ones, too.
     assert!(send(&replica, 2, at(1, 0), vec![blank(2, 1)]).await);
     tokio::time::sleep(std::time::Duration::from_secs(1)).await;
     assert_eq!(
         inbound.pre_vote(1, candidate(3)).await,
-        Err(Refused::TornLog)
+        Err(RefusedMessage::TornLog)
     );
     assert!(send(&replica, 2, at(2, 1), vec![blank(2, 2)]).await);
-    while inbound.vote(1, candidate(3)).await == Err(Refused::TornLog) {
+    while inbound.vote(1, candidate(3)).await == Err(RefusedMessage::TornLog) {
         tokio::task::yield_now().await;
     }
     assert!(
@@ -138,7 +141,7 @@ async fn a_torn_log_may_be_accepted_by_a_person() {
     let state = Arc::new(disk.state());
     let mut config = ReplicaConfig::new(3, 1);
     config.accept_torn_log = true;
-    let replica = Replica::start(config, log, state, Arc::new(Others::default()))
+    let replica = Replica::start(config, log, state, Arc::new(OtherMembers::default()))
         .await
         .unwrap();
     assert!(replica.inbound().vote(1, candidate(1)).await.is_ok());
@@ -149,7 +152,7 @@ async fn a_torn_log_may_be_accepted_by_a_person() {
 #[tokio::test(start_paused = true)]
 async fn an_orderly_end_is_no_failure() {
     let disk = SimDisk::new(1, 100..200);
-    let replica = node_three(&disk, Others::default()).await.unwrap();
+    let replica = node_three(&disk, OtherMembers::default()).await.unwrap();
     let watching = replica.clone();
     let failed = tokio::spawn(async move { watching.fatal().await });
     replica.shutdown().await;

@@ -16,7 +16,7 @@ use bytes::Bytes;
 use ledger::{Changes, Memory};
 use replica::seams::{Fact, Position, Record};
 
-use super::luck::Luck;
+use super::generator::Generator;
 pub use image::SimImage;
 pub use log::SimLog;
 pub use state::SimState;
@@ -96,7 +96,7 @@ struct Platter {
     installed: u64,
     /// The last entry that the log had purged when the state was lost.
     lacking: Option<u64>,
-    luck: Luck,
+    generator: Generator,
     fsync_micros: Range<u64>,
     /// Fsyncs take this many times as long.
     slowness: u64,
@@ -142,7 +142,7 @@ impl SimDisk {
             torn: false,
             installed: 0,
             lacking: None,
-            luck: Luck::new(seed),
+            generator: Generator::new(seed),
             fsync_micros,
             slowness: 1,
             failing: false,
@@ -163,13 +163,13 @@ impl SimDisk {
     pub fn lose_power(&self) {
         let mut platter = self.lock();
         let queued = std::mem::take(&mut platter.queued);
-        let kept = platter.luck.below(queued.len() as u64 + 1);
+        let kept = platter.generator.below(queued.len() as u64 + 1);
         platter.lost += queued.len() as u64 - kept;
         for write in queued.iter().take(kept as usize) {
             platter.take(write);
         }
         let unsynced = std::mem::take(&mut platter.unsynced);
-        let kept = platter.luck.below(unsynced.len() as u64 + 1);
+        let kept = platter.generator.below(unsynced.len() as u64 + 1);
         platter.lost += unsynced.len() as u64 - kept;
         platter.failing = false;
         // Only the process knows which copy is the current one.
@@ -291,7 +291,7 @@ impl SimDisk {
             torn: platter.torn,
             installed: 0,
             lacking: platter.lacking,
-            luck: Luck::new(1),
+            generator: Generator::new(1),
             fsync_micros: platter.fsync_micros.clone(),
             slowness: 1,
             failing: false,

@@ -19,8 +19,8 @@ use turmoil::net::{TcpListener, TcpStream};
 
 use ledger::Command;
 use proto::raft;
-use replica::seams::{AppendResponses, Lane, Lost, Peer, SnapshotFrames, State, Transport};
-use replica::{Error, Inbound, PeerNode, Refused, Replica, codec};
+use replica::seams::{AppendResponses, Lane, Peer, PeerFailure, SnapshotFrames, State, Transport};
+use replica::{Error, Inbound, PeerNode, RefusedMessage, Replica, codec};
 
 const PORT: u16 = 7000;
 
@@ -61,7 +61,7 @@ pub struct SimPeer {
     to: u64,
 }
 
-async fn open(from: u64, to: u64, kind: u8) -> Result<TcpStream, Lost> {
+async fn open(from: u64, to: u64, kind: u8) -> Result<TcpStream, PeerFailure> {
     let opening = async {
         let mut stream = TcpStream::connect((host(to), PORT)).await?;
         stream.write_u8(kind).await?;
@@ -70,7 +70,7 @@ async fn open(from: u64, to: u64, kind: u8) -> Result<TcpStream, Lost> {
     };
     opening
         .await
-        .map_err(|error| Lost::Unreachable(error.to_string()))
+        .map_err(|error| PeerFailure::Unreachable(error.to_string()))
 }
 
 async fn write(to: &mut OwnedWriteHalf, message: &impl Message) -> io::Result<()> {
@@ -138,7 +138,7 @@ where
 }
 
 impl SimPeer {
-    async fn ask<Q, A>(&self, kind: u8, request: Q) -> Result<A, Lost>
+    async fn ask<Q, A>(&self, kind: u8, request: Q) -> Result<A, PeerFailure>
     where
         Q: Message + 'static,
         A: Message + Default + 'static,
@@ -147,7 +147,7 @@ impl SimPeer {
         self.send(kind, requests).await
     }
 
-    async fn send<Q, A>(&self, kind: u8, requests: BoxStream<'static, Q>) -> Result<A, Lost>
+    async fn send<Q, A>(&self, kind: u8, requests: BoxStream<'static, Q>) -> Result<A, PeerFailure>
     where
         Q: Message + 'static,
         A: Message + Default + 'static,
@@ -156,8 +156,8 @@ impl SimPeer {
         let mut answers = Box::pin(exchange(stream, requests));
         match answers.next().await {
             Some(Ok(answer)) => Ok(answer),
-            Some(Err(error)) => Err(Lost::Broken(error.to_string())),
-            None => Err(Lost::Broken("no answer".to_owned())),
+            Some(Err(error)) => Err(PeerFailure::Broken(error.to_string())),
+            None => Err(PeerFailure::Broken("no answer".to_owned())),
         }
     }
 }
@@ -166,44 +166,47 @@ impl Peer for SimPeer {
     async fn append(
         &self,
         requests: BoxStream<'static, raft::AppendRequest>,
-    ) -> Result<AppendResponses, Lost> {
+    ) -> Result<AppendResponses, PeerFailure> {
         let stream = open(self.from, self.to, APPEND).await?;
         let answers = exchange(stream, requests);
         Ok(answers
-            .map(|answer| answer.map_err(|error| Lost::Broken(error.to_string())))
+            .map(|answer| answer.map_err(|error| PeerFailure::Broken(error.to_string())))
             .boxed())
     }
 
-    async fn vote(&self, request: raft::VoteRequest) -> Result<raft::VoteResponse, Lost> {
+    async fn vote(&self, request: raft::VoteRequest) -> Result<raft::VoteResponse, PeerFailure> {
         self.ask(VOTE, request).await
     }
 
-    async fn pre_vote(&self, request: raft::VoteRequest) -> Result<raft::VoteResponse, Lost> {
+    async fn pre_vote(
+        &self,
+        request: raft::VoteRequest,
+    ) -> Result<raft::VoteResponse, PeerFailure> {
         self.ask(PRE_VOTE, request).await
     }
 
     async fn snapshot(
         &self,
         frames: BoxStream<'static, raft::SnapshotFrame>,
-    ) -> Result<raft::SnapshotResponse, Lost> {
+    ) -> Result<raft::SnapshotResponse, PeerFailure> {
         self.send(SNAPSHOT, frames).await
     }
 
     async fn transfer_leader(
         &self,
         request: raft::TransferLeaderRequest,
-    ) -> Result<raft::TransferLeaderResponse, Lost> {
+    ) -> Result<raft::TransferLeaderResponse, PeerFailure> {
         self.ask(TRANSFER, request).await
     }
 
     async fn fetch_snapshot(
         &self,
         request: raft::FetchSnapshotRequest,
-    ) -> Result<SnapshotFrames, Lost> {
+    ) -> Result<SnapshotFrames, PeerFailure> {
         let stream = open(self.from, self.to, FETCH).await?;
         let frames = exchange(stream, stream::iter([request]).boxed());
         Ok(frames
-            .map(|frame| frame.map_err(|error| Lost::Broken(error.to_string())))
+            .map(|frame| frame.map_err(|error| PeerFailure::Broken(error.to_string())))
             .boxed())
     }
 }
@@ -221,14 +224,14 @@ pub async fn serve<S: State>(replica: Replica<S>) -> io::Result<()> {
     }
 }
 
-fn refused(refused: Refused) -> io::Error {
+fn refused(refused: RefusedMessage) -> io::Error {
     io::Error::other(refused)
 }
 
 /// Writes an answer, or nothing if it is a refusal.
 async fn write_one(
     to: &mut OwnedWriteHalf,
-    answer: Result<impl Message, Refused>,
+    answer: Result<impl Message, RefusedMessage>,
 ) -> io::Result<()> {
     write(to, &answer.map_err(refused)?).await
 }
@@ -236,7 +239,7 @@ async fn write_one(
 /// Writes answers as they come, up to the first refusal.
 async fn write_each<M: Message>(
     to: &mut OwnedWriteHalf,
-    mut answers: BoxStream<'static, Result<M, Refused>>,
+    mut answers: BoxStream<'static, Result<M, RefusedMessage>>,
 ) -> io::Result<()> {
     while let Some(answer) = answers.next().await {
         write(to, &answer.map_err(refused)?).await?;
@@ -329,7 +332,7 @@ pub async fn propose(to: u64, command: Bytes, patience: std::time::Duration) -> 
             authentic: false,
         },
     );
-    let answer: Result<raft::ForwardResponse, Lost> =
+    let answer: Result<raft::ForwardResponse, PeerFailure> =
         match tokio::time::timeout(patience, asking).await {
             Ok(answer) => answer,
             Err(_) => return Answer::Unknown,

@@ -9,7 +9,7 @@ use replica::{
 };
 
 use super::sim::disk::{SimDisk, SimState};
-use super::sim::luck::Luck;
+use super::sim::generator::Generator;
 use super::sim::net::{self, SimTransport, host};
 
 pub(crate) const NODES: std::ops::RangeInclusive<u64> = 1..=3;
@@ -51,16 +51,16 @@ pub(crate) enum Fault {
 }
 
 pub(crate) fn plan(seed: u64) -> Plan {
-    let mut luck = Luck::new(seed ^ 0x0074_616c_6c79);
+    let mut generator = Generator::new(seed ^ 0x0074_616c_6c79);
     let mut config = ReplicaConfig::new(0, seed);
     config.blocking = BlockingExecutor::InPlace;
-    config.apply_entries = [1, 4, 128][luck.below(3) as usize];
-    config.snapshot_every = [15, 60, 5_000][luck.below(3) as usize];
+    config.apply_entries = [1, 4, 128][generator.below(3) as usize];
+    config.snapshot_every = [15, 60, 5_000][generator.below(3) as usize];
     config.keep_entries = config.snapshot_every;
     config.snapshot_behind = config.snapshot_every + 10;
     config.proposal_deadline = Duration::from_secs(1);
-    let fsync_micros = [50..200, 400..1_500, 3_000..9_000][luck.below(3) as usize].clone();
-    let latency = Duration::from_micros([300, 1_000, 4_000][luck.below(3) as usize]);
+    let fsync_micros = [50..200, 400..1_500, 3_000..9_000][generator.below(3) as usize].clone();
+    let latency = Duration::from_micros([300, 1_000, 4_000][generator.below(3) as usize]);
     let mut faults = Vec::new();
     let mut at = 900;
     for _ in 0..5 {
@@ -71,11 +71,11 @@ pub(crate) fn plan(seed: u64) -> Plan {
             (Fault::CutLeaderOff, Fault::HealAll),
             (Fault::CutFollowerOff, Fault::HealAll),
             (Fault::HandOver, Fault::HealAll),
-        ][luck.below(6) as usize];
+        ][generator.below(6) as usize];
         faults.push((at, fault));
-        at += 200 + luck.below(900);
+        at += 200 + generator.below(900);
         faults.push((at, relief));
-        at += 300 + luck.below(500);
+        at += 300 + generator.below(500);
     }
     // Every run loses a leader at least once, whatever its seed.
     faults.push((at, Fault::CrashLeader));

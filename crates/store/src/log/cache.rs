@@ -20,7 +20,7 @@ pub(super) struct Contents {
 
 /// The log as its callers see it, ahead of the disk.
 #[derive(Debug)]
-pub(super) struct Tail {
+pub(super) struct LogCache {
     purged: Option<Purged>,
     /// One past the last entry.
     end: u64,
@@ -46,7 +46,7 @@ pub(super) struct ReadPlan {
     pub(super) generation: u64,
 }
 
-impl Tail {
+impl LogCache {
     pub(super) fn new(contents: Contents) -> Self {
         let end = contents
             .last
@@ -313,7 +313,7 @@ mod tests {
 
     #[test]
     fn a_truncation_lowers_what_counts_as_flushed_before_the_writer_has_come_to_it() {
-        let mut tail = Tail::new(Contents::default());
+        let mut tail = LogCache::new(Contents::default());
         tail.append(&entries(0..10, 1));
         tail.appended(5);
         assert_eq!(tail.flushed_end(), 5);
@@ -335,7 +335,7 @@ mod tests {
 
     #[test]
     fn a_purge_beyond_the_end_leaves_an_empty_log_that_goes_on_behind_it() {
-        let mut tail = Tail::new(Contents::default());
+        let mut tail = LogCache::new(Contents::default());
         tail.append(&entries(0..4, 1));
         assert_eq!(tail.purge(&purged(9, 3)), Some(0..10));
         assert_eq!(tail.bounds().0.last, Some(Position { index: 9, term: 3 }));
@@ -353,7 +353,7 @@ mod tests {
     #[test]
     fn a_range_is_split_between_disk_and_memory() {
         let last = Some(entry(4, 1));
-        let mut tail = Tail::new(Contents {
+        let mut tail = LogCache::new(Contents {
             purged: Some(purged(1, 1)),
             last,
         });
@@ -380,7 +380,7 @@ mod tests {
 
     #[test]
     fn entries_that_are_not_durable_are_never_evicted() {
-        let mut tail = Tail::new(Contents::default());
+        let mut tail = LogCache::new(Contents::default());
         let big = |index| Entry {
             index,
             term: 1,
@@ -400,7 +400,7 @@ mod tests {
     #[test]
     fn a_truncation_below_the_cache_leaves_the_last_term_to_be_read() {
         let last = Some(entry(4, 1));
-        let mut tail = Tail::new(Contents { purged: None, last });
+        let mut tail = LogCache::new(Contents { purged: None, last });
         assert_eq!(tail.truncate(3), 3..5);
         assert_eq!(
             tail.bounds(),

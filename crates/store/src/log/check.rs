@@ -28,7 +28,7 @@ use crate::directory::{DataDir, make_directory};
 use crate::error::{self, Error, REPLACE_NODE};
 use crate::files;
 use crate::identity::{Identity, owner};
-use crate::options::Tail;
+use crate::options::TornTailPolicy;
 
 /// A log that has passed all checks.
 pub(super) struct OpenedLog {
@@ -112,7 +112,7 @@ fn open_database(
         Error::damaged(what, REPLACE_NODE)
     };
     let Some(mark) = mark else {
-        let disk = open(true, Tail::Strict).map_err(refused)?;
+        let disk = open(true, TornTailPolicy::Strict).map_err(refused)?;
         return Ok((disk, Recovery::Clean));
     };
     let damage = match wal::examine(&path)? {
@@ -122,7 +122,7 @@ fn open_database(
             )));
         }
         WalCondition::Torn => damaged("writes are missing before later ones"),
-        WalCondition::Whole => match open(false, Tail::Strict) {
+        WalCondition::Whole => match open(false, TornTailPolicy::Strict) {
             Ok(disk) => return Ok((disk, Recovery::Clean)),
             Err(refusal) if error::is_damage(&refusal) => refused(refusal),
             Err(refusal) => return Err(refused(refusal)),
@@ -140,7 +140,7 @@ fn open_database(
         ..mark.clone()
     };
     torn.save(&directory.mark_file())?;
-    let disk = open(false, Tail::CutAtDamage).map_err(refused)?;
+    let disk = open(false, TornTailPolicy::CutAtDamage).map_err(refused)?;
     Ok((disk, Recovery::TornTail))
 }
 

@@ -10,7 +10,7 @@ use rocksdb::{ColumnFamily, DB, ReadOptions, WriteBatch};
 
 use super::{Entry, Purged, codec};
 use crate::error::{Error, REPLACE_NODE};
-use crate::options::{self, Memory, Tail};
+use crate::options::{self, Memory, TornTailPolicy};
 use crate::rewrite::rewrite;
 use crate::stats::DatabaseStats;
 
@@ -55,7 +55,7 @@ impl LogDatabase {
         path: &Path,
         memory: &Memory,
         create: bool,
-        tail: Tail,
+        tail: TornTailPolicy,
     ) -> Result<Self, rocksdb::Error> {
         let options = options::log(memory, create, tail)?;
         let database = DB::open_cf_with_opts(

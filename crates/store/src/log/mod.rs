@@ -42,7 +42,7 @@ use crate::stats::DatabaseStats;
 use check::OpenedLog;
 use database::LogDatabase;
 pub use mark::BootId;
-use queue::{Operation, Shared};
+use queue::{Operation, SharedQueue};
 use writer::{Commit, Writer};
 
 /// A position in the log.
@@ -165,7 +165,7 @@ pub struct LogOptions {
 #[derive(derive_more::Debug)]
 #[debug("LogDb({recovery:?}, {:?})", self.flushed_end())]
 pub struct LogDb {
-    shared: Arc<Shared>,
+    shared: Arc<SharedQueue>,
     disk: Arc<LogDatabase>,
     recovery: Recovery,
     writer: Mutex<Option<JoinHandle<()>>>,
@@ -207,7 +207,7 @@ impl LogDb {
         let recovery = mark.recovery;
         let purged = contents.purged.as_ref().map(|purged| purged.position);
         let disk = Arc::new(disk);
-        let shared = Arc::new(Shared::new(contents, metas));
+        let shared = Arc::new(SharedQueue::new(contents, metas));
         let writer = Writer::new(
             Arc::clone(&shared),
             Arc::clone(&disk),

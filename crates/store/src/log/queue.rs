@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 
 pub(super) use super::cache::take_within;
-use super::cache::{Contents, ReadPlan, Tail};
+use super::cache::{Contents, LogCache, ReadPlan};
 use super::{Bounds, Done, Entry, Purged};
 use crate::error::Error;
 
@@ -81,29 +81,29 @@ impl Operation {
 }
 
 /// An accepted operation, with the entries that it removes from the disk.
-pub(super) struct Accepted {
+pub(super) struct AcceptedOperation {
     pub(super) operation: Operation,
     /// The indexes that a truncation or a purge removes.
     pub(super) removed: Range<u64>,
 }
 
-impl Accepted {
+impl AcceptedOperation {
     pub(super) fn finish(self, result: Result<(), Error>) {
         self.operation.finish(result);
     }
 }
 
 /// What the writer does next.
-pub(super) enum Next {
+pub(super) enum NextWrite {
     /// Write these.
-    Group(Vec<Accepted>),
+    Group(Vec<AcceptedOperation>),
     /// Nothing was queued before the given instant.
     Idle,
     /// Everything is written and nothing more will come.
     Closed,
 }
 
-pub(super) struct Shared {
+pub(super) struct SharedQueue {
     state: Mutex<State>,
     /// Something was queued, or the log is closing.
     work: Condvar,
@@ -113,9 +113,9 @@ pub(super) struct Shared {
 }
 
 struct State {
-    queue: VecDeque<Accepted>,
+    queue: VecDeque<AcceptedOperation>,
     queued_bytes: usize,
-    tail: Tail,
+    tail: LogCache,
     /// The caller's values as accepted.
     metas: BTreeMap<String, Bytes>,
     phase: Phase,
@@ -144,9 +144,9 @@ impl Phase {
     }
 }
 
-impl Shared {
+impl SharedQueue {
     pub(super) fn new(contents: Contents, metas: BTreeMap<String, Bytes>) -> Self {
-        let tail = Tail::new(contents);
+        let tail = LogCache::new(contents);
         Self {
             flushed_end: AtomicU64::new(tail.flushed_end()),
             state: Mutex::new(State {
@@ -175,7 +175,9 @@ impl Shared {
             Ok(removed) => {
                 let waits = state.delays_notes && matches!(operation, Operation::NoteMeta { .. });
                 state.queued_bytes = state.queued_bytes.saturating_add(operation.bytes());
-                state.queue.push_back(Accepted { operation, removed });
+                state
+                    .queue
+                    .push_back(AcceptedOperation { operation, removed });
                 // Lowered under the lock. Otherwise the writer could raise it in between.
                 self.flushed_end
                     .store(state.tail.flushed_end(), Ordering::Release);
@@ -192,7 +194,7 @@ impl Shared {
     }
 
     /// Waits for work, and returns the oldest operations: as many as one fsync should cover.
-    pub(super) fn next(&self, until: Option<Instant>) -> Next {
+    pub(super) fn next(&self, until: Option<Instant>) -> NextWrite {
         let mut state = self.lock();
         if state.queue.is_empty() && matches!(state.phase, Phase::Open) {
             state.delays_notes = true;
@@ -205,17 +207,17 @@ impl Shared {
                 let group = state.take_group();
                 drop(state);
                 self.room.notify_all();
-                return Next::Group(group);
+                return NextWrite::Group(group);
             }
             if matches!(state.phase, Phase::Closing) {
-                return Next::Closed;
+                return NextWrite::Closed;
             }
             state = match until.map(|until| until.saturating_duration_since(Instant::now())) {
                 None => self
                     .work
                     .wait(state)
                     .unwrap_or_else(PoisonError::into_inner),
-                Some(left) if left.is_zero() => return Next::Idle,
+                Some(left) if left.is_zero() => return NextWrite::Idle,
                 Some(left) => {
                     let waited = self.work.wait_timeout(state, left);
                     waited.unwrap_or_else(PoisonError::into_inner).0
@@ -225,7 +227,7 @@ impl Shared {
     }
 
     /// Records that the writer has made a group durable. Returns the new flushed end.
-    pub(super) fn written(&self, group: &[Accepted]) -> u64 {
+    pub(super) fn written(&self, group: &[AcceptedOperation]) -> u64 {
         let mut state = self.lock();
         for accepted in group {
             match &accepted.operation {
@@ -253,7 +255,7 @@ impl Shared {
     }
 
     /// Stops the log. Returns the queued operations, and refuses all later ones.
-    pub(super) fn stop(&self, reason: &str) -> Vec<Accepted> {
+    pub(super) fn stop(&self, reason: &str) -> Vec<AcceptedOperation> {
         let mut state = self.lock();
         state.phase = Phase::Stopped(reason.to_owned());
         state.queued_bytes = 0;
@@ -357,7 +359,7 @@ impl State {
         Ok(0..0)
     }
 
-    fn take_group(&mut self) -> Vec<Accepted> {
+    fn take_group(&mut self) -> Vec<AcceptedOperation> {
         let mut group = Vec::new();
         let mut bytes = 0_usize;
         while bytes < GROUP_BYTES

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use rocksdb::WriteBatch;
 
 use super::database::LogDatabase;
-use super::queue::{Accepted, Next, Operation, Shared};
+use super::queue::{AcceptedOperation, NextWrite, Operation, SharedQueue};
 use super::wal::Watermark;
 use super::{Group, LogObserver, Position, Recovery};
 use crate::error::Error;
@@ -40,7 +40,7 @@ impl Commit {
 }
 
 pub(super) struct Writer {
-    shared: Arc<Shared>,
+    shared: Arc<SharedQueue>,
     disk: Arc<LogDatabase>,
     commit: Commit,
     mark_file: DurableFile,
@@ -57,7 +57,7 @@ pub(super) struct Writer {
 
 impl Writer {
     pub(super) fn new(
-        shared: Arc<Shared>,
+        shared: Arc<SharedQueue>,
         disk: Arc<LogDatabase>,
         commit: Commit,
         mark_file: DurableFile,
@@ -95,13 +95,13 @@ impl Writer {
                 None
             };
             match self.shared.next(mark_at) {
-                Next::Group(group) => {
+                NextWrite::Group(group) => {
                     if !self.write_or_stop(group) {
                         return;
                     }
                 }
-                Next::Idle => {}
-                Next::Closed => {
+                NextWrite::Idle => {}
+                NextWrite::Closed => {
                     match self.raise_mark() {
                         Ok(()) => self.shared.closed(),
                         Err(error) => self.stop(error, Vec::new()),
@@ -120,7 +120,7 @@ impl Writer {
     }
 
     /// Writes a group and reports the result to its callers. Returns false if the log has stopped.
-    fn write_or_stop(&mut self, group: Vec<Accepted>) -> bool {
+    fn write_or_stop(&mut self, group: Vec<AcceptedOperation>) -> bool {
         let written = match self.write(&group) {
             Ok(written) => written,
             Err(error) => {
@@ -142,7 +142,7 @@ impl Writer {
         true
     }
 
-    fn write(&mut self, group: &[Accepted]) -> Result<Group, Error> {
+    fn write(&mut self, group: &[AcceptedOperation]) -> Result<Group, Error> {
         self.lower_mark(group)?;
         let mut batch = WriteBatch::default();
         // First in the batch, so that the start after a power cut can read it even if the rest was
@@ -151,7 +151,7 @@ impl Writer {
         let mut entries = 0_usize;
         let mut synced = false;
         let mut caught_up = false;
-        for Accepted { operation, removed } in group {
+        for AcceptedOperation { operation, removed } in group {
             synced |= !matches!(operation, Operation::NoteMeta { .. });
             match operation {
                 Operation::Append { entries: new, .. } => {
@@ -190,11 +190,11 @@ impl Writer {
 
     fn after_write(
         &mut self,
-        group: &[Accepted],
+        group: &[AcceptedOperation],
         synced: bool,
         caught_up: bool,
     ) -> Result<(), Error> {
-        for Accepted { operation, removed } in group {
+        for AcceptedOperation { operation, removed } in group {
             if let Operation::Purge { upto, .. } = operation
                 && !removed.is_empty()
             {
@@ -215,7 +215,7 @@ impl Writer {
 
     /// Lowers the mark, durably, if the group removes entries that the mark covers. In the other
     /// order, a crash in between would leave a correct log that is shorter than its mark.
-    fn lower_mark(&mut self, group: &[Accepted]) -> Result<(), Error> {
+    fn lower_mark(&mut self, group: &[AcceptedOperation]) -> Result<(), Error> {
         let lowest = group
             .iter()
             .filter_map(|accepted| match accepted.operation {
@@ -270,7 +270,7 @@ impl Writer {
 
     /// Stops the log. After a failed fsync the kernel treats the pages as clean, so a retry would
     /// report as written what is not. Every operation from here on fails.
-    fn stop(&self, error: Error, group: Vec<Accepted>) {
+    fn stop(&self, error: Error, group: Vec<AcceptedOperation>) {
         let reason = sentence(&error);
         let orphans = self.shared.stop(&reason);
         // The observer is told first, so that a caller whose operation failed finds the stop
@@ -288,7 +288,7 @@ impl Writer {
 
 /// Ends the log if a completion or an observer panics: callers would otherwise wait for ever.
 struct Ending {
-    shared: Arc<Shared>,
+    shared: Arc<SharedQueue>,
     observer: Arc<dyn LogObserver>,
 }
 

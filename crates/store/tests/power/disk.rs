@@ -189,7 +189,7 @@ impl Content {
             old.resize(bytes.len(), 0);
             let sectors = bytes.chunks_mut(SECTOR).zip(old.chunks(SECTOR));
             for (number, (new, old)) in (0..).zip(sectors) {
-                if !luck(seed, number) {
+                if !survives(seed, number) {
                     new.copy_from_slice(old);
                 }
             }
@@ -199,7 +199,7 @@ impl Content {
 }
 
 /// Whether a sector was written before the power failed: two of three are.
-fn luck(seed: u64, sector: u64) -> bool {
+fn survives(seed: u64, sector: u64) -> bool {
     let mixed = (seed << 32 | sector).wrapping_mul(0x9e37_79b9_7f4a_7c15);
     !((mixed ^ (mixed >> 31)).wrapping_mul(0xbf58_476d_1ce4_e5b9) >> 32).is_multiple_of(3)
 }

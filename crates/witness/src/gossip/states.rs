@@ -14,7 +14,7 @@ use super::Comparison;
 /// announce what it has written, shorter than a round of gossip.
 pub const CONFIRMED_AFTER: Duration = Duration::from_millis(500);
 
-/// Most open places remembered of one peer, the newest ones. Each is compared in every round.
+/// How many of a peer's log positions may wait for a comparison. The newest are kept, and every round tries each.
 pub const OPEN_PLACES: usize = 8;
 
 /// A position at which two states are compared.

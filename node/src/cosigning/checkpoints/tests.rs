@@ -27,7 +27,7 @@ fn signed(size: u64, nodes: &[u8]) -> SignedCheckpoint {
 
 /// Grades by the number of lines: two nodes are a majority and three the strong quorum. The fourth represents a
 /// witness.
-fn keep(checkpoints: &Checkpoints, signed: SignedCheckpoint) -> Result<Kept, KeepError> {
+fn keep(checkpoints: &Checkpoints, signed: SignedCheckpoint) -> Result<KeepResult, KeepError> {
     checkpoints.keep(signed, |merged| match merged.lines().len() {
         ..=3 => Grade::Receipt,
         4 => Grade::Strong,
@@ -47,7 +47,7 @@ fn a_leaf_is_covered_by_the_first_larger_size() {
     for size in [3, 9, 5] {
         assert_eq!(
             keep(&checkpoints, signed(size, &[1, 2])).unwrap(),
-            Kept::Added
+            KeepResult::Added
         );
     }
     assert_eq!(covering(&checkpoints, 2), Some(3));
@@ -100,8 +100,14 @@ fn a_checkpoint_only_gains_lines() {
     let path = folder.path().join("checkpoints.log");
     let checkpoints = Checkpoints::open(&path).unwrap();
     keep(&checkpoints, signed(3, &[1, 2])).unwrap();
-    assert_eq!(keep(&checkpoints, signed(3, &[2])).unwrap(), Kept::Known);
-    assert_eq!(keep(&checkpoints, signed(3, &[3])).unwrap(), Kept::Added);
+    assert_eq!(
+        keep(&checkpoints, signed(3, &[2])).unwrap(),
+        KeepResult::Known
+    );
+    assert_eq!(
+        keep(&checkpoints, signed(3, &[3])).unwrap(),
+        KeepResult::Added
+    );
     drop(checkpoints);
     let newest = Checkpoints::open(&path).unwrap().newest().unwrap();
     assert_eq!(*newest, signed(3, &[1, 2, 3]));

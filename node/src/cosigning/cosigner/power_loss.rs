@@ -22,7 +22,7 @@ enum Step {
 }
 
 /// A file name in a folder: the content that a reader sees, and the content that remains after a power failure.
-struct Disk {
+struct FileState {
     seen: Option<String>,
     durable: Option<String>,
     dies_after: Option<Step>,
@@ -30,11 +30,11 @@ struct Disk {
 }
 
 #[derive(Clone)]
-struct SimulatedFile(Rc<RefCell<Disk>>);
+struct SimulatedFile(Rc<RefCell<FileState>>);
 
 impl SimulatedFile {
     fn new(order: Order) -> Self {
-        Self(Rc::new(RefCell::new(Disk {
+        Self(Rc::new(RefCell::new(FileState {
             seen: None,
             durable: None,
             dies_after: None,
@@ -59,7 +59,7 @@ fn died() -> store::Error {
     }
 }
 
-impl Sealed for SimulatedFile {
+impl SealedFile for SimulatedFile {
     fn read_sealed(&self) -> Result<Option<String>, store::Error> {
         let mut disk = self.0.borrow_mut();
         if disk.order == Order::WriteFirst {

@@ -2,7 +2,7 @@
 
 use caucus::{CountyId, Kind};
 use ledger::{Command, Memory, Outcome, UnixMillis};
-use receipt::leaf::{Close, Gate, Reason, Void};
+use receipt::leaf::{Close, Gate, StatedReason, Void};
 use testkit::{Fixture, Person};
 
 use super::*;
@@ -37,11 +37,11 @@ impl Night {
         Gate {
             header: self.fixture.header(&self.acts.to_string()),
             scope,
-            reason: Reason::parse("a test").unwrap(),
+            reason: StatedReason::parse("a test").unwrap(),
         }
     }
 
-    fn close(&mut self, reason: Option<Reason>) -> Leaf {
+    fn close(&mut self, reason: Option<StatedReason>) -> Leaf {
         let gate = self.gate(Scope::All);
         let (header, reason) = (gate.header, reason.unwrap_or(gate.reason));
         Leaf::Close(Close { header, reason })

@@ -8,13 +8,14 @@ use axum::extract::State;
 use axum::http::{Extensions, HeaderMap, StatusCode};
 use axum::response::Response;
 use headquarters::{
-    Act, AddedKey, Answer, Asked, Command, Person, PersonNumber, Refusal, SecretHash, SecurityKey,
+    Act, AddedKey, Answer, Command, DeskRequest, Person, PersonNumber, Refusal, SecretHash,
+    SecurityKey,
 };
 use receipt::VoucherCode;
 use serde::Serialize;
 use telemetry::Lane;
 
-use super::desk::{By, shown};
+use super::desk::{CallerKind, shown};
 use super::lookups;
 use super::networks;
 use super::refused::refused;
@@ -37,7 +38,7 @@ const PIN: usize = 4;
 
 /// The challenge for a security key, and the keys that a person has added. All are in base64.
 #[derive(Serialize)]
-struct Drawn {
+struct KeyChallenge {
     challenge: String,
     credentials: Vec<String>,
 }
@@ -51,37 +52,37 @@ pub(crate) async fn act(
     headers: HeaderMap,
     body: Bytes,
 ) -> Result<Response, Problem> {
-    let asked: Asked = serde_json::from_slice(&body)
+    let asked: DeskRequest = serde_json::from_slice(&body)
         .map_err(|error| Problem::bad(format!("the request must be JSON: {error}")))?;
     if !is_signed(&asked) {
         networks::check(&core.desks, &extensions)?;
     }
-    if let Asked::Card { key, card } = &asked {
+    if let DeskRequest::Card { key, card } = &asked {
         let known = sign_in::card(&core, key, card).await?;
         return Ok(answer::json(StatusCode::OK, &known));
     }
-    if let Asked::FindCode { code, unit } = asked {
+    if let DeskRequest::FindCode { code, unit } = asked {
         return lookups::find_code(&core, &headers, code, unit).await;
     }
-    if let Asked::SignIn { card, pin, .. } = &asked
+    if let DeskRequest::SignIn { card, pin, .. } = &asked
         && sign_in::chooses_trivial(&core, card, pin).await?
     {
         return Ok(refused(&Refusal::TrivialPin));
     }
-    if let Asked::Challenge { number } = asked {
+    if let DeskRequest::Challenge { number } = asked {
         return draw(&core, &challenges, number).await;
     }
-    if let Asked::Scan { note } = &asked
+    if let DeskRequest::Scan { note } = &asked
         && has_ended_card(&core, note).await?
     {
         let what = "a card that signed this is out of use; sign again with another".to_owned();
         return Ok(refused(&Refusal::Malformed { what }));
     }
     // Registrars see the keys that wait for them, because their signature is checked together with the request.
-    let by = if matches!(asked, Asked::Staff { .. }) {
-        By::Registrar
+    let by = if matches!(asked, DeskRequest::Staff { .. }) {
+        CallerKind::Registrar
     } else {
-        By::AnybodyElse
+        CallerKind::AnybodyElse
     };
     let (mut command, session) = command(&core, &challenges, asked, session(&headers)).await?;
     let caller = Caller::of(&extensions);
@@ -117,14 +118,14 @@ async fn has_ended_card(core: &Arc<Core>, note: &str) -> Result<bool, Problem> {
 }
 
 /// Whether registrars, publishers or chairs sign these requests. Signed requests are accepted from every network.
-const fn is_signed(asked: &Asked) -> bool {
+const fn is_signed(asked: &DeskRequest) -> bool {
     matches!(
         asked,
-        Asked::Staff { .. }
-            | Asked::Forget { .. }
-            | Asked::Scan { .. }
-            | Asked::Chairs { .. }
-            | Asked::Chair { .. }
+        DeskRequest::Staff { .. }
+            | DeskRequest::Forget { .. }
+            | DeskRequest::Scan { .. }
+            | DeskRequest::Chairs { .. }
+            | DeskRequest::Chair { .. }
     )
 }
 
@@ -139,7 +140,7 @@ async fn draw(
         None => Vec::new(),
     };
     let challenge = challenges.draw(Instant::now());
-    let drawn = Drawn {
+    let drawn = KeyChallenge {
         challenge: challenge.ok_or_else(|| Problem::unavailable("try again in a minute"))?,
         credentials: credentials.into_iter().map(|key| key.id).collect(),
     };
@@ -162,19 +163,19 @@ async fn security_keys(
 async fn command(
     core: &Arc<Core>,
     challenges: &Challenges,
-    asked: Asked,
+    asked: DeskRequest,
     session: Option<SecretHash>,
 ) -> Result<(Command, Option<SecretHash>), Problem> {
     Ok(match asked {
-        Asked::SignIn {
+        DeskRequest::SignIn {
             card,
             pin,
             session,
             station,
         } => with_pin(&card, &pin, &session, station)?,
-        Asked::ProvenSignIn { note, card } => sign_in::with_card(core, note, card).await?,
-        Asked::ProvenTouch { text, touch } => sign_in::with_security_key(text, touch)?,
-        Asked::Touch {
+        DeskRequest::ProvenSignIn { note, card } => sign_in::with_card(core, note, card).await?,
+        DeskRequest::ProvenTouch { text, touch } => sign_in::with_security_key(text, touch)?,
+        DeskRequest::Touch {
             number,
             touch,
             session,
@@ -187,7 +188,7 @@ async fn command(
             }
             vouched(number, new_session(&session)?, station)
         }
-        Asked::Knock {
+        DeskRequest::Knock {
             session,
             station,
             name,
@@ -205,24 +206,24 @@ async fn command(
             };
             (command, Some(hash))
         }
-        Asked::AddKey(added) => {
+        DeskRequest::AddKey(added) => {
             let credential = credential(challenges, &added)?;
             by_session(session, Act::AddSecurityKey { credential })?
         }
-        // Security keys can only be added with [`Asked::AddKey`], because a node must check them first.
-        Asked::Act(Act::AddSecurityKey { .. })
-        | Asked::Card { .. }
-        | Asked::FindCode { .. }
-        | Asked::Challenge { .. } => {
+        // Security keys can only be added with [`DeskRequest::AddKey`], because a node must check them first.
+        DeskRequest::Act(Act::AddSecurityKey { .. })
+        | DeskRequest::Card { .. }
+        | DeskRequest::FindCode { .. }
+        | DeskRequest::Challenge { .. } => {
             return Err(Problem::bad("a security key is added by touching it"));
         }
-        Asked::Act(act) => by_session(session, act)?,
-        Asked::ProvenAct { note } => (Command::ProvenAct { note }, session),
-        Asked::Staff { note } => (Command::Staff { note }, None),
-        Asked::Forget { note } => (Command::Forget { note }, None),
-        Asked::Scan { note } => (Command::Scan { note }, session),
-        Asked::Chairs { note } => (Command::Chairs { note }, None),
-        Asked::Chair { note } => (Command::Chair { note }, None),
+        DeskRequest::Act(act) => by_session(session, act)?,
+        DeskRequest::ProvenAct { note } => (Command::ProvenAct { note }, session),
+        DeskRequest::Staff { note } => (Command::Staff { note }, None),
+        DeskRequest::Forget { note } => (Command::Forget { note }, None),
+        DeskRequest::Scan { note } => (Command::Scan { note }, session),
+        DeskRequest::Chairs { note } => (Command::Chairs { note }, None),
+        DeskRequest::Chair { note } => (Command::Chair { note }, None),
     })
 }
 

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use axum::extract::{Path, State};
 use axum::http::{Extensions, HeaderMap, StatusCode};
 use axum::response::Response;
-use headquarters::CallStanding;
+use headquarters::CallProgress;
 use serde::Serialize;
 
 use super::waiting::Waiting;
@@ -21,12 +21,12 @@ use crate::headquarters::work;
 
 /// The status of the call for a unit.
 #[derive(Default, Serialize)]
-struct Call {
+struct CallStatus {
     /// The name of the log. After a recovery it is another, and messages are numbered from 1 again.
     origin: String,
     waits: bool,
     #[serde(flatten)]
-    standing: CallStanding,
+    standing: CallProgress,
     /// The messages that she has not read yet.
     messages: Vec<MessageToChair>,
 }
@@ -50,7 +50,7 @@ pub(crate) async fn call(
 ) -> Result<Response, Problem> {
     let id = unit_id(&unit)?;
     let Some(question) = question(&headers) else {
-        return Ok(answer::json(StatusCode::OK, &Call::default()));
+        return Ok(answer::json(StatusCode::OK, &CallStatus::default()));
     };
     let asked = work::read(&core, move |work| work.asked_for_call(&question)).await?;
     let is_hers = asked.is_ok_and(|asked| asked == id.as_str());
@@ -67,7 +67,7 @@ pub(crate) async fn call(
         note: sent.note.clone(),
         enrolment: sent.enrolment.clone(),
     });
-    let call = Call {
+    let call = CallStatus {
         origin: core.whoami.origin.to_string(),
         waits: standing.is_some(),
         standing: standing.cloned().unwrap_or_default(),

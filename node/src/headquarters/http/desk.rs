@@ -31,9 +31,9 @@ pub(crate) async fn desk(
 ) -> Result<Response, Problem> {
     let session = session(&headers);
     let by = match networks::check(&core.desks, &extensions) {
-        Ok(()) => By::AnybodyElse,
+        Ok(()) => CallerKind::AnybodyElse,
         // Registrars sign lists from any network, and need the nodes' time for it.
-        Err(_outside) if session.is_none() => By::Outsider,
+        Err(_outside) if session.is_none() => CallerKind::Outsider,
         Err(outside) => return Err(outside.into()),
     };
     shown(&core, &waiting, session, by, None).await
@@ -41,7 +41,7 @@ pub(crate) async fn desk(
 
 /// The kind of caller.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum By {
+pub(super) enum CallerKind {
     Registrar,
     AnybodyElse,
     /// A caller outside the networks of headquarters. It does not see the waiting work.
@@ -52,7 +52,7 @@ pub(super) async fn shown(
     core: &Arc<Core>,
     waiting: &Waiting,
     session: Option<SecretHash>,
-    by: By,
+    by: CallerKind,
     made: Option<ItemId>,
 ) -> Result<Response, Problem> {
     let waits = waiting.waits(core).await?;
@@ -77,12 +77,12 @@ pub(super) async fn shown(
             ..Desk::default()
         };
         match by {
-            By::Registrar => {
+            CallerKind::Registrar => {
                 desk.offered = offered(&view, &work)?;
                 desk.cards = Some(work.card_holders()?);
             }
-            By::Outsider => desk.queues.clear(),
-            By::AnybodyElse => {}
+            CallerKind::Outsider => desk.queues.clear(),
+            CallerKind::AnybodyElse => {}
         }
         if let Some((person, session)) = signed_in {
             desk.item = work.item_of(person.number)?;

@@ -14,11 +14,11 @@ use crate::Core;
 use crate::front::answer;
 use crate::front::path::image_hash;
 use crate::front::problem::Problem;
-use crate::headquarters::images::{NotTaken, Sent, find, take};
+use crate::headquarters::images::{NotTaken, UploadState, find, take};
 
 /// The progress of an upload.
 #[derive(Serialize)]
-struct Received {
+struct UploadProgress {
     /// The offset of the next part.
     bytes: u64,
     /// Whether a majority of the nodes has the whole image.
@@ -33,15 +33,15 @@ pub(crate) async fn part(
     body: Bytes,
 ) -> Result<Response, Problem> {
     let received = match take(&core, image_hash(&image)?, at, body).await? {
-        Sent::Part(bytes) => Received {
+        UploadState::Part(bytes) => UploadProgress {
             bytes,
             stored: false,
         },
-        Sent::Stored => Received {
+        UploadState::Stored => UploadProgress {
             bytes: 0,
             stored: true,
         },
-        Sent::Wrong => {
+        UploadState::Wrong => {
             return Err(Problem::new(
                 StatusCode::UNPROCESSABLE_ENTITY,
                 "other bytes came than were announced; send the image from its beginning",

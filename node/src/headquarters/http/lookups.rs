@@ -18,7 +18,7 @@ use crate::headquarters::work;
 
 /// The voucher for a typed code, if there is one.
 #[derive(Serialize)]
-struct Found {
+struct CodeLookup {
     found: Option<FoundCode>,
 }
 
@@ -32,7 +32,7 @@ pub(super) async fn find_code(
     person(core, headers).await?.ok_or(Refusal::SignedOut)?;
     let found = work::read(core, move |work| work.find_code(&code, unit.as_deref()));
     Ok(match found.await? {
-        Ok(found) => answer::json(StatusCode::OK, &Found { found }),
+        Ok(found) => answer::json(StatusCode::OK, &CodeLookup { found }),
         Err(refusal) => refused(&refusal),
     })
 }

@@ -10,27 +10,30 @@ use crate::config::Desks;
 use crate::front::answer::NOW;
 use crate::front::connections::Connection;
 use crate::front::problem::Problem;
-use crate::front::proxy::Caller;
+use crate::front::proxy::ConnectionOrigin;
 
 /// The address of a caller outside these networks.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Outside(IpAddr);
+pub(crate) struct OutsideAddress(IpAddr);
 
 /// Refuses callers outside the networks of headquarters, if any are configured. A connection from a proxy's machine
 /// without a header counts as outside, because any caller may have sent it.
-pub(crate) fn check(desks: &Desks, extensions: &Extensions) -> Result<(), Outside> {
+pub(crate) fn check(desks: &Desks, extensions: &Extensions) -> Result<(), OutsideAddress> {
     let connection = extensions.get::<Arc<Connection>>();
     // If the address of a connection is unknown, the call counts as this machine's own.
     let here = IpAddr::V4(Ipv4Addr::LOCALHOST);
     let address = connection.map_or(here, |connection| connection.address);
-    let unnamed = matches!(extensions.get::<Caller>(), Some(Caller::ProxyMachine(_)));
+    let unnamed = matches!(
+        extensions.get::<ConnectionOrigin>(),
+        Some(ConnectionOrigin::ProxyMachine(_))
+    );
     match &desks.networks {
-        Some(networks) if unnamed || !networks.have(address) => Err(Outside(address)),
+        Some(networks) if unnamed || !networks.have(address) => Err(OutsideAddress(address)),
         Some(_) | None => Ok(()),
     }
 }
 
-impl Outside {
+impl OutsideAddress {
     /// The page that a browser shows instead of headquarters.
     pub(crate) fn page(self) -> Response {
         let Self(address) = self;
@@ -53,8 +56,8 @@ impl Outside {
     }
 }
 
-impl From<Outside> for Problem {
-    fn from(Outside(address): Outside) -> Self {
+impl From<OutsideAddress> for Problem {
+    fn from(OutsideAddress(address): OutsideAddress) -> Self {
         let sentence = format!(
             "headquarters opens in its own networks only, and {address} is in none of them; `desks.networks` in the \
              configuration of the nodes names them"

@@ -10,7 +10,7 @@ use crate::front::problem::Problem;
 
 /// The reason for a refusal.
 #[derive(Serialize)]
-struct Refused<'a> {
+struct ActRefusal<'a> {
     status: &'static str,
     code: &'static str,
     message: String,
@@ -25,7 +25,7 @@ impl From<Refusal> for Problem {
 }
 
 pub(super) fn refused(refusal: &Refusal) -> Response {
-    let refused = Refused {
+    let refused = ActRefusal {
         status: "refused",
         code: refusal.code(),
         message: refusal.to_string(),

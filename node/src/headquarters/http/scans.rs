@@ -16,7 +16,7 @@ use serde::Serialize;
 use super::images::check_viewer;
 use super::signed_in::SignedIn;
 use crate::figures::unit::county_name;
-use crate::front::answer::{self, Tagged};
+use crate::front::answer::{self, TaggedContent};
 use crate::front::path::image_hash;
 use crate::front::problem::Problem;
 use crate::headquarters::images::find;
@@ -68,7 +68,7 @@ pub(crate) async fn scan(
     let kind = kind.await?.ok_or_else(missing)?;
     let bytes = find(&core, hash).await?.ok_or_else(missing)?;
     let tag = HeaderValue::try_from(format!("\"{image}\""));
-    let tagged = Tagged {
+    let tagged = TaggedContent {
         tag: &tag.map_err(|_| missing())?,
         keep: FOR_AN_HOUR,
         kind,
@@ -95,7 +95,7 @@ fn released_kind<T: Tables>(tables: &T, copy: &Hash) -> Result<Option<&'static s
 
 /// A photographed sheet, with the name of its precinct.
 #[derive(Serialize)]
-struct Listed {
+struct ListedScan {
     #[serde(flatten)]
     scan: ScanView,
     name: String,
@@ -104,8 +104,8 @@ struct Listed {
 }
 
 #[derive(Serialize)]
-struct List {
-    scans: Vec<Listed>,
+struct ScanList {
+    scans: Vec<ListedScan>,
 }
 
 /// `GET /v1/headquarters/scans`, for signed-in people.
@@ -124,9 +124,9 @@ pub(crate) async fn list(
                 Some((unit.name.clone(), county_name(roster, unit)))
             });
             let (name, county) = named.unwrap_or_default();
-            Listed { scan, name, county }
+            ListedScan { scan, name, county }
         });
-        Ok(List {
+        Ok(ScanList {
             scans: listed.collect(),
         })
     });

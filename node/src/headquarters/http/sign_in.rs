@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use headquarters::{
     Command, NewSession, Person, PersonNumber, Refusal, Role, SecretHash, SignInWith, Touch,
-    is_trivial, said_by,
+    is_trivial, parse_signed_text,
 };
 use note::SignedNote;
 use receipt::VoucherCode;
@@ -24,7 +24,7 @@ pub(super) async fn with_card(
 ) -> Result<(Command, Option<SecretHash>), Problem> {
     let text = SignedNote::parse(note.as_bytes());
     let text = text.map_err(|error| Problem::bad(error.to_string()))?;
-    let new = said_by::<NewSession>(text.text()).ok_or(Refusal::BadSignature)?;
+    let new = parse_signed_text::<NewSession>(text.text()).ok_or(Refusal::BadSignature)?;
     let SignInWith::Card { key, pin } = new.with else {
         return Err(Problem::bad("this sign-in names no card"));
     };
@@ -47,7 +47,7 @@ pub(super) fn with_security_key(
     text: String,
     touch: Touch,
 ) -> Result<(Command, Option<SecretHash>), Problem> {
-    let new = said_by::<NewSession>(&text).ok_or(Refusal::BadSignature)?;
+    let new = parse_signed_text::<NewSession>(&text).ok_or(Refusal::BadSignature)?;
     Ok((Command::ProvenTouch { text, touch }, Some(new.session)))
 }
 

@@ -10,10 +10,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use headquarters::{CallStanding, ChairsBoard, Messages};
+use headquarters::{CallProgress, ChairsBoard, Messages};
 
 use crate::figures::newest::Newest;
-use crate::headquarters::work::{self, Waits};
+use crate::headquarters::work::{self, WaitingWork};
 use crate::{Core, ReadError, ReadFor};
 
 /// The largest age of the queues on a desk. A desk requests them every two seconds, and after each saved keystroke.
@@ -28,15 +28,15 @@ const WITHOUT_A_LEAF: u64 = u64::MAX;
 /// The last results.
 #[derive(Debug, Default)]
 pub(crate) struct Waiting {
-    waits: Newest<(), Waits>,
-    calls: Newest<(), BTreeMap<String, CallStanding>>,
+    waits: Newest<(), WaitingWork>,
+    calls: Newest<(), BTreeMap<String, CallProgress>>,
     messages: Newest<(), Messages>,
     chairs: Newest<(), ChairsBoard>,
 }
 
 impl Waiting {
     /// The queues and the mailbox.
-    pub(super) async fn waits(&self, core: &Arc<Core>) -> Result<Arc<Waits>, ReadError> {
+    pub(super) async fn waits(&self, core: &Arc<Core>) -> Result<Arc<WaitingWork>, ReadError> {
         let look = async || {
             let waits = core.read_tables(ReadFor::Chair, |core, tables| work::waits(core, tables));
             Ok((0, waits.await?))
@@ -48,7 +48,7 @@ impl Waiting {
     pub(super) async fn calls(
         &self,
         core: &Arc<Core>,
-    ) -> Result<Arc<BTreeMap<String, CallStanding>>, ReadError> {
+    ) -> Result<Arc<BTreeMap<String, CallProgress>>, ReadError> {
         let look = async || Ok((0, work::read(core, |work| work.calls()).await?));
         self.calls.get((), WITHOUT_A_LEAF, CALLS, look).await
     }

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use caucus::{Basis, Finding, Results, Severity, Standing, UnitId, findings};
 use client_core::disk::folder_of;
-use release::{Counted, Equivalents, State, is_counted};
+use release::{Equivalents, NightCount, State, is_counted};
 use serde_json::{Value, json};
 
 use super::super::results::{contest_totals, percent};
@@ -21,7 +21,7 @@ pub(super) fn is_state(file: &Path) -> bool {
 /// Checks every sheet of a state against the sums of its form.
 pub(super) fn run(file: &Path, all: bool, output: Output) -> Outcome {
     let counted =
-        Counted::read(folder_of(file)).or_fail(Exit::Usage, "the count cannot be read")?;
+        NightCount::read(folder_of(file)).or_fail(Exit::Usage, "the count cannot be read")?;
     let name = file.file_stem().unwrap_or_default().to_string_lossy();
     let state = counted.states.iter().find(|state| state.name == name);
     let state = state.ok_or_else(|| {
@@ -31,23 +31,23 @@ pub(super) fn run(file: &Path, all: bool, output: Output) -> Outcome {
     for other in &counted.others {
         warn(&format!("{other} belongs to another vote and was skipped"));
     }
-    let audited = Audited::of(&counted, state)?;
+    let audited = CountAudit::of(&counted, state)?;
     output.result("tally.audit-count/v1", &audited.report(all), || {
         audited.words(all)
     })
 }
 
-struct Audited<'c> {
-    counted: &'c Counted,
+struct CountAudit<'c> {
+    counted: &'c NightCount,
     state: &'c State,
     results: Results,
     /// The findings, errors first.
     found: Vec<(&'c UnitId, Finding)>,
 }
 
-impl<'c> Audited<'c> {
-    fn of(counted: &'c Counted, state: &'c State) -> Outcome<Self> {
-        let Counted { rules, roster, .. } = counted;
+impl<'c> CountAudit<'c> {
+    fn of(counted: &'c NightCount, state: &'c State) -> Outcome<Self> {
+        let NightCount { rules, roster, .. } = counted;
         let sheets = state.sheets.iter();
         let sheets = sheets.filter_map(|(unit, sheet)| Some((roster.unit(unit)?, sheet)));
         let results = Results::of(
@@ -113,7 +113,7 @@ impl<'c> Audited<'c> {
     }
 
     fn words(&self, all: bool) -> String {
-        let Counted { rules, roster, .. } = self.counted;
+        let NightCount { rules, roster, .. } = self.counted;
         let units = u64::try_from(self.state.sheets.len()).unwrap_or(u64::MAX);
         let errors = self.errors();
         let head = format!(

@@ -32,7 +32,7 @@ Exit codes: 0 if the log is valid, 10 if it is not, 11 if data to verify it is m
 Examples:
   tally log verify --from night-log --fingerprint CODE
   tally log verify --fingerprint CODE")]
-pub(crate) struct Verify {
+pub(crate) struct VerifyLog {
     /// A folder or a web server with an archived log. Without it the nodes are asked.
     #[arg(long, value_name = "DIR|URL")]
     from: Option<String>,
@@ -40,7 +40,7 @@ pub(crate) struct Verify {
     remote: Remote,
 }
 
-impl Verify {
+impl VerifyLog {
     pub(super) async fn run(self, output: Output) -> Outcome {
         self.remote.trust.remark(output);
         let web = |from: &str| from.starts_with("http://") || from.starts_with("https://");

@@ -9,7 +9,7 @@ use client_core::shell;
 use crate::cli::shared::{Exit, Facts, Outcome, Output, files};
 
 /// The result of an import.
-pub(super) struct Made {
+pub(super) struct ImportResult {
     pub(super) night: Night,
     pub(super) list: List,
     pub(super) roster: Roster,
@@ -20,7 +20,7 @@ const ROSTER: &str = "roster.txt";
 const RULES: &str = "rules.txt";
 const STAFF: &str = "staff.csv";
 
-impl Made {
+impl ImportResult {
     pub(super) fn write(&self, folder: &Path) -> Outcome<()> {
         files::make_folder(folder)?;
         for (name, text) in [

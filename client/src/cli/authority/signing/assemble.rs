@@ -8,7 +8,7 @@ use client_core::disk::folder_of;
 use note::b64;
 use receipt::{Fingerprint, Manifest};
 
-use super::version_files::Around;
+use super::version_files::VersionFiles;
 use super::{check_signed, joined, names};
 use crate::cli::authority::manifest::{ReadManifest, manifest_of, read_manifest};
 use crate::cli::shared::{Exit, Facts, Failure, OrFail, Outcome, Output, files};
@@ -60,7 +60,7 @@ impl Assemble {
                  without --out each note is written beside its text",
             ));
         }
-        let mut around = Around::read(&self.notes, &self.bundle)?;
+        let mut around = VersionFiles::read(&self.notes, &self.bundle)?;
         let mut complete = false;
         for group in groups {
             complete |= self.join(output, group, &mut around)?;
@@ -103,7 +103,7 @@ impl Assemble {
     }
 
     /// Joins the signatures of one text and writes them; returns whether there are enough.
-    fn join(&self, output: Output, group: Group, around: &mut Around) -> Outcome<bool> {
+    fn join(&self, output: Output, group: Group, around: &mut VersionFiles) -> Outcome<bool> {
         let Group {
             folder,
             manifest,

@@ -8,7 +8,7 @@ use note::{SignerKey, VerifierKey, b64};
 use receipt::leaf::Role;
 use receipt::{ElectionKind, Fingerprint, Manifest};
 
-use super::version_files::Around;
+use super::version_files::VersionFiles;
 use super::{check_signed, joined, names};
 use crate::cli::authority::facts_of;
 use crate::cli::authority::manifest::{ReadManifest, manifest_of, read_manifest};
@@ -26,7 +26,7 @@ Examples:
   tally election sign ceremony/manifest.txt --key A1.key
   tally election sign version-2/manifest.txt --bundle caucus-bundle --key A2.key
   tally election sign ceremony/successors/*/manifest.txt --bundle ceremony --key A1.key")]
-pub(crate) struct Sign {
+pub(crate) struct SignManifest {
     /// Unsigned manifests, or notes with other signatures; they are signed one after the other.
     #[arg(required = true, value_name = "MANIFEST")]
     manifests: Vec<PathBuf>,
@@ -46,13 +46,13 @@ pub(crate) struct Sign {
     passphrases: Passphrases,
 }
 
-impl Sign {
+impl SignManifest {
     pub(crate) fn run(self, output: Output) -> Outcome {
         if self.out.is_some() && self.manifests.len() > 1 {
             return Err(Failure::new(Exit::Usage, "--out names one file")
                 .now("leave --out out: each signature is then written beside its manifest"));
         }
-        let around = Around::read(&self.manifests, &self.bundle)?;
+        let around = VersionFiles::read(&self.manifests, &self.bundle)?;
         let key = self.passphrases.signer(output, &self.key)?;
         for file in &self.manifests {
             self.sign(output, file, &around, &key)?;
@@ -60,7 +60,13 @@ impl Sign {
         Ok(Exit::Done)
     }
 
-    fn sign(&self, output: Output, file: &Path, around: &Around, key: &SignerKey) -> Outcome<()> {
+    fn sign(
+        &self,
+        output: Output,
+        file: &Path,
+        around: &VersionFiles,
+        key: &SignerKey,
+    ) -> Outcome<()> {
         let read = read_manifest(file)?;
         let manifest = manifest_of(&read.text, file)?;
         let before = around.before(&manifest)?;

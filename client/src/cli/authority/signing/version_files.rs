@@ -12,13 +12,13 @@ use receipt::{Bundle, BundledManifest, Election, Leaf, Manifest};
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, trust};
 
 /// The files that manifests name, and the versions before them.
-pub(super) struct Around {
+pub(super) struct VersionFiles {
     bundle: Bundle,
 }
 
-impl Around {
+impl VersionFiles {
     /// Reads the files in the folders of these manifests, and the versions and files in these bundles.
-    pub(super) fn read(manifests: &[PathBuf], bundles: &[PathBuf]) -> Outcome<Around> {
+    pub(super) fn read(manifests: &[PathBuf], bundles: &[PathBuf]) -> Outcome<VersionFiles> {
         let mut all = Bundle::default();
         let beside: BTreeSet<&Path> = manifests.iter().map(|file| folder_of(file)).collect();
         let bundles = bundles.iter().map(PathBuf::as_path);
@@ -33,7 +33,7 @@ impl Around {
                 all.manifests.extend(read.manifests);
             }
         }
-        Ok(Around { bundle: all })
+        Ok(VersionFiles { bundle: all })
     }
 
     /// The previous version, found by the hash in this one.

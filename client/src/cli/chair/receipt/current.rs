@@ -10,7 +10,7 @@ use merkle::LeafHash;
 use proto::v1;
 use serde::Serialize;
 
-use crate::cli::shared::current_report::{self, Standing};
+use crate::cli::shared::current_report::{self, CurrentReport};
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt, of_hash};
 use crate::cli::shared::{Exit, Failure, Outcome, Output, Remote, trust};
 
@@ -33,7 +33,7 @@ pub(crate) struct Current {
 }
 
 #[derive(Serialize)]
-struct Answer {
+struct CurrentReportAnswer {
     unit: String,
     /// The leaf's number in the receipt.
     leaf_index: u64,
@@ -85,13 +85,13 @@ impl Current {
         let standing = current_report::find(&connections, unit).await?;
         let head = standing.as_ref();
         let stands = head.is_some_and(|head| head.hash == receipt.leaf_hash());
-        let beside = |head: &Standing| {
+        let beside = |head: &CurrentReport| {
             let mut beside = head.beside.iter();
             beside
                 .find(|other| Some(other.leaf_index) == current)
                 .map(|other| other.standing.clone())
         };
-        let answer = Answer {
+        let answer = CurrentReportAnswer {
             unit: unit.to_string(),
             leaf_index: index,
             current_leaf_index: current,
@@ -118,7 +118,7 @@ async fn place_of(connections: &Connections, leaf: LeafHash) -> Outcome<Option<u
     })
 }
 
-impl Answer {
+impl CurrentReportAnswer {
     fn words(&self) -> String {
         let unit = &self.unit;
         let now = match (self.stands, self.head_leaf_index, self.head_seq) {

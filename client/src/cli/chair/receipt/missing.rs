@@ -12,7 +12,7 @@ use serde::Serialize;
 
 /// The signatures that a leaf lacks for a level.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub(super) struct Missing {
+pub(super) struct MissingSignatures {
     /// Nodes that have signed for the leaf.
     signed: Vec<String>,
     /// How many nodes the level needs.
@@ -25,7 +25,7 @@ pub(super) struct Missing {
     no_answer: Vec<String>,
 }
 
-impl Missing {
+impl MissingSignatures {
     /// Fetches the newest checkpoint of every node and counts the signatures on those that include the leaf.
     pub(super) async fn ask(
         connections: &Connections,
@@ -33,7 +33,7 @@ impl Missing {
         leaf: LeafIndex,
         level: ReceiptLevel,
         held: Option<&Receipt>,
-    ) -> Missing {
+    ) -> MissingSignatures {
         let version = election.latest();
         let mut hands: BTreeMap<u64, BTreeSet<String>> = BTreeMap::new();
         if let Some(held) = held {
@@ -53,15 +53,15 @@ impl Missing {
         // Signatures only count together if they are on the same checkpoint. Take the one with the
         // most.
         let best = hands.into_values().max_by_key(BTreeSet::len);
-        let missing = Missing::of(version.manifest(), level, &best.unwrap_or_default());
-        Missing {
+        let missing = MissingSignatures::of(version.manifest(), level, &best.unwrap_or_default());
+        MissingSignatures {
             no_answer,
             ..missing
         }
     }
 
     /// Compares the signers, named by their ids in the manifest, with the level's requirements.
-    fn of(manifest: &Manifest, level: ReceiptLevel, hands: &BTreeSet<String>) -> Missing {
+    fn of(manifest: &Manifest, level: ReceiptLevel, hands: &BTreeSet<String>) -> MissingSignatures {
         let ids = manifest.nodes.iter().map(|node| node.id.to_string());
         let (signed, absent): (Vec<String>, Vec<String>) = ids.partition(|id| hands.contains(id));
         let outside = manifest.witnesses.iter().map(|line| line.id.to_string());
@@ -71,7 +71,7 @@ impl Missing {
             ReceiptLevel::Final => (manifest.final_quorum(), true),
         };
         let has_witness = outside.iter().any(|id| hands.contains(id));
-        Missing {
+        MissingSignatures {
             nodes: if signed.len() < needed {
                 absent
             } else {
@@ -191,7 +191,7 @@ mod tests {
     fn said(nodes: u16, witnesses: &[&str], level: ReceiptLevel, hands: &[&str]) -> String {
         let (_, election) = made(nodes, witnesses);
         let hands = hands.iter().map(|hand| (*hand).to_owned()).collect();
-        Missing::of(election.latest().manifest(), level, &hands).words()
+        MissingSignatures::of(election.latest().manifest(), level, &hands).words()
     }
 
     #[test]

@@ -19,7 +19,7 @@ use crate::cli::shared::args::Remote;
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt, of_hash};
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, files, trust};
 
-use super::missing::Missing;
+use super::missing::MissingSignatures;
 
 /// Replace receipts by their final form when the cluster has it.
 #[derive(Debug, Args)]
@@ -34,7 +34,7 @@ Exit codes: 0 if all receipts are final, 11 if one is not final yet.
 
 Example:
   tally receipt upgrade outbox/*.receipt")]
-pub(crate) struct Upgrade {
+pub(crate) struct UpgradeReceipt {
     /// Receipt files.
     #[arg(required = true)]
     files: Vec<PathBuf>,
@@ -76,10 +76,10 @@ struct Waiting {
     file: String,
     sentence: String,
     #[serde(skip_serializing_if = "Option::is_none")]
-    missing: Option<Missing>,
+    missing: Option<MissingSignatures>,
 }
 
-impl Upgrade {
+impl UpgradeReceipt {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let opened = trust::open_folder(&self.remote.trust)?;
         let connections = self.remote.network.connect()?;
@@ -129,7 +129,8 @@ impl Fetch {
             FoundReceipt::Pending(leaf) => {
                 let leaf = LeafIndex::new(leaf);
                 let level = self.level.into();
-                let missing = Missing::ask(&connections, election, leaf, level, None).await;
+                let missing =
+                    MissingSignatures::ask(&connections, election, leaf, level, None).await;
                 return Err(not_yet(level, &missing));
             }
             FoundReceipt::Unknown => {
@@ -169,7 +170,7 @@ impl Fetch {
     }
 }
 
-fn not_yet(level: ReceiptLevel, missing: &Missing) -> Failure {
+fn not_yet(level: ReceiptLevel, missing: &MissingSignatures) -> Failure {
     let now = match level {
         ReceiptLevel::Receipt => "the leaf is recorded; try again in a moment",
         ReceiptLevel::Final => {
@@ -234,7 +235,7 @@ async fn better(
     else {
         // The node may be behind the cluster. The given receipt proves that the leaf exists.
         let (leaf, level) = (held.index(), ReceiptLevel::Final);
-        let missing = Missing::ask(connections, election, leaf, level, Some(held)).await;
+        let missing = MissingSignatures::ask(connections, election, leaf, level, Some(held)).await;
         return waits(missing.words(), Some(missing));
     };
     let why = match verified(&unverified, election) {

@@ -5,7 +5,7 @@ use std::path::Path;
 use headquarters::Role;
 use release::Table;
 
-use crate::cli::shared::wrong_file::Expected;
+use crate::cli::shared::wrong_file::ExpectedFileKind;
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, names};
 
 /// The highest number of a card.
@@ -13,14 +13,14 @@ pub(super) const LAST_NUMBER: u32 = 10_000;
 
 /// A person in the list.
 #[derive(Debug)]
-pub(super) struct Listed {
+pub(super) struct ListedPerson {
     pub(super) line: u64,
     pub(super) name: String,
     pub(super) role: Role,
     pub(super) number: Option<u32>,
 }
 
-impl Listed {
+impl ListedPerson {
     /// The failure if this person cannot get a card.
     pub(super) fn wrong(&self, why: &str) -> Failure {
         wrong(self.line, why)
@@ -28,11 +28,11 @@ impl Listed {
 }
 
 /// Reads the list.
-pub(super) fn people(path: &Path) -> Outcome<Vec<Listed>> {
+pub(super) fn people(path: &Path) -> Outcome<Vec<ListedPerson>> {
     let table = Table::read(path, &["name", "role"])
         .or_fail(Exit::Usage, "the list of people cannot be read")
         .now("save it as CSV with the columns `name` and `role`; `tally election import` writes one to fill in")
-        .map_err(|failure| Expected::People.or_other(path, failure))?;
+        .map_err(|failure| ExpectedFileKind::People.or_other(path, failure))?;
     let mut people = Vec::new();
     for row in table.rows() {
         let line = row.line();
@@ -58,7 +58,7 @@ pub(super) fn people(path: &Path) -> Outcome<Vec<Listed>> {
         if let Some(fault) = names::printed(name) {
             return Err(wrong(line, &fault));
         }
-        people.push(Listed {
+        people.push(ListedPerson {
             line,
             name: name.to_owned(),
             role,
@@ -92,7 +92,7 @@ fn role(text: &str) -> Option<Role> {
 mod tests {
     use super::*;
 
-    fn listed(text: &str) -> Outcome<Vec<Listed>> {
+    fn listed(text: &str) -> Outcome<Vec<ListedPerson>> {
         let folder = tempfile::tempdir().unwrap();
         let file = folder.path().join("people.csv");
         std::fs::write(&file, text).unwrap();

@@ -2,19 +2,19 @@
 
 use headquarters::{CardHolder, CardHolders};
 
-use super::list::{LAST_NUMBER, Listed};
+use super::list::{LAST_NUMBER, ListedPerson};
 use crate::cli::shared::{Exit, Failure, Outcome};
 
 /// A person with the number of the new card.
 #[derive(Debug)]
-pub(super) struct Numbered {
-    pub(super) person: Listed,
+pub(super) struct NumberedPerson {
+    pub(super) person: ListedPerson,
     pub(super) number: u32,
     /// The holder of the card that ends.
     pub(super) ends: Option<CardHolder>,
 }
 
-impl Numbered {
+impl NumberedPerson {
     /// Whether the number passes to a person of another name.
     pub(super) fn is_taken_over(&self) -> bool {
         let ends = self.ends.as_ref();
@@ -37,13 +37,13 @@ impl Numbered {
 /// Numbers the people. A number in the list counts first, then `first`. Otherwise a person who has a card keeps its
 /// number, and a new name gets a number that was never used.
 pub(super) fn assign(
-    people: Vec<Listed>,
+    people: Vec<ListedPerson>,
     first: Option<u32>,
     known: &CardHolders,
-) -> Outcome<Vec<Numbered>> {
+) -> Outcome<Vec<NumberedPerson>> {
     let given: Vec<u32> = people.iter().filter_map(|person| person.number).collect();
     let mut unused = (known.last_number.saturating_add(1)..).filter(|it| !given.contains(it));
-    let mut numbered: Vec<Numbered> = Vec::with_capacity(people.len());
+    let mut numbered: Vec<NumberedPerson> = Vec::with_capacity(people.len());
     for (place, person) in (0_u32..).zip(people) {
         let is_free = |number: u32| numbered.iter().all(|other| other.number != number);
         let own = known.holders.iter().find(|holder| {
@@ -64,7 +64,7 @@ pub(super) fn assign(
             return Err(person.wrong(&format!("two people have the number {number}")));
         }
         let ends = known.holders.iter().find(|it| it.number.0 == number);
-        numbered.push(Numbered {
+        numbered.push(NumberedPerson {
             person,
             number,
             ends: ends.cloned(),
@@ -74,9 +74,9 @@ pub(super) fn assign(
 }
 
 /// Refuses to give a person's number to another.
-pub(super) fn check_owners(numbered: &[Numbered]) -> Outcome<()> {
+pub(super) fn check_owners(numbered: &[NumberedPerson]) -> Outcome<()> {
     let taken = numbered.iter().filter(|card| card.is_taken_over());
-    let taken: Vec<String> = taken.filter_map(Numbered::ending).collect();
+    let taken: Vec<String> = taken.filter_map(NumberedPerson::ending).collect();
     if taken.is_empty() {
         return Ok(());
     }
@@ -100,7 +100,7 @@ mod tests {
     use super::*;
 
     /// Ana has card 1 and Bo card 2. Number 3 was used by a person who is no longer known.
-    fn assigned(list: &[(&str, Option<u32>)], first: Option<u32>) -> Outcome<Vec<Numbered>> {
+    fn assigned(list: &[(&str, Option<u32>)], first: Option<u32>) -> Outcome<Vec<NumberedPerson>> {
         let holder = |number, name: &str| CardHolder {
             number: PersonNumber(number),
             name: name.to_owned(),
@@ -110,12 +110,15 @@ mod tests {
             holders: vec![holder(1, "Ana"), holder(2, "Bo")],
             last_number: 3,
         };
-        let people = list.iter().zip(2..).map(|((name, number), line)| Listed {
-            line,
-            name: (*name).to_owned(),
-            role: Role::Operator,
-            number: *number,
-        });
+        let people = list
+            .iter()
+            .zip(2..)
+            .map(|((name, number), line)| ListedPerson {
+                line,
+                name: (*name).to_owned(),
+                role: Role::Operator,
+                number: *number,
+            });
         assign(people.collect(), first, &known)
     }
 
@@ -125,7 +128,7 @@ mod tests {
         let cards = assigned(&list, None).unwrap();
         let numbers: Vec<u32> = cards.iter().map(|card| card.number).collect();
         assert_eq!(numbers, [5, 2, 4, 6]);
-        let ended: Vec<String> = cards.iter().filter_map(Numbered::ending).collect();
+        let ended: Vec<String> = cards.iter().filter_map(NumberedPerson::ending).collect();
         assert_eq!(ended, ["card 2 of Bo (supervisor)"]);
         check_owners(&cards).unwrap();
     }

@@ -26,7 +26,7 @@ Print it on a machine without a network, seal the envelopes, then delete the PDF
 
 Example:
   tally key cards sealed/chairs --bundle caucus-bundle --out cards.pdf --pages https://report.example")]
-pub(crate) struct Cards {
+pub(crate) struct KeyCards {
     /// The folder of the chairs' keys.
     folder: PathBuf,
     /// The PDF to write; it must not exist.
@@ -94,7 +94,7 @@ pub(crate) struct FromCard {
     passphrases: Passphrases,
 }
 
-impl Cards {
+impl KeyCards {
     pub(super) fn run(self, output: Output) -> Outcome {
         let opened = trust::open_folder(&self.trust)?;
         let election = &opened.election;
@@ -174,8 +174,8 @@ impl FromCard {
 
     fn key(&self, output: Output) -> Outcome<SignerKey> {
         let seed = match key_card::read(output, self.show)? {
-            key_card::Taken::Scanned(key) => return Ok(*key),
-            key_card::Taken::Typed(card) => card.seed,
+            key_card::CardContent::Scanned(key) => return Ok(*key),
+            key_card::CardContent::Typed(card) => card.seed,
         };
         let name = self.name.clone().ok_or_else(|| {
             Failure::new(Exit::Usage, "the owner of the key was not given")

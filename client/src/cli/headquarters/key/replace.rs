@@ -9,15 +9,15 @@ use client_core::random::{Random as _, SystemRandom};
 use client_core::shell;
 use keyfile::SecretKey;
 use note::{KeyName, SignedNote, SignerKey, VerifierKey};
-use receipt::leaf::{Earlier, Enrol, KeyReference, Place, Reason, Revoke, Role};
+use receipt::leaf::{Earlier, Enrol, KeyReference, Place, Revoke, Role, StatedReason};
 use receipt::{Election, Leaf};
 
 use super::cards::Sheets;
 use super::{holder, paper};
 use crate::cli::on_network;
 use crate::cli::shared::{
-    Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, Signers, SigningSession, Why,
-    describe, files, key_place, send, signers, warn,
+    Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, ReasonFlag, Signers,
+    SigningSession, describe, files, key_place, send, signers, warn,
 };
 
 /// Replace a lost or stolen key with a new one for the same place; two registrars sign.
@@ -40,7 +40,7 @@ Examples:
   tally sign new.note new.revoke.note --key registrar-2.key
   tally key replace --role operator --person operator-2 --out operator-2.new.key \\
       --reason 'laptop left in a taxi' --key registrar-1.key --key registrar-2.key")]
-pub(crate) struct Replace {
+pub(crate) struct ReplaceKey {
     /// The unit of the old key.
     #[arg(long, conflicts_with = "role")]
     unit: Option<UnitId>,
@@ -63,16 +63,16 @@ pub(crate) struct Replace {
     #[arg(long, value_name = "FILE", conflicts_with = "out")]
     verifier: Option<PathBuf>,
     #[command(flatten)]
-    made: Made,
+    made: NewKeyFiles,
     #[command(flatten)]
-    why: Why,
+    why: ReasonFlag,
     #[command(flatten)]
     signers: Signers,
 }
 
 /// The files for a key that is made here.
 #[derive(Debug, Args)]
-struct Made {
+struct NewKeyFiles {
     /// The file for the new secret key; it must not exist.
     #[arg(long, value_name = "FILE", required_unless_present = "verifier")]
     out: Option<PathBuf>,
@@ -90,7 +90,7 @@ struct Made {
     new_passphrase_file: Option<PathBuf>,
 }
 
-impl Replace {
+impl ReplaceKey {
     pub(crate) fn run(mut self: Box<Self>, output: Output) -> Outcome {
         let place = self.place()?;
         // If a second signature is missing, the notes are written beside the new key.
@@ -197,7 +197,7 @@ impl Replace {
     }
 }
 
-impl Made {
+impl NewKeyFiles {
     /// Writes the key and its card. The key must be on disk before the first signature, so that no leaf names a key
     /// that was lost.
     fn keep(
@@ -317,7 +317,11 @@ fn place_words(place: &Place) -> String {
     }
 }
 
-fn revoke(session: &SigningSession, old: Option<&KeyReference>, reason: Reason) -> Outcome<Leaf> {
+fn revoke(
+    session: &SigningSession,
+    old: Option<&KeyReference>,
+    reason: StatedReason,
+) -> Outcome<Leaf> {
     let old = old.ok_or_else(|| {
         let what = "this place has no key, so none can be revoked";
         Failure::new(Exit::Usage, what).now("give the stolen public key with --replaces FILE")

@@ -17,14 +17,14 @@ const MOST_ATTEMPTS: u32 = 30;
 
 /// How much the program has brought.
 #[derive(Debug, Default, Serialize)]
-pub(super) struct Brought {
+pub(super) struct MailCounts {
     pub(super) messages: u64,
     pub(super) photographs: u64,
 }
 
 /// Why a check of the mailbox stopped: an error of the mail server, or a refusal by headquarters.
 #[derive(derive_more::From)]
-pub(super) enum Stopped {
+pub(super) enum PollError {
     Mail(MailboxError),
     Desk(NotDone),
 }
@@ -35,7 +35,7 @@ type MessageKey = (u32, u32);
 /// Checks one mailbox, over several connections.
 #[derive(Debug, Default)]
 pub(super) struct Poller {
-    pub(super) brought: Brought,
+    pub(super) brought: MailCounts,
     /// Messages that headquarters has but the server could not mark.
     unmarked: BTreeSet<MessageKey>,
     /// Failed attempts for each message that the server did not deliver.
@@ -79,7 +79,7 @@ impl Poller {
         &mut self,
         mailbox: &mut Mailbox,
         delivery: &Delivery,
-    ) -> Result<(), Stopped> {
+    ) -> Result<(), PollError> {
         let validity = mailbox.validity();
         let mut untaken = mailbox.untaken().await?;
         untaken.retain(|number| !self.unmarked.contains(&(validity, *number)));

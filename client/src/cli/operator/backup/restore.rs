@@ -9,7 +9,7 @@ use serde::Serialize;
 use serde_json::Value;
 
 use super::{describe, inside, open, prove};
-use crate::cli::operator::recover::{HandedIn, Listed, open_with};
+use crate::cli::operator::recover::{CopySummary, HandedIn, open_with};
 use crate::cli::shared::args::Trust;
 use crate::cli::shared::{Outcome, Output, files};
 
@@ -24,7 +24,7 @@ the witnesses' last checkpoints. If you get more of them later, run `tally recov
 Example:
   tally backup restore night.tar --out copy --fingerprint CODE \\
       --receipts outboxes --log campaign-archive --witness witness-folder")]
-pub(crate) struct Restore {
+pub(crate) struct RestoreBackup {
     /// The backup file.
     file: PathBuf,
     /// The folder to unpack to. It must be new or empty, such as a mounted disk.
@@ -37,14 +37,14 @@ pub(crate) struct Restore {
 }
 
 #[derive(Serialize)]
-struct Restored {
+struct RestoredBackup {
     folder: String,
     backup: Value,
     #[serde(flatten)]
-    after: Listed,
+    after: CopySummary,
 }
 
-impl Restore {
+impl RestoreBackup {
     pub(super) fn run(self, output: Output) -> Outcome {
         self.trust.remark(output);
         let room = files::Room::at(&self.out)?;
@@ -54,7 +54,7 @@ impl Restore {
             room.clear();
         }
         let (inventory, after) = restored?;
-        let restored = Restored {
+        let restored = RestoredBackup {
             folder: self.out.display().to_string(),
             backup: inside(&self.file, &inventory),
             after,
@@ -70,7 +70,7 @@ impl Restore {
         })
     }
 
-    fn restore(&self, output: Output) -> Outcome<(Inventory, Listed)> {
+    fn restore(&self, output: Output) -> Outcome<(Inventory, CopySummary)> {
         let inventory = open(&self.file, Keep::Durably(&self.out))?;
         prove(&self.file, &inventory, &self.out, &self.trust)?;
         let (opened, leaves) = open_with(&self.trust, Some(&self.out))?;

@@ -26,7 +26,7 @@ pub(crate) struct Cosigning {
 }
 
 #[derive(Serialize)]
-struct Shown {
+struct CosigningSummary {
     nodes: Vec<SigningNode>,
 }
 
@@ -50,14 +50,14 @@ impl Cosigning {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.network.connect()?;
         let view = View::of(&connections).await;
-        let shown = Shown::of(&view);
+        let shown = CosigningSummary::of(&view);
         output.result("tally.cluster-cosigning/v1", &shown, || shown.words())?;
         let cosign = |node: &SigningNode| node.cosigns == Some(true);
         Ok(ended(shown.nodes.iter().all(cosign), &view))
     }
 }
 
-impl Shown {
+impl CosigningSummary {
     fn of(view: &View) -> Self {
         let nobody = v1::NodeStatus::default();
         let nodes = view.nodes.iter().map(|(address, answer)| {
@@ -122,7 +122,7 @@ mod tests {
         let address = NodeAddress::parse("127.0.0.1:1").unwrap();
         let answers = [Ok(signs), Ok(stopped), Ok(earlier), Err(Trouble::TimedOut)];
         let nodes = answers.map(|answer| (address.clone(), answer)).into();
-        let words = Shown::of(&View { nodes }).words();
+        let words = CosigningSummary::of(&View { nodes }).words();
         let expected = "\
 n1 signs
 n2 has stopped signing: its tree was rewritten

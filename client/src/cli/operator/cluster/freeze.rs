@@ -36,7 +36,7 @@ back.
 
 Example:
   tally cluster upgrade --to 1.0.1 --key admin-1.key")]
-pub(crate) struct Upgrade {
+pub(crate) struct UpgradeCluster {
     /// The new build.
     #[arg(long, value_name = "BUILD", value_parser = build)]
     to: BuildName,
@@ -64,7 +64,7 @@ impl Freeze {
     }
 }
 
-impl Upgrade {
+impl UpgradeCluster {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let open = self.options.open(output)?;
         said(output, &open.controls()?.upgrade(self.to).await?)

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use admin::members::majority::{Loss, Voters};
-use admin::members::replace::{Replacement, Step, Successor};
+use admin::members::replace::{ReplaceStep, Replacement, Successor};
 use admin::members::{Controls, Error, View, look_until};
 use clap::Args;
 use client_core::clock::{Clock as _, SystemClock};
@@ -19,7 +19,7 @@ use serde_json::json;
 use super::guard::Guard;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::secrets::Passphrases;
-use crate::cli::shared::signing_session::Why;
+use crate::cli::shared::signing_session::ReasonFlag;
 use crate::cli::shared::{
     Advise, Exit, Failure, OrFail, Outcome, Output, trust, warn, without_nulls,
 };
@@ -95,14 +95,14 @@ a node loses its directory, replace it; it cannot be added again.
 
 Example:
   tally cluster add n4 --at 10.0.0.4:7100 --key admin-1.key")]
-pub(crate) struct Add {
+pub(crate) struct AddMember {
     /// The node's id in the manifest.
     node: String,
     #[command(flatten)]
     options: OrderOptions,
 }
 
-impl Add {
+impl AddMember {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let open = self.options.open(output)?;
         let token = open.controls()?.add(&self.node).await?;
@@ -127,7 +127,7 @@ order.
 
 Example:
   tally cluster promote n4 n5 --key admin-1.key")]
-pub(crate) struct Promote {
+pub(crate) struct PromoteMember {
     /// The nodes' ids.
     #[arg(id = "ids", value_name = "NODE", required = true)]
     nodes: Vec<String>,
@@ -135,7 +135,7 @@ pub(crate) struct Promote {
     options: OrderOptions,
 }
 
-impl Promote {
+impl PromoteMember {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let open = self.options.open(output)?;
         let controls = open.controls()?;
@@ -224,7 +224,7 @@ skips finished steps.
 Example:
   tally cluster replace n3 --by n4 --successors night/successors --reason 'n3 burnt' \\
       --at 10.0.0.4:7100 --key admin-1.key --key admin-2.key")]
-pub(crate) struct Replace {
+pub(crate) struct ReplaceMember {
     /// The dead node.
     node: String,
     /// The spare that replaces it.
@@ -234,14 +234,14 @@ pub(crate) struct Replace {
     #[arg(long, value_name = "DIR")]
     successors: PathBuf,
     #[command(flatten)]
-    why: Why,
+    why: ReasonFlag,
     #[command(flatten)]
     guard: Guard,
     #[command(flatten)]
     options: OrderOptions,
 }
 
-impl Replace {
+impl ReplaceMember {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let open = self.options.open(output)?;
         let successors = Successor::read_all(&self.successors).or_fail(
@@ -264,7 +264,7 @@ impl Replace {
         let mut version = 0;
         let replacing = open.controls()?;
         let replacing = replacing.replace(&replacement, &open.keys, |step| {
-            if let Step::InForce(in_force) = step {
+            if let ReplaceStep::InForce(in_force) = step {
                 version = in_force;
             }
             output.say(&said(step, &replacement.out, &replacement.by));
@@ -287,15 +287,15 @@ impl Replace {
     }
 }
 
-fn said(step: Step, out: &str, by: &str) -> String {
+fn said(step: ReplaceStep, out: &str, by: &str) -> String {
     match step {
-        Step::Joining => format!("{by} joins and receives the log"),
-        Step::CaughtUp => format!("{by} has caught up"),
-        Step::InForce(version) => {
+        ReplaceStep::Joining => format!("{by} joins and receives the log"),
+        ReplaceStep::CaughtUp => format!("{by} has caught up"),
+        ReplaceStep::InForce(version) => {
             format!("manifest version {version} is in force: receipts count {by}, not {out}")
         }
-        Step::Voting => format!("{by} votes, {out} has left"),
-        Step::Ready => format!("{by} is ready"),
+        ReplaceStep::Voting => format!("{by} votes, {out} has left"),
+        ReplaceStep::Ready => format!("{by} is ready"),
     }
 }
 
@@ -308,14 +308,14 @@ other version takes effect when it is in the log.
 
 Example:
   tally cluster succeed ceremony/version-2")]
-pub(crate) struct Succeed {
+pub(crate) struct ActivateSuccessor {
     /// The version's folder.
     folder: PathBuf,
     #[command(flatten)]
     remote: Remote,
 }
 
-impl Succeed {
+impl ActivateSuccessor {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let version = Successor::read(&self.folder)
             .or_fail(

@@ -21,16 +21,16 @@ use serde_json::json;
 use self::members::{NodeOrder, OrderOptions};
 use super::administrator::Administrator;
 use crate::cli::shared::args::Remote;
-use crate::cli::shared::trust::Pinned;
+use crate::cli::shared::trust::PinSource;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, Progress, trust};
 
 /// Start a cluster and manage its nodes.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Verb {
-    Init(Init),
-    Status(status::Status),
-    Add(members::Add),
-    Promote(members::Promote),
+pub(crate) enum ClusterCommand {
+    Init(InitCluster),
+    Status(status::ClusterStatus),
+    Add(members::AddMember),
+    Promote(members::PromoteMember),
     /// Remove a node for good, after the current manifest no longer names it.
     #[command(after_help = "\
 The leader does this by itself when a manifest version without the node is in force; use `tally
@@ -40,8 +40,8 @@ ordinal. If you remove the leader, another node leads.
 Example:
   tally cluster remove n3 --key admin-1.key")]
     Remove(members::GuardedOrder),
-    Replace(members::Replace),
-    Succeed(members::Succeed),
+    Replace(members::ReplaceMember),
+    Succeed(members::ActivateSuccessor),
     /// Make a node the leader.
     #[command(after_help = "\
 Example:
@@ -71,7 +71,7 @@ Example:
     ResumeCosigning(NodeOrder),
     Restart(restart::Restart),
     Freeze(freeze::Freeze),
-    Upgrade(freeze::Upgrade),
+    Upgrade(freeze::UpgradeCluster),
     /// Allow any build again.
     #[command(after_help = "\
 Example:
@@ -91,21 +91,21 @@ Example:
   tally cluster init --bundle night/bundle --fingerprint CODE \\
       --nodes 127.0.0.1:7100,127.0.0.1:7110,127.0.0.1:7120 --ca night/ca.crt \\
       --key night/keys/admin/admin-1.key")]
-pub(crate) struct Init {
+pub(crate) struct InitCluster {
     #[command(flatten)]
     administrator: Administrator,
     #[command(flatten)]
     remote: Remote,
 }
 
-impl Verb {
+impl ClusterCommand {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         match self {
-            Verb::Init(init) => init.run(output).await,
-            Verb::Status(status) => status.run(output).await,
-            Verb::Add(add) => add.run(output).await,
-            Verb::Promote(promote) => promote.run(output).await,
-            Verb::Remove(node) => {
+            ClusterCommand::Init(init) => init.run(output).await,
+            ClusterCommand::Status(status) => status.run(output).await,
+            ClusterCommand::Add(add) => add.run(output).await,
+            ClusterCommand::Promote(promote) => promote.run(output).await,
+            ClusterCommand::Remove(node) => {
                 node.give(
                     output,
                     Loss::Removal,
@@ -114,15 +114,15 @@ impl Verb {
                 )
                 .await
             }
-            Verb::Replace(replace) => replace.run(output).await,
-            Verb::Succeed(succeed) => succeed.run(output).await,
-            Verb::Transfer(node) => {
+            ClusterCommand::Replace(replace) => replace.run(output).await,
+            ClusterCommand::Succeed(succeed) => succeed.run(output).await,
+            ClusterCommand::Transfer(node) => {
                 node.give(output, ("transferred", "leads"), async |it, id| {
                     it.transfer(id).await.map(|()| Obeyed::default())
                 })
                 .await
             }
-            Verb::Drain(node) => {
+            ClusterCommand::Drain(node) => {
                 node.give(
                     output,
                     Loss::Stop,
@@ -131,14 +131,14 @@ impl Verb {
                 )
                 .await
             }
-            Verb::Resume(node) => {
+            ClusterCommand::Resume(node) => {
                 node.give(output, ("resumed", "takes part again"), async |it, id| {
                     it.resume(id).await
                 })
                 .await
             }
-            Verb::Cosigning(cosigning) => cosigning.run(output).await,
-            Verb::ResumeCosigning(node) => {
+            ClusterCommand::Cosigning(cosigning) => cosigning.run(output).await,
+            ClusterCommand::ResumeCosigning(node) => {
                 node.give(
                     output,
                     ("cosigning-resumed", "signs again"),
@@ -146,19 +146,19 @@ impl Verb {
                 )
                 .await
             }
-            Verb::Restart(restart) => restart.run(output).await,
-            Verb::Freeze(freeze) => freeze.run(output).await,
-            Verb::Upgrade(upgrade) => upgrade.run(output).await,
-            Verb::Unfreeze(options) => freeze::unfreeze(options, output).await,
+            ClusterCommand::Restart(restart) => restart.run(output).await,
+            ClusterCommand::Freeze(freeze) => freeze.run(output).await,
+            ClusterCommand::Upgrade(upgrade) => upgrade.run(output).await,
+            ClusterCommand::Unfreeze(options) => freeze::unfreeze(options, output).await,
         }
     }
 }
 
-impl Init {
+impl InitCluster {
     async fn run(self, output: Output) -> Outcome {
         self.remote.trust.remark(output);
         let opened = trust::open_folder(&self.remote.trust)?;
-        if opened.pinned == Pinned::FromBundle {
+        if opened.pinned == PinSource::FromBundle {
             return Err(
                 Failure::new(Exit::Usage, "a fingerprint is needed to start a cluster")
                     .why("without it nothing proves that this is the right bundle")

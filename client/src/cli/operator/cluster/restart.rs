@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use admin::members::View;
 use admin::members::majority::{Loss, Voters};
-use admin::members::restart::{self, Others, Step};
+use admin::members::restart::{self, OtherNodes, RestartStep};
 use clap::Args;
 use client_core::clock::{Clock as _, SystemClock};
 use serde_json::json;
@@ -49,13 +49,13 @@ impl Restart {
         let guarding = self.guard.check(&open.connections, Loss::Stop, &self.only);
         guarding.await?;
         let others = if self.guard.force {
-            Others::Ignored
+            OtherNodes::Ignored
         } else {
-            Others::Healthy
+            OtherNodes::Healthy
         };
         let voters = Voters::of(&View::of(&open.connections).await);
         let problems = voters.map(|voters| voters.problems()).unwrap_or_default();
-        if others == Others::Healthy && !problems.is_empty() {
+        if others == OtherNodes::Healthy && !problems.is_empty() {
             let problems = problems.join("; ");
             output.say(&format!("{problems}; waiting until every node is healthy"));
         }
@@ -69,7 +69,7 @@ impl Restart {
         let controls = open.controls()?;
         let restarting = controls.restart_with(&plan, others, |step| {
             output.say(&said(step));
-            if let Step::Well {
+            if let RestartStep::Well {
                 node,
                 after,
                 version,
@@ -88,13 +88,13 @@ impl Restart {
     }
 }
 
-fn said(step: &Step) -> String {
+fn said(step: &RestartStep) -> String {
     match step {
-        Step::Drained(node) => format!("{node} is drained"),
-        Step::Restarted(node) => {
+        RestartStep::Drained(node) => format!("{node} is drained"),
+        RestartStep::Restarted(node) => {
             format!("{node}: the command has ended; waiting until the node is healthy")
         }
-        Step::Well {
+        RestartStep::Well {
             node,
             after,
             version,

@@ -22,13 +22,13 @@ node responds.
 
 Example:
   tally cluster status --json | jq '.members[] | {node, role, behind, ready}'")]
-pub(crate) struct Status {
+pub(crate) struct ClusterStatus {
     #[command(flatten)]
     network: Network,
 }
 
 #[derive(Serialize)]
-struct Shown {
+struct ClusterSummary {
     well: bool,
     problems: Vec<String>,
     leader: Option<String>,
@@ -69,11 +69,11 @@ struct Member {
     says: NodeStatus,
 }
 
-impl Status {
+impl ClusterStatus {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.network.connect()?;
         let view = View::of(&connections).await;
-        let shown = Shown::of(&view);
+        let shown = ClusterSummary::of(&view);
         output.result("tally.cluster-status/v1", &shown, || shown.words())?;
         Ok(ended(shown.well, &view))
     }
@@ -140,8 +140,8 @@ fn silent(member: &v1::node_status::Member) -> NodeStatus {
     }
 }
 
-impl Shown {
-    fn of(view: &View) -> Shown {
+impl ClusterSummary {
+    fn of(view: &View) -> ClusterSummary {
         let leader = view.leader().ok().map(|leader| leader.says);
         let seen = view.seen();
         let mut members: Vec<Member> = seen
@@ -156,7 +156,7 @@ impl Shown {
         let voters = members.iter().filter(|member| member.votes);
         let nobody = NodeStatus::default();
         let says = leader.unwrap_or(&nobody);
-        Shown {
+        ClusterSummary {
             well: problems.is_empty(),
             // A node without a majority is not the leader, even if it still reports that role.
             leader: leader
@@ -329,7 +329,7 @@ mod tests {
             (address(), Ok(says(3, "follower"))),
             (address(), Ok(spare)),
         ];
-        let shown = Shown::of(&View {
+        let shown = ClusterSummary::of(&View {
             nodes: nodes.clone(),
         });
         assert!(shown.well, "{:?}", shown.problems);
@@ -341,14 +341,14 @@ mod tests {
             ..says(3, "uninitialized")
         };
         nodes[2].1 = Ok(emptied);
-        let shown = Shown::of(&View {
+        let shown = ClusterSummary::of(&View {
             nodes: nodes.clone(),
         });
         assert!(shown.words().contains("to be replaced"));
         let advice = "`tally cluster replace n3 --by SPARE`";
         assert!(shown.problems[0].contains(advice), "{:?}", shown.problems);
         nodes[2].1 = Err(Trouble::TimedOut);
-        let shown = Shown::of(&View { nodes });
+        let shown = ClusterSummary::of(&View { nodes });
         assert!(!shown.well);
         let silent = shown
             .members

@@ -97,7 +97,7 @@ impl Install {
         let folder = etc.add_folder(self.id.as_str(), &files)?;
 
         let fingerprint = receipt::Fingerprint::of(*election.genesis()).to_string();
-        if opened.pinned == trust::Pinned::FromBundle {
+        if opened.pinned == trust::PinSource::FromBundle {
             output::warn(&format!(
                 "compare the fingerprint with the published one: {fingerprint}"
             ));

@@ -29,12 +29,12 @@ const FILES: [(&str, &str); 7] = [
 /// A node's files, checked against its line in the manifest, its host and each other.
 #[derive(Debug)]
 pub(super) struct Material {
-    files: Vec<Found>,
+    files: Vec<NodeFiles>,
     folders: Vec<PathBuf>,
 }
 
 #[derive(Debug)]
-struct Found {
+struct NodeFiles {
     name: &'static str,
     path: PathBuf,
     text: String,
@@ -87,7 +87,7 @@ impl Material {
             } else {
                 files::read_text(&path)?
             };
-            found.files.push(Found { name, path, text });
+            found.files.push(NodeFiles { name, path, text });
         }
         if !problems.0.is_empty() {
             let searched: Vec<String> = folders.iter().map(|it| it.display().to_string()).collect();
@@ -135,7 +135,7 @@ impl Material {
         Ok(Some(text))
     }
 
-    fn file(&self, name: &str) -> Option<&Found> {
+    fn file(&self, name: &str) -> Option<&NodeFiles> {
         self.files.iter().find(|found| found.name == name)
     }
 

@@ -29,7 +29,7 @@ Without --from, only the first manifest of the bundle counts as the copy.
 
 Example:
   tally recover list --from copy --receipts outbox --log campaign-a --witness w1 --bundle bundle")]
-pub(crate) struct List {
+pub(crate) struct ListMissing {
     /// A copy of the log.
     #[arg(long, value_name = "DIR")]
     from: Option<PathBuf>,
@@ -56,15 +56,15 @@ pub(crate) struct HandedIn {
 
 /// What a copy has, and what it lacks.
 #[derive(Debug, Serialize)]
-pub(crate) struct Listed {
+pub(crate) struct CopySummary {
     leaves: u64,
     root: String,
     receipts: usize,
-    missing: Vec<Missing>,
+    missing: Vec<MissingNote>,
     /// Notes in outboxes that never got a receipt and are not in the copy.
-    waiting: Vec<Missing>,
+    waiting: Vec<MissingNote>,
     /// The largest trees that others have seen.
-    seen: Vec<Seen>,
+    seen: Vec<ComparedNotes>,
     /// How many lost leaves are still unknown, because there is neither a receipt nor a copy of them.
     unaccounted: u64,
     /// Another copy that begins with this one and is longer.
@@ -74,7 +74,7 @@ pub(crate) struct Listed {
 
 /// A note that was signed and is not in the copy.
 #[derive(Debug, Serialize)]
-struct Missing {
+struct MissingNote {
     /// Its number in the log, if it was recorded.
     #[serde(skip_serializing_if = "Option::is_none")]
     leaf_index: Option<u64>,
@@ -91,12 +91,12 @@ struct Missing {
 }
 
 #[derive(Debug, Serialize)]
-struct Seen {
+struct ComparedNotes {
     by: String,
     leaves: u64,
 }
 
-impl List {
+impl ListMissing {
     pub(super) fn run(self, output: Output) -> Outcome {
         let (opened, leaves) = super::open_with(&self.trust, self.from.as_deref())?;
         let listed = self.handed_in.list(&leaves, &opened.election, output)?;
@@ -111,7 +111,7 @@ impl HandedIn {
         leaves: &[Vec<u8>],
         election: &Election,
         output: Output,
-    ) -> Outcome<Listed> {
+    ) -> Outcome<CopySummary> {
         let mut frontier = Frontier::new();
         for leaf in leaves {
             frontier.push(leaf_hash(leaf));
@@ -122,12 +122,15 @@ impl HandedIn {
         let mut missing = BTreeMap::new();
         let mut seen = Vec::new();
         for (index, receipt) in receipts.range(size..) {
-            missing.insert(*index, Missing::leaf(*index, receipt.entry(), "receipt"));
+            missing.insert(
+                *index,
+                MissingNote::leaf(*index, receipt.entry(), "receipt"),
+            );
         }
         let stated = |receipt: &Receipt| receipt.checkpoint().checkpoint().size.get();
         if let Some(leaves) = receipts.values().map(stated).max() {
             let by = "receipts".to_owned();
-            seen.push(Seen { by, leaves });
+            seen.push(ComparedNotes { by, leaves });
         }
         let mut longer: Option<(u64, String)> = None;
         for folder in &self.logs {
@@ -135,14 +138,14 @@ impl HandedIn {
             same_beginning(leaves, &other, folder)?;
             let end = u64::try_from(other.len()).unwrap_or(u64::MAX);
             for (index, entry) in (0..).zip(&other).skip(leaves.len()) {
-                let leaf = || Missing::leaf(index, entry, "log");
+                let leaf = || MissingNote::leaf(index, entry, "log");
                 missing.entry(index).or_insert_with(leaf);
             }
             let by = folder.display().to_string();
             if end > longer.as_ref().map_or(size, |(end, _)| *end) {
                 longer = Some((end, by.clone()));
             }
-            seen.push(Seen { by, leaves: end });
+            seen.push(ComparedNotes { by, leaves: end });
         }
         for path in &self.witnesses {
             seen.extend(last_seen(path, election, output)?);
@@ -150,7 +153,7 @@ impl HandedIn {
         let highest = seen.iter().map(|seen| seen.leaves).max();
         let lost = highest.unwrap_or(size).saturating_sub(size);
         let known = u64::try_from(missing.len()).unwrap_or(u64::MAX);
-        Ok(Listed {
+        Ok(CopySummary {
             leaves: size,
             root: note::b64::encode_hash(&frontier.root()),
             receipts: receipts.len(),
@@ -163,7 +166,7 @@ impl HandedIn {
     }
 }
 
-impl Listed {
+impl CopySummary {
     pub(crate) fn words(&self) -> String {
         let mut lines = vec![
             format!("the copy has {} leaves, root {}", self.leaves, self.root),
@@ -172,7 +175,12 @@ impl Listed {
         for one in &self.seen {
             lines.push(format!("{} leaves were seen by {}", one.leaves, one.by));
         }
-        lines.extend(self.missing.iter().chain(&self.waiting).map(Missing::words));
+        lines.extend(
+            self.missing
+                .iter()
+                .chain(&self.waiting)
+                .map(MissingNote::words),
+        );
         lines.push(match self.unaccounted {
             0 => "no further leaf is known to be missing".to_owned(),
             many => format!(
@@ -190,7 +198,7 @@ impl Listed {
     }
 }
 
-impl Missing {
+impl MissingNote {
     fn of(entry: &[u8]) -> Self {
         let leaf = Leaf::parse_entry(entry).ok().map(|(leaf, _)| leaf);
         let kind = leaf.as_ref().map(|leaf| leaf.kind().to_string());
@@ -249,7 +257,7 @@ fn same_beginning(leaves: &[Vec<u8>], other: &[Vec<u8>], folder: &Path) -> Outco
 }
 
 /// The size of a witness's last checkpoint, if a key of the election cosigned it.
-fn last_seen(path: &Path, election: &Election, output: Output) -> Outcome<Option<Seen>> {
+fn last_seen(path: &Path, election: &Election, output: Output) -> Outcome<Option<ComparedNotes>> {
     let file = if path.is_dir() {
         path.join(CHECKPOINT)
     } else {
@@ -277,22 +285,22 @@ fn last_seen(path: &Path, election: &Election, output: Output) -> Outcome<Option
         left_out("no node or witness of this election has cosigned it");
         return Ok(None);
     }
-    Ok(Some(Seen {
+    Ok(Some(ComparedNotes {
         by: names.join(", "),
         leaves: stated.size.get(),
     }))
 }
 
 /// Notes in outboxes that have no receipt and are not in the copy.
-fn waiting(paths: &[PathBuf], leaves: &[Vec<u8>]) -> Outcome<Vec<Missing>> {
+fn waiting(paths: &[PathBuf], leaves: &[Vec<u8>]) -> Outcome<Vec<MissingNote>> {
     let mut found = Vec::new();
     for (file, note) in waiting_notes(paths)? {
         if leaves.iter().any(|leaf| leaf == note.bytes()) {
             continue;
         }
-        found.push(Missing {
+        found.push(MissingNote {
             file: Some(file.display().to_string()),
-            ..Missing::of(note.bytes())
+            ..MissingNote::of(note.bytes())
         });
     }
     Ok(found)

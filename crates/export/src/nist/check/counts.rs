@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::ColumnId;
 
-use super::number::{Counted, TenThousandths, read};
+use super::number::{NumberKind, TenThousandths, read};
 use super::tree::{Tree, total_status};
 use super::{Problem, ProblemKind};
 use crate::nist::file::{Contest, DeviceClass, Election, Selection};
@@ -62,11 +62,11 @@ impl<'a> Cells<'a> {
     }
 }
 
-fn counted(kind: Kind<'_>) -> Counted {
+fn counted(kind: Kind<'_>) -> NumberKind {
     if kind.1 == other_type(&ColumnId::SDE) {
-        Counted::Decimal
+        NumberKind::Decimal
     } else {
-        Counted::Whole
+        NumberKind::Whole
     }
 }
 
@@ -229,8 +229,8 @@ fn differs(kind: Kind<'_>, total: TenThousandths, parts: &[TenThousandths]) -> O
     let sum: TenThousandths = parts.iter().sum();
     // The limit is half a ten-thousandth for each. To avoid fractions, twice the difference is compared.
     let allowed = match counted(kind) {
-        Counted::Whole => 0,
-        Counted::Decimal => TenThousandths::try_from(parts.len()).unwrap_or(0) + 1,
+        NumberKind::Whole => 0,
+        NumberKind::Decimal => TenThousandths::try_from(parts.len()).unwrap_or(0) + 1,
     };
     ((total - sum).abs() * 2 > allowed).then(|| {
         format!(

@@ -7,7 +7,7 @@ pub(super) type TenThousandths = i128;
 
 /// The kind of numbers in a set.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Counted {
+pub(super) enum NumberKind {
     /// People or delegates: whole numbers.
     Whole,
     /// State delegate equivalents: at most four decimals.
@@ -15,7 +15,7 @@ pub(super) enum Counted {
 }
 
 /// Reads the digits of a count. Returns the kind of problem if they are not valid.
-pub(super) fn read(digits: &str, counted: Counted) -> Result<TenThousandths, ProblemKind> {
+pub(super) fn read(digits: &str, counted: NumberKind) -> Result<TenThousandths, ProblemKind> {
     let plain = digits.strip_prefix('-').unwrap_or(digits);
     let (whole, part) = plain.split_once('.').unwrap_or((plain, ""));
     let sound = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
@@ -27,9 +27,9 @@ pub(super) fn read(digits: &str, counted: Counted) -> Result<TenThousandths, Pro
     }
     let rest = part.trim_end_matches('0');
     match counted {
-        Counted::Whole if !rest.is_empty() => return Err(ProblemKind::Fraction),
-        Counted::Decimal if rest.len() > 4 => return Err(ProblemKind::BadNumber),
-        Counted::Whole | Counted::Decimal => {}
+        NumberKind::Whole if !rest.is_empty() => return Err(ProblemKind::Fraction),
+        NumberKind::Decimal if rest.len() > 4 => return Err(ProblemKind::BadNumber),
+        NumberKind::Whole | NumberKind::Decimal => {}
     }
     format!("{whole}{rest:0<4}")
         .parse()
@@ -49,10 +49,10 @@ mod tests {
             ("12", 120_000),
             ("2107.0000", 21_070_000),
         ] {
-            assert_eq!(read(digits, Counted::Decimal), Ok(value));
+            assert_eq!(read(digits, NumberKind::Decimal), Ok(value));
         }
         assert_eq!(
-            read("18446744073709551615", Counted::Whole),
+            read("18446744073709551615", NumberKind::Whole),
             Ok(184_467_440_737_095_516_150_000)
         );
         for (digits, kind) in [
@@ -64,10 +64,10 @@ mod tests {
             ("true", ProblemKind::BadNumber),
             ("", ProblemKind::BadNumber),
         ] {
-            assert_eq!(read(digits, Counted::Whole), Err(kind), "{digits}");
+            assert_eq!(read(digits, NumberKind::Whole), Err(kind), "{digits}");
         }
         assert_eq!(
-            read("0.41335", Counted::Decimal),
+            read("0.41335", NumberKind::Decimal),
             Err(ProblemKind::BadNumber)
         );
     }

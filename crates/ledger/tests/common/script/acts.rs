@@ -7,7 +7,7 @@ use note::SignedNote;
 use receipt::leaf::{
     Activate, Amendment, Answer, Answered, Attest, AttestedFigures, CertifiedTotals, ClaimedCell,
     Close, CountAgain, Decision, Dispute, Earlier, Enrol, Figures, FindingName, Gate, KeyReference,
-    Place, Reason, Review, Revoke, Role, RosterChange, Scope, Submission, Void,
+    Place, Review, Revoke, Role, RosterChange, Scope, StatedReason, Submission, Void,
 };
 use receipt::{Header, Leaf};
 
@@ -351,6 +351,6 @@ fn amendment(words: &Words<'_>) -> Amendment {
     Amendment::Withdraw(GroupId::parse(group).unwrap())
 }
 
-fn reason() -> Reason {
-    Reason::parse("as the script says").unwrap()
+fn reason() -> StatedReason {
+    StatedReason::parse("as the script says").unwrap()
 }

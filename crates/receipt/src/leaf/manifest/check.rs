@@ -41,7 +41,7 @@ pub(super) struct Marks {
 
 pub(super) fn sound(manifest: &Manifest, marks: &Marks) -> Result<(), Malformed> {
     first_version(manifest)?;
-    let mut seen = Seen::default();
+    let mut seen = UsedNames::default();
     people(manifest, marks, &mut seen)?;
     machines(manifest, marks, &mut seen)?;
     if manifest.opens > manifest.closes {
@@ -86,7 +86,7 @@ fn first_version(manifest: &Manifest) -> Result<(), Malformed> {
     }
 }
 
-fn people(manifest: &Manifest, marks: &Marks, seen: &mut Seen) -> Result<(), Malformed> {
+fn people(manifest: &Manifest, marks: &Marks, seen: &mut UsedNames) -> Result<(), Malformed> {
     let own = format!("{}/", manifest.origin);
     for (below, person) in manifest.keys.iter().enumerate() {
         let line = line_at(marks.keys, below);
@@ -122,7 +122,7 @@ fn people(manifest: &Manifest, marks: &Marks, seen: &mut Seen) -> Result<(), Mal
     Ok(())
 }
 
-fn machines(manifest: &Manifest, marks: &Marks, seen: &mut Seen) -> Result<(), Malformed> {
+fn machines(manifest: &Manifest, marks: &Marks, seen: &mut UsedNames) -> Result<(), Malformed> {
     if manifest.nodes.is_empty() {
         return Err(Malformed::new(marks.nodes, "at least one node"));
     }
@@ -168,7 +168,7 @@ fn machine(
     manifest: &Manifest,
     line: u32,
     node: &NodeLine,
-    seen: &mut Seen,
+    seen: &mut UsedNames,
 ) -> Result<(), Malformed> {
     if !seen.ordinals.insert(node.ordinal) {
         return Err(Malformed::new(
@@ -198,14 +198,14 @@ fn machine(
 
 /// The ordinals, ids, names and keys of earlier lines.
 #[derive(Default)]
-struct Seen {
+struct UsedNames {
     ordinals: BTreeSet<u64>,
     ids: BTreeSet<String>,
     names: BTreeSet<String>,
     keys: BTreeSet<[u8; 32]>,
 }
 
-impl Seen {
+impl UsedNames {
     fn id(&mut self, line: u32, id: &NodeId) -> Result<(), Malformed> {
         if self.ids.insert(id.to_string()) {
             return Ok(());

@@ -39,7 +39,7 @@ impl Manifest {
         })?;
         let parties = Parties::read(lines)?;
         let opens_line = lines.number();
-        let files = Files::read(lines)?;
+        let files = ManifestTail::read(lines)?;
         let marks = Marks {
             opens: opens_line,
             ..parties.marks
@@ -181,7 +181,7 @@ impl Parties {
 }
 
 /// The end of a manifest: times and files.
-struct Files {
+struct ManifestTail {
     opens: UnixSeconds,
     closes: UnixSeconds,
     receipt_policy: Hash,
@@ -191,7 +191,7 @@ struct Files {
     rules: Hash,
 }
 
-impl Files {
+impl ManifestTail {
     fn read(lines: &mut Lines<'_>) -> Result<Self, Malformed> {
         let seconds = |text: &str| parse_number(text).map(UnixSeconds::new);
         Ok(Self {

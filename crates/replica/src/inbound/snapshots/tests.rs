@@ -6,12 +6,12 @@ use std::time::Duration;
 use futures::stream::{self, StreamExt};
 use tokio::time::{sleep, timeout};
 
-use super::Receiving;
+use super::IncomingSnapshots;
 use crate::config::BlockingExecutor;
-use crate::suite::others::{Others, members, snapshot_up_to};
+use crate::suite::others::{OtherMembers, members, snapshot_up_to};
 use crate::suite::sim::disk::SimDisk;
 use crate::types::{AppendEntries, Entry, LeaderId, LogId, Payload, Vote};
-use crate::{Refused, Replica, ReplicaConfig, suite, wire};
+use crate::{RefusedMessage, Replica, ReplicaConfig, suite, wire};
 
 /// A disk that needs a tenth of a second for each write.
 fn slow_disk() -> SimDisk {
@@ -30,7 +30,7 @@ fn at(term: u64, index: u64) -> LogId {
 
 #[tokio::test]
 async fn a_node_that_sends_its_snapshot_anew_takes_the_place_of_what_it_gave_up() {
-    let receiving = Receiving::default();
+    let receiving = IncomingSnapshots::default();
     let first = receiving.begin(1).unwrap();
     let alone = receiving.place.lock().await;
     assert!(receiving.begin(2).is_none(), "another is under way");
@@ -48,7 +48,12 @@ async fn a_snapshot_is_installed_although_its_sender_has_gone_and_sends_it_again
     let (ours, theirs) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
     let (_, state) = suite::open(ours.path());
     let log = Arc::new(slow_disk().log());
-    let replica = Replica::start(config(), log, Arc::new(state), Arc::new(Others::default()));
+    let replica = Replica::start(
+        config(),
+        log,
+        Arc::new(state),
+        Arc::new(OtherMembers::default()),
+    );
     let replica = replica.await.unwrap();
     let vote = Vote::new_committed(2, 1);
     let (_, theirs) = suite::open(theirs.path());
@@ -57,7 +62,7 @@ async fn a_snapshot_is_installed_although_its_sender_has_gone_and_sends_it_again
     let send = |pause: Duration| {
         let slowly = move |frame| async move {
             sleep(pause).await;
-            Ok::<_, Refused>(frame)
+            Ok::<_, RefusedMessage>(frame)
         };
         let frames = stream::iter(frames.clone()).then(slowly);
         let inbound = replica.inbound();
@@ -78,7 +83,7 @@ async fn a_snapshot_is_installed_although_its_sender_has_gone_and_sends_it_again
 async fn an_answered_snapshot_is_on_this_nodes_disk() {
     let disk = slow_disk();
     let (log, state) = (Arc::new(disk.log()), Arc::new(disk.state()));
-    let replica = Replica::start(config(), log, state, Arc::new(Others::default()));
+    let replica = Replica::start(config(), log, state, Arc::new(OtherMembers::default()));
     let replica = replica.await.unwrap();
     let vote = Vote::new_committed(2, 1);
     let entry = |log_id, payload| Entry { log_id, payload };
@@ -91,12 +96,12 @@ async fn an_answered_snapshot_is_on_this_nodes_disk() {
         ],
         leader_commit: Some(at(2, 1)),
     });
-    let requests = stream::iter([Ok::<_, Refused>(request)]);
+    let requests = stream::iter([Ok::<_, RefusedMessage>(request)]);
     let appending = tokio::spawn(replica.inbound().append(1, requests).collect::<Vec<_>>());
     replica.reached(|status| status.committed == Some(1)).await;
     assert_eq!(disk.durable_index(), None, "nothing is written yet");
     let theirs = SimDisk::new(2, 0..1).state();
-    let frames = snapshot_up_to(&theirs, Some(&vote), at(2, 1)).map(Ok::<_, Refused>);
+    let frames = snapshot_up_to(&theirs, Some(&vote), at(2, 1)).map(Ok::<_, RefusedMessage>);
     replica.inbound().snapshot(1, frames).await.unwrap();
     assert_eq!(disk.durable_index(), Some(1));
     assert!(appending.await.unwrap().iter().all(Result::is_ok));
@@ -107,11 +112,11 @@ async fn an_answered_snapshot_is_on_this_nodes_disk() {
 async fn an_earlier_leader_that_sends_a_snapshot_is_told_at_once_that_there_is_another() {
     let disk = slow_disk();
     let (log, state) = (Arc::new(disk.log()), Arc::new(disk.state()));
-    let replica = Replica::start(config(), log, state, Arc::new(Others::default()));
+    let replica = Replica::start(config(), log, state, Arc::new(OtherMembers::default()));
     let replica = replica.await.unwrap();
     let send = |vote: Vote, last| {
         let theirs = SimDisk::new(2, 0..1).state();
-        let frames = snapshot_up_to(&theirs, Some(&vote), last).map(Ok::<_, Refused>);
+        let frames = snapshot_up_to(&theirs, Some(&vote), last).map(Ok::<_, RefusedMessage>);
         let inbound = replica.inbound();
         async move {
             let answer = timeout(Duration::from_secs(1), inbound.snapshot(1, frames)).await;

@@ -36,7 +36,7 @@ impl Shared {
                         .queued
                         .extend(group.iter().map(|(write, _)| write.clone()));
                     let Range { start, end } = platter.fsync_micros;
-                    let fsync = start + platter.luck.below(end.saturating_sub(start));
+                    let fsync = start + platter.generator.below(end.saturating_sub(start));
                     platter.slow += u64::from(platter.slowness > 1);
                     fsync * platter.slowness
                 };

@@ -62,8 +62,9 @@ impl State for SimState {
         let mut commits = vec![(changes, applied.clone())];
         view.take(&commits[0]);
         if mutant("system-time-in-apply") {
-            let own =
-                View::new(&view.memory).last_time().unwrap().get() + 1 + platter.luck.below(1_000);
+            let own = View::new(&view.memory).last_time().unwrap().get()
+                + 1
+                + platter.generator.below(1_000);
             let nothing = Command::note(UnixMillis::new(own), Vec::new());
             let (_, changes) = ledger::apply(&view.memory, &nothing).unwrap();
             commits.push((changes, applied));

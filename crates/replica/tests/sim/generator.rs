@@ -2,9 +2,9 @@
 
 /// The generator, splitmix64.
 #[derive(Debug)]
-pub struct Luck(u64);
+pub struct Generator(u64);
 
-impl Luck {
+impl Generator {
     pub fn new(seed: u64) -> Self {
         Self(seed)
     }
