@@ -9,7 +9,7 @@ pub mod replay;
 
 /// The desks of headquarters, and its mailbox.
 pub mod headquarters {
-    pub use ::mailbox::{aside, imap as mailbox, mail, photo};
+    pub use ::mailbox::{imap as mailbox, mail, photo, subprocess as aside};
     pub use desk_client::*;
 }
 
@@ -23,7 +23,8 @@ pub use admin::{cluster, members};
 pub use auditor::{backup, log};
 pub use ceremony as election;
 pub use client_core::{
-    Client, VERSION, answer, attested, bundle, carried, certificate, chair, check_receipt, clock,
+    Client, VERSION, answer, attested, bundle, certificate, chair, check_receipt, clock,
     connection, disk, form, outbox, random, retry, sheet, shell, submission,
+    text_repair as carried,
 };
 pub use witness_server as witness;

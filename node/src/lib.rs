@@ -55,7 +55,7 @@ use crate::directory::open::Disk;
 use crate::front::Admission;
 use crate::front::request_id::RequestIds;
 use crate::identity::whoami::Whoami;
-use crate::operations::observed::Observations;
+use crate::operations::observations::Observations;
 use crate::orders::seen_orders::SeenOrders;
 use crate::process::blocking;
 use crate::process::clock::Clock;

@@ -11,7 +11,7 @@ use proto::v1::election_client::ElectionClient;
 use tests::stage::Stage;
 use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint};
 
-use super::doors::{carry, get};
+use super::ports::{carry, get};
 use super::wiped::refusal;
 
 /// The parts of `google.protobuf.FileDescriptorSet` that name methods.

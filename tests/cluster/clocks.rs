@@ -8,8 +8,8 @@ use tests::figures::{self, Figures};
 use tests::load::Load;
 use tests::stage::Stage;
 
-use super::doors::get;
 use super::failover::nothing_is_lost;
+use super::ports::get;
 
 /// After this many receipts, reporting counts as resumed.
 const GOES_ON: usize = 20;

@@ -251,7 +251,7 @@ impl Bench {
     /// Checks the metric that an alert uses.
     async fn tells_of_it(&self, what: &str) {
         let operations = self.stage.cluster.operations(1).unwrap();
-        let (_, metrics) = super::doors::get(operations, "/metrics").await.unwrap();
+        let (_, metrics) = super::ports::get(operations, "/metrics").await.unwrap();
         assert!(metrics.contains("\ntally_states_set_aside 1"), "{what}");
     }
 }

@@ -192,7 +192,7 @@ async fn a_node_without_room_ends_and_the_others_go_on() {
     own.volume.fill(FLOOR - (4 << 20)).unwrap();
     let note = stage.note(1).unwrap();
     let refused = stage.cluster.wait("the floor to be seen", END, async || {
-        let answer = super::doors::carry(stage, 0, note.bytes()).await;
+        let answer = super::ports::carry(stage, 0, note.bytes()).await;
         matches!(answer, Err(Trouble::Busy(_))).then_some(())
     });
     refused.await.unwrap();

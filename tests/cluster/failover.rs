@@ -106,7 +106,7 @@ async fn a_minority_acknowledges_nothing() {
     stage.cluster.kill(1).await.unwrap();
     stage.cluster.kill(2).await.unwrap();
 
-    let answer = super::doors::carry(&stage, 2, stage.note(1).unwrap().bytes()).await;
+    let answer = super::ports::carry(&stage, 2, stage.note(1).unwrap().bytes()).await;
     assert!(
         answer.is_err(),
         "a single node of three recorded a report: {answer:?}"
@@ -115,13 +115,13 @@ async fn a_minority_acknowledges_nothing() {
     let ready = stage
         .cluster
         .wait("not ready", Duration::from_secs(5), async || {
-            let (code, _) = super::doors::get(operations, "/readyz").await.ok()?;
+            let (code, _) = super::ports::get(operations, "/readyz").await.ok()?;
             (code == 503).then_some(code)
         })
         .await;
     assert_eq!(ready.unwrap(), 503);
     assert_eq!(
-        super::doors::get(operations, "/livez").await.unwrap().0,
+        super::ports::get(operations, "/livez").await.unwrap().0,
         200
     );
     let results = stage.cluster.results(3).await.unwrap();

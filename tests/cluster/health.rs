@@ -9,7 +9,7 @@ use tests::program::{Answer, tally};
 use tests::stage::Stage;
 
 use super::clocks::faketime;
-use super::doors::get;
+use super::ports::get;
 
 /// Every fault must be reported within this time.
 const NOTICED: Duration = Duration::from_secs(20);
@@ -194,7 +194,7 @@ async fn receipts_that_wait_are_named_also_before_the_first() {
     }
     let note = stage.note(1).unwrap();
     let recorded = stage.cluster.wait("the report", NOTICED, async || {
-        super::doors::carry(&stage, 0, note.bytes()).await.ok()
+        super::ports::carry(&stage, 0, note.bytes()).await.ok()
     });
     recorded.await.unwrap();
     let since = "tally_receipts_pending_since_timestamp_seconds";

@@ -157,7 +157,7 @@ async fn a_campaigns_witness_makes_receipts_final_also_after_a_change_of_leader(
     let running = campaign.start(&stage);
     stage.report(4).await.unwrap();
     let stopped = async || {
-        let (code, _) = super::doors::get(campaign.address, "/livez").await.ok()?;
+        let (code, _) = super::ports::get(campaign.address, "/livez").await.ok()?;
         (code == 503).then_some(())
     };
     let patience = Duration::from_mins(1);

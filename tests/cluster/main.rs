@@ -14,13 +14,9 @@ mod cosigning;
 #[cfg(test)]
 mod damage;
 #[cfg(test)]
-mod described;
-#[cfg(test)]
 mod disaster;
 #[cfg(test)]
 mod disk;
-#[cfg(test)]
-mod doors;
 #[cfg(test)]
 mod failover;
 #[cfg(test)]
@@ -32,7 +28,7 @@ mod health;
 #[cfg(test)]
 mod hostile;
 #[cfg(test)]
-mod http_door;
+mod http_client;
 #[cfg(test)]
 mod identity;
 #[cfg(test)]
@@ -44,9 +40,13 @@ mod membership;
 #[cfg(test)]
 mod network;
 #[cfg(test)]
+mod openapi;
+#[cfg(test)]
 mod over_http;
 #[cfg(test)]
 mod overload;
+#[cfg(test)]
+mod ports;
 #[cfg(test)]
 mod public_log;
 #[cfg(test)]

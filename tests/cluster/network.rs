@@ -12,8 +12,8 @@ use tests::net::Network;
 use tests::net::link::Link;
 use tests::stage::Stage;
 
-use super::doors::get;
 use super::failover::nothing_is_lost;
+use super::ports::get;
 
 /// After this many receipts, reporting counts as resumed.
 const GOES_ON: usize = 20;

@@ -10,7 +10,7 @@ use reqwest::StatusCode;
 use serde_json::Value;
 use tests::stage::Stage;
 
-use crate::http_door::{HttpClient, TEXT};
+use crate::http_client::{HttpClient, TEXT};
 
 /// A receipt is found by the leaf's hash and by its spoken code, as a file and as JSON. The head of the unit shows
 /// whether the report still counts.

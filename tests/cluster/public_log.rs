@@ -9,7 +9,7 @@ use reqwest::{Method, StatusCode};
 use tests::stage::Stage;
 use witness::AddCheckpoint;
 
-use crate::http_door::{HttpClient, IMMUTABLE, TEXT};
+use crate::http_client::{HttpClient, IMMUTABLE, TEXT};
 
 /// The hashes of the tile's nodes, computed from the leaves alone.
 fn hashes_of(tile: &Tile, leaves: &[LeafHash]) -> Vec<Hash> {

@@ -15,8 +15,8 @@ use receipt::{Header, Leaf};
 use serde_json::json;
 use tests::stage::{Stage, with_more};
 
-use super::doors::carry;
-use super::http_door::HttpClient;
+use super::http_client::HttpClient;
+use super::ports::carry;
 
 /// The tree, the heads and the results of the nodes. A refused note must not change them.
 async fn recorded_state(stage: &Stage) -> (u64, Vec<u8>, Vec<u8>, proto::v1::ResultsSnapshot) {

@@ -14,7 +14,7 @@ use tests::metrics::metric;
 use tests::stage::Stage;
 
 use super::callers::election;
-use super::doors::get;
+use super::ports::get;
 
 /// Long enough for several elections, and for the backoff of a leader that is refused.
 const WHILE: Duration = Duration::from_secs(3);

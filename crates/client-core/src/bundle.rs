@@ -22,8 +22,8 @@ use receipt::{
 };
 
 use crate::answer::Trouble;
-use crate::carried::as_written;
 use crate::connection::{self, Connections};
+use crate::text_repair::as_written;
 
 /// The largest file that is read as part of a bundle; the roll of the largest contest fits.
 pub const LARGEST_FILE: u64 = 256 * 1024 * 1024;

@@ -9,7 +9,7 @@ use receipt::{
     CompactError, CompactReceipt, ReceiptError, ReceiptLevel, ShortCode, UnverifiedReceipt,
 };
 
-use crate::carried::as_written;
+use crate::text_repair::as_written;
 
 /// A receipt as it was passed on, in any form.
 #[derive(Debug, Clone, PartialEq, Eq)]

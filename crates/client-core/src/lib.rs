@@ -4,7 +4,7 @@
 //! submission   from a sheet to a receipt: read, sign, store, send, verify
 //! bundle       the files that verify a receipt: read from a folder or fetched from a node
 //! form         a receipt as a file, as JSON, and as the text of a QR code
-//! carried      undo what mail programs and git do to text files
+//! text_repair  undo what mail programs and git do to text files
 //! certificate  makes and describes the certificates of an election
 //! cause        why a connection failed, in words for people
 //! shell        quoting for commands that people copy from the screen
@@ -16,7 +16,6 @@
 //! besides the outbox's directory.
 
 pub mod bundle;
-pub mod carried;
 pub mod cause;
 pub mod certificate;
 pub mod clock;
@@ -25,6 +24,7 @@ pub mod form;
 pub mod random;
 pub mod shell;
 pub mod submission;
+pub mod text_repair;
 
 pub use submission::client::{Client, check_receipt, verified};
 pub use submission::{answer, attested, chair, connection, outbox, retry, sheet, typed};

@@ -22,6 +22,7 @@
 
 mod areas;
 mod cells;
+mod consistency;
 mod day;
 mod facts;
 mod fault;
@@ -33,7 +34,6 @@ mod nist;
 mod number;
 mod place;
 mod publication;
-mod sound;
 mod table;
 mod tidy;
 mod wide;
@@ -94,7 +94,7 @@ impl Format {
 
 /// Writes the file of a publication, reads it back and checks that it contains exactly what was published.
 pub fn checked(format: Format, publication: &Publication) -> Result<Vec<u8>, ExportFault> {
-    sound::sound(publication, format)?;
+    consistency::sound(publication, format)?;
     let bytes = write(format, publication)?;
     reimport(format, publication, &bytes)?;
     Ok(bytes)

@@ -17,8 +17,8 @@ use caucus::{FindingCode, Rules, Severity, Standing, Unit, UnitId, Worksheet};
 use merkle::{Hash, LeafIndex};
 use receipt::Leaf;
 
+use crate::count_hashes::{self, CountHashes};
 use crate::draft::Draft;
-use crate::prints::{self, CountHashes};
 use crate::rows::history::{UnitEvent, UnitState};
 use crate::rows::{self, Counts, HeadRow, OtherRecords, RivalStanding, SheetRow, Signer};
 use crate::second_entry;
@@ -72,7 +72,7 @@ pub(crate) fn settle_as<T: Tables>(
     }
 
     let print = hashed.and_then(|hashed| hashed.all);
-    let partners = prints::partners(draft, &unit.id, print)?;
+    let partners = count_hashes::partners(draft, &unit.id, print)?;
     let after = judged(draft, unit, rules, sheet, figures, &partners)?;
     let states = (UnitState::of(&before), UnitState::of(&after));
     draft.put(rows::SHEETS, &unit.id, after);
@@ -91,7 +91,7 @@ pub(crate) fn settle_as<T: Tables>(
     )?;
     if !same_head {
         let old_print = old_hashed.and_then(|hashed| hashed.all);
-        let old_partners = prints::partners(draft, &unit.id, old_print)?;
+        let old_partners = count_hashes::partners(draft, &unit.id, old_print)?;
         settle_partners(draft, rules, old_print, old_partners)?;
         settle_partners(draft, rules, print, partners)?;
     }
@@ -150,7 +150,7 @@ fn settle_partners<T: Tables>(
 ) -> Result<(), Stop> {
     for (partner, _) in partners {
         let sheet = rows::sheet(draft, &partner)?;
-        let others = prints::partners(draft, &partner, print)?;
+        let others = count_hashes::partners(draft, &partner, print)?;
         let is_open = sheet.held_for.contains(&FindingCode::DuplicateRow);
         let as_it_was = is_open != others.is_empty();
         if as_it_was && sheet.settled_by(FindingCode::DuplicateRow).is_none() {

@@ -2,23 +2,23 @@
 //! not talk to nodes.
 //!
 //! ```text
-//! photo     prepares a photograph for other readers
-//! convert   pictures that need other programs: HEIC, PDF
-//! tnef      Outlook's winmail.dat
-//! pictures  chooses which pictures of a message are shown
-//! mail      takes a message apart
-//! line      cuts text from strangers to one line
-//! aside     takes messages apart in a separate process, which may crash
-//! imap      reads the messages over IMAP
+//! photo       prepares a photograph for other readers
+//! convert     pictures that need other programs: HEIC, PDF
+//! tnef        Outlook's winmail.dat
+//! pictures    chooses which pictures of a message are shown
+//! mail        takes a message apart
+//! line        cuts text from strangers to one line
+//! subprocess  takes messages apart in a separate process, which may crash
+//! imap        reads the messages over IMAP
 //! ```
 
-pub mod aside;
 mod convert;
 pub mod imap;
 mod line;
 pub mod mail;
 pub mod photo;
 mod pictures;
+pub mod subprocess;
 mod tnef;
 
 pub use convert::heic_problem;

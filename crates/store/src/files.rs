@@ -119,7 +119,7 @@ const SECTOR: usize = 512;
 /// The new bytes go to `<path>.tmp`, which is fsynced before the rename: a name that points to bytes in the page cache
 /// would be an empty file after a power cut. The fsync of the directory makes the rename itself durable.
 pub fn write_durably(path: &Path, bytes: &[u8]) -> Result<(), Error> {
-    let beside = beside(path);
+    let beside = temporary_path(path);
     let mut file = OpenOptions::new()
         .write(true)
         .create(true)
@@ -188,7 +188,7 @@ pub(crate) fn parent(path: &Path) -> &Path {
     }
 }
 
-fn beside(path: &Path) -> PathBuf {
+fn temporary_path(path: &Path) -> PathBuf {
     let mut name = path.as_os_str().to_owned();
     name.push(".tmp");
     PathBuf::from(name)

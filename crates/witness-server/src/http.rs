@@ -90,8 +90,8 @@ async fn add_checkpoint<D: Disk + Send + 'static>(
     let response = match service.room.try_acquire() {
         Err(_) => busy(),
         Ok(_room) => match tokio::time::timeout(BODY, to_bytes(body, MAX_REQUEST_BYTES)).await {
-            Err(_) => told(StatusCode::REQUEST_TIMEOUT, "the body took too long"),
-            Ok(Err(_)) => told(StatusCode::PAYLOAD_TOO_LARGE, "the body is too large"),
+            Err(_) => text_response(StatusCode::REQUEST_TIMEOUT, "the body took too long"),
+            Ok(Err(_)) => text_response(StatusCode::PAYLOAD_TOO_LARGE, "the body is too large"),
             Ok(Ok(body)) => {
                 let service = Arc::clone(&service);
                 // Blocking thread: the disk is flushed before the answer.
@@ -100,7 +100,7 @@ async fn add_checkpoint<D: Disk + Send + 'static>(
                     hold(&service.keeper).add_checkpoint(&*service.pin, &body, now)
                 });
                 judged.await.map_or_else(
-                    |_| told(StatusCode::INTERNAL_SERVER_ERROR, "not checked"),
+                    |_| text_response(StatusCode::INTERNAL_SERVER_ERROR, "not checked"),
                     answer,
                 )
             }
@@ -115,16 +115,16 @@ async fn add_checkpoint<D: Disk + Send + 'static>(
 
 fn answer(answer: Answer) -> Response {
     match answer {
-        Answer::Cosigned(line) => told(StatusCode::OK, &line.to_string()),
-        Answer::Malformed(error) => told(StatusCode::BAD_REQUEST, &error.to_string()),
-        Answer::Stopped(why) => told(StatusCode::SERVICE_UNAVAILABLE, why),
+        Answer::Cosigned(line) => text_response(StatusCode::OK, &line.to_string()),
+        Answer::Malformed(error) => text_response(StatusCode::BAD_REQUEST, &error.to_string()),
+        Answer::Stopped(why) => text_response(StatusCode::SERVICE_UNAVAILABLE, why),
         Answer::Declined(Decline::Conflict { seen }) => {
             typed(StatusCode::CONFLICT, SIZE, format!("{seen}\n").into_bytes())
         }
         Answer::Declined(decline) => {
             let status = StatusCode::from_u16(decline.status());
             let status = status.unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
-            told(status, &decline.to_string())
+            text_response(status, &decline.to_string())
         }
     }
 }
@@ -134,19 +134,19 @@ async fn checkpoint<D: Disk>(
     Path(log): Path<String>,
 ) -> Response {
     if log != merkle::sha256(service.pin.origin().as_str().as_bytes()).to_hex() {
-        return told(StatusCode::NOT_FOUND, "unknown log");
+        return text_response(StatusCode::NOT_FOUND, "unknown log");
     }
     let newest = hold(&service.keeper).memory().newest().cloned();
     match newest {
         Some(newest) => typed(StatusCode::OK, PLAIN, newest.to_bytes()),
-        None => told(StatusCode::NOT_FOUND, "nothing was cosigned yet"),
+        None => text_response(StatusCode::NOT_FOUND, "nothing was cosigned yet"),
     }
 }
 
 async fn livez<D: Disk>(State(service): State<Shared<D>>) -> Response {
     match hold(&service.keeper).stopped() {
-        None => told(StatusCode::OK, "ok"),
-        Some(why) => told(StatusCode::SERVICE_UNAVAILABLE, why),
+        None => text_response(StatusCode::OK, "ok"),
+        Some(why) => text_response(StatusCode::SERVICE_UNAVAILABLE, why),
     }
 }
 
@@ -187,13 +187,13 @@ async fn metrics<D: Disk>(State(service): State<Shared<D>>) -> Response {
 
 /// Too many bodies are being read. Each takes at most [`BODY`], and most take much less.
 fn busy() -> Response {
-    let mut response = told(StatusCode::SERVICE_UNAVAILABLE, "busy: try again");
+    let mut response = text_response(StatusCode::SERVICE_UNAVAILABLE, "busy: try again");
     let soon = HeaderValue::from_static("1");
     response.headers_mut().insert(RETRY_AFTER, soon);
     response
 }
 
-fn told(status: StatusCode, text: &str) -> Response {
+fn text_response(status: StatusCode, text: &str) -> Response {
     let mut line = text.trim_end_matches('\n').to_owned();
     line.push('\n');
     typed(status, PLAIN, line.into_bytes())

@@ -228,10 +228,10 @@ impl Timeline {
     }
 
     /// The timeline for clients, with names and figures from the current state.
-    pub(crate) fn told<T: Tables>(&self, view: &View<'_, T>) -> Result<TimelineJson, Fault> {
+    pub(crate) fn to_json<T: Tables>(&self, view: &View<'_, T>) -> Result<TimelineJson, Fault> {
         let roster = view.shared_roster()?;
         let changes = self.changes.iter().rev();
-        let changes = changes.filter_map(|change| Some(change.told(view, roster.as_ref()?)));
+        let changes = changes.filter_map(|change| Some(change.to_json(view, roster.as_ref()?)));
         Ok(TimelineJson {
             tree_size: self.size.get(),
             moments: self.moments.clone(),
@@ -292,7 +292,7 @@ impl FigureChange {
         Ok((figures(&self.before)?, figures(&self.after)?))
     }
 
-    fn told<T: Tables>(&self, view: &View<'_, T>, roster: &Roster) -> Result<ChangeJson, Fault> {
+    fn to_json<T: Tables>(&self, view: &View<'_, T>, roster: &Roster) -> Result<ChangeJson, Fault> {
         let unit = roster.unit(&self.unit);
         let county = unit.map(|unit| county_name(roster, unit));
         let is_released = view.released(&self.unit)? == Some(Release::Released);

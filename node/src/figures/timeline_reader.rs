@@ -25,7 +25,7 @@ impl TimelineReader {
         loop {
             let mut next = read.clone();
             let reading = core.read_for_caller(move |core, view| {
-                let reached = go_on(core, view, &mut next)?;
+                let reached = read_more(core, view, &mut next)?;
                 Ok((next, reached))
             });
             let (next, reached) = reading.await?;
@@ -39,7 +39,7 @@ impl TimelineReader {
 
 /// Continues reading from one published checkpoint to the next. The checkpoints show when their leaves were recorded.
 /// It breaks when it has reached the newest checkpoint.
-fn go_on<T: Tables>(
+fn read_more<T: Tables>(
     core: &Core,
     view: &View<'_, T>,
     timeline: &mut Timeline,

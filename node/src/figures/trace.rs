@@ -56,7 +56,7 @@ fn of<T: Tables>(
         open: recorded.membership == Membership::InForce,
         findings: recorded.findings.iter().map(finding).collect(),
         witnesses: recorded.witnesses.iter().map(|leaf| leaf.get()).collect(),
-        beside: beside(view, &recorded)?,
+        beside: other_reports(view, &recorded)?,
         ..v1::UnitTrace::default()
     };
     if let Some(head) = recorded.head {
@@ -131,7 +131,10 @@ pub(crate) fn rivals(recorded: &UnitView) -> impl Iterator<Item = v1::Beside> {
 }
 
 /// The reports and attestations other than the current report.
-fn beside<T: Tables>(view: &View<'_, T>, recorded: &UnitView) -> Result<Vec<v1::Beside>, Fault> {
+fn other_reports<T: Tables>(
+    view: &View<'_, T>,
+    recorded: &UnitView,
+) -> Result<Vec<v1::Beside>, Fault> {
     let mut all: Vec<v1::Beside> = rivals(recorded).collect();
     for attest in &recorded.attests {
         let hash = view.leaf(attest.leaf)?.map(|leaf| merkle::leaf_hash(&leaf));

@@ -25,7 +25,7 @@ use super::problem::Problem;
 use super::request_id::REQUEST_ID;
 use super::response_body::ResponseBody;
 use super::source::Source;
-use super::{Claim, Permit, TurnedAway, claim, elsewhere};
+use super::{Claim, Permit, TurnedAway, claim, cross_origin};
 use crate::Core;
 use crate::identity::tls::TlsIdentity;
 
@@ -54,8 +54,8 @@ async fn answer(door: &PortKind, id: HeaderValue, request: Request, next: Next) 
     let speaks_grpc = speaks_grpc(request.headers());
     let asked = request.uri().clone();
     let core = door.core();
-    let page = elsewhere::page_of(request.headers(), &core.pages, || door.addresses());
-    if let Some(may) = elsewhere::asked_beforehand(request.method(), page.as_ref()) {
+    let page = cross_origin::page_of(request.headers(), &core.pages, || door.addresses());
+    if let Some(may) = cross_origin::asked_beforehand(request.method(), page.as_ref()) {
         return may;
     }
     let connection = request.extensions().get::<Arc<Connection>>().cloned();
@@ -95,12 +95,15 @@ async fn answer(door: &PortKind, id: HeaderValue, request: Request, next: Next) 
     // errors, and do not guess its type.
     let as_said = HeaderValue::from_static("nosniff");
     headers.insert(header::X_CONTENT_TYPE_OPTIONS, as_said);
-    headers.insert(header::ACCESS_CONTROL_EXPOSE_HEADERS, elsewhere::READABLE);
+    headers.insert(
+        header::ACCESS_CONTROL_EXPOSE_HEADERS,
+        cross_origin::READABLE,
+    );
     if policy.any_origin {
         let anyone = HeaderValue::from_static("*");
         headers.insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, anyone);
     } else if let Some(page) = page {
-        elsewhere::show_to(&page, headers);
+        cross_origin::show_to(&page, headers);
     }
     response
 }

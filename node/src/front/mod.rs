@@ -16,7 +16,7 @@ mod acceptor;
 pub(crate) mod answer;
 pub(crate) mod claim;
 pub(crate) mod connections;
-mod elsewhere;
+mod cross_origin;
 mod enter;
 mod guarded;
 pub(crate) mod listeners;

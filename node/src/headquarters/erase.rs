@@ -58,12 +58,12 @@ enum NotErased {
 pub(crate) async fn run(core: Arc<Core>) {
     let mut applied = core.replica.applied_watch();
     loop {
-        let left = look(&core).await;
+        let left = erase_if_ordered(&core).await;
         next_look(&mut applied, PERIOD, left).await;
     }
 }
 
-async fn look(core: &Arc<Core>) -> RemainingWork {
+async fn erase_if_ordered(core: &Arc<Core>) -> RemainingWork {
     let Ok(Some(forgotten)) = read(core, |work| work.forgotten()).await else {
         return RemainingWork::Nothing;
     };

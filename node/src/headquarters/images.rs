@@ -206,12 +206,12 @@ pub(crate) async fn run(core: Arc<Core>) {
     let mut here = BTreeSet::new();
     let mut applied = core.replica.applied_watch();
     loop {
-        let left = look(&core, &mut here).await;
+        let left = fetch_missing(&core, &mut here).await;
         next_look(&mut applied, PERIOD, left).await;
     }
 }
 
-async fn look(core: &Arc<Core>, here: &mut BTreeSet<String>) -> RemainingWork {
+async fn fetch_missing(core: &Arc<Core>, here: &mut BTreeSet<String>) -> RemainingWork {
     if !core.admission.has_room_for_images() {
         return RemainingWork::Something;
     }

@@ -2,7 +2,6 @@
 //! Each route has its description next to its handler below. `/v1/openapi.json` serves these descriptions. The formats
 //! of the public log are those of c2sp.org/tlog-tiles, tlog-proof and tlog-witness.
 
-mod board;
 mod election;
 mod feed;
 mod log;
@@ -11,6 +10,7 @@ mod openapi;
 mod packed;
 mod pages;
 mod receipts;
+mod results;
 mod submit;
 mod unit_search;
 mod units;
@@ -23,8 +23,8 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::{MethodRouter, get};
 use tonic::Status;
 
-use self::board::ResultsCache;
 use self::openapi::Route;
+use self::results::ResultsCache;
 use crate::Core;
 use crate::figures::issues::Issues;
 use crate::figures::timeline_reader::TimelineReader;
@@ -45,7 +45,7 @@ use crate::headquarters::security_keys::Challenges;
 pub(crate) struct Shared {
     core: Arc<Core>,
     issues: Arc<Issues>,
-    board: Arc<ResultsCache>,
+    cache: Arc<ResultsCache>,
     timeline: Arc<TimelineReader>,
     waiting: Arc<Waiting>,
     challenges: Arc<Challenges>,
@@ -56,7 +56,7 @@ impl Shared {
         Self {
             core: Arc::clone(core),
             issues: Arc::clone(issues),
-            board: Arc::default(),
+            cache: Arc::default(),
             timeline: Arc::default(),
             waiting: Arc::default(),
             challenges: Arc::default(),
@@ -74,7 +74,7 @@ macro_rules! parts {
     )*};
 }
 
-parts!(core: Core, issues: Issues, board: ResultsCache, timeline: TimelineReader, waiting: Waiting, challenges: Challenges);
+parts!(core: Core, issues: Issues, cache: ResultsCache, timeline: TimelineReader, waiting: Waiting, challenges: Challenges);
 
 /// The routes that programs use.
 fn routes() -> impl Iterator<Item = Route> {
@@ -141,20 +141,20 @@ fn public_log() -> Vec<Route> {
 /// The results in every form.
 fn results() -> Vec<Route> {
     vec![
-        Route::get("/v1/results", PUBLIC_RESULTS, board::results)
+        Route::get("/v1/results", PUBLIC_RESULTS, results::results)
             .says("The results of the night on each basis, by district, county and pool")
             .query("areas", "false: only the statewide figures")
             .query("units", "true: also every unit that has reported")
             .query("unreleased", "true: also figures that the publishers have not released")
             .json("ResultsSnapshot"),
-        Route::get("/v1/results/events", EVENTS, board::events)
+        Route::get("/v1/results/events", EVENTS, results::events)
             .says(
                 "Server-sent events: `results` with the statewide figures after each change, and `alive`. \
                  The id is the number of leaves",
             )
             .query("unreleased", "true: also figures that the publishers have not released")
             .media("text/event-stream"),
-        Route::get("/v1/outlook", PUBLIC_RESULTS, board::outlook)
+        Route::get("/v1/outlook", PUBLIC_RESULTS, results::outlook)
             .says("The results that can still change: each margin with the open questions")
             .query(
                 "question",
@@ -162,7 +162,7 @@ fn results() -> Vec<Route> {
             )
             .query("unreleased", "true: also figures that the publishers have not released")
             .json("Outlook"),
-        Route::get("/v1/timeline", PUBLIC_RESULTS, board::timeline)
+        Route::get("/v1/timeline", PUBLIC_RESULTS, results::timeline)
             .says("The course of the night: reported units by time, and changes of recorded figures")
             .json("Timeline"),
         Route::get("/v1/feed", PUBLIC_RESULTS, feed::page)

@@ -94,23 +94,24 @@ impl Credentials {
         loop {
             tick.tick().await;
             let own = Arc::clone(&self);
-            let _looked = blocking::run(move || own.look(ReloadTiming::WhenSettled)).await;
+            let _looked =
+                blocking::run(move || own.reload_if_changed(ReloadTiming::WhenSettled)).await;
         }
     }
 
     /// Checks the files now, and loads new ones immediately.
     pub(crate) fn reload(&self) {
-        self.look(ReloadTiming::AtOnce);
+        self.reload_if_changed(ReloadTiming::AtOnce);
     }
 
-    fn look(&self, haste: ReloadTiming) {
+    fn reload_if_changed(&self, haste: ReloadTiming) {
         let mut seen = lock(&self.seen);
         let [api, peers] = &mut *seen;
         if api.is_due(of(&api_files(&self.api)), haste) {
-            self.said(CertificateUse::Api, self.exchange_api());
+            self.log_reload(CertificateUse::Api, self.exchange_api());
         }
         if peers.is_due(of(&peer_files(&self.peers)), haste) {
-            self.said(CertificateUse::Peers, self.exchange_peers());
+            self.log_reload(CertificateUse::Peers, self.exchange_peers());
         }
     }
 
@@ -146,7 +147,7 @@ impl Credentials {
         ))
     }
 
-    fn said(&self, of: CertificateUse, exchanged: Result<u64, StartError>) {
+    fn log_reload(&self, of: CertificateUse, exchanged: Result<u64, StartError>) {
         let failed = &self.metrics.certificate_reload_failed;
         let listener = telemetry::Label::as_str(of);
         match exchanged {

@@ -26,8 +26,8 @@ use tests::spares::{prepared, until_up};
 use tests::stage::Stage;
 
 use super::{controls, every_receipt_verifies, follower, under_load, voters, with_spares};
-use crate::doors::carry;
 use crate::levels::witness_at;
+use crate::ports::carry;
 use crate::released_node;
 
 /// Replaces the program of every node, the leader's last.

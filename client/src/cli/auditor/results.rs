@@ -114,7 +114,7 @@ fn area_words(area: &v1::AreaResult) -> String {
 }
 
 /// Whether the group has any people, votes or delegates.
-pub(crate) const fn stands(row: &v1::GroupResult) -> bool {
+pub(crate) const fn has_figures(row: &v1::GroupResult) -> bool {
     row.first_alignment > 0 || row.final_alignment > 0 || row.delegates > 0 || row.result > 0
 }
 

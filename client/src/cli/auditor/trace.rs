@@ -8,7 +8,7 @@ use proto::v1;
 use receipt::Election;
 use serde::Serialize;
 
-use super::results::stands;
+use super::results::has_figures;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt};
 use crate::cli::shared::{Exit, OrFail, Outcome, Output, files, table, trust};
@@ -196,7 +196,11 @@ impl TracedUnit {
         };
         let counted = |count: &v1::CountedAgain| {
             let not = if count.adopted { "" } else { "not " };
-            let groups = count.groups.iter().filter(|row| stands(row)).map(short);
+            let groups = count
+                .groups
+                .iter()
+                .filter(|row| has_figures(row))
+                .map(short);
             let groups = groups.collect::<Vec<_>>().join(", ");
             let v1::CountedAgain {
                 kind, leaf_index, ..
@@ -272,7 +276,7 @@ impl TracedUnit {
             // The room first, then the groups.
             let (room, groups): (Vec<_>, Vec<_>) =
                 unit.groups.iter().partition(|row| row.group.is_empty());
-            let groups = groups.into_iter().filter(|row| stands(row));
+            let groups = groups.into_iter().filter(|row| has_figures(row));
             let rows = room.into_iter().chain(groups).map(counted);
             return format!(
                 "Figures of leaf {} ({}, number {})\n  {}",
@@ -301,7 +305,7 @@ impl TracedUnit {
                 row.sde.clone(),
             ]
         };
-        let rows = unit.groups.iter().filter(|row| stands(row)).map(row);
+        let rows = unit.groups.iter().filter(|row| has_figures(row)).map(row);
         let undecided = if unit.undecided > 0 {
             format!(
                 "; {} undecided, because no game of chance or decision is recorded",

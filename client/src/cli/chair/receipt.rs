@@ -11,8 +11,8 @@ mod upgrade;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
-use client_core::carried::as_written;
 use client_core::form::{self, FormError, Handed};
+use client_core::text_repair::as_written;
 use receipt::{CheckResult, Leaf, Receipt, ShortCode, UnverifiedReceipt, Verdict, Verification};
 use serde::Serialize;
 use serde_json::json;
@@ -256,7 +256,7 @@ const GET_IT_AGAIN: &str = "Ask for the file again, in a ZIP archive if by mail,
                             from the log by its code: `tally receipt fetch CODE --out FILE`.";
 
 /// Reads a receipt in any form.
-fn handed(file: &Path) -> Outcome<Handed> {
+fn read_any_form(file: &Path) -> Outcome<Handed> {
     let bytes = files::read(file)?;
     Handed::read(&bytes).map_err(|error| {
         let file = file.display();
@@ -278,7 +278,7 @@ fn note_of(file: &Path) -> Outcome<Vec<u8>> {
 
 /// Reads a receipt that includes its report.
 fn whole(file: &Path) -> Outcome<UnverifiedReceipt> {
-    match handed(file)? {
+    match read_any_form(file)? {
         Handed::Whole(receipt) => Ok(receipt),
         Handed::Compact(_) => Err(Failure::new(
             Exit::Usage,
@@ -292,7 +292,7 @@ fn whole(file: &Path) -> Outcome<UnverifiedReceipt> {
 }
 
 /// Verifies a receipt; fails if it is not valid.
-fn holding(
+fn require_valid(
     file: &Path,
     receipt: &UnverifiedReceipt,
     election: &receipt::Election,

@@ -8,8 +8,8 @@ use caucus::Roster;
 use client_core::bundle::fetch_newer;
 use desk_client::{Desks, MALFORMED, NotDone, Session, reported_images};
 use headquarters::Act;
-use mailbox::aside::take_apart;
 use mailbox::mail::{Taken, unreadable};
+use mailbox::subprocess::take_apart;
 use receipt::{Election, VoucherCode};
 
 use super::{desks, not_done};

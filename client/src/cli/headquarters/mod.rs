@@ -25,7 +25,7 @@ pub(crate) mod void;
 
 use std::path::Path;
 
-use ::mailbox::aside;
+use ::mailbox::subprocess;
 use clap::Subcommand;
 use client_core::shell;
 use desk_client::{Desks, NotDone};
@@ -61,7 +61,7 @@ impl HeadquartersCommand {
             HeadquartersCommand::Forget(forget) => on_network(forget.run(output)),
             HeadquartersCommand::Restore(restore) => restore.run(output),
             HeadquartersCommand::ReadMessage => {
-                let served = aside::serve(std::io::stdin().lock(), std::io::stdout().lock());
+                let served = subprocess::serve(std::io::stdin().lock(), std::io::stdout().lock());
                 served
                     .map(|()| Exit::Done)
                     .or_fail(Exit::Failed, "the message was not read")

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use client_core::carried::as_written;
+use client_core::text_repair::as_written;
 use headquarters::{ScanRelease, Signable as _};
 use note::SignedNote;
 use receipt::Leaf;

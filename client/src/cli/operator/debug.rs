@@ -81,7 +81,7 @@ impl DebugBundle {
             for page in PAGES {
                 let name = page.trim_end_matches("?verbose");
                 let name = format!("nodes/{}/{name}.txt", file_name(&address.to_string()));
-                texts.push((name, said(address, page).await));
+                texts.push((name, fetch_page(address, page).await));
             }
         }
         for (number, path) in (1_usize..).zip(&self.add) {
@@ -122,7 +122,7 @@ impl DebugBundle {
 }
 
 /// A page of a node's operations address, or the error, which can help too.
-async fn said(address: &NodeAddress, page: &str) -> String {
+async fn fetch_page(address: &NodeAddress, page: &str) -> String {
     let web = match Web::open(&format!("http://{address}"), None) {
         Ok(web) => web,
         Err(error) => return format!("{error}\n"),

@@ -2,8 +2,8 @@
 
 use std::path::PathBuf;
 
-use client_core::carried::as_written;
 use client_core::connection::Connections;
+use client_core::text_repair::as_written;
 use client_core::verified;
 use merkle::{Hash, LeafHash, leaf_hash};
 use proto::v1;

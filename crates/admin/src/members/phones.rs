@@ -34,7 +34,7 @@ pub async fn phones(servers: &[NodeAddress], named: bool) -> Option<Check> {
             let trust = Arc::new(trust);
             let looks = servers
                 .iter()
-                .map(|server| look(server, Arc::clone(&trust)));
+                .map(|server| check_certificate(server, Arc::clone(&trust)));
             let looked = servers.iter().copied().zip(join_all(looks).await);
             refusals(looked, named)
         }
@@ -85,7 +85,7 @@ fn is_public(server: &NodeAddress) -> bool {
     host.contains('.') && host.parse::<IpAddr>().is_err()
 }
 
-async fn look(server: &NodeAddress, trust: Arc<ClientConfig>) -> PhoneCheck {
+async fn check_certificate(server: &NodeAddress, trust: Arc<ClientConfig>) -> PhoneCheck {
     let (host, port) = parts(server);
     let Ok(name) = ServerName::try_from(host.to_owned()) else {
         return PhoneCheck::Refused(Unfit::OtherName(host.to_owned()));

@@ -77,7 +77,7 @@ impl Controls<'_> {
         mut told: impl FnMut(&RestartStep),
     ) -> Result<(), Error> {
         let what = "every node to be healthy before the first is restarted";
-        let well = |view: &View| (others == OtherNodes::Ignored || all_well(view)).then_some(());
+        let well = |view: &View| (others == OtherNodes::Ignored || all_healthy(view)).then_some(());
         self.until(what, restart.patience, well).await?;
         let view = self.led().await?;
         let members = view.leader()?.says.members.iter();
@@ -131,7 +131,7 @@ impl Controls<'_> {
             .until(&what, restart.patience, |view| {
                 let node = view.node(id).ok()?.says;
                 let is_well = match others {
-                    OtherNodes::Healthy => all_well(view),
+                    OtherNodes::Healthy => all_healthy(view),
                     OtherNodes::Ignored => node.ready,
                 };
                 (node.run != run && is_well).then(|| node.version.clone())
@@ -177,7 +177,7 @@ fn command_for(command: &str, node: Seen<'_>) -> String {
 
 /// Whether there is a leader and every voter answers, is ready, and has nearly all of the leader's log.
 /// All of them must report the same voters, because a single node could leave out those that are down.
-fn all_well(view: &View) -> bool {
+fn all_healthy(view: &View) -> bool {
     let Ok(leader) = view.leader() else {
         return false;
     };
@@ -247,7 +247,7 @@ mod tests {
         change(&mut nodes);
         let address = NodeAddress::parse("h:1").unwrap();
         let nodes = nodes.into_iter().map(|one| (address.clone(), Ok(one)));
-        all_well(&View {
+        all_healthy(&View {
             nodes: nodes.collect(),
         })
     }

@@ -171,7 +171,7 @@ impl Monitor {
         let size = match self.archive.follow(source, &self.election).await {
             Ok(Followed::Grown { from }) => {
                 if let Err(error) = self.archive.write_bundle(&self.bundle, &self.election) {
-                    return self.told(name, error, events);
+                    return self.report_error(name, error, events);
                 }
                 events.extend(self.read_from(from)?);
                 self.archive.tree().size()
@@ -182,7 +182,7 @@ impl Monitor {
                 events.push(Event::Trouble { source: name, what });
                 return Ok(());
             }
-            Err(error) => return self.told(name, error, events),
+            Err(error) => return self.report_error(name, error, events),
         };
         self.tell_age(source, size, now, events).await;
         Ok(())
@@ -253,7 +253,7 @@ impl Monitor {
         }
         match self.archive.compare(&signed) {
             Ok(()) => events.push(Event::Agrees { source, size }),
-            Err(error) => self.told(source, error, events)?,
+            Err(error) => self.report_error(source, error, events)?,
         }
         Ok(())
     }
@@ -269,7 +269,7 @@ impl Monitor {
     }
 
     /// Turns an archive's error into an event, or returns it if the monitor cannot continue.
-    fn told(
+    fn report_error(
         &self,
         source: String,
         error: ArchiveError,

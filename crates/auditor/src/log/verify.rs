@@ -119,7 +119,7 @@ pub fn verify(
         }
     })?;
     let tree = read_tree(folder, stated.size, &stated.root)?;
-    manifests_stand(bundle, election, &tree)?;
+    check_manifest_positions(bundle, election, &tree)?;
     let state = replay(folder, bundle, election, &tree)?;
     let view = View::new(&state);
     if view.tree_size()? != stated.size || view.root()? != stated.root {
@@ -259,7 +259,11 @@ fn culprit(
 }
 
 /// Checks that every manifest is the leaf at the position that the bundle gives for it.
-fn manifests_stand(bundle: &Bundle, election: &Election, tree: &Hashes) -> Result<(), VerifyError> {
+fn check_manifest_positions(
+    bundle: &Bundle,
+    election: &Election,
+    tree: &Hashes,
+) -> Result<(), VerifyError> {
     for version in election.versions() {
         let Some(leaf) = version.leaf().filter(|leaf| leaf.get() < tree.size().get()) else {
             continue;

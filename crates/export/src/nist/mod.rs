@@ -37,8 +37,8 @@
 
 mod check;
 mod file;
+mod output;
 mod read;
-mod shape;
 mod walk;
 mod write;
 

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use caucus::{Basis, ColumnId, GroupId, Kind, Rules, Standing, Unit};
 
-use super::shape::{
+use super::output::{
     OutputBallotCounts, OutputCandidate, OutputContest, OutputElection, OutputGpUnit,
     OutputIdentifier, OutputReport, OutputSelection, OutputStatus, OutputText, OutputVoteCounts,
     OutputWords, Party,

@@ -15,7 +15,7 @@ use receipt::leaf::KeyReference;
 
 use super::View;
 use super::membership::Membership;
-use crate::prints::{self, CountHashes};
+use crate::count_hashes::{self, CountHashes};
 use crate::rows::{self, Area, HeadOrigin, HeadRow, Revocation, RivalStanding, SheetRow};
 use crate::second_entry;
 use crate::tables::{Fault, Tables};
@@ -125,7 +125,7 @@ impl<T: Tables> View<'_, T> {
         Ok(found)
     }
 
-    /// Adds findings for units with the same counts. For each print only the first [`prints::MOST_PARTNERS`] units are
+    /// Adds findings for units with the same counts. For each print only the first [`count_hashes::MOST_PARTNERS`] units are
     /// compared.
     fn add_duplicates(
         &self,
@@ -135,7 +135,7 @@ impl<T: Tables> View<'_, T> {
         found: &mut Vec<Finding>,
     ) -> Result<(), Fault> {
         let partners = |print| -> Result<Vec<UnitId>, Fault> {
-            let partners = prints::partners(self.tables, &unit.id, print)?;
+            let partners = count_hashes::partners(self.tables, &unit.id, print)?;
             Ok(partners.into_iter().map(|(partner, _)| partner).collect())
         };
         let hashed = CountHashes::of(rules, worksheet);

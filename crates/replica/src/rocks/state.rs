@@ -123,7 +123,7 @@ impl RocksState {
         // The database is chosen at the same moment, so that it is the one that these commits belong to.
         let database = OnceCell::new();
         let snapshot = || database.get_or_init(|| self.store.current()).snapshot();
-        let (pending, snapshot) = self.unwritten.beside(snapshot);
+        let (pending, snapshot) = self.unwritten.pending_with_snapshot(snapshot);
         let frozen = FrozenTables {
             state: self,
             stored: StoredRows(snapshot),

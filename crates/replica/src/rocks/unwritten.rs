@@ -44,7 +44,7 @@ impl Unwritten {
 
     /// Returns the pending commits and a snapshot of the database. No later commit is written until `snapshot` has
     /// returned, so the two together are the state at one moment.
-    pub(super) fn beside<S>(&self, snapshot: impl FnOnce() -> S) -> (Pending, S) {
+    pub(super) fn pending_with_snapshot<S>(&self, snapshot: impl FnOnce() -> S) -> (Pending, S) {
         let pending = self.shared();
         (pending.clone(), snapshot())
     }

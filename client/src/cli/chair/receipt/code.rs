@@ -27,7 +27,7 @@ pub(crate) struct Code {
 
 impl Code {
     pub(crate) fn run(self, output: Output) -> Outcome {
-        let code = super::handed(&self.file)?.code();
+        let code = super::read_any_form(&self.file)?.code();
         if let Some(heard) = &self.heard {
             compare(&code, heard)?;
         }

@@ -66,7 +66,7 @@ impl Convert {
     }
 
     fn whole(&self) -> Outcome<UnverifiedReceipt> {
-        match (super::handed(&self.file)?, &self.note) {
+        match (super::read_any_form(&self.file)?, &self.note) {
             (Handed::Whole(receipt), _) => Ok(receipt),
             (Handed::Compact(_), None) => Err(Failure::new(
                 Exit::Usage,

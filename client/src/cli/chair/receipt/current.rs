@@ -56,7 +56,7 @@ impl Current {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let opened = trust::open_folder(&self.remote.trust)?;
         let unverified = super::whole(&self.file)?;
-        let (_, receipt) = super::holding(&self.file, &unverified, &opened.election)?;
+        let (_, receipt) = super::require_valid(&self.file, &unverified, &opened.election)?;
         let unit = receipt.leaf().unit().ok_or_else(|| {
             Failure::new(
                 Exit::Usage,

@@ -60,24 +60,24 @@ impl Freeze {
                     .now("start it first, or repeat the command with --yes"));
             }
         }
-        said(output, &controls.freeze().await?)
+        print_result(output, &controls.freeze().await?)
     }
 }
 
 impl UpgradeCluster {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let open = self.options.open(output)?;
-        said(output, &open.controls()?.upgrade(self.to).await?)
+        print_result(output, &open.controls()?.upgrade(self.to).await?)
     }
 }
 
 /// Allows any build again.
 pub(crate) async fn unfreeze(options: OrderOptions, output: Output) -> Outcome {
     let open = options.open(output)?;
-    said(output, &open.controls()?.unfreeze().await?)
+    print_result(output, &open.controls()?.unfreeze().await?)
 }
 
-fn said(output: Output, told: &Told) -> Outcome {
+fn print_result(output: Output, told: &Told) -> Outcome {
     for (node, why) in &told.refused {
         // The first release does not support freezes.
         let what = if why.code == "malformed" {

@@ -267,7 +267,7 @@ impl ReplaceMember {
             if let ReplaceStep::InForce(in_force) = step {
                 version = in_force;
             }
-            output.say(&said(step, &replacement.out, &replacement.by));
+            output.say(&describe_step(step, &replacement.out, &replacement.by));
         });
         replacing.await?;
         let Replacement { out, by, .. } = replacement;
@@ -287,7 +287,7 @@ impl ReplaceMember {
     }
 }
 
-fn said(step: ReplaceStep, out: &str, by: &str) -> String {
+fn describe_step(step: ReplaceStep, out: &str, by: &str) -> String {
     match step {
         ReplaceStep::Joining => format!("{by} joins and receives the log"),
         ReplaceStep::CaughtUp => format!("{by} has caught up"),

@@ -68,7 +68,7 @@ impl Restart {
         let mut nodes = Vec::new();
         let controls = open.controls()?;
         let restarting = controls.restart_with(&plan, others, |step| {
-            output.say(&said(step));
+            output.say(&describe_step(step));
             if let RestartStep::Well {
                 node,
                 after,
@@ -88,7 +88,7 @@ impl Restart {
     }
 }
 
-fn said(step: &RestartStep) -> String {
+fn describe_step(step: &RestartStep) -> String {
     match step {
         RestartStep::Drained(node) => format!("{node} is drained"),
         RestartStep::Restarted(node) => {

@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 
 use auditor::log::folder::CHECKPOINT;
 use clap::Args;
-use client_core::carried::as_written;
 use client_core::disk::files_ending;
+use client_core::text_repair::as_written;
 use client_core::verified;
 use merkle::{Frontier, leaf_hash};
 use note::{SignedCheckpoint, SignedNote};

@@ -72,7 +72,7 @@ struct Event {
 /// `GET /v1/results?areas=&units=&unreleased=`
 pub(super) async fn results(
     State(core): State<Arc<Core>>,
-    State(board): State<Arc<ResultsCache>>,
+    State(cache): State<Arc<ResultsCache>>,
     Query(query): Query<BTreeMap<String, String>>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
@@ -92,7 +92,7 @@ pub(super) async fn results(
         read.await
     };
     let size = core.applied_size().get();
-    let newest = board.results.get((detail, shown), size, FRESH_ENOUGH, make);
+    let newest = cache.results.get((detail, shown), size, FRESH_ENOUGH, make);
     let answer = newest.await?.answer(&headers);
     let heard = HeaderValue::from(snapshot::confirmed_ms_ago(&core));
     Ok(([(HEARD, heard)], answer).into_response())
@@ -101,7 +101,7 @@ pub(super) async fn results(
 /// `GET /v1/outlook`
 pub(super) async fn outlook(
     State(core): State<Arc<Core>>,
-    State(board): State<Arc<ResultsCache>>,
+    State(cache): State<Arc<ResultsCache>>,
     Query(query): Query<BTreeMap<String, String>>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
@@ -123,7 +123,7 @@ pub(super) async fn outlook(
         read.await
     };
     let size = core.applied_size().get();
-    let newest = board
+    let newest = cache
         .outlook
         .get((questions, shown), size, FRESH_ENOUGH, make);
     Ok(newest.await?.answer(&headers))
@@ -132,26 +132,26 @@ pub(super) async fn outlook(
 /// `GET /v1/timeline`: the course of the night.
 pub(super) async fn timeline(
     State(core): State<Arc<Core>>,
-    State(board): State<Arc<ResultsCache>>,
+    State(cache): State<Arc<ResultsCache>>,
     State(reader): State<Arc<TimelineReader>>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let make = async || {
         let timeline = reader.read(&core).await?;
         let read = PackedJson::read(&core, move |_, view| {
-            Ok((timeline.size().get(), timeline.told(view)?))
+            Ok((timeline.size().get(), timeline.to_json(view)?))
         });
         read.await
     };
     let size = core.applied_size().get();
-    let newest = board.timeline.get((), size, TIMELINE_AGE, make);
+    let newest = cache.timeline.get((), size, TIMELINE_AGE, make);
     Ok(newest.await?.answer(&headers))
 }
 
 /// `GET /v1/results/events?unreleased=`: server-sent events.
 pub(super) async fn events(
     State(core): State<Arc<Core>>,
-    State(board): State<Arc<ResultsCache>>,
+    State(cache): State<Arc<ResultsCache>>,
     Query(query): Query<BTreeMap<String, String>>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
@@ -163,7 +163,7 @@ pub(super) async fn events(
         applied: core.replica.applied_watch(),
         shown: shown(&query)?,
         core,
-        board,
+        cache,
         sent,
         next: Instant::now(),
     };
@@ -180,7 +180,7 @@ pub(super) async fn events(
 /// One client of the event stream.
 struct Follower {
     core: Arc<Core>,
-    board: Arc<ResultsCache>,
+    cache: Arc<ResultsCache>,
     applied: watch::Receiver<Progress>,
     shown: Shown,
     /// The number of leaves of the last event.
@@ -206,7 +206,7 @@ impl Follower {
             let size = self.applied.borrow_and_update().tree_size;
             if self.sent.is_none_or(|sent| sent != size) {
                 sleep_until(self.next).await;
-                let event = self.board.event(&self.core, self.shown).await.ok()?;
+                let event = self.cache.event(&self.core, self.shown).await.ok()?;
                 // The newest event may be a moment old and identical to the last one.
                 let is_new = self.sent != Some(event.size);
                 self.next = Instant::now().checked_add(if is_new { PACE } else { FRESH })?;

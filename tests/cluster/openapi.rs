@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use tests::stage::Stage;
 use tokio::time::{sleep, timeout};
 
-use crate::http_door::HttpClient;
+use crate::http_client::HttpClient;
 
 /// A results page should be at most two seconds behind, but the test machine may be busy.
 const SOON: Duration = Duration::from_secs(10);
