@@ -3,12 +3,13 @@
 use std::path::{Path, PathBuf};
 
 use client::log::folder::{CHECKPOINT, Folder};
+use client::log::hashes::Hashes;
 use client::log::packed;
 use client::log::verify::{Verified, VerifyError, verify};
 use ledger::{Command, Memory, UnixMillis, View, apply};
-use merkle::LeafIndex;
-use receipt::Leaf;
+use merkle::{InclusionProof, LeafIndex, TreeSize};
 use receipt::leaf::{Close, Role, StatedReason};
+use receipt::{Leaf, UnverifiedReceipt};
 use testkit::{Fixture, Person};
 
 use crate::log::made::{Writer, fixture, leaves, publish};
@@ -98,6 +99,54 @@ fn totals_that_do_not_follow_are_refused() {
     let text = String::from_utf8(last.clone()).unwrap();
     let at = text.rfind(|c: char| c.is_ascii_digit()).unwrap();
     last[at] = if last[at] == b'1' { b'2' } else { b'1' };
+    let folder = tempfile::tempdir().unwrap();
+    write(&fixture, &all, folder.path());
+    let error = judge(folder.path(), &fixture).unwrap_err();
+    assert!(matches!(error, VerifyError::Rules { .. }), "{error:?}");
+}
+
+/// A fault before the new leaf is still found, so the leaf cannot hide it.
+#[test]
+fn verify_asks_for_an_update_at_a_leaf_of_an_invented_kind() {
+    let fixture = fixture(20);
+    let genesis = note::b64::encode_hash(&fixture.genesis());
+    let election = &fixture.election;
+    let text = format!(
+        "precinct-tally/coin-toss/v1\nelection {election}\ngenesis {genesis}\nside heads\n"
+    );
+    let mut all = entries(&fixture, 8);
+    all.push(text.into_bytes());
+    let folder = tempfile::tempdir().unwrap();
+    write(&fixture, &all, folder.path());
+    let mut tree = Hashes::new();
+    for entry in &all {
+        tree.push(merkle::leaf_hash(entry));
+    }
+    let signed = Folder::at(folder.path()).checkpoint().unwrap().unwrap();
+    let hashes = vec![tree.root_at(TreeSize::new(8)).unwrap()];
+    let proof = InclusionProof { hashes };
+    let receipt = UnverifiedReceipt::build(all[8].clone(), LeafIndex::new(8), proof, signed);
+    std::fs::write(
+        folder.path().join("bundle/coin-toss.receipt"),
+        receipt.to_bytes(),
+    )
+    .unwrap();
+
+    let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_tally"));
+    let output = command
+        .args(["log", "verify"])
+        .arg(folder.path())
+        .output()
+        .unwrap();
+    let text = String::from_utf8(output.stderr).unwrap();
+    assert_eq!(output.status.code(), Some(11), "{text}");
+    assert!(
+        text.contains("leaf 8 is of the kind `coin-toss/v1`"),
+        "{text}"
+    );
+    assert!(text.contains("update this program"), "{text}");
+
+    change_a_figure(&mut all[3]);
     let folder = tempfile::tempdir().unwrap();
     write(&fixture, &all, folder.path());
     let error = judge(folder.path(), &fixture).unwrap_err();

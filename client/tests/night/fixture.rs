@@ -5,7 +5,7 @@ use client::chair::{self, Report};
 use client::election::{Made, NodePlan, Plan, make, small_roster};
 use client::random::SeededRandom;
 use ledger::{Act, Command, Effect, Memory, Outcome, UnixMillis, View, apply};
-use merkle::LeafIndex;
+use merkle::{Hash, LeafIndex, TreeSize};
 use note::{Checkpoint, Origin, SignedCheckpoint, SignedNote, UnixSeconds};
 use receipt::{Election, ElectionKind, UnverifiedReceipt};
 
@@ -120,6 +120,17 @@ impl Night {
         let view = View::new(&self.state);
         let (size, root) = (view.tree_size().unwrap(), view.root().unwrap());
         let proof = view.inclusion(leaf, size).unwrap();
+        let signed = self.checkpoint(size, root, cosigners);
+        UnverifiedReceipt::build(view.leaf(leaf).unwrap().unwrap(), leaf, proof, signed)
+    }
+
+    /// The head of a tree, cosigned by these nodes.
+    pub(crate) fn checkpoint(
+        &self,
+        size: TreeSize,
+        root: Hash,
+        cosigners: &[usize],
+    ) -> SignedCheckpoint {
         let origin = self.made.plan.origin.clone();
         let checkpoint = Checkpoint { origin, size, root };
         let log = self.made.nodes[cosigners[0]].log.sign(&checkpoint.text());
@@ -128,6 +139,6 @@ impl Night {
             let time = UnixSeconds::new(OPENS + 61);
             signed = signed.with_line(self.made.nodes[*node].cosigner.cosign(&checkpoint, time));
         }
-        UnverifiedReceipt::build(view.leaf(leaf).unwrap().unwrap(), leaf, proof, signed)
+        signed
     }
 }

@@ -10,9 +10,9 @@ use std::process::{Child, ChildStdout, Command, Stdio};
 
 use caucus::{Roster, Rules, Unit};
 use client::election::small_roster;
-use merkle::LeafIndex;
+use merkle::{InclusionProof, LeafIndex, TreeSize, leaf_hash};
 use note::b64;
-use receipt::{CheckResult, Election, Fingerprint, Reason, UnverifiedReceipt, Verdict};
+use receipt::{Bundle, CheckResult, Election, Fingerprint, Reason, UnverifiedReceipt, Verdict};
 use serde_json::{Value, json};
 
 use crate::night::fixture::{Night, night, night_with};
@@ -122,6 +122,9 @@ fn judge(bytes: &[u8], election: &Election) -> Value {
         Verdict::Recorded(receipt) => ("recorded", None, Some(receipt.level().to_string())),
         Verdict::RecordedUnread(unread) => ("recorded", None, Some(unread.level.to_string())),
         Verdict::NotYetWitnessed { .. } => ("not_yet_witnessed", None, None),
+        Verdict::NeedsNewerBundle { .. } if verification.needs_newer_program() => {
+            ("needs_newer_program", None, None)
+        }
         Verdict::NeedsNewerBundle { .. } => ("needs_newer_bundle", None, None),
         Verdict::Invalid(reason) => ("invalid", Some(code(reason)), None),
     };
@@ -222,6 +225,77 @@ fn both_verifiers_say_the_same_of_every_byte_with_a_bit_turned_over() {
     );
     // Every bit of the report is protected. No changed receipt is valid.
     assert!(answers.iter().all(|it| it["verdict"] != "recorded"));
+}
+
+/// The receipt of any text as the leaf after the manifest.
+fn receipt_of(night: &Night, entry: &str, cosigners: &[usize]) -> Vec<u8> {
+    let (first, own) = (night.made.manifest.leaf_hash(), leaf_hash(entry.as_bytes()));
+    let root = merkle::node_hash(first.as_hash(), own.as_hash());
+    let signed = night.checkpoint(TreeSize::new(2), root, cosigners);
+    let hashes = vec![*first.as_hash()];
+    UnverifiedReceipt::build(
+        entry.into(),
+        LeafIndex::new(1),
+        InclusionProof { hashes },
+        signed,
+    )
+    .to_bytes()
+}
+
+/// Only a cosigned leaf of this election can make a verifier ask for an update.
+#[test]
+fn both_verifiers_ask_for_an_update_for_an_invented_kind() {
+    let night = night();
+    let genesis = b64::encode_hash(night.election.genesis());
+    let entry = |kind: &str, election: &str| {
+        format!("precinct-tally/{kind}\nelection {election}\ngenesis {genesis}\nside heads\n")
+    };
+    let cases: [(&str, &str, &[usize], &str); 7] = [
+        ("coin-toss/v1", "golden", &[0, 1], "needs_newer_program"),
+        ("totals/v2", "golden", &[0, 1], "needs_newer_program"),
+        ("constructor/v1", "golden", &[0, 1], "needs_newer_program"),
+        ("coin-toss/v1", "golden", &[0], "not_yet_witnessed"),
+        ("coin-toss/v1", "other", &[0, 1], "invalid"),
+        ("Coin toss/v1", "golden", &[0, 1], "invalid"),
+        ("void/v1", "golden", &[0, 1], "invalid"),
+    ];
+    let receipts =
+        cases.map(|(kind, election, nodes, _)| receipt_of(&night, &entry(kind, election), nodes));
+    // A later release may put the receipt of its leaf into the bundle.
+    let bundle = &night.made.bundle;
+    let mut files: Vec<Vec<u8>> = bundle.files.values().cloned().collect();
+    files.extend([night.made.manifest.bytes().to_vec(), receipts[0].clone()]);
+    let fingerprint = night.made.fingerprint;
+    let election = Election::open(&Bundle::from_files(files.clone()), fingerprint).unwrap();
+    let answers = Second::open_files(&files, fingerprint).agrees(&receipts, &election);
+    for (case, answer) in cases.iter().zip(answers) {
+        assert_eq!(answer["verdict"], case.3, "{case:?}");
+    }
+
+    let folder = tempfile::tempdir().unwrap();
+    client::bundle::write_folder(bundle, &folder.path().join("bundle")).unwrap();
+    std::fs::write(folder.path().join("new.receipt"), &receipts[0]).unwrap();
+    let (first, second) = (
+        env!("CARGO_BIN_EXE_tally"),
+        self::folder().join("bin/verify.mjs"),
+    );
+    for line in [
+        [first, "receipt", "verify"].as_slice(),
+        &[first, "receipt", "qr"],
+        &["node", second.to_str().unwrap()],
+    ] {
+        let mut command = Command::new(line[0]);
+        command
+            .args(&line[1..])
+            .args(["new.receipt", "--bundle", "bundle"]);
+        let output = command.current_dir(folder.path()).output().unwrap();
+        let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+        assert_eq!(output.status.code(), Some(11), "{line:?}: {text}");
+        assert!(
+            text.contains("pdate this program") && text.contains("`coin-toss/v1`"),
+            "{text}"
+        );
+    }
 }
 
 /// The fingerprint of another election does not open the bundle.

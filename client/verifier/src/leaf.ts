@@ -60,6 +60,18 @@ export function isOf(leaf: Leaf, election: string, genesis: string): boolean {
   return leaf.election === election && (leaf.genesis ?? base64(sha256(utf8(leaf.text)))) === genesis;
 }
 
+/**
+ * The name and version of an entry's kind, if a later release has added it. Every leaf of every kind begins with the same
+ * three lines; nothing after them is read.
+ */
+export function unknownKind(entry: Uint8Array, election: string, genesis: string): string | null {
+  const text = (entry.length <= MANIFEST.bytes ? fromUtf8(entry) : null) ?? "";
+  const [first, name = "", version] = /^precinct-tally\/([a-z-]{1,32})\/v([1-9][0-9]{0,3})\n/.exec(text) ?? [];
+  if (first === undefined || !text.startsWith(`${first}election ${election}\ngenesis ${genesis}\n`)) return null;
+  const isKnown = version === "1" && ["manifest", "totals", ...Object.keys(ACTS)].includes(name);
+  return isKnown ? null : `${name}/v${version}`;
+}
+
 function readLeaf(text: string): Leaf {
   const first = text.split("\n", 1)[0] ?? "";
   const type = /^precinct-tally\/([a-z]+)\/v1$/.exec(first)?.[1] ?? "";
@@ -81,7 +93,7 @@ function readLeaf(text: string): Leaf {
       leaf.manifest = readManifest(lines, election, genesis);
     } else {
       if (genesis === null) throw new Malformed(3, "only manifest version 1 has no genesis");
-      const read = ACTS[type];
+      const read = Object.keys(ACTS).includes(type) ? ACTS[type] : undefined;
       if (read === undefined) throw new Malformed(1, "not a type of leaf");
       read(lines, leaf);
     }

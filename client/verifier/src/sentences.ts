@@ -26,6 +26,7 @@ export const english = {
   /** The name in the line is untrusted text, so it is not shown. */
   strangeLine: "A line was ignored: it has a name that no key here can have, or repeats another line's.",
   hashAlone: "Not checked: the receipt names the report by its hash alone.",
+  unknownKind: (kind: string) => `Not checked: the entry is of the kind \`${kind}\`, which this program does not know.`,
   malformed: (why: string) => `The report is not one that the log accepts: ${why}.`,
   otherElection: (election: string) => `The report is of another election, or of a rehearsal: it does not carry the fingerprint of ${election}.`,
   note: (type: string, unit: string | null, election: string) => `It is a note of type ${type}${unit === null ? "" : ` about unit ${unit},`} of election ${election}.`,

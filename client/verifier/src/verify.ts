@@ -7,7 +7,7 @@ import { equal } from "./bytes.js";
 import { codeOf } from "./code.js";
 import { Election, Version, chairKey, inForce, inForceAtLeaf, latest, recoveryOf } from "./election.js";
 import { Figures } from "./figures.js";
-import { Leaf, SignerRule, isOf, parseEntry } from "./leaf.js";
+import { Leaf, SignerRule, isOf, parseEntry, unknownKind } from "./leaf.js";
 import { Manifest, logKey, receiptQuorum } from "./manifest.js";
 import { rootFromPath } from "./merkle.js";
 import { Malformed, SignatureLine, SignedNote, VerifierKey, checkpointText, claims, cosignedAt, repeats, verifies } from "./note.js";
@@ -26,6 +26,7 @@ export type Verdict =
   | { kind: "recorded" | "recorded_unread"; level: "receipt" | "final"; manifest: bigint; signers: string[]; lost: Manifest["recovered"] }
   | { kind: "not_yet_witnessed"; need: number; got: number }
   | { kind: "needs_newer_bundle"; manifest: bigint }
+  | { kind: "needs_newer_program" }
   | { kind: "invalid"; reason: Reason };
 
 export interface Verification { checks: Check[]; ignored: string[]; verdict: Verdict; summary: string; code: string; leaf: Leaf | null }
@@ -54,13 +55,13 @@ export function verify(receipt: Receipt, election: Election, say: Sentences = en
     author.check,
   ];
   const asOf = (version ?? latest(election)).manifest.version;
-  const verdict = judge(checks, receipt, election, lines, asOf);
+  const verdict = judge(checks, receipt, election, lines, asOf, read.leaf);
   const summary = summarize(verdict, receipt, read.leaf, author.unknown);
   return { checks, ignored: lines?.ignored ?? [], verdict, summary, code: codeOf(receipt.leaf), leaf: read.leaf };
 }
 
 /** Missing signatures decide the verdict only if no other check has failed. */
-function judge(checks: Check[], receipt: Receipt, election: Election, lines: Lines | null, asOf: bigint): Verdict {
+function judge(checks: Check[], receipt: Receipt, election: Election, lines: Lines | null, asOf: bigint, leaf: Leaf | null): Verdict {
   const reasons = checks.flatMap(({ reason }) => (reason === undefined ? [] : [reason]));
   const wrong = reasons.find((reason) => reason !== "too_few_nodes" && reason !== "no_log_signature");
   if (wrong !== undefined) return { kind: "invalid", reason: wrong };
@@ -69,6 +70,8 @@ function judge(checks: Check[], receipt: Receipt, election: Election, lines: Lin
   if (short !== undefined && lines.otherNodes) return { kind: "needs_newer_bundle", manifest: asOf };
   if (short === "too_few_nodes") return { kind: "not_yet_witnessed", need: lines.need, got: lines.nodes.length };
   if (short !== undefined) return { kind: "invalid", reason: short };
+  // An entry that gives no leaf and fails no check is of an unknown kind.
+  if (receipt.entry !== null && leaf === null) return { kind: "needs_newer_program" };
   const kind = receipt.entry === null ? "recorded_unread" : "recorded";
   const lost = lostIn(receipt, election);
   return { kind, level: lines.level, manifest: asOf, signers: [...lines.nodes, ...lines.witnesses], lost };
@@ -102,6 +105,8 @@ function summarize(verdict: Verdict, receipt: Receipt, leaf: Leaf | null, unknow
       return `NOT YET RECEIPTED: ${verdict.got} of the ${verdict.need} nodes needed have confirmed it. Keep the report and fetch the receipt again.`;
     case "needs_newer_bundle":
       return `CANNOT TELL: nodes signed that manifest ${verdict.manifest} does not name. Fetch the newer election bundle and check again.`;
+    case "needs_newer_program":
+      return "CANNOT TELL: the log has this entry, but its kind is newer than this program. Update this program and check again.";
     case "recorded":
     case "recorded_unread": {
       const level = verdict.level === "final" ? ", final" : "";
@@ -225,6 +230,8 @@ function readReport({ entry }: Receipt, election: Election, say: Sentences): Rea
     read = parseEntry(entry);
   } catch (error) {
     if (!(error instanceof Malformed)) throw error;
+    const kind = unknownKind(entry, election.id, election.genesisText);
+    if (kind !== null) return { check: skipped(name, say.unknownKind(kind)), leaf: null, note: null };
     return { check: failed(name, "malformed_entry", say.malformed(error.message)), leaf: null, note: null };
   }
   const { leaf, note } = read;

@@ -124,6 +124,14 @@
 //! code        = 4CROCK "-" 4CROCK "-" 4CROCK "-" 4CROCK "-" 2CROCK   ; upper case, see ShortCode
 //! ```
 //!
+//! A later release may add kinds. Each begins like this, and is no longer than a manifest. Here such a leaf is an
+//! [`UnknownKind`](leaf::UnknownKind).
+//!
+//! ```abnf
+//! later-leaf  = %s"precinct-tally/" 1*32(lower / "-") %s"/v" %x31-39 *3DIGIT LF
+//!               %s"election " token LF %s"genesis " hash LF *OCTET    ; UTF-8
+//! ```
+//!
 //! ABNF cannot express the following rules. In an `enrol` for a slot the key is named
 //! `<election>/<unit>/<slot>`. In a manifest every ordinal, id, key name and public key appears only once.
 //! The log key is the exception: either all machines have the same log key, or each machine has a different

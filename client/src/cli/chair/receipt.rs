@@ -185,6 +185,9 @@ impl ReceiptVerdict {
         let (verdict, exit) = match &verification.verdict {
             Verdict::Recorded(_) | Verdict::RecordedUnread(_) => ("recorded", Exit::Done),
             Verdict::NotYetWitnessed { .. } => ("not_yet_witnessed", Exit::CannotVerify),
+            Verdict::NeedsNewerBundle { .. } if verification.needs_newer_program() => {
+                ("needs_newer_program", Exit::CannotVerify)
+            }
             Verdict::NeedsNewerBundle { .. } => ("needs_newer_bundle", Exit::CannotVerify),
             Verdict::Invalid(_) => ("invalid", Exit::Invalid),
         };
@@ -297,6 +300,7 @@ fn require_valid(
     receipt: &UnverifiedReceipt,
     election: &receipt::Election,
 ) -> Outcome<(Verification, Receipt)> {
+    trust::require_known_kind(receipt, election)?;
     let verification = receipt.verify(election);
     match verification.receipt().cloned() {
         Some(held) => Ok((verification, held)),

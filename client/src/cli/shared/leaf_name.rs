@@ -90,6 +90,7 @@ fn from_receipt(file: &std::path::Path, election: &Election) -> Outcome<FoundLea
             ),
         )
         .now("`tally outbox list` lists the leaves of the reports in this outbox")?;
+    trust::require_known_kind(&unverified, election)?;
     let receipt = verified(&unverified, election).map_err(|why| trust::does_not_hold(file, why))?;
     Ok(FoundLeaf::of(receipt.entry()))
 }

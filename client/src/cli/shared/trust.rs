@@ -6,7 +6,8 @@ use std::sync::Arc;
 use client_core::answer::Trouble;
 use client_core::bundle::{self, FetchError};
 use client_core::connection::{self, Connections};
-use receipt::{Bundle, Election, Fingerprint, Leaf};
+use receipt::leaf::UnknownKind;
+use receipt::{Bundle, Election, Fingerprint, Leaf, UnverifiedReceipt};
 
 use super::{Advise, Exit, Failure, OrFail, Outcome, Output, Remote, Trust};
 
@@ -213,4 +214,23 @@ pub(crate) fn does_not_hold(file: &Path, why: String) -> Failure {
     )
     .why(why)
     .now("`tally receipt verify FILE` shows every check")
+}
+
+/// What to do about a leaf of a later release.
+pub(crate) const UPDATE: &str =
+    "update this program; if it is the newest release, do not trust these files";
+
+/// Fails if a receipt is for a leaf of a later release. Commands ask this before they call a receipt invalid.
+pub(crate) fn require_known_kind(receipt: &UnverifiedReceipt, election: &Election) -> Outcome<()> {
+    match UnknownKind::of(receipt.entry(), election.id(), election.genesis()) {
+        Some(kind) if receipt.verify(election).needs_newer_program() => Err(Failure::new(
+            Exit::CannotVerify,
+            "the receipt cannot be verified",
+        )
+        .why(format!(
+            "its entry is of the kind `{kind}`, which this program does not know"
+        ))
+        .now(UPDATE)),
+        Some(_) | None => Ok(()),
+    }
 }

@@ -74,6 +74,7 @@ function answerOf({ found: { verdict, leaf, checks, code } }: Checked, name: str
     case "invalid": return ["wrong", say.invalid[verdict.reason]];
     case "not_yet_witnessed": return ["again", say.fewConfirmed(verdict.got, verdict.need)];
     case "needs_newer_bundle": return ["again", say.olderElection];
+    case "needs_newer_program": return ["again", say.olderPage];
     case "recorded":
     case "recorded_unread":
       if (verdict.lost !== null) return ["again", say.lost];

@@ -29,6 +29,7 @@ export const spanish: Sentences = {
   uncountedLine: (name, manifest) => `\`${name}\` también firmó; el manifiesto ${manifest} no lo cuenta.`,
   strangeLine: "Se ignoró una línea: tiene un nombre que ninguna clave puede tener aquí, o repite el de otra línea.",
   hashAlone: "No se comprobó: el recibo nombra el reporte solo por su hash.",
+  unknownKind: (kind) => `No se comprobó: la entrada es del tipo \`${kind}\`, que este programa no conoce.`,
   malformed: () => "El reporte no es uno que el registro acepte.",
   otherElection: (election) => `El reporte es de otra elección o de un ensayo: no lleva la huella de ${election}.`,
   note: (type, unit, election) => `Es una nota de tipo ${type}${unit === null ? "" : ` sobre la unidad ${unit},`} de la elección ${election}.`,

@@ -10,6 +10,7 @@ use caucus::{Basis, ResultRow};
 use ledger::{Fault, Replay, ReplayError, View};
 use merkle::{EntryBundle, Hash, LeafHash, Tile, TreeSize, leaf_hash};
 use note::{SignedCheckpoint, UnixSeconds};
+use receipt::leaf::UnknownKind;
 use receipt::{Bundle, Election, Leaf, LeafKind};
 
 use super::examine;
@@ -77,6 +78,16 @@ pub enum VerifyError {
     /// known keys cosigned the checkpoint and unknown keys did as well.
     #[error("the log uses a manifest version that this bundle lacks; a newer bundle is needed")]
     NewerBundle,
+    /// A leaf is of a kind that a later release has added. All leaves before it are valid.
+    #[error(
+        "leaf {index} is of the kind `{kind}`, which this program does not know; the leaves before it are valid"
+    )]
+    NewerProgram {
+        /// The first such leaf.
+        index: u64,
+        /// Its kind.
+        kind: UnknownKind,
+    },
     /// The leaves are those that were cosigned, but they break the rules.
     #[error("`{file}` breaks the rules")]
     Rules {
@@ -315,23 +326,31 @@ fn replay<'f>(
             source: ReplayError::Leaf { index, .. },
             ..
         } = error
-            && is_lacking(folder, election, tree, index)
+            && let Some(outdated) = outdated_at(folder, election, tree, index)
         {
-            VerifyError::NewerBundle
+            outdated
         } else {
             error
         }
     })
 }
 
-/// Whether a leaf is a manifest that the bundle lacks. The bundle lacks its files too, so no rule could
-/// be applied to it.
-fn is_lacking(folder: &Folder, election: &Election, tree: &Hashes, index: u64) -> bool {
+/// The error if a leaf was refused only because the bundle or this program is out of date. A bundle that lacks a
+/// manifest lacks its files too, so no rule could be applied to it.
+fn outdated_at(
+    folder: &Folder,
+    election: &Election,
+    tree: &Hashes,
+    index: u64,
+) -> Option<VerifyError> {
     let file = bundle_of(index, tree.size());
     let entries = folder.entries(&file).unwrap_or_default();
-    let mut leaves = file.leaves().zip(entries);
-    let leaf = leaves.find(|(own, _)| *own == index);
-    leaf.is_some_and(|(_, entry)| lacks(election, &entry))
+    let (_, entry) = file.leaves().zip(entries).find(|(own, _)| *own == index)?;
+    if lacks(election, &entry) {
+        return Some(VerifyError::NewerBundle);
+    }
+    let kind = UnknownKind::of(&entry, election.id(), election.genesis())?;
+    Some(VerifyError::NewerProgram { index, kind })
 }
 
 /// Whether an entry is a version that the election does not know, that follows a known version, and that

@@ -14,6 +14,7 @@ mod review;
 mod roster;
 mod signers;
 mod totals;
+mod unknown;
 
 use alloc::boxed::Box;
 use alloc::string::{String, ToString};
@@ -35,6 +36,7 @@ pub use review::{Answer, ClaimedCell, Decision, DecisionWord, Dispute, FindingNa
 pub use roster::{Amendment, RosterChange};
 pub use signers::Signers;
 pub use totals::{DerivedTotals, SdeText, TotalsRow};
+pub use unknown::UnknownKind;
 
 use crate::lines::{Lines, Malformed, line_at};
 use crate::words::words;

@@ -9,7 +9,7 @@ use note::SignedNote;
 
 use super::check::{Check, CheckName, Reason};
 use crate::election::Election;
-use crate::leaf::{Leaf, Submission};
+use crate::leaf::{Leaf, Submission, UnknownKind};
 
 /// The result of reading the entry.
 pub(super) struct ReadEntry {
@@ -34,6 +34,12 @@ pub(super) fn read(entry: Option<&[u8]>, election: &Election) -> ReadEntry {
     let (leaf, note) = match Leaf::parse_entry(entry) {
         Ok(read) => read,
         Err(malformed) => {
+            if let Some(kind) = UnknownKind::of(entry, election.id(), election.genesis()) {
+                let sentence = format!(
+                    "Not checked: the entry is of the kind `{kind}`, which this program does not know."
+                );
+                return unread(Check::not_checked(name, sentence));
+            }
             let sentence = format!("The report is not one that the log accepts: {malformed}.");
             return unread(Check::failed(
                 name,

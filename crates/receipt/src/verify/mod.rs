@@ -139,8 +139,8 @@ impl Claim<'_> {
                 manifest,
                 lost: self.lost(election),
             })),
-            // This cannot happen: without a leaf, the check of the entry has failed.
-            (None, Some(_), None) => Verdict::Invalid(Reason::WrongElection),
+            // An entry that gives no leaf and fails no check is of an unknown kind.
+            (None, Some(_), None) => Verdict::NeedsNewerBundle { manifest },
         }
     }
 

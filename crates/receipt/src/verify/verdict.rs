@@ -5,7 +5,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::check::{Check, Reason};
+use super::check::{Check, CheckResult, Reason};
 use super::receipt::{Receipt, Unread};
 
 /// The outcome of all checks together.
@@ -24,6 +24,9 @@ pub enum Verdict {
         got: usize,
     },
     /// The nodes that signed are not in this bundle's manifests. The bundle may be out of date.
+    ///
+    /// It is also the verdict if the program is out of date: see [`Verification::needs_newer_program`]. Released
+    /// programs match every variant of this enum, so it cannot gain one.
     NeedsNewerBundle {
         /// The manifest version that was used.
         manifest: u64,
@@ -66,6 +69,13 @@ impl Verification {
         }
     }
 
+    /// Whether the log has the entry, but its kind is from a later release. No check has failed then.
+    pub fn needs_newer_program(&self) -> bool {
+        let has_failed = |check: &Check| matches!(check.result, CheckResult::Failed(_));
+        matches!(self.verdict, Verdict::NeedsNewerBundle { .. })
+            && !self.checks.iter().any(has_failed)
+    }
+
     /// The verdict in a sentence.
     pub fn summary(&self) -> String {
         match &self.verdict {
@@ -74,6 +84,9 @@ impl Verification {
             Verdict::NotYetWitnessed { need, got } => format!(
                 "NOT YET RECEIPTED: {got} of the {need} nodes needed have confirmed it. Keep the report and fetch the receipt again."
             ),
+            Verdict::NeedsNewerBundle { .. } if self.needs_newer_program() => {
+                "CANNOT TELL: the log has this entry, but its kind is newer than this program. Update this program and check again.".into()
+            }
             Verdict::NeedsNewerBundle { manifest } => format!(
                 "CANNOT TELL: nodes signed that manifest {manifest} does not name. Fetch the newer election bundle and check again."
             ),

@@ -175,6 +175,9 @@ fn refusal(path: &Path, error: &VerifyError) -> Failure {
         VerifyError::NewerBundle => Failure::new(Exit::CannotVerify, open)
             .because(error)
             .now("`tally election bundle DIR` fetches the newest bundle"),
+        VerifyError::NewerProgram { .. } => Failure::new(Exit::CannotVerify, open)
+            .because(error)
+            .now(trust::UPDATE),
         VerifyError::File(FileError::Wrong { .. })
         | VerifyError::Rules { .. }
         | VerifyError::Bundle(_) => Failure::new(Exit::Invalid, invalid)

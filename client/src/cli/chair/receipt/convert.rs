@@ -51,6 +51,7 @@ impl Convert {
             To::File => String::from_utf8_lossy(&receipt.to_bytes()).into_owned(),
             To::Json => {
                 let opened = trust::open_folder(&self.trust)?;
+                trust::require_known_kind(&receipt, &opened.election)?;
                 let held = verified(&receipt, &opened.election).map_err(|why| {
                     let what = "the receipt is not valid, so it has no level";
                     Failure::new(Exit::Invalid, what).why(why)

@@ -141,6 +141,7 @@ impl Fetch {
                 .now("ask for the code again, group by group"));
             }
         };
+        trust::require_known_kind(&unverified, &opened.election)?;
         let receipt = verified(&unverified, &opened.election).map_err(|why| {
             Failure::new(Exit::Invalid, "a node sent a receipt that is not valid").why(why)
         })?;
