@@ -2,6 +2,7 @@
 # Verifies receipts and the public log with programs by other authors, and prints what each accepts and refuses.
 #
 #   ops/dev/interop.sh FOLDER     N.VERSION.receipt, policy.VERSION.txt, nodes.txt and authority.pem, as `tests/interop` writes them
+#   ops/dev/interop.sh FOLDER openapi   checks the API description instead (`tests/interop/openapi.py`)
 #   ops/dev/interop.sh --python   only checks that a suitable Python is installed
 #
 # The programs come from PyPI with pinned versions, and are installed only in the target directory. Python 3.12 or newer
@@ -10,7 +11,10 @@ set -euo pipefail
 cd "$(dirname "$0")/../.."
 
 folder=${1:?usage: interop.sh FOLDER}
-place=${CARGO_TARGET_DIR:-target}/interop/python
+script=${2:-check}
+packages=(aics-tlog==0.2.1 proofbundle==6.3.1 sigstore==4.5.1)
+if [ "$script" = openapi ]; then packages=(openapi-python-client==0.29.1 schemathesis==4.32.5); fi
+place=${CARGO_TARGET_DIR:-target}/interop/$script
 is_new_enough='import sys; sys.exit(sys.version_info < (3, 12))'
 if [ ! -x "$place/bin/python" ] || ! "$place/bin/python" -c "$is_new_enough"; then
     found=
@@ -27,6 +31,5 @@ if [ ! -x "$place/bin/python" ] || ! "$place/bin/python" -c "$is_new_enough"; th
     if [ "$folder" != --python ]; then "$found" -m venv --clear "$place"; fi
 fi
 if [ "$folder" = --python ]; then exit 0; fi
-"$place/bin/pip" install --quiet --disable-pip-version-check \
-    aics-tlog==0.2.1 proofbundle==6.3.1 sigstore==4.5.1
-exec "$place/bin/python" tests/interop/check.py "$folder"
+"$place/bin/pip" install --quiet --disable-pip-version-check "${packages[@]}"
+exec "$place/bin/python" "tests/interop/$script.py" "$folder"

@@ -35,6 +35,7 @@ pub(crate) fn text<S: Serializer>(bytes: &Bytes, serializer: S) -> Result<S::Ok,
 /// It has the same content as the `.tlog-proof` file. `level` is the finding of the program that wrote it; readers must
 /// not trust it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Receipt"))]
 #[serde(deny_unknown_fields)]
 pub struct ReceiptJson {
     /// [`ReceiptJson::FORMAT`].
@@ -66,5 +67,16 @@ impl ReceiptJson {
             checkpoint: String::from_utf8_lossy(&receipt.checkpoint().to_bytes()).into_owned(),
             level: level.to_string(),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn openapi_file_describes_receipts() {
+        let schemas = xtask::openapi::responses(|generator| {
+            drop(generator.subschema_for::<super::ReceiptJson>())
+        });
+        xtask::openapi::compare_schemas(schemas).unwrap();
     }
 }

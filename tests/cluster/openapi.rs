@@ -30,7 +30,7 @@ fn closed(schema: &mut Value) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_answer_in_json_is_as_it_is_described() {
     let stage = Stage::open(3).await.unwrap();
-    stage.report(0).await.unwrap();
+    let leaf = stage.report(0).await.unwrap().receipt.leaf_hash();
     let (unit, _) = stage.unit(0).unwrap();
     let door = HttpClient::of(&stage, stage.cluster.leader().await.unwrap());
     let described = door.get("/v1/openapi.json").await.json();
@@ -44,14 +44,15 @@ async fn every_answer_in_json_is_as_it_is_described() {
         let answer = &operations["get"]["responses"]["200"]["content"]["application/json"];
         let Some(schema) = answer
             .get("schema")
-            .filter(|schema| schema["type"] != "string")
+            .filter(|schema| schema["type"] != "object")
         else {
             continue;
         };
         let path = path
             .replace("{unit}", unit.as_str())
-            .replace("{key}", &card);
-        let said = door.get(&path).await;
+            .replace("{key}", &card)
+            .replace("{handle}", &leaf.to_hex());
+        let said = door.get_json(&path).await;
         // Most routes of headquarters require a signed-in person.
         if path.starts_with("/v1/headquarters/") && said.status.is_client_error() {
             continue;

@@ -9,6 +9,8 @@
     reason = "a test should stop at an unexpected result"
 )]
 
+mod openapi;
+
 use std::path::Path;
 use std::process::Command;
 
@@ -59,12 +61,17 @@ async fn programs_of_other_authors_accept_our_receipts_and_nothing_else() {
     std::fs::write(folder.join("nodes.txt"), urls.join("\n")).unwrap();
     let authority = &stage.cluster.written.authority;
     std::fs::copy(authority, folder.join("authority.pem")).unwrap();
+    run_script("check", &folder);
+    drop(spares);
+}
+
+/// Runs a Python script of this folder on the files in `folder`.
+fn run_script(name: &str, folder: &Path) {
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../ops/dev/interop.sh");
-    let said = Command::new(script).arg(&folder).output().unwrap();
+    let said = Command::new(script).arg(folder).arg(name).output().unwrap();
     println!("{}", String::from_utf8_lossy(&said.stdout));
     let complaint = String::from_utf8_lossy(&said.stderr);
     assert!(said.status.success(), "{complaint}");
-    drop(spares);
 }
 
 /// Writes the receipts of one manifest version, and the policy that they must satisfy.

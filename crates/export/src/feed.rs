@@ -244,6 +244,7 @@ fn pools_moved<'a>(
 }
 
 #[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "FeedPage"))]
 struct PageJson<'a> {
     schema: &'static str,
     election: &'a str,
@@ -255,6 +256,7 @@ struct PageJson<'a> {
 }
 
 #[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "FeedRow"))]
 struct RowJson<'a> {
     unit: &'a str,
     changes: Vec<Change>,
@@ -262,8 +264,20 @@ struct RowJson<'a> {
 }
 
 #[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "FeedChange"))]
 struct Change {
     leaf: u64,
     kind: &'static str,
     time: u64,
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn openapi_file_describes_the_feed() {
+        let schemas = xtask::openapi::responses(|generator| {
+            drop(generator.subschema_for::<super::PageJson<'_>>())
+        });
+        xtask::openapi::compare_schemas(schemas).unwrap();
+    }
 }

@@ -113,6 +113,7 @@ pub enum Command {
 
 /// What a signed-in person can do.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Act {
     /// Keeps the session alive.
@@ -363,6 +364,7 @@ pub enum Act {
 
 /// The caller's name and number.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Contact {
     /// The number.
     pub phone: String,
@@ -372,6 +374,7 @@ pub struct Contact {
 
 /// A call that an operator puts into the queue.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct NewCall {
     /// The number to call back.
     pub phone: String,
@@ -386,6 +389,7 @@ pub struct NewCall {
 
 /// A parsed message from the mailbox.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Mail {
     /// SHA-256 of the whole message. A message that is fetched twice becomes one item.
     pub hash: String,
@@ -406,6 +410,7 @@ pub struct Mail {
 
 /// An image of a message.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "ScanCopy"))]
 pub struct MailedImage {
     /// SHA-256 of its bytes, in base64.
     pub hash: String,

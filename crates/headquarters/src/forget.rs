@@ -21,6 +21,7 @@ const REGISTRARS: usize = 2;
 
 /// A request to delete all personal data of headquarters.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Forget {
     /// The election's id.
     pub election: String,

@@ -38,6 +38,8 @@ mod command;
 mod forget;
 mod item_id;
 mod items;
+#[cfg(test)]
+mod openapi;
 mod people;
 mod photos;
 mod proposals;
@@ -87,6 +89,10 @@ pub use views::forecast::{Forecast, Pace};
 pub use views::history::ItemOfUnit;
 pub use views::item_view::{Difference, ItemView, QuestionView, RemarkView, SheetView};
 pub use views::open_items::{ItemKind, OpenItem, WaitReason};
+pub use views::responses::{
+    ActRefusal, CallStatus, CodeLookup, ListedScan, Machines, MessageToChair, Room, ScanList,
+    SheetNotes,
+};
 
 /// The earlier name of [`DeskRequest`], which released functions of `client` take.
 #[deprecated = "it is called `DeskRequest`"]

@@ -36,6 +36,7 @@ pub(crate) struct Proposal {
 
 /// A proposal, as displayed to publishers.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Proposal"))]
 pub struct ProposalView {
     /// The SHA-256 of the note's text, as hex digits.
     pub id: String,

@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 
 /// A queue of items, on which people work.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Queue {
     /// People who want to be called.

@@ -40,6 +40,7 @@ struct MeantFor {
 
 /// A list of people at headquarters. A person who is listed again gets the new card, and the old one is disabled.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Staff {
     /// The election's id.
     pub election: String,
@@ -55,6 +56,7 @@ pub struct Staff {
 
 /// A person on the list.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ListedPerson {
     /// The number on the card.
     pub number: PersonNumber,
@@ -73,6 +75,7 @@ pub struct ListedPerson {
 
 /// How a list identifies a card.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub enum ListedCard {
     /// `"card"`: the hash of its code, on lists of earlier releases. To sign in, its owner sends the code to a node.
     #[serde(rename = "card")]
@@ -84,6 +87,7 @@ pub enum ListedCard {
 
 /// A chair's request to headquarters.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ChairRequest {
     /// The election's id.
     pub election: String,
@@ -99,6 +103,7 @@ pub struct ChairRequest {
 
 /// What a chair requests.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Wish {
     /// She wants to be called.
@@ -132,6 +137,7 @@ pub enum Wish {
 /// A chair's question about the state of her call. Only she is told that she waits for one. This is not a command and
 /// changes nothing.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CallQuestion {
     /// The election's id.
     pub election: String,

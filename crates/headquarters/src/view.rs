@@ -31,6 +31,7 @@ pub struct Headquarters<'a, T> {
 
 /// The state of a queue, for everybody.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "QueueState"))]
 pub struct QueueView {
     /// The queue.
     pub queue: Queue,
@@ -53,6 +54,7 @@ pub struct QueueView {
 
 /// A person at headquarters, as displayed to supervisors.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Station"))]
 pub struct StationView {
     /// The number on the card.
     pub number: PersonNumber,
@@ -88,6 +90,7 @@ pub struct StationView {
 
 /// A supervisor's decision about a person, with the supervisor's name.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Decision"))]
 pub struct DecisionView {
     /// The number of the supervisor.
     pub number: PersonNumber,
@@ -99,6 +102,7 @@ pub struct DecisionView {
 
 /// A desk that waits for admission, as displayed to supervisors.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Door"))]
 pub struct AdmissionRequestView {
     /// Always empty: the supervisor types the code that the person tells her.
     pub code: String,
@@ -113,6 +117,7 @@ pub struct AdmissionRequestView {
 
 /// The state of a chair's call, as displayed to her.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CallProgress {
     /// How many calls come before hers. None while she is being called.
     pub ahead: Option<usize>,

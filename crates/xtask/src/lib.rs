@@ -7,6 +7,7 @@ pub mod diagrams;
 pub mod licenses;
 pub mod manual;
 mod metadata;
+pub mod openapi;
 mod panels;
 pub mod testing;
 pub mod tidy;

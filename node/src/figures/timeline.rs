@@ -50,6 +50,7 @@ pub(crate) struct SheetHistory {
 
 /// The progress at one time.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct Moment {
     /// In Unix seconds, by the nodes' clocks.
     time: u64,
@@ -72,6 +73,7 @@ struct FigureChange {
 
 /// The timeline as it is sent to clients.
 #[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Timeline"))]
 pub(crate) struct TimelineJson {
     tree_size: u64,
     /// In ascending order of time.
@@ -81,6 +83,7 @@ pub(crate) struct TimelineJson {
 }
 
 #[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Change"))]
 struct ChangeJson {
     leaf: u64,
     time: u64,
@@ -99,6 +102,7 @@ struct ChangeJson {
 
 /// One cell of a sheet, before and after.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct ChangedCell {
     column: String,
     /// The name of the group; empty for a number about the whole room.

@@ -44,11 +44,13 @@ pub(crate) fn result(unit: &Unit, shown: &NightUnit, rules: &Rules) -> UnitResul
 
 /// A unit in a list.
 #[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(crate) struct UnitRow {
     unit: String,
     name: String,
     /// The name of its county; empty for a satellite.
     county: String,
+    #[cfg_attr(test, schemars(extend("enum" = Standing::ALL.map(Standing::as_str))))]
     standing: &'static str,
 }
 

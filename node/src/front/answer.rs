@@ -39,6 +39,11 @@ pub(crate) fn json(status: StatusCode, value: &impl Serialize) -> Response {
     }
 }
 
+/// JSON that is encoded already, and may change with the next release.
+pub(crate) fn json_text(text: &'static str) -> Response {
+    answer(JSON, NOW, text.into())
+}
+
 fn answer(kind: &'static str, keep: &'static str, bytes: Bytes) -> Response {
     let headers = [(header::CONTENT_TYPE, kind), (header::CACHE_CONTROL, keep)];
     (headers, bytes).into_response()

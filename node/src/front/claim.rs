@@ -113,8 +113,9 @@ pub(crate) fn submitted_note(headers: &HeaderMap, body: Bytes) -> Result<Bytes, 
 
 /// A note in JSON, for programs that can only send JSON.
 #[derive(Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
-struct NoteJson {
+pub(crate) struct NoteJson {
     note: String,
 }
 

@@ -14,7 +14,8 @@ use crate::{Core, ReadFor};
 
 /// A manifest version in the list.
 #[derive(Serialize)]
-struct ManifestVersion {
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub(super) struct ManifestVersion {
     version: u64,
     leaf: u64,
     /// SHA-256 of the manifest's text, in hex.

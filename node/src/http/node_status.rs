@@ -17,11 +17,12 @@ use crate::operations::readiness;
 
 /// The data that a page shows about its node.
 #[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Node"))]
 #[expect(
     clippy::struct_excessive_bools,
     reason = "the independent fields of a JSON object"
 )]
-struct NodeJson {
+pub(super) struct NodeJson {
     election: String,
     /// The hash of manifest version 1, in base64.
     genesis: String,
@@ -41,6 +42,7 @@ struct NodeJson {
     /// The addresses of all nodes for clients. A page uses another one if its own node is unreachable.
     nodes: Vec<String>,
     /// The time zone of the caucuses for times on pages.
+    #[cfg_attr(test, schemars(with = "Option<String>"))]
     time_zone: Option<ZoneName>,
 }
 

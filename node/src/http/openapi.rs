@@ -1,285 +1,276 @@
-//! `GET /v1/openapi.json` describes every route for programs. The document combines the descriptions next to the
-//! handlers, the comments of the `.proto` files, and `schemas.json` for types that only HTTP uses.
+//! This crate's part of the API description: the routes, the schemas of the `.proto` files, and those of its own
+//! types. `xtask::openapi` explains how it is made.
 
-use std::sync::LazyLock;
+use std::collections::BTreeSet;
 
-use axum::handler::Handler;
-use axum::http::StatusCode;
-use axum::response::Response;
-use axum::routing::{self, MethodRouter};
+use headquarters::{
+    CallQuestion, ChairList, ChairMessage, ChairRequest, DeskKey, Forget, NewSession, ScanRelease,
+    SessionAct, Signable, Staff,
+};
 use serde_json::{Map, Value, json};
-use tower_http::CompressionLevel;
-use tower_http::compression::CompressionLayer;
+use xtask::openapi::{Schemas, compare, reference, requests, responses};
 
-use super::{Shared, routes};
-use crate::front::answer;
-use crate::front::policy::Policy;
+use super::route::{Parameter, Route, Schema, TEXT};
+use super::{election, node_status, receipts, routes, submit, units};
+use crate::figures::timeline::TimelineJson;
+use crate::figures::unit::UnitRow;
+use crate::front::claim::NoteJson;
+use crate::headquarters::http::{acts, images, preview, sheets, sign_in};
 
-/// A route for programs: its admission rules, its handler and its description.
-#[derive(Debug, Clone)]
-pub(super) struct Route {
-    pub(super) path: &'static str,
-    pub(super) policy: Policy,
-    pub(super) handler: MethodRouter<Shared>,
-    method: &'static str,
-    summary: &'static str,
-    query: Vec<(&'static str, &'static str)>,
-    answer: ResponseBody,
+#[test]
+fn openapi_file_describes_the_routes() {
+    let compared = compare(|document, schemas| {
+        *document = document_without_schemas();
+        schemas.extend(own_schemas());
+        let used = used_schemas(document, schemas);
+        schemas.retain(|name, _| used.contains(name));
+    });
+    compared.unwrap();
 }
 
-/// The type of the response.
-#[derive(Debug, Clone, Copy)]
-enum ResponseBody {
-    /// JSON that matches a schema of the document.
-    Schema(&'static str),
-    /// A list of such values.
-    List(&'static str),
-    /// Another media type.
-    Other(&'static str),
+#[test]
+fn openapi_file_has_every_schema_that_it_names() {
+    let document: Value = serde_json::from_str(super::OPENAPI).unwrap();
+    let schemas = document["components"]["schemas"].as_object().unwrap();
+    let mut missing = used_schemas(&document, schemas);
+    missing.retain(|name| !schemas.contains_key(name));
+    assert_eq!(missing, BTreeSet::new());
 }
 
-impl Route {
-    pub(super) fn get<T: 'static>(
-        path: &'static str,
-        policy: Policy,
-        handler: impl Handler<T, Shared>,
-    ) -> Self {
-        Self::new("get", path, policy, routing::get(handler))
-    }
-
-    pub(super) fn post<T: 'static>(
-        path: &'static str,
-        policy: Policy,
-        handler: impl Handler<T, Shared>,
-    ) -> Self {
-        Self::new("post", path, policy, routing::post(handler))
-    }
-
-    fn new(
-        method: &'static str,
-        path: &'static str,
-        policy: Policy,
-        handler: MethodRouter<Shared>,
-    ) -> Self {
-        Self {
-            path,
-            policy,
-            handler,
-            method,
-            summary: "",
-            query: Vec::new(),
-            answer: ResponseBody::Other("text/plain"),
-        }
-    }
-
-    /// Sets the summary of the route.
-    pub(super) fn says(self, summary: &'static str) -> Self {
-        Self { summary, ..self }
-    }
-
-    /// Compresses responses for callers that accept it. Notes shrink to a third, hashes not at all.
-    pub(super) fn compressed(self) -> Self {
-        let layer = CompressionLayer::new().quality(CompressionLevel::Fastest);
-        let handler = self.handler.layer(layer);
-        Self { handler, ..self }
-    }
-
-    /// Adds an optional query parameter.
-    pub(super) fn query(mut self, name: &'static str, what: &'static str) -> Self {
-        self.query.push((name, what));
-        self
-    }
-
-    pub(super) fn json(self, schema: &'static str) -> Self {
-        self.answered(ResponseBody::Schema(schema))
-    }
-
-    pub(super) fn list(self, schema: &'static str) -> Self {
-        self.answered(ResponseBody::List(schema))
-    }
-
-    pub(super) fn media(self, kind: &'static str) -> Self {
-        self.answered(ResponseBody::Other(kind))
-    }
-
-    fn answered(self, answer: ResponseBody) -> Self {
-        Self { answer, ..self }
-    }
-
-    fn to_json(&self) -> Value {
-        let parameter = |place: &str, name: &str, what: &str| {
-            json!({
-                "name": name, "in": place, "required": place == "path", "description": what,
-                "schema": { "type": "string" },
-            })
-        };
-        let in_path = parts(self.path).map(|name| parameter("path", name, part(name)));
-        let in_query = self.query.iter();
-        let in_query = in_query.map(|(name, what)| parameter("query", name, what));
-        let parameters: Vec<Value> = in_path.chain(in_query).collect();
-        let reference = |name: &str| json!({ "$ref": format!("#/components/schemas/{name}") });
-        let (kind, schema) = match self.answer {
-            ResponseBody::Schema(name) => ("application/json", reference(name)),
-            ResponseBody::List(name) => {
-                let list = json!({ "type": "array", "items": reference(name) });
-                ("application/json", list)
-            }
-            ResponseBody::Other(kind) => (kind, json!({ "type": "string" })),
-        };
-        let mut operation = json!({
-            "summary": self.summary,
-            "parameters": parameters,
-            "responses": {
-                "200": { "description": "It", "content": { kind: { "schema": schema } } },
-                "default": {
-                    "description": "A sentence with the problem and what to do",
-                    "content": { "text/plain": { "schema": { "type": "string" } } },
-                },
-            },
-        });
-        if let (Some(operation), "post") = (operation.as_object_mut(), self.method) {
-            let body = json!({
-                "required": true,
-                "content": { "text/plain": { "schema": { "type": "string" } } },
-            });
-            operation.insert("requestBody".into(), body);
-        }
-        json!({ self.method: operation })
-    }
-}
-
-/// The names in braces in a route.
-fn parts(path: &str) -> impl Iterator<Item = &str> {
-    path.split('/').filter_map(|part| {
-        let name = part.strip_prefix('{')?.strip_suffix('}')?;
-        Some(name.trim_start_matches('*'))
-    })
-}
-
-/// The description of a name in braces.
-fn part(name: &str) -> &'static str {
-    match name {
-        "unit" => "The id of a unit in the roster",
-        "key" => "The public half of a card's key, in hexadecimal digits",
-        "handle" => "A leaf hash of 64 hexadecimal digits, or the code of a receipt",
-        "hash" => "The SHA-256 of a file, in hexadecimal digits",
-        "image" => "The SHA-256 of an image, in hexadecimal digits",
-        "at" => "The offset of this part, in bytes",
-        "version" => "The number of a manifest, from 1",
-        "format" => "csv, csv-wide, json or nist",
-        "path" => "The path of a tile, as in c2sp.org/tlog-tiles",
-        _ => "",
-    }
-}
-
-/// `GET /v1/openapi.json`
-pub(super) async fn openapi() -> Response {
-    answer::json(StatusCode::OK, &*DOCUMENT)
-}
-
-static DOCUMENT: LazyLock<Value> = LazyLock::new(document);
-
-fn document() -> Value {
-    let operations = routes().map(|route| (route.path.replace('*', ""), route.to_json()));
-    let paths: Map<String, Value> = operations.collect();
+fn document_without_schemas() -> Value {
+    let paths: Map<String, Value> = routes::all()
+        .map(|route| {
+            (
+                route.path.replace('*', ""),
+                json!({ route.method: operation(&route) }),
+            )
+        })
+        .collect();
+    let signed = [
+        (Staff::HEAD, "Staff"),
+        (ChairList::HEAD, "ChairList"),
+        (Forget::HEAD, "Forget"),
+        (ScanRelease::HEAD, "ScanRelease"),
+        (ChairRequest::HEAD, "ChairRequest"),
+        (CallQuestion::HEAD, "CallQuestion"),
+        (NewSession::HEAD, "NewSession"),
+        (SessionAct::HEAD, "SessionAct"),
+        (DeskKey::HEAD, "DeskKey"),
+        (ChairMessage::HEAD, "SignedMessage"),
+    ];
+    let signed = signed.map(|(head, name)| (head.trim_end().to_owned(), reference(name)));
     json!({
         "openapi": "3.1.0",
         "info": {
             "title": "Tally",
             "version": "1",
-            "description": "Results and receipts of a caucus night. Every response can be verified: \
-                            receipts and the log against the election's fingerprint.",
+            "description": "Results and receipts of a caucus night. Every response can be verified: receipts and the log \
+                against the election's fingerprint. The text of a signed note for headquarters has two lines, its \
+                kind and one line of JSON in ASCII. `x-signed-notes` has the schema for each kind.",
         },
         "paths": paths,
-        "components": { "schemas": schemas() },
+        "x-signed-notes": Map::from_iter(signed),
+        "components": {
+            "schemas": {},
+            "securitySchemes": {
+                "session": { "type": "http", "scheme": "bearer", "description": "The session of a sign-in" },
+                "chair": {
+                    "type": "apiKey", "in": "header", "name": "authorization",
+                    "description": "`Note`, a space, and the base64 of a `CallQuestion` that the chair has signed",
+                },
+            },
+        },
     })
 }
 
-/// The schemas of the messages, and those of types that only HTTP uses.
-fn schemas() -> Map<String, Value> {
-    let read = |text| serde_json::from_str::<Map<String, Value>>(text).unwrap_or_default();
-    let mut schemas = read(proto::JSON_SCHEMAS);
-    let mut own = read(include_str!("schemas.json"));
+fn operation(route: &Route) -> Value {
+    let in_path = route.path.split('/').filter_map(path_parameter);
+    let in_path = in_path.map(|one| parameter("path", one));
+    let in_query = route.query.iter().map(|one| parameter("query", *one));
+    let mut operation = json!({
+        "operationId": operation_id(route),
+        "summary": route.summary,
+        "parameters": in_path.chain(in_query).collect::<Value>(),
+        "responses": { "default": {
+            "description": "A sentence with the problem and what to do",
+            "content": { TEXT: { "schema": schema(Schema::Text) } },
+        } },
+    });
+    for (media, form) in &route.request {
+        operation["requestBody"]["required"] = true.into();
+        operation["requestBody"]["content"][media]["schema"] = schema(*form);
+    }
+    for (status, media, form) in &route.responses {
+        let response = &mut operation["responses"][status.to_string()];
+        response["content"][media]["schema"] = schema(*form);
+        response["description"] = match status {
+            200 => route.summary,
+            202 => "Recorded, but there is no receipt yet: request it by the leaf hash",
+            _ => "Refused; the body says why",
+        }
+        .into();
+    }
+    assert!(
+        operation["responses"].get("200").is_some(),
+        "{}",
+        route.path
+    );
+    if !route.security.is_empty() {
+        let way =
+            |scheme: &Option<&str>| scheme.map_or_else(|| json!({}), |name| json!({ name: [] }));
+        operation["security"] = route.security.iter().map(way).collect();
+    }
+    operation
+}
+
+/// The name of the route's function in generated clients. It follows from the path, so it never changes.
+fn operation_id(route: &Route) -> String {
+    let path = route.path.replace("/v1", "").replace('{', "by/");
+    let words = path.split(|letter: char| !letter.is_ascii_alphanumeric());
+    let words = [route.method]
+        .into_iter()
+        .chain(words.filter(|word| !word.is_empty()));
+    words.collect::<Vec<_>>().join("_")
+}
+
+fn path_parameter(segment: &'static str) -> Option<Parameter> {
+    let name = segment.strip_prefix('{')?.trim_matches(['*', '}']);
+    let (schema, meaning) = match name {
+        "unit" => (Schema::Text, "The id of a unit in the roster"),
+        "key" => (
+            Schema::Pattern("^[0-9a-f]{64}$"),
+            "The public half of a card's key, in hexadecimal digits",
+        ),
+        "handle" => (
+            Schema::Text,
+            "A leaf hash of 64 hexadecimal digits, or the code of a receipt",
+        ),
+        "hash" => (
+            Schema::Pattern("^[0-9a-f]{64}$"),
+            "The SHA-256 of a file, in hexadecimal digits",
+        ),
+        "image" => (
+            Schema::Pattern("^[0-9a-f]{64}$"),
+            "The SHA-256 of an image, in hexadecimal digits",
+        ),
+        "at" => (Schema::Number, "The offset of this part, in bytes"),
+        "version" => (Schema::Number, "The number of a manifest, from 1"),
+        "format" => (
+            Schema::Words(&["csv", "csv-wide", "json", "nist"]),
+            "The format of the file",
+        ),
+        "path" => (
+            Schema::Text,
+            "The path of a tile, as in c2sp.org/tlog-tiles",
+        ),
+        _ => panic!("describe the parameter `{name}` here"),
+    };
+    Some(Parameter {
+        name,
+        schema,
+        meaning,
+        is_required: true,
+    })
+}
+
+fn parameter(place: &str, parameter: Parameter) -> Value {
+    json!({
+        "name": parameter.name, "in": place, "required": parameter.is_required,
+        "description": parameter.meaning, "schema": schema(parameter.schema),
+    })
+}
+
+fn schema(form: Schema) -> Value {
+    match form {
+        Schema::Text => json!({ "type": "string" }),
+        Schema::Bytes => json!({ "type": "string", "format": "binary" }),
+        Schema::Flag => json!({ "type": "boolean" }),
+        Schema::Number => json!({ "type": "integer", "minimum": 0 }),
+        Schema::Pattern(pattern) => json!({ "type": "string", "pattern": pattern }),
+        Schema::Words(words) => json!({ "type": "string", "enum": words }),
+        Schema::Object => json!({ "type": "object" }),
+        Schema::Named(name) => reference(name),
+        Schema::List(name) => json!({ "type": "array", "items": reference(name) }),
+        Schema::AnyOf(names) => {
+            json!({ "anyOf": names.iter().copied().map(reference).collect::<Value>() })
+        }
+    }
+}
+
+fn own_schemas() -> Schemas {
+    let mut messages: Schemas = serde_json::from_str(proto::JSON_SCHEMAS).unwrap();
+    let mut schemas = responses(|generator| {
+        generator.subschema_for::<(
+            election::ManifestVersion,
+            node_status::NodeJson,
+            TimelineJson,
+        )>();
+        generator.subschema_for::<(UnitRow, units::UnitJson, units::Sheet, units::CardOwner)>();
+        generator.subschema_for::<(
+            receipts::CurrentReport,
+            receipts::Pending,
+            submit::NoteRefusal,
+        )>();
+        generator.subschema_for::<(
+            acts::KeyChallenge,
+            sign_in::KnownCard,
+            images::UploadProgress,
+        )>();
+        generator.subschema_for::<(preview::Totals, sheets::SheetRow)>();
+    });
+    schemas.extend(requests(|generator| {
+        drop(generator.subschema_for::<NoteJson>())
+    }));
+    // Fields with the types of messages are skipped above, because their schemas come from the `.proto` files.
+    let trace = messages.remove("UnitTrace").unwrap();
+    for (name, field) in trace["properties"].as_object().unwrap() {
+        let is_required = trace["required"].as_array().unwrap().contains(&json!(name));
+        add_field(&mut schemas["Unit"], name, field.clone(), is_required);
+    }
+    add_field(
+        &mut schemas["Unit"],
+        "result",
+        reference("UnitResult"),
+        true,
+    );
+    add_field(
+        &mut schemas["Standing"],
+        "beside",
+        schema(Schema::List("Beside")),
+        true,
+    );
     // The results over HTTP are shared by all callers, so values of a single response are in its headers.
-    if let Some(results) = schemas.get_mut("ResultsSnapshot") {
-        without(results, &["confirmed_by_majority", "leader_heard_ms_ago"]);
+    let results = &mut messages["ResultsSnapshot"];
+    for name in ["confirmed_by_majority", "leader_heard_ms_ago"] {
+        results["properties"].as_object_mut().unwrap().remove(name);
+        results["required"]
+            .as_array_mut()
+            .unwrap()
+            .retain(|own| own != name);
     }
-    // The HTTP response adds the unit's figures to its trace.
-    if let (Some(trace), Some(unit)) = (schemas.remove("UnitTrace"), own.get_mut("Unit")) {
-        join(unit, trace);
-    }
-    schemas.extend(own);
+    schemas.extend(messages);
     schemas
 }
 
-/// Merges another schema into `schema`, including nested objects and lists.
-fn join(schema: &mut Value, other: Value) {
-    match (schema, other) {
-        (Value::Object(schema), Value::Object(other)) => {
-            for (name, value) in other {
-                join(schema.entry(name).or_insert(Value::Null), value);
-            }
-        }
-        (Value::Array(schema), Value::Array(other)) => schema.extend(other),
-        (schema @ Value::Null, other) => *schema = other,
-        (_, _) => {}
+fn add_field(object: &mut Value, name: &str, field: Value, is_required: bool) {
+    object["properties"][name] = field;
+    if is_required {
+        object["required"].as_array_mut().unwrap().push(name.into());
     }
 }
 
-fn without(schema: &mut Value, names: &[&str]) {
-    if let Some(properties) = schema
-        .pointer_mut("/properties")
-        .and_then(Value::as_object_mut)
-    {
-        properties.retain(|name, _| !names.contains(&name.as_str()));
-    }
-    if let Some(required) = schema
-        .pointer_mut("/required")
-        .and_then(Value::as_array_mut)
-    {
-        required.retain(|name| !names.iter().any(|gone| name == gone));
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// The types for the pages are generated from a copy of this document, so that building the pages needs no node.
-    #[test]
-    fn the_pages_know_the_same_document() {
-        let kept = concat!(env!("CARGO_MANIFEST_DIR"), "/../client/web/openapi.json");
-        let mut made = serde_json::to_string_pretty(&document()).unwrap();
-        made.push('\n');
-        if std::env::var_os("UPDATE_GEN").is_some() {
-            std::fs::write(kept, &made).unwrap();
+/// The names of the schemas that the document refers to, also through other schemas.
+fn used_schemas(document: &Value, schemas: &Schemas) -> BTreeSet<String> {
+    let (mut used, mut open) = (BTreeSet::new(), vec![document]);
+    while let Some(value) = open.pop() {
+        let target = value.get("$ref").and_then(Value::as_str);
+        if let Some((_, name)) = target.and_then(|target| target.rsplit_once('/'))
+            && used.insert(name.to_owned())
+        {
+            open.extend(schemas.get(name));
         }
-        let kept = std::fs::read_to_string(kept).unwrap();
-        assert_eq!(made, kept, "run: UPDATE_GEN=1 cargo test -p node");
+        open.extend(value.as_object().into_iter().flat_map(Map::values));
+        open.extend(value.as_array().into_iter().flatten());
     }
-
-    #[test]
-    fn every_schema_that_is_named_is_there() {
-        let document = document();
-        let mut missing = Vec::new();
-        let mut open = vec![&document];
-        while let Some(value) = open.pop() {
-            if let Some(name) = value.get("$ref").and_then(Value::as_str) {
-                let pointer = name.trim_start_matches('#');
-                missing.extend(document.pointer(pointer).is_none().then_some(name));
-            }
-            open.extend(value.as_object().into_iter().flat_map(Map::values));
-            open.extend(value.as_array().into_iter().flatten());
-        }
-        assert_eq!(missing, Vec::<&str>::new());
-    }
-
-    #[test]
-    fn every_name_in_a_route_is_explained() {
-        for Route { path, .. } in routes() {
-            for name in parts(path).filter(|_| path.starts_with("/v1/")) {
-                assert_ne!(part(name), "", "{path}");
-            }
-        }
-    }
+    used
 }

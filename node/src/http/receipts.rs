@@ -77,7 +77,8 @@ async fn level(core: &Arc<Core>, receipt: &UnverifiedReceipt) -> Result<ReceiptL
 
 /// A leaf without a receipt.
 #[derive(Serialize)]
-struct Pending {
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub(super) struct Pending {
     status: &'static str,
     index: u64,
     leaf_hash: String,
@@ -142,20 +143,24 @@ async fn find(core: &Arc<Core>, handle: Handle) -> Result<LeafRef, Problem> {
 
 /// The current report of a unit, and the status of its other reports.
 #[derive(Serialize)]
-struct CurrentReport {
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Standing"))]
+pub(super) struct CurrentReport {
     unit: String,
     #[serde(flatten)]
     head: HeadJson,
     /// `received`, `verified`, or `held` for a unit that is under review.
+    #[cfg_attr(test, schemars(extend("enum" = ["received", "verified", "held"])))]
     standing: &'static str,
     /// The leaf whose figures count: the report's own, or one that a review took.
     figures_leaf: u64,
     /// Reports on record that are not the current one.
+    #[cfg_attr(test, schemars(skip))]
     beside: Vec<Beside>,
 }
 
 /// The current report. The next correction takes its `supersedes` and `seq` from it.
 #[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Head"))]
 pub(super) struct HeadJson {
     index: u64,
     leaf_hash: String,

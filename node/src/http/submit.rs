@@ -53,7 +53,8 @@ pub(super) async fn submit(
 
 /// Why a note was not recorded, and the unit's current report.
 #[derive(Serialize)]
-struct NoteRefusal {
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub(super) struct NoteRefusal {
     status: &'static str,
     code: &'static str,
     message: String,

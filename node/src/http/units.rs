@@ -73,12 +73,15 @@ pub(super) async fn list(
 
 /// A unit's trace with its row of the results.
 #[derive(Serialize)]
-struct UnitJson {
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Unit"))]
+pub(super) struct UnitJson {
     #[serde(flatten)]
+    #[cfg_attr(test, schemars(skip))]
     trace: UnitTrace,
     /// The current report. The next correction takes its `supersedes` and `seq` from it.
     head: Option<HeadJson>,
     /// Its figures.
+    #[cfg_attr(test, schemars(skip))]
     result: UnitResult,
     /// The public copies of its paper sheet.
     scans: Vec<ReleasedScan>,
@@ -112,7 +115,8 @@ pub(super) async fn unit(
 
 /// The data that a chair's page needs before the first figure is entered.
 #[derive(Serialize)]
-struct Sheet {
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub(super) struct Sheet {
     election: String,
     /// The hash of manifest version 1, in base64. Every report contains it.
     genesis: String,
@@ -186,7 +190,8 @@ pub(super) async fn sheet(
 
 /// The owner of a card.
 #[derive(Serialize)]
-struct CardOwner {
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub(super) struct CardOwner {
     /// The name of its key: `caucus-2028-ia/P-0001/a`.
     name: String,
 }

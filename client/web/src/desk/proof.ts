@@ -6,6 +6,9 @@
 import { base64, sha256, utf8 } from "../../../verifier/src/bytes.ts";
 import { codeOf, parseCode } from "../../../verifier/src/code.ts";
 import { type Signer, keyOf, signed, textOf } from "../report/note.ts";
+import type { components } from "../schema.d.ts";
+
+type Schemas = components["schemas"];
 
 /** The election for which a signature is meant. */
 export interface Place { election: string; genesis: string }
@@ -40,20 +43,13 @@ export async function cardOf(typed: string): Promise<Card | null> {
 /** A session's key. */
 export const sessionKey = (seed: Uint8Array): Promise<Signer> => keyOf("tally-headquarters/session", seed);
 
-interface NewSession {
-  /** When the session begins, by the nodes' clock. */
-  time: number;
-  session: string;
-  key: string;
-  station: string;
-  with: { card: { key: string; pin: string } } | { security_key: { person: number } };
-}
+type NewSession = Omit<Schemas["NewSession"], keyof Place>;
 
 /** The text that begins a session. */
 export const sessionText = ({ election, genesis }: Place, asked: NewSession): string => textOf("precinct-tally/session/v1", { election, genesis, ...asked });
 
 /** An act in a session. `number` must be higher than that of every earlier act. */
-export const actNote = ({ election, genesis }: Place, session: string, number: number, act: unknown, key: Signer): Promise<string> =>
+export const actNote = ({ election, genesis }: Place, session: string, number: number, act: Schemas["Act"], key: Signer): Promise<string> =>
   signed(textOf("precinct-tally/act/v1", { election, genesis, session, number, act }), key);
 
 /** States that a signing key belongs to the holder of this card. */

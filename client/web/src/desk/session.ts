@@ -25,65 +25,13 @@ export type OpenItem = Schemas["OpenItem"];
 export type SheetRow = Schemas["SheetRow"];
 export type SheetNotes = Schemas["SheetNotes"];
 
-/** The acts that people can send. The names are those of the nodes' API. */
-export type Act =
-  | "stay" | "sign_out"
-  | { offer_key: { vkey: string; card: string | null } }
-  | { add_security_key: { credential: string } }
-  | { remove_security_key: { id: string } }
-  | { take_card: { key: string; pin: string } }
-  | { next: { queue: Queue | null } }
-  | { review: { unit: string } }
-  | { put_in: { phone: string; caller: string; unit: string | null; voucher: string | null } }
-  | "take_call"
-  | { identify: { item: number; unit: string; code: string } }
-  | { reach: { item: number; contact: { phone: string; caller: string } } }
-  | { add_note: { item: number; text: string } }
-  | { keep: { item: number; cells: Record<string, string> } }
-  | { place: { item: number; unit: string } }
-  | { another_sheet: { item: number } }
-  | { adjust: { item: number; image: number } & Shown }
-  | { read: { item: number; figures: Record<string, string>; note: string | null } }
-  | { listen: { item: number } }
-  | { call_chairs: { units: string[] } }
-  | { tell_chairs: { note: string } }
-  | { ask: { item: number; question: string; cells: string[]; waits: boolean } }
-  | { answer: { item: number; about: number; figures: Record<string, string>; said: string } }
-  | { countersign: { item: number; note: string } }
-  | { disagree: { item: number; why: string } }
-  | { later: { item: number; minutes: number } }
-  | { hand_over: { item: number; why: string } }
-  | { end: { item: number; ending: Ending } }
-  | { reopen: { item: number } }
-  | { admit: { code: string; role: Role; key: string | null } }
-  | { propose: { note: string } }
-  | { drop_proposal: { id: string } }
-  | { assign: { people: number[]; queue: Queue } }
-  | { open: { item: number } }
-  | { give: { item: number; person: number } }
-  | { comment: { unit: string; text: string } }
-  | { unlock: { person: number } }
-  | { dismiss: { person: number } };
+export type Act = Schemas["Act"];
 export type Image = Schemas["SheetImage"];
 /** An image's settings, which apply to everybody. */
 export type Shown = Pick<Image, "turn" | "zoom" | "brightness" | "contrast" | "rows">;
-export type Ending = "settled" | "press" | "junk" | { recorded: { leaf: string } };
-
-/** A security key's signature. All values are in base64. */
-export interface Touch { id: string; client_data: string; authenticator_data: string; signature: string }
-
-export type Asked =
-  | { proven_sign_in: { note: string; card: string } }
-  | { proven_touch: { text: string; touch: Touch } }
-  | { proven_act: { note: string } }
-  | { knock: { session: string; station: string; name: string; code: string; key: string } }
-  | { card: { key: string; card: string } }
-  | { find_code: { code: string; unit: string | null } }
-  | { challenge: { number: number | null } }
-  | { touch: { number: number; touch: Touch; session: string; station: string } }
-  | { add_key: { id: string; key: string; client_data: string; authenticator_data: string } }
-  | { scan: { note: string } }
-  | { act: Act };
+export type Ending = Schemas["Ending"];
+export type Touch = Schemas["Touch"];
+export type Asked = Schemas["DeskRequest"];
 
 /** The number of the card that was used last in this tab. */
 const NUMBER = "tally.number";
@@ -148,12 +96,11 @@ export async function read<T>(path: string): Promise<T> {
 
 export const post = (asked: Asked): Promise<Desk> => call("/v1/headquarters/acts", token(), asked);
 
-/** A code from a chair's list. `used` is set if a report has used it. */
-export interface FoundCode { unit: string; name: string; code: string; used: boolean }
+export type FoundCode = Schemas["FoundCode"];
 
 /** Finds the code that begins with the typed text, if there is exactly one. `unit` is the precinct, if it is known. */
 export const findCode = async (code: string, unit: string | null): Promise<FoundCode | null> =>
-  ((await post({ find_code: { code, unit } })) as unknown as { found: FoundCode | null }).found;
+  ((await post({ find_code: { code, unit } })) as unknown as Schemas["CodeLookup"]).found;
 
 /** Tonight's items of a precinct, the oldest first. */
 export const historyOf = async (unit: string): Promise<readonly ItemOfUnit[]> =>
@@ -201,8 +148,7 @@ async function cardTyped(typed: string): Promise<Card> {
   return card;
 }
 
-/** The holder of a card. `has_pin` is false until the first use has chosen a PIN. */
-export interface Holder { number: number; name: string; has_pin: boolean }
+export type Holder = Schemas["KnownCard"];
 export const holderOf = async (typed: string): Promise<Holder> => {
   const { key, hash } = await cardTyped(typed);
   return (await post({ card: { key: key.vkey, card: hash } })) as unknown as Holder;

@@ -2,8 +2,9 @@
 import { sha256, utf8 } from "../../../verifier/src/bytes.ts";
 import { sessionText } from "./proof.ts";
 import { type Desk, type Me, type Touch, act, post, signedInWith, station } from "./session.ts";
+import type { components } from "../schema.d.ts";
 
-interface Drawn { challenge: string; credentials: string[] }
+type Drawn = components["schemas"]["KeyChallenge"];
 
 const bytes = (text: string): Uint8Array<ArrayBuffer> => Uint8Array.from(atob(text), (one) => one.charCodeAt(0));
 const text = (buffer: ArrayBuffer): string => btoa(String.fromCharCode(...new Uint8Array(buffer)));

@@ -7,14 +7,7 @@ import type { Held } from "./storage.ts";
 
 export interface Place { election: string; genesis: string; unit: string }
 export type Call = components["schemas"]["Call"];
-
-/** A wish that a chair's page can send. */
-export type Wish =
-  | "no_call"
-  | { call: { phone: string; caller: string } }
-  | { photo: { images: { hash: string; media_type: string; bytes: number }[] } }
-  | { answer: { question: string } }
-  | { progress: { practised: boolean; read: number } };
+export type Wish = components["schemas"]["Wish"];
 
 /** Reads the state of the chair's call. Nodes show it only to her, so she signs the request. */
 export async function ownCall(held: Held, { election, genesis, unit }: Place): Promise<Call> {
@@ -26,5 +19,5 @@ export async function ownCall(held: Held, { election, genesis, unit }: Place): P
 /** Sends a wish to headquarters. Crate `headquarters` defines the text's format. */
 export async function request(wish: Wish, held: Held, { election, genesis, unit }: Place): Promise<void> {
   const note = await signed(textOf("precinct-tally/request/v1", { election, genesis, unit, time: Math.floor(Date.now() / 1000), wish }), held);
-  await ask("/v1/headquarters/acts", { method: "POST", body: JSON.stringify({ chair: { note } }) });
+  await ask("/v1/headquarters/acts", { method: "POST", body: JSON.stringify({ chair: { note } } satisfies components["schemas"]["DeskRequest"]) });
 }

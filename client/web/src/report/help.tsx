@@ -59,7 +59,7 @@ export function FromHeadquarters({ held, place }: { held: Held; place: Place }) 
   const parts = useLoaded(hasMessages ? () => import("./messages.tsx") : null);
   return (
     <>
-      {parts !== null && <><parts.Messages held={held} place={place} unread={call?.messages} /><parts.Asked asked={call?.asked} /></>}
+      {parts !== null && <><parts.Messages held={held} place={place} unread={call?.messages ?? []} /><parts.Asked asked={call?.asked ?? []} /></>}
       {call?.questions.map((question) => <Says key={question} what="again"><strong>{words.report.headquartersAsks}</strong> {question}</Says>)}
       {call !== null && (call.questions.length > 0 || (call.waits && call.asked?.length === 0)) && <CallWord word={call.word} />}
     </>

@@ -24,7 +24,7 @@ export interface Message {
 export async function verifiedMessage({ number, note, enrolment }: Sent, pinned: Pick<Signed, "genesis" | "printed">): Promise<Message> {
   const { text, signatures } = parseNote(utf8(note), NOTE);
   const [head, json = ""] = text.split("\n");
-  const says = JSON.parse(json) as { genesis: string; time: number; to: unknown; text: string };
+  const says = JSON.parse(json) as components["schemas"]["SignedMessage"];
   if (head !== "precinct-tally/message/v1" || says.genesis !== pinned.genesis) throw new Error("This message is not for this election.");
   const isSigner = (entry: string): boolean => {
     const key = keyIn(entry);

@@ -1,4 +1,5 @@
 /** Writes and signs a report. The head of crate `receipt` defines its exact bytes. */
+import type { components } from "../schema.d.ts";
 import { base64, concat, hex, sha256, utf8 } from "../../../verifier/src/bytes.ts";
 import { leafHash } from "../../../verifier/src/merkle.ts";
 import { type Cell, type Rules, type Sheet, cellsOf, isOfIowa, nameOf, sheetFrom, tiesIn } from "../caucus/rules.ts";
@@ -60,8 +61,21 @@ export async function sign(content: Content, held: Held, id: Uint8Array, now: Da
   return { leaf: hex(leafHash(utf8(note))), unit, genesis, note, at: now.getTime(), sent: { state: "waiting" } };
 }
 
+type Schemas = components["schemas"];
+
+/** The schemas of the signed texts, by their first line. */
+interface SignedTexts {
+  "precinct-tally/act/v1": Schemas["SessionAct"];
+  "precinct-tally/call/v1": Schemas["CallQuestion"];
+  "precinct-tally/desk-key/v1": Schemas["DeskKey"];
+  "precinct-tally/message/v1": Schemas["SignedMessage"];
+  "precinct-tally/request/v1": Schemas["ChairRequest"];
+  "precinct-tally/scan/v1": Schemas["ScanRelease"];
+  "precinct-tally/session/v1": Schemas["NewSession"];
+}
+
 /** A JSON text for headquarters. The first line names its type. All characters outside ASCII are escaped. */
-export const textOf = (head: string, says: unknown): string =>
+export const textOf = <Kind extends keyof SignedTexts>(head: Kind, says: SignedTexts[Kind]): string =>
   `${head}\n${JSON.stringify(says).replace(/[^\x20-\x7e]/g, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, "0")}`)}\n`;
 
 /** A text with a key's signature. */

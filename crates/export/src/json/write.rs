@@ -33,6 +33,7 @@ struct SnapshotFile<'a> {
 }
 
 #[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "FeedLog"))]
 pub(crate) struct Log {
     size: u64,
     root: String,
@@ -58,6 +59,7 @@ struct AreaRow<'a> {
 }
 
 #[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "FeedGroup"))]
 struct GroupRow<'a> {
     /// `None` for the room.
     group: Option<&'a str>,
@@ -71,6 +73,11 @@ struct GroupRow<'a> {
 }
 
 #[derive(Serialize)]
+#[cfg_attr(
+    test,
+    derive(schemars::JsonSchema),
+    schemars(rename = "FeedRecomputed")
+)]
 struct RecomputedRow {
     #[serde(flatten)]
     numbers: Numbers,
@@ -80,12 +87,19 @@ struct RecomputedRow {
 
 /// The worth of a group's delegates.
 #[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct Worth {
+    #[cfg_attr(test, schemars(with = "serde_json::Number"))]
     sde: Decimal,
     sde_exact: String,
 }
 
 /// Numbers, each under the name of its column.
+#[cfg_attr(
+    test,
+    derive(schemars::JsonSchema),
+    schemars(with = "BTreeMap<String, u64>")
+)]
 struct Numbers(Vec<(ColumnId, u64)>);
 
 impl Serialize for Numbers {
@@ -107,6 +121,7 @@ struct National<'a> {
 
 /// One unit of the document, and of the feed.
 #[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "FeedUnit"))]
 pub(crate) struct Unit<'a> {
     unit: &'a str,
     level: &'static str,
@@ -121,6 +136,7 @@ pub(crate) struct Unit<'a> {
 }
 
 #[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "FeedHead"))]
 struct HeadRow {
     seq: u64,
     leaf: u64,
@@ -128,6 +144,7 @@ struct HeadRow {
 }
 
 #[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "FeedFigures"))]
 struct UnitFigures<'a> {
     #[serde(flatten)]
     room: Numbers,

@@ -15,6 +15,7 @@ const MOST_COMPARED: usize = 1 << 17;
 
 /// A voucher that matches the typed code.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct FoundCode {
     /// Its precinct.
     pub unit: String,

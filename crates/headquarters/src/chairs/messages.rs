@@ -39,6 +39,7 @@ const ENROLMENT: &[u8] = b"precinct-tally/enrol/";
 
 /// A text for chairs.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "SignedMessage"))]
 pub struct ChairMessage {
     /// The election's id.
     pub election: String,
@@ -54,6 +55,7 @@ pub struct ChairMessage {
 
 /// The recipients of a message.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Addressees {
     /// All chairs.
@@ -107,6 +109,7 @@ impl Messages {
 
 /// A message to many chairs, as displayed to people at headquarters.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "SentMessage"))]
 pub struct MessageView {
     /// Its number.
     pub number: u64,

@@ -30,6 +30,7 @@ const LATE_MS: u64 = 45 * 60 * 1000;
 
 /// A part of the chairs' phone list. Precincts that are not in it keep what was listed before.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ChairList {
     /// The election's id.
     pub election: String,
@@ -43,6 +44,7 @@ pub struct ChairList {
 
 /// A precinct in a chairs' phone list.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ListedChair {
     /// The precinct.
     pub unit: String,
@@ -55,6 +57,7 @@ pub struct ListedChair {
 
 /// A person who can be called about a precinct. The name and the number must not appear in logs.
 #[derive(derive_more::Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[debug("ChairContact")]
 pub struct ChairContact {
     /// The name.
@@ -86,6 +89,7 @@ pub(crate) struct Chair {
 
 /// A precinct's chair, as displayed to people at headquarters.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Chair"))]
 pub struct ChairView {
     /// The precinct's id.
     pub unit: String,
@@ -113,6 +117,7 @@ pub struct ChairView {
 
 /// A call that waits or has been taken.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CallOfChair {
     /// The person who has taken it. None while it waits.
     pub by: Option<String>,

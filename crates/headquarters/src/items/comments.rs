@@ -33,6 +33,7 @@ pub(crate) struct Comment {
 
 /// A comment with its author's name.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Comment"))]
 pub struct CommentView {
     /// The author's name.
     pub by: String,

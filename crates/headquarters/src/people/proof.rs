@@ -60,6 +60,7 @@ fn key(name: &str, seed: [u8; 32]) -> SignerKey {
 
 /// A request to begin a session.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct NewSession {
     /// The election's id.
     pub election: String,
@@ -79,6 +80,7 @@ pub struct NewSession {
 
 /// How a person signs in.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum SignInWith {
     /// A card and its PIN.
@@ -97,6 +99,7 @@ pub enum SignInWith {
 
 /// An act in a session.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SessionAct {
     /// The election's id.
     pub election: String,
@@ -113,6 +116,7 @@ pub struct SessionAct {
 
 /// A card's statement that a browser's signing key belongs to the card's owner.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct DeskKey {
     /// The election's id.
     pub election: String,

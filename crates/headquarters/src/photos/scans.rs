@@ -43,6 +43,7 @@ const COPY: &str = "scan";
 
 /// Releases a copy of a photographed sheet to the public, or withdraws it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ScanRelease {
     /// The election's id.
     pub election: String,
@@ -88,6 +89,7 @@ pub struct SignedCopy {
 
 /// A photographed sheet, as displayed to people who cover names.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ScanView {
     /// The precinct.
     pub unit: String,
@@ -105,6 +107,7 @@ pub struct ScanView {
 
 /// The state of the copy of a photographed sheet.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum ScanState {
     /// There is no copy.

@@ -72,6 +72,7 @@ pub struct Item {
 
 /// The kinds of items, with their details.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Matter"))]
 #[serde(rename_all = "snake_case")]
 pub enum ItemContent {
     /// A person wants to be called.
@@ -128,6 +129,7 @@ impl ItemContent {
 
 /// Kinds of callers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Caller {
     /// A chair, identified by her key or by a code from her sealed card.
@@ -138,6 +140,7 @@ pub enum Caller {
 
 /// A message from the mailbox.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "MailMessage"))]
 pub struct Message {
     /// The sender, as given in the message.
     pub sender: String,
@@ -150,6 +153,7 @@ pub struct Message {
 
 /// An image, identified by its hash.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "SheetImage"))]
 pub struct Image {
     /// SHA-256 of its bytes, in base64.
     pub hash: String,
@@ -166,6 +170,7 @@ pub struct Image {
 
 /// How an image is displayed: the settings of the last person who adjusted it.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct DisplaySettings {
     /// The rotation that makes it upright.
     #[serde(default)]
@@ -186,6 +191,7 @@ pub struct DisplaySettings {
 
 /// The positions of a sheet's first and last group, in thousandths of the upright picture's height.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct RowMarks {
     /// The first group.
     pub first: u16,
@@ -195,6 +201,7 @@ pub struct RowMarks {
 
 /// Clockwise rotation in steps of 90 degrees.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Turn {
     /// The image is upright.
@@ -210,6 +217,7 @@ pub enum Turn {
 
 /// The size of an image beside the grid that its figures are typed into.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Zoom {
     /// The whole image is visible.
@@ -238,6 +246,7 @@ const KEPT_FOR_MS: u64 = 10 * 60 * 1000;
 
 /// The cells of a sheet, as last saved.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct TypedCells {
     /// Who typed them.
     pub by: PersonNumber,
@@ -288,6 +297,7 @@ pub struct Question {
 
 /// The outcome of an item.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Ending {
     /// It led to a leaf.

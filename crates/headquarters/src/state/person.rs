@@ -13,6 +13,7 @@ use crate::state::security_key::SecurityKey;
 
 /// The number on a card. It tells apart the cards of people at one desk.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(inline))]
 #[serde(transparent)]
 pub struct PersonNumber(pub u32);
 
@@ -28,6 +29,7 @@ impl PersonNumber {
 
 /// What a person may do.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Role {
     /// Answers calls and types sheets.

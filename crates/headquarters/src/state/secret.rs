@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 /// A secret's hash, as stored in the state. Nobody can sign in with a hash from the log or a disk.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(inline))]
 #[serde(transparent)]
 pub struct SecretHash(String);
 

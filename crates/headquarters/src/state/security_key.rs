@@ -42,6 +42,7 @@ pub struct SecurityKey {
 
 /// A newly created credential, as reported by the browser. All fields are base64.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct AddedKey {
     /// The credential id.
     pub id: String,
@@ -55,6 +56,7 @@ pub struct AddedKey {
 
 /// A challenge that a security key has signed. All fields are base64.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Touch {
     /// The credential id.
     pub id: String,

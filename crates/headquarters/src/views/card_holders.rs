@@ -11,6 +11,7 @@ use crate::view::Headquarters;
 
 /// The card numbers in use.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CardHolders {
     /// The people on the registrars' lists.
     pub holders: Vec<CardHolder>,
@@ -20,6 +21,7 @@ pub struct CardHolders {
 
 /// A person with a card.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CardHolder {
     /// The number on the card.
     pub number: PersonNumber,

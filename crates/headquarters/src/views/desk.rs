@@ -18,6 +18,7 @@ use crate::views::open_items::OpenItem;
 
 /// The state that a desk displays.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Desk {
     /// The election's id.
     pub election: String,
@@ -63,6 +64,7 @@ pub struct Desk {
 
 /// The chairs, for people at headquarters who may have to call them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Chairs"))]
 pub struct ChairsBoard {
     /// Every precinct with its chair.
     pub chairs: Vec<ChairView>,
@@ -72,6 +74,7 @@ pub struct ChairsBoard {
 
 /// The deletion of all personal data, as carried out by one node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Forgotten"))]
 pub struct ForgottenHere {
     /// The node's id in the manifest.
     pub node: String,
@@ -85,6 +88,7 @@ pub struct ForgottenHere {
 
 /// A signing key that two registrars must enrol.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Offer {
     /// The number on the card.
     pub number: PersonNumber,
@@ -107,6 +111,7 @@ pub struct Offer {
 
 /// The signed-in person.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Me {
     /// The number on the card.
     pub number: PersonNumber,
@@ -138,6 +143,7 @@ pub struct Me {
 
 /// A security key, with what its owner needs to recognise it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "SecurityKey"))]
 pub struct SecurityKeyView {
     /// The credential id of the key, in base64.
     pub id: String,
@@ -149,6 +155,7 @@ pub struct SecurityKeyView {
 
 /// A signing key that was made in a browser.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct OfferedKey {
     /// Its public half.
     pub vkey: String,
@@ -161,6 +168,7 @@ pub struct OfferedKey {
 
 /// Requests of desks. Cards, PINs and sessions are secrets; the log only contains their hashes.
 #[derive(Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 #[expect(
     missing_debug_implementations,

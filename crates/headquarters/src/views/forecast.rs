@@ -28,6 +28,7 @@ pub struct Pace {
 
 /// The forecast of the last report.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Forecast {
     /// Precincts that have reported.
     pub reported: u64,

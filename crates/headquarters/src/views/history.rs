@@ -11,6 +11,7 @@ use crate::view::Headquarters;
 
 /// An item of a precinct, without the figures that people have read in it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ItemOfUnit {
     /// Its number.
     pub id: ItemId,

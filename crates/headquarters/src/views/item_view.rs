@@ -14,6 +14,7 @@ use crate::view::Headquarters;
 
 /// An item as displayed to the person who works on it, without other people's readings.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "WorkItem"))]
 pub struct ItemView {
     /// Its number.
     pub id: ItemId,
@@ -64,6 +65,7 @@ pub struct ItemView {
 
 /// A figure that two people have read differently.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Difference {
     /// The figure's name.
     pub name: String,
@@ -77,6 +79,11 @@ pub struct Difference {
 
 /// One of several sheets in a picture.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(
+    test,
+    derive(schemars::JsonSchema),
+    schemars(rename = "SheetInPicture")
+)]
 pub struct SheetView {
     /// Its item.
     pub id: ItemId,
@@ -88,6 +95,7 @@ pub struct SheetView {
 
 /// A remark with its author's name.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "WorkRemark"))]
 pub struct RemarkView {
     /// The author's name; empty for the system.
     pub by: String,
@@ -103,6 +111,7 @@ pub struct RemarkView {
 
 /// A question to the chair, with the pictures that it is about.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "ChairQuestion"))]
 pub struct QuestionView {
     /// The item that waits for the answer.
     pub about: ItemId,

@@ -6,3 +6,4 @@ pub(crate) mod forecast;
 pub(crate) mod history;
 pub(crate) mod item_view;
 pub(crate) mod open_items;
+pub(crate) mod responses;

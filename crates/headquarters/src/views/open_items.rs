@@ -13,6 +13,7 @@ use crate::views::item_view::RemarkView;
 
 /// An open item, without figures, telephone numbers and pictures.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct OpenItem {
     /// Its number.
     pub id: ItemId,
@@ -42,6 +43,7 @@ pub struct OpenItem {
 
 /// What kind of work an item is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum ItemKind {
     /// A person wants to be called.
@@ -56,6 +58,7 @@ pub enum ItemKind {
 
 /// Who or what an item waits for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum WaitReason {
     /// Anybody who works on its queue.

@@ -38,7 +38,8 @@ const PIN: usize = 4;
 
 /// The challenge for a security key, and the keys that a person has added. All are in base64.
 #[derive(Serialize)]
-struct KeyChallenge {
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub(crate) struct KeyChallenge {
     challenge: String,
     credentials: Vec<String>,
 }

@@ -7,8 +7,7 @@ use std::sync::Arc;
 use axum::extract::{Path, State};
 use axum::http::{Extensions, HeaderMap, StatusCode};
 use axum::response::Response;
-use headquarters::CallProgress;
-use serde::Serialize;
+use headquarters::{CallStatus, MessageToChair};
 
 use super::waiting::Waiting;
 use crate::Core;
@@ -18,26 +17,6 @@ use crate::front::claim::question;
 use crate::front::path::unit_id;
 use crate::front::problem::Problem;
 use crate::headquarters::work;
-
-/// The status of the call for a unit.
-#[derive(Default, Serialize)]
-struct CallStatus {
-    /// The name of the log. After a recovery it is another, and messages are numbered from 1 again.
-    origin: String,
-    waits: bool,
-    #[serde(flatten)]
-    standing: CallProgress,
-    /// The messages that she has not read yet.
-    messages: Vec<MessageToChair>,
-}
-
-/// A message, with the data that her page needs to verify it.
-#[derive(Serialize)]
-struct MessageToChair {
-    number: u64,
-    note: String,
-    enrolment: String,
-}
 
 /// `GET /v1/units/{unit}/call`. A caller without a signed request, such as a page of an earlier release, gets an empty
 /// status.
@@ -70,7 +49,7 @@ pub(crate) async fn call(
     let call = CallStatus {
         origin: core.whoami.origin.to_string(),
         waits: standing.is_some(),
-        standing: standing.cloned().unwrap_or_default(),
+        progress: standing.cloned().unwrap_or_default(),
         messages: unread.collect(),
     };
     Ok(answer::json(StatusCode::OK, &call))

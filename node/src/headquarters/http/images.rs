@@ -18,7 +18,8 @@ use crate::headquarters::images::{NotTaken, UploadState, find, take};
 
 /// The progress of an upload.
 #[derive(Serialize)]
-struct UploadProgress {
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Received"))]
+pub(crate) struct UploadProgress {
     /// The offset of the next part.
     bytes: u64,
     /// Whether a majority of the nodes has the whole image.

@@ -6,8 +6,7 @@ use std::sync::Arc;
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
-use headquarters::{FoundCode, Refusal};
-use serde::Serialize;
+use headquarters::{CodeLookup, Refusal};
 
 use super::refused::refused;
 use super::signed_in::{SignedIn, person};
@@ -15,12 +14,6 @@ use crate::Core;
 use crate::front::answer;
 use crate::front::problem::Problem;
 use crate::headquarters::work;
-
-/// The voucher for a typed code, if there is one.
-#[derive(Serialize)]
-struct CodeLookup {
-    found: Option<FoundCode>,
-}
 
 /// Looks up a code for a signed-in person.
 pub(super) async fn find_code(

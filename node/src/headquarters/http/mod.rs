@@ -12,6 +12,6 @@ mod refused;
 pub(crate) mod room;
 pub(crate) mod scans;
 pub(crate) mod sheets;
-mod sign_in;
+pub(crate) mod sign_in;
 mod signed_in;
 pub(crate) mod waiting;

@@ -65,7 +65,8 @@ pub(crate) async fn effect(
 
 /// The totals that publishers certify.
 #[derive(Serialize)]
-struct Totals {
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "NewestTotals"))]
+pub(crate) struct Totals {
     index: u64,
     hash: String,
 }

@@ -2,20 +2,10 @@
 
 use axum::http::StatusCode;
 use axum::response::Response;
-use headquarters::Refusal;
-use serde::Serialize;
+use headquarters::{ActRefusal, Refusal};
 
 use crate::front::answer;
 use crate::front::problem::Problem;
-
-/// The reason for a refusal.
-#[derive(Serialize)]
-struct ActRefusal<'a> {
-    status: &'static str,
-    code: &'static str,
-    message: String,
-    refusal: &'a Refusal,
-}
 
 /// A refusal as a plain sentence, for requests that are not acts.
 impl From<Refusal> for Problem {

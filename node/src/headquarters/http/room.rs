@@ -6,34 +6,14 @@ use std::time::Duration;
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Response;
-use headquarters::{Forecast, Headquarters, OpenItem, Pace, Refusal, Role};
+use headquarters::{Headquarters, Machines, Pace, Refusal, Role, Room};
 use ledger::View;
-use serde::Serialize;
 
 use super::signed_in::SignedIn;
 use crate::figures::timeline_reader::TimelineReader;
 use crate::front::answer;
 use crate::front::problem::Problem;
 use crate::{Core, ReadFor};
-
-/// The overview for supervisors.
-#[derive(Serialize)]
-struct Room {
-    items: Vec<OpenItem>,
-    forecast: Forecast,
-    machines: Machines,
-}
-
-/// The nodes that record reports.
-#[derive(Serialize)]
-struct Machines {
-    /// The number of nodes in the cluster.
-    nodes: usize,
-    /// The number of nodes that respond to this one.
-    answer: usize,
-    /// Whether reports are recorded, which needs a leader with a majority.
-    record: bool,
-}
 
 /// `GET /v1/headquarters/room`
 pub(crate) async fn room(

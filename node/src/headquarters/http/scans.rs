@@ -7,7 +7,7 @@ use axum::extract::{Path, State};
 use axum::http::{HeaderMap, HeaderValue, StatusCode};
 use axum::response::Response;
 use caucus::UnitId;
-use headquarters::{COPY_MEDIA_TYPES, Headquarters, ScanView};
+use headquarters::{COPY_MEDIA_TYPES, Headquarters, ListedScan, ScanList};
 use ledger::{Fault, Release, Tables, View};
 use merkle::Hash;
 use note::b64;
@@ -27,6 +27,7 @@ const FOR_AN_HOUR: &str = "public, max-age=3600";
 
 /// A released copy of a sheet.
 #[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(crate) struct ReleasedScan {
     /// SHA-256 of the photograph, as in the log, and of the copy, in base64.
     original: String,
@@ -91,21 +92,6 @@ fn released_kind<T: Tables>(tables: &T, copy: &Hash) -> Result<Option<&'static s
     let kind = released.map(|released| released.copy.media_type);
     let mut known = COPY_MEDIA_TYPES.into_iter();
     Ok(known.find(|known| kind.as_deref() == Some(known)))
-}
-
-/// A photographed sheet, with the name of its precinct.
-#[derive(Serialize)]
-struct ListedScan {
-    #[serde(flatten)]
-    scan: ScanView,
-    name: String,
-    /// The name of the county; empty for a satellite.
-    county: String,
-}
-
-#[derive(Serialize)]
-struct ScanList {
-    scans: Vec<ListedScan>,
 }
 
 /// `GET /v1/headquarters/scans`, for signed-in people.

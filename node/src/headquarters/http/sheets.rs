@@ -7,7 +7,7 @@ use axum::extract::{Path, State};
 use axum::http::StatusCode;
 use axum::response::Response;
 use caucus::Standing;
-use headquarters::{CommentView, Headquarters, OpenItem, PersonNumber, Refusal};
+use headquarters::{Headquarters, PersonNumber, Refusal, SheetNotes};
 use ledger::{Fault, Tables, View};
 use receipt::leaf::Channel;
 use serde::Serialize;
@@ -23,25 +23,18 @@ use crate::headquarters::work;
 
 /// One sheet in the list.
 #[derive(Serialize)]
-struct SheetRow {
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub(crate) struct SheetRow {
     #[serde(flatten)]
     unit: UnitRow,
     /// Since when it has this standing, in Unix seconds; `None` before the first report.
     since: Option<u64>,
     /// How operators received the report; `None` if the chair entered it.
+    #[cfg_attr(test, schemars(extend("enum" = ["paper", "phone", "photo", "room", null])))]
     channel: Option<&'static str>,
     /// The people at headquarters who have signed a note about it.
     people: Vec<String>,
     comments: usize,
-}
-
-/// The comments of people at headquarters on a precinct, and its open items.
-#[derive(Serialize)]
-struct SheetNotes {
-    comments: Vec<CommentView>,
-    items: Vec<OpenItem>,
-    /// The names of people, by the numbers on their cards.
-    people: BTreeMap<PersonNumber, String>,
 }
 
 /// `GET /v1/headquarters/sheets`

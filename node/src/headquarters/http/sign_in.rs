@@ -66,7 +66,9 @@ async fn is_listed(core: &Arc<Core>, key: &str) -> Result<bool, Problem> {
 
 /// The owner of a card that is used to sign in.
 #[derive(Serialize)]
-pub(super) struct KnownCard {
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub(crate) struct KnownCard {
+    #[cfg_attr(test, schemars(with = "u32"))]
     number: PersonNumber,
     name: String,
     /// Whether the owner has already chosen a PIN.

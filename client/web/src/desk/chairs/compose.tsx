@@ -2,12 +2,13 @@
 import { useId, useState } from "preact/hooks";
 import { Says } from "../../frame.tsx";
 import { textOf } from "../../report/note.ts";
+import type { components } from "../../schema.d.ts";
 import type { Does } from "../current-item.ts";
 import { type SigningKey, signed } from "../keys.ts";
 import type { Desk } from "../session.ts";
 import { say } from "./words.ts";
 
-export type Addressees = "all" | "not_reported" | { county: string } | { unit: string };
+export type Addressees = components["schemas"]["Addressees"];
 
 /** The longest text, in bytes. Crate `headquarters` has the same limit. */
 const LONGEST = 1_000;

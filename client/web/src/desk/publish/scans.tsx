@@ -21,8 +21,8 @@ const REFRESH_MS = 5_000;
 interface Props { desk: Desk; own: SigningKey | null }
 
 /** The text that releases a copy, or withdraws a released one. The time comes from the nodes. */
-async function scanText({ election, genesis }: Desk, { unit, original }: Scan, copy: { hash: string; media_type: string; bytes: number } | null): Promise<string> {
-  const { time } = await look();
+async function scanText({ election, genesis }: Desk, { unit, original }: Scan, copy: Scan["copy"]): Promise<string> {
+  const time = (await look()).time ?? Date.now();
   return textOf("precinct-tally/scan/v1", { election, genesis, unit, original, copy, time });
 }
 

@@ -1,0 +1,63 @@
+//! This crate's part of the API description. `xtask::openapi` explains how it is made.
+
+use serde_json::json;
+use xtask::openapi::{Schemas, compare_schemas, reference, requests, responses};
+
+use crate::{
+    ActRefusal, CallQuestion, CallStatus, ChairList, ChairMessage, ChairRequest, ChairsBoard,
+    CodeLookup, Desk, DeskKey, DeskRequest, Forget, ItemOfUnit, NewSession, Room, ScanList,
+    ScanRelease, SessionAct, SheetNotes, Staff,
+};
+
+/// The variants of `Matter`: the field, the derived name and the released name.
+const MATTERS: [(&str, &str, &str); 4] = [
+    ("call", "MatterCall", "WantedCall"),
+    ("listen", "MatterListen", "Listening"),
+    ("photo", "MatterPhoto", "Photographs"),
+    ("review", "MatterReview", "Reviewing"),
+];
+
+#[test]
+fn openapi_file_describes_headquarters() {
+    let mut schemas = requests(|generator| {
+        generator.subschema_for::<(DeskRequest, NewSession, SessionAct, DeskKey, ChairMessage)>();
+        generator.subschema_for::<(
+            Staff,
+            ChairList,
+            Forget,
+            ScanRelease,
+            ChairRequest,
+            CallQuestion,
+        )>();
+    });
+    let responses = responses(|generator| {
+        generator.subschema_for::<(Desk, ItemOfUnit, ChairsBoard, Room, ScanList, SheetNotes)>();
+        generator.subschema_for::<(CallStatus, CodeLookup, ActRefusal<'_>)>();
+    });
+    for (name, schema) in responses {
+        let request = schemas.insert(name.clone(), schema);
+        assert!(
+            request.is_none_or(|request| request == schemas[&name]),
+            "`{name}` has two forms"
+        );
+    }
+    matter_as_released(&mut schemas);
+    compare_schemas(schemas).unwrap();
+}
+
+/// `Matter` was released as an object with one of four fields, each with a named schema.
+fn matter_as_released(schemas: &mut Schemas) {
+    let mut matter = json!({ "type": "object", "minProperties": 1, "maxProperties": 1 });
+    matter["description"] = schemas["Matter"]["description"].take();
+    assert_eq!(
+        schemas["Matter"]["oneOf"].as_array().unwrap().len(),
+        MATTERS.len()
+    );
+    for (field, variant, name) in MATTERS {
+        let mut fields = schemas.remove(&format!("{variant}Fields")).unwrap();
+        fields["description"] = schemas.remove(variant).unwrap()["description"].take();
+        schemas.insert(name.into(), fields);
+        matter["properties"][field] = reference(name);
+    }
+    schemas["Matter"] = matter;
+}

@@ -1,0 +1,151 @@
+//! Keeps `client/web/openapi.json` equal to the types that it describes. Nodes serve that file, and the pages' types
+//! are made from it.
+//!
+//! Types derive `JsonSchema` only in tests, so the programs do not compile `schemars`. One test in each crate with such
+//! types compares its schemas with the file; with `UPDATE_GEN=1` it writes them. `node` also writes the routes.
+
+use std::fs::OpenOptions;
+use std::io::{Seek as _, Write as _};
+
+use anyhow::{Context, ensure};
+use heck::ToUpperCamelCase as _;
+use schemars::SchemaGenerator;
+use schemars::generate::SchemaSettings;
+use serde_json::{Map, Value, json};
+
+const FILE: &str = "client/web/openapi.json";
+
+/// Schemas by name.
+pub type Schemas = Map<String, Value>;
+
+/// The schemas of the types that `add` names and of all types in them, as nodes write them.
+pub fn responses(add: impl FnOnce(&mut SchemaGenerator)) -> Schemas {
+    generate(SchemaSettings::draft2020_12().for_serialize(), add)
+}
+
+/// The same as nodes read them: a field with a default may be missing.
+pub fn requests(add: impl FnOnce(&mut SchemaGenerator)) -> Schemas {
+    generate(SchemaSettings::draft2020_12().for_deserialize(), add)
+}
+
+fn generate(mut settings: SchemaSettings, add: impl FnOnce(&mut SchemaGenerator)) -> Schemas {
+    settings.definitions_path = "/components/schemas".into();
+    let mut generator = settings.into_generator();
+    add(&mut generator);
+    let mut schemas = generator.take_definitions(true);
+    let mut variants = Schemas::new();
+    for (name, schema) in &mut schemas {
+        unlink(schema);
+        name_variants(name, schema, &mut variants);
+    }
+    schemas.extend(variants);
+    schemas
+}
+
+/// A reference to the schema with this name.
+pub fn reference(name: &str) -> Value {
+    json!({ "$ref": format!("#/components/schemas/{name}") })
+}
+
+/// Writes an enum as generators of clients read it best. Its plain variants become one `enum`. Each other variant gets
+/// a schema in `named`, such as `ActNext`, and so do its fields: `ActNextFields`.
+fn name_variants(name: &str, schema: &mut Value, named: &mut Schemas) {
+    let Some(schema) = schema.as_object_mut() else {
+        return;
+    };
+    let Some(Value::Array(variants)) = schema.remove("oneOf") else {
+        return;
+    };
+    let (plain, mut variants): (Vec<_>, Vec<_>) = variants
+        .into_iter()
+        .partition(|variant| variant.get("const").is_some());
+    let mut extract = |name: String, schema: &mut Value| {
+        let schema = std::mem::replace(schema, reference(&name));
+        named.insert(name, schema);
+    };
+    for variant in &mut variants {
+        let key = text(variant.pointer("/required/0")).to_owned();
+        let name = format!("{name}{}", key.to_upper_camel_case());
+        let fields = variant.pointer_mut(&format!("/properties/{key}"));
+        if let Some(fields) = fields.filter(|fields| fields.get("properties").is_some()) {
+            extract(format!("{name}Fields"), fields);
+        }
+        extract(name, variant);
+    }
+    if !plain.is_empty() {
+        let words: Vec<_> = plain.iter().map(|word| word.get("const")).collect();
+        let meanings = plain.iter().map(|word| {
+            let (word, meaning) = (text(word.get("const")), text(word.get("description")));
+            format!("\n- `{word}`: {meaning}")
+        });
+        let description =
+            text(schema.get("description")).to_owned() + &meanings.collect::<String>();
+        variants.insert(
+            0,
+            json!({ "type": "string", "enum": words, "description": description }),
+        );
+    }
+    match variants.as_slice() {
+        [Value::Object(only)] if !plain.is_empty() => schema.extend(only.clone()),
+        _ => drop(schema.insert("oneOf".into(), variants.into())),
+    }
+}
+
+fn text(value: Option<&Value>) -> &str {
+    value.and_then(Value::as_str).unwrap_or_default()
+}
+
+/// Turns the links of doc comments, ``[`Name`](crate::Name)``, into names.
+fn unlink(value: &mut Value) {
+    match value {
+        Value::String(comment) => {
+            while let Some((before, rest)) = comment.split_once("](crate::")
+                && let Some(((before, name), (_, after))) =
+                    before.rsplit_once('[').zip(rest.split_once(')'))
+            {
+                *comment = format!("{before}{name}{after}");
+            }
+        }
+        Value::Array(list) => list.iter_mut().for_each(unlink),
+        Value::Object(object) => object.values_mut().for_each(unlink),
+        Value::Null | Value::Bool(_) | Value::Number(_) => {}
+    }
+}
+
+/// Checks that the file has these schemas.
+pub fn compare_schemas(schemas: Schemas) -> anyhow::Result<()> {
+    compare(|_, all| all.extend(schemas))
+}
+
+/// Checks that `change` would change nothing. It gets the document without its schemas, and the schemas.
+pub fn compare(change: impl FnOnce(&mut Value, &mut Schemas)) -> anyhow::Result<()> {
+    let is_update = std::env::var_os("UPDATE_GEN").is_some();
+    let file = OpenOptions::new()
+        .read(true)
+        .write(is_update)
+        .open(crate::root().join(FILE));
+    let mut file = file.with_context(|| format!("open `{FILE}`"))?;
+    // The tests of several crates run at the same time.
+    file.lock()?;
+    let kept = std::io::read_to_string(&file)?;
+    let mut document: Value = serde_json::from_str(&kept)?;
+    let schemas = document
+        .pointer_mut("/components/schemas")
+        .context("no schemas")?;
+    let mut schemas = serde_json::from_value(schemas.take())?;
+    change(&mut document, &mut schemas);
+    *document
+        .pointer_mut("/components/schemas")
+        .context("no schemas")? = schemas.into();
+    let made = format!("{document:#}\n");
+    if is_update {
+        file.set_len(0)?;
+        file.rewind()?;
+        return Ok(file.write_all(made.as_bytes())?);
+    }
+    ensure!(
+        made == kept,
+        "`{FILE}` is out of date: run `UPDATE_GEN=1 cargo nextest run openapi_`"
+    );
+    Ok(())
+}

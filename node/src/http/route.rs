@@ -1,0 +1,165 @@
+//! A route for programs: its admission rules, its handler and its description. `openapi.rs` writes the descriptions
+//! into the file that `/v1/openapi.json` serves.
+#![cfg_attr(
+    not(test),
+    expect(dead_code, reason = "only a test reads the descriptions")
+)]
+
+use axum::handler::Handler;
+use axum::routing::{self, MethodRouter};
+use tower_http::CompressionLevel;
+use tower_http::compression::CompressionLayer;
+
+use super::Shared;
+use crate::front::answer::JSON;
+use crate::front::policy::Policy;
+
+pub(super) const TEXT: &str = "text/plain";
+pub(super) const BYTES: &str = "application/octet-stream";
+
+#[derive(Debug, Clone)]
+pub(super) struct Route {
+    pub(super) path: &'static str,
+    pub(super) policy: Policy,
+    pub(super) handler: MethodRouter<Shared>,
+    pub(super) method: &'static str,
+    pub(super) summary: &'static str,
+    pub(super) query: Vec<Parameter>,
+    /// The forms of the request's body, by media type.
+    pub(super) request: Vec<(&'static str, Schema)>,
+    /// The forms of the response, by status and media type. Every other response is a sentence.
+    pub(super) responses: Vec<(u16, &'static str, Schema)>,
+    /// The ways to call it: names of security schemes, or `None` for a call without one.
+    pub(super) security: &'static [Option<&'static str>],
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Parameter {
+    pub(super) name: &'static str,
+    pub(super) schema: Schema,
+    pub(super) meaning: &'static str,
+    pub(super) is_required: bool,
+}
+
+/// The form of a body or a parameter.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Schema {
+    Text,
+    Bytes,
+    Flag,
+    Number,
+    /// Text that matches a regular expression.
+    Pattern(&'static str),
+    Words(&'static [&'static str]),
+    /// JSON whose format has a specification of its own.
+    Object,
+    /// JSON that matches a schema of the document.
+    Named(&'static str),
+    List(&'static str),
+    AnyOf(&'static [&'static str]),
+}
+
+impl Route {
+    pub(super) fn get<T: 'static>(
+        path: &'static str,
+        policy: Policy,
+        handler: impl Handler<T, Shared>,
+    ) -> Self {
+        Self::new("get", path, policy, routing::get(handler))
+    }
+
+    pub(super) fn post<T: 'static>(
+        path: &'static str,
+        policy: Policy,
+        handler: impl Handler<T, Shared>,
+    ) -> Self {
+        Self::new("post", path, policy, routing::post(handler))
+    }
+
+    fn new(
+        method: &'static str,
+        path: &'static str,
+        policy: Policy,
+        handler: MethodRouter<Shared>,
+    ) -> Self {
+        Self {
+            path,
+            policy,
+            handler,
+            method,
+            summary: "",
+            query: Vec::new(),
+            request: Vec::new(),
+            responses: Vec::new(),
+            security: &[],
+        }
+    }
+
+    /// Compresses responses for callers that accept it. Notes shrink to a third, hashes not at all.
+    pub(super) fn compressed(self) -> Self {
+        let layer = CompressionLayer::new().quality(CompressionLevel::Fastest);
+        let handler = self.handler.layer(layer);
+        Self { handler, ..self }
+    }
+
+    pub(super) fn summary(self, summary: &'static str) -> Self {
+        Self { summary, ..self }
+    }
+
+    pub(super) fn security(self, security: &'static [Option<&'static str>]) -> Self {
+        Self { security, ..self }
+    }
+
+    /// Adds an optional query parameter.
+    pub(super) fn query(
+        mut self,
+        name: &'static str,
+        schema: Schema,
+        meaning: &'static str,
+    ) -> Self {
+        self.query.push(Parameter {
+            name,
+            schema,
+            meaning,
+            is_required: false,
+        });
+        self
+    }
+
+    /// Makes the parameter that was added last a required one.
+    pub(super) fn required(mut self) -> Self {
+        if let Some(last) = self.query.last_mut() {
+            last.is_required = true;
+        }
+        self
+    }
+
+    pub(super) fn takes(mut self, media: &'static str, schema: Schema) -> Self {
+        self.request.push((media, schema));
+        self
+    }
+
+    /// Adds a form of the response for each of these statuses.
+    pub(super) fn returns(mut self, statuses: &[u16], media: &'static str, schema: Schema) -> Self {
+        let forms = statuses.iter().map(|status| (*status, media, schema));
+        self.responses.extend(forms);
+        self
+    }
+
+    pub(super) fn json(self, name: &'static str) -> Self {
+        self.returns(&[200], JSON, Schema::Named(name))
+    }
+
+    pub(super) fn list(self, name: &'static str) -> Self {
+        self.returns(&[200], JSON, Schema::List(name))
+    }
+
+    pub(super) fn text(self) -> Self {
+        self.returns(&[200], TEXT, Schema::Text)
+    }
+
+    pub(super) fn bytes(self, media: &[&'static str]) -> Self {
+        let add = |route: Self, media: &&'static str| route.returns(&[200], media, Schema::Bytes);
+        media.iter().fold(self, add)
+    }
+}

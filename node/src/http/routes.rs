@@ -1,0 +1,280 @@
+//! The routes that programs use, each with its description. After a change, write `client/web/openapi.json` again:
+//! `UPDATE_GEN=1 cargo nextest run openapi_`.
+
+use headquarters::COPY_MEDIA_TYPES;
+
+use super::route::Schema::{AnyOf, Bytes, Flag, Named, Number, Object, Text, Words};
+use super::route::{BYTES, Route, TEXT};
+use super::{OPENAPI, election, feed, log, node_status, receipts, results, submit, units};
+use crate::front::answer::{self, JSON};
+use crate::front::policy::{
+    DESK, EVENTS, PHOTOGRAPH, POSTED_NOTE, PUBLIC, PUBLIC_RESULTS, REPORT, SHEET, WORK,
+};
+use crate::headquarters::http::{
+    acts, calls, chairs, desk, images, lookups, preview, room, scans, sheets,
+};
+
+const EVENTS_SUMMARY: &str = "Server-sent events: `results` with the statewide figures after each change, and \
+    `alive`. The id is the number of leaves";
+const UNRELEASED: &str = "true: also figures that the publishers have not released";
+/// A call without a session gets 401.
+const SIGNED_IN: &[Option<&str>] = &[Some("session")];
+/// A call without a session counts as that of a person without a role: it sees less, or gets 403.
+const ANY_CALLER: &[Option<&str>] = &[Some("session"), None];
+
+pub(super) fn all() -> impl Iterator<Item = Route> {
+    let all = [
+        public_log(),
+        results(),
+        units_and_reports(),
+        headquarters(),
+        previews(),
+        overviews_and_chairs(),
+    ];
+    all.into_iter().flatten()
+}
+
+/// The log, and the files that are needed to verify it.
+fn public_log() -> Vec<Route> {
+    vec![
+        Route::get("/checkpoint", PUBLIC, log::checkpoint)
+            .summary("The newest cosigned head of the log")
+            .text(),
+        Route::get("/tile/{*path}", PUBLIC, log::tile)
+            .summary("Hashes of the log, for leaves that are published and applied on this node")
+            .bytes(&[BYTES]),
+        Route::get("/tile/entries/{*path}", PUBLIC, log::entries)
+            .summary("Leaves of the log, exactly as signed")
+            .compressed()
+            .bytes(&[BYTES]),
+        Route::get("/v1/consistency", PUBLIC, log::consistency)
+            .summary("The proof that one published tree begins with another")
+            .query("from", Number, "The number of leaves of the smaller tree")
+            .required()
+            .query(
+                "to",
+                Number,
+                "The number of leaves of the larger tree; the newest by default",
+            )
+            .text(),
+        Route::get("/v1/manifests", REPORT, election::manifests)
+            .summary("Every version of the election's manifest")
+            .list("ManifestVersion"),
+        Route::get("/v1/manifests/{version}", REPORT, election::manifest)
+            .summary("A manifest, exactly as signed")
+            .text(),
+        Route::get("/v1/files/{hash}", REPORT, election::file)
+            .summary("Rules, roster, roll or a policy, by the hash in a manifest")
+            .text(),
+    ]
+}
+
+/// The results in every form.
+fn results() -> Vec<Route> {
+    vec![
+        Route::get("/v1/results", PUBLIC_RESULTS, results::results)
+            .summary("The results of the night on each basis, by district, county and pool")
+            .query("areas", Flag, "false: only the statewide figures")
+            .query("units", Flag, "true: also every unit that has reported")
+            .query("unreleased", Flag, UNRELEASED)
+            .json("ResultsSnapshot"),
+        Route::get("/v1/results/events", EVENTS, results::events)
+            .summary(EVENTS_SUMMARY)
+            .query("unreleased", Flag, UNRELEASED)
+            .returns(&[200], "text/event-stream", Text),
+        Route::get("/v1/outlook", PUBLIC_RESULTS, results::outlook)
+            .summary("The results that can still change: each margin with the open questions")
+            .query(
+                "question",
+                Words(&["held"]),
+                "held: only units under review, released or not, two hundred at most",
+            )
+            .query("unreleased", Flag, UNRELEASED)
+            .json("Outlook"),
+        Route::get("/v1/timeline", PUBLIC_RESULTS, results::timeline)
+            .summary(
+                "The course of the night: reported units by time, and changes of recorded figures",
+            )
+            .json("Timeline"),
+        Route::get("/v1/feed", PUBLIC_RESULTS, feed::page)
+            .summary("The changes since a leaf: `precinct-tally/feed/v1`")
+            .query(
+                "cursor",
+                Number,
+                "The first leaf: `next` of the previous page",
+            )
+            .query("limit", Number, "The largest number of leaves on the page")
+            .json("FeedPage"),
+        Route::get("/v1/exports/{format}", PUBLIC_RESULTS, feed::file)
+            .summary("The results as a file")
+            .returns(&[200], JSON, Object)
+            .returns(&[200], "text/csv", Text),
+    ]
+}
+
+/// Units, their reports and receipts, and the node itself.
+fn units_and_reports() -> Vec<Route> {
+    vec![
+        Route::get("/v1/units", PUBLIC_RESULTS, units::list)
+            .summary("Units to choose from, two hundred at most unless `standing` is given")
+            .query("county", Text, "The id of a county")
+            .query(
+                "standing",
+                Words(&["silent", "received", "verified", "held"]),
+                "All units with this standing",
+            )
+            .query("search", Text, "Words in its name, id or county")
+            .list("UnitRow"),
+        Route::get("/v1/units/{unit}", PUBLIC_RESULTS, units::unit)
+            .summary("All records of one unit, with the signed notes behind them")
+            .json("Unit"),
+        Route::get("/v1/scans/{image}", PUBLIC_RESULTS, scans::scan)
+            .summary("A released copy of a paper sheet, on which names are covered")
+            .bytes(&COPY_MEDIA_TYPES),
+        Route::get("/v1/units/{unit}/head", REPORT, receipts::head)
+            .summary("The current report of a unit, and its other reports")
+            .json("Standing"),
+        Route::get("/v1/units/{unit}/sheet", SHEET, units::sheet)
+            .summary("The data that a chair needs to fill in the sheet of a unit")
+            .json("Sheet"),
+        Route::get("/v1/cards/{key}", SHEET, units::card)
+            .summary("The owner of the card with a key")
+            .json("CardOwner"),
+        Route::post("/v1/submissions", POSTED_NOTE, submit::submit)
+            .summary("Submit a signed note and get its receipt")
+            .takes(TEXT, Text)
+            .takes(JSON, Named("NoteJson"))
+            .text()
+            .json("Receipt")
+            .returns(&[202], JSON, Named("Pending"))
+            .returns(&[403, 409, 413, 422, 503], JSON, Named("NoteRefusal"))
+            .returns(&[403, 413, 503], TEXT, Text),
+        Route::get("/v1/receipts/{handle}", REPORT, receipts::receipt)
+            .summary("A leaf's receipt; JSON for clients that accept only JSON")
+            .query(
+                "level",
+                Words(&["receipt", "final"]),
+                "receipt, or final for one that outside witnesses have cosigned",
+            )
+            .text()
+            .json("Receipt")
+            .returns(&[202], JSON, Named("Pending")),
+        Route::get("/v1/status", REPORT, node_status::status)
+            .summary("The node that answers, and whether it accepts reports")
+            .json("Node"),
+        Route::get("/v1/openapi.json", PUBLIC, async || {
+            answer::json_text(OPENAPI)
+        })
+        .summary("This document")
+        .returns(&[200], JSON, Object),
+    ]
+}
+
+/// The desks of headquarters.
+fn headquarters() -> Vec<Route> {
+    vec![
+        Route::get("/v1/headquarters", DESK, desk::desk)
+            .summary(
+                "The data for a desk at headquarters: its queues, and the item that it works on",
+            )
+            .security(ANY_CALLER)
+            .json("Desk"),
+        Route::get("/v1/headquarters/units/{unit}", DESK, lookups::history)
+            .summary("A precinct's items at headquarters tonight, for signed-in people")
+            .security(SIGNED_IN)
+            .list("ItemOfUnit"),
+        Route::post("/v1/headquarters/acts", WORK, acts::act)
+            .summary("An action at headquarters or a chair's request; returns the updated desk")
+            .security(ANY_CALLER)
+            .takes(JSON, Named("DeskRequest"))
+            .returns(
+                &[200],
+                JSON,
+                AnyOf(&["Desk", "KnownCard", "CodeLookup", "KeyChallenge"]),
+            )
+            .returns(&[401, 403, 409, 422], JSON, Named("ActRefusal"))
+            .returns(&[401, 403], TEXT, Text),
+        Route::get("/v1/headquarters/scans", DESK, scans::list)
+            .summary("Photographed sheets and their public copies, for signed-in people")
+            .security(SIGNED_IN)
+            .json("Scans"),
+    ]
+}
+
+/// Previews for publishers.
+fn previews() -> Vec<Route> {
+    vec![
+        Route::get("/v1/headquarters/preview", DESK, preview::preview)
+            .summary("The results page as it would be after an act of the publishers")
+            .query(
+                "act",
+                Words(&["publish", "hold"]),
+                "The act of the publishers",
+            )
+            .required()
+            .query(
+                "county",
+                Text,
+                "The id of a county; without it and `unit`, the whole election",
+            )
+            .query("unit", Text, "The id of a precinct or satellite")
+            .query(
+                "named",
+                Flag,
+                "true: also for the counties and units that earlier acts have named",
+            )
+            .json("ResultsSnapshot"),
+        Route::get("/v1/headquarters/effect", DESK, preview::effect)
+            .summary("What an act would change and what it leaves; once it is recorded, the state")
+            .query(
+                "text",
+                Text,
+                "The text of the act, without signatures; by default none",
+            )
+            .json("ActEffect"),
+        Route::get("/v1/headquarters/totals", DESK, preview::totals)
+            .summary("The totals in the log that publishers can certify")
+            .json("NewestTotals"),
+    ]
+}
+
+/// Overviews for people at headquarters, and what chairs' pages send and ask.
+fn overviews_and_chairs() -> Vec<Route> {
+    vec![
+        Route::get("/v1/headquarters/room", DESK, room::room)
+            .summary("Open items, the forecast and the nodes, for supervisors")
+            .security(ANY_CALLER)
+            .returns(&[403], TEXT, Text)
+            .json("Room"),
+        Route::get("/v1/headquarters/sheets", DESK, sheets::list)
+            .summary("The sheets of all precincts, for signed-in people")
+            .security(ANY_CALLER)
+            .returns(&[403], TEXT, Text)
+            .compressed()
+            .list("SheetRow"),
+        Route::get("/v1/headquarters/sheets/{unit}", DESK, sheets::sheet)
+            .summary("Headquarters' comments on a precinct, and its open items")
+            .security(ANY_CALLER)
+            .returns(&[403], TEXT, Text)
+            .json("SheetNotes"),
+        Route::get("/v1/headquarters/chairs", DESK, chairs::chairs)
+            .summary("Each chair's progress and contact details, for signed-in people")
+            .security(SIGNED_IN)
+            .compressed()
+            .json("Chairs"),
+        Route::get("/v1/units/{unit}/call", DESK, calls::call)
+            .summary(
+                "Whether the chair of a unit is waiting for a call, and how long she will wait",
+            )
+            .security(&[Some("chair"), None])
+            .json("Call"),
+        Route::get("/v1/images/{image}", DESK, images::image)
+            .summary("A photograph of a sheet, for signed-in people")
+            .security(SIGNED_IN)
+            .bytes(&[BYTES]),
+        Route::post("/v1/images/{image}/from/{at}", PHOTOGRAPH, images::part)
+            .summary("A part of a photograph that was announced")
+            .takes(BYTES, Bytes)
+            .json("Received"),
+    ]
+}

@@ -1,0 +1,66 @@
+//! Gives a cluster with reports, results and work at headquarters to `openapi.py`, which checks it against
+//! `/v1/openapi.json`.
+
+use headquarters::{Role, Wish};
+use merkle::{Hash, sha256};
+use serde_json::json;
+use tests::desks::Headquarters;
+use tests::paper::photograph;
+use tests::stage::Stage;
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs Python 3.12"]
+async fn openapi_gives_a_working_client_and_no_response_contradicts_it() {
+    let stage = Stage::open(8).await.unwrap();
+    let cluster = &stage.cluster;
+    let first = stage.report(0).await.unwrap();
+    stage.report(1).await.unwrap();
+    stage.correct(&first).await.unwrap();
+    let publishers = stage.people(receipt::leaf::Role::Publisher).unwrap();
+    stage.desk.publish_all(publishers).await.unwrap();
+
+    let (unit, sheet) = stage.unit(0).unwrap();
+    let mut place = Headquarters::open(cluster, &[]).await.unwrap();
+    // A generated client cannot sign, so its person has a card without a key.
+    place
+        .add_unproven(cluster, "Sam", Role::Supervisor)
+        .await
+        .unwrap();
+    let call = Wish::Call {
+        phone: "515 555 0100".into(),
+        caller: "Ana".into(),
+    };
+    place.chair_asks(cluster, &unit, call).await.unwrap();
+    let image = photograph("sheet", &stage.night.rules, &sheet, false).unwrap();
+    place
+        .photograph(cluster, &unit, "image/jpeg", &image)
+        .await
+        .unwrap();
+    let supervisor = place.sign_in(1, "desk 1").await.unwrap();
+
+    let card = stage.chair(&unit).unwrap().verifier().public_bytes();
+    let described = json!({
+        "url": format!("https://{}", cluster.made.plan.nodes.first().unwrap().api),
+        "authority": cluster.written.authority,
+        "session": supervisor.token(),
+        "note": String::from_utf8_lossy(stage.note(2).unwrap().bytes()),
+        "unit_of_note": stage.unit(2).unwrap().0.as_str(),
+        "parameters": {
+            "path.unit": unit.as_str(),
+            "path.key": Hash::from_bytes(*card).to_hex(),
+            "path.handle": first.receipt.leaf_hash().to_hex(),
+            "path.hash": cluster.made.bundle.files.keys().next().unwrap().to_hex(),
+            "path.image": sha256(&image).to_hex(),
+            "path.path": "0/000.p/2",
+            "path.version": 1,
+            "query.from": 1,
+            "query.cursor": 0,
+            "query.unit": unit.as_str(),
+            "query.text": stage.note(3).unwrap().text(),
+        },
+    });
+    let folder = stage.folder().join("openapi");
+    std::fs::create_dir_all(&folder).unwrap();
+    std::fs::write(folder.join("cluster.json"), described.to_string()).unwrap();
+    crate::run_script("openapi", &folder);
+}
