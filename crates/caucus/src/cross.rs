@@ -89,6 +89,9 @@ fn print(column: ColumnId, cells: &[(Cell, u64)]) -> (String, usize) {
 }
 
 /// Whether a unit that has not reported is one of few in its county: `reported` of its `units` have.
+///
+/// The limits, three quarters of at least four units, are our choice: the published analyses give none. The finding
+/// asks for evidence, and does not put the unit under review.
 pub const fn silent_while_neighbours_report(reported: u64, units: u64) -> bool {
     units >= SPEAKING_OF
         && reported < units

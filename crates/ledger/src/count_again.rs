@@ -1,5 +1,8 @@
 //! Recanvasses and recounts. Their figures are columns of their own beside the reported ones. If the count is
 //! adopted, its figures become the head.
+//!
+//! The party counts again after the night. So such a count is never late and needs no earlier report, and a chair's
+//! report that arrives after it is a rival.
 
 use caucus::Refusal;
 use receipt::leaf::{Answered, CountAgain};

@@ -2,6 +2,8 @@
 //!
 //! An adapter (a database, a map, a snapshot) does not interpret the rows. It implements [`Tables::read`] and
 //! [`Tables::scan`], and writes the rows of a [`Changes`](crate::Changes) in one step. `rows/` defines their meaning.
+//!
+//! Rows are bytes, and this crate has their codec. So adapters stay simple, and all compute the same digests.
 
 use alloc::string::String;
 use alloc::sync::Arc;

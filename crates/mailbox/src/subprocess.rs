@@ -4,7 +4,7 @@
 //!
 //! ```text
 //! in   the message
-//! out  JSON of Opened LF, then its images one after the other
+//! out  JSON of ReaderOutput LF, then its images one after the other
 //! ```
 
 use std::io::{self, Read, Write};

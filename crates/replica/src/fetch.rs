@@ -7,6 +7,9 @@
 //!
 //! The log stores the list of members for this purpose. The membership itself was lost with the
 //! state, and its entry may be older than the first one in the log.
+//!
+//! The node fetches the state before it takes part. If the leader sent it, openraft would need a log that has forgotten
+//! entries which it acknowledged.
 
 use std::sync::Arc;
 

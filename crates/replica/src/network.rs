@@ -3,6 +3,9 @@
 //! openraft limits how long a vote may take, but not an append stream. Over a connection that drops
 //! packets, such a stream would wait for hours until the kernel closes it. So a stream with pending
 //! requests must make progress, or it is closed and opened again.
+//!
+//! A follower answers a snapshot only when all of it is on its disk. The leader can then rely on the answer as on that
+//! to an append.
 
 mod acknowledged;
 mod backoff;

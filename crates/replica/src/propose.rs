@@ -101,7 +101,7 @@ impl<S: State> Replica<S> {
     }
 
     /// Waits until a majority has answered this leader recently or it no longer leads, for at most
-    /// `election_max`.
+    /// `election_max`. openraft would refuse a proposal at once, even in a new leader's first milliseconds.
     async fn answered_by_majority(&self) {
         let lately = self.inner.config.election_max;
         let mut metrics = self.inner.raft.metrics();

@@ -15,7 +15,7 @@ const LONGEST: [(&str, usize); 25] = [
     ("docs/chairs.md", 350),
     ("docs/concepts.md", 800),
     ("docs/configuration.md", 900),
-    ("docs/decisions.md", 2_850),
+    ("docs/decisions.md", 1_800),
     ("docs/election.md", 1_300),
     ("docs/headquarters.md", 550),
     ("docs/install.md", 700),

@@ -14,7 +14,8 @@ use crate::process::lock;
 /// The shortest time between the starts of two computations. It allows ten a second.
 pub(crate) const PACE: Duration = Duration::from_millis(100);
 
-/// The pause is also at least this many times as long as the last computation took.
+/// The pause is also at least this many times as long as the last computation took, so that readers cannot
+/// take the cores that chairs need.
 const SHARE: u32 = 4;
 
 /// The newest response of type `T` for each `K`.

@@ -1,5 +1,7 @@
 //! Compares the checker with a search-based checker by another author on small histories, and tests
 //! it with histories that contain one fault.
+//!
+//! The checker is also compared with `todc-utils`, because two checkers of our own could share a mistake.
 
 use testkit::Random;
 use todc_utils::{Action, History, Specification, WGLChecker};

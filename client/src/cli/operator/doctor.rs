@@ -1,4 +1,6 @@
 //! `tally doctor`: runs a list of checks on the cluster, and explains how to fix each problem.
+//!
+//! It asks the nodes and never logs in to their machines, because the people on call may have no access to them.
 
 use std::path::Path;
 

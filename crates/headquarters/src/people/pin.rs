@@ -1,4 +1,7 @@
 //! PINs: refuses trivial ones, and locks a card after wrong ones.
+//!
+//! The first use of a card chooses its PIN. A proven sign-in has only the hash of the PIN, so there the page refuses
+//! trivial ones.
 
 use crate::answer::Refusal;
 use crate::state::person::{Person, PersonNumber};

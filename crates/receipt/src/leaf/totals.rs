@@ -1,4 +1,7 @@
 //! The only leaf without signatures: the totals derived after each publish, hold and close.
+//!
+//! A sum may reach 2^64 - 1, although a figure on a sheet ends at 2^53 - 1: two sheets at their limit must give valid
+//! totals.
 
 use alloc::string::String;
 use alloc::vec::Vec;

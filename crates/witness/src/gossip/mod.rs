@@ -7,6 +7,9 @@
 //! signed heads they have seen. Two heads that cannot both be true are a [`Contradiction`], which
 //! proves that a node that signed both has lied. [`Agreement`] decides whether a node may continue
 //! meanwhile.
+//!
+//! Evidence of two histories has both signed heads, even if their sizes differ. Otherwise a leader could escape by
+//! never signing two roots of one size.
 
 mod agreement;
 mod contradiction;

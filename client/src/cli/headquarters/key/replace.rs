@@ -1,5 +1,8 @@
 //! `tally key replace`: replaces a lost or stolen key on the night. One command makes the new key, enrols it, and signs
 //! and sends the acts, which need two registrars.
+//!
+//! The new key is enrolled before the old one is revoked. Otherwise replacing one of two registrars would leave too few
+//! to sign.
 
 use std::path::{Path, PathBuf};
 
