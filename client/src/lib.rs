@@ -22,9 +22,9 @@ pub mod audit {
 pub use admin::{cluster, members};
 pub use auditor::{backup, log};
 pub use ceremony as election;
+pub use certificate;
 pub use client_core::{
-    Client, VERSION, answer, attested, bundle, certificate, chair, check_receipt, clock,
-    connection, disk, form, outbox, random, retry, sheet, shell, submission,
-    text_repair as carried,
+    Client, VERSION, answer, attested, bundle, chair, check_receipt, clock, connection, disk, form,
+    outbox, random, retry, sheet, shell, submission, text_repair as carried,
 };
 pub use witness_server as witness;

@@ -5,7 +5,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use caucus::ElectionId;
-use client_core::certificate::{Authority, NodeName, Pair};
+use certificate::{Authority, NodeName, Pair};
 use client_core::clock::{Clock, SystemClock};
 use note::UnixSeconds;
 use tests::metrics::metric;

@@ -12,7 +12,7 @@ use std::process::Command;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
-use client_core::certificate::{Authority, NodeName, Pair, describe};
+use certificate::{Authority, NodeName, Pair, describe};
 use client_core::clock::{Clock as _, SystemClock};
 use client_core::connection::NodeAddress;
 use desk_client::Desks;

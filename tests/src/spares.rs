@@ -8,7 +8,7 @@ use admin::members::View;
 use admin::members::replace::{Successor, succeed};
 use anyhow::{Context, ensure};
 use ceremony::{Before, Desk, NodeKeys, NodePlan, make_node, make_node_of, successors, write_node};
-use client_core::certificate::{Authority, Pair};
+use certificate::{Authority, Pair};
 use client_core::clock::{Clock, SystemClock};
 use client_core::connection::{Connections, NodeAddress};
 use client_core::random::{Random, SeededRandom, SystemRandom};

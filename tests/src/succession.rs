@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Context;
 use ceremony::{Desk, NodePlan, make_log_key, make_node_of, recovering, write_node};
-use client_core::certificate::{Authority, Pair};
+use certificate::{Authority, Pair};
 use client_core::clock::{Clock, SystemClock};
 use client_core::connection::{Connections, NodeAddress};
 use client_core::random::SeededRandom;

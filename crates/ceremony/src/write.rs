@@ -17,8 +17,8 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use caucus::{ElectionId, UnitId};
+use certificate::{Authority, NodeName};
 use client_core::bundle;
-use client_core::certificate::{self, Authority, NodeName};
 use client_core::disk::write_secret;
 use merkle::Hash;
 use note::{SignerKey, UnixSeconds, b64};

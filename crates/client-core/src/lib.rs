@@ -5,7 +5,6 @@
 //! bundle       the files that verify a receipt: read from a folder or fetched from a node
 //! form         a receipt as a file, as JSON, and as the text of a QR code
 //! text_repair  undo what mail programs and git do to text files
-//! certificate  makes and describes the certificates of an election
 //! cause        why a connection failed, in words for people
 //! shell        quoting for commands that people copy from the screen
 //! ```
@@ -17,7 +16,6 @@
 
 pub mod bundle;
 pub mod cause;
-pub mod certificate;
 pub mod clock;
 pub mod disk;
 pub mod form;

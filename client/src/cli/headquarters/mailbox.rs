@@ -6,8 +6,8 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use certificate::platform_config;
 use clap::Args;
-use client_core::certificate::platform_config;
 use desk_client::NotDone;
 use headquarters::Act;
 use mailbox::heic_problem;

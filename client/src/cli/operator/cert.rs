@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 
 use caucus::ElectionId;
+use certificate::{Authority, Description, NodeName, Pair};
 use clap::{Args, Subcommand};
-use client_core::certificate::{self, Authority, Description, NodeName, Pair};
 use client_core::clock::{Clock as _, SystemClock};
 use client_core::disk::write_secret;
 use serde_json::json;

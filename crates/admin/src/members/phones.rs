@@ -7,7 +7,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use client_core::certificate::{Unfit, as_browsers};
+use certificate::{Unfit, as_browsers};
 use client_core::connection::NodeAddress;
 use futures::future::join_all;
 use rustls::ClientConfig;

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use client_core::certificate::{self, Chain, NodeName, Unfit, peer_host, peer_uri};
+use certificate::{Chain, NodeName, Unfit, peer_host, peer_uri};
 use keyfile::{KeyFile, Passphrase};
 use note::{UnixSeconds, VerifierKey};
 use receipt::{Election, NodeId, NodeLine, Version};

@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
+use certificate::{Chain, Unfit, peer_host};
 use clap::Args;
-use client_core::certificate::{Chain, Unfit, peer_host};
 use client_core::clock::{Clock as _, SystemClock};
 use receipt::NodeId;
 

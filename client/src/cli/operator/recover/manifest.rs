@@ -6,9 +6,9 @@ use std::path::{Path, PathBuf};
 use ceremony::{
     Desk, NodeKeys, NodePlan, Recovering, make_log_key, make_node_of, recovering, write_node,
 };
+use certificate::{Authority, Pair};
 use clap::Args;
 use client_core::bundle;
-use client_core::certificate::{Authority, Pair};
 use client_core::clock::{Clock as _, SystemClock};
 use client_core::random::SystemRandom;
 use merkle::sha256;

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use caucus::ElectionId;
+use certificate::{Authority, NodeName};
 use proto::v1;
 use proto::v1::submissions_client::SubmissionsClient;
 use proto::v1::submissions_server::{Submissions, SubmissionsServer};
@@ -12,7 +13,6 @@ use tonic::transport::{Identity, Server, ServerTlsConfig};
 use tonic::{Request, Response, Status};
 
 use super::{Connections, NodeAddress};
-use crate::certificate::{Authority, NodeName};
 use crate::clock::{Clock, SystemClock};
 
 struct Answering;

@@ -23,8 +23,6 @@ use rcgen::{
 use x509_parser::extensions::GeneralName;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
-use crate::clock::timestamp;
-
 pub use self::serving::platform_config;
 pub use self::serving::{Chain, Unfit, as_browsers};
 
@@ -266,6 +264,12 @@ fn general_name(name: &GeneralName<'_>) -> String {
         | GeneralName::RegisteredID(_)
         | GeneralName::Invalid(..) => "another kind of name".to_owned(),
     }
+}
+
+/// A moment after the calendar's last year becomes its last moment.
+fn timestamp(time: UnixSeconds) -> jiff::Timestamp {
+    let seconds = i64::try_from(time.get()).unwrap_or(i64::MAX);
+    jiff::Timestamp::from_second(seconds).unwrap_or(jiff::Timestamp::MAX)
 }
 
 #[cfg(test)]

@@ -160,7 +160,7 @@ mod tests {
     use caucus::ElectionId;
 
     use super::*;
-    use crate::certificate::{Authority, NodeName, Pair};
+    use crate::{Authority, NodeName, Pair};
 
     const NOW: UnixSeconds = UnixSeconds::new(1_700_000_000);
 
