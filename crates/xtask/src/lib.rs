@@ -4,6 +4,7 @@ mod boards;
 mod cycles;
 pub mod dashboards;
 pub mod diagrams;
+mod footprint;
 pub mod licenses;
 pub mod manual;
 mod metadata;

@@ -12,6 +12,7 @@ use serde_json::Value;
 
 use crate::cycles;
 use crate::diagrams;
+use crate::footprint;
 use crate::manual;
 use crate::metadata::metadata;
 
@@ -53,6 +54,7 @@ pub fn problems(root: &Path) -> anyhow::Result<Vec<String>> {
         problems.extend(manual::problems(root, &path, &text));
     }
     problems.extend(cycles::problems(&sources)?);
+    problems.extend(footprint::problems(root)?);
     problems.extend(diagrams::problems(root)?);
     Ok(problems)
 }

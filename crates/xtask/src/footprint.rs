@@ -1,0 +1,83 @@
+//! Checks that the crates which outsiders build stay small: the witness, and the library that sends reports.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::process::Command;
+
+use anyhow::{Context, ensure};
+
+const SMALL_CRATES: [&str; 2] = ["client-core", "witness-server"];
+
+/// The most packages that building one of them may compile.
+const MOST_PACKAGES: usize = 245;
+
+/// The packages for mail, images and PDF.
+const FORBIDDEN: [&str; 4] = ["async-imap", "image", "mail-parser", "pdf-writer"];
+
+/// One sentence for each crate that compiles too much.
+pub(crate) fn problems(root: &Path) -> anyhow::Result<Vec<String>> {
+    let mut problems = Vec::new();
+    for name in SMALL_CRATES {
+        let output = Command::new("cargo")
+            .args([
+                "tree",
+                "--locked",
+                "--edges",
+                "no-dev",
+                "--prefix",
+                "none",
+                "--package",
+                name,
+            ])
+            .current_dir(root)
+            .output()
+            .context("run cargo tree")?;
+        ensure!(
+            output.status.success(),
+            "{}",
+            String::from_utf8_lossy(&output.stderr)
+        );
+        problems.extend(tree_problems(name, &String::from_utf8(output.stdout)?));
+    }
+    Ok(problems)
+}
+
+fn tree_problems(name: &str, tree: &str) -> Vec<String> {
+    let packages: BTreeSet<&str> = tree
+        .lines()
+        .map(|line| line.trim_end_matches(" (*)"))
+        .collect();
+    let names = packages
+        .iter()
+        .filter_map(|package| package.split(' ').next());
+    let forbidden = names.filter(|package| FORBIDDEN.contains(package));
+    let mut problems: Vec<String> = forbidden
+        .map(|package| format!("`{name}` must not depend on `{package}`"))
+        .collect();
+    if packages.len() > MOST_PACKAGES {
+        let count = packages.len();
+        problems.push(format!(
+            "`{name}` compiles {count} packages, more than {MOST_PACKAGES}"
+        ));
+    }
+    problems
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn tree_problems_counts_each_package_once_and_names_forbidden_ones() {
+        let lines = (0..MOST_PACKAGES).map(|number| format!("p{number} v1\np{number} v1 (*)\n"));
+        let full = lines.collect::<Vec<_>>().concat();
+        assert_eq!(tree_problems("w", &full), [""; 0]);
+        assert_eq!(
+            tree_problems("w", &(full + "image v0.25.1\n")),
+            [
+                "`w` must not depend on `image`",
+                "`w` compiles 246 packages, more than 245"
+            ]
+        );
+    }
+}
