@@ -75,7 +75,7 @@ mod tests {
     #[test]
     fn openapi_file_describes_receipts() {
         let schemas = xtask::openapi::responses(|generator| {
-            drop(generator.subschema_for::<super::ReceiptJson>())
+            generator.subschema_for::<super::ReceiptJson>();
         });
         xtask::openapi::compare_schemas(schemas).unwrap();
     }

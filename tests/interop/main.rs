@@ -6,7 +6,8 @@
 //! calls the programs and makes the changes that they must refuse.
 #![expect(
     clippy::unwrap_used,
-    reason = "a test should stop at an unexpected result"
+    clippy::print_stdout,
+    reason = "a test should stop at an unexpected result, and prints its figures"
 )]
 
 mod openapi;

@@ -175,7 +175,7 @@ pub fn strike(cluster: &mut Cluster, kind: Kind, generator: &mut Generator) -> b
             cluster.sim.partition_oneway(host(one), host(other));
         }),
         Kind::Bridge => on(cluster.leader(), |leader| {
-            bridge(cluster, leader, generator)
+            bridge(cluster, leader, generator);
         }),
         Kind::Swizzle => {
             let order = cluster.shuffled(generator);
@@ -189,7 +189,7 @@ pub fn strike(cluster: &mut Cluster, kind: Kind, generator: &mut Generator) -> b
             cluster.sim.hold(host(one), host(other));
         }),
         Kind::SlowDisk => on(cluster.anyone(generator), |node| {
-            cluster.disk(node).slow(30)
+            cluster.disk(node).slow(30);
         }),
         Kind::DiskError => on(cluster.anyone(generator), |node| cluster.disk(node).fail()),
         Kind::Wipe => on(cluster.follower(generator), |node| cluster.wipe(node)),
@@ -208,7 +208,7 @@ pub fn strike(cluster: &mut Cluster, kind: Kind, generator: &mut Generator) -> b
             skew.store(step, Relaxed);
         }),
         Kind::StateLost => on(cluster.forgetful(generator), |node| {
-            cluster.lose_state(node)
+            cluster.lose_state(node);
         }),
     }
 }

@@ -276,7 +276,7 @@ mod tests {
     #[test]
     fn openapi_file_describes_the_feed() {
         let schemas = xtask::openapi::responses(|generator| {
-            drop(generator.subschema_for::<super::PageJson<'_>>())
+            generator.subschema_for::<super::PageJson<'_>>();
         });
         xtask::openapi::compare_schemas(schemas).unwrap();
     }

@@ -1,5 +1,9 @@
 //! Photographs of sheets. An image is reported as safe only after a majority has it on disk, and soon all nodes have
 //! it. A leaf names an image by its hash. The log does not contain its bytes.
+#![expect(
+    clippy::redundant_closure_for_method_calls,
+    reason = "a closure accepts any lifetime, but the path of a method only one"
+)]
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

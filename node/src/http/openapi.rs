@@ -117,8 +117,8 @@ fn operation(route: &Route) -> Value {
     );
     if !route.security.is_empty() {
         let way =
-            |scheme: &Option<&str>| scheme.map_or_else(|| json!({}), |name| json!({ name: [] }));
-        operation["security"] = route.security.iter().map(way).collect();
+            |scheme: Option<&str>| scheme.map_or_else(|| json!({}), |name| json!({ name: [] }));
+        operation["security"] = route.security.iter().copied().map(way).collect();
     }
     operation
 }
@@ -219,7 +219,7 @@ fn own_schemas() -> Schemas {
         generator.subschema_for::<(preview::Totals, sheets::SheetRow)>();
     });
     schemas.extend(requests(|generator| {
-        drop(generator.subschema_for::<NoteJson>())
+        generator.subschema_for::<NoteJson>();
     }));
     // Fields with the types of messages are skipped above, because their schemas come from the `.proto` files.
     let trace = messages.remove("UnitTrace").unwrap();

@@ -91,7 +91,7 @@ pub(super) struct Links {
 #[derive(Debug)]
 struct State {
     set: BTreeMap<(u64, u64), Link>,
-    random_state: u64,
+    random_bits: u64,
     count: Count,
 }
 
@@ -99,7 +99,7 @@ impl Links {
     pub(super) fn new(nodes: u64, seed: u64) -> Self {
         let state = State {
             set: BTreeMap::new(),
-            random_state: seed | 1,
+            random_bits: seed | 1,
             count: Count::default(),
         };
         Self {
@@ -155,10 +155,10 @@ impl Links {
 impl State {
     /// A pseudo-random number below `sides`, derived from the seed (xorshift64).
     fn below(&mut self, sides: u64) -> u64 {
-        self.random_state ^= self.random_state << 13;
-        self.random_state ^= self.random_state >> 7;
-        self.random_state ^= self.random_state << 17;
-        self.random_state.checked_rem(sides).unwrap_or_default()
+        self.random_bits ^= self.random_bits << 13;
+        self.random_bits ^= self.random_bits >> 7;
+        self.random_bits ^= self.random_bits << 17;
+        self.random_bits.checked_rem(sides).unwrap_or_default()
     }
 }
 

@@ -1,6 +1,5 @@
 //! The objects of the document that a caucus needs, in the order in which they are written. Each has its
 //! class as `@type`.
-#![expect(clippy::struct_field_names, reason = "the names are the standard's")]
 
 use std::borrow::Cow;
 
