@@ -21,10 +21,13 @@ pub mod audit {
 
 pub use admin::{cluster, members};
 pub use auditor::{backup, log};
+#[doc(inline)]
 pub use ceremony as election;
+#[doc(inline)]
 pub use certificate;
 pub use client_core::{
     Client, VERSION, answer, attested, bundle, chair, check_receipt, clock, connection, disk, form,
     outbox, random, retry, sheet, shell, submission, text_repair as carried,
 };
+#[doc(inline)]
 pub use witness_server as witness;

@@ -134,7 +134,7 @@ fn verify_asks_for_an_update_at_a_leaf_of_an_invented_kind() {
 
     let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_tally"));
     let output = command
-        .args(["log", "verify"])
+        .args(["log", "verify", "--from"])
         .arg(folder.path())
         .output()
         .unwrap();

@@ -281,7 +281,7 @@ fn both_verifiers_ask_for_an_update_for_an_invented_kind() {
     );
     for line in [
         [first, "receipt", "verify"].as_slice(),
-        &[first, "receipt", "qr"],
+        &[first, "receipt", "page", "--out", "page.html"],
         &["node", second.to_str().unwrap()],
     ] {
         let mut command = Command::new(line[0]);
