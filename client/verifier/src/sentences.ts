@@ -36,6 +36,7 @@ export const english = {
   people: (attendees: bigint, first: bigint, final: bigint) =>
     `${attendees} people signed in, ${first} stood at first alignment, ${final} at final alignment`,
   noReport: "Not checked: there is no report to look at.",
+  unknownSigners: "Not checked: who signed it, because this program does not know who may.",
   derived: "Nobody signs derived totals: the nodes compute them, and so can anyone.",
   /** `name` is that of the invalid line. */
   refused: (why: "wrong_count" | "wrong_signer" | "bad_signature", name: string | null) =>

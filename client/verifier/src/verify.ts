@@ -106,7 +106,7 @@ function summarize(verdict: Verdict, receipt: Receipt, leaf: Leaf | null, unknow
     case "needs_newer_bundle":
       return `CANNOT TELL: nodes signed that manifest ${verdict.manifest} does not name. Fetch the newer election bundle and check again.`;
     case "needs_newer_program":
-      return "CANNOT TELL: the log has this entry, but its kind is newer than this program. Update this program and check again.";
+      return "CANNOT TELL: the nodes have signed this entry, but this program does not know its kind. Update this program and check again. If it is the newest release, do not trust the entry.";
     case "recorded":
     case "recorded_unread": {
       const level = verdict.level === "final" ? ", final" : "";
@@ -258,9 +258,10 @@ function totals(figures: Figures, { columns, award }: Rules, say: Sentences): st
 
 interface Place { words: string; role: string | null; unit: string | null; slot: string | null }
 
-function examineAuthor(receipt: Receipt, election: Election, { leaf, note }: Read, say: Sentences): { check: Check; unknown: string | null } {
+function examineAuthor(receipt: Receipt, election: Election, { check, leaf, note }: Read, say: Sentences): { check: Check; unknown: string | null } {
   const name = "author";
-  if (leaf === null) return { check: skipped(name, say.noReport), unknown: null };
+  const isUnknown = receipt.entry !== null && check.result === "not_checked";
+  if (leaf === null) return { check: skipped(name, isUnknown ? say.unknownSigners : say.noReport), unknown: null };
   if (note === null) return { check: passed(name, say.derived), unknown: null };
   const refuse = (reason: Parameters<Sentences["refused"]>[0], who: string | null): { check: Check; unknown: null } =>
     ({ check: failed(name, reason, say.refused(reason, who)), unknown: null });

@@ -31,7 +31,7 @@ export const en = {
   unread: (code: string) => `The log has a report with the code ${code}. To see its numbers, connect to a network and check again.`,
   lost: ["Genuine, but lost", "Headquarters had to repair its log, and this report is no longer in it.", "Send the report again, or call headquarters."] as Told,
   fewConfirmed: (got: number, need: number): Told => ["Not confirmed yet", `${got} of the ${need} computers that are needed have confirmed this report.`, "Keep the receipt, and check it again in a minute."],
-  olderPage: ["Cannot be checked yet", "The log has this entry, but its kind is newer than this page.", "Update this page: connect to a network and load it again."] as Told,
+  olderPage: ["Cannot be checked yet", "The nodes have signed this entry, but this page does not know its kind.", "Update this page: load it again with a network. If the answer stays the same, do not trust the entry, and ask the party."] as Told,
   olderElection: ["Cannot be checked yet", "This receipt is newer than the election's files on this device.", "Connect to a network and check again."] as Told,
   invalid: {
     outside_tree: changed, no_log_signature: changed, bad_line: changed, too_few_nodes: changed, not_included: changed, malformed_entry: changed,

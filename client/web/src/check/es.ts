@@ -28,7 +28,7 @@ export const es: CheckWords = {
   unread: (code) => `El registro tiene un reporte con el código ${code}. Para ver sus números, conéctese a una red y compruebe otra vez.`,
   lost: ["Auténtico, pero perdido", "La sede tuvo que reparar su registro, y este reporte ya no está allí.", "Envíe el reporte otra vez o llame a la sede."],
   fewConfirmed: (got, need) => ["Aún sin confirmar", `Han confirmado este reporte ${got} de las ${need} computadoras necesarias.`, "Guarde el recibo y compruébelo otra vez en un minuto."],
-  olderPage: ["Aún no se puede comprobar", "El registro tiene esta entrada, pero su tipo es más nuevo que esta página.", "Actualice esta página: conéctese a una red y cárguela de nuevo."],
+  olderPage: ["Aún no se puede comprobar", "Los nodos firmaron esta entrada, pero esta página no conoce su tipo.", "Actualice esta página: cárguela de nuevo con conexión. Si la respuesta no cambia, no confíe en la entrada y consulte al partido."],
   olderElection: ["Aún no se puede comprobar", "Este recibo es más nuevo que los archivos de la elección en este dispositivo.", "Conéctese a una red y compruebe otra vez."],
   invalid: {
     outside_tree: changed, no_log_signature: changed, bad_line: changed, too_few_nodes: changed, not_included: changed, malformed_entry: changed,

@@ -37,6 +37,7 @@ export const spanish: Sentences = {
     `Es ${seq === null ? "el primer reporte" : `el reporte ${seq}, una corrección,`} de la unidad ${unit}${name === undefined ? "" : ` (${name})`} para la elección ${election}${totals === null ? "" : `: ${totals}`}.`,
   people: (attendees, first, final) => `${attendees} personas registradas, ${first} en la primera alineación, ${final} en la alineación final`,
   noReport: "No se comprobó: no hay reporte que mirar.",
+  unknownSigners: "No se comprobó quién la firmó, porque este programa no sabe quién puede hacerlo.",
   derived: "Nadie firma los totales calculados: los nodos los calculan, y cualquiera puede hacerlo.",
   refused: (why, name) => `Las firmas del reporte no son válidas: ${WHY[why]}${name === null ? "" : ` (\`${name}\`)`}.`,
   noManifest: "No se comprobó: falta el manifiesto que nombra a quienes firman.",

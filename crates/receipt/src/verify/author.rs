@@ -12,7 +12,7 @@ use caucus::{Slot, UnitId};
 use note::{KeyName, SignatureLine, SignedNote, VerifierKey};
 
 use super::Claim;
-use super::check::{Check, CheckName, Reason};
+use super::check::{Check, CheckName, CheckResult, Reason};
 use super::entry::ReadEntry;
 use crate::election::{Election, Version};
 use crate::leaf::{Leaf, Place, Role, Signers};
@@ -43,7 +43,11 @@ pub(super) fn examine(read: &ReadEntry, election: &Election, claim: &Claim<'_>) 
     let name = CheckName::Author;
     let unknown = Author::NotKnown { name: None };
     let Some(leaf) = &read.leaf else {
-        let sentence = "Not checked: there is no report to look at.";
+        let sentence = if claim.entry.is_some() && read.check.result == CheckResult::NotChecked {
+            "Not checked: who signed it, because this program does not know who may."
+        } else {
+            "Not checked: there is no report to look at."
+        };
         return (Check::not_checked(name, sentence), unknown);
     };
     let Some(note) = &read.note else {

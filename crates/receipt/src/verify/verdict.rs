@@ -85,7 +85,7 @@ impl Verification {
                 "NOT YET RECEIPTED: {got} of the {need} nodes needed have confirmed it. Keep the report and fetch the receipt again."
             ),
             Verdict::NeedsNewerBundle { .. } if self.needs_newer_program() => {
-                "CANNOT TELL: the log has this entry, but its kind is newer than this program. Update this program and check again.".into()
+                "CANNOT TELL: the nodes have signed this entry, but this program does not know its kind. Update this program and check again. If it is the newest release, do not trust the entry.".into()
             }
             Verdict::NeedsNewerBundle { manifest } => format!(
                 "CANNOT TELL: nodes signed that manifest {manifest} does not name. Fetch the newer election bundle and check again."

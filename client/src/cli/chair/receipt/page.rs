@@ -36,6 +36,7 @@ impl Page {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let opened = trust::open_folder(&self.trust)?;
         let unverified = super::whole(&self.file)?;
+        trust::require_known_kind(&unverified, &opened.election)?;
         let held = super::require_valid(&self.file, &unverified, &opened.election);
         let (verification, receipt) = held.map_err(|failure| {
             failure.now("`tally receipt verify FILE` shows every check; no page was written")
