@@ -38,9 +38,9 @@ pub(crate) fn text<S: Serializer>(bytes: &Bytes, serializer: S) -> Result<S::Ok,
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Receipt"))]
 #[serde(deny_unknown_fields)]
 pub struct ReceiptJson {
-    /// [`ReceiptJson::FORMAT`].
+    /// Always `precinct-tally/receipt/v1`.
     pub format: String,
-    /// The exact bytes of the leaf.
+    /// The exact bytes of the leaf, in base64.
     pub entry: String,
     /// Its index in the log.
     pub index: u64,

@@ -46,15 +46,21 @@ def use_generated_client():
     assert output.count("WARNING") == output.count("Unsupported content") == 2 and "Unable" not in output, output
     sys.path.insert(0, str(FOLDER))
     from tally_client import AuthenticatedClient, models
-    from tally_client.api.default import get_results, get_units_by_unit, post_headquarters_acts, post_submissions
+    from tally_client.api.default import (
+        get_exports_csv,
+        get_results,
+        get_units_by_unit,
+        post_headquarters_acts,
+        post_submissions,
+    )
 
-    headers = {"accept": "application/json"}
-    client = AuthenticatedClient(CLUSTER["url"], token=CLUSTER["session"], headers=headers, verify_ssl=TRUST)
+    client = AuthenticatedClient(CLUSTER["url"], token=CLUSTER["session"], verify_ssl=TRUST)
     before = get_results.sync(client=client, unreleased=True)
     receipt = post_submissions.sync(client=client, body=models.NoteJson(note=CLUSTER["note"]))
     assert receipt.index >= before.tree_size, receipt
     unit = get_units_by_unit.sync(CLUSTER["unit_of_note"], client=client)
     assert unit.head.index == receipt.index, unit
+    assert CLUSTER["parameters"]["path.unit"] in get_exports_csv.sync(client=client)
     request = models.DeskRequestAct(models.ActNext(models.ActNextFields(queue=models.Queue.PHOTOS)))
     desk = post_headquarters_acts.sync(client=client, body=request)
     assert desk.item.matter.photo.images[0].stored, desk

@@ -248,9 +248,13 @@ fn pools_moved<'a>(
 struct PageJson<'a> {
     schema: &'static str,
     election: &'a str,
+    /// `live` or `rehearsal`.
     mode: &'static str,
+    /// The first leaf that the page covers.
     from: u64,
+    /// The cursor of the next page. The feed has no more changes if it equals `log.size`.
     next: u64,
+    /// The log whose figures are shown.
     log: json::Log,
     rows: Vec<RowJson<'a>>,
 }
@@ -260,6 +264,7 @@ struct PageJson<'a> {
 struct RowJson<'a> {
     unit: &'a str,
     changes: Vec<Change>,
+    /// The current state of the unit, not that after each change. `None` if the roster no longer has it.
     now: Option<json::Unit<'a>>,
 }
 
@@ -267,7 +272,9 @@ struct RowJson<'a> {
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "FeedChange"))]
 struct Change {
     leaf: u64,
+    /// How the leaf changed the unit, such as `report`, `correction`, `void` or `released`.
     kind: &'static str,
+    /// When the leaf was signed, by its signers' clock, in Unix seconds.
     time: u64,
 }
 

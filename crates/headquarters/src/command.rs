@@ -311,7 +311,7 @@ pub enum Act {
     },
     /// A publisher drops an act that waits for a second signature.
     DropProposal {
-        /// [`ProposalView::id`](crate::ProposalView::id).
+        /// The id of the proposal.
         id: String,
     },
     /// A supervisor admits a desk without a card.

@@ -77,7 +77,7 @@ pub struct StationView {
     /// The supervisor's decision to disable the card.
     #[serde(default)]
     pub dismissal: Option<DecisionView>,
-    /// Whether only this person can act under this name ([`Person::proven`]).
+    /// Whether only this person can act under this name.
     #[serde(default)]
     pub proven: bool,
     /// The desk or tablet at which the person is signed in.

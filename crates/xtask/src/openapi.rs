@@ -95,7 +95,7 @@ fn text(value: Option<&Value>) -> &str {
     value.and_then(Value::as_str).unwrap_or_default()
 }
 
-/// Turns the links of doc comments, ``[`Name`](crate::Name)``, into names.
+/// Takes Rust out of doc comments: a link, ``[`Name`](crate::Name)``, becomes its name, and `None` becomes `null`.
 fn unlink(value: &mut Value) {
     match value {
         Value::String(comment) => {
@@ -105,6 +105,9 @@ fn unlink(value: &mut Value) {
             {
                 *comment = format!("{before}{name}{after}");
             }
+            *comment = comment
+                .replace("`None`", "`null`")
+                .replace(". None ", ". Null ");
         }
         Value::Array(list) => list.iter_mut().for_each(unlink),
         Value::Object(object) => object.values_mut().for_each(unlink),

@@ -50,6 +50,7 @@ pub(crate) struct UnitRow {
     name: String,
     /// The name of its county; empty for a satellite.
     county: String,
+    /// `held` means under review.
     #[cfg_attr(test, schemars(extend("enum" = Standing::ALL.map(Standing::as_str))))]
     standing: &'static str,
 }

@@ -34,8 +34,9 @@ pub(super) struct NodeJson {
     /// Whether a leader with a majority exists, so that reports can be recorded.
     has_leader: bool,
     ready: bool,
-    /// The number of leaves on this node, and of those that receipts cover.
+    /// The number of leaves on this node.
     tree_size: u64,
+    /// The number of leaves that receipts cover.
     checkpoint_size: u64,
     /// The node's clock, in Unix seconds.
     time: u64,

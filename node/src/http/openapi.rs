@@ -38,7 +38,7 @@ fn openapi_file_has_every_schema_that_it_names() {
 }
 
 fn document_without_schemas() -> Value {
-    let paths: Map<String, Value> = routes::all()
+    let mut paths: Map<String, Value> = routes::all()
         .map(|route| {
             (
                 route.path.replace('*', ""),
@@ -46,6 +46,20 @@ fn document_without_schemas() -> Value {
             )
         })
         .collect();
+    // Generated clients read a path's answer in one way, so the formats that are not JSON get paths of their own.
+    for (format, summary) in [
+        ("csv", "The results as CSV, one number in each row"),
+        ("csv-wide", "The results as CSV, one unit in each row"),
+    ] {
+        let mut file = paths["/v1/exports/{format}"].clone();
+        let operation = &mut file["get"];
+        operation["operationId"] = format!("get_exports_{}", format.replace('-', "_")).into();
+        operation["summary"] = summary.into();
+        operation["parameters"] = json!([]);
+        operation["responses"]["200"]["content"] =
+            json!({ "text/csv": { "schema": schema(Schema::Text) } });
+        paths.insert(format!("/v1/exports/{format}"), file);
+    }
     let signed = [
         (Staff::HEAD, "Staff"),
         (ChairList::HEAD, "ChairList"),
@@ -87,12 +101,20 @@ fn operation(route: &Route) -> Value {
     let in_path = route.path.split('/').filter_map(path_parameter);
     let in_path = in_path.map(|one| parameter("path", one));
     let in_query = route.query.iter().map(|one| parameter("query", *one));
+    // Without this header a receipt comes as a file, which a generated client would read as JSON.
+    let is_receipt = |(_, _, form): &(_, _, Schema)| matches!(form, Schema::Named("Receipt"));
+    let accept = route.responses.iter().any(is_receipt).then(|| {
+        json!({
+            "name": "accept", "in": "header", "schema": { "type": "string", "default": "application/json" },
+            "description": "application/json for a receipt in JSON; without this header it is a .tlog-proof file",
+        })
+    });
     let mut operation = json!({
         "operationId": operation_id(route),
         "summary": route.summary,
-        "parameters": in_path.chain(in_query).collect::<Value>(),
+        "parameters": in_path.chain(in_query).chain(accept).collect::<Value>(),
         "responses": { "default": {
-            "description": "A sentence with the problem and what to do",
+            "description": "A sentence with the problem and what to do. After 408, 429 or 503, wait as `Retry-After` says",
             "content": { TEXT: { "schema": schema(Schema::Text) } },
         } },
     });
@@ -147,7 +169,7 @@ fn path_parameter(segment: &'static str) -> Option<Parameter> {
         ),
         "hash" => (
             Schema::Pattern("^[0-9a-f]{64}$"),
-            "The SHA-256 of a file, in hexadecimal digits",
+            "The SHA-256 of a file in hexadecimal digits; a manifest has it in base64",
         ),
         "image" => (
             Schema::Pattern("^[0-9a-f]{64}$"),

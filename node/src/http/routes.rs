@@ -74,7 +74,11 @@ fn results() -> Vec<Route> {
     vec![
         Route::get("/v1/results", PUBLIC_RESULTS, results::results)
             .summary("The results of the night on each basis, by district, county and pool")
-            .query("areas", Flag, "false: only the statewide figures")
+            .query(
+                "areas",
+                Flag,
+                "false: only the statewide figures, unless `units` is true",
+            )
             .query("units", Flag, "true: also every unit that has reported")
             .query("unreleased", Flag, UNRELEASED)
             .json("ResultsSnapshot"),
@@ -103,7 +107,11 @@ fn results() -> Vec<Route> {
                 Number,
                 "The first leaf: `next` of the previous page",
             )
-            .query("limit", Number, "The largest number of leaves on the page")
+            .query(
+                "limit",
+                Number,
+                "The most leaves on the page; 0, the default, is the largest page",
+            )
             .json("FeedPage"),
         Route::get("/v1/exports/{format}", PUBLIC_RESULTS, feed::file)
             .summary("The results as a file")
@@ -117,7 +125,11 @@ fn units_and_reports() -> Vec<Route> {
     vec![
         Route::get("/v1/units", PUBLIC_RESULTS, units::list)
             .summary("Units to choose from, two hundred at most unless `standing` is given")
-            .query("county", Text, "The id of a county")
+            .query(
+                "county",
+                Text,
+                "The id of a county, as in `/v1/results`; not its name",
+            )
             .query(
                 "standing",
                 Words(&["silent", "received", "verified", "held"]),

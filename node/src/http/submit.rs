@@ -56,8 +56,10 @@ pub(super) async fn submit(
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(super) struct NoteRefusal {
     status: &'static str,
+    /// The name of the refusal, such as `stale`, `id_reuse` or `revoked_key`.
     code: &'static str,
     message: String,
+    /// What to do now.
     advice: &'static str,
     head: Option<HeadJson>,
 }

@@ -837,8 +837,10 @@ pub struct ResultsSnapshot {
     pub units_total: u64,
     #[prost(uint64, tag = "6")]
     pub units_reported: u64,
+    /// Units under review. They are not withheld by that.
     #[prost(uint64, tag = "7")]
     pub units_held: u64,
+    /// The sums as the chairs reported them.
     #[prost(message, repeated, tag = "8")]
     pub statewide: ::prost::alloc::vec::Vec<GroupResult>,
     #[prost(message, repeated, tag = "9")]
@@ -863,17 +865,19 @@ pub struct ResultsSnapshot {
     /// True if the figures cover everything recorded; false if they cover released units only.
     #[prost(bool, tag = "15")]
     pub unreleased: bool,
-    /// Of the reported units: how many are verified, disputed and released.
+    /// Of the reported units: how many are verified.
     #[prost(uint64, tag = "16")]
     pub units_verified: u64,
+    /// Of the reported units: how many are disputed.
     #[prost(uint64, tag = "17")]
     pub units_disputed: u64,
+    /// Of the reported units: how many the publishers have released.
     #[prost(uint64, tag = "18")]
     pub units_released: u64,
-    /// `statewide` is as the chairs reported it. `recomputed` has the same counts with the delegates that the rules
-    /// award, and `verified` has the sums of verified units only.
+    /// The same counts with the delegates that the rules award.
     #[prost(message, repeated, tag = "19")]
     pub recomputed: ::prost::alloc::vec::Vec<GroupResult>,
+    /// The sums of verified units only.
     #[prost(message, repeated, tag = "20")]
     pub verified: ::prost::alloc::vec::Vec<GroupResult>,
     /// Congressional districts with their satellite pools.
@@ -907,9 +911,10 @@ pub struct ResultsSnapshot {
 #[derive(serde::Serialize)]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Certification {
-    /// The leaf of the certification, and the totals leaf that it names.
+    /// The leaf of the certification.
     #[prost(uint64, tag = "1")]
     pub leaf_index: u64,
+    /// The totals leaf that it names.
     #[prost(uint64, tag = "2")]
     pub totals_leaf: u64,
     /// When the publishers claim to have signed it, Unix seconds.
@@ -927,14 +932,16 @@ pub struct NationalResult {
     pub group: ::prost::alloc::string::String,
     #[prost(uint64, tag = "2")]
     pub delegates: u64,
-    /// Of these: by district, at large, and for party leaders.
+    /// Of the delegates: those of each district.
     #[prost(btree_map = "string, uint64", tag = "3")]
     pub districts: ::prost::alloc::collections::BTreeMap<
         ::prost::alloc::string::String,
         u64,
     >,
+    /// Of the delegates: those at large.
     #[prost(uint64, tag = "4")]
     pub at_large: u64,
+    /// Of the delegates: those for party leaders.
     #[prost(uint64, tag = "5")]
     pub leaders: u64,
 }
@@ -952,9 +959,10 @@ pub struct GroupResult {
     /// People standing for the group at final alignment.
     #[prost(uint64, tag = "4")]
     pub final_alignment: u64,
-    /// State delegate equivalents as an exact fraction and to four decimals.
+    /// State delegate equivalents as an exact fraction.
     #[prost(string, tag = "5")]
     pub sde_exact: ::prost::alloc::string::String,
+    /// State delegate equivalents to four decimals.
     #[prost(string, tag = "6")]
     pub sde: ::prost::alloc::string::String,
     /// County-convention (or satellite) delegates, as reported or as recomputed, depending on the list.
@@ -990,12 +998,14 @@ pub struct AreaResult {
     pub groups: ::prost::alloc::vec::Vec<GroupResult>,
     #[prost(uint64, tag = "6")]
     pub units_verified: u64,
+    /// Units under review.
     #[prost(uint64, tag = "7")]
     #[serde(skip)]
     pub units_held: u64,
-    /// `recomputed` has the delegates that the rules award; `verified` has the sums of verified units only.
+    /// The same counts with the delegates that the rules award.
     #[prost(message, repeated, tag = "8")]
     pub recomputed: ::prost::alloc::vec::Vec<GroupResult>,
+    /// The sums of verified units only.
     #[prost(message, repeated, tag = "9")]
     pub verified: ::prost::alloc::vec::Vec<GroupResult>,
     /// Units whose figures are released.
@@ -1013,13 +1023,15 @@ pub struct UnitResult {
     pub unit: ::prost::alloc::string::String,
     #[prost(string, tag = "2")]
     pub name: ::prost::alloc::string::String,
-    /// silent, received, verified or held.
+    /// silent, received, verified, or held for a unit under review.
     #[prost(string, tag = "3")]
     pub standing: ::prost::alloc::string::String,
     #[prost(uint64, tag = "4")]
     pub leaf_index: u64,
+    /// 1 for the first report, higher after corrections.
     #[prost(uint64, tag = "5")]
     pub seq: u64,
+    /// The number of recorded reports that compete with the current one.
     #[prost(uint64, tag = "6")]
     pub rivals: u64,
     #[prost(uint64, tag = "7")]
@@ -1059,6 +1071,7 @@ pub struct GetOutlookRequest {
 pub struct Outlook {
     #[prost(uint64, tag = "1")]
     pub tree_size: u64,
+    /// True if the node asked a majority before this answer. It says nothing about receipts.
     #[prost(bool, tag = "2")]
     #[serde(rename = "confirmed_by_majority")]
     pub linearizable: bool,
@@ -1615,6 +1628,7 @@ pub struct UnitTrace {
     #[prost(bytes = "bytes", tag = "2")]
     #[serde(serialize_with = "crate::json::hex")]
     pub root: ::prost::bytes::Bytes,
+    /// True if the node asked a majority before this answer. It says nothing about receipts.
     #[prost(bool, tag = "3")]
     #[serde(rename = "confirmed_by_majority")]
     pub linearizable: bool,
@@ -1622,11 +1636,13 @@ pub struct UnitTrace {
     pub election: ::prost::alloc::string::String,
     #[prost(bool, tag = "5")]
     pub rehearsal: bool,
-    /// The unit in the roster: `precinct` or `satellite`, its county or pool, and its district.
+    /// `precinct` or `satellite`.
     #[prost(string, tag = "6")]
     pub kind: ::prost::alloc::string::String,
+    /// The id of a precinct's county.
     #[prost(string, tag = "7")]
     pub county: ::prost::alloc::string::String,
+    /// The id of a satellite's pool.
     #[prost(string, tag = "8")]
     pub pool: ::prost::alloc::string::String,
     #[prost(string, tag = "9")]

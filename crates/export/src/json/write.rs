@@ -89,8 +89,10 @@ struct RecomputedRow {
 #[derive(Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 struct Worth {
+    /// State delegate equivalents, with four decimals.
     #[cfg_attr(test, schemars(with = "serde_json::Number"))]
     sde: Decimal,
+    /// The same as an exact fraction.
     sde_exact: String,
 }
 
@@ -124,14 +126,19 @@ struct National<'a> {
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "FeedUnit"))]
 pub(crate) struct Unit<'a> {
     unit: &'a str,
+    /// `precinct` or `satellite`.
     level: &'static str,
     name: &'a str,
+    /// The id of its county or pool.
     within: &'a str,
+    /// `silent` without a report; otherwise `released` or `withheld`.
     published: &'static str,
+    /// `silent`, `received`, `verified`, or `held` for a unit under review.
     standing: &'static str,
     marks: Vec<&'static str>,
     findings: Vec<&'static str>,
     head: Option<HeadRow>,
+    /// `None` if the unit has not reported or is withheld. Each number is under the id of its column.
     figures: Option<UnitFigures<'a>>,
 }
 

@@ -29,8 +29,9 @@ const FOR_AN_HOUR: &str = "public, max-age=3600";
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(crate) struct ReleasedScan {
-    /// SHA-256 of the photograph, as in the log, and of the copy, in base64.
+    /// SHA-256 of the photograph, as in the log, in base64.
     original: String,
+    /// SHA-256 of the copy, in base64.
     copy: String,
     media_type: String,
     /// The note that two people have signed.
