@@ -155,6 +155,7 @@ fn tile_path(bytes: &[u8]) {
     if let Some(bundle) = bundle {
         assert_eq!(bundle.path(), text);
         assert!((1..=TILE_WIDTH).contains(&bundle.width));
+        assert_eq!(bundle.leaves().count(), usize::from(bundle.width));
     }
 }
 

@@ -235,5 +235,6 @@ fn parse_place(text: &str) -> Option<(u64, u16)> {
         let value: u64 = digits.parse().ok().filter(|_| three)?;
         index = index.checked_mul(1_000)?.checked_add(value)?;
     }
-    Some((index, width))
+    // No tree has a piece whose items cannot be numbered.
+    covers(index, width, u64::MAX).then_some((index, width))
 }
