@@ -85,7 +85,9 @@ impl UpgradeReceipt {
         let connections = self.remote.network.connect()?;
         let (mut upgraded, mut waiting) = (Vec::new(), Vec::new());
         for file in &self.files {
-            let held = super::require_valid(file, &super::whole(file)?, &opened.election);
+            let unverified = super::whole(file)?;
+            trust::require_known_kind(&unverified, &opened.election)?;
+            let held = super::require_valid(file, &unverified, &opened.election);
             let (_, held) = held.map_err(|failure| {
                 failure.now("`tally receipt verify FILE` names every check; nothing was replaced")
             })?;
