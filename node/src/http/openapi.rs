@@ -179,7 +179,7 @@ fn path_parameter(segment: &'static str) -> Option<Parameter> {
         "version" => (Schema::Number, "The number of a manifest, from 1"),
         "format" => (
             Schema::Words(&["csv", "csv-wide", "json", "nist"]),
-            "The format of the file",
+            "The format. Generated clients should use the paths for CSV, which name it",
         ),
         "path" => (
             Schema::Text,
