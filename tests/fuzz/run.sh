@@ -3,7 +3,7 @@
 #
 #   tests/fuzz/run.sh SECONDS [TARGET]...
 #
-# Inputs that reach new code stay in target/fuzz/TARGET, and the next run goes on from them. An input that fails is
+# Inputs that reach new code stay in target/fuzz/TARGET, and the next run starts with them. An input that fails is
 # saved in target/fuzz. Before you fix the fault, copy it into corpus/TARGET.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
