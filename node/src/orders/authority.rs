@@ -41,7 +41,7 @@ pub(crate) async fn examine(core: &Arc<Core>, bytes: &[u8]) -> Result<SignedOrde
     let signed = note.clone();
     let signed = core.read(move |_, view| administrators::have_signed(view, &signed));
     if !signed.await? {
-        return Err(nobody().into());
+        return Err(no_authority().into());
     }
     let text = *note.text_hash().as_bytes();
     if !core
@@ -69,7 +69,7 @@ pub(crate) fn examine_founding(
     members: Hash,
 ) -> Result<(), OrderRefusal> {
     if bytes.is_empty() {
-        return Err(nobody());
+        return Err(no_authority());
     }
     let (order, note) = read(core, bytes)?;
     if order.verb != OrderVerb::Found(members) {
@@ -83,7 +83,7 @@ pub(crate) fn examine_founding(
     if signed_by(&note, &admins) {
         Ok(())
     } else {
-        Err(nobody())
+        Err(no_authority())
     }
 }
 
@@ -150,7 +150,7 @@ pub(crate) fn examine_join(
         ));
     }
     let Some(version) = election.versions().last() else {
-        return Err(nobody());
+        return Err(no_authority());
     };
     let manifest: &Manifest = version.manifest();
     let admins: Vec<VerifierKey> = manifest.keys_of(Role::Admin).cloned().collect();
@@ -221,7 +221,7 @@ fn in_time(until: UnixSeconds, now: UnixSeconds) -> Result<(), OrderRefusal> {
     }
 }
 
-pub(super) fn nobody() -> OrderRefusal {
+pub(super) fn no_authority() -> OrderRefusal {
     OrderRefusal::new(
         "no_authority",
         "no active administrator has signed the order",

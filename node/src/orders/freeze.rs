@@ -5,7 +5,7 @@ use std::sync::Arc;
 use ledger::{Fault, Tables, View};
 use tonic::Status;
 
-use super::authority::{LONGEST, malformed, nobody, of_this_election};
+use super::authority::{LONGEST, malformed, no_authority, of_this_election};
 use super::{NotDone, OrderRefusal};
 use crate::Core;
 use crate::orders::administrators;
@@ -18,7 +18,7 @@ pub(crate) async fn obey(core: &Arc<Core>, bytes: &[u8]) -> Result<(), NotDone> 
     let note = signed.note.clone();
     let ordered = core.read(move |_, view| administrators::have_signed(view, &note));
     if !ordered.await? {
-        return Err(nobody().into());
+        return Err(no_authority().into());
     }
     tracing::info!(builds = %signed.freeze.builds, "an administrator has set which builds may take part");
     if let Err(error) = core.disk.freeze.keep(signed) {

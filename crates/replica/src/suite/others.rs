@@ -73,7 +73,7 @@ impl Transport for OtherMembers {
     }
 }
 
-fn nobody<T>() -> Result<T, PeerFailure> {
+fn no_answer<T>() -> Result<T, PeerFailure> {
     Err(PeerFailure::Unreachable("no answer".to_owned()))
 }
 
@@ -82,11 +82,11 @@ impl Peer for Other {
         &self,
         _requests: BoxStream<'static, raft::AppendRequest>,
     ) -> Result<AppendResponses, PeerFailure> {
-        nobody()
+        no_answer()
     }
 
     async fn vote(&self, _request: raft::VoteRequest) -> Result<raft::VoteResponse, PeerFailure> {
-        nobody()
+        no_answer()
     }
 
     async fn pre_vote(
@@ -94,7 +94,7 @@ impl Peer for Other {
         _request: raft::VoteRequest,
     ) -> Result<raft::VoteResponse, PeerFailure> {
         let Some((vote, last)) = self.vote else {
-            return nobody();
+            return no_answer();
         };
         Ok(wire::vote_response_out(&VoteResponse::new(
             vote, last, false,
@@ -105,14 +105,14 @@ impl Peer for Other {
         &self,
         _frames: BoxStream<'static, raft::SnapshotFrame>,
     ) -> Result<raft::SnapshotResponse, PeerFailure> {
-        nobody()
+        no_answer()
     }
 
     async fn transfer_leader(
         &self,
         _request: raft::TransferLeaderRequest,
     ) -> Result<raft::TransferLeaderResponse, PeerFailure> {
-        nobody()
+        no_answer()
     }
 
     async fn fetch_snapshot(
@@ -120,7 +120,7 @@ impl Peer for Other {
         _request: raft::FetchSnapshotRequest,
     ) -> Result<SnapshotFrames, PeerFailure> {
         let Some(last) = self.snapshot else {
-            return nobody();
+            return no_answer();
         };
         let frames = snapshot_up_to(&SimDisk::new(2, 0..1).state(), None, last);
         Ok(frames.map(Ok).boxed())
