@@ -284,15 +284,18 @@ impl<'a> Night<'a> {
                 None => self.rules.groups().iter().map(|_| Sde::zero()).collect(),
             },
         };
+        let groups = self.rules.groups();
+        let may_lead = |place: usize| groups.get(place).is_some_and(|it| !it.id.is_write_ins());
         let (leader, most) = rows
             .iter()
             .enumerate()
+            .filter(|(place, _)| may_lead(*place))
             .rev()
             .max_by(|(_, one), (_, other)| one.cmp(other))?;
         let unbounded = self.unbounded(&contest);
         let mut rivals: Vec<(usize, Rival)> = Vec::new();
         for (place, (group, sde)) in self.rules.groups().iter().zip(&rows).enumerate() {
-            if place == leader {
+            if place == leader || !may_lead(place) {
                 continue;
             }
             let margin = most.minus(sde).unwrap_or_default();

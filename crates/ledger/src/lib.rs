@@ -102,7 +102,8 @@ pub use value::{Shared, Value};
 pub use view::{
     AttestStanding, AttestView, Certification, CountAgainView, Coverage, DisputeView, Exception,
     FindingState, GateView, HeadSource, LeafChange, ManifestVersion, Mark, Marks, Membership,
-    OpenUnit, ReleasedResults, RivalView, UnitFinding, UnitView, View, VoucherView, Worth,
+    OpenUnit, ReleasedResults, RivalView, UnitFinding, UnitSummary, UnitView, View, VoucherView,
+    Worth,
 };
 
 /// The earlier name of [`Signer`].

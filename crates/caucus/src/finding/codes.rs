@@ -186,6 +186,22 @@ codes! {
         "a published figure was changed afterwards; the reason should be on record";
 }
 
+impl FindingCode {
+    /// Whether the figures cannot all be right, whatever the room decided. Totals that include them are marked.
+    pub const fn is_impossible(self) -> bool {
+        matches!(
+            self,
+            Self::FirstAboveAttendance
+                | Self::FinalAboveAttendance
+                | Self::FinalAboveFirst
+                | Self::OverAwarded
+                | Self::AwardWithoutVotes
+                | Self::Must
+                | Self::AboveRoster
+        )
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

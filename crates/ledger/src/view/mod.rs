@@ -6,6 +6,7 @@ mod findings;
 mod history;
 mod membership;
 mod released;
+mod summary;
 mod unit;
 mod worth;
 
@@ -29,6 +30,7 @@ pub use findings::{FindingState, UnitFinding};
 pub use history::LeafChange;
 pub use membership::Membership;
 pub use released::{Coverage, GateView, ReleasedResults};
+pub use summary::UnitSummary;
 pub use unit::{
     AttestStanding, AttestView, CountAgainView, DisputeView, HeadSource, Mark, Marks, OpenUnit,
     RivalView, UnitView,

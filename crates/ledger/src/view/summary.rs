@@ -1,0 +1,66 @@
+//! The state of every unit in brief. It takes one read for each unit, so pages can ask for it every second.
+
+use alloc::collections::BTreeMap;
+use alloc::vec::Vec;
+
+use caucus::{GroupId, Kind, Roster, Standing, Unit};
+use merkle::LeafIndex;
+use receipt::leaf::Scope;
+
+use super::View;
+use crate::rows::{self, Release};
+use crate::tables::{Fault, Tables};
+
+/// A unit's standing, and whether its figures are shown.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct UnitSummary<'r> {
+    /// The unit.
+    pub unit: &'r Unit,
+    /// Its standing.
+    pub standing: Standing,
+    /// Whether the result pages may show its figures.
+    pub release: Release,
+    /// The publish or hold that decides this, with its scope. `None` before the first one.
+    pub decided_by: Option<(Scope, LeafIndex)>,
+    /// Whether its figures contradict each other, even if reviewers have accepted them.
+    pub is_impossible: bool,
+}
+
+impl<T: Tables> View<'_, T> {
+    /// Every unit of `roster`, ascending by id.
+    pub fn unit_summaries<'r>(&self, roster: &'r Roster) -> Result<Vec<UnitSummary<'r>>, Fault> {
+        let gates = rows::GATES.all(self.tables)?;
+        let (mut of_all, mut of_county, mut of_unit) = (None, BTreeMap::new(), BTreeMap::new());
+        for gate in &gates {
+            match &gate.0 {
+                Scope::All => of_all = Some(gate),
+                Scope::County(id) => of_county.extend([(id, gate)]),
+                Scope::Unit(id) => of_unit.extend([(id, gate)]),
+            }
+        }
+        let summaries = roster.units().map(|unit| {
+            let county = match &unit.kind {
+                Kind::Precinct { county, .. } => of_county.get(county),
+                Kind::Satellite { .. } => None,
+            };
+            let gate = of_unit.get(&unit.id).or(county).copied().or(of_all);
+            let sheet = rows::sheet(self.tables, &unit.id)?;
+            let settled = sheet.settled.iter().map(|(code, _)| code);
+            let mut errors = sheet.held_for.iter().chain(settled);
+            Ok(UnitSummary {
+                unit,
+                standing: sheet.standing(),
+                release: gate.map_or(Release::Withheld, |(_, row)| row.release),
+                decided_by: gate.map(|(scope, row)| (scope.clone(), row.by)),
+                is_impossible: errors.any(|code| code.is_impossible()),
+            })
+        });
+        summaries.collect()
+    }
+
+    /// The groups that have withdrawn, ascending.
+    pub fn withdrawn_groups(&self) -> Result<Vec<GroupId>, Fault> {
+        let all = rows::WITHDRAWN.all(self.tables)?.into_iter();
+        Ok(all.map(|(group, _)| group).collect())
+    }
+}
