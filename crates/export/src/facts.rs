@@ -46,6 +46,8 @@ words! {
         CertifiedAt "certified_at",
         /// The name of the place.
         Name "name",
+        /// `withdrawn`, for a group that has withdrawn. No column can have this word, because it has a space.
+        Candidacy "state of candidacy",
         /// Precinct, satellite, county, pool, district or state.
         Level "level",
         /// The county or pool of a unit, the district of a county or pool.
@@ -210,6 +212,10 @@ impl<'a> ExpectedFacts<'a> {
                 Fact::Name,
                 group.name.as_str(),
             );
+        }
+        for group in &publication.withdrawn {
+            let group = Level::Group.of(group.as_str());
+            self.fact(group, Fact::Candidacy, "withdrawn");
         }
     }
 

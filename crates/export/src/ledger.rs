@@ -56,6 +56,7 @@ impl Publication {
             build: edition.build,
             rules_hash: manifest.rules,
             log: night.log,
+            withdrawn: view.withdrawn_groups()?,
             units: units.map(|unit| unit.row).collect(),
             national: national.collect(),
             certified: night.certification.and_then(|certification| {

@@ -14,8 +14,8 @@
 //! The formats are a tidy and a wide table (`tidy.rs`, `wide.rs`, read back by `table.rs`), the project's own
 //! JSON (`json/mod.rs`), and the common data format of election results, NIST SP 1500-100 version 2
 //! (`nist/mod.rs`). [`check_nist`] checks files in that format from any publisher. [`feed`] has the rows of
-//! the incremental feed. Each format is described at the top of its file. The same publication always gives
-//! the same bytes.
+//! the incremental feed, `press.rs` a table for people, and [`page`] the documents of the results page. Each
+//! format is described at the top of its file. The same publication always gives the same bytes.
 //!
 //! The input is one [`Publication`], copied from the ledger's view (`ledger.rs`). This crate uses no clock,
 //! no files and no sockets.
@@ -24,6 +24,7 @@ mod areas;
 mod cells;
 mod consistency;
 mod day;
+mod download;
 mod facts;
 mod fault;
 pub mod feed;
@@ -32,7 +33,9 @@ mod ledger;
 mod night;
 mod nist;
 mod number;
+pub mod page;
 mod place;
+mod press;
 mod publication;
 mod table;
 mod tidy;
@@ -40,11 +43,13 @@ mod wide;
 
 pub use areas::Counts;
 pub use day::{Day, Moment};
+pub use download::{Download, DownloadFault};
 pub use fault::{Difference, ExportFault};
 pub use json::SCHEMA;
 pub use ledger::{Edition, change_kinds, logged};
 pub use night::{Night, NightUnit, Shown};
 pub use nist::{Problem, ProblemKind, check as check_nist};
+pub use press::PressFault;
 pub use publication::{
     Certified, Figures, Head, Issuer, LogHead, Mark, Mode, NationalRow, Publication, Published,
     Report, ResultStatus, Set, UnitRow,

@@ -40,6 +40,8 @@ pub struct Publication {
     pub roster: Roster,
     /// The rules in force.
     pub rules: Rules,
+    /// The groups that have withdrawn, ascending.
+    pub withdrawn: Vec<GroupId>,
     /// Every unit of the roster, ascending by id.
     pub units: Vec<UnitRow>,
     /// The sums of the released units, on every basis.

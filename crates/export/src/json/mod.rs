@@ -10,7 +10,7 @@
 //! log           { size, root }: the log this was read from
 //! result_status "unofficial", "certified" by two publishers, or "corrected" since
 //! certified_at  when they certified them; null before
-//! groups        [{ group, name }]
+//! groups        [{ group, name, withdrawn: true (only if it has withdrawn) }]
 //! areas         [{ level, place, name, within, units, reported, verified, held, withheld,
 //!                  percent_reporting, percent_verified,
 //!                  results: { reported | recomputed | verified: [row] } }]

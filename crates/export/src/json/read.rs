@@ -182,6 +182,9 @@ impl JsonFacts<'_, '_> {
 
     /// Compares a fact that has the name of its member. Null and an empty list contain no fact.
     fn fact(&self, place: Place<'_>, name: &str, value: &RawValue) -> Result<(), ExportFault> {
+        if place.level == Level::Group && (name, value.get()) == ("withdrawn", "true") {
+            return self.0.meet(place, Column::Fact(Fact::Candidacy), name);
+        }
         let Some(fact) = Fact::parse(name) else {
             // Every other member is a number of the room.
             return self.figure(place, Basis::Reported, "", name, value);

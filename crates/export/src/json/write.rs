@@ -43,6 +43,8 @@ pub(crate) struct Log {
 struct Group<'a> {
     group: &'a str,
     name: &'a str,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    withdrawn: bool,
 }
 
 #[derive(Serialize)]
@@ -196,6 +198,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
             .map(|group| Group {
                 group: group.id.as_str(),
                 name: &group.name,
+                withdrawn: publication.withdrawn.contains(&group.id),
             })
             .collect(),
         areas: areas

@@ -121,6 +121,7 @@ pub(super) struct Candidate<'a> {
     pub(super) id: Word<'a>,
     #[serde(default)]
     pub(super) ballot_name: Text<'a>,
+    pub(super) pre_election_status: Option<String>,
 }
 
 #[derive(Deserialize)]

@@ -151,6 +151,8 @@ pub(super) struct OutputCandidate<'a> {
     pub(super) ballot_name: OutputText<'a>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) party_id: Option<&'static str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) pre_election_status: Option<&'static str>,
 }
 
 #[derive(Serialize)]

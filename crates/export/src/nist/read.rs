@@ -147,6 +147,11 @@ impl NistFacts<'_, '_> {
         for candidate in &election.candidate {
             let group = Level::Group.of(group_of(&candidate.id)?);
             self.fact(group, Fact::Name, candidate.ballot_name.content())?;
+            self.maybe(
+                group,
+                Fact::Candidacy,
+                candidate.pre_election_status.as_deref(),
+            )?;
         }
         for ballots in &election.ballot_counts {
             let place = named(&ballots.gp_unit_id)?;

@@ -279,8 +279,13 @@ fn election<'a>(publication: &'a Publication, areas: &[Area<'a>]) -> OutputElect
             .map(|group| OutputCandidate {
                 id: format!("cand-{}", group.id),
                 ballot_name: text(&group.name),
-                // These two groups are not people, so they are no party's candidates.
-                party_id: (!matches!(group.id.as_str(), "other" | "uncommitted")).then_some(PARTY),
+                // These groups are not people, so they are no party's candidates.
+                party_id: (!matches!(group.id.as_str(), "other" | "uncommitted" | "write-ins"))
+                    .then_some(PARTY),
+                pre_election_status: publication
+                    .withdrawn
+                    .contains(&group.id)
+                    .then_some("withdrawn"),
             })
             .collect(),
         ballot_counts: ballots(publication, areas),

@@ -103,6 +103,7 @@ pub(crate) fn publication(night: &Night, stage: impl Fn(usize) -> Stage) -> Publ
         results,
         national: BTreeMap::new(),
         certified: None,
+        withdrawn: Vec::new(),
     }
 }
 

@@ -12,3 +12,4 @@ mod feed;
 mod formats;
 mod golden;
 mod nist;
+mod page;

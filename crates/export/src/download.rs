@@ -1,0 +1,69 @@
+//! The files that nodes offer: the formats for programs, and the table for people.
+
+use crate::fault::ExportFault;
+use crate::press::{self, PressFault};
+use crate::{Format, Publication};
+
+/// A file of results.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Download {
+    /// A format for programs.
+    Data(Format),
+    /// The table for the press, with names instead of ids.
+    Press,
+}
+
+/// Why a file is not offered.
+#[derive(Debug, thiserror::Error)]
+pub enum DownloadFault {
+    /// A format for programs failed its check.
+    #[error(transparent)]
+    Data(#[from] ExportFault),
+    /// The table for the press failed its check.
+    #[error(transparent)]
+    Press(#[from] PressFault),
+}
+
+impl Download {
+    /// The sentence for a caller that names no file.
+    pub const CHOICES: &'static str = "the formats are press, csv, csv-wide, json and nist";
+
+    /// Reads the word of [`Self::as_str`].
+    pub fn parse(word: &str) -> Option<Self> {
+        let press = (word == Self::Press.as_str()).then_some(Self::Press);
+        press.or_else(|| Format::parse(word).map(Self::Data))
+    }
+
+    /// Its word in addresses and commands.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Data(format) => format.as_str(),
+            Self::Press => "press",
+        }
+    }
+
+    /// The name of the file, which contains the size of the log from which it was made.
+    pub fn file_name(self, publication: &Publication) -> String {
+        let (election, size) = (&publication.election, publication.log.size);
+        match self {
+            Self::Data(format) => format.file_name(publication),
+            Self::Press => format!("{election}-{size}.press.csv"),
+        }
+    }
+
+    /// The media type for HTTP.
+    pub const fn media_type(self) -> &'static str {
+        match self {
+            Self::Data(format) => format.media_type(),
+            Self::Press => Format::CsvWide.media_type(),
+        }
+    }
+
+    /// Writes the file, reads it back and compares it with the publication.
+    pub fn checked(self, publication: &Publication) -> Result<Vec<u8>, DownloadFault> {
+        Ok(match self {
+            Self::Data(format) => crate::checked(format, publication)?,
+            Self::Press => press::checked(publication)?,
+        })
+    }
+}

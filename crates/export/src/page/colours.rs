@@ -1,0 +1,76 @@
+//! Gives the leading groups their colours.
+//!
+//! A group gets the next free colour when it is first among the leaders, and keeps it. The colours follow from the
+//! first reports in the order of the log. So later reports never change one, and all nodes and archives agree.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use caucus::{GroupId, Rules, Worksheet};
+use ledger::{Fault, Tables, View};
+use merkle::{LeafIndex, TreeSize};
+
+/// The number of colours that readers can tell apart. Other groups are grey.
+const COLOURS: usize = 8;
+
+/// The number of leaders that get a colour: as many as the first screen shows.
+const LEADERS: usize = 5;
+
+/// Until this many reports are in, chance decides the lower places, so only [`EARLY_LEADERS`] get a colour.
+const EARLY_REPORTS: u64 = 20;
+const EARLY_LEADERS: usize = 3;
+
+/// The colours that were given up to one size of the log.
+#[derive(Debug, Clone, Default)]
+pub struct Colours {
+    size: TreeSize,
+    reports: u64,
+    people: BTreeMap<GroupId, u64>,
+    given: Vec<GroupId>,
+}
+
+impl Colours {
+    /// Reads the leaves that were added since the last call.
+    pub fn read<T: Tables>(&mut self, view: &View<'_, T>) -> Result<(), Fault> {
+        let Some(rules) = view.shared_rules()? else {
+            return Ok(());
+        };
+        let (size, most) = (view.tree_size()?, COLOURS.min(rules.groups().len()));
+        while self.size < size && self.given.len() < most {
+            for change in view.unit_changes(LeafIndex::new(self.size.get()))? {
+                if let (None, Some(head)) = (change.before.head, change.after.head)
+                    && !change.unit.is_canary()
+                    && let Some(sheet) = view.figures_of(&head)?
+                {
+                    self.count(&rules, &sheet);
+                }
+            }
+            self.size = TreeSize::new(self.size.get().saturating_add(1));
+        }
+        Ok(())
+    }
+
+    /// The number of a group's colour, from 0.
+    pub fn of(&self, group: &GroupId) -> Option<usize> {
+        self.given.iter().position(|given| given == group)
+    }
+
+    fn count(&mut self, rules: &Rules, sheet: &Worksheet) {
+        let award = rules.award().map(|award| &award.reads().last);
+        let columns = award.unwrap_or_else(|| rules.form().result());
+        for group in rules.groups().iter().filter(|it| !it.id.is_write_ins()) {
+            let people = self.people.entry(group.id.clone()).or_default();
+            *people = people.saturating_add(sheet.of_group(columns, &group.id));
+        }
+        self.reports = self.reports.saturating_add(1);
+        let is_early = self.reports < EARLY_REPORTS && self.people.len() > COLOURS;
+        let leaders = if is_early { EARLY_LEADERS } else { LEADERS };
+        let mut ranked: Vec<_> = self.people.iter().filter(|(_, it)| **it > 0).collect();
+        ranked.sort_by_key(|(_, people)| Reverse(**people));
+        for (group, _) in ranked.into_iter().take(leaders) {
+            if self.given.len() < COLOURS && !self.given.contains(group) {
+                self.given.push(group.clone());
+            }
+        }
+    }
+}

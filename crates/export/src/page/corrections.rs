@@ -1,0 +1,213 @@
+//! The changes of units that already had figures, each with its cells before and after.
+
+use std::sync::Arc;
+
+use caucus::{GroupId, Kind, Roster, Rules, UnitId, Worksheet};
+use ledger::{Fault, Head, Release, Tables, UnitChange, UnitEvent, View};
+use merkle::LeafIndex;
+use serde::Serialize;
+
+use crate::feed::ChangeKind;
+
+/// The number of changes that are kept. A night has fewer, so the list of corrections is complete.
+const CHANGES: usize = 10_000;
+
+/// The changes that were read from the log, the oldest first.
+#[derive(Debug, Clone, Default)]
+pub struct CorrectionLog(Vec<Arc<FigureChange>>);
+
+#[derive(Debug)]
+struct FigureChange {
+    leaf: LeafIndex,
+    time: u64,
+    kind: ChangeKind,
+    is_recount: bool,
+    unit: UnitId,
+    cells: Vec<ChangedCell>,
+}
+
+/// The newest changes.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(
+    test,
+    derive(schemars::JsonSchema),
+    schemars(rename = "PageCorrections")
+)]
+pub struct Corrections {
+    /// The number of all changes.
+    total: usize,
+    /// The newest change first.
+    pub changes: Vec<Change>,
+}
+
+/// A change of a unit that already had figures.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct Change {
+    leaf: u64,
+    time: u64,
+    unit: String,
+    name: String,
+    /// The name of its county; empty for a satellite.
+    county: String,
+    /// The same word as in the feed.
+    kind: &'static str,
+    /// Whether the votes were counted again. Otherwise `adopt` is a correction by reviewers.
+    recount: bool,
+    /// The reason in the words of the person who decided it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reason: Option<String>,
+    /// The cells that differ, if the unit's figures may be shown.
+    cells: Vec<ChangedCell>,
+}
+
+/// One cell of a sheet, before and after.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct ChangedCell {
+    column: String,
+    /// The name of the group; empty for a number about the whole room.
+    group: String,
+    before: u64,
+    after: u64,
+}
+
+impl CorrectionLog {
+    /// Adds what a leaf did to a unit, if readers are told of it. `time` is in Unix seconds.
+    pub fn add<T: Tables>(
+        &mut self,
+        view: &View<'_, T>,
+        (leaf, time): (LeafIndex, u64),
+        change: &UnitChange,
+    ) -> Result<(), Fault> {
+        let mut kinds = crate::change_kinds(change).into_iter();
+        let kind = kinds.find(|kind| is_told(*kind));
+        let (Some(before), Some(kind)) = (change.before.head, kind) else {
+            return Ok(());
+        };
+        let cells = match change.after.head {
+            Some(after) if after != before => cells_between(view, &before, &after)?,
+            Some(_) | None => None,
+        };
+        // A chair may send the same figures again.
+        if change.unit.is_canary() || (kind == ChangeKind::Correction && cells.is_none()) {
+            return Ok(());
+        }
+        if self.0.len() >= 2 * CHANGES {
+            self.0.drain(..CHANGES);
+        }
+        self.0.push(Arc::new(FigureChange {
+            leaf,
+            time,
+            kind,
+            is_recount: change.deeds.contains(&UnitEvent::Recounted),
+            unit: change.unit.clone(),
+            cells: cells.unwrap_or_default(),
+        }));
+        Ok(())
+    }
+
+    /// At most `most` changes, with names from the current state. Figures of withheld units are left out.
+    pub fn newest<T: Tables>(&self, view: &View<'_, T>, most: usize) -> Result<Corrections, Fault> {
+        let roster = view.shared_roster()?;
+        let changes = self.0.iter().rev().take(most.min(CHANGES));
+        let changes = changes.filter_map(|change| Some(change.shown(view, roster.as_ref()?)));
+        Ok(Corrections {
+            total: self.0.len().min(CHANGES),
+            changes: changes.collect::<Result<_, _>>()?,
+        })
+    }
+}
+
+impl FigureChange {
+    fn shown<T: Tables>(&self, view: &View<'_, T>, roster: &Roster) -> Result<Change, Fault> {
+        let unit = roster.unit(&self.unit);
+        let county = unit.and_then(|unit| match &unit.kind {
+            Kind::Precinct { county, .. } => roster.county(county),
+            Kind::Satellite { .. } => None,
+        });
+        let is_released = view.released(&self.unit)? == Some(Release::Released);
+        // A reason may contain figures. The reason for withholding figures is always shown.
+        let reason = if is_released || self.kind == ChangeKind::Withheld {
+            view.reason_of(self.leaf)?
+        } else {
+            None
+        };
+        Ok(Change {
+            leaf: self.leaf.get(),
+            time: self.time,
+            unit: self.unit.to_string(),
+            name: unit.map_or_else(|| self.unit.to_string(), |unit| unit.name.clone()),
+            county: county.map(|it| it.name.clone()).unwrap_or_default(),
+            kind: self.kind.as_str(),
+            recount: self.is_recount,
+            reason: reason.map(|reason| reason.as_str().to_owned()),
+            cells: if is_released {
+                self.cells.clone()
+            } else {
+                Vec::new()
+            },
+        })
+    }
+}
+
+/// The cells in which two reports differ; `None` if their sheets are equal.
+fn cells_between<T: Tables>(
+    view: &View<'_, T>,
+    before: &Head,
+    after: &Head,
+) -> Result<Option<Vec<ChangedCell>>, Fault> {
+    let sheets = (view.figures_of(before)?, view.figures_of(after)?);
+    Ok(match (view.shared_rules()?, sheets) {
+        (Some(rules), (Some(before), Some(after))) if before != after => {
+            Some(cells(&rules, &before, &after))
+        }
+        _ => None,
+    })
+}
+
+/// First reports are omitted: there are hundreds, and the figures already show them.
+fn is_told(kind: ChangeKind) -> bool {
+    match kind {
+        ChangeKind::Correction
+        | ChangeKind::Void
+        | ChangeKind::Take
+        | ChangeKind::Adopt
+        | ChangeKind::Held
+        | ChangeKind::Disputed
+        | ChangeKind::Answered
+        | ChangeKind::Recanvassed
+        | ChangeKind::Recounted
+        | ChangeKind::Withheld
+        | ChangeKind::Roster => true,
+        ChangeKind::Report
+        | ChangeKind::Rival
+        | ChangeKind::Verified
+        | ChangeKind::Received
+        | ChangeKind::Released
+        | ChangeKind::PoolMoved => false,
+    }
+}
+
+/// The cells in which two sheets differ, in the order of the paper sheet.
+fn cells(rules: &Rules, before: &Worksheet, after: &Worksheet) -> Vec<ChangedCell> {
+    let mut differences = caucus::differences(rules, before, after);
+    let groups = rules.groups();
+    let row = |id: &Option<GroupId>| {
+        groups
+            .iter()
+            .position(|group| Some(&group.id) == id.as_ref())
+    };
+    // The differences are sorted by column, so they are sorted by group here.
+    differences.sort_by_key(|difference| row(&difference.cell.group));
+    let cells = differences.into_iter().map(|difference| {
+        let group = row(&difference.cell.group).and_then(|row| groups.get(row));
+        ChangedCell {
+            column: difference.cell.column.to_string(),
+            group: group.map(|group| group.name.clone()).unwrap_or_default(),
+            before: difference.head,
+            after: difference.other,
+        }
+    });
+    cells.collect()
+}

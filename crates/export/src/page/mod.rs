@@ -1,0 +1,36 @@
+//! What the results page shows, as small documents. Nodes serve them, caches keep them, and archives store them.
+//!
+//! They contain only published figures, so anybody may keep a copy. The canary is in none of them.
+//!
+//! ```text
+//! Totals        the first screen: candidates, their totals, and how many precincts are in
+//! Counties      the same for each county and each pool of satellites
+//! Precincts     the name and state of every unit, for lists and the search
+//! Precinct      one unit with its sheet, its findings and the signed notes behind it
+//! Corrections   changes of recorded figures, the newest first
+//! ```
+
+mod colours;
+mod corrections;
+mod precinct;
+mod sets;
+mod totals;
+
+pub use colours::Colours;
+pub use corrections::{Change, CorrectionLog, Corrections};
+pub(crate) use precinct::area_name;
+pub use precinct::{Precinct, Precincts, Scan};
+pub use totals::{Counties, Totals};
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn openapi_file_describes_the_page() {
+        let schemas = xtask::openapi::responses(|generator| {
+            generator.subschema_for::<(Totals, Counties, Precincts, Precinct, Corrections)>();
+        });
+        xtask::openapi::compare_schemas(schemas).unwrap();
+    }
+}

@@ -1,0 +1,254 @@
+//! The list of all units, and one unit with everything behind its figures.
+
+use std::collections::BTreeMap;
+
+use caucus::{Kind, Roster, Rules, Standing, Unit, UnitId};
+use ledger::{Fault, FindingState, Release, Tables, UnitView, View, Worth};
+use receipt::leaf::Scope;
+use serde::Serialize;
+
+use super::sets::PLACES;
+use super::totals::{is_published, summaries};
+
+/// The largest number of notes of one unit. If it has more, the newest are listed; the log has all.
+const MOST_NOTES: usize = 256;
+
+/// Every unit, ascending by id.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PagePrecincts"))]
+pub struct Precincts {
+    /// The number of leaves that the list comes from.
+    pub tree_size: u64,
+    units: Vec<ListedUnit>,
+}
+
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageListed"))]
+struct ListedUnit {
+    id: String,
+    name: String,
+    /// The id of its county or pool.
+    area: String,
+    /// `silent`, `unpublished`, or the standing of a published unit: `received`, `verified` or `held`.
+    state: &'static str,
+    /// Whether its figures are published and cannot be right.
+    impossible: bool,
+}
+
+/// One unit.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PagePrecinct"))]
+pub struct Precinct {
+    id: String,
+    name: String,
+    /// The id of its county or pool.
+    area: String,
+    area_name: String,
+    /// As in the list of units.
+    state: &'static str,
+    /// The publishers' reason, if they withhold it.
+    withheld_because: Option<String>,
+    /// The hash of its current report, in hexadecimal digits.
+    leaf_hash: Option<String>,
+    /// Null unless it is published.
+    sheet: Option<Sheet>,
+    /// The public copies of its paper sheet. They are not in the log, so only nodes fill this in.
+    pub scans: Vec<Scan>,
+}
+
+/// A public copy of a paper sheet.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageScan"))]
+pub struct Scan {
+    /// SHA-256 of the photograph, in base64.
+    pub original: String,
+    /// SHA-256 of the copy, in base64.
+    pub copy: String,
+}
+
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageSheet"))]
+struct Sheet {
+    /// The text of the rule file.
+    rules: String,
+    /// The delegates that a precinct elects, or in a count the people who may vote there.
+    size: Option<u64>,
+    /// The numbers, by `COLUMN` for the room and `GROUP COLUMN` for a group. Zeros may be missing.
+    numbers: BTreeMap<String, u64>,
+    /// In an award: each group's state delegate equivalents, with four decimals.
+    worth: BTreeMap<String, String>,
+    /// In an award: each group's delegates by the rules.
+    by_rules: BTreeMap<String, u64>,
+    /// `corrected`, `disputed`, `recanvassed`, `recounted` or `late`.
+    marks: Vec<&'static str>,
+    findings: Vec<Finding>,
+    /// The leaf whose figures count.
+    figures_leaf: u64,
+    /// The leaves of other people that have the same figures.
+    agreeing: Vec<u64>,
+    /// The notes about the unit, the oldest first.
+    notes: Vec<Note>,
+}
+
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageFinding"))]
+struct Finding {
+    code: &'static str,
+    /// The groups that it is about.
+    groups: Vec<String>,
+    /// Whether it keeps the unit under review.
+    open: bool,
+    /// The leaf of the review that accepted it.
+    settled_by: Option<u64>,
+}
+
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageNote"))]
+struct Note {
+    leaf: u64,
+    /// The type of the leaf, such as `submission`.
+    kind: &'static str,
+    signers: usize,
+    /// The note as it was signed.
+    text: String,
+}
+
+impl Precincts {
+    /// The list of the state that `view` shows. `None` before the first manifest.
+    pub fn read<T: Tables>(view: &View<'_, T>) -> Result<Option<Self>, Fault> {
+        let Some(roster) = view.shared_roster()? else {
+            return Ok(None);
+        };
+        let units = summaries(view, &roster)?.into_iter();
+        let units = units.map(|summary| ListedUnit {
+            id: summary.unit.id.to_string(),
+            name: summary.unit.name.clone(),
+            area: summary.unit.kind.area().to_owned(),
+            state: state(summary.standing, summary.release),
+            impossible: summary.is_impossible && is_published(&summary),
+        });
+        Ok(Some(Self {
+            tree_size: view.tree_size()?.get(),
+            units: units.collect(),
+        }))
+    }
+}
+
+impl Precinct {
+    /// The unit in the state that `view` shows. `None` if the roster never had it.
+    pub fn read<T: Tables>(view: &View<'_, T>, id: &UnitId) -> Result<Option<Self>, Fault> {
+        let (Some(worth), Some(recorded)) = (Worth::read(view)?, view.unit(id)?) else {
+            return Ok(None);
+        };
+        let (reason, sheet) = match recorded.release {
+            Release::Released => (None, Sheet::read(view, &worth, &recorded)?),
+            Release::Withheld => {
+                let hold = view.gate(&Scope::Unit(id.clone()))?.by;
+                let reason = hold.map(|hold| view.reason_of(hold)).transpose()?;
+                (reason.flatten(), None)
+            }
+        };
+        let unit = &recorded.unit;
+        Ok(Some(Self {
+            id: id.to_string(),
+            name: unit.name.clone(),
+            area: unit.kind.area().to_owned(),
+            area_name: area_name(&worth.roster, &worth.rules, unit).to_owned(),
+            state: state(recorded.standing, recorded.release),
+            withheld_because: reason.map(|reason| reason.to_string()),
+            leaf_hash: recorded.head.map(|head| head.hash.to_hex()),
+            sheet,
+            scans: Vec::new(),
+        }))
+    }
+}
+
+const fn state(standing: Standing, release: Release) -> &'static str {
+    match (standing, release) {
+        (Standing::Silent, _) | (_, Release::Released) => standing.as_str(),
+        (_, Release::Withheld) => "unpublished",
+    }
+}
+
+/// The name of a unit's county or pool.
+pub(crate) fn area_name<'a>(roster: &'a Roster, rules: &'a Rules, unit: &Unit) -> &'a str {
+    let name = match &unit.kind {
+        Kind::Precinct { county, .. } => roster.county(county).map(|county| &county.name),
+        Kind::Satellite { pool } => rules.pool(pool).map(|pool| &pool.name),
+    };
+    name.map_or("", String::as_str)
+}
+
+impl Sheet {
+    fn read<T: Tables>(
+        view: &View<'_, T>,
+        worth: &Worth,
+        recorded: &UnitView,
+    ) -> Result<Option<Self>, Fault> {
+        let (Some(worksheet), Some(source)) = (&recorded.worksheet, &recorded.source) else {
+            return Ok(None);
+        };
+        let numbers = worksheet.cells().iter().map(|(cell, number)| {
+            let name = match &cell.group {
+                Some(group) => format!("{group} {}", cell.column),
+                None => cell.column.to_string(),
+            };
+            (name, *number)
+        });
+        let groups = worth.rules.groups().iter().map(|group| &group.id);
+        let awarded = worth.rules.award().and(recorded.recomputed.as_ref());
+        let by_rules = groups.filter_map(|id| Some((id.to_string(), awarded?.by.get(id).get())));
+        let equivalents = awarded.map(|_| worth.of(&recorded.unit, worksheet));
+        let equivalents = equivalents.into_iter().flatten();
+        Ok(Some(Self {
+            rules: worth.rules.to_string(),
+            size: match recorded.unit.kind {
+                Kind::Precinct { size, .. } => size,
+                Kind::Satellite { .. } => None,
+            },
+            numbers: numbers.collect(),
+            worth: equivalents
+                .map(|(group, sde)| (group.to_string(), sde.decimal(PLACES)))
+                .collect(),
+            by_rules: by_rules.collect(),
+            marks: recorded.marks.names().collect(),
+            findings: recorded.findings.iter().map(Finding::of).collect(),
+            figures_leaf: source.figures.get(),
+            agreeing: recorded.witnesses.iter().map(|leaf| leaf.get()).collect(),
+            notes: notes(view, &recorded.unit.id)?,
+        }))
+    }
+}
+
+impl Finding {
+    fn of(found: &ledger::UnitFinding) -> Self {
+        let cells = found.finding.cells.iter();
+        let groups = cells.filter_map(|cell| cell.group.as_ref());
+        let mut groups: Vec<String> = groups.map(ToString::to_string).collect();
+        groups.dedup();
+        Self {
+            code: found.finding.code.as_str(),
+            groups,
+            open: found.state == FindingState::Open,
+            settled_by: match found.state {
+                FindingState::Settled(leaf) => Some(leaf.get()),
+                FindingState::Open | FindingState::Noted => None,
+            },
+        }
+    }
+}
+
+fn notes<T: Tables>(view: &View<'_, T>, id: &UnitId) -> Result<Vec<Note>, Fault> {
+    let trail = view.trail(id)?;
+    let newest = trail.iter().skip(trail.len().saturating_sub(MOST_NOTES));
+    let notes = newest.map(|change| {
+        let text = view.leaf(change.leaf.index)?.unwrap_or_default();
+        Ok(Note {
+            leaf: change.leaf.index.get(),
+            kind: change.kind.as_str(),
+            signers: change.signers.len(),
+            text: String::from_utf8_lossy(&text).into_owned(),
+        })
+    });
+    notes.collect()
+}

@@ -1,0 +1,334 @@
+//! The published sums of the whole election and of its areas.
+
+use std::collections::BTreeMap;
+
+use caucus::{Basis, ColumnId, Delegates, ResultRow, Results, Roster, Rules, Standing};
+use ledger::{Fault, Release, Tables, UnitSummary, View};
+use receipt::ElectionKind;
+use receipt::leaf::Scope;
+use serde::Serialize;
+
+use super::colours::Colours;
+use super::sets::{self, DataSet};
+
+/// The first screen of the results page.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageTotals"))]
+pub struct Totals {
+    election: String,
+    title: String,
+    rehearsal: bool,
+    /// The number of leaves that these figures come from.
+    pub tree_size: u64,
+    /// The time zone for times on the page, such as `America/Chicago`. The log does not have it.
+    pub time_zone: Option<String>,
+    /// When the first results are expected: `2020-02-03T20:30-06:00`.
+    first_results: Option<String>,
+    certified: Option<Certified>,
+    sets: Vec<DataSet>,
+    /// The names of the columns by their ids, if the rule file defines its own form.
+    columns: BTreeMap<String, String>,
+    /// In the order of the rule file.
+    groups: Vec<Group>,
+    /// In a count: the numbers that are not of one group.
+    room: Vec<RoomTotal>,
+    /// The number of national delegates; 0 if the rules allocate none.
+    national: u64,
+    /// The whole election.
+    whole: Area,
+    /// The holds in force.
+    withheld: Vec<Hold>,
+}
+
+/// The counties, followed by the pools of satellites.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageCounties"))]
+pub struct Counties {
+    /// The number of leaves that these figures come from.
+    pub tree_size: u64,
+    #[serde(rename = "counties")]
+    areas: Vec<Area>,
+    pools: Vec<Area>,
+}
+
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageCertified"))]
+struct Certified {
+    /// When the publishers signed, in Unix seconds.
+    time: u64,
+    /// Whether a result has changed since.
+    corrected: bool,
+}
+
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageGroup"))]
+struct Group {
+    id: String,
+    name: String,
+    /// The number of its colour, from 0. It never changes. Null for a group that was never among the leaders.
+    colour: Option<usize>,
+    withdrawn: bool,
+    /// Its national delegates, by these results.
+    national: u64,
+}
+
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageRoom"))]
+struct RoomTotal {
+    name: String,
+    value: u64,
+    /// The part of the value that comes from sheets whose figures cannot be right.
+    impossible: u64,
+}
+
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageArea"))]
+struct Area {
+    id: String,
+    name: String,
+    progress: Progress,
+    /// For each group, its value in each set. Empty if nothing is published.
+    values: Vec<Vec<u64>>,
+}
+
+/// How many units of an area are in each state. The rest have not reported.
+#[derive(Debug, Clone, Copy, Default, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageProgress"))]
+struct Progress {
+    units: u64,
+    /// Published, and verified by a second record or a review.
+    confirmed: u64,
+    /// Published, with one record.
+    reported_once: u64,
+    /// Published, and under review.
+    under_review: u64,
+    /// Reported, and not published.
+    unpublished: u64,
+    /// Of the published units: those whose figures cannot be right.
+    impossible: u64,
+}
+
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageHold"))]
+struct Hold {
+    /// `all`, `county ID` or `unit ID`, as in a note.
+    scope: String,
+    /// The name of the county or unit; empty for `all`.
+    name: String,
+    reason: String,
+    /// The number of reported units that it keeps back.
+    units: u64,
+}
+
+impl Totals {
+    /// The totals of the state that `view` shows. `None` before the first manifest.
+    pub fn read<T: Tables>(view: &View<'_, T>, colours: &Colours) -> Result<Option<Self>, Fault> {
+        let size = view.tree_size()?;
+        let (Some(manifest), Some(roster), Some(rules), Some(released)) = (
+            view.manifest_at(size)?,
+            view.shared_roster()?,
+            view.shared_rules()?,
+            view.released_results(Basis::Reported)?,
+        ) else {
+            return Ok(None);
+        };
+        let units = summaries(view, &roster)?;
+        let results = &released.results;
+        let whole = Area::new(&rules, ("", ""), &units, Some(&results.statewide));
+        let colours = Some(colours).filter(|_| !whole.values.is_empty());
+        let seats = rules.national().into_iter().flat_map(|national| {
+            let districts = national.districts.iter().map(|(_, seats)| *seats);
+            districts.chain([national.at_large, national.leaders])
+        });
+        Ok(Some(Self {
+            election: manifest.header.election.to_string(),
+            title: rules.title().to_owned(),
+            rehearsal: manifest.kind == ElectionKind::Rehearsal,
+            tree_size: size.get(),
+            time_zone: None,
+            first_results: rules.first_results().map(ToString::to_string),
+            certified: view.certification()?.map(|it| Certified {
+                time: it.signed.get(),
+                corrected: it.is_corrected,
+            }),
+            sets: DataSet::all(&rules),
+            columns: columns(&rules),
+            groups: groups(view, &rules, results, colours)?,
+            room: room(view, &rules, results, &units)?,
+            national: seats.map(Delegates::get).fold(0, u64::saturating_add),
+            whole,
+            withheld: holds(view, &roster, &units)?,
+        }))
+    }
+}
+
+impl Counties {
+    /// The areas of the state that `view` shows. `None` before the first manifest.
+    pub fn read<T: Tables>(view: &View<'_, T>) -> Result<Option<Self>, Fault> {
+        let (Some(roster), Some(rules), Some(released)) = (
+            view.shared_roster()?,
+            view.shared_rules()?,
+            view.released_results(Basis::Reported)?,
+        ) else {
+            return Ok(None);
+        };
+        let mut units: BTreeMap<(&str, &str), Vec<UnitSummary<'_>>> = BTreeMap::new();
+        for summary in summaries(view, &roster)? {
+            let kind = &summary.unit.kind;
+            let area = units.entry((kind.as_str(), kind.area())).or_default();
+            area.push(summary);
+        }
+        let area = |kind, id: &str, name: &str, rows| {
+            Some(Area::new(&rules, (id, name), units.get(&(kind, id))?, rows))
+        };
+        let Results {
+            counties, pools, ..
+        } = &released.results;
+        let counties = roster
+            .counties()
+            .filter_map(|it| area("precinct", it.id.as_str(), &it.name, counties.get(&it.id)));
+        let pools = (rules.pools().iter())
+            .filter_map(|it| area("satellite", it.id.as_str(), &it.name, pools.get(&it.id)));
+        Ok(Some(Self {
+            tree_size: view.tree_size()?.get(),
+            areas: counties.collect(),
+            pools: pools.collect(),
+        }))
+    }
+}
+
+/// All units but the canary.
+pub(super) fn summaries<'r, T: Tables>(
+    view: &View<'_, T>,
+    roster: &'r Roster,
+) -> Result<Vec<UnitSummary<'r>>, Fault> {
+    let mut units = view.unit_summaries(roster)?;
+    units.retain(|summary| !summary.unit.id.is_canary());
+    Ok(units)
+}
+
+impl Area {
+    fn new(
+        rules: &Rules,
+        (id, name): (&str, &str),
+        units: &[UnitSummary<'_>],
+        rows: Option<&Vec<ResultRow>>,
+    ) -> Self {
+        let mut progress = Progress::default();
+        for unit in units {
+            progress.count(unit);
+        }
+        let rows = rows.filter(|_| units.iter().any(is_published));
+        let of_groups = rows.into_iter().flatten().filter(|row| row.group.is_some());
+        Self {
+            id: id.to_owned(),
+            name: name.to_owned(),
+            progress,
+            values: of_groups.map(|row| sets::values(rules, row)).collect(),
+        }
+    }
+}
+
+pub(super) fn is_published(unit: &UnitSummary<'_>) -> bool {
+    unit.standing != Standing::Silent && unit.release == Release::Released
+}
+
+impl Progress {
+    fn count(&mut self, unit: &UnitSummary<'_>) {
+        self.units += 1;
+        match (unit.standing, unit.release) {
+            (Standing::Silent, _) => {}
+            (_, Release::Withheld) => self.unpublished += 1,
+            (Standing::Verified, Release::Released) => self.confirmed += 1,
+            (Standing::Received, Release::Released) => self.reported_once += 1,
+            (Standing::Held, Release::Released) => self.under_review += 1,
+        }
+        self.impossible += u64::from(unit.is_impossible && is_published(unit));
+    }
+}
+
+fn columns(rules: &Rules) -> BTreeMap<String, String> {
+    let form = rules.form();
+    let all = form.room().iter().chain(form.columns());
+    let own = all.filter(|_| form.column(ColumnId::ATTENDEES).is_none());
+    own.map(|it| (it.id.to_string(), it.name.clone())).collect()
+}
+
+fn groups<T: Tables>(
+    view: &View<'_, T>,
+    rules: &Rules,
+    results: &Results,
+    colours: Option<&Colours>,
+) -> Result<Vec<Group>, Fault> {
+    let withdrawn = view.withdrawn_groups()?;
+    let national = caucus::national(rules, results);
+    let groups = rules.groups().iter().map(|group| Group {
+        id: group.id.to_string(),
+        name: group.name.clone(),
+        colour: colours.and_then(|colours| colours.of(&group.id)),
+        withdrawn: withdrawn.contains(&group.id),
+        national: national.as_ref().map_or(0, |it| it.of(&group.id).get()),
+    });
+    Ok(groups.collect())
+}
+
+fn room<T: Tables>(
+    view: &View<'_, T>,
+    rules: &Rules,
+    results: &Results,
+    units: &[UnitSummary<'_>],
+) -> Result<Vec<RoomTotal>, Fault> {
+    let row = results.statewide.iter().find(|row| row.group.is_none());
+    let Some(row) = row.filter(|_| rules.award().is_none()) else {
+        return Ok(Vec::new());
+    };
+    let mut sheets = Vec::new();
+    for summary in units
+        .iter()
+        .filter(|it| it.is_impossible && is_published(it))
+    {
+        if let Some(head) = view.head(&summary.unit.id)? {
+            sheets.extend(view.figures_of(&head)?);
+        }
+    }
+    let columns = rules.form().room().iter().zip(&row.numbers);
+    let totals = columns.map(|(column, value)| {
+        let numbers = sheets.iter().map(|sheet| sheet.number(column.id, None));
+        RoomTotal {
+            name: column.name.clone(),
+            value: *value,
+            impossible: numbers.fold(0, u64::saturating_add),
+        }
+    });
+    Ok(totals.collect())
+}
+
+/// The holds that decide about a unit, in the order of the log.
+fn holds<T: Tables>(
+    view: &View<'_, T>,
+    roster: &Roster,
+    units: &[UnitSummary<'_>],
+) -> Result<Vec<Hold>, Fault> {
+    let mut kept_back = BTreeMap::new();
+    for unit in units.iter().filter(|it| it.release == Release::Withheld) {
+        if let Some((scope, leaf)) = &unit.decided_by {
+            let (_, units) = kept_back.entry(*leaf).or_insert((scope, 0));
+            *units += u64::from(unit.standing != Standing::Silent);
+        }
+    }
+    let holds = kept_back.into_iter().map(|(leaf, (scope, units))| {
+        let name = match scope {
+            Scope::All => None,
+            Scope::County(id) => roster.county(id).map(|county| &county.name),
+            Scope::Unit(id) => roster.unit(id).map(|unit| &unit.name),
+        };
+        let reason = view.reason_of(leaf)?;
+        Ok(Hold {
+            scope: scope.to_string(),
+            name: name.cloned().unwrap_or_default(),
+            reason: reason.map(|it| it.to_string()).unwrap_or_default(),
+            units,
+        })
+    });
+    holds.collect()
+}

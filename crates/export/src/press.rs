@@ -1,0 +1,331 @@
+//! The file for the press: a table for people, with names instead of ids.
+//!
+//! ```text
+//! Level | County | Precinct | Status | Precincts in | Precincts | <room>… | <Candidate>, <column>… | Note | Election | Results | As of
+//! ```
+//!
+//! The first row is the total, then come the counties and pools, then the precincts. Cells of unpublished figures are
+//! empty. The canary has no row. The file is CSV in UTF-8 with a byte order mark, without which Excel misreads accents.
+
+use std::collections::BTreeMap;
+
+use caucus::{Basis, Column, ColumnId, Group, GroupId, Kind, Rules, Standing, Unit};
+
+use crate::areas::rows;
+use crate::facts::decimal;
+use crate::page::area_name;
+use crate::place::{Level, Place};
+use crate::publication::{Mode, Publication, Report, ResultStatus, UnitRow};
+
+const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
+
+const FIRST_HEADINGS: [&str; 6] = [
+    "Level",
+    "County",
+    "Precinct",
+    "Status",
+    "Precincts in",
+    "Precincts",
+];
+const LAST_HEADINGS: [&str; 4] = ["Note", "Election", "Results", "As of"];
+
+/// Why the file is not offered.
+#[derive(Debug, thiserror::Error)]
+pub enum PressFault {
+    /// It cannot be written or read as a table.
+    #[error("the press file is not a table")]
+    Table(#[from] csv::Error),
+    /// A cell differs from the publication, or a sum from its precincts.
+    #[error("the press file differs from the results in `{0}`")]
+    Differs(String),
+}
+
+/// A column of figures.
+struct FigureColumn<'a> {
+    heading: String,
+    column: ColumnId,
+    group: Option<&'a GroupId>,
+}
+
+type Listed<'a> = (&'a Unit, &'a UnitRow);
+
+/// Writes the file, reads it back, and compares its figures with the sheets.
+pub(crate) fn checked(publication: &Publication) -> Result<Vec<u8>, PressFault> {
+    let bytes = write(publication)?;
+    check(publication, &bytes)?;
+    Ok(bytes)
+}
+
+fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
+    let columns = figure_columns(publication);
+    let mut table = crate::csv_table();
+    let headings = columns.iter().map(|column| column.heading.as_str());
+    let headings = FIRST_HEADINGS.into_iter().chain(headings);
+    table.write_record(headings.chain(LAST_HEADINGS))?;
+    let units: Vec<Listed<'_>> = listed(publication).collect();
+    let mut areas: BTreeMap<(&str, Place<'_>), Vec<Listed<'_>>> = BTreeMap::new();
+    for (unit, row) in &units {
+        let place = match &unit.kind {
+            Kind::Precinct { county, .. } => Level::County.of(county.as_str()),
+            Kind::Satellite { pool } => Level::Pool.of(pool.as_str()),
+        };
+        let name = area_name(&publication.roster, &publication.rules, unit);
+        areas.entry((name, place)).or_default().push((unit, row));
+    }
+    let mut put =
+        |cells: Vec<String>| table.write_record(cells.into_iter().chain(edition(publication)));
+    put(area_row(publication, &columns, ("", Place::STATE), &units))?;
+    for (area, units) in &areas {
+        put(area_row(publication, &columns, *area, units))?;
+    }
+    for ((name, _), units) in &areas {
+        for unit in units {
+            put(unit_row(&publication.rules, &columns, name, *unit))?;
+        }
+    }
+    let table = table
+        .into_inner()
+        .map_err(csv::IntoInnerError::into_error)?;
+    Ok([BYTE_ORDER_MARK, &table].concat())
+}
+
+fn listed(publication: &Publication) -> impl Iterator<Item = Listed<'_>> {
+    publication
+        .listed()
+        .filter(|(unit, _)| !unit.id.is_canary())
+}
+
+/// The room's columns, then one column after the other for all groups. The figures that rank the groups come first.
+fn figure_columns(publication: &Publication) -> Vec<FigureColumn<'_>> {
+    let (rules, form) = (&publication.rules, publication.rules.form());
+    let named = |column: &Column| (column.id, column.name.clone());
+    let ranking = match rules.award() {
+        Some(_) => Some((ColumnId::SDE, "State delegates".to_owned())),
+        None if form.result().columns().count() > 1 => Some((TOTAL, "Total".to_owned())),
+        None => None,
+    };
+    let room = form.room().iter().map(|column| FigureColumn {
+        heading: as_text(&column.name),
+        column: column.id,
+        group: None,
+    });
+    let name = |group: &Group| {
+        let has_withdrawn = publication.withdrawn.contains(&group.id);
+        let mark = if has_withdrawn { " (withdrawn)" } else { "" };
+        format!("{}{mark}", group.name)
+    };
+    let columns = ranking.into_iter().chain(form.columns().iter().map(named));
+    let of_groups = columns.flat_map(|(column, title)| {
+        rules.groups().iter().map(move |group| FigureColumn {
+            heading: as_text(&format!("{}, {title}", name(group))),
+            column,
+            group: Some(&group.id),
+        })
+    });
+    room.chain(of_groups).collect()
+}
+
+/// Stands for the sum that ranks the groups of a count. A count has no equivalents, so their id is free.
+const TOTAL: ColumnId = ColumnId::SDE;
+
+fn area_row(
+    publication: &Publication,
+    columns: &[FigureColumn<'_>],
+    (name, place): (&str, Place<'_>),
+    units: &[Listed<'_>],
+) -> Vec<String> {
+    let rules = &publication.rules;
+    let published = units.iter().filter(|(_, it)| it.report.figures().is_some());
+    let impossible = published.clone().filter(|(_, it)| is_impossible(it));
+    let sums = rows(publication, Basis::Reported, place);
+    let sums = sums.filter(|_| published.clone().next().is_some());
+    let figures = columns.iter().map(|FigureColumn { column, group, .. }| {
+        let row = sums.and_then(|sums| sums.iter().find(|row| row.group.as_ref() == *group));
+        match (row, group) {
+            (Some(row), Some(_)) if *column == TOTAL && rules.award().is_none() => {
+                row.of(rules, rules.form().result()).to_string()
+            }
+            (Some(row), Some(_)) => {
+                let cells = crate::cells::of_area(rules, Basis::Reported, row);
+                let cell = cells.into_iter().find(|(_, id, _)| id == column);
+                cell.map(|(.., figure)| figure).unwrap_or_default()
+            }
+            // The ledger does not add up the room's numbers of every form.
+            (_, None) if sums.is_some() => {
+                let sheets = units.iter().filter_map(|(_, row)| row.report.figures());
+                let numbers = sheets.map(|it| it.worksheet.number(*column, None));
+                numbers.fold(0, u64::saturating_add).to_string()
+            }
+            _ => String::new(),
+        }
+    });
+    let note = match impossible.count() {
+        0 => String::new(),
+        1 => "Includes 1 precinct whose figures cannot be right".to_owned(),
+        units => format!("Includes {units} precincts whose figures cannot be right"),
+    };
+    let level = if place == Place::STATE {
+        "Total"
+    } else {
+        "County"
+    };
+    let counts = [published.clone().count(), units.len()].map(|count| count.to_string());
+    let first = [
+        level.to_owned(),
+        as_name("County", name),
+        String::new(),
+        String::new(),
+    ];
+    let cells = first.into_iter().chain(counts).chain(figures);
+    cells.chain([note]).collect()
+}
+
+fn unit_row(
+    rules: &Rules,
+    columns: &[FigureColumn<'_>],
+    area: &str,
+    (unit, row): Listed<'_>,
+) -> Vec<String> {
+    let status = match (&row.report, row.standing) {
+        (Report::Silent, _) | (_, Standing::Silent) => "Not reported",
+        (Report::Withheld(_), _) => "Not published",
+        (Report::Released(..), Standing::Received) => "Reported once",
+        (Report::Released(..), Standing::Verified) => "Confirmed",
+        (Report::Released(..), Standing::Held) => "Under review",
+    };
+    let shown = row.report.figures();
+    let figures = columns.iter().map(|column| match (shown, column.group) {
+        (None, _) => String::new(),
+        (Some(it), Some(group)) if column.column == TOTAL => match rules.award() {
+            Some(_) => decimal(&it.sde, group),
+            None => it
+                .worksheet
+                .of_group(rules.form().result(), group)
+                .to_string(),
+        },
+        (Some(it), group) => it.worksheet.number(column.column, group).to_string(),
+    });
+    let is_marked = shown.is_some() && is_impossible(row);
+    let note = if is_marked {
+        "These figures cannot be right"
+    } else {
+        ""
+    };
+    let first = [
+        "Precinct".to_owned(),
+        as_name("County", area),
+        as_name("Precinct", &unit.name),
+        status.to_owned(),
+        u8::from(shown.is_some()).to_string(),
+        "1".to_owned(),
+    ];
+    let cells = first.into_iter().chain(figures);
+    cells.chain([note.to_owned()]).collect()
+}
+
+fn is_impossible(row: &UnitRow) -> bool {
+    row.findings.iter().any(|code| code.is_impossible())
+}
+
+/// The cells that every row repeats, so that a row that was copied still says what it is.
+fn edition(publication: &Publication) -> [String; 3] {
+    let status = match (publication.mode, publication.status()) {
+        (Mode::Rehearsal, _) => "Rehearsal: do not publish",
+        (Mode::Live, ResultStatus::Unofficial) => "Unofficial",
+        (Mode::Live, ResultStatus::Certified) => "Certified",
+        (Mode::Live, ResultStatus::Corrected) => "Corrected after certification",
+    };
+    [
+        as_name("Election", &publication.title),
+        status.to_owned(),
+        publication.generated.to_string(),
+    ]
+}
+
+/// Keeps a spreadsheet from calculating a text.
+fn as_text(text: &str) -> String {
+    let mark = if text.starts_with(['=', '+', '-', '@']) {
+        "'"
+    } else {
+        ""
+    };
+    format!("{mark}{text}")
+}
+
+/// Puts `noun` before a name that a spreadsheet would turn into a number, date or time, such as `01`, `1-2` or `May 3`.
+fn as_name(noun: &str, name: &str) -> String {
+    const CONVERTED: &str = "e a p am pm sept january february march april may june july august september october \
+        november december";
+    let is_converted = |word: &str| {
+        let mut known = CONVERTED.split(' ');
+        known.any(|it| it == word || (word.len() == 3 && it.starts_with(word)))
+    };
+    let lower = name.to_lowercase();
+    let mut words = lower.split(|sign: char| !sign.is_alphabetic());
+    let has_digit = name.contains(|sign: char| sign.is_ascii_digit());
+    if has_digit && words.all(|word| word.is_empty() || is_converted(word)) {
+        format!("{noun} {name}")
+    } else {
+        as_text(name)
+    }
+}
+
+/// Adds up every column of whole numbers, for each level of rows. Each sum must be that of the published sheets.
+fn check(publication: &Publication, bytes: &[u8]) -> Result<(), PressFault> {
+    let mut table = csv::Reader::from_reader(bytes);
+    let headings = table.headers()?.clone();
+    let records: Vec<csv::StringRecord> = table.records().collect::<Result<_, _>>()?;
+    let sheets = listed(publication).filter_map(|(_, row)| row.report.figures());
+    let sheets: Vec<_> = sheets.map(|figures| &figures.worksheet).collect();
+    let columns = figure_columns(publication);
+    for FigureColumn {
+        heading,
+        column,
+        group,
+    } in columns.iter().filter(|it| it.column != TOTAL)
+    {
+        let differs = || PressFault::Differs(heading.clone());
+        let at = headings
+            .iter()
+            .position(|it| it == heading)
+            .ok_or_else(differs)?;
+        let expected: u128 = sheets
+            .iter()
+            .map(|sheet| u128::from(sheet.number(*column, *group)))
+            .sum();
+        for level in ["Total", "County", "Precinct"] {
+            let rows = records.iter().filter(|record| record.get(0) == Some(level));
+            let cells = rows
+                .filter_map(|record| record.get(at))
+                .filter(|cell| !cell.is_empty());
+            if cells.map(str::parse::<u128>).sum::<Result<u128, _>>() != Ok(expected) {
+                return Err(differs());
+            }
+        }
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn as_name_keeps_names_text_in_a_spreadsheet() {
+        for (name, written) in [
+            ("Peñasco 4", "Peñasco 4"),
+            ("1st Ward", "1st Ward"),
+            ("Marion 2", "Marion 2"),
+            ("May", "May"),
+            ("=1+A1&B", "'=1+A1&B"),
+            ("@home", "'@home"),
+            ("01", "Precinct 01"),
+            ("1-2", "Precinct 1-2"),
+            ("1E5", "Precinct 1E5"),
+            ("May 3", "Precinct May 3"),
+            ("Dec-01", "Precinct Dec-01"),
+        ] {
+            assert_eq!(as_name("Precinct", name), written);
+        }
+    }
+}

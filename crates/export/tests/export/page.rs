@@ -1,0 +1,235 @@
+//! The documents of the results page and the files, made from a ledger with a small straw poll.
+
+use std::collections::BTreeMap;
+
+use caucus::{Cell, ColumnId, CountyId, GroupId, Roster, Rules, UnitId, UnitState, Worksheet};
+use export::page::{Colours, Counties, Precinct, Precincts, Totals};
+use export::{Download, Edition, Format, Issuer, Moment, Publication};
+use ledger::{Command, Memory, Outcome, UnixMillis, View};
+use receipt::Leaf;
+use receipt::leaf::{Amendment, Gate, Role, RosterChange, Scope, StatedReason};
+use serde_json::{Value, json};
+use testkit::{Fixture, Night, Person, Report};
+
+const RULES: &str = "\
+precinct-tally/rules/v1
+title Straw poll
+room ballots Ballots cast
+column votes Votes
+result votes
+must votes = ballots
+group ames Ann Ames
+group nunez José Núñez
+group write-ins Write-ins
+";
+
+const ROSTER: &str = "\
+precinct-tally/roster/v1
+county canary - 0 - Test line
+county dona - - - Doña Ana
+county polk - - - Polk
+unit canary precinct canary - Test line
+unit d1 precinct dona 5000 =Peñasco
+unit d2 precinct dona 5000 1-2
+unit p1 precinct polk 5000 Polk 1
+unit p2 precinct polk 5000 Polk 2
+";
+
+struct Poll {
+    fixture: Fixture,
+    state: Memory,
+}
+
+impl Poll {
+    /// Everything is published. Polk 2 has not reported, and the ballots of 1-2 cannot be right.
+    fn new() -> Self {
+        let night = Night {
+            rules: Rules::parse(RULES).unwrap(),
+            roster: Roster::parse(ROSTER).unwrap(),
+            reports: Vec::new(),
+            corrections: Vec::new(),
+            remarks: Vec::new(),
+            published: BTreeMap::new(),
+        };
+        let (fixture, state) = (Fixture::new(night, 3, 1), Memory::new());
+        let manifest = Command::manifest(
+            UnixMillis::new(1),
+            fixture.manifest.bytes(),
+            fixture.files.clone(),
+        );
+        let mut poll = Self { fixture, state };
+        poll.apply(&manifest);
+        poll.report("canary", 0, [0, 0, 0]);
+        poll.report("d1", 100, [10, 20, 70]);
+        poll.report("d2", 4000, [11, 19, 10]);
+        poll.report("p1", 12, [7, 5, 0]);
+        poll.decide(Leaf::Publish, Scope::All);
+        poll
+    }
+
+    fn apply(&mut self, command: &Command) {
+        let (outcome, changes) = ledger::apply(&self.state, command).unwrap();
+        assert!(!matches!(outcome, Outcome::Refused { .. }), "{outcome:?}");
+        self.state.absorb(changes);
+    }
+
+    fn report(&mut self, unit: &str, ballots: u64, votes: [u64; 3]) {
+        let column = |id| ColumnId::parse(id).unwrap();
+        let groups = self.fixture.night.rules.groups().iter();
+        let cells = groups
+            .map(|it| Cell::of(column("votes"), &it.id))
+            .zip(votes);
+        let cells = cells.chain([(Cell::total(column("ballots")), ballots)]);
+        let note = self.fixture.submission(&Report {
+            unit: UnitId::parse(unit).unwrap(),
+            worksheet: Worksheet::new(cells, Vec::new()),
+            arrival_ms: 0,
+            slip: None,
+        });
+        self.apply(&Command::note(UnixMillis::new(2), note.bytes()));
+    }
+
+    fn sign(&mut self, leaf: &Leaf, role: Role) {
+        let note = self
+            .fixture
+            .sign(leaf, &[Person::Of(role, 1), Person::Of(role, 2)]);
+        self.apply(&Command::note(UnixMillis::new(2), note.bytes()));
+    }
+
+    fn decide(&mut self, act: fn(Gate) -> Leaf, scope: Scope) {
+        let gate = Gate {
+            header: self.fixture.header(&scope.to_string()),
+            scope,
+            reason: StatedReason::parse("a box was opened").unwrap(),
+        };
+        self.sign(&act(gate), Role::Publisher);
+    }
+
+    fn totals(&self) -> Value {
+        let (view, mut colours) = (View::new(&self.state), Colours::default());
+        colours.read(&view).unwrap();
+        json!(Totals::read(&view, &colours).unwrap())
+    }
+
+    fn file(&self, download: Download) -> String {
+        let generated = Moment::from_unix(1_832_954_400).unwrap();
+        let edition = Edition {
+            issuer: Issuer {
+                name: "A party".to_owned(),
+                abbreviation: "AP".to_owned(),
+                state: "A state".to_owned(),
+            },
+            day: generated.day(),
+            generated,
+            build: "tally".to_owned(),
+        };
+        let publication = Publication::of(&View::new(&self.state), edition).unwrap();
+        String::from_utf8(download.checked(&publication.unwrap()).unwrap()).unwrap()
+    }
+}
+
+#[test]
+fn totals_leave_out_the_canary_and_count_impossible_sheets() {
+    let poll = Poll::new();
+    let totals = poll.totals();
+    let progress = json!({ "units": 4, "confirmed": 0, "reported_once": 2, "under_review": 1, "unpublished": 0, "impossible": 1 });
+    assert_eq!(totals["whole"]["progress"], progress);
+    assert_eq!(totals["whole"]["values"], json!([[28], [44], [80]]));
+    let ballots = json!([{ "name": "Ballots cast", "value": 4112, "impossible": 4000 }]);
+    assert_eq!(totals["room"], ballots);
+    let view = View::new(&poll.state);
+    let counties = json!(Counties::read(&view).unwrap());
+    let impossible = |at: usize| &counties["counties"][at]["progress"]["impossible"];
+    assert_eq!([impossible(0), impossible(1)], [1, 0]);
+    let lists = json!([counties, Precincts::read(&view).unwrap()]);
+    assert!(!lists.to_string().contains("canary"), "{lists}");
+}
+
+#[test]
+fn documents_have_no_withheld_figure_and_give_the_reason() {
+    let mut poll = Poll::new();
+    poll.decide(Leaf::Hold, Scope::County(CountyId::parse("dona").unwrap()));
+    let totals = poll.totals();
+    assert_eq!(totals["whole"]["values"], json!([[7], [5], [0]]));
+    assert_eq!(totals["whole"]["progress"]["impossible"], 0);
+    let hold = json!({ "scope": "county dona", "name": "Doña Ana", "reason": "a box was opened", "units": 2 });
+    assert_eq!(totals["withheld"], json!([hold]));
+    let view = View::new(&poll.state);
+    let counties = json!(Counties::read(&view).unwrap());
+    assert_eq!(counties["counties"][0]["values"], json!([]));
+    let precinct = json!(Precinct::read(&view, &UnitId::parse("d2").unwrap()).unwrap());
+    assert_eq!(precinct["sheet"], Value::Null);
+    assert_eq!(precinct["state"], "unpublished");
+    assert_eq!(precinct["withheld_because"], "a box was opened");
+    assert!(!poll.file(Download::Press).contains("4000"));
+}
+
+#[test]
+fn colours_stay_when_the_lead_changes() {
+    let mut poll = Poll::new();
+    let colours = |poll: &Poll| [0, 1, 2].map(|at| poll.totals()["groups"][at]["colour"].as_u64());
+    assert_eq!(colours(&poll), [Some(1), Some(0), None]);
+    poll.report("p2", 900, [900, 0, 0]);
+    assert_eq!(colours(&poll), [Some(1), Some(0), None]);
+}
+
+#[test]
+fn outlook_never_has_write_ins_in_the_lead() {
+    let poll = Poll::new();
+    let (view, Night { rules, roster, .. }) = (View::new(&poll.state), &poll.fixture.night);
+    let units: Vec<_> = roster
+        .units()
+        .map(|unit| view.unit(&unit.id).unwrap().unwrap())
+        .collect();
+    let states = units.iter().map(|it| UnitState {
+        unit: &it.unit,
+        worksheet: it.worksheet.as_ref(),
+        standing: it.standing,
+        dispute: caucus::Dispute::Settled,
+    });
+    let outlook = &caucus::outlook(rules, roster, states).unwrap()[0];
+    let rivals: Vec<_> = outlook.rivals.iter().map(|it| it.group.as_str()).collect();
+    assert_eq!((outlook.leader.as_str(), rivals), ("nunez", vec!["ames"]));
+}
+
+#[test]
+fn a_withdrawn_candidate_is_marked_on_the_page_and_in_the_files() {
+    let mut poll = Poll::new();
+    let withdrawal = RosterChange {
+        header: poll.fixture.header("withdrawal"),
+        amendment: Amendment::Withdraw(GroupId::parse("ames").unwrap()),
+        reason: StatedReason::parse("she said so").unwrap(),
+    };
+    poll.sign(&Leaf::Roster(withdrawal), Role::Registrar);
+    let json = |format| serde_json::from_str::<Value>(&poll.file(Download::Data(format))).unwrap();
+    let (own, nist) = (json(Format::Json), json(Format::Nist));
+    assert_eq!(poll.totals()["groups"][0]["withdrawn"], true);
+    assert_eq!(own["groups"][0]["withdrawn"], true);
+    assert_eq!(own["groups"][1].get("withdrawn"), None);
+    let candidates = &nist["Election"][0]["Candidate"];
+    assert_eq!(candidates[0]["PreElectionStatus"], "withdrawn");
+    assert_eq!(candidates[1].get("PreElectionStatus"), None);
+    assert!(
+        poll.file(Download::Press)
+            .contains("Ann Ames (withdrawn), Votes")
+    );
+}
+
+#[test]
+fn press_file_has_names_sums_and_a_byte_order_mark() {
+    let file = Poll::new().file(Download::Press);
+    let rows = file
+        .split("\r\n")
+        .map(|row| row.split(",Straw poll,").next().unwrap());
+    let expected = "\u{feff}\
+Level,County,Precinct,Status,Precincts in,Precincts,Ballots cast,\"Ann Ames, Votes\",\"José Núñez, Votes\",\"Write-ins, Votes\",Note,Election,Results,As of
+Total,,,,3,4,4112,28,44,80,Includes 1 precinct whose figures cannot be right
+County,Doña Ana,,,2,2,4100,21,39,80,Includes 1 precinct whose figures cannot be right
+County,Polk,,,1,2,12,7,5,0,
+Precinct,Doña Ana,'=Peñasco,Reported once,1,1,100,10,20,70,
+Precinct,Doña Ana,Precinct 1-2,Under review,1,1,4000,11,19,10,These figures cannot be right
+Precinct,Polk,Polk 1,Reported once,1,1,12,7,5,0,
+Precinct,Polk,Polk 2,Not reported,0,1,,,,,
+";
+    assert_eq!(rows.collect::<Vec<_>>().join("\n"), expected);
+}
