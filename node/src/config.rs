@@ -143,11 +143,15 @@ pub struct Operations {
 
 /// The pages and all other HTTP routes without TLS. Browsers trust pages from their own machine. Behind a certificate
 /// that the browser does not know, pages can neither save a report nor work offline.
-#[derive(Debug, Clone, Copy, Deserialize)]
+#[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Pages {
     /// Address and port to bind: a loopback address, such as `127.0.0.1:8090`.
     pub listen: Loopback,
+    /// If all nodes run on this machine: `pages.listen` of each. Pages from there then call these addresses, and need no
+    /// certificate to go on when their node stops.
+    #[serde(default)]
+    pub nodes: Vec<Loopback>,
 }
 
 /// Access to the page `/desk` and its requests. Submissions that registrars and chairs have signed are accepted from
@@ -180,7 +184,7 @@ pub struct Publisher {
 /// The name of a time zone in the IANA database. Browsers know the zones, so the node only passes on the name.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(try_from = "String")]
-pub struct ZoneName(String);
+pub struct ZoneName(pub(crate) String);
 
 impl TryFrom<String> for ZoneName {
     type Error = &'static str;
@@ -328,6 +332,12 @@ pub enum ConfigError {
 }
 
 impl Config {
+    /// The origins of `pages.nodes`.
+    pub(crate) fn plain_pages(&self) -> Vec<String> {
+        let nodes = self.pages.iter().flat_map(|pages| &pages.nodes);
+        nodes.map(|node| format!("http://{}", node.get())).collect()
+    }
+
     /// Reads and checks the file.
     pub fn load(file: &Path) -> Result<Self, ConfigError> {
         let text = std::fs::read(file).and_then(|bytes| {

@@ -12,6 +12,7 @@
 //!
 //! All parts of a running node share `Core`. Each folder is one part.
 
+mod caching;
 mod cluster;
 pub mod config;
 mod consensus;
@@ -105,6 +106,8 @@ pub(crate) struct Core {
     pub(crate) desks: Desks,
     /// Other web servers that serve this election's pages.
     pub(crate) pages: Vec<String>,
+    /// The addresses at which all nodes serve pages without TLS, if they run on one machine.
+    pub(crate) plain_pages: Vec<String>,
     pub(crate) clock: Arc<dyn Clock>,
     pub(crate) metrics: Arc<Metrics>,
     pub(crate) admission: Admission,
@@ -199,7 +202,8 @@ impl Core {
         Self {
             publisher: config.publisher.clone(),
             desks: config.desks.clone(),
-            pages: config.api.pages.clone(),
+            pages: [config.api.pages.clone(), config.plain_pages()].concat(),
+            plain_pages: config.plain_pages(),
             run,
             request_ids: RequestIds::new(&whoami.id, run),
             clock,

@@ -76,8 +76,8 @@ def run_schemathesis(name, settings, *options):
         *("--tls-verify", CLUSTER["authority"], "--header", f"Authorization: Bearer {CLUSTER['session']}"),
         # A schema cannot say that a note has a valid signature or that a text is an id, so valid data may be refused.
         *("--checks", "all", "--exclude-checks", "positive_data_acceptance"),
-        # The stream of events never ends. `cluster/openapi.rs` reads it.
-        *("--exclude-path", "/v1/results/events", "--report-har-path", f"{name}.har", "--no-color", *options),
+        # The streams of events never end. `cluster/openapi.rs` and the browsers read them.
+        *("--exclude-path-regex", "/events$", "--report-har-path", f"{name}.har", "--no-color", *options),
     )
     entries = json.loads((FOLDER / f"{name}.har").read_text())["log"]["entries"]
     return [(urlsplit(entry["request"]["url"]).path, entry["response"]["status"]) for entry in entries]

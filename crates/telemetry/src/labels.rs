@@ -190,6 +190,8 @@ label! {
         Json = "json",
         /// NIST SP 1500-100.
         Nist = "nist",
+        /// The table for people.
+        Press = "press",
     }
 }
 

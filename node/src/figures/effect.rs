@@ -1,10 +1,12 @@
 //! The effect of an act: the state before and after it, and what it leaves as it is. Commands and desks show this before
 //! a signature, and ask again afterwards.
 
+mod totals;
+
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use caucus::{Basis, Roster, UnitId};
+use caucus::{Roster, Standing, UnitId};
 use ledger::{Fault, Preview, Release, Tables, View};
 use merkle::{LeafIndex, sha256};
 use note::UnixSeconds;
@@ -77,6 +79,11 @@ fn of<T: Tables>(tables: &T, leaf: Option<&Leaf>) -> Result<ActEffect, Fault> {
             let (after, index) = (View::new(&then), LeafIndex::new(effect.tree_size));
             effect.after = Some(night(&after)?);
             list_units(&mut effect, leaf, Some(index), &view, &after)?;
+            if let (Leaf::Review(_) | Leaf::Recanvass(_) | Leaf::Recount(_), Some(unit)) =
+                (leaf, leaf.unit())
+            {
+                totals::compare(&mut effect, unit, &view, &after)?;
+            }
         }
         Preview::Refused(refusal) => effect.refusal = refusal.to_string(),
         Preview::Unknown => list_units(&mut effect, leaf, None, &view, &view)?,
@@ -85,10 +92,12 @@ fn of<T: Tables>(tables: &T, leaf: Option<&Leaf>) -> Result<ActEffect, Fault> {
 }
 
 fn night<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
-    let counts = view.counts()?;
-    let units = view
-        .shared_roster()?
-        .map_or(0, |roster| roster.unit_count());
+    let roster = view.shared_roster()?;
+    let units = roster.as_ref().map(|roster| view.unit_summaries(roster));
+    let mut units = units.transpose()?.unwrap_or_default();
+    units.retain(|summary| !summary.unit.id.is_canary());
+    let reported = units.iter().filter(|it| it.standing != Standing::Silent);
+    let with = |standing| count(units.iter().filter(|it| it.standing == standing).count());
     let certification = match view.certification()? {
         None => "none",
         Some(certified) if certified.is_corrected => "corrected",
@@ -99,11 +108,15 @@ fn night<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
         Ok((role.to_string(), count(keys.len())))
     });
     Ok(NightState {
-        units: count(units),
-        reported: counts.reported,
-        verified: counts.verified,
-        published: view.released_units(Basis::Reported)?,
-        under_review: counts.held,
+        units: count(units.len()),
+        reported: count(reported.clone().count()),
+        verified: with(Standing::Verified),
+        published: count(
+            reported
+                .filter(|it| it.release == Release::Released)
+                .count(),
+        ),
+        under_review: with(Standing::Held),
         closed: view.closed()?.is_some(),
         certification: certification.to_owned(),
         keys: keys.collect::<Result<_, Fault>>()?,

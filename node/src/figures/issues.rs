@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use export::feed::Page;
-use export::{Edition, ExportFault, Format, Issuer, Moment, Publication};
+use export::{Download, DownloadFault, Edition, Format, Issuer, Moment, Publication};
 use ledger::{Fault, Tables, View};
 use merkle::LeafIndex;
 use telemetry::ExportFormat;
@@ -37,7 +37,7 @@ pub(crate) struct Issues {
 #[derive(Debug)]
 pub(crate) struct Issue {
     pub(crate) publication: Publication,
-    files: Mutex<BTreeMap<Format, Compressed>>,
+    files: Mutex<BTreeMap<Download, Compressed>>,
 }
 
 /// One page of the feed.
@@ -65,7 +65,7 @@ pub(crate) enum NotIssued {
     CutShort,
     /// The file failed its check.
     #[error("the file failed its check and is not offered: {0}")]
-    Unsound(ExportFault),
+    Unsound(DownloadFault),
     /// The cursor is after the end of the log.
     #[error("the cursor is after the end of this node's log")]
     BeyondLog,
@@ -105,7 +105,7 @@ impl Issues {
     pub(crate) async fn file(
         &self,
         issue: &Arc<Issue>,
-        format: Format,
+        format: Download,
     ) -> Result<Compressed, NotIssued> {
         let _turn = self.writing.lock().await;
         if let Some(file) = issue.written(format) {
@@ -113,10 +113,10 @@ impl Issues {
         }
         let of = Arc::clone(issue);
         let writing = crate::process::blocking::run(move || {
-            export::checked(format, &of.publication).map(Compressed::new)
+            format.checked(&of.publication).map(Compressed::new)
         });
         let written = writing.await.map_err(|_panicked| NotIssued::CutShort)?;
-        let file = written.map_err(|fault| self.failed(fault))?;
+        let file = written.map_err(|fault| self.failed(format, fault))?;
         let file = file.map_err(|_| NotIssued::Unwritten)?;
         let mut files = lock(&issue.files);
         files.insert(format, file.clone());
@@ -150,15 +150,16 @@ impl Issues {
     }
 
     /// Counts and logs a file that failed its check.
-    fn failed(&self, fault: ExportFault) -> NotIssued {
-        self.core
-            .metrics
-            .exports_failed
-            .increment(counted(fault.format));
+    fn failed(&self, format: Download, fault: DownloadFault) -> NotIssued {
+        self.core.metrics.exports_failed.increment(counted(format));
+        let (place, cell) = match &fault {
+            DownloadFault::Data(fault) => (Some(fault.place.as_str()), Some(fault.cell.as_str())),
+            DownloadFault::Press(_) => (None, None),
+        };
         tracing::error!(
-            format = fault.format.as_str(),
-            place = fault.place,
-            cell = fault.cell,
+            format = format.as_str(),
+            place,
+            cell,
             error = %fault,
             "an export failed its check and is not offered"
         );
@@ -167,7 +168,7 @@ impl Issues {
 }
 
 impl Issue {
-    fn written(&self, format: Format) -> Option<Compressed> {
+    fn written(&self, format: Download) -> Option<Compressed> {
         let files = lock(&self.files);
         files.get(&format).cloned()
     }
@@ -215,11 +216,12 @@ fn publication<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Option<Publ
     )
 }
 
-fn counted(format: Format) -> ExportFormat {
+fn counted(format: Download) -> ExportFormat {
     match format {
-        Format::CsvTidy => ExportFormat::CsvTidy,
-        Format::CsvWide => ExportFormat::CsvWide,
-        Format::Json => ExportFormat::Json,
-        Format::Nist => ExportFormat::Nist,
+        Download::Data(Format::CsvTidy) => ExportFormat::CsvTidy,
+        Download::Data(Format::CsvWide) => ExportFormat::CsvWide,
+        Download::Data(Format::Json) => ExportFormat::Json,
+        Download::Data(Format::Nist) => ExportFormat::Nist,
+        Download::Press => ExportFormat::Press,
     }
 }

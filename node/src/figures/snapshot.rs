@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use caucus::{Basis, ColumnId, DistrictId, ResultRow, Results};
+use caucus::{Basis, ColumnId, DistrictId, Kind, ResultRow, Results, Standing};
 use export::{Night, Shown};
-use ledger::{Coverage, Fault, Tables, View};
+use ledger::{Coverage, Fault, Release, Tables, UnitSummary, View};
 use proto::v1::{AreaResult, Certification, GroupResult, NationalResult, ResultsSnapshot};
 
 use super::{Detail, rows, unit};
@@ -21,7 +21,12 @@ pub(crate) fn read<T: Tables>(
     let size = view.tree_size()?;
     let active = core.manifests.at(view, size)?;
     let night = Night::read(view, shown, detail == Detail::Units)?;
-    Ok(ResultsSnapshot {
+    let mut snapshot = ResultsSnapshot {
+        withdrawn: view
+            .withdrawn_groups()?
+            .iter()
+            .map(ToString::to_string)
+            .collect(),
         election: core.whoami.election.clone(),
         rehearsal: active.as_ref().is_some_and(|active| active.is_rehearsal()),
         tree_size: size.get(),
@@ -37,9 +42,42 @@ pub(crate) fn read<T: Tables>(
             _ => Bytes::new(),
         },
         ..night
-            .map(|night| encode(&night, detail))
+            .as_ref()
+            .map(|night| encode(night, detail))
             .unwrap_or_default()
-    })
+    };
+    if let Some(night) = night.filter(|_| detail != Detail::Statewide) {
+        count_doubts(&mut snapshot, &night, &view.unit_summaries(&night.roster)?);
+    }
+    Ok(snapshot)
+}
+
+/// Counts for each area its units under review, and those in its sums whose figures cannot be right.
+fn count_doubts(snapshot: &mut ResultsSnapshot, night: &Night, units: &[UnitSummary<'_>]) {
+    let mut statewide = 0;
+    for summary in units {
+        let is_shown = night.shown == Shown::Everything || summary.release == Release::Released;
+        let impossible = u64::from(summary.is_impossible && is_shown);
+        let held = u64::from(summary.standing == Standing::Held);
+        if impossible + held == 0 {
+            continue;
+        }
+        statewide += impossible;
+        let kind = &summary.unit.kind;
+        let areas = match kind {
+            Kind::Precinct { .. } => &mut snapshot.counties,
+            Kind::Satellite { .. } => &mut snapshot.pools,
+        };
+        let district = night.roster.district_of(&night.rules, summary.unit);
+        let district = district.map(DistrictId::as_str);
+        let own = areas.iter_mut().filter(|area| area.id == kind.area());
+        let wider = snapshot.districts.iter_mut();
+        for area in own.chain(wider.filter(|area| Some(area.id.as_str()) == district)) {
+            area.units_held += held;
+            area.units_impossible += impossible;
+        }
+    }
+    snapshot.units_impossible = Some(statewide);
 }
 
 /// The time since a leader last confirmed this node's state, in milliseconds; zero on the leader.

@@ -2,27 +2,21 @@
 //! changed since. It is computed from the log's history, which is read once, and is the same on every node.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
-use caucus::{GroupId, Roster, Rules, Standing, UnitId, Worksheet};
-use export::feed::ChangeKind;
-use ledger::{Fault, Head, Release, Tables, UnitChange, View};
+use caucus::{Standing, UnitId};
+use export::page::{Change, CorrectionLog};
+use ledger::{Fault, Tables, UnitChange, View};
 use merkle::{LeafIndex, TreeSize};
 use note::{KeyName, SignedNote, UnixSeconds};
 use receipt::Leaf;
 use receipt::leaf::Channel;
 use serde::Serialize;
 
-use super::unit::county_name;
-
 /// The largest number of moments that are kept. A line across a screen can show no more.
 const MOMENTS: usize = 360;
 
 /// The period over which the current pace is measured, in seconds: the last half hour.
 const LATELY: u64 = 30 * 60;
-
-/// The number of changes that are shown, the newest first. A night has fewer, so the list of corrections is complete.
-const CHANGES: usize = 10_000;
 
 /// The history of the log up to `size`.
 #[derive(Debug, Clone, Default)]
@@ -31,7 +25,7 @@ pub(crate) struct Timeline {
     moments: Vec<Moment>,
     /// Seconds between two moments, as a power of two.
     spacing: u32,
-    changes: Vec<Arc<FigureChange>>,
+    corrections: CorrectionLog,
     sheets: BTreeMap<UnitId, SheetHistory>,
 }
 
@@ -58,19 +52,6 @@ struct Moment {
     units_verified: u64,
 }
 
-/// A change of a unit that already had figures.
-#[derive(Debug, Clone)]
-struct FigureChange {
-    leaf: LeafIndex,
-    time: u64,
-    kind: ChangeKind,
-    unit: UnitId,
-    before: Option<Head>,
-    after: Option<Head>,
-    /// The cells that differ.
-    cells: Vec<ChangedCell>,
-}
-
 /// The timeline as it is sent to clients.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Timeline"))]
@@ -79,36 +60,8 @@ pub(crate) struct TimelineJson {
     /// In ascending order of time.
     moments: Vec<Moment>,
     /// The newest change first.
-    changes: Vec<ChangeJson>,
-}
-
-#[derive(Debug, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Change"))]
-struct ChangeJson {
-    leaf: u64,
-    time: u64,
-    unit: String,
-    name: String,
-    /// The name of its county; empty for a satellite.
-    county: String,
-    /// The same word as in the feed.
-    kind: &'static str,
-    /// The reason in the words of the person who decided it.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    reason: Option<String>,
-    /// The cells that differ, if the unit's figures may be shown.
-    cells: Vec<ChangedCell>,
-}
-
-/// One cell of a sheet, before and after.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-struct ChangedCell {
-    column: String,
-    /// The name of the group; empty for a number about the whole room.
-    group: String,
-    before: u64,
-    after: u64,
+    #[cfg_attr(test, schemars(skip))]
+    changes: Vec<Change>,
 }
 
 impl Timeline {
@@ -137,6 +90,11 @@ impl Timeline {
         (came, now.saturating_sub(from))
     }
 
+    /// The changes of recorded figures.
+    pub(crate) const fn corrections(&self) -> &CorrectionLog {
+        &self.corrections
+    }
+
     /// The number of leaves that it covers.
     pub(crate) fn size(&self) -> TreeSize {
         self.size
@@ -152,7 +110,6 @@ impl Timeline {
         let mut moment = self.moments.last().copied().unwrap_or_default();
         // The time never decreases, even if a new leader's clock is behind.
         moment.time = moment.time.max(time.get());
-        let rules = view.shared_rules()?;
         for leaf in (self.size.get()..size.get()).map(LeafIndex::new) {
             let changes = view.unit_changes(leaf)?;
             if !changes.is_empty() {
@@ -167,22 +124,9 @@ impl Timeline {
                     sheet.standing = Some(change.after.standing);
                     sheet.since = moment.time;
                 }
-                let Some(mut changed) = FigureChange::of(leaf, moment.time, change) else {
-                    continue;
-                };
-                let (before, after) = changed.figures(view)?;
-                // The canary sends a correction with unchanged figures every minute.
-                if changed.kind == ChangeKind::Correction && before == after {
-                    continue;
-                }
-                if let (Some(rules), Some(before), Some(after)) = (&rules, before, after) {
-                    changed.cells = cells(rules, &before, &after);
-                }
-                self.changes.push(Arc::new(changed));
+                self.corrections.add(view, (leaf, moment.time), &change)?;
             }
         }
-        let old = self.changes.len().saturating_sub(CHANGES);
-        self.changes.drain(..old);
         self.size = size;
         self.add(moment);
         Ok(())
@@ -233,19 +177,19 @@ impl Timeline {
 
     /// The timeline for clients, with names and figures from the current state.
     pub(crate) fn to_json<T: Tables>(&self, view: &View<'_, T>) -> Result<TimelineJson, Fault> {
-        let roster = view.shared_roster()?;
-        let changes = self.changes.iter().rev();
-        let changes = changes.filter_map(|change| Some(change.to_json(view, roster.as_ref()?)));
         Ok(TimelineJson {
             tree_size: self.size.get(),
             moments: self.moments.clone(),
-            changes: changes.collect::<Result<_, _>>()?,
+            changes: self.corrections.newest(view, usize::MAX)?.changes,
         })
     }
 }
 
 impl Moment {
     fn count(&mut self, change: &UnitChange) {
+        if change.unit.is_canary() {
+            return;
+        }
         let reported = |standing| standing != Standing::Silent;
         let verified = |standing| standing == Standing::Verified;
         let (before, after) = (change.before.standing, change.after.standing);
@@ -261,112 +205,6 @@ fn step(count: &mut u64, before: bool, after: bool) {
         (true, false) => count.saturating_sub(1),
         (true, true) | (false, false) => *count,
     };
-}
-
-impl FigureChange {
-    /// The change that a leaf made to a unit; `None` if the unit had no figures before.
-    fn of(leaf: LeafIndex, time: u64, change: UnitChange) -> Option<Self> {
-        change.before.head?;
-        let kind = export::change_kinds(&change)
-            .into_iter()
-            .find(|kind| is_told(*kind))?;
-        Some(Self {
-            leaf,
-            time,
-            kind,
-            unit: change.unit,
-            before: change.before.head,
-            after: change.after.head,
-            cells: Vec::new(),
-        })
-    }
-
-    /// The unit's figures before and after the change.
-    fn figures<T: Tables>(
-        &self,
-        view: &View<'_, T>,
-    ) -> Result<(Option<Worksheet>, Option<Worksheet>), Fault> {
-        if self.before == self.after {
-            return Ok((None, None));
-        }
-        let figures = |head: &Option<Head>| match head {
-            Some(head) => view.figures_of(head),
-            None => Ok(None),
-        };
-        Ok((figures(&self.before)?, figures(&self.after)?))
-    }
-
-    fn to_json<T: Tables>(&self, view: &View<'_, T>, roster: &Roster) -> Result<ChangeJson, Fault> {
-        let unit = roster.unit(&self.unit);
-        let county = unit.map(|unit| county_name(roster, unit));
-        let is_released = view.released(&self.unit)? == Some(Release::Released);
-        // A reason may contain figures. The reason for withholding figures is always shown.
-        let reason = if is_released || self.kind == ChangeKind::Withheld {
-            view.reason_of(self.leaf)?
-        } else {
-            None
-        };
-        Ok(ChangeJson {
-            leaf: self.leaf.get(),
-            time: self.time,
-            unit: self.unit.to_string(),
-            name: unit.map_or_else(|| self.unit.to_string(), |unit| unit.name.clone()),
-            county: county.unwrap_or_default(),
-            kind: self.kind.as_str(),
-            reason: reason.map(|reason| reason.as_str().to_owned()),
-            cells: if is_released {
-                self.cells.clone()
-            } else {
-                Vec::new()
-            },
-        })
-    }
-}
-
-/// First reports are omitted: there are hundreds, and the figures already show them.
-fn is_told(kind: ChangeKind) -> bool {
-    match kind {
-        ChangeKind::Correction
-        | ChangeKind::Void
-        | ChangeKind::Take
-        | ChangeKind::Adopt
-        | ChangeKind::Held
-        | ChangeKind::Disputed
-        | ChangeKind::Answered
-        | ChangeKind::Recanvassed
-        | ChangeKind::Recounted
-        | ChangeKind::Withheld
-        | ChangeKind::Roster => true,
-        ChangeKind::Report
-        | ChangeKind::Rival
-        | ChangeKind::Verified
-        | ChangeKind::Received
-        | ChangeKind::Released
-        | ChangeKind::PoolMoved => false,
-    }
-}
-
-/// The cells in which two sheets differ, in the order of the paper sheet.
-fn cells(rules: &Rules, before: &Worksheet, after: &Worksheet) -> Vec<ChangedCell> {
-    let mut differences = caucus::differences(rules, before, after);
-    let groups = rules.groups();
-    let row = |id: &Option<GroupId>| {
-        groups
-            .iter()
-            .position(|group| Some(&group.id) == id.as_ref())
-    };
-    // The differences are sorted by column, so they are sorted by group here.
-    differences.sort_by_key(|difference| row(&difference.cell.group));
-    let cells = differences.into_iter().map(|difference| {
-        let group = row(&difference.cell.group).and_then(|row| groups.get(row));
-        ChangedCell {
-            column: difference.cell.column.to_string(),
-            group: group.map(|group| group.name.clone()).unwrap_or_default(),
-            before: difference.head,
-            after: difference.other,
-        }
-    });
-    cells.collect()
 }
 
 #[cfg(test)]

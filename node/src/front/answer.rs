@@ -14,6 +14,10 @@ pub(crate) use crate::front::problem::{NOW, TEXT};
 /// For content that never changes. Caches may keep it for a year, the longest time in use.
 pub(crate) const FOR_EVER: &str = "public, max-age=31536000, immutable";
 
+/// For published results. A cache serves them for a second, and for a week while no node answers. `s-maxage` would
+/// forbid the latter (RFC 9111, section 5.2.2.10).
+pub(crate) const SHARED: &str = "public, max-age=1, stale-if-error=604800";
+
 const BYTES: &str = "application/octet-stream";
 
 /// Bytes that never change.

@@ -71,7 +71,7 @@ impl Listeners {
             api: bind("api", config.api.listen)?,
             peers: bind("peers", config.peers.listen)?,
             operations: bind("operations", config.operations.listen)?,
-            pages: match config.pages {
+            pages: match &config.pages {
                 Some(pages) => Some(bind("pages", pages.listen.get())?),
                 None => None,
             },

@@ -3,7 +3,7 @@
 use std::pin::Pin;
 
 use bytes::Bytes;
-use export::Format;
+use export::Download;
 use futures::Stream;
 use proto::v1::exports_server::Exports;
 use proto::v1::{ExportChunk, ExportHead, FeedPage, GetExportRequest, GetFeedRequest};
@@ -26,8 +26,7 @@ impl Exports for Service {
         request: Request<GetExportRequest>,
     ) -> Result<Response<Self::GetExportStream>, Status> {
         let GetExportRequest { format, local } = request.into_inner();
-        let format = Format::parse(&format)
-            .ok_or_else(|| status::invalid("the formats are csv, csv-wide, json and nist"))?;
+        let format = Download::parse(&format).ok_or_else(|| status::invalid(Download::CHOICES))?;
         confirm(&self.core, local).await?;
         let issue = self.issues.newest().await?;
         let file = self.issues.file(&issue, format).await?.plain;

@@ -6,9 +6,10 @@ use std::sync::Arc;
 use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, header};
 use axum::response::{IntoResponse, Response};
-use export::Format;
+use export::Download;
 
 use super::packed::smaller;
+use crate::caching::Published;
 use crate::figures::issues::Issues;
 use crate::figures::issues::NotIssued;
 use crate::front::answer::{JSON, NOW, TaggedContent};
@@ -21,6 +22,7 @@ const TREE_SIZE: HeaderName = HeaderName::from_static("tally-tree-size");
 pub(super) async fn page(
     State(issues): State<Arc<Issues>>,
     Query(query): Query<BTreeMap<String, String>>,
+    published: Published,
 ) -> Result<Response, Problem> {
     let number = |name: &str| match query.get(name) {
         None => Ok(0),
@@ -28,18 +30,17 @@ pub(super) async fn page(
             .ok_or_else(|| Problem::bad(format!("`{name}` is a number, from 0"))),
     };
     let page = issues.page(number("cursor")?, number("limit")?).await?;
-    let kept = [(header::CONTENT_TYPE, JSON), (header::CACHE_CONTROL, NOW)];
-    Ok((kept, page.json).into_response())
+    Ok(([(header::CONTENT_TYPE, JSON)], published, page.json).into_response())
 }
 
 /// `GET /v1/exports/{format}`
 pub(super) async fn file(
     State(issues): State<Arc<Issues>>,
     Path(format): Path<String>,
+    published: Published,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let format = Format::parse(&format)
-        .ok_or_else(|| Problem::not_found("the formats are csv, csv-wide, json and nist"))?;
+    let format = Download::parse(&format).ok_or_else(|| Problem::not_found(Download::CHOICES))?;
     let issue = issues.newest().await?;
     let file = issues.file(&issue, format).await?;
     let name = format.file_name(&issue.publication);
@@ -55,7 +56,7 @@ pub(super) async fn file(
     };
     let own = [(header::CONTENT_DISPOSITION, named), (TREE_SIZE, size)];
     let file = tagged.answer(&headers, || smaller(&file, &headers));
-    Ok((own, file).into_response())
+    Ok((own, published, file).into_response())
 }
 
 impl From<NotIssued> for Problem {

@@ -3,12 +3,14 @@
 //! of the public log are those of c2sp.org/tlog-tiles, tlog-proof and tlog-witness.
 
 mod election;
+mod events;
 mod feed;
 mod log;
 mod node_status;
 #[cfg(test)]
 mod openapi;
 mod packed;
+mod page;
 mod pages;
 mod receipts;
 mod results;
@@ -26,6 +28,8 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::{MethodRouter, get};
 use tonic::Status;
 
+use self::events::EventCache;
+use self::page::PageCache;
 use self::results::ResultsCache;
 use crate::Core;
 use crate::figures::issues::Issues;
@@ -46,6 +50,8 @@ pub(crate) struct Shared {
     core: Arc<Core>,
     issues: Arc<Issues>,
     cache: Arc<ResultsCache>,
+    events: Arc<EventCache>,
+    page: Arc<PageCache>,
     timeline: Arc<TimelineReader>,
     waiting: Arc<Waiting>,
     challenges: Arc<Challenges>,
@@ -57,6 +63,8 @@ impl Shared {
             core: Arc::clone(core),
             issues: Arc::clone(issues),
             cache: Arc::default(),
+            events: Arc::default(),
+            page: Arc::default(),
             timeline: Arc::default(),
             waiting: Arc::default(),
             challenges: Arc::default(),
@@ -74,7 +82,8 @@ macro_rules! parts {
     )*};
 }
 
-parts!(core: Core, issues: Issues, cache: ResultsCache, timeline: TimelineReader, waiting: Waiting, challenges: Challenges);
+parts!(core: Core, issues: Issues, cache: ResultsCache, events: EventCache, page: PageCache,
+    timeline: TimelineReader, waiting: Waiting, challenges: Challenges);
 
 /// The pages and health checks, which are not for programs.
 fn pages() -> Vec<(&'static str, Policy, MethodRouter<Shared>)> {

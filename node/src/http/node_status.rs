@@ -24,6 +24,8 @@ use crate::operations::readiness;
 )]
 pub(super) struct NodeJson {
     election: String,
+    /// The title in its rule file; empty before the first manifest.
+    title: String,
     /// The hash of manifest version 1, in base64.
     genesis: String,
     rehearsal: bool,
@@ -42,6 +44,8 @@ pub(super) struct NodeJson {
     time: u64,
     /// The addresses of all nodes for clients. A page uses another one if its own node is unreachable.
     nodes: Vec<String>,
+    /// If all nodes run on one machine: where each serves pages without TLS. Pages from there use these instead.
+    plain_pages: Vec<String>,
     /// The time zone of the caucuses for times on pages.
     #[cfg_attr(test, schemars(with = "Option<String>"))]
     time_zone: Option<ZoneName>,
@@ -68,8 +72,14 @@ pub(super) async fn readyz(
 pub(super) async fn status(State(core): State<Arc<Core>>) -> Result<Response, Problem> {
     let active = core.active_manifest_now()?;
     let checks = readiness::newest(&core).await;
+    let title = core.read_as(crate::ReadFor::Chair, |_, view| {
+        Ok(view.shared_rules()?.map(|rules| rules.title().to_owned()))
+    });
+    // A node that cannot read its state still tells pages where the other nodes are.
+    let title = title.await.ok().flatten();
     let node = NodeJson {
         election: core.whoami.election.clone(),
+        title: title.unwrap_or_default(),
         genesis: b64::encode_hash(&core.whoami.genesis),
         rehearsal: active.is_some_and(|active| active.is_rehearsal()),
         node: core.whoami.id.clone(),
@@ -81,6 +91,7 @@ pub(super) async fn status(State(core): State<Arc<Core>>) -> Result<Response, Pr
         checkpoint_size: core.disk.checkpoints.newest_size().get(),
         time: core.clock.seconds().get(),
         nodes: core.api_addresses(),
+        plain_pages: core.plain_pages.clone(),
         time_zone: core.publisher.time_zone.clone(),
     };
     Ok(answer::json(StatusCode::OK, &node))

@@ -48,6 +48,10 @@ fn document_without_schemas() -> Value {
         .collect();
     // Generated clients read a path's answer in one way, so the formats that are not JSON get paths of their own.
     for (format, summary) in [
+        (
+            "press",
+            "The results as CSV for people: names, precincts, counties and the total",
+        ),
         ("csv", "The results as CSV, one number in each row"),
         ("csv-wide", "The results as CSV, one unit in each row"),
     ] {
@@ -178,7 +182,7 @@ fn path_parameter(segment: &'static str) -> Option<Parameter> {
         "at" => (Schema::Number, "The offset of this part, in bytes"),
         "version" => (Schema::Number, "The number of a manifest, from 1"),
         "format" => (
-            Schema::Words(&["csv", "csv-wide", "json", "nist"]),
+            Schema::Words(&["press", "csv", "csv-wide", "json", "nist"]),
             "The format. Generated clients should use the paths for CSV, which name it",
         ),
         "path" => (
@@ -249,6 +253,8 @@ fn own_schemas() -> Schemas {
         let is_required = trace["required"].as_array().unwrap().contains(&json!(name));
         add_field(&mut schemas["Unit"], name, field.clone(), is_required);
     }
+    let changes = schema(Schema::List("Change"));
+    add_field(&mut schemas["Timeline"], "changes", changes, true);
     add_field(
         &mut schemas["Unit"],
         "result",

@@ -14,7 +14,7 @@ use note::b64;
 use rust_embed::{EmbeddedFile, RustEmbed};
 
 use crate::Core;
-use crate::front::answer::{FOR_EVER, NOW, TaggedContent, takes};
+use crate::front::answer::{FOR_EVER, SHARED, TaggedContent, takes};
 use crate::headquarters::http::networks;
 
 #[derive(RustEmbed)]
@@ -32,6 +32,9 @@ const POLICY: &str = include_str!("../../../client/web/pages/policy.txt");
 
 /// The script for an open page of another version, instead of its own script.
 const OTHER_VERSION: &str = include_str!("../../../client/web/pages/other-version.js");
+
+/// For pages that handle keys or verify receipts. A cache that served them could change them.
+const NEVER_SHARED: &str = "private, no-cache";
 
 /// The encodings for which a compressed file exists, the smallest first.
 const PACKED: [(&str, &str); 2] = [("br", ".br"), ("gzip", ".gz")];
@@ -79,7 +82,7 @@ pub(super) async fn page(
         let kind = [(header::CONTENT_TYPE, media_type(path))];
         return (StatusCode::NOT_FOUND, kind, sentence).into_response();
     };
-    let policy = is_page(path).then(|| content_policy(&core.api_addresses()));
+    let policy = is_page(path).then(|| content_policy(&core.api_addresses(), &core.plain_pages));
     let response = sent(path, file, policy.as_deref(), &asked_headers);
     let Some(policy) = policy else {
         return response;
@@ -117,10 +120,10 @@ fn sent(path: &str, file: EmbeddedFile, policy: Option<&str>, asked: &HeaderMap)
     let tag = HeaderValue::try_from(format!("\"{hash}\""));
     let tag = tag.unwrap_or_else(|_| HeaderValue::from_static("\"\""));
     // The names of files in `assets` change with their content.
-    let keep = if path.starts_with("assets/") {
-        FOR_EVER
-    } else {
-        NOW
+    let keep = match path {
+        _ if path.starts_with("assets/") => FOR_EVER,
+        "board.html" | "feeds.html" => SHARED,
+        _ => NEVER_SHARED,
     };
     let tagged = TaggedContent {
         tag: &tag,
@@ -177,10 +180,11 @@ static SECRET_HASH: LazyLock<String> =
     LazyLock::new(|| b64::encode_hash(&merkle::sha256(SECRET.as_bytes())));
 
 /// The policy of a page: it may run its own scripts and connect to the nodes.
-fn content_policy(nodes: &[String]) -> String {
+fn content_policy(nodes: &[String], plain: &[String]) -> String {
     let nodes: Vec<String> = nodes
         .iter()
         .map(|node| format!(" https://{node}"))
+        .chain(plain.iter().map(|origin| format!(" {origin}")))
         .collect();
     let nodes = nodes.concat();
     let policy = POLICY.trim().replace("{{nodes}}", &nodes);
@@ -211,7 +215,10 @@ mod tests {
 
     #[test]
     fn a_page_may_talk_to_the_nodes_and_to_nobody_else() {
-        let policy = content_policy(&["n1.example:8080".to_owned(), "n2.example:8080".to_owned()]);
+        let policy = content_policy(
+            &["n1.example:8080".to_owned(), "n2.example:8080".to_owned()],
+            &[],
+        );
         let connect = "connect-src 'self' https://n1.example:8080 https://n2.example:8080;";
         assert!(policy.contains(connect), "{policy}");
         assert!(!policy.contains("unsafe"), "{policy}");

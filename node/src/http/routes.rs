@@ -3,9 +3,12 @@
 
 use headquarters::COPY_MEDIA_TYPES;
 
+use super::page::Document;
 use super::route::Schema::{AnyOf, Bytes, Flag, Named, Number, Object, Text, Words};
 use super::route::{BYTES, Route, TEXT};
-use super::{OPENAPI, election, feed, log, node_status, receipts, results, submit, units};
+use super::{
+    OPENAPI, election, events, feed, log, node_status, page, receipts, results, submit, units,
+};
 use crate::front::answer::{self, JSON};
 use crate::front::policy::{
     DESK, EVENTS, PHOTOGRAPH, POSTED_NOTE, PUBLIC, PUBLIC_RESULTS, REPORT, SHEET, WORK,
@@ -26,6 +29,7 @@ pub(super) fn all() -> impl Iterator<Item = Route> {
     let all = [
         public_log(),
         results(),
+        results_page(),
         units_and_reports(),
         headquarters(),
         previews(),
@@ -82,7 +86,7 @@ fn results() -> Vec<Route> {
             .query("units", Flag, "true: also every unit that has reported")
             .query("unreleased", Flag, UNRELEASED)
             .json("ResultsSnapshot"),
-        Route::get("/v1/results/events", EVENTS, results::events)
+        Route::get("/v1/results/events", EVENTS, events::results)
             .summary(EVENTS_SUMMARY)
             .query("unreleased", Flag, UNRELEASED)
             .returns(&[200], "text/event-stream", Text),
@@ -117,6 +121,36 @@ fn results() -> Vec<Route> {
             .summary("The results as a file")
             .returns(&[200], JSON, Object)
             .returns(&[200], "text/csv", Text),
+    ]
+}
+
+/// The documents of the results page.
+fn results_page() -> Vec<Route> {
+    let document = |path, document| {
+        Route::get(path, PUBLIC_RESULTS, move |parts| {
+            page::document(document, parts)
+        })
+    };
+    vec![
+        document("/v1/page/totals", Document::Totals)
+            .summary("For the results page: the published totals, and how many precincts are in")
+            .json("PageTotals"),
+        Route::get("/v1/page/events", EVENTS, events::page)
+            .summary("For the results page: the totals as server-sent events")
+            .returns(&[200], "text/event-stream", Text),
+        document("/v1/page/counties", Document::Counties)
+            .summary("For the results page: the published totals of each county")
+            .json("PageCounties"),
+        document("/v1/page/corrections", Document::Corrections)
+            .summary("For the results page: the newest corrections")
+            .json("PageCorrections"),
+        document("/v1/page/precincts", Document::Precincts)
+            .summary("For the results page: every unit with its state")
+            .json("PagePrecincts"),
+        Route::get("/v1/page/precinct/{unit}", PUBLIC_RESULTS, page::precinct)
+            .summary("For the results page: one unit, with its sheet if it is published")
+            .compressed()
+            .json("PagePrecinct"),
     ]
 }
 
@@ -215,9 +249,8 @@ fn headquarters() -> Vec<Route> {
 
 /// Previews for publishers.
 fn previews() -> Vec<Route> {
-    vec![
-        Route::get("/v1/headquarters/preview", DESK, preview::preview)
-            .summary("The results page as it would be after an act of the publishers")
+    let of_act = |route: Route| {
+        route
             .query(
                 "act",
                 Words(&["publish", "hold"]),
@@ -235,7 +268,18 @@ fn previews() -> Vec<Route> {
                 Flag,
                 "true: also for the counties and units that earlier acts have named",
             )
-            .json("ResultsSnapshot"),
+    };
+    vec![
+        of_act(Route::get(
+            "/v1/headquarters/preview",
+            DESK,
+            preview::preview,
+        ))
+        .summary("The results as they would be after an act of the publishers")
+        .json("ResultsSnapshot"),
+        of_act(Route::get("/v1/headquarters/page", DESK, preview::page))
+            .summary("The totals of the results page as they would be after such an act")
+            .json("PageTotals"),
         Route::get("/v1/headquarters/effect", DESK, preview::effect)
             .summary("What an act would change and what it leaves; once it is recorded, the state")
             .query(
@@ -258,6 +302,10 @@ fn overviews_and_chairs() -> Vec<Route> {
             .security(ANY_CALLER)
             .returns(&[403], TEXT, Text)
             .json("Room"),
+        Route::get("/v1/headquarters/reviews", DESK, room::reviews)
+            .summary("The reviews that somebody has begun, for signed-in people")
+            .security(SIGNED_IN)
+            .list("OpenItem"),
         Route::get("/v1/headquarters/sheets", DESK, sheets::list)
             .summary("The sheets of all precincts, for signed-in people")
             .security(ANY_CALLER)

@@ -906,6 +906,13 @@ pub struct ResultsSnapshot {
     #[prost(string, tag = "26")]
     #[serde(skip_serializing_if = "String::is_empty")]
     pub first_results: ::prost::alloc::string::String,
+    /// The groups that have withdrawn. Their figures stay as they were counted.
+    #[prost(string, repeated, tag = "27")]
+    pub withdrawn: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Of the units in the sums: how many have figures that cannot be right. Absent in answers without areas.
+    #[prost(uint64, optional, tag = "28")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub units_impossible: ::core::option::Option<u64>,
 }
 /// Two publishers have signed that the figures of a totals leaf are the results.
 #[derive(serde::Serialize)]
@@ -1015,6 +1022,9 @@ pub struct AreaResult {
     #[prost(string, tag = "11")]
     #[serde(skip_serializing_if = "String::is_empty")]
     pub withheld_because: ::prost::alloc::string::String,
+    /// Of the units in its sums: how many have figures that cannot be right.
+    #[prost(uint64, tag = "12")]
+    pub units_impossible: u64,
 }
 #[derive(serde::Serialize)]
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -2121,12 +2131,50 @@ pub struct ActEffect {
     /// For an enrolment: the ids of other keys of the same name that stay in force.
     #[prost(string, repeated, tag = "12")]
     pub other_keys: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// For a review, recanvass or recount: the groups whose total changes, in the sums of all reports.
+    #[prost(message, repeated, tag = "13")]
+    pub totals: ::prost::alloc::vec::Vec<TotalEffect>,
+    /// For the same acts: where the lead changes.
+    #[prost(message, repeated, tag = "14")]
+    pub leads: ::prost::alloc::vec::Vec<LeadEffect>,
+    /// For the same acts, if they change the figures: the rules that the new figures break.
+    #[prost(string, repeated, tag = "15")]
+    pub broken_rules: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// A group's total before and after an act.
+#[derive(serde::Serialize)]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TotalEffect {
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// State delegate equivalents with four decimals, or votes.
+    #[prost(string, tag = "2")]
+    pub before: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub after: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "4")]
+    pub national_before: u64,
+    #[prost(uint64, tag = "5")]
+    pub national_after: u64,
+}
+/// The names of the leading groups before and after an act; several in a tie.
+#[derive(serde::Serialize)]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct LeadEffect {
+    /// The name of a county; empty for the whole election.
+    #[prost(string, tag = "1")]
+    pub area: ::prost::alloc::string::String,
+    #[prost(string, repeated, tag = "2")]
+    pub before: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(string, repeated, tag = "3")]
+    pub after: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// The state of the whole election.
 #[derive(serde::Serialize)]
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct NightState {
     /// Units on the roster in force; those with a report; and of these the verified, the published and those under review.
+    /// The canary is not among them.
     #[prost(uint64, tag = "1")]
     pub units: u64,
     #[prost(uint64, tag = "2")]
@@ -2488,7 +2536,7 @@ pub mod effects_server {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetExportRequest {
-    /// csv, csv-wide, json or nist.
+    /// press, csv, csv-wide, json or nist.
     #[prost(string, tag = "1")]
     pub format: ::prost::alloc::string::String,
     /// Read from this node's own state without asking the majority.

@@ -27,10 +27,12 @@ const FILES: [&str; 13] = [
 ];
 
 /// Messages of `tally.v1` that are shown as JSON. Their fields keep their names, except those in [`FIELDS`].
-const SHOWN: [&str; 21] = [
+const SHOWN: [&str; 23] = [
     "ActEffect",
     "NightState",
     "UnitEffect",
+    "TotalEffect",
+    "LeadEffect",
     "Exception",
     "EarlyReport",
     "ResultsSnapshot",
@@ -58,7 +60,7 @@ const UNLESS_ZERO: &str = r#"skip_serializing_if = "crate::json::is_zero""#;
 const IF_ANY: &str = r#"skip_serializing_if = "Option::is_none""#;
 
 /// Fields of these messages that serde writes differently.
-const FIELDS: [(&str, &str); 29] = [
+const FIELDS: [(&str, &str); 30] = [
     ("ResultsSnapshot.root", HEX),
     ("ResultsSnapshot.linearizable", CONFIRMED),
     ("ResultsSnapshot.national", UNLESS_EMPTY),
@@ -67,6 +69,7 @@ const FIELDS: [(&str, &str); 29] = [
     ("ResultsSnapshot.pools", UNLESS_EMPTY),
     ("ResultsSnapshot.units", UNLESS_EMPTY),
     ("ResultsSnapshot.certification", IF_ANY),
+    ("ResultsSnapshot.units_impossible", IF_ANY),
     (
         "ResultsSnapshot.first_results",
         r#"skip_serializing_if = "String::is_empty""#,

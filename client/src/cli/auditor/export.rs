@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 use client_core::connection::Connections;
+use export::Download;
 use proto::v1;
 use serde_json::json;
 
@@ -19,6 +20,7 @@ A node offers a file only after it has read it back and compared every figure. T
 the file's hash, and a NIST file also against the rules of its format.
 
 Examples:
+  tally export --format press --out results.csv
   tally export --format csv > results.csv
   tally export --format nist --out results.json
   tally export --format json | jq '.units[0]'")]
@@ -39,6 +41,8 @@ pub(crate) struct ExportResults {
 /// A format of results.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Format {
+    /// A table for people and Excel: names, precincts, counties and the total.
+    Press,
     /// A table with one figure in each row.
     Csv,
     /// A table with one unit in each row.
@@ -86,12 +90,13 @@ pub(crate) struct Feed {
 }
 
 impl Format {
-    const fn of_export(self) -> export::Format {
+    const fn of_export(self) -> Download {
         match self {
-            Self::Csv => export::Format::CsvTidy,
-            Self::CsvWide => export::Format::CsvWide,
-            Self::Json => export::Format::Json,
-            Self::Nist => export::Format::Nist,
+            Self::Press => Download::Press,
+            Self::Csv => Download::Data(export::Format::CsvTidy),
+            Self::CsvWide => Download::Data(export::Format::CsvWide),
+            Self::Json => Download::Data(export::Format::Json),
+            Self::Nist => Download::Data(export::Format::Nist),
         }
     }
 }

@@ -102,15 +102,22 @@ pub(crate) fn percent(part: u64, whole: u64) -> String {
 }
 
 fn area_words(area: &v1::AreaResult) -> String {
+    let impossible = impossible_words(area.units_impossible).map(|words| format!("\n{words}"));
     format!(
-        "{} ({}), {} of {} units reported, {} verified\n{}",
+        "{} ({}), {} of {} units reported, {} verified\n{}{}",
         area.name,
         area.id,
         area.units_reported,
         area.units_total,
         area.units_verified,
-        totals(&area.groups, &area.recomputed, &area.verified)
+        totals(&area.groups, &area.recomputed, &area.verified),
+        impossible.unwrap_or_default()
     )
+}
+
+fn impossible_words(units: u64) -> Option<String> {
+    let noun = if units == 1 { "unit" } else { "units" };
+    (units > 0).then(|| format!("these sums include {units} {noun} whose figures cannot be right"))
 }
 
 /// Whether the group has any people, votes or delegates.
@@ -129,6 +136,10 @@ impl Snapshot {
                 &self.wire.verified
             )
         )];
+        let withdrawn = self.wire.statewide.iter();
+        let withdrawn = withdrawn.filter(|row| self.wire.withdrawn.contains(&row.group));
+        parts.extend(withdrawn.map(|row| format!("{} has withdrawn", row.name)));
+        parts.extend(self.wire.units_impossible.and_then(impossible_words));
         if let Some(national) = self.national_words() {
             parts.push(national);
         }

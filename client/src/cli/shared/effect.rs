@@ -105,6 +105,8 @@ impl<'e> Effect<'e> {
             rows.push(row("published", format!("stays at {}", published(&after))));
         }
         rows.extend(self.unit_rows());
+        rows.extend(answer.totals.iter().map(total_row));
+        rows.extend(answer.leads.iter().map(lead_row));
         if rows.is_empty() {
             rows.push(row("results", "no figure changes"));
         }
@@ -139,6 +141,8 @@ impl<'e> Effect<'e> {
                 .to_owned()
         });
         let mut warnings: Vec<String> = closes.into_iter().chain(self.staying()).collect();
+        let broken = answer.broken_rules.iter();
+        warnings.extend(broken.map(|rule| format!("the new figures break a rule: {rule}")));
         warnings.extend(self.overtaken());
         warnings.extend(self.unreported());
         warnings.extend(self.merged_after_report());
@@ -275,6 +279,28 @@ pub(crate) fn exception(exception: &Exception) -> String {
         reported,
     } = exception;
     format!("{name} ({scope}, {reported} reported)")
+}
+
+fn total_row(total: &v1::TotalEffect) -> String {
+    let (name, before, after) = (&total.name, &total.before, &total.after);
+    let national = match (total.national_before, total.national_after) {
+        (before, after) if before == after => String::new(),
+        (before, after) => format!("; national delegates {after} instead of {before}"),
+    };
+    row(
+        "total",
+        format!("{name} {after} instead of {before}{national}"),
+    )
+}
+
+fn lead_row(lead: &v1::LeadEffect) -> String {
+    let (before, after) = (lead.before.join(" and "), lead.after.join(" and "));
+    let area = if lead.area.is_empty() {
+        "the election"
+    } else {
+        &lead.area
+    };
+    row("lead", format!("{after} instead of {before}, in {area}"))
 }
 
 fn night_changes(before: &NightState, after: &NightState) -> Vec<String> {

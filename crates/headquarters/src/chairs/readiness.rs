@@ -19,6 +19,7 @@ impl<T: Tables> Headquarters<'_, T> {
         let counties: BTreeMap<&str, &str> = counties
             .map(|county| (county.id.as_str(), county.name.as_str()))
             .collect();
+        let rules = self.rows.ledger().shared_rules()?;
         let present = self.rows.present()?;
         let calls = self.rows.open_in(Queue::Calls)?;
         let of_chairs = calls.into_iter().filter(Item::is_of_chair);
@@ -26,12 +27,19 @@ impl<T: Tables> Headquarters<'_, T> {
             .filter_map(|call| Some((call.unit.clone()?, call)))
             .collect();
         let mut views = Vec::new();
-        for unit in roster.units() {
+        for unit in roster.units().filter(|unit| !unit.id.is_canary()) {
             let mut view = self.rows.view_of(&unit.id)?;
             let area = unit.kind.area();
             view.name.clone_from(&unit.name);
             area.clone_into(&mut view.county_id);
-            let county = counties.get(area).copied().unwrap_or(area);
+            let pools = rules.iter().flat_map(|rules| rules.pools());
+            let pool = pools.filter(|pool| pool.id.as_str() == area);
+            let mut names = counties
+                .get(area)
+                .copied()
+                .into_iter()
+                .chain(pool.map(|pool| pool.name.as_str()));
+            let county = names.next().unwrap_or(area);
             county.clone_into(&mut view.county);
             if let Some(call) = calls.remove(unit.id.as_str()) {
                 let by = self.rows.name_of(call.worker(&present))?;

@@ -32,6 +32,10 @@ pub struct ItemView {
     pub listener: Option<String>,
     /// Whether this person has read the whole sheet.
     pub read: bool,
+    /// Who made the newest reading, if it has a signed report. An operator signs figures that differ
+    /// from another reading only after the chair has confirmed them.
+    #[serde(default)]
+    pub last_signed_by: Option<PersonNumber>,
     /// How many other people have read it.
     pub read_by_others: usize,
     /// The names of the figures that others have read differently.
@@ -138,6 +142,7 @@ impl<T: Tables> Headquarters<'_, T> {
         };
         let sheet = call.as_ref().unwrap_or(&item);
         let own = sheet.reading_of(person).is_some();
+        let signed = sheet.readings.last().filter(|last| last.note.is_some());
         let remarks = item.remarks.iter().map(|remark| self.remark(remark));
         let remarks = remarks.collect::<Result<_, _>>()?;
         let listener = self.rows.listener_of(item.id)?.and_then(|item| item.holder);
@@ -159,6 +164,7 @@ impl<T: Tables> Headquarters<'_, T> {
             typed: typed_for(&item, person),
             listener,
             read: own,
+            last_signed_by: signed.map(|reading| reading.by),
             read_by_others: sheet.readings.len().saturating_sub(usize::from(own)),
             differs_in: differences
                 .iter()

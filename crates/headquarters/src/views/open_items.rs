@@ -31,6 +31,9 @@ pub struct OpenItem {
     pub from: String,
     /// Who or what it waits for while nobody works on it.
     pub awaits: WaitReason,
+    /// Whether it waits until the chair has answered a question.
+    #[serde(default)]
+    pub waits_for_chair: bool,
     /// The person who works on it.
     pub holder: Option<PersonNumber>,
     /// The person to whom a supervisor has assigned it.
@@ -112,7 +115,8 @@ impl<T: Tables> Headquarters<'_, T> {
             }
             ItemContent::Review { .. } => (ItemKind::Review, String::new()),
         };
-
+        let question = item.waits_for.map(|call| self.rows.open_item(call));
+        let question = question.transpose()?;
         Ok(OpenItem {
             id: item.id,
             queue: item.queue(),
@@ -121,6 +125,7 @@ impl<T: Tables> Headquarters<'_, T> {
             name,
             from,
             awaits: self.awaits(&item),
+            waits_for_chair: question.flatten().is_some(),
             holder: item.holder.map(|holder| holder.person),
             given_to: item.reserved_for(self.rows.now),
             read_by: item.readings.iter().map(|reading| reading.by).collect(),

@@ -1,8 +1,8 @@
 //! A preview equals the state after the same act was signed and applied.
 
-use caucus::{CountyId, Kind};
+use caucus::{Cell, ColumnId, CountyId, GroupId, Kind, Worksheet};
 use ledger::{Command, Memory, Outcome, UnixMillis};
-use receipt::leaf::{Close, Gate, StatedReason, Void};
+use receipt::leaf::{Answered, Close, CountAgain, Figures, Gate, StatedReason, Void};
 use testkit::{Fixture, Person};
 
 use super::*;
@@ -190,4 +190,39 @@ fn effect_has_the_refusal_of_an_act_that_comes_too_late() {
     let effect = night.effect(&second);
     assert!(!effect.refusal.is_empty());
     assert_eq!(effect.before, effect.after);
+}
+
+#[test]
+fn effect_of_a_correction_has_the_totals_and_the_broken_rules() {
+    let mut night = Night::reported();
+    let (unit, _) = night.precinct();
+    let sheet = View::new(&night.state).unit(&unit).unwrap().unwrap();
+    let sheet = sheet.worksheet.unwrap();
+    let slip = Cell::of(ColumnId::DELEGATES, &GroupId::parse("yang").unwrap());
+    let cells = sheet
+        .cells()
+        .iter()
+        .filter(|(cell, _)| *cell != slip)
+        .cloned();
+    let corrected = Worksheet::new(cells.chain([(slip.clone(), 430)]), Vec::new());
+    let Gate { header, reason, .. } = night.gate(Scope::All);
+    let effect = night.effect(&Leaf::Recanvass(Box::new(CountAgain {
+        header,
+        unit,
+        figures: Figures {
+            worksheet: corrected,
+            evidence: Vec::new(),
+        },
+        adopt: Answered::Yes,
+        reason,
+    })));
+    let yang = effect
+        .totals
+        .iter()
+        .find(|it| it.name == "Andrew Yang")
+        .unwrap();
+    assert!(yang.before != yang.after && yang.national_after > yang.national_before);
+    assert_eq!(effect.leads[0].after, ["Andrew Yang"]);
+    let is_over = |rule: &String| rule.starts_with("E_over_awarded");
+    assert!(effect.broken_rules.iter().any(is_over), "{effect:?}");
 }

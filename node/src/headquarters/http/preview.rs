@@ -9,7 +9,8 @@ use axum::http::StatusCode;
 use axum::response::Response;
 use caucus::{CountyId, UnitId};
 use export::Shown;
-use ledger::{Release, View, as_if_each_decided};
+use export::page::Colours;
+use ledger::{Fault, Overlay, Release, Tables, View, as_if_each_decided};
 use note::b64;
 use receipt::leaf::Scope;
 use serde::Serialize;
@@ -26,28 +27,65 @@ pub(crate) async fn preview(
     State(core): State<Arc<Core>>,
     Query(query): Query<BTreeMap<String, String>>,
 ) -> Result<Response, Problem> {
-    let release = match query.get("act").map(String::as_str) {
-        Some("publish") => Release::Released,
-        Some("hold") => Release::Withheld,
-        Some(_) | None => return Err(Problem::bad("`act` is publish or hold")),
-    };
-    let scope = match (query.get("county"), query.get("unit")) {
-        (Some(county), _) => CountyId::parse(county).map(Scope::County),
-        (None, Some(unit)) => UnitId::parse(unit).map(Scope::Unit),
-        (None, None) => Ok(Scope::All),
-    };
-    let scope = scope.map_err(|_| Problem::bad("this cannot be the id of a county or a unit"))?;
-    let with_named = query.get("named").is_some_and(|named| named == "true");
+    let decision = Decision::of(&query)?;
     let reading = core.read_tables(ReadFor::Chair, move |core, tables| {
-        let mut scopes = vec![scope.clone()];
-        if with_named {
-            let exceptions = View::new(tables).exceptions(&scope, release)?;
-            scopes.extend(exceptions.into_iter().map(|exception| exception.scope));
-        }
-        let then = as_if_each_decided(tables, &scopes, release)?;
+        let then = decision.applied_to(tables)?;
         snapshot::read(core, &View::new(&then), Detail::Areas, Shown::Released)
     });
     Ok(answer::json(StatusCode::OK, &published(&reading.await?)))
+}
+
+/// `GET /v1/headquarters/page?act=&county=&unit=&named=`: the same as the results page would get it.
+pub(crate) async fn page(
+    State(core): State<Arc<Core>>,
+    Query(query): Query<BTreeMap<String, String>>,
+) -> Result<Response, Problem> {
+    let decision = Decision::of(&query)?;
+    let reading = core.read_tables(ReadFor::Chair, move |_, tables| {
+        let then = decision.applied_to(tables)?;
+        export::page::Totals::read(&View::new(&then), &Colours::default())
+    });
+    Ok(answer::json(StatusCode::OK, &reading.await?))
+}
+
+/// A publish or hold that is not signed yet.
+struct Decision {
+    release: Release,
+    scope: Scope,
+    /// Whether it is also made for the narrower scopes that earlier acts have named.
+    with_named: bool,
+}
+
+impl Decision {
+    fn of(query: &BTreeMap<String, String>) -> Result<Self, Problem> {
+        let release = match query.get("act").map(String::as_str) {
+            Some("publish") => Release::Released,
+            Some("hold") => Release::Withheld,
+            Some(_) | None => return Err(Problem::bad("`act` is publish or hold")),
+        };
+        let scope = match (query.get("county"), query.get("unit")) {
+            (Some(county), _) => CountyId::parse(county).map(Scope::County),
+            (None, Some(unit)) => UnitId::parse(unit).map(Scope::Unit),
+            (None, None) => Ok(Scope::All),
+        };
+        let scope =
+            scope.map_err(|_| Problem::bad("this cannot be the id of a county or a unit"))?;
+        let with_named = query.get("named").is_some_and(|named| named == "true");
+        Ok(Self {
+            release,
+            scope,
+            with_named,
+        })
+    }
+
+    fn applied_to<T: Tables>(self, tables: &T) -> Result<Overlay<'_, T>, Fault> {
+        let mut scopes = vec![self.scope.clone()];
+        if self.with_named {
+            let exceptions = View::new(tables).exceptions(&self.scope, self.release)?;
+            scopes.extend(exceptions.into_iter().map(|exception| exception.scope));
+        }
+        as_if_each_decided(tables, &scopes, self.release)
+    }
 }
 
 /// `GET /v1/headquarters/effect?text=`

@@ -31,12 +31,16 @@ pub(crate) async fn room(
     let reading = core.read_tables(ReadFor::Chair, move |core, tables| {
         let work = Headquarters::new(tables, core.clock.millis().get());
         let view = View::new(tables);
-        let expected = view
-            .shared_roster()?
-            .map_or(0, |roster| roster.unit_count());
+        let roster = view.shared_roster()?;
+        let mut units = roster.iter().flat_map(|roster| roster.units());
+        let canary = units.find(|unit| unit.id.is_canary());
+        let canarys_report = canary.map(|unit| view.head(&unit.id)).transpose()?;
+        let expected = roster.as_ref().map_or(0, |roster| roster.unit_count());
+        let expected = u64::try_from(expected).unwrap_or(u64::MAX);
+        let reported = view.counts()?.reported;
         let pace = Pace {
-            reported: view.counts()?.reported,
-            expected: u64::try_from(expected).unwrap_or(u64::MAX),
+            reported: reported.saturating_sub(canarys_report.flatten().is_some().into()),
+            expected: expected.saturating_sub(canary.is_some().into()),
             came,
             within: Duration::from_secs(seconds),
         };
@@ -45,6 +49,20 @@ pub(crate) async fn room(
             forecast: work.forecast(pace)?,
             machines: machines(core),
         })
+    });
+    Ok(answer::json(StatusCode::OK, &reading.await?))
+}
+
+/// `GET /v1/headquarters/reviews`: the reviews that somebody has begun, for signed-in people.
+pub(crate) async fn reviews(
+    State(core): State<Arc<Core>>,
+    SignedIn(person): SignedIn,
+) -> Result<Response, Problem> {
+    person.ok_or(Refusal::SignedOut)?;
+    let reading = crate::headquarters::work::read(&core, |work| {
+        let mut items = work.open_items()?;
+        items.retain(|item| item.queue == headquarters::Queue::Review);
+        Ok(items)
     });
     Ok(answer::json(StatusCode::OK, &reading.await?))
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, HeaderValue, StatusCode};
-use axum::response::Response;
+use axum::response::{IntoResponse as _, Response};
 use caucus::UnitId;
 use headquarters::{COPY_MEDIA_TYPES, Headquarters, ListedScan, ScanList};
 use ledger::{Fault, Release, Tables, View};
@@ -15,6 +15,7 @@ use serde::Serialize;
 
 use super::images::check_viewer;
 use super::signed_in::SignedIn;
+use crate::caching::Published;
 use crate::figures::unit::county_name;
 use crate::front::answer::{self, TaggedContent};
 use crate::front::path::image_hash;
@@ -22,17 +23,18 @@ use crate::front::problem::Problem;
 use crate::headquarters::images::find;
 use crate::{Core, ReadFor};
 
-/// How long caches keep a copy. A withdrawn copy is gone after this time.
-const FOR_AN_HOUR: &str = "public, max-age=3600";
+/// A copy that was withheld or taken back must vanish from caches, also while no node answers. The answer that it is
+/// missing is cached too, because only a new answer replaces the copy.
+const BRIEFLY: &str = "public, max-age=1, must-revalidate";
 
 /// A released copy of a sheet.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(crate) struct ReleasedScan {
     /// SHA-256 of the photograph, as in the log, in base64.
-    original: String,
+    pub(crate) original: String,
     /// SHA-256 of the copy, in base64.
-    copy: String,
+    pub(crate) copy: String,
     media_type: String,
     /// The note that two people have signed.
     note: String,
@@ -60,10 +62,21 @@ pub(crate) fn of_unit<T: Tables>(tables: &T, unit: &UnitId) -> Result<Vec<Releas
 pub(crate) async fn scan(
     State(core): State<Arc<Core>>,
     Path(image): Path<String>,
+    published: Published,
     headers: HeaderMap,
+) -> Response {
+    let answer = released_copy(core, &image, &headers).await.into_response();
+    let is_final = answer.status() == StatusCode::NOT_FOUND || answer.status().as_u16() < 400;
+    (published.kept(is_final.then_some(BRIEFLY)), answer).into_response()
+}
+
+async fn released_copy(
+    core: Arc<Core>,
+    image: &str,
+    headers: &HeaderMap,
 ) -> Result<Response, Problem> {
     let missing = || Problem::not_found("no released scan has this hash");
-    let hash = image_hash(&image)?;
+    let hash = image_hash(image)?;
     let kind = core.read_tables(ReadFor::Public, move |_, tables| {
         released_kind(tables, &hash)
     });
@@ -72,10 +85,10 @@ pub(crate) async fn scan(
     let tag = HeaderValue::try_from(format!("\"{image}\""));
     let tagged = TaggedContent {
         tag: &tag.map_err(|_| missing())?,
-        keep: FOR_AN_HOUR,
+        keep: BRIEFLY,
         kind,
     };
-    Ok(tagged.answer(&headers, || (None, bytes)))
+    Ok(tagged.answer(headers, || (None, bytes)))
 }
 
 /// The media type of a released copy, if the public may see it now.

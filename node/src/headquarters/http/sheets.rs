@@ -52,7 +52,8 @@ pub(crate) async fn list(
         };
         let comments = work.comment_counts()?;
         let people = names(&work)?;
-        let rows = roster.units().map(|unit| {
+        let precincts = roster.units().filter(|unit| !unit.id.is_canary());
+        let rows = precincts.map(|unit| {
             let sheet = night.sheets().get(&unit.id);
             let signers = sheet.iter().flat_map(|sheet| &sheet.signers);
             let mut people: Vec<String> = signers

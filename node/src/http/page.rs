@@ -1,0 +1,137 @@
+//! The documents of the results page (`export::page`). Their addresses have no query, so a cache can ignore all queries.
+
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use axum::extract::{Path, State};
+use axum::http::{HeaderMap, StatusCode};
+use axum::response::{IntoResponse as _, Response};
+use export::page::{Colours, Counties, Precinct, Precincts, Scan, Totals};
+use ledger::{Fault, Tables, View};
+
+use super::packed::PackedJson;
+use crate::caching::Published;
+use crate::figures::newest::Newest;
+use crate::figures::timeline_reader::TimelineReader;
+use crate::front::answer;
+use crate::front::path::unit_id;
+use crate::front::problem::Problem;
+use crate::headquarters::http::scans;
+use crate::process::lock;
+use crate::{Core, ReadFor};
+
+/// The largest age of a document that was made for another reader. A cache adds up to three seconds, and a hold must
+/// be visible within five.
+const FRESH: Duration = Duration::from_millis(500);
+
+/// The number of corrections on the front page.
+const NEWEST_CORRECTIONS: usize = 4;
+
+/// The last documents.
+#[derive(Debug, Default)]
+pub(super) struct PageCache {
+    documents: Newest<Document, PackedJson>,
+    colours: Mutex<Colours>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Document {
+    Totals,
+    Counties,
+    Precincts,
+    Corrections,
+}
+
+impl PageCache {
+    /// The totals of the state that `view` shows.
+    pub(super) fn totals<T: Tables>(
+        &self,
+        core: &Core,
+        view: &View<'_, T>,
+    ) -> Result<Option<Totals>, Fault> {
+        let mut colours = lock(&self.colours);
+        colours.read(view)?;
+        let mut totals = Totals::read(view, &colours)?;
+        if let Some(totals) = &mut totals {
+            totals.time_zone = core.publisher.time_zone.clone().map(|zone| zone.0);
+        }
+        Ok(totals)
+    }
+
+    async fn make(
+        self: Arc<Self>,
+        core: &Arc<Core>,
+        timeline: &TimelineReader,
+        document: Document,
+    ) -> Result<(u64, PackedJson), Problem> {
+        match document {
+            Document::Totals => {
+                PackedJson::read(core, move |core, view| {
+                    sized(view, self.totals(core, view)?)
+                })
+                .await
+            }
+            Document::Counties => {
+                PackedJson::read(core, |_, view| sized(view, Counties::read(view)?)).await
+            }
+            Document::Precincts => {
+                PackedJson::read(core, |_, view| sized(view, Precincts::read(view)?)).await
+            }
+            Document::Corrections => {
+                let timeline = timeline.read(core).await?;
+                let read = PackedJson::read(core, move |_, view| {
+                    let newest = timeline.corrections().newest(view, NEWEST_CORRECTIONS)?;
+                    Ok((timeline.size().get(), newest))
+                });
+                read.await
+            }
+        }
+    }
+}
+
+fn sized<T: Tables, D>(view: &View<'_, T>, document: D) -> Result<(u64, D), Fault> {
+    Ok((view.tree_size()?.get(), document))
+}
+
+/// The parts that the handler of a document needs.
+type Parts = (
+    State<Arc<Core>>,
+    State<Arc<PageCache>>,
+    State<Arc<TimelineReader>>,
+    Published,
+    HeaderMap,
+);
+
+/// `GET /v1/page/totals`, `counties`, `precincts` and `corrections`
+pub(super) async fn document(
+    document: Document,
+    (State(core), State(cache), State(timeline), published, headers): Parts,
+) -> Result<Response, Problem> {
+    let make = async || Arc::clone(&cache).make(&core, &timeline, document).await;
+    let size = core.applied_size().get();
+    let newest = cache.documents.get(document, size, FRESH, make).await?;
+    Ok((published, newest.answer(&headers)).into_response())
+}
+
+/// `GET /v1/page/precinct/{unit}`
+pub(super) async fn precinct(
+    State(core): State<Arc<Core>>,
+    Path(unit): Path<String>,
+    published: Published,
+) -> Result<Response, Problem> {
+    let id = unit_id(&unit)?;
+    let reading = core.read_tables(ReadFor::Public, move |_, tables| {
+        let Some(mut precinct) = Precinct::read(&View::new(tables), &id)? else {
+            return Ok(None);
+        };
+        let released = scans::of_unit(tables, &id)?.into_iter();
+        precinct.scans.extend(released.map(|scan| Scan {
+            original: scan.original,
+            copy: scan.copy,
+        }));
+        Ok(Some(precinct))
+    });
+    let found = reading.await?.map(|it| answer::json(StatusCode::OK, &it));
+    let missing = || Problem::not_found(format!("the roster has no unit `{unit}`"));
+    Ok((published, found.ok_or_else(missing)).into_response())
+}
