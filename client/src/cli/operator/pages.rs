@@ -7,27 +7,11 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
 use client_core::connection::NodeAddress;
-use note::b64;
-use rust_embed::RustEmbed;
 use serde_json::json;
 
 use crate::cli::shared::files::{self, Room};
+use crate::cli::shared::page_files::{PACKED, PageFiles, policy};
 use crate::cli::shared::{Exit, Failure, Outcome, Output};
-
-/// The files that `ops/pages` builds.
-#[derive(RustEmbed)]
-#[folder = "web/dist"]
-#[allow_missing = true]
-struct PageFiles;
-
-/// The content security policy of the pages. Nodes that serve pages send the same one.
-const POLICY: &str = include_str!("../../../web/pages/policy.txt");
-
-/// The inline script of every page. The policy has its hash.
-const SECRET: &str = include_str!("../../../web/pages/secret.js");
-
-/// The endings of compressed copies. They are not written, because web servers compress files themselves.
-const PACKED: [&str; 2] = [".br", ".gz"];
 
 /// Write the pages as files, for a web server that no node controls.
 #[derive(Debug, Subcommand)]
@@ -138,13 +122,6 @@ fn page(html: &str, nodes: &[String]) -> String {
     );
     html.replacen(charset, &head, 1)
         .replace("href=\"/v1/", &format!("href=\"{first}/v1/"))
-}
-
-fn policy(nodes: &[String]) -> String {
-    let nodes: String = nodes.iter().flat_map(|node| [" ", node.as_str()]).collect();
-    let secret = b64::encode_hash(&merkle::sha256(SECRET.as_bytes()));
-    let policy = POLICY.trim().replace("{{nodes}}", &nodes);
-    policy.replace("{{secret}}", &secret)
 }
 
 fn readme(nodes: &[String]) -> String {

@@ -23,7 +23,7 @@
 //! tile/<L>/<N>[.p/<W>]     hashes
 //! tile/entries/<N>[.p/<W>] the leaves' own bytes
 //! bundle/                  manifests, their receipts, roster, rules, roll, policies
-//! index.html, README.txt   a description for people; nothing is derived from them
+//! index.html, README.txt   for people; nothing is derived from them. The client adds the results page
 //! ```
 //!
 //! Any web server can serve the folder, and it still verifies after the cluster was shut down. Data from

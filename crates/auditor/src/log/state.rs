@@ -14,7 +14,7 @@ use super::ids::Ids;
 
 /// The state during the replay of a folder's leaves.
 #[derive(Debug)]
-pub(super) struct State<'f> {
+pub struct State<'f> {
     memory: Memory,
     folder: &'f Folder,
     tree: &'f Hashes,

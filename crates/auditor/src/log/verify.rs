@@ -16,7 +16,8 @@ use receipt::{Bundle, Election, Leaf, LeafKind};
 use super::examine;
 use super::folder::{CHECKPOINT, FileError, Folder};
 use super::hashes::Hashes;
-use super::state::{State, bundle_of};
+pub use super::state::State;
+use super::state::bundle_of;
 
 /// A valid log.
 #[derive(Debug, Clone)]
@@ -114,6 +115,16 @@ pub fn verify(
     bundle: &Bundle,
     election: &Election,
 ) -> Result<Verified, VerifyError> {
+    verify_and_read(folder, bundle, election, |verified, _| verified)
+}
+
+/// Verifies the folder, and lets `read` look at the state that its leaves give.
+pub fn verify_and_read<R>(
+    folder: &Folder,
+    bundle: &Bundle,
+    election: &Election,
+    read: impl FnOnce(Verified, &State<'_>) -> R,
+) -> Result<R, VerifyError> {
     let signed = folder.checkpoint()?.ok_or(VerifyError::NoCheckpoint)?;
     let stated = signed.checkpoint();
     let endorsed = judge(&signed, election).map_err(|error| {
@@ -139,7 +150,7 @@ pub fn verify(
     }
     let counts = view.counts()?;
     let results = view.results(Basis::Reported)?;
-    Ok(Verified {
+    let verified = Verified {
         size: stated.size,
         root: stated.root,
         level: endorsed.level,
@@ -148,7 +159,8 @@ pub fn verify(
         reported: counts.reported,
         held: counts.held,
         statewide: results.map(|results| results.statewide).unwrap_or_default(),
-    })
+    };
+    Ok(read(verified, &state))
 }
 
 /// A checkpoint that enough nodes cosigned.

@@ -9,15 +9,18 @@ use clap::Args;
 use serde_json::json;
 
 use super::place::{self, InForce};
+use super::results_page;
 use crate::cli::shared::args::Remote;
+use crate::cli::shared::output::warn;
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output};
 
-/// Write the log and its bundle to a folder, or continue one.
+/// Write the log, its bundle and the results page to a folder, or continue one.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 The folder has the newest checkpoint, the tree and the leaves as c2sp.org/tlog-tiles lays them
 out, and the election bundle with a receipt for every manifest. Any web server can serve it
 unchanged, and `tally log verify --from DIR` needs nothing else, even without the cluster.
+Its index.html is the results page, with the published results as they follow from these leaves.
 
 Run the command again to fetch new leaves or to continue after an interruption. If the log is not
 the one in the folder, nothing is overwritten: the command saves both signed checkpoints in
@@ -42,6 +45,11 @@ impl Archive {
         let addresses: Vec<String> = self.from.into_iter().collect();
         let sources = place::sources(&addresses, &self.remote.network)?;
         let (kept, from) = fill(&self.folder, &sources, pin, InForce::ByReceipt).await?;
+        // The log is worth keeping even if this program cannot show its results.
+        let page = results_page::write(&Folder::at(&self.folder), pin);
+        if let Err(error) = &page {
+            warn(&format!("the archive has no results page: {error}"));
+        }
         let tree = kept.tree();
         let (folder, leaves) = (self.folder.display().to_string(), tree.size().get());
         let new = leaves.saturating_sub(from);
@@ -50,10 +58,19 @@ impl Archive {
             "folder": folder,
             "leaves": leaves,
             "new": new,
+            "results_page": page.is_ok(),
             "root": root.unwrap_or_default(),
         });
         output.result("tally.log-archived/v1", &archived, || {
-            format!("{leaves} leaves in `{folder}`, {new} of them new")
+            let page = page.as_ref().map(|()| {
+                format!(
+                    "\n`{folder}/index.html` is the results page; put the folder on a web server"
+                )
+            });
+            format!(
+                "{leaves} leaves in `{folder}`, {new} of them new{}",
+                page.unwrap_or_default()
+            )
         })
     }
 }

@@ -1,0 +1,142 @@
+//! Adds the results page to an archive, so that the results stay online on any web server.
+//!
+//! ```text
+//! index.html, assets/   the page
+//! results/              its documents and two tables, computed from the folder's own leaves
+//! ```
+
+use std::io;
+
+use auditor::log::folder::Folder;
+use auditor::log::packed;
+use auditor::log::verify::{Verified, VerifyError, verify_and_read};
+use export::page::{Colours, CorrectionLog, Counties, Precinct, Precincts, Totals};
+use export::{Download, DownloadFault, Edition, Format, Issuer, Moment, Publication};
+use ledger::{Fault, Tables, View};
+use merkle::LeafIndex;
+use receipt::Fingerprint;
+use serde::Serialize;
+
+use crate::cli::shared::page_files::{PACKED, PageFiles, policy};
+
+const DOCUMENTS: &str = "results";
+
+/// Why an archive has no results page.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum NoPage {
+    #[error("this program was built without the pages")]
+    NotBuilt,
+    #[error(transparent)]
+    Log(#[from] VerifyError),
+    #[error(transparent)]
+    State(#[from] Fault),
+    #[error(transparent)]
+    Table(#[from] DownloadFault),
+    #[error(transparent)]
+    Write(#[from] io::Error),
+}
+
+/// Verifies the log in the folder, and writes the page with its published results.
+pub(super) fn write(folder: &Folder, pin: Fingerprint) -> Result<(), NoPage> {
+    // The documents of an earlier run may have figures that are withheld now.
+    match std::fs::remove_dir_all(folder.path().join(DOCUMENTS)) {
+        Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error.into()),
+        Ok(()) | Err(_) => {}
+    }
+    let html = PageFiles::get("board.html").ok_or(NoPage::NotBuilt)?;
+    let (bundle, election) = packed::open(folder, Some(pin))?;
+    let as_of = verify_and_read(folder, &bundle, &election, |verified, state| {
+        let as_of = cosigned_at(&verified);
+        write_documents(folder, &View::new(state), as_of).map(|()| as_of)
+    })??;
+    for name in PageFiles::iter().filter(|name| name.starts_with("assets/")) {
+        let is_packed = PACKED.iter().any(|end| name.ends_with(end));
+        if let Some(file) = PageFiles::get(&name).filter(|_| !is_packed) {
+            folder.write(&name, &file.data)?;
+        }
+    }
+    let html = page(&String::from_utf8_lossy(&html.data), as_of);
+    Ok(folder.write("index.html", html.as_bytes())?)
+}
+
+/// When the first signer cosigned the checkpoint, in Unix seconds.
+fn cosigned_at(verified: &Verified) -> u64 {
+    let times = verified.signers.iter().map(|(_, time)| time.get());
+    times.min().unwrap_or_default()
+}
+
+fn write_documents<T: Tables>(
+    folder: &Folder,
+    view: &View<'_, T>,
+    as_of: u64,
+) -> Result<(), NoPage> {
+    let mut colours = Colours::default();
+    colours.read(view)?;
+    write_json(folder, "totals", &Totals::read(view, &colours)?)?;
+    write_json(folder, "counties", &Counties::read(view)?)?;
+    write_json(folder, "precincts", &Precincts::read(view)?)?;
+    let corrections = corrections(view)?.newest(view, usize::MAX)?;
+    write_json(folder, "corrections", &corrections)?;
+    for unit in view.units()? {
+        let name = format!("precinct/{}", unit.id);
+        write_json(folder, &name, &Precinct::read(view, &unit.id)?)?;
+    }
+    let publication = Moment::from_unix(as_of).map(|at| Publication::of(view, edition(at)));
+    if let Some(publication) = publication.transpose()?.flatten() {
+        for table in [Download::Press, Download::Data(Format::CsvWide)] {
+            let name = format!("{DOCUMENTS}/{}.csv", table.as_str());
+            folder.write(&name, &table.checked(&publication)?)?;
+        }
+    }
+    Ok(())
+}
+
+fn write_json(folder: &Folder, name: &str, document: &impl Serialize) -> io::Result<()> {
+    let name = format!("{DOCUMENTS}/{name}.json");
+    folder.write(&name, &serde_json::to_vec(document)?)
+}
+
+/// An archive has only the newest checkpoint, so each change has the time that its signer states.
+fn corrections<T: Tables>(view: &View<'_, T>) -> Result<CorrectionLog, Fault> {
+    let mut log = CorrectionLog::default();
+    for leaf in (0..view.tree_size()?.get()).map(LeafIndex::new) {
+        let changes = view.unit_changes(leaf)?;
+        for change in changes.iter().filter(|it| it.before.head.is_some()) {
+            let claimed = view.changes(leaf, 1)?.pop().and_then(|it| it.claimed);
+            log.add(view, (leaf, claimed.unwrap_or_default().get()), change)?;
+        }
+    }
+    Ok(log)
+}
+
+/// The two tables name neither the publisher nor the day.
+fn edition(generated: Moment) -> Edition {
+    Edition {
+        issuer: Issuer {
+            name: String::new(),
+            abbreviation: String::new(),
+            state: String::new(),
+        },
+        day: generated.day(),
+        generated,
+        build: String::new(),
+    }
+}
+
+/// Makes the page work in any folder of a web server, and tells it that it is an archive.
+fn page(html: &str, as_of: u64) -> String {
+    let is_for_nodes =
+        |line: &&str| line.contains("rel=\"preload\"") || line.contains("rel=\"manifest\"");
+    let lines: Vec<&str> = html.lines().filter(|line| !is_for_nodes(line)).collect();
+    let charset = "<meta charset=\"utf-8\">";
+    let head = format!(
+        "{charset}\n<meta http-equiv=\"Content-Security-Policy\" content=\"{}\">\n\
+         <meta name=\"tally-archive\" content=\"{as_of}\">",
+        policy(&[])
+    );
+    lines
+        .join("\n")
+        .replacen(charset, &head, 1)
+        .replace("=\"/assets/", "=\"assets/")
+        .replace("/v1/exports/press", &format!("{DOCUMENTS}/press.csv"))
+}

@@ -1,0 +1,27 @@
+//! The pages that this program contains, and their content security policy.
+
+use note::b64;
+use rust_embed::RustEmbed;
+
+/// The files that `ops/pages` builds.
+#[derive(RustEmbed)]
+#[folder = "web/dist"]
+#[allow_missing = true]
+pub(crate) struct PageFiles;
+
+/// The content security policy of the pages. Nodes that serve pages send the same one.
+const POLICY: &str = include_str!("../../../web/pages/policy.txt");
+
+/// The inline script of every page. The policy has its hash.
+const SECRET: &str = include_str!("../../../web/pages/secret.js");
+
+/// The endings of compressed copies. They are not written, because web servers compress files themselves.
+pub(crate) const PACKED: [&str; 2] = [".br", ".gz"];
+
+/// The policy for pages that may send requests to these nodes.
+pub(crate) fn policy(nodes: &[String]) -> String {
+    let nodes: String = nodes.iter().flat_map(|node| [" ", node.as_str()]).collect();
+    let secret = b64::encode_hash(&merkle::sha256(SECRET.as_bytes()));
+    let policy = POLICY.trim().replace("{{nodes}}", &nodes);
+    policy.replace("{{secret}}", &secret)
+}
