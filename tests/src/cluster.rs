@@ -134,11 +134,11 @@ impl Cluster {
     /// any of the nodes.
     pub fn show_pages(&self) -> anyhow::Result<Vec<SocketAddr>> {
         let places = ports::free(self.written.node_configs.len())?;
-        let origins: Vec<String> = places.iter().map(|it| format!("http://{it}")).collect();
-        let api = format!("[api]\npages = {origins:?}\n");
+        let all: Vec<String> = places.iter().map(ToString::to_string).collect();
         for (config, place) in self.written.node_configs.iter().zip(&places) {
-            let text = std::fs::read_to_string(config)?.replacen("[api]\n", &api, 1);
-            std::fs::write(config, format!("{text}\n[pages]\nlisten = \"{place}\"\n"))?;
+            let text = std::fs::read_to_string(config)?;
+            let pages = format!("[pages]\nlisten = \"{place}\"\nnodes = {all:?}\n");
+            std::fs::write(config, format!("{text}\n{pages}"))?;
         }
         Ok(places)
     }

@@ -19,6 +19,7 @@
 
 mod contest;
 mod fixture;
+mod invented;
 mod mail_server;
 mod night;
 mod places;

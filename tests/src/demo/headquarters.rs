@@ -58,7 +58,8 @@ pub(super) async fn furnish(
         .await?;
     let listed = (1_000..).zip(cluster.made.units.keys());
     let listed = listed.map(|(number, unit): (u32, _)| {
-        let name = format!("Chair of {unit}");
+        let place = night.roster.unit(unit).map_or("", |it| &it.name);
+        let name = format!("Chair of {place}");
         let phone = format!("515 555 {number}");
         (unit, ChairContact { name, phone })
     });
@@ -67,13 +68,13 @@ pub(super) async fn furnish(
         if number < CALLS {
             let call = Wish::Call {
                 phone: format!("515 555 01{number:02}"),
-                caller: format!("Chair of {}", report.unit),
+                caller: format!("Chair of {}", night.unit(report).name),
             };
             place.chair_asks(cluster, &report.unit, call).await?;
             continue;
         }
-        let (title, sideways) = (report.unit.to_string(), number % 2 == 1);
-        let image = photograph(&title, &night.rules, &report.worksheet, sideways)?;
+        let (title, sideways) = (&night.unit(report).name, number % 2 == 1);
+        let image = photograph(title, &night.rules, &report.worksheet, sideways)?;
         place
             .photograph(cluster, &report.unit, "image/jpeg", &image)
             .await?;

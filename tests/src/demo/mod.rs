@@ -51,6 +51,7 @@ pub async fn run(options: &DemoOptions) -> anyhow::Result<Summary> {
         binary: beside_this_program("tally-node")?,
     };
     let cluster = Cluster::prepare(spec)?;
+    cluster.configure("\n[publisher]\ntime_zone = \"America/Chicago\"\n")?;
     let pages = cluster.show_pages()?;
     let mut cluster = cluster.begin().await?;
     let watching = if options.observe {
@@ -93,6 +94,9 @@ fn make_night(options: &DemoOptions) -> anyhow::Result<Night> {
         Scale::iowa_2020()
     };
     let mut night = Night::of(options.kind.into(), options.seed, &scale);
+    if !options.real_names {
+        night = night.with_invented_names();
+    }
     let telephone =
         Telephone::parse(TELEPHONE).context("the demo's telephone number is not one")?;
     night.rules = night.rules.with_telephone(telephone);

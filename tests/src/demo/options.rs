@@ -40,6 +40,9 @@ pub struct DemoOptions {
     /// count (votes-STATE.csv, turnout-STATE.csv)
     #[arg(long, value_name = "DIR")]
     pub feed: Option<PathBuf>,
+    /// Keep the names of 2020 in a generated night, as the tests of the pages expect
+    #[arg(long, hide = true)]
+    pub real_names: bool,
     /// Leave the cluster up, and print its addresses and commands to try
     #[arg(long)]
     pub keep: bool,

@@ -1,0 +1,93 @@
+//! Gives a generated night invented candidates, so that nobody sees made-up results under the names of real people.
+
+use caucus::{Cell, GroupId, Rules, Tie, Worksheet};
+
+use crate::night::Night;
+
+/// A real id, an invented one, and its name. Both columns of ids ascend, so the order of the groups stays.
+const CANDIDATES: [(&str, &str, &str); 11] = [
+    ("bennet", "achterberg", "Thomas Achterberg"),
+    ("biden", "brandvold", "Lena Brandvold"),
+    ("bloomberg", "calloway", "Ruth Calloway"),
+    ("buttigieg", "delacroix", "Omar Delacroix"),
+    ("gabbard", "fairweather", "Grace Fairweather"),
+    ("klobuchar", "halloran", "Victor Halloran"),
+    ("patrick", "lindqvist", "Priya Lindqvist"),
+    ("sanders", "okafor", "Marisol Okafor"),
+    ("steyer", "szabados", "Irene Szabados"),
+    ("warren", "whitcombe", "Daniel Whitcombe"),
+    ("yang", "yamada", "Samuel Yamada"),
+];
+
+impl Night {
+    /// The same generated night with invented candidates and an invented title.
+    #[must_use]
+    pub fn with_invented_names(mut self) -> Self {
+        let title = match self.rules.award() {
+            Some(_) => "title Example Party Caucuses",
+            None => "title Example Party Straw Poll",
+        };
+        let text = self
+            .rules
+            .to_string()
+            .replace("outside Iowa", "outside the state");
+        let lines = text.lines().map(|line| {
+            let is_of =
+                |(real, ..): &&(&str, &str, &str)| line.starts_with(&format!("group {real} "));
+            match CANDIDATES.iter().find(is_of) {
+                Some((_, id, name)) => format!("group {id} {name}\n"),
+                None if line.starts_with("title ") => format!("{title}\n"),
+                None => [line, "\n"].concat(),
+            }
+        });
+        self.rules = Rules::parse(&lines.collect::<String>()).expect("only names have changed");
+        for report in &mut self.reports {
+            report.worksheet = renamed(&report.worksheet);
+        }
+        self
+    }
+}
+
+fn renamed(sheet: &Worksheet) -> Worksheet {
+    let cells = sheet.cells().iter().map(|(cell, number)| {
+        let (column, group) = (cell.column, cell.group.as_ref().map(invented));
+        (Cell { column, group }, *number)
+    });
+    let ties = sheet.ties.iter().map(|tie| {
+        let groups = tie.groups().iter().map(invented).collect();
+        Tie::new(tie.kind(), groups, invented(tie.settled_for()), tie.by())
+            .expect("only names have changed")
+    });
+    Worksheet::new(cells, ties.collect())
+}
+
+fn invented(group: &GroupId) -> GroupId {
+    let found = CANDIDATES.iter().find(|(real, ..)| *real == group.as_str());
+    let id = found.map_or(group.as_str(), |(_, id, _)| id);
+    GroupId::parse(id).expect("a short token")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{Contest, Scale};
+
+    #[test]
+    fn with_invented_names_leaves_no_real_name_and_changes_no_finding() {
+        for contest in [Contest::Iowa2020, Contest::Nevada2020, Contest::Count] {
+            let real = Night::of(contest, 7, &Scale::units(240));
+            let night = real.clone().with_invented_names();
+            let text = format!("{} {:?}", night.rules, night.reports).to_lowercase();
+            for (name, ..) in CANDIDATES {
+                assert!(!text.contains(name), "{contest:?}: {name}");
+            }
+            let codes = |night: &Night| -> Vec<_> {
+                let reports = night.reports.iter();
+                let found = reports
+                    .flat_map(|it| caucus::findings(night.unit(it), &night.rules, &it.worksheet));
+                found.map(|finding| finding.code).collect()
+            };
+            assert_eq!(codes(&night), codes(&real));
+        }
+    }
+}
