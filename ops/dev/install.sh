@@ -5,11 +5,13 @@
 #   ops/dev/install.sh pages   Node with npm, for the pages
 #   ops/dev/install.sh watch   Prometheus and Alertmanager
 #   ops/dev/install.sh package tools for building the Debian package
-#   ops/dev/install.sh test    all of these, Chromium, HAProxy, Dovecot, libheif, Poppler, systemd-analyze, ip (network
-#                              namespaces), faketime, systemd-nspawn and mmdebstrap (Debian machines)
+#   ops/dev/install.sh test    all of these, Chromium, HAProxy, nginx, Dovecot, libheif, Poppler, systemd-analyze, ip
+#                              (network namespaces), faketime, systemd-nspawn and mmdebstrap (Debian machines)
 #   ops/dev/install.sh ops     all of these, and tools for building the container image
 #   ops/dev/install.sh lint    Node with npm, Python with venv, git and ShellCheck, for the linters
 #   ops/dev/install.sh bench   the packages of `build`, etcd for comparison, and Valgrind for counting instructions
+#   ops/dev/install.sh cache   the packages of `build`, nginx and wrk
+#   ops/dev/install.sh firefox the packages of `build`, and Firefox
 #
 # On Debian and Ubuntu it installs packages. On other systems it prints their names. It never installs the Rust
 # toolchain.
@@ -83,6 +85,11 @@ if [ "$want" = bench ]; then
     command -v etcd >/dev/null || missing+=(etcd-server)
     command -v valgrind >/dev/null || missing+=(valgrind)
 fi
+if [ "$want" = test ] || [ "$want" = cache ]; then
+    PATH=$PATH:/usr/sbin command -v nginx >/dev/null || missing+=(nginx-light)
+fi
+if [ "$want" = cache ]; then command -v wrk >/dev/null || missing+=(wrk); fi
+if [ "$want" = firefox ]; then command -v firefox-esr firefox >/dev/null || missing+=(firefox-esr); fi
 [ ${#missing[@]} -gt 0 ] || exit 0
 
 if ! command -v apt-get >/dev/null; then
