@@ -18,8 +18,8 @@ const TITLES = {
 const PAGES = Object.keys(TITLES);
 /** The oldest browsers that the pages support. `src/older.ts` adds what they lack. */
 const FLOOR = ["chrome90", "firefox90", "safari15"];
-/** The address of the results page's first figures, which `src/live.ts` defines. */
-const [, FIRST] = /^const FIRST = "(.+)";$/m.exec(readFileSync(here("src/live.ts"), "utf8"));
+/** The results page names its first figures, so that a slow network fetches them with the script. */
+const FIRST = "/v1/page/totals";
 /** Pages that work without a network after the first visit. */
 const OFFLINE = { "/report": "report", "/check": "check" };
 
@@ -76,7 +76,9 @@ const html = readFileSync(here("pages/page.html"), "utf8").replace("{{secret}}",
 for (const [page, title] of Object.entries(TITLES)) {
   const own = html.replace("{{title}}", title).replace("{{style}}", style).replace("{{license}}", license).replace("{{script}}", built(`src/${page}/main.tsx`));
   const first = page === "board" ? `<link rel="preload" href="${FIRST}" as="fetch" crossorigin>\n` : "";
-  writeFileSync(here(`dist/${page}.html`), own.replace("</head>", `${first}${preloads(built(`src/${page}/main.tsx`))}</head>`));
+  // Only the chair's page is installed as an app, and a cache for readers does not serve its manifest.
+  const linked = page === "report" ? own : own.replace(/<link rel="manifest".*\n/, "");
+  writeFileSync(here(`dist/${page}.html`), linked.replace("</head>", `${first}${preloads(built(`src/${page}/main.tsx`))}</head>`));
 }
 cpSync(here("public"), here("dist"), { recursive: true });
 

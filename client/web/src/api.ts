@@ -4,15 +4,11 @@ import { askAnyNode } from "./anywhere.ts";
 import { words } from "./words/report/index.ts";
 
 type Schemas = components["schemas"];
-export type Results = Schemas["ResultsSnapshot"];
-export type GroupResult = Schemas["GroupResult"];
-export type Area = Schemas["AreaResult"];
 export type Outlook = Schemas["Outlook"];
 export type Unit = Schemas["Unit"];
 export type UnitRow = Schemas["UnitRow"];
 export type SheetOfUnit = Schemas["Sheet"];
 export type CardOwner = Schemas["CardOwner"];
-export type Timeline = Schemas["Timeline"];
 export type NodeStatus = Schemas["Node"];
 
 /** A node's answer with an error status. The message is the node's text. */
@@ -58,8 +54,8 @@ export async function ask(path: string, asked: RequestInit): Promise<Response> {
   return answer;
 }
 
-/** Requests JSON. */
-export const get = async <T>(path: string): Promise<T> => (await ask(path, { headers: { accept: "application/json" } })).json() as Promise<T>;
+/** Requests JSON. With `no-cache` the browser uses no copy, not even one that is a second old. */
+export const get = async <T>(path: string, cache: RequestCache = "default"): Promise<T> => (await ask(path, { headers: { accept: "application/json" }, cache })).json() as Promise<T>;
 
 /** Converts a hash from base64, which signed notes use, to hexadecimal digits. */
 export const hexOf = (hash: string): string => Array.from(atob(hash), (one) => one.charCodeAt(0).toString(16).padStart(2, "0")).join("");

@@ -26,4 +26,4 @@ function groupsOf(cells: readonly string[], { result }: Unit): string {
 
 /** The findings that keep the unit under review. */
 export const openFindingsOf = (unit: Unit): string[] =>
-  sentencesOf(unit).filter(({ state }) => state === "open").map(({ groups, sentence }) => (groups === "" ? sentence : `${groups}: ${sentence}`));
+  [...new Set(sentencesOf(unit).filter(({ state }) => state === "open").map(({ groups, sentence }) => (groups === "" ? sentence : `${groups}: ${sentence}`)))];

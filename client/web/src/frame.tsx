@@ -1,56 +1,97 @@
-/** The head of every page: whether it is a rehearsal, the election's name and how old the figures are. */
+/** What every page has: the mark of a rehearsal, the election's title, and the links to the other pages. */
 import "./older.ts";
 import "./elsewhere.ts";
 import "./translation.ts";
 import type { ComponentChildren } from "preact";
-import { count, language, switchLanguage, time, words } from "./words/report/index.ts";
+import { language, switchLanguage, words } from "./words/report/index.ts";
 
-interface Place {
-  rehearsal: boolean;
-  election: string;
-  /** When the figures came, and the last leaf that they include. */
-  asOf?: { at: Date; leaf: number; node: string; seconds: number } | undefined;
-}
+type Links = readonly (readonly [address: string, name: string])[];
 
-/** A page shows the age of its figures once they are older than this. */
-const FRESH_SECONDS = 10;
+const LINKS: Links = [
+  ["/", words.board],
+  ["/check", words.checkReceipt],
+  ["/feeds", words.feeds],
+];
 
 interface Props {
-  place: Place | null;
-  wide?: boolean;
-  /** Hides the links to the other pages, which a person who enters a sheet does not need. */
-  isCalm?: boolean;
-  /** Uses the whole screen, for a workstation. */
-  isDesk?: boolean;
+  place: { rehearsal: boolean; title?: string | undefined } | null;
+  /** `calm` has no links, which a person who enters a sheet does not need. `desk` has its own bar instead of a header. */
+  kind?: "plain" | "calm" | "results" | "desk";
+  links?: Links | undefined;
   /** Replaces the line that marks a rehearsal. */
   banner?: string;
+  footer?: ComponentChildren;
   children: ComponentChildren;
 }
 
-export function Frame({ place, wide, isDesk = false, isCalm = isDesk, banner = place?.rehearsal === true ? words.rehearsal : "", children }: Props) {
-  const asOf = place?.asOf;
+export function Frame({
+  place,
+  kind = "plain",
+  links = LINKS,
+  banner = place?.rehearsal === true ? words.rehearsal : "",
+  footer = false,
+  children,
+}: Props) {
   return (
     <>
-      <header class={isCalm ? "calm" : ""}>
-        {banner !== "" && <div class="rehearsal">{banner}</div>}
-        <div class="line">
-        <strong>{place?.election ?? "Tally"}</strong>
-        {asOf !== undefined && <span title={words.source(count(asOf.leaf), asOf.node)}>{words.asOf(time(asOf.at))}</span>}
-        {asOf !== undefined && asOf.seconds > FRESH_SECONDS && <strong role="status">{words.old(asOf.seconds)}</strong>}
-        <nav class="end quiet" aria-label={words.pages}>
-          {!isCalm && <><a href="/">{words.board}</a> · <a href="/check">{words.checkReceipt}</a> · <a href="/feeds">{words.feeds}</a> ·{" "}</>}
-          <a href="?lang" lang={language === "es" ? "en" : "es"} onClick={(event) => { event.preventDefault(); switchLanguage(); }}>{words.otherLanguage}</a>
-        </nav>
-        </div>
-      </header>
-      <main class={isDesk ? "desk" : wide === true ? "wide" : isCalm ? "calm" : ""}>{children}</main>
+      {kind !== "desk" && (
+        <header class={kind}>
+          {banner !== "" && <div class="rehearsal">{banner}</div>}
+          <div class="line">
+            <strong>{place?.title || "Tally"}</strong>
+            <nav class="quiet" aria-label={words.pages}>
+              {kind !== "calm" &&
+                links.map(([address, name]) => (
+                  <a
+                    key={address}
+                    class="page"
+                    href={address}
+                    aria-current={[location.pathname, "#"].includes(address) ? "page" : undefined}
+                  >
+                    {name}
+                  </a>
+                ))}
+              <OtherLanguage />
+            </nav>
+          </div>
+        </header>
+      )}
+      <main class={kind}>{children}</main>
+      {footer !== false && (
+        <footer>
+          <div>{footer}</div>
+        </footer>
+      )}
     </>
   );
 }
 
-const SHAPES = { done: "✓", again: "!", wrong: "✕" };
+export function OtherLanguage() {
+  const other = language === "es" ? "en" : "es";
+  const follow = (event: MouseEvent): void => {
+    event.preventDefault();
+    switchLanguage();
+  };
+  return (
+    <a href={`?lang=${other}`} lang={other} onClick={follow}>
+      {words.otherLanguage}
+    </a>
+  );
+}
 
-/** A sentence whose meaning is also shown by a colour, a shape and a word. */
+const SHAPES = { done: "✓", again: "!", wrong: "✕", wait: "…" };
+
+/** A sentence whose meaning is also shown by a colour, a shape and a word. A missing answer is nobody's mistake. */
 export function Says({ what, children }: { what: keyof typeof SHAPES; children: ComponentChildren }) {
-  return <p class={what} role={what === "wrong" ? "alert" : undefined}><b>{SHAPES[what]} {words.meaning[what]}</b> {children}</p>;
+  const isSilence = [children].flat().some((child) => child === words.noAnswer);
+  const meaning = isSilence ? "wait" : what;
+  const role = meaning === "wrong" ? "alert" : meaning === "wait" ? "status" : undefined;
+  return (
+    <p class={meaning} role={role}>
+      <b>
+        {SHAPES[meaning]} {words.meaning[meaning]}
+      </b>{" "}
+      {children}
+    </p>
+  );
 }

@@ -14,6 +14,8 @@ const worker = self as unknown as {
 } & EventTarget;
 const own = `tally-${VERSION}`;
 
+const DESK = "/desk";
+
 /** The number of earlier builds whose scripts are kept. */
 const EARLIER = 2;
 
@@ -46,8 +48,16 @@ async function renewPolicy(path: string): Promise<void> {
   if (now.ok && (await kept?.text()) === (await now.clone().text())) await cache.put(path, now);
 }
 
+/** The desk's page comes from its node if that answers. The stored copy is for a reload while the node is down. */
+async function desk(request: Request): Promise<Response> {
+  const cache = await worker.caches.open(own);
+  const now = await fetch(request).catch(() => undefined);
+  return (now === undefined || now.status >= 500 ? await cache.match(DESK, ANY) : undefined) ?? now ?? Response.error();
+}
+
 worker.addEventListener("install", (event) => {
-  const filled = worker.caches.open(own).then((cache) => cache.addAll(KEPT));
+  // Nodes refuse the desk's page outside the networks of headquarters.
+  const filled = worker.caches.open(own).then((cache) => Promise.all([cache.addAll(KEPT), cache.add(DESK).catch(() => undefined)]));
   (event as Lasting).waitUntil(filled.then(() => worker.skipWaiting()));
 });
 
@@ -58,6 +68,7 @@ worker.addEventListener("activate", (event) => {
 worker.addEventListener("fetch", (event) => {
   const { request } = event as Fetching;
   const { origin, pathname } = new URL(request.url);
+  if (request.mode === "navigate" && origin === worker.location.origin && pathname === DESK) return (event as Fetching).respondWith(desk(request));
   const isPart = KEPT.includes(pathname) || pathname.startsWith("/assets/");
   if (request.method !== "GET" || origin !== worker.location.origin || !isPart) return;
   (event as Fetching).respondWith(answer(request, pathname));

@@ -1,37 +1,64 @@
-/** The list of corrections. Each is a sentence with the figures before and after it. */
-import type { Timeline } from "../api.ts";
-import { words } from "../words/index.ts";
-import { count, when } from "./numbers.ts";
-import type { Known } from "./sets.ts";
+/** The corrections. Each is a sentence with who made it, the figures before and after, and the reason. */
+import { day, minute, words } from "../words/index.ts";
+import { addressOfUnit, CORRECTIONS } from "./addresses.ts";
+import { ALL_CORRECTIONS, type Change, type Corrections, pathOf, type Totals, useKnown } from "./documents.ts";
+import { count } from "./numbers.ts";
 
-type Change = Timeline["changes"][number];
+/** How many corrections the front page shows, and how many cells each names there. */
+const [NEWEST, CELLS] = [3, 3];
 
-/** How many sentences are visible at first, and how many cells each sentence names. */
-const [FIRST, CELLS] = [5, 3];
-
-export function Changes({ changes, rules }: { changes: readonly Change[]; rules: Known | undefined }) {
-  if (changes.length === 0) return null;
-  const list = (some: readonly Change[]) => <ul class="changes">{some.map((change) => <Sentence key={`${change.leaf} ${change.unit}`} change={change} rules={rules} />)}</ul>;
+export function NewestChanges({ totals }: { totals: Totals }) {
+  const found = useKnown<Corrections>(pathOf("corrections"), totals);
+  if (found === null) return null;
   return (
-    <section>
-      <h2>{words.changes}</h2>
-      {list(changes.slice(0, FIRST))}
-      {changes.length > FIRST && <details><summary>{words.allChanges(count(changes.length))}</summary>{list(changes.slice(FIRST))}</details>}
+    <section class="log">
+      <div class="heading">
+        <h2>{words.changes}</h2>
+      </div>
+      {found.total === 0 && <p class="notes">{words.noChanges}</p>}
+      <List totals={totals} changes={found.changes.slice(0, NEWEST)} cells={CELLS} />
+      {found.total > NEWEST && <a href={CORRECTIONS}>{words.allChanges(count(found.total))}</a>}
     </section>
   );
 }
 
-function Sentence({ change: { time: at, unit, name, county, kind, reason, cells }, rules }: { change: Change; rules: Known | undefined }) {
-  const rest = cells.length - CELLS;
-  const columns = rules === null || rules === undefined ? [] : [...rules.form.room, ...rules.form.columns];
+export function AllChanges({ totals }: { totals: Totals }) {
+  const found = useKnown<Pick<Corrections, "changes">>(ALL_CORRECTIONS, totals);
   return (
-    <li>
-      <span class="soft">{when(at)}</span> <a href={`#unit=${encodeURIComponent(unit)}`}>{name}</a>{county === "" ? "" : ` (${county})`} {words.change[kind] ?? kind}
-      {cells.slice(0, CELLS).map(({ column, group, before, after }, index) => (
-        <span key={`${column} ${group}`}>{index === 0 ? ": " : "; "}{columns.find(({ id }) => id === column)?.name ?? words.column[column] ?? column}{group === "" ? "" : ` ${group}`} <s>{count(before)}</s> → <strong>{count(after)}</strong></span>
-      ))}
-      {rest > 0 && ` ${words.moreCells(rest)}`}
-      {reason !== undefined && <> <q>{reason}</q></>}
-    </li>
+    <>
+      <h1>{words.changes}</h1>
+      {found === null ? (
+        <p role="status">{words.waitingForNode}</p>
+      ) : (
+        <List totals={totals} changes={found.changes} cells={Number.POSITIVE_INFINITY} />
+      )}
+      {found?.changes.length === 0 && <p>{words.noChanges}</p>}
+    </>
+  );
+}
+
+function List({ totals, changes, cells: most }: { totals: Totals; changes: readonly Change[]; cells: number }) {
+  const columnOf = (id: string): string => totals.columns[id] ?? words.column[id] ?? id;
+  return (
+    <ul class="changes">
+      {changes.map(({ leaf, time, unit, name, county, kind, recount, reason, cells }) => {
+        const [at, what] = [new Date(1000 * time), kind === "adopt" && recount ? "recount" : kind];
+        const figures = cells
+          .slice(0, most)
+          .map(({ column, group, before, after }) =>
+            words.changedCell([group, columnOf(column)].filter(Boolean).join(", "), count(after), count(before)),
+          );
+        return (
+          <li key={`${leaf} ${unit}`}>
+            <small>{[`${minute(at)}, ${day(at)}`, county].filter(Boolean).join(" · ")}</small>
+            <a href={addressOfUnit(unit)} translate={false}>
+              {name}
+            </a>{" "}
+            {words.change[what] ?? what}. {figures.join(" ")}
+            {cells.length > most && ` ${words.moreCells(cells.length - most)}`} {reason != null && <q>{reason}</q>}
+          </li>
+        );
+      })}
+    </ul>
   );
 }

@@ -1,44 +1,143 @@
-/** The table of counties and satellites: how many precincts are released, and the figures of every group. */
-import type { Area, GroupResult, Results } from "../api.ts";
+/** The table of counties and satellites, the largest first, and the search for a county or a precinct. */
+import { useState } from "preact/hooks";
 import { words } from "../words/index.ts";
-import { type Looks, Spot, lookOf } from "./colours.tsx";
-import { MapOfCounties } from "./map.tsx";
-import { count } from "./numbers.ts";
-import { type DataSet, groupsIn } from "./sets.ts";
+import { addressOfArea } from "./addresses.ts";
+import { type Area, type Counties, type Precincts, pathOf, type Totals, useKnown } from "./documents.ts";
+import { UnitList } from "./lists.tsx";
+import { count, margin, share } from "./numbers.ts";
+import { colourOf, type DataSet, publishedIn, type Row, rank } from "./ranking.ts";
+import { searchFor } from "./search.ts";
 
-/** The counties, followed by the pools in which satellites are counted. */
-export const areasIn = ({ counties, pools }: Results): Area[] => [...(counties ?? []), ...(pools ?? [])];
+/** The number of counties that are shown at first, of candidates with a column, and of precincts that a search shows. */
+const [FIRST, COLUMNS, FOUND] = [7, 4, 50];
 
-export const addressOf = ({ id }: Area): string => `#county=${encodeURIComponent(id)}`;
-
-export function Counties({ results, looks, set }: { results: Results; looks: Looks; set: DataSet }) {
-  const groups = groupsIn(results.statewide).filter((group) => set.weight(group) > 0).sort((a, b) => set.weight(b) - set.weight(a));
+export function CountyTable({
+  totals,
+  counties: { counties, pools },
+  set,
+}: {
+  totals: Totals;
+  counties: Counties;
+  set: DataSet;
+}) {
+  const [typed, setTyped] = useState("");
+  const [isWhole, setWhole] = useState(false);
+  const isSearch = typed.trim() !== "";
+  // The search runs in the page, because a cache cannot keep the answers to free text.
+  const precincts = useKnown<Precincts>(isSearch ? pathOf("precincts") : null, totals);
+  const all = [...[...counties].sort((one, other) => other.progress.units - one.progress.units), ...pools];
+  const areas = isSearch ? searchFor(typed, all, ({ name }) => name) : all;
+  const nameOf = (area: string): string => all.find(({ id }) => id === area)?.name ?? "";
+  const units = searchFor(typed, precincts?.units ?? [], ({ id, name, area }) => `${name} ${nameOf(area)} ${id}`);
+  const leaders = rank(totals.groups, totals.whole, set.at)
+    .rows.filter(({ value }) => value > 0)
+    .slice(0, COLUMNS);
+  const isCut = !isWhole && !isSearch && all.length > FIRST + 1;
   return (
     <section>
-      <h2>{words.counties}</h2>
-      <MapOfCounties areas={results.counties ?? []} looks={looks} set={set} />
-      <div class="scroll" tabIndex={0} role="region" aria-label={words.counties}>
-        <table class="whole counties">
-          <thead><tr><th>{words.county}</th><th>{words.released}</th>{groups.map(({ group, name }) => <th key={group}><Spot look={lookOf(looks, group)} />{name}</th>)}</tr></thead>
+      <div class="heading">
+        <h2>{words.counties}</h2>
+        <input
+          id="find"
+          class="quiet"
+          type="search"
+          autocomplete="off"
+          aria-label={words.find}
+          placeholder={words.find}
+          value={typed}
+          onInput={({ currentTarget }) => setTyped(currentTarget.value)}
+        />
+      </div>
+      {areas.length > 0 && (
+        <table class={isCut ? "counties" : "counties open"}>
+          <thead>
+            <tr>
+              <th scope="col">{words.county}</th>
+              <th scope="col" class="left">
+                {words.leadIn(set.name)}
+              </th>
+              {leaders.map(({ id, short }) => (
+                <th key={id} scope="col" class="wider">
+                  {short}
+                </th>
+              ))}
+              <th scope="col">{words.precinctsIn}</th>
+            </tr>
+          </thead>
           <tbody>
-            {areasIn(results).map((area) => (
-              <tr key={area.id}>
-                <th scope="row"><a href={addressOf(area)}>{area.name}</a></th>
-                <td>{count(area.units_released)}/{count(area.units_total)}</td>
-                {groups.map(({ group }) => <Figure key={group} row={area.groups.find((row) => row.group === group)} most={mostIn(area, set)} set={set} />)}
-              </tr>
+            {areas.map((area, at) => (
+              <County key={area.id} totals={totals} area={area} set={set} columns={leaders} isFurther={at >= FIRST} />
             ))}
           </tbody>
         </table>
+      )}
+      {isCut && (
+        <button class="plain" type="button" onClick={() => setWhole(true)}>
+          {words.showAllCounties(count(counties.length), pools.length > 0)}
+        </button>
+      )}
+      {areas.some(({ progress }) => progress.impossible > 0) && <p class="notes">† {words.aboutImpossible}</p>}
+      <div aria-live="polite" id="found">
+        {precincts !== null && <UnitList units={units.slice(0, FOUND)} nameOf={nameOf} />}
+        {precincts !== null && units.length > FOUND && (
+          <p class="notes">{words.moreFound(count(units.length - FOUND))}</p>
+        )}
+        {precincts !== null && units.length + areas.length === 0 && <p>{words.noSuchPlace}</p>}
       </div>
     </section>
   );
 }
 
-const mostIn = ({ groups }: Area, set: DataSet): number => Math.max(...groupsIn(groups).map((row) => set.weight(row)), 0);
-
-/** A group's figure in a county. The leader's is bold. */
-function Figure({ row, most, set }: { row: GroupResult | undefined; most: number; set: DataSet }) {
-  if (row === undefined || set.weight(row) === 0) return <td>–</td>;
-  return <td>{set.weight(row) === most ? <strong>{set.shown(row)}</strong> : set.shown(row)}</td>;
+function County({
+  totals,
+  area,
+  set,
+  columns,
+  isFurther,
+}: {
+  totals: Totals;
+  area: Area;
+  set: DataSet;
+  columns: readonly Row[];
+  isFurther: boolean;
+}) {
+  const { rows, sum, leaders, lead } = rank(totals.groups, area, set.at);
+  const [leader] = leaders;
+  const [published, { units, unpublished, impossible }] = [publishedIn(area.progress), area.progress];
+  const isWithheld = totals.withheld.some(({ scope }) => scope === "all" || scope === `county ${area.id}`);
+  const nothing =
+    published > 0 || unpublished === 0 ? words.noResults : isWithheld ? words.isWithheld : words.notPublished;
+  return (
+    <tr class={isFurther ? "further" : ""}>
+      <th scope="row">
+        <a href={addressOfArea(area.id)} translate={false}>
+          {area.name}
+        </a>
+      </th>
+      <td class="left">
+        {leader === undefined ? (
+          <span class="soft">{nothing}</span>
+        ) : leaders.length > 1 ? (
+          `${words.tied}: ${leaders.map(({ short }) => short).join(", ")}`
+        ) : (
+          <>
+            <i class={`dot ${colourOf(leader)}`} />
+            {leader.short} <b>+{margin((100 * lead) / sum)}</b>
+          </>
+        )}
+        {impossible > 0 && "†"}
+      </td>
+      {columns.map(({ id }) => (
+        <td key={id} class={leaders.some((one) => one.id === id) ? "wider most" : "wider less"}>
+          {sum === 0 ? "–" : share(rows.find((row) => row.id === id)?.value ?? 0, sum)}
+        </td>
+      ))}
+      <td class="in">
+        {count(published)}/{count(units)}
+        <span class="wider">
+          <i style={{ width: `${(100 * published) / units}%` }} />
+        </span>
+      </td>
+    </tr>
+  );
 }

@@ -1,42 +1,60 @@
-/** The first sentences: who leads, by how much, and whether the lead can still change. */
-import type { GroupResult, Outlook, Results } from "../api.ts";
-import { words } from "../words/index.ts";
-import { count, dayOf, margin } from "./numbers.ts";
-import { groupsIn, isCount } from "./sets.ts";
+/** The first sentences: who leads and by how much, how official that is, and what is missing. */
+import type { Outlook } from "../api.ts";
+import { date, day, percent, time, words } from "../words/index.ts";
+import type { Area, Totals } from "./documents.ts";
+import { count, margin } from "./numbers.ts";
+import { missingIn, publishedIn, rank, setsOf } from "./ranking.ts";
 
-/** State delegate equivalents have four decimals. */
-const UNITS = 10_000;
-
-/** The leader and the lead, from released figures only. */
-export function headline(results: Results): string {
-  if (results.units_reported === 0) return words.nobodyReported;
-  if (results.units_released === 0) return words.nothingReleased;
-  const inVotes = isCount(results);
-  const units = ({ sde, result }: GroupResult): number => (inVotes ? (result ?? 0) : Math.round(UNITS * Number(sde)));
-  const [leader, second] = groupsIn(results.statewide).sort((one, other) => units(other) - units(one));
-  if (leader === undefined || units(leader) === 0) return words.noVotes;
-  if (second === undefined) return words.only(leader.name);
-  const lead = units(leader) - units(second);
-  const tied = groupsIn(results.statewide).filter((group) => units(group) === units(leader)).map(({ name }) => name);
-  if (lead === 0) return words.level(tied.slice(0, -1).join(", "), tied.at(-1) ?? "");
-  return inVotes ? words.leadsByVotes(leader.name, count(lead), second.name) : words.leads(leader.name, margin(lead / UNITS), second.name);
+/** The leader of an area and the lead, in the set that ranks the groups. */
+export function headline(totals: Totals, area: Area = totals.whole): string {
+  const [set] = setsOf(totals);
+  const { leaders, second, lead, sum } = rank(totals.groups, area, 0);
+  const [leader] = leaders;
+  if (set === undefined || leader === undefined) return sum > 0 ? words.onlyWriteIns : words.noVotes;
+  const names = leaders.map(({ short }) => short);
+  if (names.length > 1) return words.level(names.slice(0, -1).join(", "), names.at(-1) ?? "");
+  const name = leader.withdrawn ? words.whoWithdrew(leader.short) : leader.short;
+  if (second === undefined) return words.only(name);
+  return set.unit === 1
+    ? words.leadsByVotes(name, second.short, count(lead))
+    : words.leads(name, second.short, margin(lead / set.unit));
 }
 
-/** The date on which two publishers certified the results. Null before that, and while some results are withheld. */
-export function official({ certification: signed, units_reported: reported, units_released: released }: Results): string | null {
-  if (signed === undefined || released < reported) return null;
-  return (signed.corrected ? words.correctedSince : words.certified)(dayOf(signed.time));
+/** The headline while nothing is published. */
+export function waitingHeadline({ whole, withheld, first_results: first }: Totals, now: Date): string {
+  if (withheld.some(({ scope, units }) => scope === "all" || units > 0)) return words.allWithheld;
+  if (whole.progress.unpublished > 0) return words.nothingPublished;
+  const expected = first === null ? now : new Date(first);
+  return expected > now ? words.resultsExpected(time(expected), day(expected)) : words.nobodyReported;
 }
 
-/** Whether open precincts can change the lead; null until that is known. */
-export function prospect(results: Results, outlook: Outlook | null): { isDecided: boolean; sentence: string } | null {
-  // The outlook arrives later than the figures. A node of an earlier version may include withheld figures in it.
-  if (results.units_released === 0 || outlook?.unreleased !== false) return null;
-  const contest = outlook.contests.find(({ id }) => id === "state");
-  const inVotes = isCount(results);
-  const weight = ({ sde, result }: GroupResult): number => (inVotes ? (result ?? 0) : Number(sde));
-  const [leader] = groupsIn(results.statewide).sort((one, other) => weight(other) - weight(one));
-  if (contest === undefined || leader === undefined || ![contest.leader, ...(contest.tied ?? [])].includes(leader.group)) return null;
-  if (contest.decided) return { isDecided: true, sentence: words.decided };
-  return contest.units_open === 0 ? null : { isDecided: false, sentence: words.open(contest.units_open) };
+/** Results are certified while they equal the totals that the publishers signed, and none of them is withheld. */
+export const isCertified = ({ certified, whole }: Totals): boolean =>
+  certified !== null && !certified.corrected && whole.progress.unpublished === 0;
+
+/** One line on what is missing. `outlook` arrives later than the totals. */
+export function status(totals: Totals, outlook: Outlook | null): string {
+  const { certified, whole } = totals;
+  const [published, missing] = [publishedIn(whole.progress), missingIn(whole.progress)];
+  const { units, under_review: review, unpublished } = whole.progress;
+  const signed = certified === null ? "" : date(new Date(1000 * certified.time));
+  if (isCertified(totals)) {
+    const open = [missing > 0 && words.neverReported(missing), review > 0 && words.stillInReview(review)];
+    return [words.certifiedOn(signed), ...open].filter(Boolean).join(" ");
+  }
+  const part =
+    published < units / 100
+      ? words.fewIn(published)
+      : (unpublished > 0 ? words.sharePublished : words.shareIn)(percent(published, units).replace(" ", ""));
+  const last = certified?.corrected === true ? words.correctedSince(signed) : prospect(totals, outlook);
+  return `${published === units ? words.allIn : part} ${last}`.trim();
+}
+
+/** Whether open precincts can change the lead. Empty unless the outlook is about the leader that the page shows. */
+function prospect({ groups, whole }: Totals, outlook: Outlook | null): string {
+  const contest = outlook?.unreleased === false ? outlook.contests.find(({ id }) => id === "state") : undefined;
+  const [leader] = rank(groups, whole, 0).leaders;
+  if (contest === undefined || leader === undefined || contest.units_open === 0) return "";
+  if (![contest.leader, ...(contest.tied ?? [])].includes(leader.id)) return "";
+  return contest.decided ? words.decided : words.canChange;
 }

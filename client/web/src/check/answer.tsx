@@ -48,11 +48,16 @@ export function Answer({ judgement }: { judgement: Checked }) {
   const isGood = verdict.kind === "recorded";
   // A second entry may mark a number as unreadable.
   const figures = isGood && leaf !== null && !/^(attendees|votes|delegates|cell) (.* )?-$/m.test(leaf.text) ? leaf.figures : null;
+  const mayCount = isGood && (leaf?.report !== null || figures !== null);
+  const now = useNow(mayCount ? unit : null);
+  // A reader may see only the first screen, so it must say if a genuine report no longer counts.
+  const isOutdated = look === "done" && leaf?.type !== "attest" && typeof now !== "string" && countingIn(now) !== hash;
+  const outdated = (one: Unit): Told => [say.outdated, (one.head === null ? say.nothingCounts : say.replaced)(name ?? ""), `${say.genuine}: ${told[1]}`];
   return (
     <>
-      <Panel look={look} told={told} />
+      {isOutdated ? <Panel look="again" told={outdated(now)} /> : <Panel look={look} told={told} />}
       {figures !== null && <Numbers figures={figures} rules={opened.rules} />}
-      {isGood && unit !== null && name !== null && <Now unit={unit} name={name} hash={hash} mayCount={leaf?.report !== null || figures !== null} />}
+      {isGood && unit !== null && name !== null && <Now unit={unit} name={name} hash={hash} now={mayCount ? now : null} />}
       <details>
         <summary>{say.steps}</summary>
         <p>{say.stepsHint}</p>
@@ -111,17 +116,26 @@ function Numbers({ figures, rules }: { figures: Figures; rules: Rules }) {
 }
 
 /** The precinct's current state according to a node. No receipt can prove it. */
-function Now({ unit, name, hash, mayCount }: { unit: string; name: string; hash: string; mayCount: boolean }) {
+function useNow(unit: string | null): Unit | "asking" | "offline" {
   const [now, setNow] = useState<Unit | "asking" | "offline">("asking");
-  useEffect(() => { void get<Unit>(`/v1/units/${encodeURIComponent(unit)}`).then(setNow, () => setNow("offline")); }, [unit]);
+  useEffect(() => { setNow("asking"); if (unit !== null) void get<Unit>(`/v1/units/${encodeURIComponent(unit)}`).then(setNow, () => setNow("offline")); }, [unit]);
+  return now;
+}
+
+/** The hash of the leaf whose figures count. */
+const countingIn = ({ head, trail, figures_leaf: leaf }: Unit): string | undefined =>
+  head === null ? undefined : (trail.find(({ leaf_index: index }) => index === leaf)?.leaf_hash ?? head.leaf_hash);
+
+/** `now` is null for an entry that cannot count. */
+function Now({ unit, name, hash, now }: { unit: string; name: string; hash: string; now: ReturnType<typeof useNow> | null }) {
   const see = <p><a href={`/#unit=${encodeURIComponent(unit)}`}>{say.seeUnit(name)}</a></p>;
-  if (!mayCount) return see;
+  if (now === null) return see;
   return <section><h2>{say.now}</h2>{typeof now === "string" ? <p role="status">{now === "asking" ? say.asking : say.cannotAsk}</p> : <Standing unit={now} name={name} hash={hash} />}{see}</section>;
 }
 
-function Standing({ unit: { head, trail, figures_leaf: leaf, result }, name, hash }: { unit: Unit; name: string; hash: string }) {
+function Standing({ unit, name, hash }: { unit: Unit; name: string; hash: string }) {
+  const [{ head, result }, counting] = [unit, countingIn(unit)];
   if (head === null) return <Notice>{say.nothingCounts(name)}</Notice>;
-  const counting = trail.find(({ leaf_index: index }) => index === leaf)?.leaf_hash ?? head?.leaf_hash;
   if (counting !== hash) return <><Notice>{say.replaced(name)}</Notice><p><a class="button second" href={`#leaf=${counting}`}>{say.seeNewer}</a></p></>;
   const sentence = say.standing[result.standing];
   return <>{result.standing === "held" ? <Notice>{sentence}</Notice> : <p>{sentence}</p>}{!result.released && <p>{say.notReleased}</p>}</>;

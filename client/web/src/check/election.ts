@@ -9,7 +9,7 @@ import { askAnyNode } from "../anywhere.ts";
 import { type Rules, parseRules } from "../caucus/rules.ts";
 
 /** `rules` contain the names of groups and columns, `names` those of precincts. */
-export interface Opened { election: Election; rules: Rules; names: ReadonlyMap<string, string>; place: { rehearsal: boolean; election: string } }
+export interface Opened { election: Election; rules: Rules; names: ReadonlyMap<string, string>; place: { rehearsal: boolean; title: string } }
 
 const KEPT = "tally-election";
 
@@ -64,6 +64,6 @@ async function open(): Promise<Opened> {
     election,
     rules: parseRules(fromUtf8(text) ?? ""),
     names: new Map([...roster.values()].map(({ id, name }) => [id, name])),
-    place: { rehearsal: manifest.kind === "rehearsal", election: manifest.election },
+    place: { rehearsal: manifest.kind === "rehearsal", title: parseRules(fromUtf8(text) ?? "").title },
   };
 }

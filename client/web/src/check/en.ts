@@ -26,6 +26,7 @@ export const en = {
   secondEntry: (unit: string) => `A second person recorded exactly these numbers for ${unit}.`,
   countedAgain: (unit: string) => `Headquarters checked ${unit} again and recorded exactly these numbers.`,
   entry: (unit: string | null) => `The election's log has exactly this entry${unit === null ? "" : ` about ${unit}`}.`,
+  outdated: "No longer counts",
   recorded: "Recorded",
   unknownSigner: (unit: string) => `The log has exactly these numbers for ${unit}. This page cannot check who signed them, because the key was added later. Ask headquarters.`,
   unread: (code: string) => `The log has a report with the code ${code}. To see its numbers, connect to a network and check again.`,

@@ -23,6 +23,7 @@ export const es: CheckWords = {
   secondEntry: (unit) => `Una segunda persona registró exactamente estos números para ${unit}.`,
   countedAgain: (unit) => `La sede revisó ${unit} otra vez y registró exactamente estos números.`,
   entry: (unit) => `El registro de la elección tiene exactamente esta entrada${unit === null ? "" : ` sobre ${unit}`}.`,
+  outdated: "Ya no cuenta",
   recorded: "Registrado",
   unknownSigner: (unit) => `El registro tiene exactamente estos números para ${unit}. Esta página no puede comprobar quién los firmó, porque la clave se agregó después. Pregunte a la sede.`,
   unread: (code) => `El registro tiene un reporte con el código ${code}. Para ver sus números, conéctese a una red y compruebe otra vez.`,

@@ -16,7 +16,7 @@ const hasReceipt = (): boolean => /[#&](code|leaf|receipt)=/.test(location.hash)
 const address = (hash: string): string => `${location.pathname}${location.search}${hash}`;
 
 function Checker() {
-  const [place, setPlace] = useState<{ rehearsal: boolean; election: string } | null>(null);
+  const [place, setPlace] = useState<{ rehearsal: boolean; title: string } | null>(null);
   const [text, setText] = useState("");
   const [isBusy, setBusy] = useState(hasReceipt);
   const [judgement, setJudgement] = useState<Judgement | null>(null);

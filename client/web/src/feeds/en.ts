@@ -2,8 +2,11 @@
 export const en = {
   title: "Results as data",
   lede: "Everybody gets the same figures at the same moment. You need no key and no permission.",
+  press: "Download the results for Excel (CSV)",
+  aboutPress: "Candidates, counties and precincts by name. The first row is the total, then come the counties, then the precincts. Filter the column “Level” before you add anything up.",
+  programs: "For programs",
   wide: "Download the table (CSV)",
-  aboutWide: "One row for each precinct. Add up its rows for any total: it has no other sums. It opens in Excel, Numbers and Google Sheets.",
+  aboutWide: "One row for each precinct. Add up its rows for any total: it has no other sums.",
   rehearsal: "In a rehearsal, the column “mode” says “rehearsal”. Do not publish those figures.",
 
   columnsTitle: "What the columns mean",
@@ -38,7 +41,7 @@ export const en = {
     ["released, withheld", "Whether the publishers have released the figures."],
     ["corrected", "The figures are not those that were reported first."],
     ["disputed", "An observer disputes the figures."],
-    ["recanvassed, recounted", "The sheet was checked again, or the votes were counted again."],
+    ["recanvassed, recounted", "Two reviewers have checked or corrected the sheet, or the votes were counted again."],
     ["late", "The report came after the night was closed."],
   ],
   findings: "Codes in the column “findings”",

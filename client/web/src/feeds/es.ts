@@ -4,8 +4,11 @@ import type { Words } from "./en.ts";
 export const es: Words = {
   title: "Resultados como datos",
   lede: "Todos reciben las mismas cifras en el mismo momento. No necesita clave ni permiso.",
+  press: "Descargar los resultados para Excel (CSV)",
+  aboutPress: "Candidatos, condados y precintos por su nombre. La primera fila es el total; siguen los condados y los precintos. Filtre la columna “Level” antes de sumar.",
+  programs: "Para programas",
   wide: "Descargar la tabla (CSV)",
-  aboutWide: "Una fila por precinto. Para cualquier total, sume sus filas: no contiene otras sumas. Se abre en Excel, Numbers y Google Sheets.",
+  aboutWide: "Una fila por precinto. Para cualquier total, sume sus filas: no contiene otras sumas.",
   rehearsal: "En un ensayo, la columna «mode» dice «rehearsal». No publique esas cifras.",
 
   columnsTitle: "Qué significan las columnas",

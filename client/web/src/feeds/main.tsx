@@ -1,8 +1,8 @@
 /** The page for data editors and programs: the results as a table, its columns, and a working example. */
 import { render } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { type NodeStatus, type Results, ask, get } from "../api.ts";
-import { type Rules, parseRules } from "../caucus/rules.ts";
+import { type NodeStatus, get } from "../api.ts";
+import type { Totals } from "../board/documents.ts";
 import { Frame } from "../frame.tsx";
 import { findings } from "../words/findings.ts";
 import { language } from "../words/report/index.ts";
@@ -13,27 +13,24 @@ import { es } from "./es.ts";
 
 const say = language === "es" ? es : en;
 
-/** The form of a count, whose columns the rule file defines. Null for an award. */
-async function countIn({ rules_hash: hash }: Results): Promise<Rules["form"] | null> {
-  if (hash === undefined) return null;
-  const rules = parseRules(await (await ask(`/v1/files/${hash}`, {})).text());
-  return rules.award === null ? rules.form : null;
-}
-
 function Feeds() {
   const [node, setNode] = useState<NodeStatus | null>(null);
-  const [form, setForm] = useState<Rules["form"] | null>(null);
+  const [totals, setTotals] = useState<Totals | null>(null);
   useEffect(() => {
+    // A cache for readers does not answer the first request.
     void get<NodeStatus>("/v1/status").then(setNode, () => undefined);
-    void get<Results>("/v1/results").then(countIn).then(setForm).catch(() => undefined);
+    void get<Totals>("/v1/page/totals").then(setTotals, () => undefined);
   }, []);
-  const columns = form === null ? null : [...form.room, ...form.columns].map(({ id, name }) => `${id} (${name})`).join(", ");
+  const columns = totals?.sets[0]?.id === "result" ? Object.entries(totals.columns).map(([id, name]) => `${id} (${name})`).join(", ") : null;
   return (
-    <Frame place={node}>
+    <Frame place={totals}>
       <h1>{say.title}</h1>
       <p>{say.lede}</p>
-      <p><a class="button" href="/v1/exports/csv-wide">{say.wide}</a></p>
-      <p>{say.aboutWide} {node?.rehearsal === true && say.rehearsal}</p>
+      <p><a class="button" href="/v1/exports/press">{say.press}</a></p>
+      <p>{say.aboutPress}</p>
+      <h2>{say.programs}</h2>
+      <p><a class="button second" href="/v1/exports/csv-wide">{say.wide}</a></p>
+      <p>{say.aboutWide} {totals?.rehearsal === true && say.rehearsal}</p>
       <h2>{say.columnsTitle}</h2>
       <Pairs rows={[...say.columns, ...(columns === null ? say.awardColumns : [])]} />
       {columns !== null && <p>{say.countColumns(columns)}</p>}

@@ -4,6 +4,7 @@ import { language } from "../words/report/index.ts";
 export const en = {
   told: "Headquarters sees that this card was opened, whether you have practised, and which of its messages you have read. It sees nothing that you type before you send your report.",
   fromHeadquarters: "From headquarters",
+  callSteps: "To report by telephone, have your paper sheet and a telephone code ready. You get two calls: a second person calls with the same word and takes your figures again. Your report counts after that call.",
   haveRead: "I have read this",
   earlierMessages: (count: number) => `Earlier messages from headquarters (${count})`,
   messageAt: (time: string) => `To chairs, ${time}`,
@@ -24,6 +25,7 @@ export const en = {
 export const es: typeof en = {
   told: "La sede ve que se abrió esta tarjeta, si usted practicó y qué mensajes ha leído. No ve nada de lo que escriba antes de enviar el reporte.",
   fromHeadquarters: "De la sede",
+  callSteps: "Para reportar por teléfono, tenga a mano su hoja de papel y un código telefónico. Recibirá dos llamadas: una segunda persona llama con la misma palabra y toma sus cifras otra vez. Su reporte cuenta después de esa llamada.",
   haveRead: "Lo he leído",
   earlierMessages: (count) => `Mensajes anteriores de la sede (${count})`,
   messageAt: (time) => `A los presidentes, ${time}`,

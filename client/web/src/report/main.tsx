@@ -93,10 +93,10 @@ function App() {
 
   const night = useLoaded(held === null ? null : () => import("./night.tsx"));
 
-  const place = unit === null ? null : { rehearsal: unit.rehearsal, election: /^title (.*)$/m.exec(unit.rules)?.[1] ?? unit.election };
+  const place = unit === null ? null : { rehearsal: unit.rehearsal, title: /^title (.*)$/m.exec(unit.rules)?.[1] ?? unit.election };
   if (!isReady) return <Frame place={null}><p role="status">…</p></Frame>;
   return (
-    <Frame place={place} isCalm={held !== null}>
+    <Frame place={place} kind={held === null ? "plain" : "calm"}>
       {problem !== null && <Says what="wrong">{problem}</Says>}
       {held === null ? <TypeCard take={take} />
         : unit !== null && night !== null ? <night.Night held={held} unit={unit} opensAt={opensAt} leave={leave} />

@@ -70,7 +70,7 @@ export function Practice() {
   const other = kind === "count" ? "award" : "count";
   const header = <div class="practised"><strong>{say.saved}</strong><Paper rules={rules} sheet={sheet} step={step} /></div>;
   return (
-    <Frame place={null} banner={say.banner} isCalm>
+    <Frame place={null} banner={say.banner} kind="calm">
       {step !== null ? <Questions room={room} address={address} step={step} awarding={awarding} header={header} footer={say.banner} send={finish} />
         : isOver ? <Over room={room} paper={sheet} begin={begin} isTold={isTold} />
           : (

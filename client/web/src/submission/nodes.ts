@@ -32,7 +32,8 @@ export async function learnNodes(): Promise<NodeStatus | null> {
     const answer = await fetch(`${address}/v1/status`, { signal: AbortSignal.timeout(PATIENCE_MS) }).catch(() => null);
     if (answer?.ok !== true) continue;
     const status = (await answer.json()) as NodeStatus;
-    named = status.nodes.map((node) => new URL(`https://${node}`).origin);
+    const plain = status.plain_pages ?? [];
+    named = plain.includes(location.origin) ? plain : status.nodes.map((node) => new URL(`https://${node}`).origin);
     keep(NODES, named);
     return status;
   }

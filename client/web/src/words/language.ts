@@ -33,23 +33,29 @@ export function switchLanguage(): void {
 const numbers = new Intl.NumberFormat(language);
 export const count = (number: number): string => numbers.format(number);
 
-/** Times include their time zone: the election's once a node has sent it, and the reader's own until then. */
-const clockIn = (zone: string | undefined): Intl.DateTimeFormat => new Intl.DateTimeFormat(`${language}-US`, {
-  hour: "2-digit", minute: "2-digit", second: "2-digit", hourCycle: "h23", timeZoneName: "short", timeZone: zone,
-});
-let clock = clockIn(undefined);
-export const time = (at: Date): string => clock.format(at);
+/** The election's time zone once a node has sent it, and the reader's own until then. */
+let timeZone: string | undefined;
+const formats = new Map<Intl.DateTimeFormatOptions, Intl.DateTimeFormat>();
 
-const minutesIn = (zone: string | undefined): Intl.DateTimeFormat => new Intl.DateTimeFormat(`${language}-US`, { hour: "numeric", minute: "2-digit", timeZone: zone });
-let minutes = minutesIn(undefined);
-/** A time without seconds, for estimates. */
-export const minute = (at: Date): string => minutes.format(at);
+const formatOf = (options: Intl.DateTimeFormatOptions) => (at: Date): string => {
+  if (!formats.has(options)) formats.set(options, new Intl.DateTimeFormat(`${language}-US`, { ...options, timeZone }));
+  return formats.get(options)?.format(at) ?? "";
+};
+
+/** `9:42 PM` */
+export const minute = formatOf({ hour: "numeric", minute: "2-digit" });
+/** `9:42 PM CST` */
+export const time = formatOf({ hour: "numeric", minute: "2-digit", timeZoneName: "short" });
+/** `Feb 7` */
+export const day = formatOf({ month: "short", day: "numeric" });
+/** `February 7, 2028` */
+export const date = formatOf({ dateStyle: "long" });
 
 /** Sets the time zone, which has a name such as `America/Chicago`. */
 export function showTimesIn(zone: string | null | undefined): void {
   try {
-    clock = clockIn(zone ?? undefined);
-    minutes = minutesIn(zone ?? undefined);
+    timeZone = zone == null ? undefined : new Intl.DateTimeFormat(undefined, { timeZone: zone }).resolvedOptions().timeZone;
+    formats.clear();
   } catch {
     // An old browser may not support this time zone.
   }

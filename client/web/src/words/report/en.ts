@@ -3,16 +3,12 @@ import { one, table } from "../forms.ts";
 
 export const en = {
   rehearsal: "REHEARSAL – nothing here counts",
-  asOf: (time: string) => `as of ${time}`,
-  /** Shown when the pointer is over the time. */
-  source: (leaf: string, node: string) => `leaf ${leaf}, node ${node}`,
-  old: (seconds: number) => `These figures are ${seconds < 120 ? one(seconds, "second", "seconds") : one(Math.floor(seconds / 60), "minute", "minutes")} old`,
   pages: "Pages",
   board: "Results",
   checkReceipt: "Check a receipt",
-  feeds: "For programs",
+  feeds: "Download data",
   otherLanguage: "Español",
-  meaning: { done: "Done.", again: "Look again.", wrong: "Wrong." },
+  meaning: { done: "Done.", again: "Look again.", wrong: "Wrong.", wait: "No connection." },
   noAnswer: "No answer yet. This page tries again by itself.",
   waitingForNode: "Loading …",
   ofAll: (part: string, all: string) => `${part} of ${all}`,

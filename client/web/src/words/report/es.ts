@@ -4,15 +4,12 @@ import type { Words } from "./en.ts";
 
 export const es: Words = {
   rehearsal: "ENSAYO – nada de esto cuenta",
-  asOf: (time) => `a las ${time}`,
-  source: (leaf, node) => `hoja ${leaf}, nodo ${node}`,
-  old: (seconds) => `Estas cifras tienen ${seconds < 120 ? one(seconds, "segundo", "segundos") : one(Math.floor(seconds / 60), "minuto", "minutos")}`,
   pages: "Páginas",
   board: "Resultados",
   checkReceipt: "Comprobar un recibo",
-  feeds: "Para programas",
+  feeds: "Descargar datos",
   otherLanguage: "English",
-  meaning: { done: "Listo.", again: "Revise.", wrong: "Incorrecto." },
+  meaning: { done: "Listo.", again: "Revise.", wrong: "Incorrecto.", wait: "Sin conexión." },
   noAnswer: "Todavía no hay respuesta. Esta página lo intenta otra vez sola.",
   waitingForNode: "Cargando …",
   ofAll: (part, all) => `${part} de ${all}`,

@@ -1,0 +1,72 @@
+/** The front page: the headline, the candidates beside the map, and the counties beside the corrections. */
+import type { Outlook } from "../api.ts";
+import { words } from "../words/index.ts";
+import { NewestChanges } from "./changes.tsx";
+import { CountyTable } from "./counties.tsx";
+import { ARCHIVED_AT, type Counties, type Totals, useKnown } from "./documents.ts";
+import { headline, status, waitingHeadline } from "./headline.ts";
+import { byName } from "./lists.tsx";
+import { MapOfCounties } from "./map.tsx";
+import { count } from "./numbers.ts";
+import { ProgressBar } from "./progress.tsx";
+import { type Choice, Race } from "./race.tsx";
+import { Holds } from "./state.tsx";
+
+export function Front({ totals, counties, choice }: { totals: Totals; counties: Counties | null; choice: Choice }) {
+  const outlook = useKnown<Outlook>(ARCHIVED_AT === null ? "/v1/outlook" : null, totals);
+  return (
+    <>
+      <h1 class="lead">{headline(totals)}</h1>
+      <p class="status">{status(totals, outlook)}</p>
+      <Holds holds={totals.withheld} />
+      <div class="upper">
+        <Race totals={totals} area={totals.whole} choice={choice} />
+        {counties !== null && <MapOfCounties totals={totals} areas={counties.counties} set={choice.set} />}
+      </div>
+      <div class="lower">
+        {counties === null ? (
+          <p role="status">{words.waitingForNode}</p>
+        ) : (
+          <CountyTable totals={totals} counties={counties} set={choice.set} />
+        )}
+        <NewestChanges totals={totals} />
+      </div>
+    </>
+  );
+}
+
+/** The front page while nothing is published. */
+export function Waiting({ totals }: { totals: Totals }) {
+  return (
+    <div class="waiting">
+      <h1 class="lead">{waitingHeadline(totals, new Date())}</h1>
+      {ARCHIVED_AT === null && <p class="status">{words.updatesItself}</p>}
+      <Holds holds={totals.withheld} />
+      <div class="box">
+        <ProgressBar progress={totals.whole.progress} />
+        {totals.national > 0 && <p class="notes">{words.atStake(count(totals.national))}</p>}
+      </div>
+      <h2>{words.candidates}</h2>
+      <ul class="places">
+        {[...totals.groups].sort(byName).map(({ id, name, withdrawn }) => (
+          <li key={id}>
+            <span translate={false}>{name}</span>
+            {withdrawn && <small class="tag">{words.withdrawn}</small>}
+          </li>
+        ))}
+      </ul>
+    </div>
+  );
+}
+
+/** How the figures are counted. */
+export const Method = ({ totals }: { totals: Totals }) => (
+  <>
+    <h1>{words.howCounted}</h1>
+    {[...(totals.sets[0]?.id === "result" ? [] : words.awardMethod), ...words.method].map(([term, meaning]) => (
+      <p key={term}>
+        <b>{term}.</b> {meaning}
+      </p>
+    ))}
+  </>
+);

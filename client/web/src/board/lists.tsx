@@ -1,0 +1,77 @@
+/** Lists of precincts: those of a county, search results, and those that are missing or in doubt. */
+import { language, words } from "../words/index.ts";
+import { addressOfArea, addressOfUnit } from "./addresses.ts";
+import { type Area, type ListedUnit, type Precincts, pathOf, type Totals, useKnown } from "./documents.ts";
+import { count } from "./numbers.ts";
+import { missingIn } from "./ranking.ts";
+
+const alphabet = new Intl.Collator(language, { numeric: true });
+export const byName = (one: { name: string }, other: { name: string }): number =>
+  alphabet.compare(one.name, other.name);
+
+/** `nameOf` gives the name of a county. A list of one county's precincts needs none. */
+export function UnitList({ units, nameOf }: { units: readonly ListedUnit[]; nameOf?: (area: string) => string }) {
+  return (
+    <ul class="places">
+      {units.map(({ id, name, area, state, impossible }) => (
+        <li key={id}>
+          <span translate={false}>
+            <a href={addressOfUnit(id)}>{name}</a> <small>{nameOf?.(area)}</small>
+          </span>
+          <small>
+            <i class={`dot ${state}`} />
+            {words.state[state]}
+            {impossible && "†"}
+          </small>
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+/** If more precincts are missing, the page lists their counties. */
+const MOST_MISSING = 100;
+
+export function OpenUnits({ totals, areas }: { totals: Totals; areas: readonly Area[] }) {
+  const precincts = useKnown<Precincts>(pathOf("precincts"), totals);
+  if (precincts === null) return <p role="status">{words.waitingForNode}</p>;
+  const units = [...precincts.units].sort(byName);
+  const nameOf = (area: string): string => areas.find(({ id }) => id === area)?.name ?? "";
+  const [impossible, review, missing] = [
+    units.filter((unit) => unit.impossible),
+    ...["held", "silent"].map((wanted) => units.filter(({ state }) => state === wanted)),
+  ] as [ListedUnit[], ListedUnit[], ListedUnit[]];
+  return (
+    <>
+      <h1>{words.openTitle}</h1>
+      {impossible.length > 0 && (
+        <>
+          <h2>† {words.impossibleTitle(count(impossible.length))}</h2>
+          <p class="notes">{words.explainImpossible}</p>
+          <UnitList units={impossible} nameOf={nameOf} />
+        </>
+      )}
+      <h2>{words.inReview(count(review.length))}</h2>
+      <p class="notes">{words.aboutReview}</p>
+      <UnitList units={review} nameOf={nameOf} />
+      <h2>{words.notReported(count(missing.length))}</h2>
+      {missing.length === 0 && <p>{words.noneMissing}</p>}
+      {missing.length <= MOST_MISSING ? (
+        <UnitList units={missing} nameOf={nameOf} />
+      ) : (
+        <ul class="places">
+          {areas
+            .filter(({ progress }) => missingIn(progress) > 0)
+            .map(({ id, name, progress }) => (
+              <li key={id}>
+                <a href={addressOfArea(id)}>{name}</a>
+                <small>
+                  {count(missingIn(progress))} {words.progress.silent}
+                </small>
+              </li>
+            ))}
+        </ul>
+      )}
+    </>
+  );
+}

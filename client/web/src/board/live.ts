@@ -1,0 +1,136 @@
+/**
+ * The totals as they come in. A results page stays open for hours. It knows how old its figures are, never replaces them
+ * with older ones, and recovers by itself.
+ *
+ * A page from a node follows a stream of events, and polls while it has none. A cache does not pass on the list of
+ * nodes. A page from there therefore only polls, and never calls a node.
+ */
+import { useEffect, useState } from "preact/hooks";
+import { ask } from "../api.ts";
+import { about, follow, type Stream } from "../stream.ts";
+import { learnNodes } from "../submission/nodes.ts";
+import { showTimesIn } from "../words/language.ts";
+import { ARCHIVED_AT, pathOf, type Totals } from "./documents.ts";
+
+export interface Live {
+  /** Null until the first answer. */
+  totals: Totals | null;
+  /** When a leader last confirmed these figures, and how many seconds ago that is. */
+  at: Date;
+  seconds: number;
+  /** Whether the page knows no node, so that its figures are always some seconds old. */
+  isPolling: boolean;
+}
+
+/** The average time between two requests while there is no stream. docs/readers.md counts on it. */
+const POLLS_MS = 10_000;
+
+/** The time between two requests for the list of nodes. */
+const LEARNS_MS = 10 * 60_000;
+
+/** If a page last heard from a node this long ago, the phone may have slept and its stream may be dead. */
+const SLEPT_MS = 6_000;
+
+/**
+ * Returns a function for the current age of figures, in milliseconds. The page's own clock can stop while a phone
+ * sleeps, and the time of day can be changed, so the longer time counts.
+ */
+function agingFrom(behind: number): () => number {
+  const [ticks, day] = [performance.now(), Date.now()];
+  return () => Math.max(performance.now() - ticks, Date.now() - day) + behind;
+}
+
+/** The age of an answer in milliseconds, by the servers' clocks. Some caches renew `Date`; the others send `Age`. */
+export function ageOf(headers: Headers): number {
+  const number = (name: string): number => Number(headers.get(name) ?? 0);
+  const since = Date.parse(headers.get("date") ?? "") - 1000 * Number(headers.get("tally-as-of") ?? Number.NaN);
+  return Math.max(1000 * number("age") + number("tally-leader-heard-ms-ago"), Number.isNaN(since) ? 0 : since);
+}
+
+/** Passes each new state to `show`. Returns the function that ends this. */
+function watch(show: (live: Live) => void): () => void {
+  let live: Live = { totals: null, at: ARCHIVED_AT ?? new Date(), seconds: 0, isPolling: false };
+  let [age, polling] = [agingFrom(0), 0];
+  let stream: Stream | null = null;
+  const change = (part: Partial<Live>): void => {
+    live = { ...live, ...part };
+    show(live);
+  };
+  const confirm = (milliseconds: number, at = new Date(Date.now() - milliseconds)): void => {
+    age = agingFrom(milliseconds);
+    change({ at, seconds: Math.floor(milliseconds / 1000) });
+  };
+  /** Refuses older totals of the same election, since a node may lag behind. */
+  const take = (totals: Totals): boolean => {
+    if (live.totals?.election === totals.election && live.totals.tree_size > totals.tree_size) return false;
+    if (live.totals?.time_zone !== totals.time_zone) showTimesIn(totals.time_zone);
+    change({ totals });
+    return true;
+  };
+  const fetchTotals = async (): Promise<void> => {
+    const answer = await ask(pathOf("totals"), {});
+    const asOf = Number(answer.headers.get("tally-as-of"));
+    if (!take((await answer.json()) as Totals) || ARCHIVED_AT !== null) return;
+    confirm(ageOf(answer.headers), asOf > 0 ? new Date(1000 * asOf) : undefined);
+  };
+  const poll = (milliseconds: number): void => {
+    window.clearTimeout(polling);
+    const own = window.setTimeout(async () => {
+      if (!document.hidden || live.totals === null) await fetchTotals().catch(() => undefined);
+      if (polling === own && (ARCHIVED_AT === null || live.totals === null)) poll(about(POLLS_MS));
+    }, milliseconds);
+    polling = own;
+  };
+  const stopPolling = (): void => {
+    window.clearTimeout(polling);
+    polling = 0;
+  };
+  poll(0);
+  if (ARCHIVED_AT !== null) return stopPolling;
+
+  const events = {
+    results: (data: string): void => {
+      stopPolling();
+      take(JSON.parse(data) as Totals);
+      confirm(0);
+    },
+    alive: (data: string): void => {
+      stopPolling();
+      confirm((JSON.parse(data) as { leader_heard_ms_ago: number }).leader_heard_ms_ago);
+    },
+  };
+  const broken = (): void => {
+    if (polling === 0) poll(about(1_000));
+  };
+  const learn = async (): Promise<void> => {
+    if ((await learnNodes().catch(() => null)) !== null) stream ??= follow(pathOf("events"), events, broken);
+    change({ isPolling: stream === null });
+  };
+  const tick = (): void => {
+    const seconds = Math.floor(age() / 1000);
+    if (seconds !== live.seconds) change({ seconds });
+  };
+  const wakes = (): void => {
+    if (document.hidden || age() < SLEPT_MS) return;
+    tick();
+    stream?.renew();
+    poll(0);
+  };
+  void learn();
+  const repeated = [window.setInterval(tick, 1_000), window.setInterval(learn, LEARNS_MS)];
+  document.addEventListener("visibilitychange", wakes);
+  addEventListener("pageshow", wakes);
+  return () => {
+    stream?.close();
+    stopPolling();
+    for (const timer of repeated) window.clearInterval(timer);
+    document.removeEventListener("visibilitychange", wakes);
+    removeEventListener("pageshow", wakes);
+  };
+}
+
+export function useLive(): Live {
+  const [live, setLive] = useState<Live>({ totals: null, at: new Date(), seconds: 0, isPolling: false });
+  useEffect(() => watch(setLive), []);
+  return live;
+}

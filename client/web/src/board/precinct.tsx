@@ -1,0 +1,232 @@
+/** One precinct or satellite with everything behind its figures: the sheet, its checks, and the signed notes. */
+import { useEffect } from "preact/hooks";
+import { hexOf } from "../api.ts";
+import { alignmentsOf, toElect } from "../caucus/award.ts";
+import { nameOf, parseRules, type Rules, sheetFrom, tiesIn } from "../caucus/rules.ts";
+import { findings as meanings } from "../words/findings.ts";
+import { words } from "../words/index.ts";
+import { addressOfArea } from "./addresses.ts";
+import { Award } from "./award.tsx";
+import { ARCHIVED_AT, type Precinct, type PrecinctSheet, pathOf, type Totals, useDocument } from "./documents.ts";
+import { count, oneDecimal } from "./numbers.ts";
+
+export function PrecinctPage({ id, totals }: { id: string; totals: Totals }) {
+  const precinct = useDocument<Precinct>(pathOf(`precinct/${encodeURIComponent(id)}`), totals);
+  const title = precinct === null || precinct === "unknown" ? totals.title : precinct.name;
+  useEffect(() => {
+    document.title = title;
+  }, [title]);
+  if (precinct === null) return <p role="status">{words.waitingForNode}</p>;
+  if (precinct === "unknown") return <h1>{words.noSuchPlace}</h1>;
+  const { name, area, area_name: county, state, sheet, withheld_because: reason, leaf_hash: leaf } = precinct;
+  const marks = (sheet?.marks ?? []).map((mark) => words.mark[mark] ?? mark);
+  return (
+    <>
+      <h1 class="lead" translate={false}>
+        {name}
+      </h1>
+      <p class="status">
+        <a href={addressOfArea(area)} translate={false}>
+          {county}
+        </a>{" "}
+        <i class={`dot ${state}`} />
+        {[words.state[state], ...marks].join(" · ")}
+      </p>
+      {state === "silent" && <p>{words.noReportYet}</p>}
+      {state === "unpublished" &&
+        (reason === null ? (
+          <p>{words.notPublishedYet}</p>
+        ) : (
+          <p class="hold">
+            <b>{words.withheld(name, 1)}</b> {words.theirReason} <q>{reason}</q>
+          </p>
+        ))}
+      {sheet !== null && <Published precinct={precinct} sheet={sheet} totals={totals} />}
+      {sheet !== null && ARCHIVED_AT === null && (
+        <p>
+          <a class="button second" href={`/check#leaf=${leaf}`}>
+            {words.checkReceipt}
+          </a>
+        </p>
+      )}
+      {sheet !== null && <Notes precinct={precinct} sheet={sheet} />}
+    </>
+  );
+}
+
+function Published({ precinct, sheet, totals }: { precinct: Precinct; sheet: PrecinctSheet; totals: Totals }) {
+  const rules = parseRules(sheet.rules);
+  const signed = sheet.notes.find(({ leaf }) => leaf === sheet.figures_leaf)?.text ?? "";
+  const figures = sheetFrom(rules, sheet.size, tiesIn(signed), (cell) => sheet.numbers[nameOf(cell)] ?? 0);
+  const alignments = rules.award === null ? null : alignmentsOf(rules, rules.award, figures);
+  const room = rules.form.room
+    .filter(({ name }) => name !== "")
+    .map(({ id, name }) => `${name}: ${count(sheet.numbers[id] ?? 0)}.`);
+  return (
+    <>
+      <p>
+        {rules.award !== null &&
+          alignments !== null &&
+          `${words.signedInAndElects(count(alignments.attendees), count(toElect(rules.award, alignments)))} `}
+        {room.join(" ")}
+      </p>
+      <Figures rules={rules} sheet={sheet} totals={totals} />
+      <Checks rules={rules} sheet={sheet} />
+      {rules.award !== null && alignments !== null && (
+        <Award rules={rules.award} groups={rules.groups} sheet={alignments} />
+      )}
+      {precinct.scans.map(({ original, copy }) => (
+        <figure key={copy} class="scan">
+          <a href={`/v1/scans/${hexOf(copy)}`}>
+            <img src={`/v1/scans/${hexOf(copy)}`} alt={words.scanOf(precinct.name)} loading="lazy" />
+          </a>
+          <figcaption class="notes">
+            {words.aboutScan} <span translate={false}>{hexOf(original)}</span>
+          </figcaption>
+        </figure>
+      ))}
+    </>
+  );
+}
+
+function Figures({
+  rules: { form, award, groups },
+  sheet,
+  totals,
+}: {
+  rules: Rules;
+  sheet: PrecinctSheet;
+  totals: Totals;
+}) {
+  const number = (group: string, column: string): number => sheet.numbers[nameOf({ column, group })] ?? 0;
+  const weight = (group: string): number => form.result.reduce((sum, column) => sum + number(group, column), 0);
+  const rows = groups
+    .filter(({ id }) => form.columns.some((column) => number(id, column.id) > 0))
+    .sort((one, other) => weight(other.id) - weight(one.id));
+  return (
+    <section class="scroll" tabIndex={0} aria-label={words.sheet}>
+      <table class="precinct">
+        <thead>
+          <tr>
+            <th scope="col">{words.candidate}</th>
+            {form.columns.map(({ id, name }) => (
+              <th key={id} scope="col">
+                {name || words.heads[id as keyof typeof words.heads]}
+              </th>
+            ))}
+            {award !== null && (
+              <th scope="col" class="wider">
+                {words.dataSet.delegates}
+              </th>
+            )}
+          </tr>
+        </thead>
+        <tbody>
+          {rows.map(({ id, name }) => (
+            <tr key={id}>
+              <th scope="row">
+                <span translate={false}>{name}</span>{" "}
+                {totals.groups.some((group) => group.id === id && group.withdrawn) && (
+                  <small class="tag">{words.withdrawn}</small>
+                )}
+              </th>
+              {form.columns.map(({ id: column }) => {
+                const byRules = award?.reads.delegates.includes(column) === true ? sheet.by_rules[id] : undefined;
+                const differs =
+                  byRules !== undefined &&
+                  byRules !== number(id, column) &&
+                  sheet.findings.some(({ code }) => code.startsWith("E_"));
+                return (
+                  <td key={column} class={differs ? "differs" : ""}>
+                    {count(number(id, column))}
+                    {differs && <small>{words.byRules(count(byRules))}</small>}
+                  </td>
+                );
+              })}
+              {award !== null && <td class="wider">{oneDecimal(sheet.worth[id] ?? 0)}</td>}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </section>
+  );
+}
+
+/** The findings, the records that agree with the figures, and the disputes. */
+function Checks({ rules, sheet: { findings, agreeing, notes } }: { rules: Rules; sheet: PrecinctSheet }) {
+  const noteAt = (leaf: number | null): PrecinctSheet["notes"][number] | undefined =>
+    notes.find((note) => note.leaf === leaf);
+  const lineOf = (text: string | undefined, word: string): string =>
+    new RegExp(`^${word} (.*)$`, "m").exec(text ?? "")?.[1] ?? "";
+  const sentenceOf = ({ code, groups }: (typeof findings)[number]): string => {
+    const names = rules.groups
+      .filter(({ id }) => groups.includes(id))
+      .map(({ name }) => name)
+      .join(", ");
+    return `${names === "" ? "" : `${names}: `}${meanings[code] ?? code}`;
+  };
+  const isOpen = ({ open, settled_by: by }: (typeof findings)[number]): boolean => open && by === null;
+  const open = [...new Set(findings.filter(isOpen).map(sentenceOf))];
+  const found = findings
+    .filter((finding) => !isOpen(finding))
+    .map((finding): [string, string] => {
+      const review = noteAt(finding.settled_by);
+      if (finding.settled_by === null) return [sentenceOf(finding), "notes"];
+      return [`✓ ${words.accepted(review?.signers ?? 1, sentenceOf(finding), lineOf(review?.text, "reason"))}`, "done"];
+    });
+  const agree = agreeing
+    .map(noteAt)
+    .map((note): [string, string] => [
+      `✓ ${words.agrees[`${note?.kind} ${lineOf(note?.text, "channel")}`.trim()] ?? words.agreesElse}`,
+      "done",
+    ]);
+  const disputed = notes
+    .filter(({ kind }) => kind === "dispute")
+    .map(({ text }): [string, string] => [words.disputedBecause(lineOf(text, "reason")), "notes"]);
+  return (
+    <>
+      {open.length > 0 && (
+        <div class="again findings">
+          <b>! {words.isOpen}</b>
+          <ul>
+            {open.map((sentence) => (
+              <li key={sentence}>{sentence}</li>
+            ))}
+          </ul>
+        </div>
+      )}
+      {[...new Map([...agree, ...found, ...disputed])].map(([sentence, look]) => (
+        <p key={sentence} class={look}>
+          {sentence}
+        </p>
+      ))}
+    </>
+  );
+}
+
+function Notes({ precinct: { scans }, sheet: { notes } }: { precinct: Precinct; sheet: PrecinctSheet }) {
+  const named = notes.flatMap(({ text }) =>
+    [...text.matchAll(/^evidence (\S+) image\//gm)].map(([, hash = ""]) => hash),
+  );
+  const photographs = [...new Set(named)].filter((hash) => scans.every(({ original }) => original !== hash)).map(hexOf);
+  return (
+    <>
+      <h2>{words.record}</h2>
+      {photographs.length > 0 && (
+        <p class="notes">
+          {words.photographs} <span translate={false}>{photographs.join(", ")}</span>
+        </p>
+      )}
+      {[...notes].reverse().map(({ leaf, kind, text }) => (
+        <details key={leaf}>
+          <summary>
+            {words.leaf(count(leaf))}: {words.note[kind] ?? kind}
+          </summary>
+          <pre tabIndex={0} translate={false}>
+            {text}
+          </pre>
+        </details>
+      ))}
+    </>
+  );
+}

@@ -1,0 +1,150 @@
+/** The table of candidates for the whole election or for one area, with the tabs for its data sets. */
+import { useState } from "preact/hooks";
+import { words } from "../words/index.ts";
+import { METHOD, OPEN } from "./addresses.ts";
+import type { Area, Totals } from "./documents.ts";
+import { count, share } from "./numbers.ts";
+import { ProgressBar } from "./progress.tsx";
+import { colourOf, type DataSet, type Row, rank, setsOf } from "./ranking.ts";
+
+/** The number of candidates on the first screen. */
+const LEADERS = 5;
+
+export interface Choice {
+  set: DataSet;
+  choose: (id: string) => void;
+}
+
+export function Race({ totals, area, choice }: { totals: Totals; area: Area; choice: Choice }) {
+  const { set } = choice;
+  const sets = setsOf(totals);
+  const isWhole = area === totals.whole;
+  const national = isWhole ? totals.groups.filter((group) => group.national > 0) : [];
+  const { impossible } = area.progress;
+  const panel = sets.length > 1 ? { role: "tabpanel" as const, "aria-labelledby": `tab-${set.id}` } : {};
+  return (
+    <section class="race">
+      {sets.length > 1 && <Tabs sets={sets} choice={choice} />}
+      <div id="set" {...panel}>
+        <Table totals={totals} area={area} set={set} hasNational={national.length > 0} />
+      </div>
+      <ProgressBar progress={area.progress} />
+      <div class="notes">
+        {national.length > 0 && (
+          <p>
+            <span class="wider">* {words.ofNational(count(totals.national))} </span>
+            <span class="narrower">
+              {words.nationalAre(count(totals.national))}{" "}
+              {national
+                .sort((one, other) => other.national - one.national)
+                .map((group) => `${group.name} ${group.national}`)
+                .join(", ")}
+              .{" "}
+            </span>
+            <a href={METHOD}>{words.howCounted}</a>
+          </p>
+        )}
+        {isWhole &&
+          totals.room.map(({ name, value, impossible: part }) => (
+            <p key={name}>
+              {name}: <b>{count(value)}</b>
+              {impossible > 0 && `† ${words.ofThemImpossible(count(part))}`}
+            </p>
+          ))}
+        {impossible > 0 && (
+          <p>
+            † <a href={OPEN}>{words.includesImpossible(impossible)}</a>
+          </p>
+        )}
+      </div>
+    </section>
+  );
+}
+
+function Tabs({ sets, choice: { set, choose } }: { sets: readonly DataSet[]; choice: Choice }) {
+  const pressed = ({ key }: KeyboardEvent): void => {
+    const to = { ArrowRight: (set.at + 1) % sets.length, ArrowLeft: set.at - 1, Home: 0, End: -1 }[key];
+    const next = to === undefined ? undefined : sets.at(to);
+    if (next === undefined) return;
+    choose(next.id);
+    document.getElementById(`tab-${next.id}`)?.focus();
+  };
+  return (
+    <div class="tabs" role="tablist" aria-label={words.dataSets}>
+      {sets.map(({ id, name }) => (
+        <button
+          key={id}
+          role="tab"
+          id={`tab-${id}`}
+          aria-controls="set"
+          aria-selected={id === set.id}
+          tabIndex={id === set.id ? 0 : -1}
+          type="button"
+          onClick={() => choose(id)}
+          onKeyDown={pressed}
+        >
+          {name}
+        </button>
+      ))}
+    </div>
+  );
+}
+
+function Table({ totals, area, set, hasNational }: { totals: Totals; area: Area; set: DataSet; hasNational: boolean }) {
+  const [isOpen, setOpen] = useState(false);
+  const { rows, sum } = rank(totals.groups, area, set.at);
+  const others = rows.length > LEADERS + 1 ? rows.slice(LEADERS) : [];
+  const most = Math.max(1, ...rows.map(({ value }) => value));
+  const added = (number: (row: Row) => number): number => others.reduce((all, row) => all + number(row), 0);
+  const figures = (value: number, national: number) => (
+    <>
+      <td class="value">{set.format(value)}</td>
+      <td class="share">{share(value, sum)}</td>
+      {hasNational && <td class="wider">{count(national)}</td>}
+    </>
+  );
+  return (
+    <table class={isOpen ? "bars open" : "bars"}>
+      <thead>
+        <tr>
+          <th scope="col">{words.candidate}</th>
+          <th scope="col">
+            {set.name}
+            {area.progress.impossible > 0 && "†"}
+          </th>
+          <th scope="col">{words.share}</th>
+          {hasNational && (
+            <th scope="col" class="wider">
+              {words.national}*
+            </th>
+          )}
+        </tr>
+      </thead>
+      <tbody>
+        {rows.map((row) => (
+          <tr key={row.id} class={others.includes(row) ? "further" : ""}>
+            <th scope="row">
+              <span translate={false}>{row.name}</span> {row.withdrawn && <small class="tag">{words.withdrawn}</small>}
+              <i class={colourOf(row)} style={{ width: `${(96 * row.value) / most}%` }} />
+            </th>
+            {figures(row.value, row.national)}
+          </tr>
+        ))}
+        {others.length > 0 && (
+          <tr class="rest">
+            <th scope="row" colSpan={isOpen ? 3 + Number(hasNational) : 1}>
+              <button class="plain" type="button" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+                {isOpen ? words.fewer : words.otherCandidates(others.length)}
+              </button>
+            </th>
+            {!isOpen &&
+              figures(
+                added(({ value }) => value),
+                added(({ national }) => national),
+              )}
+          </tr>
+        )}
+      </tbody>
+    </table>
+  );
+}

@@ -1,0 +1,41 @@
+/** The line above a headline: how official the figures are, and how old. */
+import { day, time, words } from "../words/index.ts";
+import { ARCHIVED_AT, type Totals } from "./documents.ts";
+import { isCertified } from "./headline.ts";
+import type { Live } from "./live.ts";
+
+/** Figures count as old after this many seconds. A page that polls is always some seconds behind. */
+const [FRESH_SECONDS, FRESH_SECONDS_POLLING] = [10, 30];
+
+export function State({ totals, live: { at, seconds, isPolling } }: { totals: Totals; live: Live }) {
+  const tag = totals.whole.values.length === 0 ? "none" : isCertified(totals) ? "certified" : "unofficial";
+  const isOld = seconds > (isPolling ? FRESH_SECONDS_POLLING : FRESH_SECONDS);
+  return (
+    <p class="state">
+      <b class={`tag ${tag}`}>{words.tag[tag]}</b>
+      <span class="updated">
+        {(ARCHIVED_AT === null ? words.updated : words.archived)(time(at), day(at))}
+        {isPolling && !isOld && ` · ${words.ago(seconds)}`}
+      </span>
+      {isOld && (
+        <strong class="old" role="status">
+          ! {words.old(seconds)}
+        </strong>
+      )}
+    </p>
+  );
+}
+
+/** The publishers' reasons for the results that they withhold. */
+export function Holds({ holds }: { holds: Totals["withheld"] }) {
+  const shown = holds.filter(({ scope, units }) => scope === "all" || units > 0);
+  return (
+    <>
+      {shown.map(({ scope, name, reason, units }) => (
+        <p key={scope} class="hold">
+          <b>{words.withheld(name, units)}</b> {words.theirReason} <q>{reason}</q>
+        </p>
+      ))}
+    </>
+  );
+}
