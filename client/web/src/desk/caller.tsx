@@ -1,39 +1,29 @@
-/** What is known about a call: the caller, the precinct, the waiting time, tonight's history and colleagues' notes. */
-import type { ComponentChildren } from "preact";
+/** What is known about a call: colleagues' notes, the chair's progress, and tonight's history. */
 import { useEffect, useState } from "preact/hooks";
-import type { SheetOfUnit } from "../api.ts";
 import { Says } from "../frame.tsx";
 import { time } from "../words/index.ts";
-import { Ends } from "./ends.tsx";
+import { stateOf } from "./chairs/state.ts";
+import { say as chairs } from "./chairs/words.ts";
 import type { CurrentItem } from "./current-item.ts";
 import { Pictures, useAlbum } from "./pictures.tsx";
-import { AlreadyReported } from "./reported.tsx";
-import { type ItemOfUnit, historyOf } from "./session.ts";
+import { type ItemOfUnit, read } from "./session.ts";
 import { say } from "./words.ts";
 
-/** `children` show what is known about the precinct's chair. */
-export function Caller({ current, unit, change, children }: { current: CurrentItem; unit: SheetOfUnit | null; change: () => void; children?: ComponentChildren }) {
+export function CallDetails({ current }: { current: CurrentItem }) {
   const { item } = current;
-  const { call, listen } = item.matter;
-  const who = [call?.caller ?? "", call?.phone ?? ""].filter((part) => part !== "").join(" · ");
   return (
-    <>
-      <h1 tabIndex={-1} class="place">{unit === null ? say.newCall : <strong>{unit.name} · {unit.county} {unit.unit}</strong>}</h1>
-      {call !== undefined && <p>{who === "" && (item.chair?.people ?? []).length === 0 ? say.noNumber : who}<br /><small>{say.came((Date.now() - item.came) / 1000)}</small></p>}
-      {children}
-      {call !== undefined && unit !== null && <p><button class="plain" type="button" onClick={change}>{say.elsewhere}</button></p>}
-      {unit !== null && <AlreadyReported unit={unit} />}
-      {unit !== null && <Tonight unit={unit.unit} own={item.id} />}
-      {listen === undefined && <Notes current={current} />}
-      <Ends current={current} />
-    </>
+    <div class="details">
+      {item.matter.listen === undefined && <Notes current={current} />}
+      {item.chair != null && <section><h2>{chairs.chair}</h2><p>{stateOf(item.chair)}</p></section>}
+      {item.unit !== null && <Tonight unit={item.unit} own={item.id} />}
+    </div>
   );
 }
 
 /** All of tonight's calls, photographs and reviews of a precinct. */
 function useHistory(unit: string): readonly ItemOfUnit[] {
   const [items, setItems] = useState<readonly ItemOfUnit[]>([]);
-  useEffect(() => { setItems([]); void historyOf(unit).then(setItems, () => undefined); }, [unit]);
+  useEffect(() => { setItems([]); void read<ItemOfUnit[]>(`/v1/headquarters/units/${encodeURIComponent(unit)}`).then(setItems, () => undefined); }, [unit]);
   return items;
 }
 

@@ -1,8 +1,9 @@
 /** Asks for the PIN again before a change to who may work here. Nodes refuse it in an older session. */
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { reasonOf } from "../api.ts";
 import { Says } from "../frame.tsx";
 import { type Desk, type Me, signIn } from "./session.ts";
+import { Dialog } from "./sure.tsx";
 import { hasKeys, touchIn } from "./touch.ts";
 import { say } from "./words.ts";
 
@@ -12,9 +13,6 @@ export interface Question { what: string; work: () => Promise<unknown> }
 export function Confirm({ me, question, close }: { me: Me; question: Question; close: () => void }) {
   const [pin, setPin] = useState("");
   const [problem, setProblem] = useState<string | null>(null);
-  const dialog = useRef<HTMLDialogElement>(null);
-  // Browsers without dialogs show this as a part of the page.
-  useEffect(() => dialog.current?.showModal?.(), []);
   const attempt = async (signing: () => Promise<Desk>): Promise<void> => {
     setProblem(null);
     try {
@@ -27,9 +25,8 @@ export function Confirm({ me, question, close }: { me: Me; question: Question; c
     await question.work();
   };
   return (
-    <dialog ref={dialog} aria-labelledby="question" onClose={close}>
+    <Dialog title={question.what} close={close}>
       <form onSubmit={(event) => { event.preventDefault(); void attempt(() => signIn(String(me.number), pin)); }}>
-        <h2 id="question">{question.what}</h2>
         <p><label for="again">{say.pinAgain}</label><input id="again" required autofocus type="password" inputmode="numeric" autocomplete="off" value={pin} onInput={({ currentTarget }) => setPin(currentTarget.value)} /></p>
         {problem !== null && <Says what="wrong">{problem}</Says>}
         <div class="row">
@@ -38,6 +35,6 @@ export function Confirm({ me, question, close }: { me: Me; question: Question; c
           <button class="plain" type="button" onClick={close}>{say.cancel}</button>
         </div>
       </form>
-    </dialog>
+    </Dialog>
   );
 }

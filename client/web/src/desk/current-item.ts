@@ -25,8 +25,18 @@ export interface CurrentItem {
   ended: (leaf: string | null, place?: string) => void;
   /** Shows the outcome of an item that this person no longer has. */
   told: (sentence: string) => void;
-  /** Receives the text of a report that a second person must sign too. */
-  wrote: (text: string) => void;
+  /** Whether the person has taken a call that rang, so that nobody has to be dialled. */
+  hasRung: boolean;
+}
+
+/** Whether somebody has entered or signed the item's figures. */
+export const hasSignature = ({ read, read_by_others: others }: Item): boolean => read || others > 0;
+
+/** The numbers to call: the one that the caller has left, then those of the list of chairs. */
+export function numbersOf({ matter: { call }, chair }: Item): { name: string; phone: string }[] {
+  const all = [{ name: call?.caller ?? "", phone: call?.phone ?? "" }, ...(chair?.people ?? [])];
+  const digits = all.map(({ phone }) => phone.replace(/\D/g, ""));
+  return all.filter((_, at) => digits[at] !== "" && digits.indexOf(digits[at] ?? "") === at);
 }
 
 interface Elsewhere {

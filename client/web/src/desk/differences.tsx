@@ -1,37 +1,58 @@
 /** Figures that two people have entered differently. Nothing is recorded until both entries agree. */
 import { useEffect, useState } from "preact/hooks";
-import type { Entry } from "./entry.ts";
+import type { Entry } from "./entry.tsx";
+import { figuresOn } from "./figures.ts";
 import { useNext } from "./focus.ts";
-import { figuresOn } from "./grid.tsx";
 import type { Item } from "./session.ts";
 import { say } from "./words.ts";
 
-/**
- * Shows the differences. `settled` is called once there is a decision on each; the entry then has the chosen figures.
- * For a photograph, `see` receives the figure to look at. No button has the focus then, because Enter after the last
- * figure would confirm a mistyped one.
- */
-export function Differences({ item, entry: { rules, cells, change }, see, settled }: { item: Pick<Item, "differences">; entry: Entry; see?: (name: string) => void; settled: () => void }) {
+interface Props {
+  differences: Item["differences"];
+  entry: Entry;
+  /** For a photograph: receives the figure to look at. */
+  see?: (name: string) => void;
+  /** Called once there is a decision on each figure. The entry then has the chosen ones. */
+  settled: () => void;
+  /** Called if neither figure is right. */
+  retype: (name: string) => void;
+}
+
+/** The question has the focus and no button, because one Enter too many would choose a mistyped figure. */
+export function Differences({ differences, entry: { rules, cells, change }, see, settled, retype }: Props) {
   const [chosen, setChosen] = useState<readonly string[]>([]);
-  const labels = new Map(figuresOn(rules).map(({ name, label }) => [name, label]));
-  const open = item.differences.find(({ name }) => !chosen.includes(name));
-  useNext([open?.name]);
-  useEffect(() => { if (open !== undefined) see?.(open.name); }, [open?.name]);
-  if (open === undefined) return null;
-  const { name, own, other, by } = open;
-  const choose = (figure: string | null): void => {
-    if (figure !== null && figure !== cells[name]) change({ ...cells, [name]: figure });
+  const open = differences.find(({ name }) => !chosen.includes(name));
+  const name = open?.name;
+  useNext([name]);
+  useEffect(() => {
+    if (name !== undefined) see?.(name);
+  }, [name, see]);
+  if (open === undefined || name === undefined) return null;
+  const [own, other] = [open.own ?? "0", open.other ?? "0"];
+  const label = figuresOn(rules).find((figure) => figure.name === name)?.label ?? name;
+  const choose = (figure: string): void => {
+    if (figure !== cells[name]) change({ ...cells, [name]: figure });
     setChosen([...chosen, name]);
-    if (chosen.length + 1 === item.differences.length) settled();
+    if (chosen.length + 1 === differences.length) settled();
   };
   return (
     <div role="group" aria-label={say.differences}>
-      <p class="say">{(see === undefined ? say.askAgain : say.lookAgain)(labels.get(name) ?? name, own ?? "0", other ?? "0")}</p>
+      <p class="say" tabIndex={-1} data-next="">
+        {(see === undefined ? say.askAgain : say.lookAgain)(label, own, other)}
+      </p>
       <div class="row">
-        <button key={`${name} own`} class="second" type="button" data-next={see === undefined ? "" : undefined} onClick={() => choose(own)}>{(see === undefined ? say.ownFigure : say.sheetSays)(own ?? "0")}</button>
-        <button key={`${name} other`} class="second" type="button" onClick={() => choose(other)}>{say.figureOf(other ?? "0", by)}</button>
+        <button key={`${name} own`} class="second" type="button" onClick={() => choose(own)}>
+          {(see === undefined ? say.ownFigure : say.sheetSays)(own)}
+        </button>
+        <button key={`${name} other`} class="second" type="button" onClick={() => choose(other)}>
+          {say.figureOf(other, open.by)}
+        </button>
+        <button class="second" type="button" onClick={() => retype(name)}>
+          {say.neither}
+        </button>
+        <small>
+          {chosen.length + 1} / {differences.length}
+        </small>
       </div>
-      <small>{chosen.length + 1} / {item.differences.length}</small>
     </div>
   );
 }

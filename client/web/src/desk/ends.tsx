@@ -1,26 +1,140 @@
-/** Buttons that close an item without a report. */
+/** The ways to leave an item without a report. They are in one menu, and those that discard work ask first. */
+import { useState } from "preact/hooks";
+import { Says } from "../frame.tsx";
 import { ActButton } from "./button.tsx";
-import type { CurrentItem } from "./current-item.ts";
-import type { Act, Ending } from "./session.ts";
+import { type CurrentItem, hasSignature, numbersOf } from "./current-item.ts";
+import { Menu } from "./menu.tsx";
+import type { Ending } from "./session.ts";
+import { Dialog, SureButton } from "./sure.tsx";
 import { say } from "./words.ts";
 
-export function Ends({ current: { item, does } }: { current: CurrentItem }) {
-  const end = (ending: Ending): Act => ({ end: { item: item.id, ending } });
-  const isCall = item.matter.call !== undefined;
-  const ends: [string, Act][] = [
-    [isCall ? say.later : say.laterPhoto, { later: { item: item.id, minutes: isCall ? 10 : 0 } }],
-    [say.supervisor, { hand_over: { item: item.id, why: "" } }],
-    [say.settled, end("settled")],
-    ...(isCall ? [[say.press, end("press")] satisfies [string, Act]] : []),
-    [isCall ? say.junk : say.junkPhoto, end("junk")],
-  ];
+/** The time until a chair who does not answer is called again. */
+const AGAIN_MINUTES = 5;
+
+export function Ends({ current }: { current: CurrentItem }) {
+  const { desk, item, does } = current;
+  const { call, review } = item.matter;
+  const isSigned = hasSignature(item);
+  const endings: [string, Ending][] =
+    call === undefined
+      ? [
+          [say.settled, "settled"],
+          [say.junkPhoto, "junk"],
+        ]
+      : [
+          [say.settled, "settled"],
+          [say.press, "press"],
+          [say.junk, "junk"],
+        ];
+  // Only a supervisor may discard what another person has entered.
+  const mayClose = review === undefined && (!isSigned || desk.me?.role === "supervisor");
   return (
-    <section>
-      <h2>{say.otherEnds}</h2>
-      <ul class="plainly">{ends.map(([label, act]) => <li key={label}><ActButton does={does} act={act} kind="plain">{label}</ActButton></li>)}</ul>
-    </section>
+    <Menu name={say.cannotFinish}>
+      {call === undefined ? (
+        <ActButton does={does} act={{ later: { item: item.id, minutes: 0 } }} kind="plain">
+          {say.laterPhoto}
+        </ActButton>
+      ) : (
+        <CallLater current={current} kind="plain" />
+      )}
+      {desk.me?.role !== "supervisor" && (
+        <ActButton does={does} act={{ hand_over: { item: item.id, why: "" } }} kind="plain">
+          {say.supervisor}
+        </ActButton>
+      )}
+      {mayClose &&
+        endings.map(([label, ending]) => (
+          <SureButton
+            key={label}
+            kind="plain"
+            question={`${label}? ${isSigned ? say.discardsSigned : say.recordsNothing}`}
+            work={() => does({ end: { item: item.id, ending } })}
+          >
+            {label}
+          </SureButton>
+        ))}
+    </Menu>
   );
 }
 
+/** Puts a call back into the queue. Nobody could call back without a number, so it asks for one. */
+export function CallLater({ current: { item, does }, kind }: { current: CurrentItem; kind: "plain" | "second" }) {
+  const [isAsking, setAsking] = useState(false);
+  const later = { later: { item: item.id, minutes: AGAIN_MINUTES } };
+  if (numbersOf(item).length > 0 && !isAsking)
+    return (
+      <ActButton does={does} act={later} kind={kind}>
+        {say.noAnswer}
+      </ActButton>
+    );
+  return (
+    <>
+      <button class={kind} type="button" onClick={() => setAsking(true)}>
+        {say.later}
+      </button>
+      {isAsking && (
+        <Dialog title={say.later} close={() => setAsking(false)}>
+          <AskNumber item={item} does={does} next={() => does(later)} />
+          <button class="plain" type="button" onClick={() => setAsking(false)}>
+            {say.cancel}
+          </button>
+        </Dialog>
+      )}
+    </>
+  );
+}
+
+export function AskNumber({ item, does, next }: Pick<CurrentItem, "item" | "does"> & { next?: () => unknown }) {
+  const [phone, setPhone] = useState("");
+  const [problem, setProblem] = useState<string | null>(null);
+  const reach = async (event: Event): Promise<void> => {
+    event.preventDefault();
+    if (!/\d/.test(phone)) return setProblem(say.numberMissing);
+    const contact = { phone, caller: item.matter.call?.caller ?? "" };
+    if ((await does({ reach: { item: item.id, contact } }, setProblem)) !== null) next?.();
+  };
+  return (
+    <form onSubmit={reach}>
+      <p class="say">{say.askNumber}</p>
+      <p>
+        <label for="phone">{say.phone}</label>
+        <input
+          id="phone"
+          data-next=""
+          inputmode="tel"
+          autocomplete="off"
+          value={phone}
+          onInput={({ currentTarget }) => setPhone(currentTarget.value)}
+        />
+      </p>
+      {problem !== null && <Says what="wrong">{problem}</Says>}
+      <button type="submit">{say.goOn}</button>
+    </form>
+  );
+}
+
+/** Moves an item to another precinct. That discards its entries, because they were signed for this one. */
+export const WrongPrecinct = ({ current: { item }, change }: { current: CurrentItem; change: () => void }) =>
+  hasSignature(item) ? (
+    <SureButton question={`${say.elsewhere}? ${say.discardsSigned}`} work={change}>
+      {say.elsewhere}
+    </SureButton>
+  ) : (
+    <button class="second" type="button" onClick={change}>
+      {say.elsewhere}
+    </button>
+  );
+
 /** People's remarks about an item. */
-export const Remarks = ({ item: { remarks } }: Pick<CurrentItem, "item">) => <>{remarks.filter(({ text }) => text !== "").map(({ by, text }) => <p key={text}>{by === "" ? "" : `${by}: `}{text}</p>)}</>;
+export const Remarks = ({ item: { remarks } }: Pick<CurrentItem, "item">) => (
+  <>
+    {remarks
+      .filter(({ text }) => text !== "")
+      .map(({ by, text }) => (
+        <p key={text} class="wait">
+          {by === "" ? "" : `${by}: `}
+          {text}
+        </p>
+      ))}
+  </>
+);

@@ -1,86 +1,58 @@
 /**
- * The sheet as a grid like the paper, for use with only the keyboard. Enter moves in the order in which figures are
- * dictated.
+ * The sheet as a grid like the paper, for every task and for use with only the keyboard. Enter moves in the order in
+ * which figures are dictated.
  */
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { SheetOfUnit } from "../api.ts";
-import { type Cell, type Column, type Rules, type Sheet, isOfIowa, sheetFrom, total } from "../caucus/rules.ts";
+import type { Rules, Sheet } from "../caucus/rules.ts";
 import { readCount } from "../report/count.ts";
 import { nameInNote } from "../report/note.ts";
 import { count } from "../words/index.ts";
+import { type Cells, UNREAD, expectedOf, figuresOn, numberIn, titleOf } from "./figures.ts";
 import { say } from "./words.ts";
-
-export type Cells = Record<string, string>;
-
-/** Marks a cell that cannot be read. */
-export const UNREAD = "?";
 
 /** If there are more groups, they are in two tables next to each other, so that all fit on a screen. */
 const MOST_ROWS = 16;
 
-export interface Figure { name: string; label: string; cell: Cell }
-
-/** The name of a column. */
-export const titleOf = ({ id, name }: Column): string => (name === "" ? say[id as "first" | "final" | "delegates"] : name);
-
-/** All figures of a sheet in the order of the paper: the room, then column by column. */
-export function figuresOn(rules: Rules): Figure[] {
-  const { form, groups } = rules;
-  const figure = (cell: Cell, label: string): Figure => ({ name: nameInNote(rules, cell), label, cell });
-  return [
-    ...form.room.map(({ id, name }) => figure({ column: id, group: null }, name === "" ? say.people : name)),
-    ...form.columns.flatMap((column) => groups.map(({ id, name }) => figure({ column: column.id, group: id }, `${name}, ${titleOf(column)}`))),
-  ];
-}
-
-export const numberIn = (cells: Cells, name: string): number => {
-  const read = readCount(cells[name] ?? "");
-  return "count" in read ? read.count : 0;
-};
-
-/** The first figure that keeps a sheet from being finished: an invalid number, or an attendance of 0. */
-export const unfinished = (cells: Cells, rules: Rules): Figure | null => figuresOn(rules).find(({ name }) =>
-  cells[name] !== UNREAD && (!("count" in readCount(cells[name] ?? "")) || (isOfIowa(rules) && name === "attendees" && numberIn(cells, name) === 0))) ?? null;
-
-export const isReadable = (cells: Cells, rules: Rules): boolean => unfinished(cells, rules) === null;
-
-/** The sheet with the figures in the cells. */
-export const sheetOf = (rules: Rules, cells: Cells, unit: SheetOfUnit): Sheet =>
-  sheetFrom(rules, unit.delegates ?? unit.voters ?? null, [], (cell) => numberIn(cells, nameInNote(rules, cell)));
-
-/** The expected sum of a column, if the figures of the room or the roster determine it. */
-function expectedOf(rules: Rules, sheet: Sheet, column: string): number | null {
-  const { form, award } = rules;
-  if (award !== null) {
-    const { reads } = award;
-    if (reads.delegates.includes(column)) return sheet.size;
-    if (reads.first.includes(column) || reads.final.includes(column)) return total(rules, sheet, reads.attendees);
-  }
-  const isRoom = (sum: readonly string[]): boolean => sum.every((id) => form.room.some((one) => one.id === id));
-  const check = form.checks.find(({ left, isAtMost, right }) => !isAtMost && [left, right].some((sum) => sum.length === 1 && sum[0] === column) && [left, right].some(isRoom));
-  return check === undefined ? null : total(rules, sheet, isRoom(check.left) ? check.left : check.right);
-}
-
 interface Props {
   rules: Rules;
   cells: Cells;
-  change: (cells: Cells) => void;
+  /** Null while the figures can only be read. */
+  change: ((cells: Cells) => void) | null;
+  /** The figures to look at again, and those that differ from the current report. */
   marked: readonly string[];
+  changed?: readonly string[];
   /** The sheet's figures, from which the expected sums are computed. */
-  sheet?: Sheet;
+  sheet: Sheet;
+  /** Each group's delegates by the rules, for a column of their own. */
+  byRules?: ReadonlyMap<string, string> | undefined;
   /** Receives the figure that has the focus. */
   see?: (name: string) => void;
-  /** Called when Enter is pressed on the last figure. */
+  /** Called when Enter is pressed on the last figure. It must not sign. */
   done?: () => void;
 }
 
-export function Grid({ rules, cells, change, marked, sheet, see, done }: Props) {
+/** A new figure replaces the old one. Without this, a click on 3 and the key 4 would give 43. */
+export const selectAll = ({ currentTarget }: { currentTarget: HTMLInputElement }): void => currentTarget.select();
+
+/** Takes over a click into a field, because browsers would put the caret into a figure that is selected already. */
+export function selectOnPress(event: MouseEvent & { currentTarget: HTMLInputElement }): void {
+  event.preventDefault();
+  event.currentTarget.focus();
+  selectAll(event);
+}
+
+export const focusFigure = (name: string): void => document.querySelector<HTMLInputElement>(`.grid [name="${name}"]`)?.focus();
+
+export function Grid({ rules, cells, change, marked, changed = [], sheet, byRules, see, done }: Props) {
   const place = useRef<HTMLDivElement>(null);
   const figures = figuresOn(rules);
   const order = figures.map(({ name }) => name);
   const [at, setAt] = useState(order.find((name) => (cells[name] ?? "") === "") ?? order[0] ?? "");
   const fieldOf = (name: string | undefined): HTMLInputElement | null => (name === undefined ? null : place.current?.querySelector(`[name="${name}"]`) ?? null);
-  useEffect(() => fieldOf(at)?.focus(), []);
+  const isEditable = change !== null;
+  useEffect(() => {
+    if (isEditable) fieldOf(at)?.focus();
+  }, [isEditable]);
   const go = (from: string, steps: number): boolean => {
     const field = fieldOf(order[order.indexOf(from) + steps]);
     field?.focus();
@@ -94,7 +66,7 @@ export function Grid({ rules, cells, change, marked, sheet, see, done }: Props) 
       // After the last figure, Tab leaves the grid.
       if (!go(name, steps) && isTab) return;
       if (event.key === "Enter" && name === order.at(-1)) done?.();
-    } else if (event.key === UNREAD || event.key === "/") { change({ ...cells, [name]: UNREAD }); go(name, 1); }
+    } else if (event.key === UNREAD || event.key === "/") { change?.({ ...cells, [name]: UNREAD }); go(name, 1); }
     else return;
     event.preventDefault();
   };
@@ -104,43 +76,59 @@ export function Grid({ rules, cells, change, marked, sheet, see, done }: Props) 
     if (copied.length < 2) return;
     event.preventDefault();
     const from = order.indexOf(name);
-    change({ ...cells, ...Object.fromEntries(copied.flatMap((figure, step) => { const into = order[from + step]; return into === undefined ? [] : [[into, figure]]; })) });
+    change?.({ ...cells, ...Object.fromEntries(copied.flatMap((figure, step) => { const into = order[from + step]; return into === undefined ? [] : [[into, figure]]; })) });
   };
   const labels = new Map(figures.map(({ name, label }) => [name, label]));
   const field = (column: string, group: string | null) => {
     const name = nameInNote(rules, { column, group });
     const typed = cells[name] ?? "";
+    const isWrong = typed !== UNREAD && "wrong" in readCount(typed);
+    const look = isWrong ? "invalid" : typed === UNREAD || marked.includes(name) ? "marked" : typed === "0" ? "zero" : "";
     return (
-      <input class="count" name={name} aria-label={labels.get(name) ?? name} inputmode="numeric" autocomplete="off" value={typed} data-next={name === at ? "" : undefined}
-        aria-invalid={marked.includes(name) || (typed !== UNREAD && "wrong" in readCount(typed))} onFocus={() => { setAt(name); see?.(name); }}
-        onInput={({ currentTarget }) => change({ ...cells, [name]: currentTarget.value })}
-        onKeyDown={(event) => pressed(event, name)} onPaste={(event) => pasted(event, name)} />
+      <input class={`count ${look} ${changed.includes(name) ? "changed" : ""}`} name={name} aria-label={labels.get(name) ?? name} inputmode="numeric" autocomplete="off" value={typed}
+        readOnly={!isEditable} tabIndex={isEditable ? 0 : -1} data-next={isEditable && name === at ? "" : undefined} aria-invalid={isWrong || marked.includes(name)}
+        onFocus={(event) => { selectAll(event); setAt(name); see?.(name); }} onMouseDown={selectOnPress}
+        onInput={({ currentTarget }) => change?.({ ...cells, [name]: currentTarget.value })}
+        onKeyDown={(event) => isEditable && pressed(event, name)} onPaste={(event) => pasted(event, name)} />
     );
   };
   const { form: { room, columns }, groups } = rules;
-  const sum = (column: string): number => groups.reduce((all, { id }) => all + numberIn(cells, nameInNote(rules, { column, group: id })), 0);
   const half = groups.length > MOST_ROWS ? Math.ceil(groups.length / 2) : groups.length;
-  const expected = columns.map(({ id }) => (sheet === undefined ? null : expectedOf(rules, sheet, id)));
+  const current = isEditable ? figures.find(({ name }) => name === at)?.cell.group : undefined;
   return (
     <div ref={place} class={half < groups.length ? "grid halves" : "grid"}>
-      {room.map(({ id, name }) => <p key={id} class="row"><strong>{name === "" ? say.people : name}</strong>{field(id, null)}</p>)}
+      {room.map(({ id, name }) => <p key={id} class="whole-room">{name === "" ? say.people : name}{field(id, null)}</p>)}
       <div class="tables">
-        {[groups.slice(0, half), groups.slice(half)].map((part, which) => part.length > 0 && (
-          <table key={which}>
-            <thead><tr><td />{columns.map((column) => <th key={column.id} scope="col">{titleOf(column)}</th>)}</tr></thead>
+        {[groups.slice(0, half), groups.slice(half)].map((part) => part.length > 0 && (
+          <table key={part[0]?.id}>
+            <thead><tr><td />{columns.map((column) => <th key={column.id} scope="col">{titleOf(column)}</th>)}{byRules !== undefined && <th scope="col">{say.byRules}</th>}</tr></thead>
             <tbody>
-              {part.map(({ id, name }) => <tr key={id}><th scope="row">{name}</th>{columns.map((column) => <td key={column.id}>{field(column.id, id)}</td>)}</tr>)}
+              {part.map(({ id, name }) => (
+                <tr key={id} class={id === current ? "current" : ""}>
+                  <th scope="row">{name}</th>
+                  {columns.map((column) => <td key={column.id}>{field(column.id, id)}</td>)}
+                  {byRules !== undefined && <ByRules given={byRules.get(id) ?? "0"} typed={rules.form.result.reduce((all, column) => all + numberIn(cells, nameInNote(rules, { column, group: id })), 0)} />}
+                </tr>
+              ))}
             </tbody>
             {part.at(-1) === groups.at(-1) && (
-              <tfoot>
-                <tr><th scope="row">{say.sum}</th>{columns.map(({ id }, at) => <td key={id}><strong>{count(sum(id))}{sum(id) > 0 && expected[at] === sum(id) && " ✓"}</strong></td>)}</tr>
-                {expected.some((one) => one !== null) && <tr><th scope="row">{say.expected}</th>{expected.map((one, at) => <td key={columns[at]?.id}>{one === null ? "" : count(one)}</td>)}</tr>}
-              </tfoot>
+              <tfoot><tr><th scope="row">{say.sum}</th>{columns.map(({ id }) => <Sum key={id} rules={rules} cells={cells} sheet={sheet} column={id} />)}{byRules !== undefined && <td />}</tr></tfoot>
             )}
           </table>
         ))}
       </div>
-      <p class="soft"><kbd>Enter</kbd> {say.nextField} · <kbd>Ctrl Z</kbd> {say.undo} · <kbd>?</kbd> {say.cannotRead}</p>
     </div>
   );
+}
+
+const ByRules = ({ given, typed }: { given: string; typed: number }) =>
+  given.split(/\D+/).includes(String(typed)) || given === "" ? <td class="rules soft">{given}</td> : <td class="rules differs">! {given}</td>;
+
+/** The sum of a column beside the sum that it should have. */
+function Sum({ rules, cells, sheet, column }: Pick<Props, "rules" | "cells" | "sheet"> & { column: string }) {
+  const sum = rules.groups.reduce((all, { id }) => all + numberIn(cells, nameInNote(rules, { column, group: id })), 0);
+  const expected = expectedOf(rules, sheet, column);
+  if (expected === null || expected + sum === 0) return <td>{count(sum)}</td>;
+  if (sum === expected) return <td class="fits">✓ {count(sum)}</td>;
+  return <td class={sum > expected ? "differs" : "soft"}>{sum > expected && "! "}{say.sumOf(count(sum), count(expected))}</td>;
 }

@@ -8,14 +8,14 @@ type Mail = NonNullable<NonNullable<Item["matter"]["photo"]>["mail"]>;
 const replyTo = (address: string, subject: string): string =>
   `mailto:${encodeURIComponent(address)}?subject=${encodeURIComponent(`Re: ${subject}`)}&body=${encodeURIComponent(say.replyText)}`;
 
-export function Letter({ mail: { sender, subject, text } }: { mail: Mail }) {
+export function Letter({ mail: { sender, subject, text }, isOpen }: { mail: Mail; isOpen: boolean }) {
   const address = /\S+@\S+$/.exec(sender)?.[0];
   return (
-    <section>
-      <h2>{say.letter}</h2>
+    <details open={isOpen}>
+      <summary>{say.letter}</summary>
       <p><strong>{say.from}</strong> {sender}<br /><strong>{say.subject}</strong> {subject}</p>
       {text !== "" && <p class="letter" tabIndex={0}>{text}</p>}
       {address !== undefined && <p><a href={replyTo(address, subject)}>{say.reply}</a></p>}
-    </section>
+    </details>
   );
 }

@@ -5,8 +5,9 @@
 import { render } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { codeOf } from "../../../verifier/src/code.ts";
-import { type SheetOfUnit, get, reasonOf } from "../api.ts";
+import { reasonOf } from "../api.ts";
 import { Frame, Says } from "../frame.tsx";
+import { keepOffline } from "../offline.ts";
 import { useRenewal } from "../renewal.ts";
 import { useRepeated } from "../repeated.ts";
 import { learnNodes } from "../submission/nodes.ts";
@@ -21,9 +22,8 @@ import { type SigningKey, ownKey } from "./keys.ts";
 import { Photo } from "./photo.tsx";
 import { Publish } from "./publish/publish.tsx";
 import { Waiting } from "./queue.tsx";
-import { pause, provenLeaf } from "./recorder.ts";
-import { inTab } from "./remembered.ts";
-import { Review } from "./review.tsx";
+import { pause } from "./recorder.ts";
+import { Review } from "./review/review.tsx";
 import { Room } from "./room/room.tsx";
 import { SupervisorRequest } from "./room/supervisor-request.tsx";
 import { SecurityKeys } from "./security-keys.tsx";
@@ -54,11 +54,11 @@ function undoable(what: Act): { item: number; says: string } | null {
 /** Whether the item may come back after this act. The page then shows the draft, so the draft must be complete. */
 const needsDraft = (what: Act): boolean => undoable(what) !== null || (typeof what === "object" && "read" in what);
 
+/** Whether the page sends an act by itself. It leaves the messages about the person's last act. */
+const isInBackground = (what: Act): boolean => typeof what === "object" && ("keep" in what || "adjust" in what);
+
 /** Whether an act concerns other people or a precinct. It changes neither the current item nor the view. */
 const isAboutOthers = (what: Act): boolean => typeof what === "object" && ["assign", "give", "comment", "admit", "unlock", "dismiss"].some((name) => name in what);
-
-/** Where this tab stores the text of a report that a second person must sign too. The text identifies the receipt. */
-const WRITTEN = "tally.written";
 
 const codeOfHex = (leaf: string): string => codeOf(Uint8Array.from(leaf.match(/../g) ?? [], (pair) => parseInt(pair, 16)));
 
@@ -79,11 +79,12 @@ function App() {
   /** The item that this person closed or left last, which can be undone. */
   const [closed, setClosed] = useState<{ item: number; says: string } | null>(null);
   const touched = useRef(Date.now());
-  const read = useRef<string | null>(null);
+  const hasRung = useRef(false);
+  const [title, setTitle] = useState("");
   const owner = useRef<Me | null>(null);
   const keepDraft = useRef<KeepDraft | null>(null);
 
-  const take = (seen: Desk, hasEnded = false): void => {
+  const take = (seen: Desk): void => {
     setSilence(null);
     if (seen.me === null && owner.current !== null) {
       // Typed figures remain on this page until their owner returns, even if another person has ended the session.
@@ -92,26 +93,17 @@ function App() {
     }
     owner.current = seen.me;
     setDesk(seen);
-    // If the second person has ended a call, the caller is told the code.
-    const { item } = seen;
-    const unit = read.current;
-    read.current = item?.matter.call !== undefined && item.read ? item.unit : null;
-    const written = inTab.read(WRITTEN);
-    if (unit !== null && item === null && written !== null && !hasEnded) {
-      const told = Promise.all([provenLeaf(unit, seen.genesis, written), get<SheetOfUnit>(`/v1/units/${encodeURIComponent(unit)}/sheet`)]);
-      void told.then(([leaf, { name }]) => { if (leaf !== null) setCode({ code: codeOfHex(leaf), place: name }); }, () => undefined);
-    }
   };
   const does: Does = async (what, tell = setRefusal) => {
     touched.current = Date.now();
-    setRefusal(null);
-    setOutcome(null);
+    if (!isInBackground(what)) { setRefusal(null); setOutcome(null); }
     if (needsDraft(what) && (await keepDraft.current?.(tell)) === false) return null;
     try {
       const seen = await act(what);
-      take(seen, typeof what === "object" && ("end" in what || "later" in what || "hand_over" in what));
-      if (seen.item !== null && !isAboutOthers(what)) { setCode(null); choose(seen.item.queue); }
-      setClosed(undoable(what));
+      if (what === "take_call" || seen.item === null) hasRung.current = what === "take_call";
+      take(seen);
+      if (seen.item !== null && !isAboutOthers(what) && !isInBackground(what)) { setCode(null); choose(seen.item.queue); }
+      if (!isInBackground(what)) setClosed(undoable(what));
       return seen;
     } catch (error) {
       tell(reasonOf(error));
@@ -133,7 +125,8 @@ function App() {
     for (const kind of kinds) addEventListener(kind, touch, { passive: true });
     return () => { clearInterval(staying); for (const kind of kinds) removeEventListener(kind, touch); };
   }, []);
-  useEffect(() => void learnNodes().then((node) => showTimesIn(node?.time_zone), () => undefined), []);
+  const isSilent = silence !== null;
+  useEffect(() => void learnNodes().then((node) => { if (node !== null) { showTimesIn(node.time_zone); setTitle(node.title); } }, () => undefined), [isSilent]);
   // A supervisor has assigned this person to another queue.
   const queue = desk?.me?.queue;
   useEffect(() => choose(null), [queue]);
@@ -159,41 +152,43 @@ function App() {
   }, [number]);
 
   useRenewal(() => desk?.me === null && !isLocked);
-  const place = desk === null ? null : { rehearsal: desk.rehearsal, election: desk.election };
-  if (desk === null) return <Frame place={null}><p role="status">{silence ?? words.waitingForNode}</p></Frame>;
+  const place = desk === null ? null : { rehearsal: desk.rehearsal, title };
+  if (desk === null) return <Frame place={null} kind="calm"><p role="status">{silence ?? words.waitingForNode}</p></Frame>;
   const { me, item } = desk;
   const enter = <Enter owner={me} take={(seen) => { setLocked(false); touched.current = Date.now(); take(seen); }} />;
-  if (me === null) return <Frame place={place}>{enter}</Frame>;
+  if (me === null) return <Frame place={place} kind="calm">{enter}</Frame>;
   const leave = (): void => void signOut().then(look).then((seen) => { owner.current = null; setLocked(false); choose(null); take(seen); });
   const counting = me.keys.some(({ vkey, in_force: counts }) => counts && vkey === own?.vkey) ? own : null;
   const current: CurrentItem | null = item === null ? null : {
-    desk, item, own: counting, does, keepDraft, ended: (leaf, place) => setCode({ code: leaf === null ? "" : codeOfHex(leaf), place: place ?? null }), wrote: (text) => inTab.write(WRITTEN, text),
+    desk, item, own: counting, does, keepDraft, ended: (leaf, place) => setCode({ code: leaf === null ? "" : codeOfHex(leaf), place: place ?? null }), hasRung: hasRung.current,
     told: (sentence) => { setClosed(null); setOutcome(sentence); },
   };
   const asked = isAsked(location.search) && viewsOf(me).includes("sheets") ? "sheets" : null;
   const view = chosen ?? item?.queue ?? asked ?? me.queue ?? viewsOf(me)[0] ?? "calls";
   return (
-    <Frame place={place} isDesk={!isLocked}>
+    <Frame place={place} kind={isLocked ? "calm" : "desk"}>
       {isLocked && enter}
       {question !== null && !isLocked && <Confirm me={me} question={question} close={() => setQuestion(null)} />}
       <div hidden={isLocked}>
         <Bar desk={desk} me={me} view={view} choose={choose} leave={leave} />
-        <SupervisorRequest desk={desk} does={does} />
-        {silence !== null && <Says what="wrong">{silence}</Says>}
-        {refusal !== null && <Says what="wrong">{refusal}</Says>}
-        {(desk.mailbox_silent_seconds ?? 0) > UNREAD_SECONDS && <Says what="again">{say.mailboxUnread(desk.mailbox_silent_seconds ?? 0)}</Says>}
-        {own !== null && counting === null && <Says what="again">{say.keyWaits} {say.keyId(own.vkey.split("+")[1] ?? "")}</Says>}
-        {code !== null && item === null && <div class="panel done" role="status">{code.code === "" ? <p>{say.recorded}</p> : <><p>{say.received(code.place)}</p><span class="code">{code.code}</span></>}</div>}
-        {outcome !== null && item === null && <Says what="done">{outcome}</Says>}
-        {closed !== null && item === null && <p class="undo" role="status">{closed.says} <button class="plain" type="button" onClick={() => void does({ reopen: { item: closed.item } })}>{say.reopen}</button></p>}
+        <div class="notices">
+          <SupervisorRequest desk={desk} does={does} />
+          {silence !== null && <Says what="wait">{silence} {say.untrusted}</Says>}
+          {refusal !== null && <Says what="wrong">{refusal}</Says>}
+          {(desk.mailbox_silent_seconds ?? 0) > UNREAD_SECONDS && <Says what="again">{say.mailboxUnread(desk.mailbox_silent_seconds ?? 0)}</Says>}
+          {own !== null && counting === null && <Says what="again">{say.keyWaits} {say.keyId(own.vkey.split("+")[1] ?? "")}</Says>}
+          {code !== null && item === null && <div class="panel done" role="status">{code.code === "" ? <p>{say.recorded}</p> : <><p>{say.received(code.place)}</p><span class="code">{code.code}</span></>}</div>}
+          {outcome !== null && item === null && <Says what="done">{outcome}</Says>}
+          {closed !== null && item === null && <p class="undo wait" role="status">{closed.says} <button class="plain" type="button" onClick={() => void does({ reopen: { item: closed.item } })}>{say.reopen}</button></p>}
+        </div>
         {/* The current item keeps its state while another view is open. */}
-        {current !== null && <div hidden={current.item.queue !== view}><ItemView key={current.item.id} current={current} /></div>}
+        {current !== null && <div class="item" hidden={current.item.queue !== view}><ItemView key={current.item.id} current={current} /></div>}
         {view === "publish" ? <div class="view"><Publish desk={desk} own={counting} does={does} /></div>
           : view === "room" ? <Room desk={desk} does={does} confirm={setQuestion} show={(unit) => { open(unit); choose("sheets"); }} />
           : view === "chairs" ? <div class="view"><Chairs desk={desk} me={me} own={counting} does={does} /></div>
           : view === "sheets" ? <Sheets desk={desk} does={does} />
-          : current?.item.queue !== view && <Waiting desk={desk} queue={view} does={does} />}
-        {item === null && hasKeys() && <div class="view"><SecurityKeys me={me} does={does} confirm={setQuestion} /></div>}
+          : current?.item.queue !== view && <Waiting key={view} desk={desk} queue={view} does={does} />}
+        {item === null && hasKeys() && <div class="view idle"><SecurityKeys me={me} does={does} confirm={setQuestion} /></div>}
       </div>
     </Frame>
   );
@@ -205,4 +200,5 @@ function ItemView({ current }: { current: CurrentItem }) {
 }
 
 document.title = say.title;
+keepOffline();
 render(<App />, document.body);

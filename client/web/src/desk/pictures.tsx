@@ -16,6 +16,12 @@ const ZOOMS: readonly Shown["zoom"][] = ["whole", "double", "triple", "quadruple
  */
 const [STEPS, BRIGHTER, MORE_CONTRAST] = [5, 0.25, 0.35];
 
+const ICONS = {
+  left: "M3 3v5h5M3.5 8A7 7 0 1 1 4 13.5", right: "M17 3v5h-5M16.5 8A7 7 0 1 0 16 13.5",
+  zoom: "M8.5 2.5a6 6 0 1 0 .01 0M13 13l4.5 4.5M6 8.5h5M8.5 6v5", sun: "M10 6.5a3.5 3.5 0 1 0 .01 0M10 1.5v2M10 16.5v2M1.5 10h2M16.5 10h2",
+  half: "M10 2.5a7.5 7.5 0 1 0 .01 0M10 2.5v15M10 7h6M10 13h6", rows: "M2.5 3.5h15M2.5 16.5h15M2.5 7.5h15v5h-15z",
+};
+
 /** Pictures, the index of the visible one, and its settings. */
 export interface Album { images: readonly Image[]; at: number; shown: Shown; change: (part: Partial<Shown>) => void; next: () => void }
 
@@ -39,7 +45,7 @@ export function useAlbum(images: readonly Image[], keep: (image: number, shown: 
 
 /** The pictures of the current item. */
 export const useAlbumOf = ({ id, matter: { photo, review } }: Item, does: Does): Album =>
-  useAlbum(photo?.images ?? review?.images ?? [], (image, shown) => void does({ adjust: { item: id, image, ...shown } }));
+  useAlbum(photo?.images ?? review?.images ?? [], (image, shown) => void does({ adjust: { item: id, image, ...shown } }, () => undefined));
 
 /** An address for an image, which is valid while the image is shown. */
 function usePicture(hash: string | undefined): { address: string | null; problem: string | null } {
@@ -84,8 +90,8 @@ export function Pictures({ album: { images, at, shown, change, next }, row, chil
   };
   const name = say.image(at + 1, images.length);
   if (images.length === 0) return <Says what="again">{say.noImage}</Says>;
-  const tool = (label: string, part: Partial<Shown>) => <button class="plain" type="button" onClick={() => change(part)}>{label}</button>;
-  const zoomed = (steps: 1 | -1): Partial<Shown> => ({ zoom: ZOOMS[ZOOMS.indexOf(zoom) + steps] ?? zoom });
+  const tool = (icon: keyof typeof ICONS, label: string, work: () => void) => <button type="button" onClick={work}><svg viewBox="0 0 20 20" aria-hidden="true"><path d={ICONS[icon]} /></svg>{label}</button>;
+  const turned = (steps: 1 | 3): Partial<Shown> => ({ turn: TURNS[(TURNS.indexOf(turn) + steps) % TURNS.length] ?? "none", rows: null });
   return (
     <section class="pictures" aria-label={say.queues.photos}>
       {problem !== null && <Says what="wrong">{problem}</Says>}
@@ -101,13 +107,13 @@ export function Pictures({ album: { images, at, shown, change, next }, row, chil
       <div class="tools">
         {marked !== null ? <strong role="status">{marked.first === null ? say.markFirst : say.markLast}</strong> : (
           <>
-            {tool(say.turn, { turn: TURNS[(TURNS.indexOf(turn) + 1) % TURNS.length] ?? "none" })}
-            {tool(say.brighter, { brightness: (brightness + 1) % STEPS })}
-            {tool(say.contrast, { contrast: (contrast + 1) % STEPS })}
-            {tool(say.larger, zoomed(1))}
-            {tool(say.smaller, zoomed(-1))}
-            {row !== undefined && <button class="plain" type="button" onClick={() => setMarked({ first: null })}>{say.markRows}</button>}
-            {images.length > 1 && <button class="plain" type="button" onClick={next}>{name}</button>}
+            {tool("left", say.turnLeft, () => change(turned(3)))}
+            {tool("right", say.turnRight, () => change(turned(1)))}
+            {tool("zoom", zoom === "quadruple" ? say.whole : say.zoom, () => change({ zoom: ZOOMS[ZOOMS.indexOf(zoom) + 1] ?? "whole" }))}
+            {tool("sun", say.brighter, () => change({ brightness: (brightness + 1) % STEPS }))}
+            {tool("half", say.contrast, () => change({ contrast: (contrast + 1) % STEPS }))}
+            {row !== undefined && tool("rows", say.markRows, () => setMarked({ first: null }))}
+            {images.length > 1 && <button type="button" onClick={next}>{name}</button>}
             {children}
           </>
         )}

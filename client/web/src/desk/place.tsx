@@ -31,7 +31,7 @@ export function FindPlace({ choose }: { choose: (unit: string) => void }) {
       <label for={id}>{say.precinct}</label>
       <input id={id} autofocus data-next="" autocomplete="off" placeholder={say.findPrecinct} value={typed} onInput={({ currentTarget }) => setTyped(currentTarget.value)} />
       <ul class="plainly">
-        {found?.slice(0, SHOWN).map(({ unit, name, county }) => <li key={unit}><button class="plain" type="button" onClick={() => choose(unit)}>{name} · {county} {unit}</button></li>)}
+        {found?.slice(0, SHOWN).map(({ unit, name, county }) => <li key={unit}><button class="plain" type="button" onClick={() => choose(unit)}>{[name, county, found.some((other) => other.unit !== unit && other.name === name && other.county === county) && unit].filter(Boolean).join(" · ")}</button></li>)}
       </ul>
       {found !== null && <p role="status">{found.length === 0 ? say.noPrecinct : found.length > SHOWN ? say.morePrecincts(found.length - SHOWN) : ""}</p>}
     </form>

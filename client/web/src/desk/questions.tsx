@@ -1,12 +1,13 @@
 /** A question for which a chair is called: about an unreadable figure, or from a reviewer. */
-import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import type { SheetOfUnit } from "../api.ts";
 import { parseRules } from "../caucus/rules.ts";
 import { Says } from "../frame.tsx";
 import { readCount } from "../report/count.ts";
-import { figuresOn } from "./grid.tsx";
+import { figuresOn } from "./figures.ts";
 import type { CurrentItem } from "./current-item.ts";
+import { Dial } from "./dial.tsx";
+import { selectAll, selectOnPress } from "./grid.tsx";
 import { Pictures, useAlbum } from "./pictures.tsx";
 import { rowOf } from "./rows.ts";
 import type { Item } from "./session.ts";
@@ -18,7 +19,7 @@ export type Asked = Item["remarks"][number] & { question: NonNullable<Item["rema
 /** The first question of a call that has no answer yet. */
 export const askedIn = ({ remarks }: Item): Asked | undefined => remarks.find((remark): remark is Asked => remark.question !== null);
 
-export function Question({ current: { item, does, told }, asked: { by, text, question }, unit, about }: { current: CurrentItem; asked: Asked; unit: SheetOfUnit; about: ComponentChildren }) {
+export function Question({ current: { item, does, told }, asked: { by, text, question }, unit, head }: { current: CurrentItem; asked: Asked; unit: SheetOfUnit; head: Pick<Parameters<typeof Station>[0], "place" | "about" | "actions"> }) {
   const { about: waiting, cells, images } = question;
   const album = useAlbum(images);
   const [answers, setAnswers] = useState<Record<string, string>>({});
@@ -32,16 +33,18 @@ export function Question({ current: { item, does, told }, asked: { by, text, que
     if ((await does({ answer: { item: item.id, about: waiting, figures, said } }, setProblem)) !== null) told(say.answered);
   };
   return (
-    <Station about={about}
-      {...(images.length === 0 ? {} : { source: <Pictures album={album} row={rowOf(rules, cells[0] ?? null)} /> })}
+    <Station {...head} task={say.tasks.answer}
+      source={<>
+        <div class="talk over"><Dial item={item} reason={say.questionReason} /></div>
+        {images.length > 0 && <Pictures album={album} row={rowOf(rules, cells[0] ?? null)} />}
+      </>}
       sheet={
-        <form onSubmit={(event) => { event.preventDefault(); setProblem(null); void answer(); }}>
-          {typeof item.word === "string" && <p>{say.sayWord} <strong class="spoken">{item.word}</strong></p>}
+        <form class="talk" onSubmit={(event) => { event.preventDefault(); setProblem(null); void answer(); }}>
           {cells.length === 0 && <p class="say">“{text}” <small>{by}</small></p>}
           {cells.map((name, place) => (
             <div key={name}>
               <p class="say"><label for={`answer-${place}`}>{say.asksCell(labelOf(name))}</label></p>
-              <p><input id={`answer-${place}`} class="count" inputmode="numeric" autocomplete="off" data-next={place === 0 ? "" : undefined} value={answers[name] ?? ""} onInput={({ currentTarget }) => setAnswers({ ...answers, [name]: currentTarget.value })} /></p>
+              <p><input id={`answer-${place}`} class="count" onFocus={selectAll} onMouseDown={selectOnPress} inputmode="numeric" autocomplete="off" data-next={place === 0 ? "" : undefined} value={answers[name] ?? ""} onInput={({ currentTarget }) => setAnswers({ ...answers, [name]: currentTarget.value })} /></p>
             </div>
           ))}
           <p><label for="said">{cells.length === 0 ? say.herAnswer : say.whatElse}</label><input id="said" autocomplete="off" maxLength={500} data-next={cells.length === 0 ? "" : undefined} value={said} onInput={({ currentTarget }) => setSaid(currentTarget.value)} /></p>

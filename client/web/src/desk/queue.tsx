@@ -1,24 +1,44 @@
-/** A queue while this person has none of its items: the button for the next item, and the one for an incoming call. */
-import { useState } from "preact/hooks";
+/** A queue while this person has none of its items: what waits, and the button for the next item. */
+import { useEffect, useRef, useState } from "preact/hooks";
 import { ActButton } from "./button.tsx";
 import type { Does } from "./current-item.ts";
-import { Held } from "./review.tsx";
+import { nextReview, ReviewList } from "./review/list.tsx";
 import type { Desk, Queue } from "./session.ts";
 import { say } from "./words.ts";
 
 export function Waiting({ desk, queue, does }: { desk: Desk; queue: Queue; does: Does }) {
-  const [isEmpty, setEmpty] = useState(false);
-  const next = async (): Promise<void> => { const seen = await does({ next: { queue } }); setEmpty(seen !== null && seen.item === null); };
-  const { waiting = 0, later = 0 } = desk.queues.find((one) => one.queue === queue) ?? {};
+  /** How many items waited when there was none for this person. */
+  const [notMine, setNotMine] = useState<number | null>(null);
+  const {
+    waiting = 0,
+    later = 0,
+    oldest_seconds: oldest = null,
+  } = desk.queues.find((one) => one.queue === queue) ?? {};
+  const next = async (): Promise<void> => {
+    const seen = await (queue === "review" && desk.item === null ? nextReview(desk, does) : does({ next: { queue } }));
+    setNotMine(seen?.item === null ? waiting : null);
+  };
+  const button = useRef<HTMLButtonElement>(null);
+  useEffect(() => button.current?.focus(), []);
+  const now = waiting - later;
   return (
-    <div class="view">
+    <div class="view idle">
       <h1 tabIndex={-1}>{say.queues[queue]}</h1>
+      <p role="status">
+        {now <= 0 ? say.nothing[queue] : notMine === waiting ? say.forOthers(now) : say.waitingNow(now, oldest)}{" "}
+        {later > 0 && say.forLater(later)}
+      </p>
       <div class="row">
-        <button type="button" autofocus onClick={() => void next()}>{say.nextOf[queue]}</button>
-        {queue === "calls" && <ActButton does={does} act="take_call">{say.takeCall}</ActButton>}
+        <button type="button" ref={button} onClick={() => void next()}>
+          {say.nextOf[queue]}
+        </button>
+        {queue === "calls" && (
+          <ActButton does={does} act="take_call">
+            {say.takeCall}
+          </ActButton>
+        )}
       </div>
-      {isEmpty && <p role="status">{waiting === 0 ? say.nothing : waiting > later ? say.forOthers(waiting - later) : ""} {later > 0 && say.forLater(later)}</p>}
-      {queue === "review" && <Held choose={(unit) => void does({ review: { unit } })} />}
+      {queue === "review" && <ReviewList desk={desk} does={does} />}
     </div>
   );
 }

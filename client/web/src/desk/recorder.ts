@@ -2,9 +2,6 @@
 import { useEffect, useRef } from "preact/hooks";
 import { hex, utf8 } from "../../../verifier/src/bytes.ts";
 import { leafHash } from "../../../verifier/src/merkle.ts";
-import { get } from "../api.ts";
-import type { components } from "../schema.d.ts";
-import { addresses } from "../submission/nodes.ts";
 import { submit } from "../submission/submit.ts";
 import type { Act, Desk } from "./session.ts";
 import { say } from "./words.ts";
@@ -54,31 +51,6 @@ export async function endRecorded(does: (act: Act) => Promise<Desk | null>, item
   for (let attempt = 0; attempt < 3; attempt++) {
     const desk = await does({ end: { item, ending: { recorded: { leaf } } } });
     if (desk !== null) return desk;
-    await pause();
-  }
-  return null;
-}
-
-/** How often the receipt of another person's report is requested. */
-const ATTEMPTS = 20;
-
-/**
- * The leaf of a unit's current report. This desk first verifies its receipt, and checks that the report contains
- * `text`.
- */
-export async function provenLeaf(unit: string, genesis: string, text: string): Promise<string | null> {
-  const { proveThat } = await import("../report/prove.ts");
-  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-    for (const node of addresses()) {
-      try {
-        const { leaf_hash: leaf } = await get<components["schemas"]["Standing"]>(`${node}/v1/units/${encodeURIComponent(unit)}/head`);
-        const receipt = await fetch(`${node}/v1/receipts/${leaf}`, { headers: { accept: "text/plain" } });
-        await proveThat(node, await receipt.text(), { genesis, printed: null }, (entry) => entry.includes(text) && hex(leafHash(utf8(entry))) === leaf);
-        return leaf;
-      } catch {
-        // Try the next node. After the last one, start again.
-      }
-    }
     await pause();
   }
   return null;

@@ -1,6 +1,6 @@
 /** The row of the paper sheet that contains a figure. */
 import type { Rules } from "../caucus/rules.ts";
-import { figuresOn } from "./grid.tsx";
+import { figuresOn } from "./figures.ts";
 
 export interface Row { at: number; of: number }
 

@@ -102,10 +102,6 @@ export type FoundCode = Schemas["FoundCode"];
 export const findCode = async (code: string, unit: string | null): Promise<FoundCode | null> =>
   ((await post({ find_code: { code, unit } })) as unknown as Schemas["CodeLookup"]).found;
 
-/** Tonight's items of a precinct, the oldest first. */
-export const historyOf = async (unit: string): Promise<readonly ItemOfUnit[]> =>
-  (await asking(`/v1/headquarters/units/${encodeURIComponent(unit)}`, { headers: { accept: "application/json", authorization: `Bearer ${token() ?? ""}` } })).json() as Promise<ItemOfUnit[]>;
-
 /** Sends an act. If the session began with a proof, the act is signed, and every node checks the signature. */
 export async function act(what: Act): Promise<Desk> {
   const { me, ...place } = shown ?? (await look());
@@ -206,10 +202,6 @@ export async function signOut(): Promise<void> {
   lock();
   inTab.forget(NUMBER);
 }
-
-/** Reads data that only signed-in people may see. */
-export const shownHere = async <T>(path: string): Promise<T> =>
-  (await asking(path, { headers: { accept: "application/json", authorization: `Bearer ${token() ?? ""}` } })).json() as Promise<T>;
 
 /** An address with which this page can show an image. */
 export async function picture(hash: string): Promise<string> {

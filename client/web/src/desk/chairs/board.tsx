@@ -74,8 +74,8 @@ export function Chairs({ desk, me, own, does }: { desk: Desk; me: Me; own: Signi
 function Row({ chair, does }: { chair: Chair; does: Does }) {
   const { unit, name, county, people, call, reported } = chair;
   return (
-    <tr>
-      <th scope="row" translate={false}>{name}<br /><small>{county} {unit}</small></th>
+    <tr data-unit={unit}>
+      <th scope="row" translate={false}>{name}<br /><small>{county}</small></th>
       <td><People people={people} /></td>
       <td>{stateOf(chair)}</td>
       <td>{call !== null ? (call.by === null ? say.queued : say.calledBy(call.by)) : !reported && people.length > 0 && <ActButton does={does} act={{ call_chairs: { units: [unit] } }}>{say.queue}</ActButton>}</td>

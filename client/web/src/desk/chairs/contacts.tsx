@@ -2,25 +2,11 @@
 import { useState } from "preact/hooks";
 import { Says } from "../../frame.tsx";
 import type { CurrentItem } from "../current-item.ts";
-import type { Item } from "../session.ts";
 import { Compose } from "./compose.tsx";
-import { stateOf } from "./state.ts";
 import { say } from "./words.ts";
 
-/** The people to call about an item. Empty if its precinct is not known yet. */
-export function ChairOf({ item: { chair } }: { item: Pick<Item, "chair"> }) {
-  if (chair === null || chair === undefined) return null;
-  return (
-    <div class="chair">
-      <h2>{say.chair}</h2>
-      <People people={chair.people} />
-      <p class="soft">{stateOf(chair)}</p>
-    </div>
-  );
-}
-
 /** The digits to dial. An extension begins with a letter or `#`, and the caller dials it later. */
-const dialled = (phone: string): string => (/[\d+][^\p{L}#]*/u.exec(phone)?.[0] ?? "").replace(/[^\d+]/g, "");
+export const dialled = (phone: string): string => (/[\d+][^\p{L}#]*/u.exec(phone)?.[0] ?? "").replace(/[^\d+]/g, "");
 
 /** Names and telephone numbers. The first person should be called first. */
 export const People = ({ people }: { people: readonly { name: string; phone: string }[] }) =>

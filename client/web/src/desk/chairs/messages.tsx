@@ -15,7 +15,7 @@ interface Props { desk: Desk; own: SigningKey | null; does: Does; chairs: readon
 export function Messages({ desk, own, does, chairs, messages, look }: Props) {
   const [to, setTo] = useState("all");
   const counties = new Map(chairs.map(({ county_id: id, county }) => [id, county]));
-  const nameOf = (to: Sent["to"]): string => (to === "all" ? say.all : to === "not_reported" ? say.notReported : "unit" in to ? to.unit : say.county(counties.get(to.county) ?? to.county));
+  const nameOf = (to: Sent["to"]): string => (to === "all" ? say.all : to === "not_reported" ? say.notReported : "unit" in to ? chairs.find(({ unit }) => unit === to.unit)?.name ?? to.unit : say.county(counties.get(to.county) ?? to.county));
   const addressees: Addressees = to === "all" || to === "not_reported" ? to : { county: to.slice("county ".length) };
   return (
     <section class="messages">

@@ -24,7 +24,7 @@ export function scopeIn(text: string): Scope {
 export const hasScope = (kind: Kind): boolean => kind === "publish" || kind === "hold";
 
 /** The text of an act. Results are certified by a `close` whose reason names their totals: `totalsReason`. */
-export const actText = (place: Place, { kind, scope }: Act, reason: string): string =>
+export const actText = (place: Pick<Place, "election" | "genesis">, { kind, scope }: Act, reason: string): string =>
   [
     `precinct-tally/${kind === "certify" ? "close" : kind}/v1`,
     ...header(place),
@@ -57,11 +57,8 @@ export function previewOf({ kind, scope }: Act, withNamed: boolean): string {
     named: String(withNamed),
     ...(scope.of === "all" ? {} : { [scope.of]: scope.id }),
   });
-  return `/v1/headquarters/preview?${query.toString()}`;
+  return `/v1/headquarters/page?${query.toString()}`;
 }
-
-/** The text of a note, without its signatures. */
-export const textIn = (note: string): string => note.slice(0, note.lastIndexOf("\n\n") + 1);
 
 const WIDTH = { all: 2, county: 1, unit: 0 };
 

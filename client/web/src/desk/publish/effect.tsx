@@ -1,40 +1,17 @@
 /** The effect of an act as the nodes compute it: what stays, what a signer would not expect, and afterwards the state. */
-import { useState } from "preact/hooks";
-import { get } from "../../api.ts";
 import { count } from "../../board/numbers.ts";
 import { Says } from "../../frame.tsx";
-import { useRepeated } from "../../repeated.ts";
 import type { components } from "../../schema.d.ts";
+import type { Effect } from "../act-effect.ts";
 import type { Kind } from "./act.ts";
 import { say } from "./words.ts";
 
-export type Effect = components["schemas"]["ActEffect"];
 type Exception = components["schemas"]["Exception"];
-
-/** Reports arrive while a publisher decides, so the effect is updated. */
-export const REFRESH_MS = 5_000;
 
 /** How many early reports are named. */
 const MOST_NAMED = 10;
 
-export const effectOf = (text: string): Promise<Effect> =>
-  get<Effect>(`/v1/headquarters/effect?${new URLSearchParams({ text }).toString()}`);
-
-/** The effect of the act with this text. Null until a node has answered for this very text. */
-export function useEffectOf(text: string | null): Effect | null {
-  const [known, setKnown] = useState<{ text: string; effect: Effect } | null>(null);
-  const look = (): void => {
-    if (text === null) return;
-    effectOf(text).then(
-      (effect) => setKnown({ text, effect }),
-      () => undefined,
-    );
-  };
-  useRepeated(look, REFRESH_MS, [text]);
-  return known?.text === text ? known.effect : null;
-}
-
-export const namesOf = (exceptions: readonly Exception[]): string =>
+export const namesOf = (exceptions: readonly Pick<Exception, "scope" | "name">[]): string =>
   exceptions.map(({ scope, name }) => (scope.startsWith("county ") ? say.countyOf(name) : name)).join(", ");
 
 function stays(kind: Kind, exceptions: readonly Exception[]): string {
@@ -49,13 +26,12 @@ export function Remarks({ kind, effect, named }: { kind: Kind; effect: Effect; n
     kind,
     effect.exceptions.filter(({ scope }) => !named.includes(scope)),
   );
-  const others = named.filter((scope) => !covered.some((exception) => exception.scope === scope));
   const missing = (effect.before?.units ?? 0) - (effect.before?.reported ?? 0);
-  const early = effect.early.slice(0, MOST_NAMED).map(({ name, unit }) => `${name} (${unit})`);
+  const early = effect.early.slice(0, MOST_NAMED).map(({ name }) => name);
   return (
     <>
       {effect.refusal !== "" && <Says what="wrong">{effect.refusal}</Says>}
-      {named.length > 0 && <p>{say.alsoByName([namesOf(covered), ...others].filter(Boolean).join(", "))}</p>}
+      {covered.length > 0 && <p>{say.alsoByName(namesOf(covered))}</p>}
       {staying !== "" && <Says what="again">{staying}</Says>}
       {kind === "certify" && effect.before?.closed === false && <Says what="again">{say.closesToo}</Says>}
       {kind === "close" && missing > 0 && (

@@ -1,17 +1,41 @@
 /** The effect of an act on the results page: the current figures next to the new ones. */
 import { useState } from "preact/hooks";
-import { type Results, get } from "../../api.ts";
+import { get } from "../../api.ts";
+import type { Totals } from "../../board/documents.ts";
+import { count } from "../../board/numbers.ts";
+import { publishedIn, rank, setsOf } from "../../board/ranking.ts";
 import { Says } from "../../frame.tsx";
 import { useRepeated } from "../../repeated.ts";
-import { count } from "../../board/numbers.ts";
-import { groupsIn, isCount, setsOf, useRules } from "../../board/sets.ts";
 import { words } from "../../words/index.ts";
+import { type Effect, REFRESH_MS } from "../act-effect.ts";
 import { type Act, previewOf } from "./act.ts";
-import { type Effect, REFRESH_MS, Remarks } from "./effect.tsx";
+import { Remarks } from "./effect.tsx";
 import { say } from "./words.ts";
 
+/** The totals at an address. Null until a node has answered for this very address, so that nobody signs other figures. */
+export function useTotalsAt(address: string, version: unknown = null): Totals | null {
+  const [found, setFound] = useState<{ address: string; totals: Totals } | null>(null);
+  const look = (): void =>
+    void get<Totals>(address, "no-cache").then(
+      (totals) => setFound({ address, totals }),
+      () => undefined,
+    );
+  useRepeated(look, REFRESH_MS / 2, [address, version]);
+  return found?.address === address ? found.totals : null;
+}
+
 /** `named` has the scopes of the same acts that are signed together with this one. */
-export function Preview({ act, effect, named }: { act: Act; effect: Effect | null; named: readonly string[] }) {
+export function Preview({
+  act,
+  effect,
+  named,
+  now,
+}: {
+  act: Act;
+  effect: Effect | null;
+  named: readonly string[];
+  now: Totals;
+}) {
   if (effect === null) return <p role="status">{words.waitingForNode}</p>;
   if (effect.totals_outdated) return <Says what="wrong">{say.outdated}</Says>;
   const covered = effect.exceptions.filter(({ scope }) => named.includes(scope)).length;
@@ -20,60 +44,95 @@ export function Preview({ act, effect, named }: { act: Act; effect: Effect | nul
   return (
     <>
       <Remarks kind={act.kind} effect={effect} named={named} />
-      {act.kind === "close" ? <p>{say.closes}</p> : act.kind === "certify" ? <Official /> : hasFigures && <Change act={act} withNamed={covered > 0} />}
+      {act.kind === "close" ? (
+        <p>{say.closes}</p>
+      ) : act.kind === "certify" ? (
+        <Official />
+      ) : (
+        hasFigures && <Change act={act} withNamed={covered > 0} now={now} />
+      )}
     </>
   );
 }
 
 /** The results that an act certifies: everything on record. They are shown only while they equal the signed totals. */
 function Official() {
-  const [results, setResults] = useState<Results | null>(null);
-  const rules = useRules(results);
-  useRepeated(() => void get<Results>("/v1/results?unreleased=true").then(setResults, () => undefined), REFRESH_MS);
-  if (results === null) return <p role="status">{words.waitingForNode}</p>;
-  const sets = setsOf(results, rules);
-  const missing = results.units_total - results.units_reported;
+  const totals = useTotalsAt(previewOf({ kind: "publish", scope: { of: "all" } }, true));
+  if (totals === null) return <p role="status">{words.waitingForNode}</p>;
+  const sets = setsOf(totals);
+  const { groups, whole } = totals;
   return (
-    <>
-      {missing + results.units_held > 0 && <Says what="again">{say.incomplete(count(missing), count(results.units_held))}</Says>}
-      <div class="scroll" tabIndex={0} role="region" aria-label={say.official}>
-        <table class="changes">
-          <thead><tr><th scope="col">{say.official}</th>{sets.map(({ id, name }) => <th key={id} scope="col">{name}</th>)}</tr></thead>
-          <tbody>{groupsIn(results.statewide).map((row) => <tr key={row.group}><th scope="row">{row.name}</th>{sets.map((set) => <td key={set.id}>{set.shown(row)}</td>)}</tr>)}</tbody>
-        </table>
-      </div>
-    </>
+    <section class="scroll" tabIndex={0} aria-label={say.official}>
+      <table class="changes">
+        <thead>
+          <tr>
+            <th scope="col">{say.official}</th>
+            {sets.map(({ id, name }) => (
+              <th key={id} scope="col">
+                {name}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {groups.map(({ id, name }, row) => (
+            <tr key={id}>
+              <th scope="row">{name}</th>
+              {sets.map((set) => (
+                <td key={set.id}>{set.format(whole.values[row]?.[set.at] ?? 0)}</td>
+              ))}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      <Impossible totals={totals} />
+    </section>
   );
 }
 
-function Change({ act, withNamed }: { act: Act; withNamed: boolean }) {
-  const [shown, setShown] = useState<{ of: string; now: Results; then: Results } | null>(null);
-  const rules = useRules(shown?.now ?? null);
-  const of = previewOf(act, withNamed);
-  useRepeated(() => void Promise.all([get<Results>("/v1/results"), get<Results>(of)]).then(([now, then]) => setShown({ of, now, then }), () => undefined), REFRESH_MS, [of]);
-  // While the preview belongs to another choice, nothing is shown. Otherwise a publisher could sign the wrong figures.
-  if (shown === null || shown.of !== of) return <p role="status">{words.waitingForNode}</p>;
-  const { now, then } = shown;
-  // Results without a published report do not show what kind of night it is.
-  const [set] = setsOf(isCount(now) ? now : then, rules);
-  const difference = then.units_released - now.units_released;
-  const rows = groupsIn(then.statewide).map((row) => ({ row, before: now.statewide.find(({ group }) => group === row.group) }));
-  const isChanged = difference !== 0 || rows.some(({ row, before }) => before === undefined || set.shown(row) !== set.shown(before));
-  if (!isChanged) return <Says what="again">{say.changesNothing}</Says>;
+const Impossible = ({ totals: { whole } }: { totals: Totals }) =>
+  whole.progress.impossible === 0 ? null : (
+    <Says what="again">{words.includesImpossible(whole.progress.impossible)}</Says>
+  );
+
+function Change({ act, withNamed, now }: { act: Act; withNamed: boolean; now: Totals }) {
+  const next = useTotalsAt(previewOf(act, withNamed));
+  const [set] = setsOf(now);
+  if (next === null || set === undefined) return <p role="status">{words.waitingForNode}</p>;
+  const [before, after] = [publishedIn(now.whole.progress), publishedIn(next.whole.progress)];
+  const old = new Map(rank(now.groups, now.whole, 0).rows.map(({ id, value }) => [id, value]));
+  const { rows } = rank(next.groups, next.whole, 0);
+  rows.sort((one, other) => other.value - one.value || (old.get(other.id) ?? 0) - (old.get(one.id) ?? 0));
+  if (before === after && rows.every(({ id, value }) => old.get(id) === value))
+    return <Says what="again">{say.changesNothing}</Says>;
   return (
     <>
-      <p><strong>{say.precincts(count(now.units_released), count(then.units_released), count(then.units_reported))}</strong></p>
-      <div class="scroll" tabIndex={0} role="region" aria-label={say.changes}>
+      <p>
+        <strong>{say.precincts(count(before), count(after), count(after + next.whole.progress.unpublished))}</strong>
+      </p>
+      <section class="scroll" tabIndex={0} aria-label={say.changes}>
         <table class="changes">
-          <thead><tr><th scope="col">{set.name}</th><th scope="col">{say.now}</th><th scope="col">{say.then}</th></tr></thead>
+          <thead>
+            <tr>
+              <th scope="col">{set.name}</th>
+              <th scope="col">{say.now}</th>
+              <th scope="col">{say.afterwards}</th>
+            </tr>
+          </thead>
           <tbody>
-            {rows.sort((one, other) => set.weight(other.row) - set.weight(one.row)).map(({ row, before }) => {
-              const [old, next] = [before === undefined ? count(0) : set.shown(before), set.shown(row)];
-              return <tr key={row.group}><th scope="row">{row.name}</th><td>{old}</td><td>{old === next ? next : <strong>{next}</strong>}</td></tr>;
-            })}
+            {rows
+              .filter(({ id, value }) => value > 0 || old.get(id) !== 0)
+              .map(({ id, name, value }) => (
+                <tr key={id}>
+                  <th scope="row">{name}</th>
+                  <td>{set.format(old.get(id) ?? 0)}</td>
+                  <td>{old.get(id) === value ? set.format(value) : <strong>{set.format(value)}</strong>}</td>
+                </tr>
+              ))}
           </tbody>
         </table>
-      </div>
+      </section>
+      <Impossible totals={next} />
     </>
   );
 }

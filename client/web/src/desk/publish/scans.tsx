@@ -10,8 +10,10 @@ import { packed, sendParts } from "../../report/photograph.ts";
 import { textOf } from "../../report/note.ts";
 import type { components } from "../../schema.d.ts";
 import { type SigningKey, alsoSigned, signed } from "../keys.ts";
-import { type Desk, look, picture, post, shownHere } from "../session.ts";
+import { type Desk, look, picture, post, read } from "../session.ts";
 import { type Cover, Covers, covered } from "./covers.tsx";
+import { SignButton } from "../sign-button.tsx";
+import { SureButton } from "../sure.tsx";
 import { say } from "./words.ts";
 
 type Scan = components["schemas"]["Scan"];
@@ -29,17 +31,17 @@ async function scanText({ election, genesis }: Desk, { unit, original }: Scan, c
 export function Scans({ desk, own }: Props) {
   const [scans, setScans] = useState<readonly Scan[] | null>(null);
   const [chosen, choose] = useState<string | null>(null);
-  const read = (): void => void shownHere<components["schemas"]["Scans"]>("/v1/headquarters/scans").then((found) => setScans(found.scans), () => undefined);
-  useRepeated(read, REFRESH_MS);
+  const look = (): void => void read<components["schemas"]["Scans"]>("/v1/headquarters/scans").then((found) => setScans(found.scans), () => undefined);
+  useRepeated(look, REFRESH_MS);
   const scan = scans?.find(({ original }) => original === chosen);
-  if (scan !== undefined) return <Sheet key={`${scan.original} ${scan.state}`} scan={scan} desk={desk} own={own} close={() => { choose(null); read(); }} />;
+  if (scan !== undefined) return <Sheet key={`${scan.original} ${scan.state}`} scan={scan} desk={desk} own={own} close={() => { choose(null); look(); }} />;
   return (
     <section>
       <h2>{say.scans}</h2>
       <p>{say.scansLede}</p>
       {scans?.length === 0 && <p>{say.noScans}</p>}
-      <ul class="plainly">{scans?.map(({ original, name, county, unit, state }) => (
-        <li key={original}><button class="plain" type="button" onClick={() => choose(original)}>{name} · {county} {unit}</button> {say.states[state as keyof typeof say.states]}</li>
+      <ul class="plainly">{scans?.map(({ original, name, county, state }) => (
+        <li key={original}><button class="plain" type="button" onClick={() => choose(original)}>{name} · {county}</button> {say.states[state as keyof typeof say.states]}</li>
       ))}</ul>
     </section>
   );
@@ -75,15 +77,15 @@ function Sheet({ scan, desk, own, close }: Props & { scan: Scan; close: () => vo
   const isEditing = isAgain || scan.state === "uncovered" || scan.state === "withdrawn";
   return (
     <section>
-      <h2>{scan.name} · {scan.county} {scan.unit}</h2>
+      <h2>{scan.name} · {scan.county}</h2>
       <p>{isEditing ? say.coverNames : isWaiting ? (isOwn ? say.waitsForSecond : say.lookForNames) : say.isPublic}</p>
       {address !== null && (isEditing ? <Covers address={address} covers={covers} change={setCovers} /> : <img class="evidence" src={address} alt={say.sheetOf(scan.name)} />)}
       {problem !== null && <Says what="wrong">{problem}</Says>}
       <div class="row">
-        {isEditing && <button type="button" disabled={address === null || covers.length === 0} onClick={() => void attempt(release)}>{say.signCopy}</button>}
-        {isWaiting && !isAgain && !isOwn && <button type="button" disabled={address === null} onClick={() => void attempt(async (key) => { await post({ scan: { note: await alsoSigned(scan.note ?? "", key) } }); })}>{say.noNameShows}</button>}
+        {isEditing && <SignButton disabled={address === null || covers.length === 0} sign={() => attempt(release)}>{say.signCopy}</SignButton>}
+        {isWaiting && !isAgain && !isOwn && <SignButton disabled={address === null} sign={() => attempt(async (key) => { await post({ scan: { note: await alsoSigned(scan.note ?? "", key) } }); })}>{say.noNameShows}</SignButton>}
         {isWaiting && !isAgain && <button class="second" type="button" onClick={() => setAgain(true)}>{say.coverMore}</button>}
-        {scan.state === "released" && <button type="button" onClick={() => void attempt(async (key) => { await post({ scan: { note: await signed(await scanText(desk, scan, null), key) } }); })}>{say.takeBackScan}</button>}
+        {scan.state === "released" && <SureButton question={say.takesBackScan} work={() => attempt(async (key) => { await post({ scan: { note: await signed(await scanText(desk, scan, null), key) } }); })}>{say.takeBackScan}</SureButton>}
         <button class="plain" type="button" onClick={close}>{say.otherSheets}</button>
       </div>
     </section>

@@ -5,7 +5,7 @@ import { Says } from "../../frame.tsx";
 import { count, words } from "../../words/index.ts";
 import type { Question } from "../confirm.tsx";
 import type { Does } from "../current-item.ts";
-import { type Desk, type RoomState, shownHere } from "../session.ts";
+import { type Desk, type RoomState, read } from "../session.ts";
 import { say } from "../words.ts";
 import { Doors } from "./doors.tsx";
 import { Items } from "./items.tsx";
@@ -21,7 +21,7 @@ export function Room({ desk, does, confirm, show }: RoomProps) {
   // The room is requested repeatedly, and also after each act.
   useEffect(() => {
     let isNewest = true;
-    void shownHere<RoomState>("/v1/headquarters/room").then((seen) => { if (isNewest) { setRoom(seen); setSilence(null); } }, (error: unknown) => setSilence(reasonOf(error)));
+    void read<RoomState>("/v1/headquarters/room").then((seen) => { if (isNewest) { setRoom(seen); setSilence(null); } }, (error: unknown) => setSilence(reasonOf(error)));
     return () => { isNewest = false; };
   }, [desk]);
   if (room === null) return <div class="view"><h1 tabIndex={-1}>{say.room.title}</h1><p role="status">{silence ?? words.waitingForNode}</p></div>;

@@ -6,7 +6,7 @@ import { Says } from "../../frame.tsx";
 import { time, words } from "../../words/index.ts";
 import { ActButton } from "../button.tsx";
 import type { Does } from "../current-item.ts";
-import { type Desk, type OpenItem, type SheetNotes, shownHere } from "../session.ts";
+import { type Desk, type OpenItem, type SheetNotes, read } from "../session.ts";
 import { say } from "../words.ts";
 
 export function Sheet({ unit: id, desk, does, close }: { unit: string; desk: Desk; does: Does; close: () => void }) {
@@ -17,13 +17,13 @@ export function Sheet({ unit: id, desk, does, close }: { unit: string; desk: Des
   const path = encodeURIComponent(id);
   useEffect(() => {
     void get<Unit>(`/v1/units/${path}`).then(setUnit, fail);
-    void shownHere<SheetNotes>(`/v1/headquarters/sheets/${path}`).then(setNotes, fail);
+    void read<SheetNotes>(`/v1/headquarters/sheets/${path}`).then(setNotes, fail);
   }, [desk]);
   if (unit === null || notes === null) return <section class="sheet"><p role="status">{problem ?? words.waitingForNode}</p></section>;
   const open = openFindingsOf(unit);
   const isHeld = unit.result.standing === "held";
   const reviews = desk.me?.role === "reviewer" || desk.me?.role === "supervisor";
-  const nameOf = (key: string): string => notes.people[key.split("/").at(-1) ?? ""] ?? key.split("/").slice(1).join("/");
+  const nameOf = (key: string): string => notes.people[key.split("/").at(-1) ?? ""] ?? (key.split("/")[1] === unit.result.unit ? say.roomsCard : key.split("/").slice(1).join(" "));
   return (
     <section class="sheet" aria-label={unit.result.name}>
       <h2>{unit.result.name} <small>{id}</small> <button class="plain" type="button" onClick={close}>{say.sheets.close}</button></h2>

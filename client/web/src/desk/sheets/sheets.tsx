@@ -5,7 +5,7 @@ import { Says } from "../../frame.tsx";
 import { useRepeated } from "../../repeated.ts";
 import { count, words } from "../../words/index.ts";
 import type { Does } from "../current-item.ts";
-import { type Desk, type SheetRow, shownHere } from "../session.ts";
+import { type Desk, type SheetRow, read } from "../session.ts";
 import { type Column, Sorted } from "../sorted.tsx";
 import { say } from "../words.ts";
 import { type Filter, channelOf, filterIn, filtered, keep, leave, sortOf } from "./filter.ts";
@@ -22,7 +22,7 @@ export function Sheets({ desk, does }: { desk: Desk; does: Does }) {
   const [filter, setFilter] = useState<Filter>(() => filterIn(location.search));
   const [rows, setRows] = useState<readonly SheetRow[] | null>(null);
   const [silence, setSilence] = useState<string | null>(null);
-  const look = (): void => void shownHere<SheetRow[]>("/v1/headquarters/sheets").then((seen) => { setRows(seen); setSilence(null); }, (error: unknown) => setSilence(reasonOf(error)));
+  const look = (): void => void read<SheetRow[]>("/v1/headquarters/sheets").then((seen) => { setRows(seen); setSilence(null); }, (error: unknown) => setSilence(reasonOf(error)));
   useRepeated(look, LOOKS_MS);
   useEffect(() => keep(filter), [filter]);
   useEffect(() => leave, []);

@@ -1,12 +1,10 @@
 /** Warnings about figures while a person types them. There is one sentence at a time, and its cells are marked. */
 import { type Finding, findings, isError } from "../caucus/findings.ts";
 import type { Cell, Rules } from "../caucus/rules.ts";
-import { Says } from "../frame.tsx";
 import { nameInNote } from "../report/note.ts";
 import { sayFinding } from "../words/index.ts";
-import type { Entry } from "./entry.ts";
-import { type Cells, type Figure, figuresOn, numberIn } from "./grid.tsx";
-import type { Item } from "./session.ts";
+import type { Entry } from "./entry.tsx";
+import { type Cells, type Figure, figuresOn, numberIn } from "./figures.ts";
 import { say } from "./words.ts";
 
 export interface Warning { sentence: string; cells: string[] }
@@ -23,7 +21,7 @@ export function warningIn({ rules, cells, sheet }: Pick<Entry, "rules" | "cells"
   const isTyped = (cell: Cell): boolean =>
     isRoom(cell) || reached >= lastOf((figure) => figure.cell.column === cell.column && (cell.group === null || figure.cell.group === cell.group));
   const finding = findings(rules, sheet()).find((one) => isError(one) && one.cells.every(isTyped));
-  if (reached < 1 || finding === undefined) return null;
+  if (reached < 1 || Object.keys(cells).length === 0 || finding === undefined) return null;
   const marked = finding.cells.filter((cell) => cell.group !== null || isRoom(cell));
   return { sentence: sentenceOf(rules, cells, finding), cells: marked.map((cell) => nameInNote(rules, cell)) };
 }
@@ -38,20 +36,4 @@ function sentenceOf(rules: Rules, cells: Cells, finding: Finding): string {
   if (warns !== undefined && groups.length === 1 && rules.form.columns.some(({ id }) => id === "final")) return warns(names[0] ?? "", number("first"), number("final"), number("delegates"));
   const sentence = sayFinding(rules, finding) ?? finding.code;
   return names.length === 0 ? sentence : `${names.join(", ")}: ${sentence}`;
-}
-
-/** Whether the nodes have stored everything, and the current warning. */
-export function Warnings({ item, entry }: { item: Item; entry: Entry }) {
-  const { rules, isKept, problem } = entry;
-  const labelOf = (name: string): string => figuresOn(rules).find((figure) => figure.name === name)?.label ?? name;
-  const warning = warningIn(entry);
-  return (
-    <>
-      <p><small role="status">{isKept ? say.saved : say.notSaved}</small></p>
-      {warning !== null && <Says what="again">{warning.sentence}</Says>}
-      {item.differs_in.length > 0 && <Says what="again">{say.differs(item.differs_in.map(labelOf).join("; "))}</Says>}
-      {item.to_sign !== null && <p role="status">{say.agreed}</p>}
-      {problem !== null && <Says what="wrong">{problem}</Says>}
-    </>
-  );
 }

@@ -2,14 +2,17 @@
  * Figures that a person types from a call or a photograph. The nodes store them while they are typed. The finished
  * report is signed and submitted.
  */
+import type { ComponentChildren } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { SheetOfUnit } from "../api.ts";
 import { type Rules, type Sheet, parseRules } from "../caucus/rules.ts";
-import { type Cells, sheetOf } from "./grid.tsx";
-import { alsoSigned } from "./keys.ts";
+import { Says } from "../frame.tsx";
+import { type Cells, sheetOf } from "./figures.ts";
+import { type SigningKey, alsoSigned } from "./keys.ts";
 import { agree, reportText } from "./notes.ts";
-import { endRecorded, useRecorder } from "./recorder.ts";
+import { endRecorded, pause, useRecorder } from "./recorder.ts";
 import type { CurrentItem, KeepDraft } from "./current-item.ts";
+import { say } from "./words.ts";
 
 /** Keystrokes are sent to the nodes after this pause in typing. */
 const KEPT_AFTER_MS = 600;
@@ -21,12 +24,15 @@ export interface Entry {
   /** Whether the nodes have everything that was typed. */
   isKept: boolean;
   sheet: () => Sheet;
-  /** Why the last signed note is not recorded. */
-  problem: string | null;
+  /** Why the last step has failed or still waits. */
+  trouble: ComponentChildren;
   tell: (why: string | null) => void;
   /** Submits a signed note until it is recorded or refused, and then ends the item. */
   hand: (note: string) => Promise<void>;
-  isBusy: () => boolean;
+  /** Adds a signature to another person's report, if it has the figures of this entry, and submits it. */
+  signToo: (note: string | null, key: SigningKey) => Promise<void>;
+  /** Makes the handler of a button that signs. If the person's key does not count yet, the work is done once it does. */
+  signing: (work: (key: SigningKey) => Promise<void>) => () => void;
 }
 
 /** `recorded` receives the leaf of a note that is on record. */
@@ -54,11 +60,13 @@ export function useEntry({ item, own, does, keepDraft }: CurrentItem, unit: Shee
   });
   useLayoutEffect(() => {
     if (isKept) return;
-    keeping.current = setTimeout(() => void keep(), KEPT_AFTER_MS);
+    keeping.current = setTimeout(() => void keep(() => undefined), KEPT_AFTER_MS);
     return () => clearTimeout(keeping.current);
   }, [cells, isKept]);
 
   const hand = async (note: string): Promise<void> => {
+    // A draft that arrived after the end of its item would be refused.
+    clearTimeout(keeping.current);
     const result = await recorder.record(note);
     if (result === null) return;
     if ("why" in result) return tell(result.why);
@@ -66,13 +74,24 @@ export function useEntry({ item, own, does, keepDraft }: CurrentItem, unit: Shee
   };
   const sheet = (): Sheet => sheetOf(rules, typed.current, unit);
 
-  /** If both people have the same figures, this person also signs the other person's report. */
-  const toSign = item.to_sign;
-  useEffect(() => {
-    if (toSign === null || own === null) return;
-    if (!agree(toSign, reportText(unit, rules, sheet(), { channel: "phone", voucher: null, evidence: [] }))) return;
-    void alsoSigned(toSign, own).then(hand);
-  }, [toSign, own]);
+  const signToo = async (note: string | null, key: SigningKey): Promise<void> => {
+    if (note === null) return;
+    if (!agree(note, reportText(unit, rules, sheet(), { channel: "phone", voucher: null, evidence: [] }))) return tell(say.notTheSame);
+    await hand(await alsoSigned(note, key));
+  };
+  const [waiting, setWaiting] = useState<{ work: (key: SigningKey) => Promise<void> } | null>(null);
+  const isSigning = useRef(false);
+  const signing: Entry["signing"] = (work) => () => {
+    if (recorder.isBusy() || isSigning.current) return;
+    tell(null);
+    setWaiting(own === null ? { work } : null);
+    if (own === null) return;
+    isSigning.current = true;
+    // While a note is being submitted, the recorder decides whether another may replace it.
+    void Promise.race([work(own), pause()]).finally(() => { isSigning.current = false; });
+  };
+  useEffect(() => { if (waiting !== null && own !== null) signing(waiting.work)(); }, [own]);
+  const trouble = waiting !== null ? <Says what="again">{say.sentWithKey}</Says> : problem !== null && <Says what={problem === say.notRecordedYet ? "wait" : "wrong"}>{problem}</Says>;
 
   /** The cells before each change, with the name of the changed figure. */
   const before = useRef<{ name: string; cells: Cells }[]>([]);
@@ -80,6 +99,7 @@ export function useEntry({ item, own, does, keepDraft }: CurrentItem, unit: Shee
     const name = Object.keys(changed).find((one) => changed[one] !== typed.current[one]) ?? "";
     if (before.current.at(-1)?.name !== name) before.current.push({ name, cells: typed.current });
     typed.current = changed;
+    setWaiting(null);
     setCells(changed);
     setKept(false);
   };
@@ -87,7 +107,7 @@ export function useEntry({ item, own, does, keepDraft }: CurrentItem, unit: Shee
     const undo = (event: KeyboardEvent): void => {
       const isOfSheet = !(event.target instanceof HTMLInputElement) || event.target.classList.contains("count");
       if (event.key !== "z" || !(event.ctrlKey || event.metaKey) || event.shiftKey || !isOfSheet) return;
-      const last = before.current.pop();
+      const last = document.querySelector(".grid input:not([readonly])") === null ? undefined : before.current.pop();
       if (last === undefined) return;
       event.preventDefault();
       setCells(last.cells);
@@ -97,5 +117,5 @@ export function useEntry({ item, own, does, keepDraft }: CurrentItem, unit: Shee
     addEventListener("keydown", undo);
     return () => removeEventListener("keydown", undo);
   }, []);
-  return { rules, cells, change, isKept, sheet, problem, tell, hand, isBusy: recorder.isBusy };
+  return { rules, cells, change, isKept, sheet, trouble, tell, hand, signToo, signing };
 }

@@ -1,0 +1,44 @@
+/** The first step of every call that headquarters makes: the number to dial, and the word to say. */
+import { dialled, People } from "./chairs/contacts.tsx";
+import { numbersOf } from "./current-item.ts";
+import type { Item } from "./session.ts";
+import { say } from "./words.ts";
+
+/** `reason` is what the operator says after the word. */
+export function Dial({ item, reason }: { item: Item; reason: string }) {
+  const [first, ...others] = numbersOf(item);
+  return (
+    <div class="dial">
+      {first === undefined ? (
+        <p class="again">{say.noNumber}</p>
+      ) : (
+        <p class="spoken">
+          {say.dial}{" "}
+          <a href={`tel:${dialled(first.phone)}`} translate={false}>
+            {first.phone}
+          </a>{" "}
+          <small>{first.name}</small>
+        </p>
+      )}
+      <p class="say">
+        “{say.greeting}{" "}
+        {typeof item.word === "string" && (
+          <>
+            {say.wordIs}{" "}
+            <strong class="word" translate={false}>
+              {item.word}
+            </strong>
+            .{" "}
+          </>
+        )}
+        {reason}”
+      </p>
+      {others.length > 0 && (
+        <details>
+          <summary>{say.otherNumbers}</summary>
+          <People people={others} />
+        </details>
+      )}
+    </div>
+  );
+}

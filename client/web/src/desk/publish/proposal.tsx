@@ -1,0 +1,101 @@
+/** An act that has one publisher's signature and needs the other's. */
+import { useState } from "preact/hooks";
+import { reasonOf } from "../../api.ts";
+import { Says } from "../../frame.tsx";
+import { time } from "../../words/index.ts";
+import { effectOf, textIn, useEffectOf } from "../act-effect.ts";
+import { alsoSigned, type SigningKey } from "../keys.ts";
+import { useRecorder } from "../recorder.ts";
+import type { Desk } from "../session.ts";
+import { SignButton } from "../sign-button.tsx";
+import { SureButton } from "../sure.tsx";
+import { actIn, written } from "./act.ts";
+import { stateOf } from "./effect.tsx";
+import { Preview } from "./preview.tsx";
+import { type Publisher, sentenceOf, useName, useOpenPrecincts } from "./publisher.tsx";
+import { say } from "./words.ts";
+
+type Proposal = Desk["proposals"][number];
+
+const undoes = (seconds: number): string => say.undoes(time(new Date(seconds * 1000)));
+
+/** `named` are the same act for scopes within it. */
+export function Waiting({
+  proposal,
+  named,
+  publisher: { desk, own, does, counties, now: shown, tell },
+}: {
+  proposal: Proposal;
+  named: readonly Proposal[];
+  publisher: Publisher;
+}) {
+  const [problem, setProblem] = useState<string | null>(null);
+  const [isSending, setSending] = useState(false);
+  const recorder = useRecorder(desk.genesis, setProblem);
+  const act = actIn(proposal.note);
+  const name = useName(act?.scope ?? { of: "all" }, counties);
+  const effect = useEffectOf(textIn(proposal.note));
+  const isOwn = proposal.number === desk.me?.number;
+  const open = useOpenPrecincts(act?.kind, effect);
+  if (act === null) return null;
+  const scopes = named.map(({ note }) => written(actIn(note)?.scope ?? act.scope));
+  const sentence = sentenceOf(act.kind, name, effect, scopes);
+  const sign = async (): Promise<void> => {
+    if (own === null) return setProblem(say.notConfirmed);
+    setProblem(null);
+    setSending(true);
+    const problem = await recordAll(own)
+      .catch(reasonOf)
+      .finally(() => setSending(false));
+    if (problem !== undefined) return setProblem(problem);
+    tell(
+      `${time(new Date())}: ${say.isDone(sentence)} ${await effectOf(textIn(proposal.note)).then(
+        (now) => stateOf(act.kind, now),
+        () => "",
+      )}`,
+    );
+  };
+  // The widest act comes last, so that an interruption leaves the rest as one proposal.
+  const all = [...named, proposal];
+  const recordAll = async (key: SigningKey): Promise<string | null | undefined> => {
+    const now = await effectOf(textIn(proposal.note));
+    if (now.totals_outdated) return say.outdated;
+    if (now.undoes > 0 && effect?.undoes === 0) return undoes(now.undoes);
+    for (const { note } of all) {
+      const recorded = await recorder.record(await alsoSigned(note, key));
+      if (recorded === null || "why" in recorded) return recorded?.why ?? null;
+    }
+    return undefined;
+  };
+  const drop = async (): Promise<void> => {
+    for (const { id } of all) await does({ drop_proposal: { id } }, setProblem);
+  };
+  return (
+    <article class="proposal">
+      <h3 tabIndex={-1}>{sentence}</h3>
+      <p>
+        {say.signedBy(isOwn ? null : proposal.name, time(new Date(proposal.at)))}{" "}
+        {act.kind !== "certify" && say.because(act.reason)}
+      </p>
+      {effect !== null && effect.undoes > 0 && <Says what="wrong">{undoes(effect.undoes)}</Says>}
+      <Preview act={act} effect={effect} named={scopes} now={shown} />
+      {!isOwn && open.field}
+      {problem !== null && <Says what="wrong">{problem}</Says>}
+      <div class="row go">
+        {isOwn ? (
+          <p role="status">{say.waitsForSecond}</p>
+        ) : (
+          <SignButton
+            disabled={isSending || effect === null || effect.totals_outdated || !open.isConfirmed}
+            sign={sign}
+          >
+            {say.signToo}
+          </SignButton>
+        )}
+        <SureButton disabled={isSending} question={say.removes(sentence)} work={drop}>
+          {isOwn ? say.takeBack : say.refuse}
+        </SureButton>
+      </div>
+    </article>
+  );
+}

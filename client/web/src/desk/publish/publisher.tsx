@@ -1,0 +1,64 @@
+/** What the form for a new act and a waiting proposal share. */
+import type { ComponentChildren } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import { get, type SheetOfUnit } from "../../api.ts";
+import type { Area, Totals } from "../../board/documents.ts";
+import { count } from "../../board/numbers.ts";
+import type { Effect } from "../act-effect.ts";
+import type { Does } from "../current-item.ts";
+import type { SigningKey } from "../keys.ts";
+import type { Desk } from "../session.ts";
+import type { Kind, Scope } from "./act.ts";
+import { namesOf } from "./effect.tsx";
+import { say } from "./words.ts";
+
+export interface Publisher {
+  desk: Desk;
+  own: SigningKey | null;
+  does: Does;
+  counties: readonly Area[];
+  /** What the results page shows now. */
+  now: Totals;
+  /** Shows the outcome of a signature. */
+  tell: (done: string) => void;
+}
+
+/** The name of a scope. */
+export function useName(scope: Scope, counties: readonly Area[]): string {
+  const [unit, setUnit] = useState<SheetOfUnit | null>(null);
+  const id = scope.of === "unit" ? scope.id : null;
+  useEffect(() => {
+    setUnit(null);
+    if (id !== null) void get<SheetOfUnit>(`/v1/units/${encodeURIComponent(id)}/sheet`).then(setUnit, () => undefined);
+  }, [id]);
+  if (scope.of === "all") return say.everything;
+  if (scope.of === "county") return say.countyOf(counties.find((county) => county.id === scope.id)?.name ?? "…");
+  return unit === null ? "…" : [unit.name, unit.county].filter(Boolean).join(", ");
+}
+
+/** An act in words, with the counties and precincts for which the opposite stays in force. */
+export function sentenceOf(kind: Kind, name: string, effect: Effect | null, named: readonly string[]): string {
+  const staying = (effect?.exceptions ?? []).filter(({ scope }) => !named.includes(scope));
+  return say.does[kind](staying.length === 0 ? name : say.except(name, namesOf(staying)));
+}
+
+/** Results with precincts that are missing or under review are certified only if each publisher confirms these numbers. */
+export function useOpenPrecincts(
+  kind: Kind | undefined,
+  effect: Effect | null,
+): { isConfirmed: boolean; field: ComponentChildren } {
+  const [confirmed, setConfirmed] = useState("");
+  const { units = 0, reported = 0, under_review: review = 0 } = effect?.before ?? {};
+  if (kind !== "certify" || units - reported + review === 0) return { isConfirmed: true, field: null };
+  const sentence = say.certifyAnyway(count(units - reported), count(review));
+  const isConfirmed = confirmed === sentence;
+  return {
+    isConfirmed,
+    field: (
+      <label class="tick again">
+        <input type="checkbox" checked={isConfirmed} onChange={() => setConfirmed(isConfirmed ? "" : sentence)} />
+        {sentence}
+      </label>
+    ),
+  };
+}

@@ -1,0 +1,85 @@
+/** What the results page shows now, and every hold with the button that proposes to end it. */
+import { useMemo } from "preact/hooks";
+import type { Totals } from "../../board/documents.ts";
+import { isCertified } from "../../board/headline.ts";
+import { count } from "../../board/numbers.ts";
+import { ProgressBar } from "../../board/progress.tsx";
+import { publishedIn } from "../../board/ranking.ts";
+import { words } from "../../words/index.ts";
+import { useEffectOf } from "../act-effect.ts";
+import type { Desk } from "../session.ts";
+import { actText, type Scope, scopeIn } from "./act.ts";
+import { namesOf } from "./effect.tsx";
+import { say } from "./words.ts";
+
+export function PublishedState({
+  desk,
+  totals,
+  release,
+}: {
+  desk: Desk;
+  totals: Totals;
+  release: (scope: Scope) => void;
+}) {
+  const { election, genesis } = desk;
+  // A hold of everything names the counties and precincts that were published by name.
+  const effect = useEffectOf(
+    useMemo(
+      () => actText({ election, genesis }, { kind: "hold", scope: { of: "all" } }, "preview"),
+      [election, genesis],
+    ),
+  );
+  const {
+    whole: { progress },
+    withheld,
+  } = totals;
+  const published = publishedIn(progress);
+  const byName = effect?.exceptions ?? [];
+  const unreleased = progress.unpublished - withheld.reduce((sum, { units }) => sum + units, 0);
+  const phase = isCertified(totals)
+    ? say.isCertified.certified
+    : totals.certified?.corrected === true
+      ? say.isCertified.corrected
+      : effect?.before?.closed === true
+        ? say.isClosed
+        : "";
+  return (
+    <section class="published">
+      <h2>{say.published}</h2>
+      <p>
+        {say.shows(count(published), count(published + progress.unpublished))} {phase}{" "}
+        <a href="/" target="_blank" rel="noopener">
+          {say.openPage}
+        </a>
+      </p>
+      <ProgressBar progress={progress} hasLinks={false} />
+      {byName.length > 0 && <p class="soft">{say.publishedByName(namesOf(byName))}</p>}
+      <h2>{say.withheld}</h2>
+      {withheld.length === 0 && <p>{say.noHolds}</p>}
+      {unreleased > 0 && <p>{say.neverPublished(count(unreleased))}</p>}
+      <ul class="places">
+        {withheld.map(({ scope, name, reason, units }) => (
+          <li key={scope}>
+            <span>
+              <b>{scope === "all" ? say.scopes.all : namesOf([{ scope, name }])}</b>{" "}
+              <small>
+                {say.keepsBack(units)} · <q>{reason}</q>
+              </small>
+            </span>
+            <button
+              class="second"
+              type="button"
+              aria-label={`${say.release} ${name}`.trim()}
+              onClick={() => release(scopeIn(scope))}
+            >
+              {say.release}
+            </button>
+          </li>
+        ))}
+      </ul>
+      <p class="soft">
+        {say.notSecret} {totals.certified === null && words.notCertified}
+      </p>
+    </section>
+  );
+}

@@ -1,0 +1,89 @@
+/** The precincts under review, in the order in which reviewers get them. */
+import { useState } from "preact/hooks";
+import { get, type Outlook } from "../../api.ts";
+import { useRepeated } from "../../repeated.ts";
+import { words } from "../../words/index.ts";
+import type { Does } from "../current-item.ts";
+import { type Desk, type OpenItem, read } from "../session.ts";
+import { say } from "../words.ts";
+
+const REFRESH_MS = 3_000;
+
+export interface ListedReview {
+  unit: string;
+  name: string;
+  /** The most by which it can change the lead. */
+  effect: string | null;
+  state: keyof typeof say.reviewStates;
+}
+
+const isFree = ({ state }: ListedReview): boolean => ["second", "open", "left"].includes(state);
+
+function stateOf(item: OpenItem | undefined, me: Desk["me"]): ListedReview["state"] {
+  if (item === undefined) return "open";
+  if (item.holder !== null || (item.given_to !== null && item.given_to !== me?.number)) return "taken";
+  if (item.awaits === "supervisor" && me?.role !== "supervisor") return "supervisor";
+  if (item.waits_for_chair) return "chair";
+  return item.read_by.length === 0 ? "left" : item.read_by.includes(me?.number ?? 0) ? "own" : "second";
+}
+
+/** Decisions that need a second signature come first, then the largest effects. What somebody has left comes last. */
+async function listed({ me }: Desk): Promise<ListedReview[]> {
+  const [{ contests }, items] = await Promise.all([
+    get<Outlook>("/v1/outlook?question=held"),
+    read<OpenItem[]>("/v1/headquarters/reviews"),
+  ]);
+  const held = contests[0]?.units ?? [];
+  const others = items.flatMap(({ unit, name }) =>
+    unit === null || held.some((one) => one.unit === unit) ? [] : [{ unit, name: name ?? unit, effect: null }],
+  );
+  const all = [...held, ...others].map(({ unit, name, effect }) => ({
+    unit,
+    name,
+    effect,
+    state: stateOf(
+      items.find((item) => item.unit === unit),
+      me,
+    ),
+  }));
+  const order = Object.keys(say.reviewStates);
+  return all.sort((one, other) => order.indexOf(one.state) - order.indexOf(other.state));
+}
+
+/** Takes the first review of the list that nobody else has taken meanwhile. */
+export async function nextReview(desk: Desk, does: Does): Promise<Desk | null> {
+  const free = desk.given == null ? (await listed(desk).catch(() => [])).filter(isFree) : [];
+  for (const { unit } of free.slice(0, 5)) {
+    const seen = await does({ review: { unit } }, () => undefined);
+    if (seen !== null) return seen;
+  }
+  return does({ next: { queue: "review" } });
+}
+
+export function ReviewList({ desk, does }: { desk: Desk; does: Does }) {
+  const [reviews, setReviews] = useState<readonly ListedReview[] | null>(null);
+  useRepeated(() => void listed(desk).then(setReviews, () => undefined), REFRESH_MS);
+  if (reviews === null) return <p role="status">{words.waitingForNode}</p>;
+  if (reviews.length === 0) return <p role="status">{say.nothingHeld}</p>;
+  return (
+    <>
+      <p class="soft">{say.reviewLede}</p>
+      <ol class="places reviews">
+        {reviews.map((one) => (
+          <li key={one.unit}>
+            {isFree(one) ? (
+              <button class="plain" type="button" onClick={() => void does({ review: { unit: one.unit } })}>
+                {one.name}
+              </button>
+            ) : (
+              <span>{one.name}</span>
+            )}
+            <small>
+              {[say.reviewStates[one.state], one.effect !== null && say.effect(one.effect)].filter(Boolean).join(" · ")}
+            </small>
+          </li>
+        ))}
+      </ol>
+    </>
+  );
+}

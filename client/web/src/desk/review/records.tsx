@@ -1,0 +1,110 @@
+/** The records of a sheet, side by side where they differ. */
+import type { Unit } from "../../api.ts";
+import type { Rules } from "../../caucus/rules.ts";
+import { time, words } from "../../words/index.ts";
+import { figuresOn } from "../figures.ts";
+import { type Figures, figuresOf } from "../notes.ts";
+import { say } from "../words.ts";
+
+/** `kind` is a submission or an attestation, with its channel. */
+export interface SheetRecord {
+  leaf: string;
+  kind: string;
+  at: Date;
+  figures: Figures;
+  note: string;
+  isCurrent: boolean;
+}
+
+/** The records of a unit whose figures can be compared. */
+export function recordsOf(unit: Unit): SheetRecord[] {
+  const beside = new Set(unit.beside.map(({ leaf_hash: leaf }) => leaf));
+  const notes = unit.trail.filter(
+    ({ type, leaf_hash: leaf, leaf_index: index }) =>
+      ["submission", "attest", "recount", "recanvass"].includes(type) &&
+      (beside.has(leaf) || index === unit.figures_leaf),
+  );
+  return notes.map(({ type, note, leaf_hash: leaf, leaf_index: index, claimed_time: at }) => ({
+    leaf,
+    kind: `${type} ${/^channel (\w+)$/m.exec(note)?.[1] ?? ""}`.trim(),
+    at: new Date(Number(at) * 1000),
+    figures: figuresOf(note),
+    note,
+    isCurrent: index === unit.figures_leaf,
+  }));
+}
+
+export const isDisputed = (records: readonly SheetRecord[], name: string): boolean =>
+  new Set(records.map(({ figures }) => figures[name]).filter((figure) => figure !== undefined && figure !== "-")).size >
+  1;
+
+/** For example: "Biden, final: the phone report says 60, the chair's own says 40." */
+export const differencesIn = (rules: Rules, records: readonly SheetRecord[]): string[] =>
+  figuresOn(rules)
+    .filter(({ name }) => isDisputed(records, name))
+    .map(
+      ({ name, label }) =>
+        `${label}: ${records
+          .filter(({ figures }) => (figures[name] ?? "-") !== "-")
+          .map(({ kind, figures }) => (say.recordSays[kind] ?? say.otherSays)(figures[name] ?? ""))
+          .join(", ")}.`,
+    );
+
+/** The figures in which the records differ. `take` chooses a record that does not count now; null if none may be chosen. */
+export function Records({
+  rules,
+  records,
+  take,
+}: {
+  rules: Rules;
+  records: readonly SheetRecord[];
+  take: ((leaf: string) => void) | null;
+}) {
+  const differing = figuresOn(rules).filter(({ name }) => isDisputed(records, name));
+  if (differing.length === 0) return null;
+  const isWhole = ({ figures }: SheetRecord): boolean => !Object.values(figures).includes("-");
+  return (
+    <div class="scroll" tabIndex={0} role="region" aria-label={words.sheet}>
+      <table class="fit">
+        <thead>
+          <tr>
+            <td />
+            {records.map(({ leaf, kind, at, isCurrent }) => (
+              <th key={leaf} scope="col">
+                {say.records[kind] ?? kind}
+                <br />
+                {isCurrent ? say.current : time(at)}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {differing.map(({ name, label }) => (
+            <tr key={name}>
+              <th scope="row">{label}</th>
+              {records.map(({ leaf, figures }) => (
+                <td key={leaf} class="differs">
+                  {figures[name] === "-" ? say.unread : figures[name]}
+                </td>
+              ))}
+            </tr>
+          ))}
+          {take !== null && (
+            <tr>
+              <td />
+              {records.map((record) => (
+                <td key={record.leaf}>
+                  {!record.isCurrent && isWhole(record) && (
+                    <button class="second" type="button" onClick={() => take(record.leaf)}>
+                      {say.take}
+                    </button>
+                  )}
+                </td>
+              ))}
+            </tr>
+          )}
+        </tbody>
+      </table>
+    </div>
+  );
+}

@@ -1,0 +1,106 @@
+/** What each of the two reviewers sees before she signs: the changes, the broken rules, and the effect on the totals. */
+import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
+import { Says } from "../../frame.tsx";
+import { words } from "../../words/index.ts";
+import { type Effect, useEffectOf } from "../act-effect.ts";
+import type { changesOf } from "../figures.ts";
+import { SignButton } from "../sign-button.tsx";
+import { say } from "../words.ts";
+
+interface Props {
+  changes: ReturnType<typeof changesOf>;
+  /** The sentences that the signer must confirm, one by one. */
+  findings: readonly string[];
+  /** Why this cannot be signed at all. */
+  refusal: string | null;
+  /** The text of the act, for its effect. */
+  text: string | null;
+  label: string;
+  sign: () => unknown;
+  /** Shown above the buttons, and beside the one that signs. */
+  children?: ComponentChildren;
+  other: ComponentChildren;
+}
+
+export function Signing({ changes, findings, refusal, text, label, sign, children, other }: Props) {
+  // A confirmation is for these very figures: any change asks again.
+  const figures = changes.map(({ name, is }) => `${name} ${is}`).join();
+  const [confirmed, setConfirmed] = useState<readonly string[]>([]);
+  const keyOf = (finding: string): string => `${figures}\n${finding}`;
+  const isConfirmed = (finding: string): boolean => confirmed.includes(keyOf(finding));
+  const toggle = (finding: string): void =>
+    setConfirmed(
+      isConfirmed(finding) ? confirmed.filter((key) => key !== keyOf(finding)) : [...confirmed, keyOf(finding)],
+    );
+  const effect = useEffectOf(refusal === null ? text : null);
+  return (
+    <>
+      {changes.length > 0 && (
+        <ul class="changed-figures">
+          {changes.map(({ name, label: figure, was, is }) => (
+            <li key={name}>{say.changed(figure, was, is)}</li>
+          ))}
+        </ul>
+      )}
+      {refusal !== null && <Says what="wrong">{refusal}</Says>}
+      {refusal === null && text !== null && <OnTotals effect={effect} />}
+      {refusal === null && findings.length > 0 && (
+        <fieldset id="accepted" class="again">
+          <legend>{say.confirmEach}</legend>
+          {findings.map((finding) => (
+            <label key={finding} class="tick">
+              <input type="checkbox" checked={isConfirmed(finding)} onChange={() => toggle(finding)} />
+              {finding}
+            </label>
+          ))}
+        </fieldset>
+      )}
+      {children}
+      <div class="row">
+        <SignButton
+          sign={sign}
+          disabled={refusal !== null || effect === null || effect.refusal !== "" || !findings.every(isConfirmed)}
+        >
+          {label}
+        </SignButton>
+        {other}
+      </div>
+    </>
+  );
+}
+
+/** State delegates have four decimals, of which two tell enough. */
+const shown = (total: string): string =>
+  Number(total).toLocaleString("en-US", {
+    minimumFractionDigits: total.includes(".") ? 2 : 0,
+    maximumFractionDigits: 2,
+  });
+
+function OnTotals({ effect }: { effect: Effect | null }) {
+  if (effect === null) return <p role="status">{words.waitingForNode}</p>;
+  if (effect.refusal !== "") return <Says what="wrong">{effect.refusal}</Says>;
+  const { totals, leads, units } = effect;
+  return (
+    <section class="effect">
+      <h3>{say.onTotals}</h3>
+      {totals.length === 0 && <p>{say.noTotalChanges}</p>}
+      {totals.map(({ name, before, after }) => (
+        <p key={name}>{say.totalChanges(name, shown(before), shown(after), after.includes("."))}</p>
+      ))}
+      {totals
+        .filter((one) => one.national_before !== one.national_after)
+        .map(({ name, national_before: before, national_after: after }) => (
+          <Says key={name} what="again">
+            {say.nationalChanges(name, before, after)}
+          </Says>
+        ))}
+      {leads.map(({ area, before, after }) => (
+        <Says key={area} what="again">
+          {say.leadChanges(area, before.join(" = "), after.join(" = "))}
+        </Says>
+      ))}
+      {units[0] !== undefined && <p>{units[0].standing_after === "held" ? say.staysInReview : say.leavesReview}</p>}
+    </section>
+  );
+}

@@ -1,0 +1,54 @@
+/** A button that asks before it discards work. */
+import type { ComponentChildren } from "preact";
+import { useEffect, useId, useRef, useState } from "preact/hooks";
+import { say } from "./words.ts";
+
+interface Props {
+  /** What is lost, as a question. */
+  question: string;
+  work: () => unknown;
+  kind?: "second" | "plain";
+  disabled?: boolean;
+  children: ComponentChildren;
+}
+
+export function SureButton({ question, work, kind = "second", disabled = false, children }: Props) {
+  const [isAsking, setAsking] = useState(false);
+  const confirm = (): void => {
+    setAsking(false);
+    void work();
+  };
+  return (
+    <>
+      <button class={kind} type="button" disabled={disabled} onClick={() => setAsking(true)}>
+        {children}
+      </button>
+      {isAsking && (
+        <Dialog title={question} close={() => setAsking(false)}>
+          {/* The first button gets the focus, so a second click or Enter discards nothing. */}
+          <div class="row">
+            <button type="button" onClick={() => setAsking(false)}>
+              {say.keepIt}
+            </button>
+            <button class="second" type="button" onClick={confirm}>
+              {say.yesDoIt}
+            </button>
+          </div>
+        </Dialog>
+      )}
+    </>
+  );
+}
+
+export function Dialog({ title, close, children }: { title: string; close: () => void; children: ComponentChildren }) {
+  const id = useId();
+  const dialog = useRef<HTMLDialogElement>(null);
+  // Browsers without dialogs show this as a part of the page.
+  useEffect(() => dialog.current?.showModal?.(), []);
+  return (
+    <dialog ref={dialog} aria-labelledby={id} onClose={close}>
+      <h2 id={id}>{title}</h2>
+      {children}
+    </dialog>
+  );
+}
