@@ -1,65 +1,119 @@
 // The texts and colours of the results page, tested without a browser.
 import assert from "node:assert/strict";
-import { readFileSync, readdirSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
 import { load } from "./load.mjs";
 
 // Modules with texts read these values when they are loaded.
 globalThis.navigator ??= { language: "en" };
 globalThis.location ??= new URL("http://127.0.0.1/");
-globalThis.document ??= { documentElement: {} };
-const { headline, official, prospect, share, looksOf, shortNames, sentenceOf } = await load(`
-  export * from "./board/headline.ts"; export * from "./board/colours.tsx"; export { share } from "./board/numbers.ts"; export * from "./words/index.ts";`);
+globalThis.document ??= { documentElement: {}, querySelector: () => null };
+const { headline, waitingHeadline, status, isCertified, rank, share, searchFor, ageOf, sentenceOf } = await load(`
+  export * from "./board/headline.ts"; export * from "./board/ranking.ts"; export * from "./board/search.ts"; export { ageOf } from "./board/live.ts";
+  export { share } from "./board/numbers.ts"; export * from "./words/index.ts";`);
 
-const row = (group, name, sde, first) => ({ group, name, sde, first_alignment: first, final_alignment: first, delegates: 0, sde_exact: sde });
-const results = { units_reported: 1_700, units_released: 900, units_total: 1_765, statewide: [row("a", "Ann Ames", "10.0000", 90), row("b", "Bo Best", "12.5500", 80)] };
-const outlook = (leader, decided) => ({ unreleased: false, contests: [{ id: "state", leader, decided, units_open: 865, rivals: [{ group: "a", margin: "99.0000" }] }] });
-
-test("the first sentence says who leads whom, of released figures alone", () => {
-  assert.equal(headline({ ...results, units_reported: 0 }), "No precinct has reported yet.");
-  assert.equal(headline({ ...results, units_released: 0 }), "Precincts are reporting. Their results have not been released yet.");
-  assert.equal(headline(results), "Bo Best leads by 2.6 state delegates over Ann Ames.");
-  const close = [row("a", "Ann Ames", "12.5166", 90), row("b", "Bo Best", "12.5500", 80)];
-  assert.equal(headline({ ...results, statewide: close }), "Bo Best leads by 0.03 state delegates over Ann Ames.");
-  assert.equal(headline({ ...results, statewide: [close[1], { ...close[1], name: "Cy Cole" }] }), "Bo Best and Cy Cole are tied.");
+const group = (name, more = {}) => ({
+  id: name.toLowerCase(),
+  name,
+  colour: null,
+  withdrawn: false,
+  national: 0,
+  ...more,
+});
+const progress = { units: 1_000, confirmed: 500, reported_once: 300, under_review: 20, unpublished: 0, impossible: 0 };
+const night = (values, more = {}, part = {}) => ({
+  sets: [{ id: "delegates", name: "", decimals: 4 }],
+  groups: [group("Ann Ames"), group("Bo Best"), group("Write-ins")],
+  certified: null,
+  withheld: [],
+  first_results: null,
+  whole: { values: values.map((value) => [value]), progress: { ...progress, ...part } },
+  ...more,
+});
+const votes = { sets: [{ id: "result", name: "", decimals: 0 }] };
+const outlook = (leader, decided) => ({
+  unreleased: false,
+  contests: [{ id: "state", leader, decided, units_open: 200 }],
 });
 
-test("what can still change is said of the leader that the page shows", () => {
-  assert.deepEqual(prospect(results, outlook("b", false)), { isDecided: false, sentence: "865 precincts can still change who leads." });
-  assert.equal(prospect(results, outlook("b", true)).isDecided, true);
-  assert.equal(prospect(results, outlook("a", true)), null, "the outlook belongs to other figures");
-  assert.equal(prospect(results, { ...outlook("b", true), unreleased: true }), null, "the outlook includes withheld figures");
+test("headline says who leads whom, and by how much", () => {
+  assert.equal(headline(night([100_000, 125_500, 0])), "Best leads Ames by 2.6 state delegates");
+  assert.equal(headline(night([125_166, 125_500, 0])), "Best leads Ames by 0.03 state delegates");
+  assert.equal(headline(night([7, 7, 0])), "Ames and Best are tied");
+  assert.equal(headline(night([28_605, 29_839, 0], votes)), "Best leads Ames by 1,234 votes");
 });
 
-test("a count is led by votes, before its rules are known", () => {
-  const votes = (group, name, result) => ({ ...row(group, name, "", 0), result });
-  const counted = { ...results, statewide: [votes("a", "Ann Ames", 28_605), votes("b", "Bo Best", 29_839), { ...row("", "", "", 0), numbers: { ballots: 60_000 } }] };
-  assert.equal(headline(counted), "Bo Best leads by 1,234 votes over Ann Ames.");
-  assert.equal(prospect(counted, outlook("b", false)).isDecided, false);
+test("headline never has write-ins in the lead, and marks a leader who has withdrawn", () => {
+  assert.equal(headline(night([5, 6, 900], votes)), "Best leads Ames by 1 vote");
+  assert.equal(headline(night([0, 0, 9], votes)), "All votes so far are write-ins");
+  const groups = [group("Ann Ames"), group("Bo Best", { withdrawn: true })];
+  assert.equal(headline(night([5, 7], { ...votes, groups })), "Best, who has withdrawn, leads Ames by 2 votes");
+});
+
+test("rank shortens only names that stay clear", () => {
+  const names = ["Ann Birch", "Bo Birch", "Cy Cole", "María García López", "Blank ballots", "Option A", "Uncommitted"];
+  assert.deepEqual(
+    rank(
+      names.map((name) => group(name)),
+      { values: [] },
+      0,
+    ).rows.map(({ short }) => short),
+    names.with(2, "Cole"),
+  );
+});
+
+test("waitingHeadline tells a hold from results that were never published", () => {
+  const now = new Date("2028-02-07T19:00-06:00");
+  assert.equal(waitingHeadline(night([]), now), "No precinct has reported yet");
+  assert.match(
+    waitingHeadline(night([], { first_results: "2028-02-07T20:00-06:00" }), now),
+    /^First results are expected after/,
+  );
+  assert.match(waitingHeadline(night([], {}, { unpublished: 3 }), now), /No results are published yet$/);
+  assert.equal(
+    waitingHeadline(night([], { withheld: [{ scope: "all", units: 3 }] }, { unpublished: 3 }), now),
+    "Results are withheld",
+  );
+});
+
+test("status says what can change only of the leader that the page shows", () => {
+  const totals = night([1, 2, 0]);
+  assert.equal(status(totals, outlook("bo best", false)), "82% of precincts are in. The lead can still change.");
+  assert.match(status(totals, outlook("bo best", true)), /No precinct .* can change who leads\.$/);
+  assert.equal(status(totals, outlook("ann ames", true)), "82% of precincts are in.");
+  assert.equal(status(totals, { ...outlook("bo best", true), unreleased: true }), "82% of precincts are in.");
+});
+
+test("status of certified results names what was open, and never that the lead can change", () => {
+  const certified = { time: Date.UTC(2020, 1, 9, 18) / 1000, corrected: false };
+  const expected =
+    "Certified on February 9, 2020. 180 precincts have not reported. 20 precincts are included while under review.";
+  assert.equal(status(night([1, 2, 0], { certified }), outlook("bo best", false)), expected);
+  const corrected = night([1, 2, 0], { certified: { ...certified, corrected: true } });
+  assert.match(status(corrected, null), /corrected after their certification on February 9, 2020\.$/);
+  assert.deepEqual([corrected, night([1, 2, 0], { certified }, { unpublished: 1 })].map(isCertified), [false, false]);
 });
 
 test("a share has one decimal, and is 100% of all alone", () => {
-  assert.deepEqual([share(0, 3), share(1, 10_000), share(2, 3), share(9_999, 10_000), share(3, 3)], ["0%", "0.1%", "66.7%", "99.9%", "100%"]);
+  assert.deepEqual(
+    [share(0, 3), share(1, 10_000), share(2, 3), share(9_999, 10_000), share(3, 3)],
+    ["0%", "0.1%", "66.7%", "99.9%", "100%"],
+  );
 });
 
-const people = [30, 900, 5, 800, 700, 20, 600, 500, 400, 10, 300, 200];
-const groups = people.map((first, place) => row(`g${place}`, `Name ${String.fromCharCode(65 + place)}`, "0.0000", first));
-
-test("the eight leading groups have distinct colours, and keep them while the others change", () => {
-  const looks = looksOf(groups);
-  const leading = groups.filter(({ first_alignment: first }) => first >= 200);
-  assert.equal(new Set(leading.map(({ group }) => looks.get(group).colour)).size, 8);
-  const others = groups.filter((group) => !leading.includes(group));
-  assert.deepEqual(others.map(({ group }) => looks.get(group).colour), others.map(() => "others"));
-  // The leaders change places, and one of the other groups overtakes the last of them.
-  const later = looksOf(groups.map((group, place) => ({ ...group, first_alignment: place === 9 ? 250 : place === 1 ? 650 : people[place] })));
-  for (const { group } of leading.filter(({ group }) => group !== "g11")) assert.deepEqual(later.get(group), looks.get(group), group);
-  assert.equal(looksOf(groups.map((group) => ({ ...group, first_alignment: 0 }))).get("g7").colour, "g7");
+test("searchFor ignores accents and spoken words, and puts the very number first", () => {
+  const found = (typed) => searchFor(typed, ["Polk 41", "Polk 04", "Peñasco 1", "County Line"], (name) => name);
+  assert.deepEqual(
+    [found("polk county 4"), found("penasco"), found("county")],
+    [["Polk 04", "Polk 41"], ["Peñasco 1"], ["County Line"]],
+  );
 });
 
-test("short names tell all groups apart", () => {
-  const names = ["Michael Bennet", "Michael Bloomberg", "Joe Biden", "Ann Birch", "Ann Birdsall", "Bo Birch", "Uncommitted"];
-  assert.deepEqual([...shortNames(names).values()], ["Ben", "Blo", "Bid", "ABirc", "Bird", "BBirc", "Unc"]);
+test("ageOf counts the time in a cache, whether it renews the date or sends an age", () => {
+  const made = { "tally-as-of": "1000", "tally-leader-heard-ms-ago": "200" };
+  assert.equal(ageOf(new Headers({ ...made, date: new Date(1_090_000).toUTCString() })), 90_000);
+  assert.equal(ageOf(new Headers({ ...made, date: new Date(1_000_000).toUTCString(), age: "90" })), 90_200);
+  assert.equal(ageOf(new Headers()), 0);
 });
 
 /**
@@ -67,28 +121,61 @@ test("short names tell all groups apart", () => {
  * (2009).
  */
 const EYES = {
-  most: [[1, 0, 0], [0, 1, 0], [0, 0, 1]],
-  protanopia: [[0.152286, 1.052583, -0.204868], [0.114503, 0.786281, 0.099216], [-0.003882, -0.048116, 1.051998]],
-  deuteranopia: [[0.367322, 0.860646, -0.227968], [0.280085, 0.672501, 0.047413], [-0.01182, 0.04294, 0.968881]],
-  tritanopia: [[1.255528, -0.076749, -0.178779], [-0.078411, 0.930809, 0.147602], [0.004733, 0.691367, 0.3039]],
+  most: [
+    [1, 0, 0],
+    [0, 1, 0],
+    [0, 0, 1],
+  ],
+  protanopia: [
+    [0.152286, 1.052583, -0.204868],
+    [0.114503, 0.786281, 0.099216],
+    [-0.003882, -0.048116, 1.051998],
+  ],
+  deuteranopia: [
+    [0.367322, 0.860646, -0.227968],
+    [0.280085, 0.672501, 0.047413],
+    [-0.01182, 0.04294, 0.968881],
+  ],
+  tritanopia: [
+    [1.255528, -0.076749, -0.178779],
+    [-0.078411, 0.930809, 0.147602],
+    [0.004733, 0.691367, 0.3039],
+  ],
 };
 const times = (matrix, [x, y, z]) => matrix.map(([a, b, c]) => a * x + b * y + c * z);
-const light = (colour) => [1, 3, 5].map((at) => parseInt(colour.slice(at, at + 2), 16) / 255).map((part) => (part <= 0.04045 ? part / 12.92 : ((part + 0.055) / 1.055) ** 2.4));
+const light = (colour) =>
+  [1, 3, 5]
+    .map((at) => parseInt(colour.slice(at, at + 2), 16) / 255)
+    .map((part) => (part <= 0.04045 ? part / 12.92 : ((part + 0.055) / 1.055) ** 2.4));
 /** Converts a colour to Oklab, in which equal distances look equally different. */
 function seen(colour, eye) {
   const part = times(EYES[eye], light(colour)).map((one) => Math.min(1, Math.max(0, one)));
-  const cones = times([[0.4122214708, 0.5363325363, 0.0514459929], [0.2119034982, 0.6806995451, 0.1073969566], [0.0883024619, 0.2817188376, 0.6299787005]], part);
-  return times([[0.2104542553, 0.793617785, -0.0040720468], [1.9779984951, -2.428592205, 0.4505937099], [0.0259040371, 0.7827717662, -0.808675766]], cones.map(Math.cbrt));
+  const cones = times(
+    [
+      [0.4122214708, 0.5363325363, 0.0514459929],
+      [0.2119034982, 0.6806995451, 0.1073969566],
+      [0.0883024619, 0.2817188376, 0.6299787005],
+    ],
+    part,
+  );
+  return times(
+    [
+      [0.2104542553, 0.793617785, -0.0040720468],
+      [1.9779984951, -2.428592205, 0.4505937099],
+      [0.0259040371, 0.7827717662, -0.808675766],
+    ],
+    cones.map(Math.cbrt),
+  );
 }
 const brightness = (colour) => times([[0.2126, 0.7152, 0.0722]], light(colour))[0];
 
 test("the colours are told apart by every reader, by day and by night", () => {
-  const style = readFileSync(new URL("../src/base.css", import.meta.url), "utf8");
+  const style = readFileSync(new URL("../src/tokens.css", import.meta.url), "utf8");
   const [day, night] = style.split("prefers-color-scheme: dark");
   for (const [name, rules] of Object.entries({ day, night })) {
     const colourOf = (variable) => new RegExp(`--${variable}: (#[0-9a-f]{6})`).exec(rules)[1];
     const colours = ["g0", "g1", "g2", "g3", "g4", "g5", "g6", "g7", "others"].map(colourOf);
-    const paper = name === "day" ? "#ffffff" : colourOf("paper");
+    const paper = colourOf("paper");
     for (const [at, one] of colours.entries()) {
       const [dark, bright] = [brightness(one), brightness(paper)].sort((a, b) => a - b);
       assert.ok((bright + 0.05) / (dark + 0.05) >= 3, `${name}: ${one} has too little contrast`);
@@ -107,26 +194,24 @@ test("people left only where fewer were counted at the end", () => {
   assert.doesNotMatch(sentenceOf("W_totals_differ", ["first", "final"]), /left/);
 });
 
-test("results are certified when two publishers have signed, and say so if they changed since", () => {
-  const all = { ...results, units_released: 1_700 };
-  assert.equal(official(all), null);
-  const certification = { time: Date.UTC(2020, 1, 9, 18) / 1000, corrected: false };
-  assert.equal(official({ ...all, certification }), "Certified on February 9, 2020.");
-  assert.match(official({ ...all, certification: { ...certification, corrected: true } }), /^Certified on February 9, 2020, corrected since\./);
-  assert.equal(official({ ...results, certification }), null, "a part of the results is withheld");
-});
-
 test("every finding has a sentence in both languages", () => {
   const file = (path) => readFileSync(new URL(path, import.meta.url), "utf8");
-  const codes = [...file("../../../crates/caucus/src/finding/codes.rs").matchAll(/"([EWI]_\w+)"/g)].map(([, code]) => code);
+  const codes = [...file("../../../crates/caucus/src/finding/codes.rs").matchAll(/"([EWI]_\w+)"/g)].map(
+    ([, code]) => code,
+  );
   assert.ok(codes.length >= 50);
   const [english, spanish] = file("../src/words/findings.ts").split("const es");
-  for (const words of [english, spanish]) assert.deepEqual(codes.filter((code) => !words.includes(` ${code}: "`)), []);
+  for (const words of [english, spanish])
+    assert.deepEqual(
+      codes.filter((code) => !words.includes(` ${code}: "`)),
+      [],
+    );
 });
 
 test("Spanish pages have one word for a report", () => {
   const pages = new URL("../src/", import.meta.url);
   const spanish = readdirSync(pages, { recursive: true }).filter((name) => /(^|[/-])es\.ts$/.test(name));
   assert.ok(spanish.length >= 5);
-  for (const name of spanish) assert.doesNotMatch(readFileSync(new URL(name, pages), "utf8"), /\binformes?\b/i, `${name}: the word is "reporte"`);
+  for (const name of spanish)
+    assert.doesNotMatch(readFileSync(new URL(name, pages), "utf8"), /\binformes?\b/i, `${name}: the word is "reporte"`);
 });

@@ -20,9 +20,9 @@ export const DESK = { width: 1440, height: 900 };
 export const WORKER = { serviceWorkers: "allow" };
 
 /** The path of the first of these programs that is installed. */
-function installed(...programs) {
+export function installed(...programs) {
   const { stdout } = spawnSync("sh", ["-c", programs.map((program) => `command -v ${program}`).join(" || ")], { encoding: "utf8" });
-  assert.ok(stdout !== "", "Chromium is not installed: run ops/dev/install.sh test");
+  assert.ok(stdout !== "", `${programs[0]} is not installed: run ops/dev/install.sh test`);
   return stdout.trim();
 }
 

@@ -88,7 +88,8 @@ test("what is wrong is said in one sentence", async () => {
   await page.goBack();
   await type(page, words.replace(/\S+$/, "gulf"));
   await told(page, en.wrongWord("gulf", 18));
-  await type(page, symbols.slice(0, 12));
+  // Without a digit it would be taken for a word.
+  await type(page, `${symbols.slice(0, 11)}7`);
   await told(page, en.wrongLength(12));
   await type(page, "Is this thing on?");
   await told(page, en.problems.other);

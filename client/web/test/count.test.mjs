@@ -82,15 +82,15 @@ test("the results are votes, and a precinct shows the columns of its sheet", asy
   await page.locator(".panel .code").waitFor();
   await cluster.settle();
   await page.goto(kept.board);
-  await page.getByText(/leads by [\d,]+ votes/).waitFor();
+  await page.getByText(/ leads .* by [\d,]+ votes/).waitFor();
   const tabs = await page.getByRole("tab").allTextContents();
-  assert.deepEqual(tabs, ["Total", "Early votes", "Votes in the room"]);
-  await page.getByText(/^Ballots cast: [\d,]+$/).waitFor();
+  assert.deepEqual(tabs, ["Votes", "Early votes", "Votes in the room"]);
+  await page.getByText(/^Ballots cast: [\d,]+† \([\d,]+ of them on sheets that cannot be right\)$/).waitFor();
   await hold(page, "count-board");
   await page.goto(new URL(`/#unit=${unit}`, kept.board).href);
   await page.getByText(`Ballots cast: ${BALLOTS}`).waitFor();
   const heads = await page.locator("thead th").allTextContents();
-  assert.deepEqual(heads, [en.group, "Early votes", "Votes in the room"]);
+  assert.deepEqual(heads, [en.candidate, "Early votes", "Votes in the room"]);
   await hold(page, "count-unit");
   assert.deepEqual(page.faults, []);
   await page.context().close();
@@ -112,9 +112,10 @@ isolatedTest("a photograph of a count is read with the keyboard and verifies the
   }
   await page.getByText(atDesk.saved).waitFor();
   await hold(page, "count-desk");
-  // Enter on the last figure finishes the sheet.
+  // Enter on the last figure checks the sheet.
   await page.locator(".grid input.count").last().focus();
   await page.keyboard.press("Enter");
+  await page.getByRole("button", { name: atDesk.signAndSend, exact: true }).click();
   await page.getByText(/your figures are saved next to/).waitFor();
   await cluster.settle();
   const { result: read, trail } = await (await fetch(address)).json();

@@ -2,27 +2,42 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { hold, launch, open } from "./browser.mjs";
-import { figuresOf, gridIsReady, next, say, signIn as sitDown, type, unitOf, voucherOf } from "./desks.mjs";
-import { NIGHTLY, cluster, kept, test } from "./fixture.mjs";
-import { Person, holdTo } from "./person.mjs";
+import {
+  button,
+  figuresOf,
+  gridIsReady,
+  leave,
+  next,
+  say,
+  sign,
+  signIn as sitDown,
+  type,
+  unitOf,
+  voucherOf,
+} from "./desks.mjs";
+import { cluster, kept, NIGHTLY, test } from "./fixture.mjs";
+import { holdTo, Person } from "./person.mjs";
 import { en } from "./sheet.mjs";
 
 const desks = kept.headquarters;
 /** The screens of headquarters' laptops, and of a 10-inch tablet in both orientations. */
 const LAPTOP = { width: 1366, height: 768 };
-const TABLETS = [{ width: 1280, height: 800 }, { width: 800, height: 1280 }];
+const TABLETS = [
+  { width: 1280, height: 800 },
+  { width: 800, height: 1280 },
+];
 let browser;
 
 const signIn = (...who) => sitDown(browser, ...who);
-const button = (page, name) => page.getByRole("button", { name, exact: true });
 const units = async () => (await (await fetch(new URL("/v1/units", kept.board))).json()).map(({ unit }) => unit);
 
 /** A call comes in, and the caller reads a code of this precinct. */
-async function ring(page, unit) {
+async function ring(page, unit, purpose = say.dictatesAll) {
   await button(page, say.takeCall).click();
   await page.getByLabel(say.voucher).fill(voucherOf(unit));
   await page.keyboard.press("Enter");
-  await page.locator(".grid").waitFor();
+  await button(page, purpose).click();
+  await gridIsReady(page);
 }
 
 /** A reported precinct's figures with one more person. A report without changes would need no signature. */
@@ -31,25 +46,30 @@ async function correctedOf(unit) {
   return figures.set(say.people, figures.get(say.people) + 1);
 }
 
-/** Enters a call from the first figure to the signature. */
-async function takeDown(page, figures) {
-  await type(page, figures);
-  await button(page, say.signChange).or(button(page, say.signAndSend)).click();
-}
-
 /** The number of items that the person has finished tonight, from the bar. */
-const doneBy = async (page) => Number(/(\d+) done by you/.exec(await page.locator(".bar .end").textContent())[1]);
+const doneBy = async (page) => Number(/(\d+) done/.exec(await page.locator(".bar .end").textContent())[1]);
 
 /** Closes all waiting calls, so that each test knows which call comes next. */
 async function emptyQueue(page) {
-  const [none, closed] = [page.getByText(say.nothing), page.locator(".station")];
-  for (;;) {
+  const [none, closed] = [page.getByText(say.nothing.calls), page.locator(".station")];
+  await cluster.settle();
+  const { queues } = await (await fetch(new URL("/v1/headquarters", kept.board))).json();
+  const { waiting, later } = queues.find(({ queue }) => queue === "calls");
+  for (let left = waiting - later; left > 0; left--) {
     await next(page, "calls");
-    await none.or(closed).first().waitFor();
-    if (await none.isVisible()) return;
-    await button(page, say.settled).click();
+    await closed.waitFor();
+    await leave(page, say.settled);
     await page.getByText(say.closed).waitFor();
   }
+  await none.waitFor();
+}
+
+const trailOf = async (unit) => (await (await fetch(new URL(`/v1/units/${unit}`, kept.board))).json()).trail;
+
+/** Clicks into the field for the people present, and types another figure. */
+async function retype(page, people) {
+  await page.getByLabel(say.people, { exact: true }).click();
+  await page.keyboard.type(String(people));
 }
 
 const operatorAt = (desk) => signIn(desks.operators[desk - 1], `desk ${desk}`, { size: LAPTOP });
@@ -61,10 +81,12 @@ async function twoOperators() {
   return [ana, jo];
 }
 
-before(async () => { browser = await launch(); });
+before(async () => {
+  browser = await launch();
+});
 after(() => browser?.close());
 
-test("one call takes an operator at most 150 seconds, and nobody has to listen", async () => {
+test("one call takes an operator at most 150 seconds, and the second call records it", async () => {
   const [ana, jo] = await twoOperators();
   const [unit] = await units();
   const figures = await correctedOf(unit);
@@ -81,6 +103,9 @@ test("one call takes an operator at most 150 seconds, and nobody has to listen",
   // The key press that leads to the figures belongs to the call.
   const codes = operator.spent(before);
   await operator.press("Enter");
+  await button(ana, say.changesSome).and(ana.locator(":focus")).waitFor();
+  await operator.press("Tab");
+  await operator.press("Enter");
   await gridIsReady(ana);
   for (let steps = 0; steps < figures.size; steps++) {
     const name = await ana.evaluate(() => document.activeElement.getAttribute("aria-label"));
@@ -92,22 +117,49 @@ test("one call takes an operator at most 150 seconds, and nobody has to listen",
   await ana.getByText(say.readThis).waitFor();
   await hold(ana, "desk-read-back");
   operator.says([...figures.values()].filter((figure) => figure > 0).join(" "));
-  await operator.press("Enter");
+  // Enter signs neither from the text nor on the button.
+  await ana.locator(".say").focus();
+  for (const key of ["Enter", "Tab", "Enter"]) await ana.keyboard.press(key);
+  await ana.getByText(say.enterNeverSigns).waitFor();
+  await ana.locator(".say").focus();
+  await sign(operator);
   // The chair's number is on the telephone list, so the operator does not ask for it.
   await ana.getByText(say.sayCallBack).waitFor();
   const call = operator.spent();
-  holdTo("one call, phone to signed", { ...call, codes: codes.seconds }, { seconds: 150, codes: 15, keys: 110, clicks: 1 });
+  holdTo(
+    "one call, phone to signed",
+    { ...call, codes: codes.seconds },
+    { seconds: 150, codes: 15, keys: 110, clicks: 1 },
+  );
   await hold(ana, "desk-signed");
-  await operator.press("Enter");
+  await operator.click(button(ana, say.endCall));
+  await ana.getByText(say.secondCalls).waitFor();
 
   // The second person sees the number, calls back, and types what the chair says.
   await next(jo, "calls");
-  await jo.getByText(say.secondCall).waitFor();
-  await jo.locator(".about a[href^='tel:']").first().waitFor();
+  await jo.locator(".dial a[href^='tel:']").first().waitFor();
+  await jo.getByText(say.secondReason).waitFor();
+  await jo.getByText(say.cannotFinish).click();
+  assert.deepEqual(
+    await jo.locator(".menu button").allTextContents(),
+    [say.noAnswer, say.supervisor],
+    "signed figures can be discarded",
+  );
+  await jo.keyboard.press("Escape");
   assert.equal(await unitOf(jo), unit);
-  assert.deepEqual(await jo.locator(".grid input.count").evaluateAll((fields) => fields.filter(({ value }) => value !== "")), []);
+  assert.deepEqual(
+    await jo.locator(".grid input.count").evaluateAll((fields) => fields.filter(({ value }) => value !== "")),
+    [],
+  );
   await hold(jo, "desk-second");
+  await button(jo, say.hasAnswered).click();
+  await button(jo, say.dictatesAll).click();
+  await gridIsReady(jo);
+  const recorded = (await trailOf(unit)).length;
   await type(jo, figures);
+  await jo.getByText(say.agreed).waitFor();
+  assert.equal((await trailOf(unit)).length, recorded, "Enter has signed");
+  await sign(new Person(jo));
   await jo.getByText(/ is reported\. Read this code/).waitFor();
   await hold(jo, "desk-received");
   await cluster.settle();
@@ -117,45 +169,70 @@ test("one call takes an operator at most 150 seconds, and nobody has to listen",
   await jo.getByText(say.myCount(done[1] + 1)).waitFor();
 });
 
-test("a difference is settled before anything is recorded, by showing both figures", async () => {
+/** A chair changes one figure, and says another number in the second call. Returns when the first operator has it back. */
+async function settleDifference(unit) {
   const [ana, jo] = await twoOperators();
-  const [, unit] = await units();
-  const figures = await figuresOf(unit);
-  const people = figures.get(say.people);
-  await ring(ana, unit);
-  await takeDown(ana, new Map([...figures, [say.people, people + 1]]));
-  await button(ana, say.nextOf.calls).click();
-  await button(ana, say.takeCall).waitFor();
-  await ring(jo, unit);
-  await jo.getByText(say.secondCall).waitFor();
-  await type(jo, figures);
-  await jo.getByText(say.askAgain(say.people, String(people), String(people + 1))).waitFor();
+  const people = (await figuresOf(unit)).get(say.people);
+  await ring(ana, unit, say.changesSome);
+  await retype(ana, people + 1);
+  await button(ana, say.readBack).click();
+  await ana.getByText(say.restUnchanged).waitFor();
+  await button(ana, say.signChange).click();
+  await button(ana, say.endCall).click();
+  await ana.getByText(say.secondCalls).waitFor();
+  await next(jo, "calls");
+  await button(jo, say.hasAnswered).click();
+  await button(jo, say.changesSome).click();
+  await retype(jo, people + 2);
+  await button(jo, say.compare).click();
+  await jo
+    .locator(".say:focus", { hasText: say.askAgain(say.people, String(people + 2), String(people + 1)) })
+    .waitFor();
+  await jo.keyboard.press("Enter");
   await hold(jo, "desk-difference");
-  await button(jo, say.ownFigure(String(people))).click();
-  await jo.getByText(say.sayOtherConfirms).waitFor();
-  await button(jo, say.nextOf.calls).click();
+  await button(jo, say.ownFigure(String(people + 2))).click();
+  await button(jo, say.signChange).click();
+  await jo.getByText(say.saySettled).waitFor();
+  await button(jo, say.endCall).click();
+  await jo.getByText(say.otherSigns).waitFor();
   await next(ana, "calls");
-  await ana.getByRole("button", { name: new RegExp(`^${people} \\(`) }).click();
-  await ana.getByText(/ is reported\. Read this code/).waitFor();
+  await ana.getByText(say.chairConfirmed(say.people, String(people + 2), String(people + 1))).waitFor();
+  return ana;
+}
+
+test("a chair changes one figure, and the operator who has her on the line settles a difference", async () => {
+  const [, unit] = await units();
+  const before = await figuresOf(unit);
+  const ana = await settleDifference(unit);
+  await hold(ana, "desk-settled");
+  await button(ana, say.signAndRecord).click();
+  await ana.getByText(/ is reported\.$/).waitFor();
+  await cluster.settle();
+  assert.deepEqual(await figuresOf(unit), before.set(say.people, before.get(say.people) + 2));
 });
 
-test("a free volunteer listens, and both sign at once", async () => {
-  const [ana, jo] = await twoOperators();
+test("a settled figure that the first operator doubts goes to a supervisor, who is asked before it is discarded", async () => {
   const [, , unit] = await units();
-  const figures = await correctedOf(unit);
-  await ring(ana, unit);
-  await type(ana, figures);
-  await ana.getByText(say.readThis).waitFor();
-  await next(jo, "calls");
-  await jo.getByText(say.listenTo("desk 1")).waitFor();
-  await hold(jo, "desk-listen");
-  await ana.getByText(/listens and writes/).waitFor();
-  await button(ana, say.signChange).click();
-  await ana.getByText(/is finishing the same sheet/).waitFor();
-  await type(jo, figures);
-  for (const page of [jo, ana]) await page.getByText(/ is reported\. Read this code/).waitFor();
-  const codes = await Promise.all([jo, ana].map((page) => page.locator(".panel .code").textContent()));
-  assert.equal(codes[0], codes[1]);
+  const ana = await settleDifference(unit);
+  await button(ana, say.doubtIt).click();
+  const sam = await signIn(desks.supervisor, "desk 9");
+  await sam.locator("tr", { hasText: say.stillDiffers }).getByRole("button", { name: say.room.open }).click();
+  await sam.getByText(say.cannotFinish).click();
+  await button(sam, say.settled).click();
+  await sam.getByRole("dialog", { name: say.discardsSigned }).waitFor();
+  await button(sam, say.yesDoIt).click();
+  await sam.getByText(say.closed).waitFor();
+});
+
+test("a call cannot be left for later without a number", async () => {
+  const ana = await operatorAt(1);
+  await button(ana, say.takeCall).click();
+  await leave(ana, say.later);
+  await button(ana.getByRole("dialog"), say.goOn).click();
+  await ana.getByText(say.numberMissing).waitFor();
+  await ana.getByLabel(say.phone).fill("515 555 0123");
+  await ana.keyboard.press("Enter");
+  await ana.getByText(say.left).waitFor();
 });
 
 /** Types `runs` texts during a call, with no field focused. */
@@ -165,7 +242,18 @@ async function typeWithoutFocus(runs) {
   const unit = all[3];
   await ring(ana, unit);
   const code = voucherOf(unit);
-  const texts = ["Polk 2", "press", "hang up", "supervisor please", "junk call", "later", code, code.toLowerCase().replaceAll("-", " "), "515 555 0144", "Zoë?"];
+  const texts = [
+    "Polk 2",
+    "press",
+    "hang up",
+    "supervisor please",
+    "junk call",
+    "later",
+    code,
+    code.toLowerCase().replaceAll("-", " "),
+    "515 555 0144",
+    "Zoë?",
+  ];
   let lost = 0;
   for (let run = 0; run < runs; run++) {
     await ana.evaluate(() => document.activeElement.blur());
@@ -174,13 +262,13 @@ async function typeWithoutFocus(runs) {
   }
   holdTo("calls lost to a key", { runs, lost }, { lost: 0 });
   assert.equal(await unitOf(ana), unit);
-  for (const name of [say.settled, say.junk, say.later, say.supervisor]) {
-    await button(ana, name).click();
+  for (const name of [say.settled, say.junk, say.noAnswer, say.supervisor]) {
+    await leave(ana, name);
     await button(ana, say.reopen).click();
     await ana.locator(".station").waitFor();
     assert.equal(await unitOf(ana), unit);
   }
-  await button(ana, say.settled).click();
+  await leave(ana, say.settled);
   await ana.getByText(say.closed).waitFor();
 }
 
@@ -188,22 +276,31 @@ test("a call that is left right after a keystroke keeps that figure", async () =
   const ana = await operatorAt(1);
   await ring(ana, (await units())[3]);
   const people = ana.getByLabel(say.people, { exact: true });
-  for (const [name, figure] of [[say.later, "71"], [say.supervisor, "72"], [say.settled, "73"]]) {
+  for (const [name, figure] of [
+    [say.noAnswer, "71"],
+    [say.supervisor, "72"],
+  ]) {
+    await ana.getByText(say.cannotFinish).click();
     // Both happen within the pause after which the page saves a draft by itself.
-    await people.evaluate(async (field, [value, leave]) => {
-      field.value = value;
-      field.dispatchEvent(new Event("input", { bubbles: true }));
-      await new Promise((rendered) => setTimeout(rendered));
-      leave.click();
-    }, [figure, await button(ana, name).elementHandle()]);
+    await people.evaluate(
+      async (field, [value, leave]) => {
+        field.value = value;
+        field.dispatchEvent(new Event("input", { bubbles: true }));
+        await new Promise((rendered) => setTimeout(rendered));
+        leave.click();
+      },
+      [figure, await button(ana, name).elementHandle()],
+    );
     await button(ana, say.reopen).click();
     assert.equal(await people.inputValue(), figure);
+    await button(ana, say.hasFigures).click();
   }
-  await button(ana, say.settled).click();
+  await leave(ana, say.settled);
   await ana.getByText(say.closed).waitFor();
 });
 
-test("no key loses a call: words and codes that are typed with no field focused change nothing", () => typeWithoutFocus(10));
+test("no key loses a call: words and codes that are typed with no field focused change nothing", () =>
+  typeWithoutFocus(10));
 test("no key loses a call in 200 attempts", NIGHTLY, () => typeWithoutFocus(200));
 
 test("a call fits on a laptop and on a tablet, with 12 groups and with 30", async () => {
@@ -214,7 +311,10 @@ test("a call fits on a laptop and on a tablet, with 12 groups and with 30", asyn
       const sheet = await answer.json();
       const own = sheet.rules.match(/^group /gm).length;
       const more = Array.from({ length: groups - own }, (_, at) => `group more-${at} Candidate Number${at}\n`).join("");
-      await route.fulfill({ response: answer, json: { ...sheet, rules: sheet.rules.replace(/^group /m, `${more}group `) } });
+      await route.fulfill({
+        response: answer,
+        json: { ...sheet, rules: sheet.rules.replace(/^group /m, `${more}group `) },
+      });
     });
     await ring(jo, (await units())[4]);
     assert.equal(await jo.locator(".grid tbody tr").count(), groups);
@@ -222,19 +322,24 @@ test("a call fits on a laptop and on a tablet, with 12 groups and with 30", asyn
       await jo.setViewportSize(size);
       const out = await jo.evaluate(() => {
         const parts = [...document.querySelectorAll(".grid input, .grid tfoot td, .source .say")];
-        return parts.filter((part) => { const { bottom, right } = part.getBoundingClientRect(); return bottom > innerHeight || right > innerWidth; }).length;
+        return parts.filter((part) => {
+          const { bottom, right } = part.getBoundingClientRect();
+          return bottom > innerHeight || right > innerWidth;
+        }).length;
       });
       assert.equal(out, 0, `${out} parts are off a screen of ${size.width}×${size.height} with ${groups} groups`);
     }
     await jo.setViewportSize(LAPTOP);
     await hold(jo, `desk-call-${groups}`);
-    await button(jo, say.settled).click();
+    await leave(jo, say.settled);
     await jo.getByText(say.closed).waitFor();
     await jo.unroute("**/v1/units/*/sheet");
   }
 });
 
-test("a chair asks to be called and learns her place", async () => {
+test("a chair asks to be called, and the operator sees her number and the word on her page", async () => {
+  const ana = await operatorAt(1);
+  await emptyQueue(ana);
   const page = await open(browser, kept.chair);
   await page.getByText(en.report.help, { exact: true }).click();
   await page.getByLabel(en.report.phone).fill("515 555 0199");
@@ -242,6 +347,12 @@ test("a chair asks to be called and learns her place", async () => {
   await page.getByRole("button", { name: en.report.callMe }).click();
   await page.getByText(/You are number \d+ in the queue|Headquarters is calling/).waitFor();
   await hold(page, "report-call");
+  await next(ana, "calls");
+  await ana.getByRole("link", { name: "515 555 0199" }).waitFor();
+  assert.equal(await ana.locator(".dial .word").textContent(), await page.locator(".spoken").first().textContent());
+  await hold(ana, "desk-dial");
+  await leave(ana, say.settled);
+  await ana.getByText(say.closed).waitFor();
   await page.context().close();
 });
 
@@ -250,7 +361,13 @@ test("a queue that nobody looks after is marked on every desk", async () => {
   await page.route("**/v1/headquarters", async (route) => {
     const answer = await route.fetch();
     const desk = await answer.json();
-    await route.fulfill({ response: answer, json: { ...desk, queues: desk.queues.map((queue) => ({ ...queue, oldest_seconds: queue.queue === "calls" ? 901 : 599 })) } });
+    await route.fulfill({
+      response: answer,
+      json: {
+        ...desk,
+        queues: desk.queues.map((queue) => ({ ...queue, oldest_seconds: queue.queue === "calls" ? 901 : 599 })),
+      },
+    });
   });
   await page.locator(".bar button", { hasText: say.queues.calls }).locator(".late").waitFor();
   assert.equal(await page.locator(".bar .late").count(), 1);

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before } from "node:test";
 import { hold, launch, open } from "./browser.mjs";
-import { next, say as desk, signIn as sitDown, unitOf } from "./desks.mjs";
+import { leave, next, say as desk, signIn as sitDown, unitOf } from "./desks.mjs";
 import { kept, test, unit } from "./fixture.mjs";
 import { load } from "./load.mjs";
 import { en } from "./sheet.mjs";
@@ -62,6 +62,16 @@ async function supervisor() {
   return sam;
 }
 
+async function takeHerCall(ana) {
+  // Other chairs have waited longer, so their calls come first.
+  for (let calls = 0; calls < 8; calls++) {
+    await next(ana, "calls");
+    if ((await unitOf(ana)) === unit) break;
+    await leave(ana, desk.settled);
+    await ana.getByText(desk.closed).waitFor();
+  }
+}
+
 before(async () => { browser = await launch(); });
 after(async () => {
   rmSync(folder, { recursive: true });
@@ -76,7 +86,7 @@ test("a registrar's list says whom to call, and who is late becomes a call", asy
   assert.match(said, /Headquarters has the list/);
   assert.ok(!said.includes("555"), "the command repeats a number");
   await list(sam, say.lists.late).click();
-  const row = sam.locator("tr", { hasText: unit });
+  const row = sam.locator(`tr[data-unit="${unit}"]`);
   await hurry(sam, row.getByText(NUMBER).waitFor());
   await row.getByText(say.unopened).waitFor();
   await row.getByText(/caucus ended/).waitFor();
@@ -84,10 +94,10 @@ test("a registrar's list says whom to call, and who is late becomes a call", asy
   await row.getByRole("button", { name: say.queue }).click();
   await hurry(sam, row.getByText(say.queued).waitFor());
 
-  await next(ana, "calls");
-  await ana.locator(".chair").getByText(NUMBER).waitFor();
+  await takeHerCall(ana);
+  await ana.locator(".dial").getByRole("link", { name: NUMBER }).waitFor();
   await hold(ana, "desk-chairs-call");
-  await ana.getByRole("button", { name: desk.settled }).click();
+  await leave(ana, desk.settled);
   await ana.getByText(desk.closed).waitFor();
 });
 
@@ -99,7 +109,7 @@ test("headquarters learns that a chair has opened her card and has practised, an
   const told = [];
   chair.on("request", (request) => { if (request.method() === "POST") told.push(request.postData()); });
   await chair.getByText(hers.told).waitFor();
-  const row = sam.locator("tr", { hasText: unit });
+  const row = sam.locator(`tr[data-unit="${unit}"]`);
   await hurry(sam, row.getByText(new RegExp(say.opened)).waitFor());
   await chair.getByRole("link", { name: en.report.practise }).click();
   await chair.getByRole("button", { name: practice.start }).click();
@@ -162,13 +172,7 @@ test("a chair's question is answered on her page by the volunteer who took it", 
   await hurry(chair, chair.getByText("May we begin late?").first().waitFor());
   await hold(chair, "report-question");
   const question = ana.getByText("May we begin late?");
-  // Other chairs have waited longer, so their calls come first.
-  for (let calls = 0; calls < 8; calls++) {
-    await next(ana, "calls");
-    if ((await unitOf(ana)) === unit) break;
-    await ana.getByRole("button", { name: desk.settled }).click();
-    await ana.getByText(desk.closed).waitFor();
-  }
+  await takeHerCall(ana);
   await question.waitFor();
   await ana.getByLabel(say.answer).fill("Yes, until 7:30.");
   await hold(ana, "desk-chairs-question");

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { hold, launch, open, picture } from "./browser.mjs";
-import { figuresOf, next, read, say, signIn as sitDown, type, unitOf } from "./desks.mjs";
+import { button, figuresOf, leave, next, read, say, sign, signIn as sitDown, type, unitOf } from "./desks.mjs";
 import { cluster, kept, test } from "./fixture.mjs";
 import { Person, holdTo } from "./person.mjs";
 import { en, fill } from "./sheet.mjs";
@@ -12,7 +12,6 @@ const desks = kept.headquarters;
 let browser;
 
 const signIn = (...who) => sitDown(browser, ...who);
-const button = (page, name) => page.getByRole("button", { name, exact: true });
 
 const operatorAt = (desk) => signIn(desks.operators[desk - 1], `desk ${desk}`, { size: LAPTOP });
 
@@ -36,7 +35,12 @@ test("a reader needs at most 30 seconds for a photograph", async () => {
   const unit = await unitOf(ana);
   const figures = await figuresOf(unit);
   await read(reader, figures);
+  await ana.getByText(say.agreesWithReport).waitFor();
+  await hold(ana, "desk-photo-sign");
+  await sign(reader);
   await ana.getByText(/your figures are saved next to/).waitFor();
+  await button(ana, say.nextOf.photos).and(ana.locator(":focus")).waitFor();
+  assert.equal(await ana.locator(".wrong").count(), 0);
   holdTo("one photograph, a reader", reader.spent(), { seconds: 30, clicks: 1 });
   await cluster.settle();
   const { trail } = await (await fetch(new URL(`/v1/units/${unit}`, kept.board))).json();
@@ -47,7 +51,7 @@ test("a photograph is made legible for everybody and stays beside the row that i
   const ana = await operatorAt(1);
   await next(ana, "photos");
   await ana.getByRole("img").waitFor();
-  for (const tool of [say.turn, say.brighter, say.contrast, say.larger, say.larger]) await button(ana, tool).click();
+  for (const tool of [say.turnLeft, say.turnRight, say.turnRight, say.brighter, say.contrast, say.zoom, say.zoom]) await button(ana, tool).click();
   await ana.locator(".zoom-triple img.turn-right").waitFor();
   await button(ana, say.markRows).click();
   const paper = ana.locator(".paper");
@@ -77,14 +81,14 @@ test("a photograph is made legible for everybody and stays beside the row that i
   }
   await ana.setViewportSize(LAPTOP);
   await hold(ana, "desk-photo");
-  await button(ana, say.settled).click();
+  await leave(ana, say.settled);
   await ana.getByText(say.closed).waitFor();
 });
 
 test("a mistyped digit costs one figure, and two readers settle what differs", async () => {
   const [ana, jo] = await Promise.all([1, 2].map(operatorAt));
   await next(ana, "photos");
-  for (const tool of [say.turn, say.larger, say.larger]) await button(ana, tool).click();
+  for (const tool of [say.turnLeft, say.turnRight, say.turnRight, say.zoom, say.zoom]) await button(ana, tool).click();
   await ana.locator(".zoom-triple img.turn-right").waitFor();
   const unit = await unitOf(ana);
   const figures = await figuresOf(unit);
@@ -113,8 +117,9 @@ test("a mistyped digit costs one figure, and two readers settle what differs", a
   await next(ana, "photos");
   assert.equal(await unitOf(ana), unit);
   await reader.click(ana.getByRole("button", { name: new RegExp(`^${people} \\(`) }));
+  await reader.click(button(ana, say.signAndSend));
   await ana.getByText(/your figures are saved next to/).waitFor();
-  holdTo("a mistyped digit", reader.spent(before), { keys: 0, clicks: 1 });
+  holdTo("a mistyped digit", reader.spent(before), { keys: 0, clicks: 2 });
 });
 
 test("a figure that nobody can read is asked of the chair, and her answer completes the sheet", async () => {
@@ -142,9 +147,9 @@ test("a figure that nobody can read is asked of the chair, and her answer comple
   for (let calls = 0; calls < 12; calls++) {
     await next(jo, "calls");
     await jo.locator(".station").waitFor();
-    await answer.or(jo.locator(".steps")).first().waitFor();
+    await answer.or(jo.locator(".call-steps")).first().waitFor();
     if (await answer.isVisible()) break;
-    await button(jo, say.later).click();
+    await leave(jo, say.noAnswer);
   }
   assert.equal(await unitOf(jo), unit);
   await jo.getByRole("img").waitFor();
@@ -159,6 +164,7 @@ test("a figure that nobody can read is asked of the chair, and her answer comple
   const shown = await ana.locator(".grid input.count").evaluateAll((fields) => fields.map((field) => [field.getAttribute("aria-label"), Number(field.value)]));
   assert.deepEqual(shown, shown.map(([label]) => [label, figures.get(label) ?? 0]));
   await button(ana, say.photoDone).click();
+  await button(ana, say.signAndSend).click();
   await ana.getByText(/your figures are saved next to/).waitFor();
 });
 
@@ -216,6 +222,7 @@ test("nothing is called recorded by a receipt that is none", async () => {
   let isLying = true;
   await page.route("**/v1/submissions", (route) => (isLying ? route.fulfill({ contentType: "text/plain", body: "c2sp.org/tlog-proof@v1\n" }) : route.continue()));
   await type(page, await figuresOf(await unitOf(page)));
+  await button(page, say.signAndSend).click();
   await page.getByText(say.notRecordedYet).waitFor();
   isLying = false;
   await page.getByText(/your figures are saved next to/).waitFor();
@@ -238,8 +245,8 @@ test("a mail that names no precinct is placed by its reader", async () => {
   const [one, other] = await (await fetch(new URL("/v1/units", kept.board))).json();
   const choose = async ({ name, unit }) => {
     await field.fill(name);
-    await page.locator(".entry .plainly button", { hasText: unit }).click();
-    await page.locator(".place strong", { hasText: unit }).waitFor();
+    await page.locator(".entry .plainly button", { hasText: `${name} ·` }).first().click();
+    await page.locator(`h1[data-unit="${unit}"]`).waitFor();
     return unitOf(page);
   };
   const wrong = await choose(one);
@@ -247,19 +254,19 @@ test("a mail that names no precinct is placed by its reader", async () => {
   const right = await choose(other);
   assert.notEqual(right, wrong);
   await hold(page, "desk-mail-placed");
-  await page.getByRole("button", { name: say.junkPhoto }).click();
+  await leave(page, say.junkPhoto);
   await page.getByRole("button", { name: say.reopen }).click();
   assert.equal(await unitOf(page), right);
 
   // The picture shows two sheets. The second one remains in the queue until it has its own result.
   await button(page, say.anotherSheet).click();
   await page.getByText(say.sheetOf(1, 2)).waitFor();
-  await button(page, say.settled).click();
+  await leave(page, say.settled);
   await takeMail();
-  await page.getByText(say.otherSheets(right)).waitFor();
+  await page.getByText(say.otherSheets).waitFor();
   await page.getByText(say.sheetOf(2, 2)).waitFor();
   await hold(page, "desk-second-sheet");
-  await button(page, say.settled).click();
+  await leave(page, say.settled);
   await page.getByText(say.closed).waitFor();
   for (const one of [page, sam]) await one.context().close();
 });

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { hold, launch } from "./browser.mjs";
-import { figuresOf, next, read, signIn, unitOf } from "./desks.mjs";
+import { button, figuresOf, next, read, say as atDesk, sign, signIn, unitOf } from "./desks.mjs";
 import { kept, test } from "./fixture.mjs";
 import { load } from "./load.mjs";
 import { Person } from "./person.mjs";
@@ -20,28 +20,41 @@ test("one publisher withholds a county, the other sees what changes and signs, a
   const [paula, pedro] = await Promise.all(kept.headquarters.publishers.map((card, at) => signIn(browser, card, `desk ${at + 1}`)));
   const county = (await counties()).find(({ units_released: released }) => released > 0);
   const released = async () => (await counties()).find(({ id }) => id === county.id).units_released;
-  await paula.getByText(say.nothingWaits).waitFor();
+  await paula.getByRole("heading", { name: say.change }).waitFor();
   for (const [kind, left] of [["hold", 0], ["publish", county.units_released]]) {
-    await paula.getByLabel(say.kinds[kind]).check();
-    await paula.getByLabel(say.scopes.county, { exact: true }).first().check();
-    await paula.getByRole("combobox", { name: say.scopes.county }).selectOption(county.id);
+    if (kind === "hold") {
+      await paula.getByText(say.noHolds).waitFor();
+      await paula.getByLabel(say.kinds[kind]).check();
+      await paula.getByLabel(say.scopes.county, { exact: true }).first().check();
+      await paula.getByRole("combobox", { name: say.scopes.county }).selectOption(county.id);
+    } else {
+      await paula.getByRole("heading", { name: say.does.publish(say.except(say.everything, say.countyOf(county.name))) }).waitFor();
+      await button(paula, `${say.release} ${county.name}`).click();
+    }
     await paula.getByLabel(say.reason).fill("the chair of the county checks it");
     const what = say.does[kind](say.countyOf(county.name));
     await paula.getByRole("heading", { name: what }).waitFor();
-    await paula.getByRole("columnheader", { name: say.then }).waitFor();
+    await paula.getByRole("columnheader", { name: say.afterwards }).waitFor();
     if (kind === "hold") await hold(paula, "desk-publish-choose");
+    await paula.getByLabel(say.reason).press("Enter");
+    await button(paula, say.sign).press("Enter");
+    await paula.getByText(atDesk.enterNeverSigns).waitFor();
+    assert.equal(await paula.getByRole("article").count(), 0, "Enter has signed");
     await paula.getByRole("button", { name: say.sign }).click();
     await paula.getByText(say.waitsForSecond).waitFor();
 
     // Nothing has changed yet. The second publisher sees the same proposal.
     assert.equal(await released(), left === 0 ? county.units_released : 0);
     const waiting = pedro.getByRole("article").filter({ hasText: what });
-    await waiting.getByRole("columnheader", { name: say.then }).waitFor();
+    await waiting.getByRole("columnheader", { name: say.afterwards }).waitFor();
     if (kind === "hold") await hold(pedro, "desk-publish-sign");
+    assert.deepEqual(await pedro.locator("[data-signs]").allTextContents(), [say.signToo]);
+    await button(pedro, say.refuse).click();
+    await button(pedro, atDesk.keepIt).click();
     await waiting.getByRole("button", { name: say.signToo }).click();
     await pedro.getByText(say.isDone(what)).waitFor();
     await until(`${left} precincts are published`, async () => (await released()) === left);
-    await paula.getByText(say.nothingWaits).waitFor();
+    await paula.getByRole("heading", { name: say.change }).waitFor();
   }
 
   // The county is now published by name. One confirmation of each publisher withholds it with everything else.
@@ -61,12 +74,12 @@ test("one publisher withholds a county, the other sees what changes and signs, a
     await paula.getByText(say.secondSigns).waitFor();
     const waiting = pedro.getByRole("article").filter({ hasText: say.does[kind](say.everything) });
     await waiting.getByText(say.alsoByName(say.countyOf(county.name))).waitFor();
-    await waiting.getByRole("columnheader", { name: say.then }).waitFor();
+    await waiting.getByRole("columnheader", { name: say.afterwards }).waitFor();
     if (kind === "hold") await hold(pedro, "desk-publish-hold-all");
     await waiting.getByRole("button", { name: say.signToo }).click();
     await pedro.getByText(`${say.isDone(say.does[kind](say.everything))} Precincts on the results page: ${left} of`).waitFor();
     await until(`${left} precincts are published`, async () => (await all()) === left);
-    await paula.getByText(say.nothingWaits).waitFor();
+    await paula.getByRole("heading", { name: say.change }).waitFor();
   }
   for (const page of [paula, pedro]) { assert.deepEqual(page.faults, []); await page.context().close(); }
 });
@@ -78,12 +91,14 @@ test("one publisher covers the names on a photographed sheet, the other looks, a
   const unit = await unitOf(olivia);
   const figures = await figuresOf(unit);
   await read(new Person(olivia), figures);
+  await sign(new Person(olivia));
+  const { name, county } = await (await fetch(new URL(`/v1/units/${unit}/sheet`, kept.board))).json();
   await olivia.getByText(/your figures are saved next to/).waitFor();
   await olivia.context().close();
 
   const [paula, pedro] = await Promise.all(kept.headquarters.publishers.map((card, at) => signIn(browser, card, `desk ${at + 1}`, { clock: new Date() })));
-  const sheet = (page) => page.getByRole("listitem").filter({ hasText: unit }).getByRole("button").first();
-  const is = (page, state) => hurry(page, page.getByRole("listitem").filter({ hasText: `${unit} ${say.states[state]}` }).first().waitFor());
+  const sheet = (page) => page.getByRole("listitem").filter({ hasText: name }).getByRole("button").first();
+  const is = (page, state) => hurry(page, page.getByRole("listitem").filter({ hasText: `${name} · ${county} ${say.states[state]}` }).first().waitFor());
   await sheet(paula).click();
   await paula.getByRole("img", { name: say.originalSheet }).waitFor();
   await paula.getByRole("button", { name: say.addCover }).click();
@@ -121,6 +136,7 @@ test("one publisher covers the names on a photographed sheet, the other looks, a
   // A name is still visible. One person is enough to withdraw the copy.
   await sheet(pedro).click();
   await pedro.getByRole("button", { name: say.takeBackScan }).click();
+  await button(pedro, atDesk.yesDoIt).click();
   await is(pedro, "withdrawn");
   for (const page of [paula, pedro]) { assert.deepEqual(page.faults, []); await page.context().close(); }
 });

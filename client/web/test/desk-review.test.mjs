@@ -2,39 +2,52 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { hold, launch } from "./browser.mjs";
-import { next, say, signIn as sitDown, unitOf } from "./desks.mjs";
+import { button, leave, next, say, signIn as sitDown, unitOf } from "./desks.mjs";
 import { cluster, kept, isolatedTest as test } from "./fixture.mjs";
 
 const desks = kept.headquarters;
 let browser;
 
-const button = (page, name) => page.getByRole("button", { name, exact: true });
 const unitSeen = async (unit) => (await fetch(new URL(`/v1/units/${unit}`, kept.board))).json();
 const waiting = async () => (await (await fetch(new URL("/v1/headquarters", kept.board))).json()).queues.find(({ queue }) => queue === "review").waiting;
 
 const reviewer = (one) => sitDown(browser, desks.reviewers[one], `desk ${one + 3}`, { size: { width: 1366, height: 768 } });
 
+/** Ticks every finding, and checks that nobody can sign before the last one. */
+async function confirmAll(page, label) {
+  await page.locator(".effect").waitFor();
+  const boxes = await page.getByRole("checkbox").all();
+  assert.ok(boxes.length > 0);
+  for (const box of boxes) {
+    assert.ok(await button(page, label).isDisabled(), "a finding is not confirmed yet");
+    await box.check();
+  }
+}
+
 before(async () => { browser = await launch(); });
 after(() => browser?.close());
 
-test("an acceptance names what is accepted; after the second reviewer disagrees, both sign corrected figures", async () => {
+test("an acceptance needs each finding confirmed, and the first reviewer reads why the second disagrees", async () => {
   const [rita, ruth] = await Promise.all([0, 1].map(reviewer));
   await rita.getByText(say.reviewLede).waitFor();
   assert.ok((await waiting()) > 0, "the queue's number is 0");
   await hold(rita, "desk-held");
+  const first = await rita.locator(".reviews button").first().textContent();
   await next(rita, "review");
   const unit = await unitOf(rita);
-  await button(rita, say.accept).waitFor();
-  await rita.getByText(say.accepts).waitFor();
+  assert.equal((await unitSeen(unit)).result.name, first, "the next review is not the first of the list");
+  await rita.getByText(say.whyInReview).waitFor();
   assert.doesNotMatch(await rita.locator(".station").innerText(), /\b[EWI]_[a-z]/, "a finding is shown by its code");
   await rita.setViewportSize({ width: 1366, height: 768 });
   const { y, height } = await button(rita, say.accept).boundingBox();
   assert.ok(y + height <= 768, `the last decision ends at ${y + height} px, below a laptop's screen`);
   await hold(rita, "desk-review");
   await button(rita, say.accept).click();
+  await confirmAll(rita, say.propose);
+  await button(rita, say.propose).click();
   await rita.getByText(say.reasonMissing).waitFor();
   await rita.getByLabel(say.reason).fill("the chair confirms it by telephone");
-  await button(rita, say.accept).click();
+  await button(rita, say.propose).click();
   await rita.getByText(say.waitsForReviewer).waitFor();
 
   // The second reviewer disagrees at first, and the first reviewer reads the reason.
@@ -42,30 +55,59 @@ test("an acceptance names what is accepted; after the second reviewer disagrees,
   assert.equal(await unitOf(ruth), unit);
   await ruth.getByText(say.decisions.accept).waitFor();
   await hold(ruth, "desk-countersign");
-  await ruth.getByLabel(say.whyNot).fill("nine are elected");
   await button(ruth, say.disagree).click();
+  await ruth.getByLabel(say.whyNot).fill("nine are elected");
+  await button(ruth, say.reject).click();
   await ruth.getByText(say.disagreed).waitFor();
-  await next(rita, "review");
-  assert.equal(await unitOf(rita), unit);
+  await button(rita, first).click();
   await rita.getByText(/nine are elected/).waitFor();
+});
 
+test("a correction is checked on both screens, and each reviewer confirms the rules that it breaks", async () => {
+  const [rita, ruth] = await Promise.all([0, 1].map(reviewer));
+  await next(rita, "review");
+  const unit = await unitOf(rita);
+  const { groups, elects } = (await unitSeen(unit)).result;
+  const winner = groups.find(({ delegates }) => delegates > 0);
+  const loser = groups.find(({ final_alignment: people, delegates }) => people + delegates === 0);
+  const [won, lost] = [winner, loser].map(({ name }) => rita.getByLabel(`${name}, ${say.delegates}`));
+  const retype = async (field, figure) => {
+    await field.click();
+    await rita.keyboard.type(String(figure));
+    assert.equal(await field.inputValue(), String(figure), "a click does not select the old figure");
+  };
   await button(rita, say.correct).click();
-  const people = rita.locator(".grid input.count").first();
-  const figure = Number(await people.inputValue()) + 1;
-  await people.fill(String(figure));
+  await retype(won, 43);
+  await rita.getByText(say.tooManyDelegates(elects)).waitFor();
+  assert.ok(await button(rita, say.propose).isDisabled());
+
+  await retype(won, 0);
+  await retype(lost, winner.delegates - Math.max(0, groups.reduce((sum, { delegates }) => sum + delegates, 0) - elects) || 1);
   await rita.getByLabel(say.reason).fill("the sheet says so");
+  const isChecked = async (page, label) => {
+    await page.getByLabel(`${loser.name}: This group has no people and was given a delegate.`).waitFor();
+    await page.locator(".effect").getByText(`${winner.name}: `).first().waitFor();
+    await page.getByRole("columnheader", { name: say.byRules }).waitFor();
+    assert.equal(await page.getByLabel(`${loser.name}, ${say.delegates}`, { exact: true }).getAttribute("aria-invalid"), "true");
+    await confirmAll(page, label);
+  };
+  await isChecked(rita, say.propose);
   await hold(rita, "desk-correct");
   await button(rita, say.propose).click();
   await rita.getByText(say.waitsForReviewer).waitFor();
   await next(ruth, "review");
   assert.equal(await unitOf(ruth), unit);
-  await ruth.getByText(say.changed(say.people, figure - 1, figure)).waitFor();
+  await isChecked(ruth, say.agree);
+  await hold(ruth, "desk-countersign-correction");
   await button(ruth, say.agree).click();
   await ruth.getByText(say.decisionRecorded).waitFor();
   await cluster.settle();
   const { result, trail } = await unitSeen(unit);
-  assert.equal(result.attendees, figure);
+  assert.equal(result.groups.find(({ group }) => group === winner.group).delegates, 0);
   assert.equal(trail.at(-1).signers.length, 2);
+
+  await ruth.goto(kept.board);
+  await ruth.getByText(`${result.name} was corrected by two reviewers.`).waitFor();
 });
 
 test("a question to the chair is a call, and the review waits for her answer", async () => {
@@ -80,15 +122,15 @@ test("a question to the chair is a call, and the review waits for her answer", a
   const asked = sam.getByText("How many delegates did your precinct elect?").first();
   for (let calls = 0; calls < 12; calls++) {
     await next(sam, "calls");
-    await asked.or(sam.locator(".steps")).first().waitFor();
+    await asked.or(sam.locator(".call-steps")).first().waitFor();
     if (await asked.isVisible()) break;
-    await button(sam, say.later).click();
+    await leave(sam, say.noAnswer);
   }
   assert.equal(await unitOf(sam), unit);
   await sam.getByLabel(say.herAnswer).fill("nine, and the tenth is a slip");
   await button(sam, say.saveAnswer).click();
   await sam.getByText(say.answered).waitFor();
   await sam.context().close();
-  await rita.locator("ol button", { hasText: unit }).click();
+  await button(rita, (await unitSeen(unit)).result.name).click();
   await rita.getByText(/the tenth is a slip/).waitFor();
 });

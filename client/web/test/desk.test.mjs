@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { DESK, hold, launch, open } from "./browser.mjs";
-import { admit, confirm, enter, es, next, say, signIn as sitDown } from "./desks.mjs";
+import { admit, confirm, enter, es, leave, next, say, signIn as sitDown } from "./desks.mjs";
 import { isolatedTest, kept, test } from "./fixture.mjs";
 
 const desks = kept.headquarters;
@@ -29,7 +29,7 @@ test("a card and a PIN are enough, and what its holder signs counts at once", as
 test("the code of a card and the PIN stay in the browser, and every act is signed", async () => {
   const ana = await signIn(desks.operators[0], "desk 1");
   await next(ana, "photos");
-  await ana.getByRole("button", { name: say.laterPhoto }).click();
+  await leave(ana, say.laterPhoto);
   await ana.getByRole("button", { name: say.nextOf.photos }).waitFor();
   const [, code] = /#card=(.*)/.exec(desks.operators[0]);
   const sent = ana.sent.join("\n").toUpperCase();
@@ -141,11 +141,11 @@ isolatedTest("what one person hands over, a supervisor opens and gives to anothe
   await ana.getByRole("img").waitFor();
   const busy = sam.locator("tr", { hasText: "Olivia" });
   await busy.getByText(new RegExp(`${say.room.busy.photo}: .*, \\d+ min`)).waitFor();
-  await ana.getByRole("button", { name: say.supervisor, exact: true }).click();
+  await leave(ana, say.supervisor);
   const item = sam.locator("tr", { hasText: say.room.handedOver("Olivia Operator", "") });
   await item.getByRole("button", { name: say.room.open }).click();
   await sam.getByRole("img").waitFor();
-  await sam.getByRole("button", { name: say.laterPhoto, exact: true }).click();
+  await leave(sam, say.laterPhoto);
   await sam.locator(".bar button", { hasText: say.room.title }).click();
   const photo = sam.locator("tr", { hasText: say.room.kinds.photo("") }).first();
   const name = (await photo.getByRole("rowheader").textContent()).trim();
@@ -156,7 +156,7 @@ isolatedTest("what one person hands over, a supervisor opens and gives to anothe
   await hold(jo, "desk-given");
   await jo.getByRole("button", { name: say.room.takeIt }).click();
   await jo.getByRole("img").waitFor();
-  await jo.getByRole("button", { name: say.laterPhoto, exact: true }).click();
+  await leave(jo, say.laterPhoto);
   for (const page of [sam, ana, jo]) await page.context().close();
 });
 
@@ -234,7 +234,7 @@ test("a person who leaves a desk finds it locked, with everything that was typed
   await enter(page);
   await page.getByRole("img").waitFor();
   assert.equal(await field.inputValue(), "41");
-  await page.getByRole("button", { name: say.laterPhoto }).click();
+  await leave(page, say.laterPhoto);
   await page.getByText(say.left).waitFor();
   await page.context().close();
 });
@@ -261,10 +261,9 @@ test("the desks hold on every screen in Spanish, too", async () => {
   const page = await signIn(desks.operators[0], "mesa 1", { words: es, language: "es-US" });
   await hold(page, "desk-free-es");
   const checkAndClose = async (name) => {
-    const ending = page.getByRole("button", { name: es.settled });
-    await ending.waitFor();
+    await page.getByText(es.cannotFinish).waitFor();
     await hold(page, name);
-    await ending.click();
+    await leave(page, es.settled, es);
     await page.getByText(es.closed).waitFor();
   };
   await next(page, "photos", es);

@@ -36,9 +36,23 @@ export const admit = () => execFileSync("sh", ["-c", `${kept.commands[0]} && ${k
 
 /** The precinct of a person's current item, once the page shows it. */
 export async function unitOf(page) {
-  const place = page.locator(".place strong", { hasText: " · " });
-  await place.waitFor();
-  return (await place.textContent()).split(" ").at(-1);
+  return page.locator(".station h1[data-unit]").getAttribute("data-unit");
+}
+
+export const button = (page, name) => page.getByRole("button", { name, exact: true });
+
+/** Chooses a way to leave the current item from its menu, and confirms it if it discards work. */
+export async function leave(page, name, words = say) {
+  await page.getByText(words.cannotFinish).click();
+  await button(page.locator(".menu"), name).click();
+  if ([words.settled, words.press, words.junk, words.junkPhoto].includes(name)) await button(page, words.yesDoIt).click();
+}
+
+/** Signs with the keyboard, from the text that has the focus. */
+export async function sign(person) {
+  await person.page.locator(".say:focus").waitFor();
+  await person.press("Tab");
+  await person.press("Space");
 }
 
 /** Enters the PIN that the page requires before a decision. */

@@ -68,7 +68,7 @@ test("a chair reports on a page that no node has served", async () => {
 
 test("the results page follows the nodes from elsewhere", async () => {
   const page = await open(browser, `${site}/`, { ignoreHTTPSErrors: true });
-  await page.getByText(/leads by|lleva/).waitFor();
+  await page.getByText(/ leads .* by | supera a /).waitFor();
   assert.deepEqual(page.faults, []);
   await page.context().close();
   assertOnlyFiles("/");

@@ -24,12 +24,12 @@ test("the first result comes after few requests on a slow network", async () => 
     await page.goto(board, { waitUntil: "commit" });
     await page.locator("h1, .lead").first().waitFor();
     const text = performance.now() - begun;
-    await page.locator(".bars li").first().waitFor();
+    await page.locator(".bars tbody tr").first().waitFor();
     const result = performance.now() - begun;
     const seconds = (milliseconds) => Number((milliseconds / 1000).toFixed(1));
     console.log(`figures ${JSON.stringify({ first_text_s: seconds(text), first_result_s: seconds(result), target_s: 6.2, requests: asked.length })}`);
     assert.ok(asked.length <= MOST_REQUESTS, `${asked.length} requests before the first result: ${asked.join(" ")}`);
-    const twice = asked.filter((path, place) => asked.indexOf(path) !== place && path === "/v1/results");
+    const twice = asked.filter((path, place) => asked.indexOf(path) !== place && path === "/v1/page/totals");
     assert.ok(twice.length <= 1, "the page requests preloaded results again");
   } finally {
     await browser.close();

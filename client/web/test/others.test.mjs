@@ -28,12 +28,12 @@ before(async () => {
 afterEach(() => node.honest());
 after(() => { node.close(); return browser?.close(); });
 
-const leads = (page) => page.getByText(/leads by/).waitFor();
+const leads = (page) => page.getByText(/ leads .* by /).waitFor();
 const isAtAnother = (path) => (request) => request.url().endsWith(path) && kept.apis.some((api) => request.url().includes(api));
 
 test("a results page leaves a node that is retired, busy, draining or silent", async () => {
   for (const lie of [{ status: 410, text: "retired" }, { status: 429, text: "busy" }, { status: 503, text: "draining" }, SILENCE]) {
-    node.says(/^\/v1\/results/, lie);
+    node.says(/^\/v1\/page\//, lie);
     const page = await open(browser, "about:blank", { ...OTHERS, clock: new Date() });
     const load = async () => {
       await page.goto(node.address, { waitUntil: "domcontentloaded" });
@@ -42,7 +42,7 @@ test("a results page leaves a node that is retired, busy, draining or silent", a
       // The page waits 11 seconds for an event, and 12 for an answer.
       await page.clock.fastForward(12_000);
     };
-    await Promise.all([page.waitForRequest(isAtAnother("/v1/results/events")), load()]);
+    await Promise.all([page.waitForRequest(isAtAnother("/v1/page/events")), load()]);
     await leads(page);
     await page.getByText(/^These figures are/).waitFor({ state: "detached" });
     assert.deepEqual(page.faults, []);
@@ -65,7 +65,7 @@ test("a page with an old list of nodes finds the new ones from any that answers"
 test("times are those of the election, and say so", async () => {
   node.says(/^\/v1\/status/, (status) => JSON.stringify({ ...JSON.parse(status), time_zone: "America/Chicago" }));
   const page = await open(browser, node.address, { timezoneId: "Europe/Berlin" });
-  await page.getByText(/^as of \d\d:\d\d:\d\d C[SD]T/).waitFor();
+  await page.getByText(/^Updated \d+:\d\d\s[AP]M C[SD]T/).waitFor();
   await page.context().close();
 });
 
@@ -75,8 +75,8 @@ test("a translated results page and desk say what is true now", async () => {
   await board.goto(kept.board);
   await leads(board);
   await board.getByRole("tab", { name: en.dataSet.final }).click();
-  await board.waitForFunction((sentence) => document.body.innerText.includes(sentence), en.aboutSet.final);
-  assert.ok(!(await textOn(board)).includes(en.aboutSet.delegates));
+  await board.waitForFunction((sentence) => document.body.innerText.includes(sentence), en.leadIn(en.dataSet.final));
+  assert.ok(!(await textOn(board)).includes(en.leadIn(en.dataSet.delegates)));
   await board.goto(new URL("/desk", kept.board).href);
   await board.getByLabel(say.pin).fill("4711");
   await board.getByLabel(say.station).fill("Desk T");

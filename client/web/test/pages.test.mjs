@@ -20,7 +20,7 @@ test("the board says who leads, in words and in every size and language", async 
     "board-phone": { size: PHONE }, "board-narrow-es-dark": { size: NARROW, language: "es-US", dark: true }, "board-desk": { size: DESK },
   })) {
     const page = await open(browser, kept.board, options);
-    await page.getByText(/leads by|lleva/).waitFor();
+    await page.getByText(/ leads .* by | supera a /).waitFor();
     await page.getByRole("tab").nth(1).click();
     assert.equal(await page.getByRole("tab", { selected: true }).count(), 1);
     await page.getByRole("heading", { name: /Counties|Condados/ }).waitFor();
@@ -32,7 +32,7 @@ test("the board says who leads, in words and in every size and language", async 
 test("five candidates are on the first screen of a small phone, and a link lists the precincts that are open", async () => {
   const [width, height] = [360, 640];
   const page = await open(browser, kept.board, { size: { width, height } });
-  const candidates = page.locator(".bars li");
+  const candidates = page.locator(".bars tbody tr");
   await candidates.nth(4).waitFor();
   const { y, height: high } = await candidates.nth(4).boundingBox();
   assert.ok(y + high <= height, `the fifth group ends at ${y + high}`);
@@ -40,36 +40,48 @@ test("five candidates are on the first screen of a small phone, and a link lists
   await page.getByRole("heading", { name: /^Under review/ }).waitFor();
   await page.locator("main li a").first().waitFor();
   await hold(page, "board-open");
-  await page.getByRole("link", { name: /Results/ }).last().click();
+  await page.getByRole("link", { name: /All results/ }).click();
   await page.locator(".counties a").first().click();
   await page.getByRole("heading", { name: "Precincts" }).waitFor();
   await hold(page, "board-county");
   await page.context().close();
 });
 
+test("a laptop has the table and the map on its first screen, and a county under the mouse has a card", async () => {
+  const page = await open(browser, kept.board, { size: { width: 1366, height: 768 } });
+  await page.locator(".map path").first().waitFor();
+  const [table, map] = await Promise.all([".bars", ".map"].map((part) => page.locator(part).boundingBox()));
+  assert.ok(table.x + table.width <= map.x && table.y + table.height <= 768 && map.y + map.height <= 768);
+  await page.locator(".map .shade2").first().hover();
+  const name = await page.locator(".card a").textContent();
+  await page.locator(".map .shade2").first().click();
+  await page.getByRole("heading", { level: 1, name }).waitFor();
+});
+
 test("before the first report there is a sentence and no list of zeros", async () => {
-  const none = { units_reported: 0, units_released: 0, units_held: 0, units_verified: 0, units_released_verified: 0 };
   const page = await open(browser, "about:blank");
-  await page.route("**/v1/results/events", (route) => route.fulfill({ status: 429, body: "no place" }));
-  await page.route(/\/v1\/results(\?|$)/, async (route) => {
-    const answer = await route.fetch();
-    const results = await answer.json();
-    const statewide = results.statewide.map((row) => ({ ...row, sde: "0.0000", first_alignment: 0, final_alignment: 0 }));
-    return route.fulfill({ json: { ...results, ...none, statewide, national: [] } });
+  await page.route("**/v1/page/events", (route) => route.fulfill({ status: 429, body: "no place" }));
+  await page.route("**/v1/page/totals", async (route) => {
+    const totals = await (await route.fetch()).json();
+    const progress = { units: totals.whole.progress.units, confirmed: 0, reported_once: 0, under_review: 0, unpublished: 0, impossible: 0 };
+    return route.fulfill({ json: { ...totals, whole: { ...totals.whole, values: [], progress } } });
   });
   await page.goto(kept.board);
-  await page.getByText("No precinct has reported yet.").waitFor();
+  await page.getByText("No precinct has reported yet").waitFor();
+  await hold(page, "board-before");
   assert.equal(await page.locator(".bars, .counties").count(), 0);
   await page.context().close();
 });
 
 test("every number leads to its unit, and the unit to its receipt", async () => {
   const page = await open(browser, kept.board);
-  await page.getByLabel(/Find a precinct/).fill(unit);
+  await page.getByLabel(/Find a county or precinct/).fill(unit);
   await page.locator("#found a").first().click();
   await page.getByRole("table").waitFor();
+  await page.getByText("How the delegates follow").click();
+  await page.getByText(/^\d+\.\d\d, rounded to \d+$/).first().waitFor();
   await hold(page, "unit");
-  await page.getByRole("link", { name: "Check a receipt" }).last().click();
+  await page.getByRole("link", { name: "Check a receipt" }).first().click();
   await page.getByRole("heading", { name: "Genuine" }).waitFor();
   await hold(page, "check-passed");
   await page.context().close();
@@ -119,10 +131,14 @@ isolatedTest("the board tells of a correction with the figures before and after 
   await cluster.settle();
   await until("the timeline has a correction", async () => (await (await fetch(new URL("/v1/timeline", kept.board))).json()).changes.length > 0);
   await page.goto(kept.board);
-  const sentence = page.locator(".changes li").filter({ hasText: "corrected its report: people present" }).first();
+  const sentence = page.locator(".changes li").filter({ hasText: "corrected its report. people present" }).first();
   await sentence.waitFor();
-  assert.match(await sentence.textContent(), /people present \d+ → \d+; /);
+  assert.match(await sentence.textContent(), /people present: \d+, not \d+\. /);
   await hold(page, "board-corrected");
+  const { trail } = await (await fetch(new URL(`/v1/units/${unit}`, kept.board))).json();
+  await page.goto(`${kept.verifier}#leaf=${trail.find(({ type }) => type === "submission").leaf_hash}`);
+  await page.getByRole("heading", { level: 1, name: "No longer counts" }).waitFor();
+  await hold(page, "check-replaced");
   await page.context().close();
 });
 
@@ -176,8 +192,8 @@ test("a wall says how old its figures are while the network is cut, and goes on 
   const way = await wire(kept.board);
   t.after(() => way.close());
   const page = await open(browser, `${way.address}/?wall`, { size: DESK, clock: new Date() });
-  const old = page.getByText(/^These figures are \d+ \w+ old$/);
-  await page.getByText(/leads by/).waitFor();
+  const old = page.getByText(/^! These figures are \d+ \w+ old$/);
+  await page.getByText(/ leads .* by /).waitFor();
   await hold(page, "wall");
   assert.ok(await page.evaluate(() => document.documentElement.scrollHeight <= innerHeight), "the wall display is higher than the screen");
   for (let cuts = 0; cuts < 2; cuts++) {
@@ -192,26 +208,24 @@ test("a wall says how old its figures are while the network is cut, and goes on 
 test("a results page that gets no stream of events asks for the figures, and says how old they are", async () => {
   const page = await open(browser, "about:blank", { size: DESK, clock: new Date() });
   let [streams, answers] = [0, 0];
-  await page.route("**/v1/results/events", (route) => { streams += 1; return route.fulfill({ status: 429, body: "no place" }); });
-  page.on("response", (answer) => { if (new URL(answer.url()).pathname === "/v1/results") answers += 1; });
+  await page.route("**/v1/page/events", (route) => { streams += 1; return route.fulfill({ status: 429, body: "no place" }); });
+  page.on("response", (answer) => { if (new URL(answer.url()).pathname === "/v1/page/totals") answers += 1; });
   await page.goto(kept.board);
-  await page.getByText(/leads by/).waitFor();
+  await page.getByText(/ leads .* by /).waitFor();
   await hurry(page, until("the page has four answers", () => answers >= 4));
   // The page tries each node once, and then pauses.
   assert.ok(streams <= 2 * (kept.apis.length + 1), `${streams} streams were asked for`);
-  await page.route(/\/v1\/results(\?|$)/, (route) => route.abort());
-  await hurry(page, page.getByText(/^These figures are \d+ \w+ old$/).waitFor());
+  await page.route("**/v1/page/totals", (route) => route.abort());
+  await hurry(page, page.getByText(/^! These figures are \d+ \w+ old$/).waitFor());
   await page.context().close();
 });
 
-test("a wall that was on for hours is dimmed at night, and shows what is true now", async () => {
-  const page = await open(browser, new URL("/?wall", kept.board).href, { size: DESK, clock: new Date("2028-02-07T22:00:00") });
-  await page.getByText(/leads by/).waitFor();
-  assert.equal(await page.locator("html.night").count(), 0);
+test("a wall that was on for hours shows what is true now", async () => {
+  const page = await open(browser, new URL("/?wall", kept.board).href, { size: DESK, clock: new Date("2028-02-07T22:00:00-06:00") });
+  await page.getByText(/ leads .* by /).waitFor();
   await page.clock.fastForward("04:00:00");
-  await page.locator("html.night").waitFor();
-  await page.getByText(/^These figures are/).waitFor({ state: "detached" });
-  await page.getByText("as of 02:", { exact: false }).waitFor();
+  await page.getByText(/These figures are/).waitFor({ state: "detached" });
+  await page.getByText(/^Updated 2:\d\d\sAM CST/).waitFor();
   await page.context().close();
 });
 
@@ -285,8 +299,8 @@ async function breakConnections(runs) {
   const breaks = (expected) => way === expected && (broken[expected]++, way = null, true);
   await page.route("**/v1/submissions", async (route) => {
     if (breaks("before it is sent")) return route.abort("connectionreset");
-    // This browser does not trust the certificates of the other nodes.
-    if (!route.request().url().startsWith("http:")) return route.abort();
+    // Only the page's own node is reachable.
+    if (!route.request().url().startsWith(kept.pages[0])) return route.abort();
     const answer = await route.fetch();
     if (breaks("after it was recorded")) return route.abort("connectionreset");
     if (breaks("in the middle of the receipt")) return route.fulfill({ response: answer, body: (await answer.text()).slice(0, 400) });

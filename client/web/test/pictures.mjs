@@ -1,4 +1,4 @@
-// Takes the manual's screenshots. Runs a short night, opens its pages and writes `docs/images/*.png`.
+// Takes the manual's screenshots. Runs a night, opens its pages and writes `docs/images/*.png`.
 // `node test/pictures.mjs desk` only takes those of `desk`.
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -12,17 +12,17 @@ const picture = (name) => join(root, "docs/images", `${name}.png`);
 
 /** The screens of a phone and of a small computer at headquarters. */
 const PHONE = { width: 360, height: 640 };
-const TABLE = { width: 1024, height: 700 };
+const LAPTOP = { width: 1366, height: 768 };
 
 /** Longer than every animation. */
 const SETTLED_MS = 1_500;
 
-const { kept } = JSON.parse(execFileSync(join(programs, "demo"), ["--quick", "--keep", "--json"], { encoding: "utf8", maxBuffer: 1 << 26 }));
+const { kept } = JSON.parse(execFileSync(join(programs, "demo"), ["--keep", "--json"], { encoding: "utf8", maxBuffer: 1 << 26 }));
 process.env.TALLY_KEPT = JSON.stringify(kept);
 // These modules read the nodes' addresses when they are loaded.
 const { launch, open } = await import("./browser.mjs");
 const { en, fill } = await import("./sheet.mjs");
-const { say, signIn } = await import("./desks.mjs");
+const { figuresOf, gridIsReady, say, signIn, unitOf } = await import("./desks.mjs");
 const browser = await launch();
 
 async function take(page, name) {
@@ -31,8 +31,9 @@ async function take(page, name) {
 }
 
 async function results() {
-  const page = await open(browser, kept.board, { size: TABLE });
-  await page.getByText(/leads by/).first().waitFor();
+  const page = await open(browser, kept.board, { size: LAPTOP });
+  await page.getByText(/ leads .* by /).first().waitFor();
+  await page.locator(".map").waitFor();
   await take(page, "results");
 }
 
@@ -49,10 +50,14 @@ async function chair() {
 
 async function desk() {
   const page = await signIn(browser, kept.headquarters.operators[0], "desk 1");
-  await page.setViewportSize({ width: 1366, height: 768 });
+  await page.setViewportSize(LAPTOP);
   await page.getByRole("button", { name: new RegExp(`^${say.queues.photos}`) }).click();
   await page.getByRole("button", { name: say.nextOf.photos }).click();
-  await page.locator("input").first().waitFor();
+  await gridIsReady(page);
+  await page.getByRole("button", { name: say.turnLeft, exact: true }).click();
+  await page.locator(".grid input").first().click();
+  const figures = [...(await figuresOf(await unitOf(page)))].filter(([name]) => !name.endsWith(say.delegates) && !name.endsWith(say.final));
+  for (const [, figure] of figures.slice(0, 9)) await page.keyboard.type(`${figure}\n`);
   await take(page, "desk");
 }
 

@@ -44,7 +44,8 @@ test("results are certified when two publishers have signed the totals", async (
   tally("certify", ...publishers, "--yes");
   for (const [name, options] of Object.entries({ "board-certified": { size: PHONE }, "board-certified-es": { size: DESK, language: "es-US", dark: true } })) {
     const page = await open(browser, board(), options);
-    await page.getByText(/^(Certified on|Resultados certificados el) .+ \d{4}\.$/).waitFor();
+    await page.getByText(/^(Certified on|Resultados certificados el) .+ \d{4}\./).waitFor();
+    assert.doesNotMatch(await page.locator("body").innerText(), /not certified|can still change|no están certificados|puede cambiar/);
     await hold(page, name);
     await page.context().close();
   }
@@ -70,7 +71,7 @@ test("a paper sheet is shown once two people have released a copy, and vanishes 
   const { scans } = await (await fetch(board(`/v1/units/${unit}`))).json();
   const hex = (hash) => Buffer.from(hash, "base64").toString("hex");
   const shown = await fetch(board(`/v1/scans/${hex(scans[0].copy)}`));
-  assert.deepEqual([shown.status, shown.headers.get("content-type"), shown.headers.get("cache-control")], [200, "image/jpeg", "public, max-age=3600"]);
+  assert.deepEqual([shown.status, shown.headers.get("content-type"), shown.headers.get("cache-control")], [200, "image/jpeg", "public, max-age=1, must-revalidate"]);
   assert.equal((await fetch(board(`/v1/scans/${hex(scans[0].original)}`))).status, 404, "the photograph must not be public");
   for (const [name, options] of Object.entries({ "unit-scan": { size: PHONE }, "unit-scan-es": { size: DESK, language: "es-US", dark: true } })) {
     const page = await open(browser, board(`/#unit=${unit}`), options);

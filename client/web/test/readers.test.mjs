@@ -1,0 +1,212 @@
+// Readers who reach no node: behind ops/nginx/nginx.conf, and at an archive on a plain web server.
+import assert from "node:assert/strict";
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import { request } from "node:https";
+import { tmpdir } from "node:os";
+import { extname, join } from "node:path";
+import { after, before } from "node:test";
+import { fileURLToPath } from "node:url";
+import { DESK, hold, launch, open } from "./browser.mjs";
+import { cluster, isolatedTest, kept, test, unit } from "./fixture.mjs";
+import { electionFolder } from "./night.mjs";
+import { hurry, until } from "./wait.mjs";
+
+const election = electionFolder(kept);
+const folder = mkdtempSync(join(tmpdir(), "tally-readers-"));
+const [program] = kept.commands[1].split(" ");
+const tally = (...words) =>
+  execFileSync("sh", ["-c", '. "$0/tally.env" && exec "$@"', election, program, ...words], {
+    encoding: "utf8",
+    cwd: folder,
+  });
+const key = (role, number) => ["--key", join(election, "keys", role, `${role}-${number}.key`)];
+const publishers = [...key("publisher", 1), ...key("publisher", 2), "--yes"];
+let browser;
+
+before(async () => {
+  browser = await launch();
+});
+after(async () => {
+  await browser?.close();
+  rmSync(folder, { recursive: true });
+});
+
+/** Starts nginx with an empty cache. `passedOn` lists the requests that it has sent to the nodes. */
+async function startCache(t) {
+  const place = mkdtempSync(join(folder, "cache-"));
+  const free = createServer().listen(0, "127.0.0.1");
+  await once(free, "listening");
+  const { port } = free.address();
+  await once(free.close(), "close");
+  const nginx = spawn(
+    fileURLToPath(new URL("../../../ops/dev/cache.sh", import.meta.url)),
+    [election, String(port), place],
+    { stdio: "inherit" },
+  );
+  const ended = once(nginx, "exit");
+  t.after(() => {
+    nginx.kill("SIGTERM");
+    return ended;
+  });
+  const address = `https://127.0.0.1:${port}`;
+  const ca = readFileSync(/TALLY_CA='?([^'\n]+)/.exec(readFileSync(join(election, "tally.env"), "utf8"))[1]);
+  const ask = async (path, options = {}) => {
+    const [answer] = await once(request(`${address}${path}`, { ca, agent: false, ...options }).end(), "response");
+    return { status: answer.statusCode, text: Buffer.concat(await answer.toArray()).toString() };
+  };
+  await until("nginx answers", () => ask("/report").catch(() => null));
+  const passedOn = () =>
+    [...readFileSync(join(place, "tally-nodes.log"), "utf8").matchAll(/"\w+ (\S+) HTTP/g)].map(([, path]) => path);
+  return { address, ask, passedOn };
+}
+
+test("only published answers may be kept by a shared cache", async () => {
+  const keptFor = async (path) => (await fetch(new URL(path, kept.board))).headers.get("cache-control");
+  const page = ["totals", "counties", "corrections", "precincts", `precinct/${unit}`].map((name) => `/v1/page/${name}`);
+  for (const path of [
+    "/",
+    "/feeds",
+    "/v1/results",
+    "/v1/outlook",
+    "/v1/timeline",
+    "/v1/exports/press",
+    "/v1/feed",
+    ...page,
+  ]) {
+    assert.equal(await keptFor(path), "public, max-age=1, stale-if-error=604800", path);
+  }
+  const unpublished = [
+    "/v1/results?unreleased=true",
+    "/v1/outlook?unreleased=true",
+    "/v1/outlook?question=held",
+    `/v1/units/${unit}`,
+  ];
+  for (const path of [
+    ...unpublished,
+    "/v1/status",
+    "/checkpoint",
+    "/v1/headquarters",
+    "/v1/headquarters/page?act=publish",
+  ]) {
+    assert.equal(await keptFor(path), "no-cache", path);
+  }
+  for (const path of ["/report", "/desk", "/check"]) assert.equal(await keptFor(path), "private, no-cache", path);
+});
+
+test("the cache passes on no invented query, no header and no page that handles keys", async (t) => {
+  const cache = await startCache(t);
+  const begun = performance.now();
+  for (let number = 0; number < 60; number++) {
+    const headers = {
+      "accept-encoding": `made-up-${number}`,
+      "cache-control": "no-cache",
+      authorization: `Bearer ${number}`,
+    };
+    const { text } = await cache.ask(`/v1/results?unreleased=true&n=${number}`, { headers });
+    assert.equal(JSON.parse(text).unreleased, false);
+  }
+  const refused = [
+    "/report",
+    "/desk",
+    "/worker.js",
+    "/assets/../report",
+    "/v1/status",
+    "/v1/page/events",
+    "/v1/headquarters",
+    `/v1/units/${unit}`,
+    "/v1/page/totals%0a",
+  ];
+  for (const path of refused) assert.equal((await cache.ask(path, { path })).status, 404, path);
+  assert.equal((await cache.ask("/v1/submissions", { method: "POST" })).status, 405);
+  assert.deepEqual([...new Set(cache.passedOn())], ["/v1/results"]);
+  assert.ok(cache.passedOn().length <= 1 + (performance.now() - begun) / 1_000, `${cache.passedOn().length} requests`);
+});
+
+isolatedTest("a hold removes figures and scans from the cache, and the page outlives the nodes", async (t) => {
+  const page = await open(browser, "about:blank", { size: DESK, clock: new Date(), ignoreHTTPSErrors: true });
+  for (const [name, cover] of [
+    ["photo.png", "white"],
+    ["copy.png", "black"],
+  ]) {
+    await page.setContent(`<h1>Caucus sheet</h1><h1 style="height: 300px; background: ${cover}">Ana Núñez</h1>`);
+    writeFileSync(join(folder, name), await page.screenshot());
+  }
+  writeFileSync(join(folder, "sheet.toml"), JSON.parse(tally("sheet", unit, "--json")).toml.replaceAll("= 0", '= "-"'));
+  tally("attest", "sheet.toml", "--channel", "photo", "--evidence", "photo.png", ...key("operator", 1), "--yes");
+  tally("scan", unit, "--of", "photo.png", "--copy", "copy.png", ...publishers);
+  await cluster.settle();
+  const cache = await startCache(t);
+  const precinct = async () => JSON.parse((await cache.ask(`/v1/page/precinct/${unit}`)).text);
+  const scan = `/v1/scans/${Buffer.from((await precinct()).scans[0].copy, "base64").toString("hex")}`;
+  const shown = async () => [(await precinct()).sheet !== null, (await cache.ask(scan)).status === 200];
+  const times = {};
+  await until("the cache has the scan", async () => (await shown()).every(Boolean));
+  for (const act of ["hold", "publish"]) {
+    tally(act, "--unit", unit, "--reason", "a name shows", ...publishers);
+    const signed = performance.now();
+    await until(`the cache shows the ${act}`, async () => (await shown()).every((is) => is === (act === "publish")));
+    times[`${act}_of_sheet_and_scan_ms`] = Math.round(performance.now() - signed);
+  }
+  console.log(`figures ${JSON.stringify(times)}`);
+
+  const hosts = new Set();
+  page.on("request", (asked) => hosts.add(new URL(asked.url()).origin));
+  await page.goto(cache.address);
+  await page.getByText(/seconds? ago$/).waitFor();
+  await page.locator(".map").waitFor();
+  tally("hold", "--unit", unit, "--reason", "it is counted again", ...publishers);
+  await hurry(page, page.getByText("it is counted again").first().waitFor());
+  await cluster.stop();
+  await until("no scan is served without a node", async () => (await cache.ask(scan)).status >= 500);
+  await page.reload();
+  await page.getByRole("heading", { name: / leads .* by / }).waitFor();
+  await page.locator(".counties a").first().waitFor();
+  await page.route("**/v1/page/totals", (route) => route.abort());
+  await hurry(page, page.getByText(/^! These figures are \d+ \w+ old$/).waitFor());
+  assert.deepEqual([[...hosts], page.faults], [[cache.address], []]);
+});
+
+const TYPES = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css", ".svg": "image/svg+xml" };
+
+isolatedTest("an archive shows the published results from a folder of any web server, without a node", async (t) => {
+  tally("hold", "--unit", unit, "--reason", "it is counted again", ...publishers);
+  await cluster.settle();
+  const live = await open(browser, kept.board, { size: DESK });
+  const headline = await live.getByRole("heading", { name: / leads .* by / }).textContent();
+  tally("log", "archive", "archive");
+  await cluster.stop();
+  tally("log", "verify", "--from", "archive");
+  const missing = [];
+  const server = createServer(({ url }, response) => {
+    const file = join(folder, new URL(url, "http://archive").pathname.replace(/\/$/, "/index.html"));
+    if (!existsSync(file)) missing.push(url);
+    response.writeHead(existsSync(file) ? 200 : 404, {
+      "content-type": TYPES[extname(file)] ?? "application/octet-stream",
+    });
+    response.end(existsSync(file) ? readFileSync(file) : "");
+  }).listen(0, "127.0.0.1");
+  t.after(() => server.close().closeAllConnections());
+  await once(server, "listening");
+  const address = `http://127.0.0.1:${server.address().port}/archive/`;
+  const page = await open(browser, address, { size: DESK });
+  await page.getByRole("heading", { name: headline }).waitFor();
+  await page.locator(".map").waitFor();
+  await hold(page, "archive");
+  const file = await fetch(
+    await page
+      .getByRole("link", { name: "Download CSV" })
+      .first()
+      .evaluate(({ href }) => href),
+  );
+  assert.match(await file.text(), /^Level,County,Precinct/);
+  await page.locator(".counties a").first().click();
+  await page.locator(".places li", { hasText: "Reported once" }).getByRole("link").first().click();
+  await page.getByRole("heading", { name: "Everything on record" }).waitFor();
+  await page.goto(`${address}#unit=${unit}`);
+  await page.getByText("it is counted again").waitFor();
+  assert.equal(await page.getByRole("table").count(), 0);
+  assert.deepEqual([missing, page.faults], [[], []]);
+});
