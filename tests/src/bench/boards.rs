@@ -21,7 +21,7 @@ pub(super) async fn watch(
     let mut reading = JoinSet::new();
     for address in nodes.addresses().iter().cycle().take(boards) {
         let browser = Client::builder().tls_certs_only([authority.clone()]);
-        let events = format!("https://{address}/v1/results/events");
+        let events = format!("https://{address}/v1/page/events");
         let opened = browser.build()?.get(events).send().await;
         let opened = opened.and_then(Response::error_for_status);
         let events = opened.context("open a board")?;

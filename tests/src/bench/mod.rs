@@ -2,6 +2,7 @@
 //! request it measures three etcd members in turn, with the same load generator on the same disk.
 
 mod boards;
+mod cache;
 mod chart;
 mod connections;
 mod disk;
@@ -20,12 +21,14 @@ mod report;
 mod scale;
 mod tally;
 mod target;
+mod wrk;
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::Context;
 
+pub use cache::CacheFigures;
 pub use elections::Elections;
 pub use growth::Growth;
 pub use idle::Idle;
@@ -108,6 +111,15 @@ pub async fn run_readers(
     let within = folder.path().join("tally");
     let (mut tally, _notes) = tally::start(binary, &within, Some(readers)).await?;
     readers::run(&mut tally, kind, readers, options.length()).await
+}
+
+/// Measures the results page behind a cache with this many connections.
+pub async fn run_cache(options: &BenchOptions, connections: u16) -> anyhow::Result<CacheFigures> {
+    let folder = folder(options)?;
+    say("making keys, starting three nodes, every unit reports once");
+    let binary = beside_this_program("tally-node")?;
+    let (mut tally, _notes) = tally::start(binary, &folder.path().join("tally"), None).await?;
+    cache::run(&mut tally, folder.path(), connections, options.length()).await
 }
 
 /// Measures a whole night with this many units.

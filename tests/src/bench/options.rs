@@ -23,6 +23,7 @@ examples:
   ./ops/bench --scale --leaves 100000 --csv growth.csv --svg growth.svg
   ./ops/bench --readers 1000       what it costs to show everybody the results
   ./ops/bench --boards 1000        the same in browsers
+  ./ops/bench --cache 10000 --seconds 60    the results page behind nginx
   ./ops/bench --idle 60            how often the threads of idle nodes wake
   ./ops/bench --elections 600      how soon a killed leader is replaced, and whether an overloaded machine changes it
   ./ops/bench --elections 600 --raft heartbeat_ms=250,election_min_ms=2000,election_max_ms=3000"
@@ -61,6 +62,9 @@ pub struct BenchOptions {
     /// Measure instead how often the threads of idle nodes wake, for S seconds
     #[arg(long, value_name = "S", conflicts_with_all = ["compare_etcd", "scale", "readers", "boards", "night", "elections", "clients", "rounds", "svg"], value_parser = clap::value_parser!(u16).range(1..=3600))]
     pub idle: Option<u16>,
+    /// Measure instead the results page behind nginx, with N connections of wrk, while 50 reports a second come in
+    #[arg(long, value_name = "N", conflicts_with_all = ["compare_etcd", "scale", "readers", "boards", "night", "elections", "idle", "clients", "rounds", "svg"], value_parser = clap::value_parser!(u16).range(1..=25_000))]
+    pub cache: Option<u16>,
     /// Print one line of JSON on standard output; the table goes to standard error
     #[arg(long)]
     pub json: bool,

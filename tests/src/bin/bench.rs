@@ -33,6 +33,9 @@ async fn measure(options: &BenchOptions) -> anyhow::Result<()> {
     } else if let Some(boards) = options.boards {
         let boards = bench::run_readers(options, Reading::Boards, boards.into()).await?;
         print(options, &boards, &boards.to_json());
+    } else if let Some(connections) = options.cache {
+        let cache = bench::run_cache(options, connections).await?;
+        print(options, &cache, &cache.to_json());
     } else if let Some(units) = options.night {
         let night = bench::run_night(options, units).await?;
         print(options, &night, &night.to_json());
