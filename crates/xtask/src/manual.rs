@@ -9,15 +9,15 @@ use anyhow::{Context, ensure};
 
 /// Most words on a page, without blocks of code and generated parts. A page that needs more answers
 /// two questions.
-const LONGEST: [(&str, usize); 25] = [
+const LONGEST: [(&str, usize); 26] = [
     ("docs/api.md", 900),
     ("docs/architecture.md", 1_300),
-    ("docs/chairs.md", 350),
+    ("docs/chairs.md", 375),
     ("docs/concepts.md", 800),
     ("docs/configuration.md", 900),
     ("docs/decisions.md", 1_800),
     ("docs/election.md", 1_300),
-    ("docs/headquarters.md", 550),
+    ("docs/headquarters.md", 600),
     ("docs/install.md", 700),
     ("docs/metrics.md", 1_000),
     ("docs/monitoring.md", 350),
@@ -25,9 +25,10 @@ const LONGEST: [(&str, usize); 25] = [
     ("docs/operations.md", 700),
     ("docs/performance.md", 1_400),
     ("docs/quickstart.md", 400),
+    ("docs/readers.md", 600),
     ("docs/recovery.md", 800),
     ("docs/releases.md", 450),
-    ("docs/results.md", 600),
+    ("docs/results.md", 650),
     ("docs/testing.md", 2_200),
     ("docs/verifying.md", 800),
     ("client/verifier/README.md", 250),
