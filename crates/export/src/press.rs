@@ -159,11 +159,10 @@ fn area_row(
             _ => String::new(),
         }
     });
-    let note = match impossible.count() {
-        0 => String::new(),
-        1 => "Includes 1 precinct whose figures cannot be right".to_owned(),
-        units => format!("Includes {units} precincts whose figures cannot be right"),
-    };
+    let withheld = units
+        .iter()
+        .filter(|(_, it)| matches!(it.report, Report::Withheld(_)));
+    let note = note_on_sum(impossible.count(), withheld.count());
     let level = if place == Place::STATE {
         "Total"
     } else {
@@ -178,6 +177,20 @@ fn area_row(
     ];
     let cells = first.into_iter().chain(counts).chain(figures);
     cells.chain([note]).collect()
+}
+
+fn note_on_sum(impossible: usize, withheld: usize) -> String {
+    let precincts = |count: usize| match count {
+        0 => None,
+        1 => Some("1 precinct".to_owned()),
+        _ => Some(format!("{count} precincts")),
+    };
+    let notes = [
+        precincts(impossible).map(|some| format!("Includes {some} whose figures cannot be right")),
+        precincts(withheld)
+            .map(|some| format!("Leaves out {some} whose figures are not published")),
+    ];
+    notes.into_iter().flatten().collect::<Vec<_>>().join(". ")
 }
 
 fn unit_row(

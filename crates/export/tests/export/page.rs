@@ -161,6 +161,9 @@ fn documents_have_no_withheld_figure_and_give_the_reason() {
     assert_eq!(precinct["sheet"], Value::Null);
     assert_eq!(precinct["state"], "unpublished");
     assert_eq!(precinct["withheld_because"], "a box was opened");
+    let press = poll.file(Download::Press);
+    let row = "County,Doña Ana,,,0,2,,,,,Leaves out 2 precincts whose figures are not published,";
+    assert!(press.contains(row), "{press}");
     assert!(!poll.file(Download::Press).contains("4000"));
 }
 
