@@ -2,16 +2,19 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { hold, launch } from "./browser.mjs";
-import { button, leave, next, say, signIn as sitDown, unitOf } from "./desks.mjs";
+import { button, enter, leave, next, say, signIn as sitDown, unitOf } from "./desks.mjs";
 import { cluster, kept, isolatedTest as test } from "./fixture.mjs";
 
 const desks = kept.headquarters;
 let browser;
 
 const unitSeen = async (unit) => (await fetch(new URL(`/v1/units/${unit}`, kept.board))).json();
-const waiting = async () => (await (await fetch(new URL("/v1/headquarters", kept.board))).json()).queues.find(({ queue }) => queue === "review").waiting;
+const waiting = async () =>
+  (await (await fetch(new URL("/v1/headquarters", kept.board))).json()).queues.find(({ queue }) => queue === "review")
+    .waiting;
 
-const reviewer = (one) => sitDown(browser, desks.reviewers[one], `desk ${one + 3}`, { size: { width: 1366, height: 768 } });
+const reviewer = (one) =>
+  sitDown(browser, desks.reviewers[one], `desk ${one + 3}`, { size: { width: 1366, height: 768 } });
 
 /** Ticks every finding, and checks that nobody can sign before the last one. */
 async function confirmAll(page, label) {
@@ -24,7 +27,9 @@ async function confirmAll(page, label) {
   }
 }
 
-before(async () => { browser = await launch(); });
+before(async () => {
+  browser = await launch();
+});
 after(() => browser?.close());
 
 test("an acceptance needs each finding confirmed, and the first reviewer reads why the second disagrees", async () => {
@@ -59,7 +64,8 @@ test("an acceptance needs each finding confirmed, and the first reviewer reads w
   await ruth.getByLabel(say.whyNot).fill("nine are elected");
   await button(ruth, say.reject).click();
   await ruth.getByText(say.disagreed).waitFor();
-  await button(rita, first).click();
+  await next(rita, "review");
+  assert.equal(await unitOf(rita), unit, "a rejected decision has lost its place");
   await rita.getByText(/nine are elected/).waitFor();
 });
 
@@ -81,16 +87,28 @@ test("a correction is checked on both screens, and each reviewer confirms the ru
   await rita.getByText(say.tooManyDelegates(elects)).waitFor();
   assert.ok(await button(rita, say.propose).isDisabled());
 
+  await rita.keyboard.press("Control+z");
+  await rita.getByText(say.correctHint).waitFor();
+
   await retype(won, 0);
-  await retype(lost, winner.delegates - Math.max(0, groups.reduce((sum, { delegates }) => sum + delegates, 0) - elects) || 1);
+  await retype(
+    lost,
+    winner.delegates - Math.max(0, groups.reduce((sum, { delegates }) => sum + delegates, 0) - elects) || 1,
+  );
   await rita.getByLabel(say.reason).fill("the sheet says so");
   const isChecked = async (page, label) => {
     await page.getByLabel(`${loser.name}: This group has no people and was given a delegate.`).waitFor();
     await page.locator(".effect").getByText(`${winner.name}: `).first().waitFor();
     await page.getByRole("columnheader", { name: say.byRules }).waitFor();
-    assert.equal(await page.getByLabel(`${loser.name}, ${say.delegates}`, { exact: true }).getAttribute("aria-invalid"), "true");
+    assert.equal(
+      await page.getByLabel(`${loser.name}, ${say.delegates}`, { exact: true }).getAttribute("aria-invalid"),
+      "true",
+    );
     await confirmAll(page, label);
   };
+  await rita.waitForFunction(() => JSON.stringify(sessionStorage).includes("the sheet says so"));
+  await rita.reload();
+  await enter(rita);
   await isChecked(rita, say.propose);
   await hold(rita, "desk-correct");
   await button(rita, say.propose).click();

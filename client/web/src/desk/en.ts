@@ -126,10 +126,10 @@ export const en = {
   supervisor: "Ask a supervisor", press: "Close: journalist or campaign", junk: "Close: not a real call", junkPhoto: "Close: not a sheet", settled: "Close: nothing to report",
   /** Warnings about one group's row, with its numbers. */
   warns: {
-    E_viable_lost_votes: (group: string, first: number, final: number) => `${group} had ${first} people, then ${final === 0 ? "none" : final}. Nobody may leave a group that was large enough. Ask again.`,
-    E_nonviable_awarded: (group: string, _first: number, final: number, delegates: number) => `${group} had ${final} people at the end, too few for a delegate, and got ${delegates}. Ask again.`,
+    E_viable_lost_votes: (group: string, first: number, final: number) => `${group} had ${first} people, then ${final === 0 ? "none" : final}. Nobody may leave a group that was large enough. Check these figures.`,
+    E_nonviable_awarded: (group: string, _first: number, final: number, delegates: number) => `${group} had ${final} people at the end, too few for a delegate, and got ${delegates}. Check these figures.`,
     E_award_without_votes: (group: string, _first: number, _final: number, delegates: number) => `${group} had nobody at the end and got ${delegates} delegates. Is it another row?`,
-    E_viable_unrewarded: (group: string, _first: number, final: number) => `${group} had ${final} people at the end and got no delegate. Ask again.`,
+    E_viable_unrewarded: (group: string, _first: number, final: number) => `${group} had ${final} people at the end and got no delegate. Check these figures.`,
   } as Partial<Record<string, (group: string, first: number, final: number, delegates: number) => string>>,
   asksChair: (cells: string) => `A photograph of your sheet cannot be read here: ${cells}. What does the sheet say?`,
   typeFirst: (figure: string) => `Type this figure first: ${figure}.`,
@@ -170,7 +170,7 @@ export const en = {
   correct: "Correct the figures",
   question: "What do you want to ask her?", questionMissing: "Type the question first.", reasonMissing: "Type a reason first.",
   decisionRecorded: "Your decision is recorded.", waitsForReviewer: "Saved. A second reviewer looks at it.",
-  agree: "I agree: sign", disagree: "I do not agree", whyNot: "Why not? The other reviewer reads it.", disagreed: "The other reviewer is told why.",
+  agree: "I agree: sign", disagree: "I do not agree", whyNot: "Why not? The other reviewer reads it.", disagreed: "Rejected. Whoever opens it next reads why.",
   decisions: { accept: "Leave the figures as they are.", take: "Take other figures:", hold: "Not decided yet.", ask: "Ask the chair.", correct: "Correct the figures." } as Partial<Record<string, string>>,
   reason: "Why? Everybody can read it.",
   countersign: "Another reviewer has decided this:",
@@ -266,7 +266,7 @@ export const en = {
   sayCallBack: "“Thank you. Your report is not recorded yet. A second person calls you soon and takes the figures once more. Then it counts.”",
   saySettled: "“Thank you. We have what we need. Your report is recorded in a few minutes, and you need do nothing more.”",
   endCall: "End the call",
-  secondCalls: "Signed. A second operator calls her now.",
+  secondCalls: "Signed. She waits in the queue for a second operator's call.",
   otherSigns: "Signed. The first operator signs the settled figures too.",
   settledByOther: (name: string) => `Do not call. ${name} had the chair on the line and asked her again:`,
   chairConfirmed: (figure: string, is: string, was: string) => `${figure}: ${is}. You typed ${was}.`,
@@ -285,7 +285,7 @@ export const en = {
   otherSheets: "This picture shows several sheets, and one has an entry already. Find the precinct of another one.",
   turnLeft: "Left", turnRight: "Right", zoom: "Zoom", whole: "Whole",
 
-  reviewLede: "Decisions that need a second signature come first, then the largest effect on the lead.",
+  reviewLede: "Decisions that need a second signature come first, then the largest effect on the lead. What you have left comes last.",
   /** In the order of the list. */
   reviewStates: { second: "needs a second signature", open: "", left: "left by a reviewer", own: "waits for another reviewer", chair: "waits for the chair's answer", supervisor: "waits for a supervisor", taken: "somebody has it" },
   /** State delegates have decimals; votes are whole numbers. */

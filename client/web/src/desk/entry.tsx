@@ -5,13 +5,14 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { SheetOfUnit } from "../api.ts";
-import { type Rules, type Sheet, parseRules } from "../caucus/rules.ts";
+import { parseRules, type Rules, type Sheet } from "../caucus/rules.ts";
 import { Says } from "../frame.tsx";
+import type { CurrentItem, KeepDraft } from "./current-item.ts";
 import { type Cells, sheetOf } from "./figures.ts";
-import { type SigningKey, alsoSigned } from "./keys.ts";
+import { alsoSigned, type SigningKey } from "./keys.ts";
 import { agree, reportText } from "./notes.ts";
 import { endRecorded, pause, useRecorder } from "./recorder.ts";
-import type { CurrentItem, KeepDraft } from "./current-item.ts";
+import { useUndo } from "./undo.ts";
 import { say } from "./words.ts";
 
 /** Keystrokes are sent to the nodes after this pause in typing. */
@@ -36,7 +37,11 @@ export interface Entry {
 }
 
 /** `recorded` receives the leaf of a note that is on record. */
-export function useEntry({ item, own, does, keepDraft }: CurrentItem, unit: SheetOfUnit, recorded: (leaf: string) => void): Entry {
+export function useEntry(
+  { item, own, does, keepDraft }: CurrentItem,
+  unit: SheetOfUnit,
+  recorded: (leaf: string) => void,
+): Entry {
   const rules = parseRules(unit.rules);
   const [cells, setCells] = useState<Cells>(item.typed?.cells ?? {});
   const [isKept, setKept] = useState(true);
@@ -56,7 +61,9 @@ export function useEntry({ item, own, does, keepDraft }: CurrentItem, unit: Shee
   };
   useLayoutEffect(() => {
     keepDraft.current = keep;
-    return () => { keepDraft.current = null; };
+    return () => {
+      keepDraft.current = null;
+    };
   });
   useLayoutEffect(() => {
     if (isKept) return;
@@ -76,7 +83,8 @@ export function useEntry({ item, own, does, keepDraft }: CurrentItem, unit: Shee
 
   const signToo = async (note: string | null, key: SigningKey): Promise<void> => {
     if (note === null) return;
-    if (!agree(note, reportText(unit, rules, sheet(), { channel: "phone", voucher: null, evidence: [] }))) return tell(say.notTheSame);
+    if (!agree(note, reportText(unit, rules, sheet(), { channel: "phone", voucher: null, evidence: [] })))
+      return tell(say.notTheSame);
     await hand(await alsoSigned(note, key));
   };
   const [waiting, setWaiting] = useState<{ work: (key: SigningKey) => Promise<void> } | null>(null);
@@ -88,34 +96,30 @@ export function useEntry({ item, own, does, keepDraft }: CurrentItem, unit: Shee
     if (own === null) return;
     isSigning.current = true;
     // While a note is being submitted, the recorder decides whether another may replace it.
-    void Promise.race([work(own), pause()]).finally(() => { isSigning.current = false; });
+    void Promise.race([work(own), pause()]).finally(() => {
+      isSigning.current = false;
+    });
   };
-  useEffect(() => { if (waiting !== null && own !== null) signing(waiting.work)(); }, [own]);
-  const trouble = waiting !== null ? <Says what="again">{say.sentWithKey}</Says> : problem !== null && <Says what={problem === say.notRecordedYet ? "wait" : "wrong"}>{problem}</Says>;
+  useEffect(() => {
+    if (waiting !== null && own !== null) signing(waiting.work)();
+  }, [own]);
+  const trouble =
+    waiting !== null ? (
+      <Says what="again">{say.sentWithKey}</Says>
+    ) : (
+      problem !== null && <Says what={problem === say.notRecordedYet ? "wait" : "wrong"}>{problem}</Says>
+    );
 
-  /** The cells before each change, with the name of the changed figure. */
-  const before = useRef<{ name: string; cells: Cells }[]>([]);
-  const change = (changed: Cells): void => {
-    const name = Object.keys(changed).find((one) => changed[one] !== typed.current[one]) ?? "";
-    if (before.current.at(-1)?.name !== name) before.current.push({ name, cells: typed.current });
+  const put = (changed: Cells): void => {
     typed.current = changed;
     setWaiting(null);
     setCells(changed);
     setKept(false);
   };
-  useEffect(() => {
-    const undo = (event: KeyboardEvent): void => {
-      const isOfSheet = !(event.target instanceof HTMLInputElement) || event.target.classList.contains("count");
-      if (event.key !== "z" || !(event.ctrlKey || event.metaKey) || event.shiftKey || !isOfSheet) return;
-      const last = document.querySelector(".grid input:not([readonly])") === null ? undefined : before.current.pop();
-      if (last === undefined) return;
-      event.preventDefault();
-      setCells(last.cells);
-      setKept(false);
-      document.querySelector<HTMLInputElement>(`.grid [name="${last.name}"]`)?.focus();
-    };
-    addEventListener("keydown", undo);
-    return () => removeEventListener("keydown", undo);
-  }, []);
+  const remember = useUndo(put);
+  const change = (changed: Cells): void => {
+    remember(typed.current, changed);
+    put(changed);
+  };
   return { rules, cells, change, isKept, sheet, trouble, tell, hand, signToo, signing };
 }

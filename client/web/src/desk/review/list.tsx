@@ -17,6 +17,9 @@ export interface ListedReview {
   state: keyof typeof say.reviewStates;
 }
 
+/** The units that this desk has opened without proposing a decision. */
+export const passedOver = new Set<string | null>();
+
 const isFree = ({ state }: ListedReview): boolean => ["second", "open", "left"].includes(state);
 
 function stateOf(item: OpenItem | undefined, me: Desk["me"]): ListedReview["state"] {
@@ -27,7 +30,7 @@ function stateOf(item: OpenItem | undefined, me: Desk["me"]): ListedReview["stat
   return item.read_by.length === 0 ? "left" : item.read_by.includes(me?.number ?? 0) ? "own" : "second";
 }
 
-/** Decisions that need a second signature come first, then the largest effects. What somebody has left comes last. */
+/** Decisions that need a second signature come first, then the largest effects. What this desk has left comes last. */
 async function listed({ me }: Desk): Promise<ListedReview[]> {
   const [{ contests }, items] = await Promise.all([
     get<Outlook>("/v1/outlook?question=held"),
@@ -47,7 +50,9 @@ async function listed({ me }: Desk): Promise<ListedReview[]> {
     ),
   }));
   const order = Object.keys(say.reviewStates);
-  return all.sort((one, other) => order.indexOf(one.state) - order.indexOf(other.state));
+  const rank = ({ unit, state }: ListedReview): number =>
+    order.indexOf(state === "left" && !passedOver.has(unit) ? "open" : state);
+  return all.sort((one, other) => rank(one) - rank(other));
 }
 
 /** Takes the first review of the list that nobody else has taken meanwhile. */

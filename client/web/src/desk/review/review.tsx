@@ -15,10 +15,13 @@ import { alsoSigned, signed } from "../keys.ts";
 import { type Decision, evidence, figuresOf, plain, recanvassText, reviewText } from "../notes.ts";
 import { Pictures, useAlbumOf } from "../pictures.tsx";
 import { endRecorded, useRecorder } from "../recorder.ts";
+import { inTab } from "../remembered.ts";
 import { rowOf } from "../rows.ts";
 import { Station } from "../station.tsx";
+import { useUndo } from "../undo.ts";
 import { say } from "../words.ts";
 import { brokenRules, byRules } from "./checks.ts";
+import { passedOver } from "./list.tsx";
 import { differencesIn, isDisputed, Records, recordsOf, type SheetRecord } from "./records.tsx";
 import { Signing } from "./signing.tsx";
 
@@ -58,6 +61,7 @@ export function Review({ current }: { current: CurrentItem }) {
     () => void get<Unit>(`/v1/units/${encodeURIComponent(item.unit ?? "")}`).then(setUnit, () => tell(words.noAnswer)),
     [item.unit],
   );
+  useEffect(() => void passedOver.add(item.unit), [item.unit]);
   const head = { place: place ?? say.queues.review, about: say.queues.review, actions: <Ends current={current} /> };
   if (unit === null || place === null)
     return (
@@ -160,6 +164,13 @@ function checked(
   return { changes, findings, refusal };
 }
 
+/** An unsigned correction, which outlasts a reload. `of` names the person, the item and the figures that it corrects. */
+interface Draft {
+  of: string;
+  corrected: Cells;
+  reason: string;
+}
+
 function Decide({ reviewed }: { reviewed: Reviewed }) {
   const {
     current: { item, own, does, desk, told },
@@ -172,9 +183,21 @@ function Decide({ reviewed }: { reviewed: Reviewed }) {
     tell,
     screen,
   } = reviewed;
-  const [decision, setDecision] = useState<Decision | "correct" | null>(null);
-  const [corrected, setCorrected] = useState<Cells>(report.figures);
-  const [reason, setReason] = useState("");
+  const of = `${desk.me?.number} ${item.id} ${unit.figures_leaf}`;
+  const kept = JSON.parse(inTab.read("review") ?? "null") as Draft | null;
+  const draft = kept?.of === of ? kept : null;
+  const [decision, setDecision] = useState<Decision | "correct" | null>(draft === null ? null : "correct");
+  const [corrected, setCorrected] = useState<Cells>(draft?.corrected ?? report.figures);
+  const [reason, setReason] = useState(draft?.reason ?? "");
+  useEffect(
+    () => inTab.write("review", JSON.stringify(decision === "correct" ? { of, corrected, reason } : null)),
+    [decision, corrected, reason],
+  );
+  const remember = useUndo(setCorrected, decision);
+  const correct = (cells: Cells): void => {
+    remember(corrected, cells);
+    setCorrected(cells);
+  };
   const kind = decision === null ? "" : typeof decision === "string" ? decision : "take";
   const taken = typeof decision === "object" ? records.find(({ leaf }) => leaf === decision?.take) : undefined;
   const shown = decision === "correct" ? { figures: corrected, note: report.note } : (taken ?? report);
@@ -203,7 +226,11 @@ function Decide({ reviewed }: { reviewed: Reviewed }) {
     if (own === null || text === null) return;
     const note = await signed(text, own);
     if (!needsTwo) return settle(note);
-    if ((await does({ countersign: { item: item.id, note } }, tell)) !== null) told(say.waitsForReviewer);
+    if ((await does({ countersign: { item: item.id, note } }, tell)) === null) return;
+    inTab.forget("review");
+    // If the second reviewer rejects it, it returns to its place in this desk's list.
+    passedOver.delete(item.unit);
+    told(say.waitsForReviewer);
   };
   const ask = async (): Promise<void> => {
     if (reason.trim() === "") return tell(say.questionMissing);
@@ -288,7 +315,7 @@ function Decide({ reviewed }: { reviewed: Reviewed }) {
         </Signing>
       </>
     );
-  return <>{screen(shown, decision === "correct" ? setCorrected : null, panel)}</>;
+  return <>{screen(shown, decision === "correct" ? correct : null, panel)}</>;
 }
 
 /** Another reviewer's decision, to be signed or to be rejected with a reason. */
