@@ -12,12 +12,13 @@ export function CountyPage({ totals, area, choice }: { totals: Totals; area: Are
   const units = (precincts?.units ?? []).filter((unit) => unit.area === area.id).sort(byName);
   const scopes = ["all", `county ${area.id}`, ...units.map(({ id }) => `unit ${id}`)];
   const hasFigures = area.values.length > 0;
+  const missing = area.progress.unpublished > 0 ? `${words.nonePublished}.` : words.noFigures;
   return (
     <>
       <h1 class="lead" translate={false}>
         {area.name}
       </h1>
-      <p class="status">{hasFigures ? `${headline(totals, area)}.` : words.noFigures}</p>
+      <p class="status">{hasFigures ? `${headline(totals, area)}.` : missing}</p>
       {area.progress.unpublished > 0 && <Holds holds={totals.withheld.filter(({ scope }) => scopes.includes(scope))} />}
       <div class="upper">
         {hasFigures ? <Race totals={totals} area={area} choice={choice} /> : <ProgressBar progress={area.progress} />}

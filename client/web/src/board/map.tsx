@@ -143,7 +143,7 @@ function Key({ totals, set, rankings }: { totals: Totals; set: DataSet; rankings
         ))}
         {plain.map((look) => (
           <li key={look}>
-            {look === "tie" ? words.tied : words.noResults}
+            {look === "tie" ? words.tied : words.nonePublished}
             <span class={look}>
               <i />
             </span>

@@ -50,7 +50,7 @@ export function Telephone({ held, place }: { held: Held; place: Place }) {
       <>
         <Asked asked={call.asked} />
         <p role="status"><strong>{call.ahead === null ? say.callingNow : say.inQueue(call.ahead + 1, call.wait_seconds === null ? null : Math.ceil(call.wait_seconds / 60))}</strong></p>
-        <CallWord word={call.word} />
+        {call.questions.length === 0 && call.asked?.length !== 0 && <CallWord word={call.word} />}
         <p>{own.callSteps}</p>
         <p>{say.pageIsFaster}</p>
         <button class="plain" type="button" onClick={() => wish("no_call")}>{say.noCall}</button>

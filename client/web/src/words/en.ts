@@ -213,6 +213,7 @@ export const en = {
   aboutReview:
     "Something on these precincts' sheets does not add up, or two reports differ. Headquarters checks them. Their figures are part of the results, and can still change.",
   noFigures: "There are no results here yet.",
+  nonePublished: "No published results",
   mapLabel: "Map of the counties; the table below has the same figures",
 };
 

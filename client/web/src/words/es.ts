@@ -220,5 +220,6 @@ export const es: Words = {
   aboutReview:
     "Algo no cuadra en las hojas de estos precintos, o hay dos reportes distintos. La sede los está revisando. Sus cifras son parte de los resultados, y todavía pueden cambiar.",
   noFigures: "Aquí todavía no hay resultados.",
+  nonePublished: "Sin resultados publicados",
   mapLabel: "Mapa de los condados; la tabla de abajo tiene las mismas cifras",
 };
