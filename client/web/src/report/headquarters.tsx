@@ -24,6 +24,7 @@ export function Telephone({ held, place }: { held: Held; place: Place }) {
   const [phone, setPhone] = useState("");
   const [caller, setCaller] = useState("");
   const [problem, setProblem] = useState<string | null>(null);
+  const [isSending, setSending] = useState(false);
   /** The last wish that no node has accepted yet. */
   const wanted = useRef<Wish | null>(null);
   const look = async (): Promise<void> => {
@@ -43,14 +44,15 @@ export function Telephone({ held, place }: { held: Held; place: Place }) {
   useRepeated(() => void look(), LOOKS_MS);
   const wish = (what: Wish): void => {
     wanted.current = what;
-    void look();
+    setSending(true);
+    void look().finally(() => setSending(false));
   };
   if (call?.waits === true) {
     return (
       <>
         <Asked asked={call.asked} />
         <p role="status"><strong>{call.ahead === null ? say.callingNow : say.inQueue(call.ahead + 1, call.wait_seconds === null ? null : Math.ceil(call.wait_seconds / 60))}</strong></p>
-        {call.questions.length === 0 && call.asked?.length !== 0 && <CallWord word={call.word} />}
+        <CallWord word={call.word} />
         <p>{own.callSteps}</p>
         <p>{say.pageIsFaster}</p>
         <button class="plain" type="button" onClick={() => wish("no_call")}>{say.noCall}</button>
@@ -66,6 +68,7 @@ export function Telephone({ held, place }: { held: Held; place: Place }) {
         <p><label for="caller">{say.callerName}</label><input id="caller" required autocomplete="name" value={caller} onInput={({ currentTarget }) => setCaller(currentTarget.value)} /></p>
         {problem !== null && <Says what="again">{problem}</Says>}
         <button type="submit">{say.callMe}</button>
+        {isSending && <p role="status">{own.sending}</p>}
       </form>
       <Question ask={(question) => wish({ answer: { question } })} />
     </>
