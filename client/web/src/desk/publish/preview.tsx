@@ -96,7 +96,8 @@ const Impossible = ({ totals: { whole } }: { totals: Totals }) =>
   );
 
 function Change({ act, withNamed, now }: { act: Act; withNamed: boolean; now: Totals }) {
-  const next = useTotalsAt(previewOf(act, withNamed));
+  // Another act changes both columns, so the preview is fetched again with the current figures.
+  const next = useTotalsAt(previewOf(act, withNamed), publishedIn(now.whole.progress));
   const [set] = setsOf(now);
   if (next === null || set === undefined) return <p role="status">{words.waitingForNode}</p>;
   const [before, after] = [publishedIn(now.whole.progress), publishedIn(next.whole.progress)];
