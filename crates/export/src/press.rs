@@ -1,7 +1,7 @@
 //! The file for the press: a table for people, with names instead of ids.
 //!
 //! ```text
-//! Level | County | Precinct | Status | Precincts in | Precincts | <room>… | <Candidate>, <column>… | Note | Election | Results | As of
+//! Level | County | Precinct | Status | Precincts included | Precincts | <room>… | <Candidate>, <column>… | Note | Election | Results | As of
 //! ```
 //!
 //! The first row is the total, then come the counties and pools, then the precincts. Cells of unpublished figures are
@@ -24,7 +24,7 @@ const FIRST_HEADINGS: [&str; 6] = [
     "County",
     "Precinct",
     "Status",
-    "Precincts in",
+    "Precincts included",
     "Precincts",
 ];
 const LAST_HEADINGS: [&str; 4] = ["Note", "Election", "Results", "As of"];

@@ -61,7 +61,7 @@ export function CountyTable({
                   {short}
                 </th>
               ))}
-              <th scope="col">{words.precinctsIn}</th>
+              <th scope="col">{words.precinctsShown}</th>
             </tr>
           </thead>
           <tbody>

@@ -88,7 +88,7 @@ export const en = {
   notPublished: "Not published",
   find: "Find a county or precinct",
   leadIn: (set: string) => `${set}: lead, in points`,
-  precinctsIn: "Precincts in",
+  precinctsShown: "Precincts shown",
   showAllCounties: (all: string, hasSatellites: boolean) =>
     `Show all ${all} counties${hasSatellites ? " and the satellite caucuses" : ""}`,
   moreFound: (more: string) => `${more} more. Type more of the name.`,

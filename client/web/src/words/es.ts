@@ -89,7 +89,7 @@ export const es: Words = {
   notPublished: "Sin publicar",
   find: "Buscar un condado o precinto",
   leadIn: (set) => `${set}: ventaja, en puntos`,
-  precinctsIn: "Precintos",
+  precinctsShown: "Precintos publicados",
   showAllCounties: (all, hasSatellites) =>
     `Mostrar los ${all} condados${hasSatellites ? " y los caucus satélite" : ""}`,
   moreFound: (more) => `${more} más. Escriba más del nombre.`,
