@@ -11,6 +11,7 @@ if (($# != 3)); then
     sed -n '2,/^set -euo/s/^# \{0,1\}//p' "$0" >&2
     exit 64
 fi
+mkdir -p "$3"
 election=$(realpath "$1") port=$2 folder=$(realpath "$3")
 # shellcheck source=/dev/null
 . "$election/tally.env"
