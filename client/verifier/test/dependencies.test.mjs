@@ -11,7 +11,7 @@ const locked = packages.flat();
 const allowed = read("../../../.deny.toml").match(/^allow = \[([^\]]*)\]/m)[1].match(/[^"]+(?=",)/g);
 
 /** Additional licences for tools that only build and test, and are not distributed. */
-const OF_TOOLS = ["MPL-2.0", "Python-2.0"];
+const OF_TOOLS = ["0BSD", "MPL-2.0", "Python-2.0"];
 
 test("every package has a licence that may come in", () => {
   for (const [path, { license = "none", dev = false }] of locked) {
