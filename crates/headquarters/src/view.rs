@@ -3,9 +3,12 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use caucus::UnitId;
 use hotline::CallId;
 use ledger::{Fault, RuleChange, Tables};
+use merkle::LeafHash;
 use note::{KeyId, KeyName, SignedNote, VerifierKey};
+use receipt::Leaf;
 use serde::{Deserialize, Serialize};
 
 use crate::answer::Refusal;
@@ -131,6 +134,9 @@ pub struct CallProgress {
     /// Her questions that have not been answered yet.
     #[serde(default)]
     pub asked: Vec<String>,
+    /// How many operators have signed her figures.
+    #[serde(default)]
+    pub signatures: usize,
 }
 
 impl<'a, T: Tables> Headquarters<'a, T> {
@@ -356,16 +362,32 @@ impl<'a, T: Tables> Headquarters<'a, T> {
             let id = CallId(call.id.0);
             let wait = queue.expected_wait(id, now, call_order::PLANNED);
             let questions = call.remarks.iter().filter(|remark| remark.is_question);
+            let signed = call.readings.iter().filter(|one| one.note.is_some());
             let standing = CallProgress {
                 ahead: queue.ahead(id),
                 wait_seconds: wait.map(|wait| wait.as_secs()),
                 questions: questions.map(|remark| remark.text.clone()).collect(),
                 word: call.word().map(ToOwned::to_owned),
                 asked: call.asked.clone(),
+                signatures: signed.count(),
             };
             Some((call.unit.clone()?, standing))
         });
         Ok(standings.collect())
+    }
+
+    /// The leaf of a unit's current report, if operators have entered it. The chair's page has no receipt for it.
+    pub fn entered_report(&self, unit: &UnitId) -> Result<Option<LeafHash>, Fault> {
+        let ledger = self.rows.ledger();
+        let Some(head) = ledger.head(unit)? else {
+            return Ok(None);
+        };
+        let entry = ledger.leaf(head.index)?.unwrap_or_default();
+        let is_entered = matches!(
+            Leaf::parse_entry(&entry),
+            Ok((Leaf::Submission(report), _)) if report.channel.is_some()
+        );
+        Ok(is_entered.then_some(head.hash))
     }
 
     /// Checks a chair's question about the state of her call, a signed [`CallQuestion`], and

@@ -26,6 +26,8 @@ pub struct CallStatus {
     pub progress: CallProgress,
     /// The messages that she has not read yet.
     pub messages: Vec<MessageToChair>,
+    /// The hash of the unit's current report in hexadecimal digits, if operators have entered it for her.
+    pub entered: Option<String>,
 }
 
 /// A message, with the data that her page needs to verify it.

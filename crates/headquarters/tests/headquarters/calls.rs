@@ -242,6 +242,34 @@ fn a_chair_knows_her_place_and_may_change_her_mind() {
     assert_eq!(standing(&room, 3).unwrap().ahead, Some(1));
 }
 
+#[test]
+fn a_chair_learns_that_her_figures_are_signed() {
+    let mut room = Room::with(&[(1, Role::Operator)]);
+    room.sign_in(1);
+    room.wants_a_call(0);
+    let item = room.next(1, Queue::Calls).unwrap().id;
+    let unit = room.unit(0).to_string();
+    for (note, signatures) in [(None, 0), (Some("a note".to_owned()), 1)] {
+        let figures = figures(&[("attendees", 41)]);
+        room.act(
+            1,
+            Act::Read {
+                item,
+                figures,
+                note,
+            },
+        );
+        assert_eq!(room.view().calls().unwrap()[&unit].signatures, signatures);
+    }
+}
+
+#[test]
+fn a_chairs_own_report_is_not_one_that_operators_entered() {
+    let mut room = Room::with(&[]);
+    room.reports(0);
+    assert_eq!(room.view().entered_report(&room.unit(0)).unwrap(), None);
+}
+
 /// The operator has written a report with the voucher. A second person hears the figures read back and also writes them
 /// down. Once both have the same figures, the second person signs too.
 #[test]

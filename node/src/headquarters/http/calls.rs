@@ -46,11 +46,14 @@ pub(crate) async fn call(
         note: sent.note.clone(),
         enrolment: sent.enrolment.clone(),
     });
+    let own = id.clone();
+    let entered = work::read(&core, move |work| work.entered_report(&own)).await?;
     let call = CallStatus {
         origin: core.whoami.origin.to_string(),
         waits: standing.is_some(),
         progress: standing.cloned().unwrap_or_default(),
         messages: unread.collect(),
+        entered: entered.map(|leaf| leaf.to_hex()),
     };
     Ok(answer::json(StatusCode::OK, &call))
 }
