@@ -15,10 +15,15 @@ import {
   unitOf,
   voucherOf,
 } from "./desks.mjs";
-import { cluster, kept, NIGHTLY, test } from "./fixture.mjs";
+import { cluster, kept, NIGHTLY, unit as own, test } from "./fixture.mjs";
+import { load } from "./load.mjs";
 import { holdTo, Person } from "./person.mjs";
 import { en } from "./sheet.mjs";
 
+// The module chooses its language when it is loaded.
+Object.assign(globalThis, { location: new URL(kept.board), document: { documentElement: {} } });
+globalThis.navigator ??= { language: "en-US" };
+const { chair } = await load('export { en as chair } from "./report/headquarters-words.ts";');
 const desks = kept.headquarters;
 /** The screens of headquarters' laptops, and of a 10-inch tablet in both orientations. */
 const LAPTOP = { width: 1366, height: 768 };
@@ -169,8 +174,11 @@ test("one call takes an operator at most 150 seconds, and the second call record
   await jo.getByText(say.myCount(done[1] + 1)).waitFor();
 });
 
-/** A chair changes one figure, and says another number in the second call. Returns when the first operator has it back. */
-async function settleDifference(unit) {
+/**
+ * A chair changes one figure, and says another number in the second call. Returns when the first operator has it back.
+ * `between` runs between the two calls.
+ */
+async function settleDifference(unit, between = () => undefined) {
   const [ana, jo] = await twoOperators();
   const people = (await figuresOf(unit)).get(say.people);
   await ring(ana, unit, say.changesSome);
@@ -180,6 +188,7 @@ async function settleDifference(unit) {
   await button(ana, say.signChange).click();
   await button(ana, say.endCall).click();
   await ana.getByText(say.secondCalls).waitFor();
+  await between();
   await next(jo, "calls");
   await button(jo, say.hasAnswered).click();
   await button(jo, say.changesSome).click();
@@ -201,14 +210,21 @@ async function settleDifference(unit) {
 }
 
 test("a chair changes one figure, and the operator who has her on the line settles a difference", async () => {
-  const [, unit] = await units();
-  const before = await figuresOf(unit);
-  const ana = await settleDifference(unit);
+  const figures = await figuresOf(own);
+  figures.set(say.people, figures.get(say.people) + 2);
+  const phone = await open(browser, kept.chair);
+  await phone.getByText(en.report.help, { exact: true }).click();
+  const ana = await settleDifference(own, () => phone.getByText(chair.secondCall).waitFor());
+  assert.equal(await ana.getByLabel(say.people, { exact: true }).inputValue(), String(figures.get(say.people)));
+  await phone.getByText(chair.beingSigned).waitFor();
   await hold(ana, "desk-settled");
   await button(ana, say.signAndRecord).click();
-  await ana.getByText(/ is reported\.$/).waitFor();
+  await ana.getByText(/ is reported\. Call the chair at .*\d/).waitFor();
+  await phone.getByText(chair.entered).waitFor();
+  assert.equal(await phone.locator(".code").textContent(), await ana.locator(".code").textContent());
+  await hold(phone, "report-entered");
   await cluster.settle();
-  assert.deepEqual(await figuresOf(unit), before.set(say.people, before.get(say.people) + 2));
+  assert.deepEqual(await figuresOf(own), figures);
 });
 
 test("a settled figure that the first operator doubts goes to a supervisor, who is asked before it is discarded", async () => {

@@ -10,12 +10,12 @@ import { ActButton } from "./button.tsx";
 import { Asking, Done, ReadBack, Steps } from "./call-steps.tsx";
 import { CallDetails, SentPhotographs } from "./caller.tsx";
 import { Questions } from "./chairs/contacts.tsx";
-import { type CurrentItem, useElsewhere, useUnit } from "./current-item.ts";
+import { type CurrentItem, numbersOf, useElsewhere, useUnit } from "./current-item.ts";
 import { Dial } from "./dial.tsx";
 import { Differences } from "./differences.tsx";
 import { CallLater, Ends, WrongPrecinct } from "./ends.tsx";
 import { useEntry } from "./entry.tsx";
-import { cellsFrom, changesOf, figuresOn, UNREAD, unfinished } from "./figures.ts";
+import { cellsFrom, changesOf, figuresOn, sheetOf, UNREAD, unfinished } from "./figures.ts";
 import { useNext } from "./focus.ts";
 import { focusFigure, Grid } from "./grid.tsx";
 import { signed } from "./keys.ts";
@@ -74,7 +74,7 @@ export function Call({ current }: { current: CurrentItem }) {
       sheet={null}
       source={
         <div class="talk">
-          <Steps at={isOnLine ? "code" : "dial"} />
+          {talk !== null && <Steps at={isOnLine ? "code" : "dial"} />}
           {talk}
           <CallDetails current={current} />
         </div>
@@ -102,9 +102,9 @@ type Progress = "new" | "typing" | "typed" | "compared" | "settled";
 
 function Sheet({ line, unit }: { line: Line; unit: SheetOfUnit }) {
   const { current, head, isOnLine } = line;
-  const { desk, item, does, ended, told } = current;
+  const { desk, item, does, ended } = current;
   const entry = useEntry(current, unit, (leaf) =>
-    isOnLine ? ended(leaf, unit.name) : told(say.photoReported(unit.name)),
+    ended(leaf, isOnLine ? say.received(unit.name) : say.callWithCode(unit.name, numbersOf(item)[0]?.phone ?? null)),
   );
   const { rules, cells, change, tell } = entry;
   const reported = useReported(unit);
@@ -114,9 +114,13 @@ function Sheet({ line, unit }: { line: Line; unit: SheetOfUnit }) {
   const [at, setAt] = useState<string | null>(null);
   const isSecond = item.read_by_others > 0 || item.matter.listen !== undefined;
   const before = reported === null ? null : cellsFrom(rules, reported.sheet);
-  const changes = before === null ? null : changesOf(rules, before, cells);
   const step = stepOf();
-  const warning = warningIn(entry, step !== "figures");
+  const settled = step === "settled by other" ? item.differences : [];
+  /** The figures that this operator would sign. */
+  const shown = { ...cells, ...Object.fromEntries(settled.map(({ name, other }) => [name, other ?? "0"])) };
+  const sheet = sheetOf(rules, shown, unit);
+  const changes = before === null ? null : changesOf(rules, before, shown);
+  const warning = warningIn({ rules, cells: shown, sheet: () => sheet }, step !== "figures");
   useNext([step, item.matter.call?.phone, changes === null]);
 
   function stepOf() {
@@ -159,7 +163,7 @@ function Sheet({ line, unit }: { line: Line; unit: SheetOfUnit }) {
       setProgress("new");
   });
   const signSettled = entry.signing(async (key) => {
-    change({ ...cells, ...Object.fromEntries(item.differences.map(({ name, other }) => [name, other ?? "0"])) });
+    change(shown);
     await entry.signToo(await compare("compared"), key);
   });
   const signAgreed = entry.signing((key) => entry.signToo(item.to_sign, key));
@@ -275,8 +279,10 @@ function Sheet({ line, unit }: { line: Line; unit: SheetOfUnit }) {
             </p>
           ))}
         </BeforeSigning>
+        {broken}
+        {replaces}
         <div class="row">
-          <SignButton sign={signSettled}>{say.signAndRecord}</SignButton>
+          {isShown && <SignButton sign={signSettled}>{say.signAndRecord}</SignButton>}
           <ActButton does={does} act={{ hand_over: { item: item.id, why: say.stillDiffers } }}>
             {say.doubtIt}
           </ActButton>
@@ -308,17 +314,25 @@ function Sheet({ line, unit }: { line: Line; unit: SheetOfUnit }) {
           <CallDetails current={current} />
         </div>
       }
-      task={isTyping ? (isSecond ? say.tasks.secondCall : say.tasks.call) : say.tasks.locked}
+      task={
+        isTyping
+          ? isSecond
+            ? say.tasks.secondCall
+            : say.tasks.call
+          : settled.length > 0
+            ? say.tasks.settled
+            : say.tasks.locked
+      }
       sheet={
         <Grid
           rules={rules}
-          cells={cells}
+          cells={shown}
           change={isTyping ? change : null}
-          sheet={entry.sheet()}
+          sheet={sheet}
           see={setAt}
           done={finish}
-          marked={[...item.differs_in, ...(warning?.cells ?? [])]}
-          changed={isChange ? (changes ?? []).map(({ name }) => name) : []}
+          marked={[...(settled.length > 0 ? [] : item.differs_in), ...(warning?.cells ?? [])]}
+          changed={(isChange ? (changes ?? []) : settled).map(({ name }) => name)}
         />
       }
       footer={

@@ -18,11 +18,8 @@ export interface CurrentItem {
   does: Does;
   /** Set while a sheet is open. `does` calls it before an act with which the item may leave this person. */
   keepDraft: { current: KeepDraft | null };
-  /**
-   * Reports that the item has ended with this leaf; null for a second entry. `place` is shown with the code for the
-   * caller.
-   */
-  ended: (leaf: string | null, place?: string) => void;
+  /** Shows the code of the report with which the item has ended, below a sentence on how the chair gets it. */
+  ended: (leaf: string, sentence: string) => void;
   /** Shows the outcome of an item that this person no longer has. */
   told: (sentence: string) => void;
   /** Whether the person has taken a call that rang, so that nobody has to be dialled. */
@@ -57,7 +54,7 @@ export function useElsewhere({ item, does }: CurrentItem): Elsewhere {
 }
 
 /** The sheet of an item's precinct. */
-export function useUnit(item: Item): SheetOfUnit | null {
+export function useUnit(item: Pick<Item, "unit">): SheetOfUnit | null {
   const [unit, setUnit] = useState<SheetOfUnit | null>(null);
   useEffect(() => {
     if (item.unit === null) return setUnit(null);

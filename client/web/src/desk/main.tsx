@@ -4,14 +4,14 @@
  */
 import { render } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { codeOf } from "../../../verifier/src/code.ts";
 import { reasonOf } from "../api.ts";
 import { Frame, Says } from "../frame.tsx";
 import { keepOffline } from "../offline.ts";
+import { codeOfHex } from "../receipt-code.ts";
 import { useRenewal } from "../renewal.ts";
 import { useRepeated } from "../repeated.ts";
 import { learnNodes } from "../submission/nodes.ts";
-import { showTimesIn, words } from "../words/index.ts";
+import { showTimesIn, time, words } from "../words/index.ts";
 import { Bar, type View, viewsOf } from "./bar.tsx";
 import { Call } from "./call.tsx";
 import { Chairs } from "./chairs/board.tsx";
@@ -60,8 +60,6 @@ const isInBackground = (what: Act): boolean => typeof what === "object" && ("kee
 /** Whether an act concerns other people or a precinct. It changes neither the current item nor the view. */
 const isAboutOthers = (what: Act): boolean => typeof what === "object" && ["assign", "give", "comment", "admit", "unlock", "dismiss"].some((name) => name in what);
 
-const codeOfHex = (leaf: string): string => codeOf(Uint8Array.from(leaf.match(/../g) ?? [], (pair) => parseInt(pair, 16)));
-
 function App() {
   const [desk, setDesk] = useState<Desk | null>(null);
   const [own, setOwn] = useState<SigningKey | null>(null);
@@ -72,9 +70,9 @@ function App() {
   const [silence, setSilence] = useState<string | null>(null);
   /** Why the last act was refused. Shown until the next act. */
   const [refusal, setRefusal] = useState<string | null>(null);
-  /** The code of a report that was just recorded, and the name of its precinct. */
-  const [code, setCode] = useState<{ code: string; place: string | null } | null>(null);
-  /** The outcome of the last item, if it has no code. */
+  /** The code of a report that was just recorded, and how the chair gets it. */
+  const [code, setCode] = useState<{ code: string; sentence: string } | null>(null);
+  /** The outcome of the last item, if it has no code. It has its time, because others go on with the item. */
   const [outcome, setOutcome] = useState<string | null>(null);
   /** The item that this person closed or left last, which can be undone. */
   const [closed, setClosed] = useState<{ item: number; says: string } | null>(null);
@@ -160,8 +158,8 @@ function App() {
   const leave = (): void => void signOut().then(look).then((seen) => { owner.current = null; setLocked(false); choose(null); take(seen); });
   const counting = me.keys.some(({ vkey, in_force: counts }) => counts && vkey === own?.vkey) ? own : null;
   const current: CurrentItem | null = item === null ? null : {
-    desk, item, own: counting, does, keepDraft, ended: (leaf, place) => setCode({ code: leaf === null ? "" : codeOfHex(leaf), place: place ?? null }), hasRung: hasRung.current,
-    told: (sentence) => { setClosed(null); setOutcome(sentence); },
+    desk, item, own: counting, does, keepDraft, ended: (leaf, sentence) => setCode({ code: codeOfHex(leaf), sentence }), hasRung: hasRung.current,
+    told: (sentence) => { setClosed(null); setOutcome(`${time(new Date())}: ${sentence}`); },
   };
   const asked = isAsked(location.search) && viewsOf(me).includes("sheets") ? "sheets" : null;
   const view = chosen ?? item?.queue ?? asked ?? me.queue ?? viewsOf(me)[0] ?? "calls";
@@ -177,7 +175,7 @@ function App() {
           {refusal !== null && <Says what="wrong">{refusal}</Says>}
           {(desk.mailbox_silent_seconds ?? 0) > UNREAD_SECONDS && <Says what="again">{say.mailboxUnread(desk.mailbox_silent_seconds ?? 0)}</Says>}
           {own !== null && counting === null && <Says what="again">{say.keyWaits} {say.keyId(own.vkey.split("+")[1] ?? "")}</Says>}
-          {code !== null && item === null && <div class="panel done" role="status">{code.code === "" ? <p>{say.recorded}</p> : <><p>{say.received(code.place)}</p><span class="code">{code.code}</span></>}</div>}
+          {code !== null && item === null && <div class="panel done" role="status"><p>{code.sentence}</p><span class="code">{code.code}</span></div>}
           {outcome !== null && item === null && <Says what="done">{outcome}</Says>}
           {closed !== null && item === null && <p class="undo wait" role="status">{closed.says} <button class="plain" type="button" onClick={() => void does({ reopen: { item: closed.item } })}>{say.reopen}</button></p>}
         </div>

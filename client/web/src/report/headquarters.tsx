@@ -19,6 +19,11 @@ const say = words.report;
 /** The time between two requests for her place in the queue. */
 const LOOKS_MS = 5_000;
 
+function stateOf({ signatures, ahead, wait_seconds: seconds }: Call): string {
+  if (signatures > 1) return own.beingSigned;
+  return ahead === null ? say.callingNow : say.inQueue(ahead + 1, seconds === null ? null : Math.ceil(seconds / 60));
+}
+
 export function Telephone({ held, place }: { held: Held; place: Place }) {
   const [call, setCall] = useState<Call | null>(null);
   const [phone, setPhone] = useState("");
@@ -42,6 +47,12 @@ export function Telephone({ held, place }: { held: Held; place: Place }) {
     await ownCall(held, place).then(setCall, () => undefined);
   };
   useRepeated(() => void look(), LOOKS_MS);
+  // The code of her report appears at the top of the page.
+  const entered = useRef(call?.entered);
+  useEffect(() => {
+    if (entered.current !== undefined && typeof call?.entered === "string") scrollTo(0, 0);
+    entered.current = call?.entered;
+  }, [call?.entered]);
   const wish = (what: Wish): void => {
     wanted.current = what;
     setSending(true);
@@ -51,11 +62,10 @@ export function Telephone({ held, place }: { held: Held; place: Place }) {
     return (
       <>
         <Asked asked={call.asked} />
-        <p role="status"><strong>{call.ahead === null ? say.callingNow : say.inQueue(call.ahead + 1, call.wait_seconds === null ? null : Math.ceil(call.wait_seconds / 60))}</strong></p>
+        <p role="status"><strong>{stateOf(call)}</strong></p>
         <CallWord word={call.word} />
-        <p>{own.callSteps}</p>
-        <p>{say.pageIsFaster}</p>
-        <button class="plain" type="button" onClick={() => wish("no_call")}>{say.noCall}</button>
+        {!(call.signatures > 1) && <><p>{call.signatures === 1 ? own.secondCall : own.callSteps}</p><p>{say.pageIsFaster}</p></>}
+        {!(call.signatures > 0) && <button class="plain" type="button" onClick={() => wish("no_call")}>{say.noCall}</button>}
         <Question ask={(question) => wish({ answer: { question } })} />
       </>
     );

@@ -1,9 +1,9 @@
 /** How a chair reaches headquarters. The forms are loaded only when she opens them. */
-import { useRef, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { Says } from "../frame.tsx";
 import { useRepeated } from "../repeated.ts";
 import { words } from "../words/report/index.ts";
-import { type Call, type Place, ownCall } from "./call.ts";
+import { type Call, type Place, listeners, ownCall } from "./call.ts";
 import { useLoaded } from "./loaded.ts";
 import { followLog, readMessages, tellProgress } from "./progress.ts";
 import { type Held, kept } from "./storage.ts";
@@ -48,18 +48,21 @@ export function FromHeadquarters({ held, place }: { held: Held; place: Place }) 
     if (document.hidden && call !== null) return;
     void ownCall(held, place).then((found) => {
       followLog(place, found.origin ?? "");
-      setCall(found);
       return tellProgress(held, place);
     }).catch(() => undefined);
   };
+  useEffect(() => {
+    listeners.add(setCall);
+    return () => void listeners.delete(setCall);
+  }, []);
   const looking = useRef(look);
   looking.current = look;
   useRepeated(() => looking.current(), ASKS_MS, [place.unit]);
-  const hasMessages = (call?.messages ?? []).length > 0 || (call?.asked ?? []).length > 0 || kept(readMessages(place)) !== null;
+  const hasMessages = typeof call?.entered === "string" || (call?.messages ?? []).length > 0 || (call?.asked ?? []).length > 0 || kept(readMessages(place)) !== null;
   const parts = useLoaded(hasMessages ? () => import("./messages.tsx") : null);
   return (
     <>
-      {parts !== null && <><parts.Messages held={held} place={place} unread={call?.messages ?? []} /><parts.Asked asked={call?.asked ?? []} /></>}
+      {parts !== null && <><parts.Entered call={call} /><parts.Messages held={held} place={place} unread={call?.messages ?? []} /><parts.Asked asked={call?.asked ?? []} /></>}
       {call?.questions.map((question) => <Says key={question} what="again"><strong>{words.report.headquartersAsks}</strong> {question}</Says>)}
       {call !== null && (call.questions.length > 0 || (call.waits && call.asked?.length === 0)) && <CallWord word={call.word} />}
     </>

@@ -1,5 +1,6 @@
-/** Messages from headquarters to this chair. This part is loaded only if there are messages. */
+/** What headquarters tells this chair. This part is loaded only if there is something. */
 import { useEffect, useState } from "preact/hooks";
+import { codeOfHex } from "../receipt-code.ts";
 import { time } from "../words/report/index.ts";
 import type { Call, Place } from "./call.ts";
 import { say } from "./headquarters-words.ts";
@@ -64,3 +65,16 @@ const Text = ({ message }: { message: Message }) => (
 export const Asked = ({ asked }: { asked: Call["asked"] }) => (
   <>{(asked ?? []).map((question) => <p key={question} role="status"><strong>{say.youAsk}</strong> <span dir="auto">{question}</span> <span class="soft">{say.answerComes}</span></p>)}</>
 );
+
+/** The code of a report that operators have entered for her. It is hidden while they enter a newer one. */
+export function Entered({ call }: { call: Call | null }) {
+  if (typeof call?.entered !== "string" || call.signatures > 0) return null;
+  const code = codeOfHex(call.entered);
+  return (
+    <div class="panel done" role="status">
+      <p>{say.entered}</p>
+      <span class="code" translate={false}>{code}</span>
+      <p><a href={`/check#code=${code}`}>{say.checkEntered}</a></p>
+    </div>
+  );
+}

@@ -74,12 +74,15 @@ export function Night({ held, unit, opensAt, leave }: { held: Held; unit: SheetO
   if (isOther) return <><Says what="wrong">{say.otherElection(unit.rehearsal)}</Says><button class="second" type="button" onClick={leave}>{say.no}</button></>;
   if (step !== null) {
     return (
-      <Questions room={room} address={address} step={step} awarding={awarding} header={header} isCorrection={head !== null} isSigning={isSigning} isOvertaken={isOvertaken}
-        warning={isEarly && <SendEarly unit={unit} />}
-        send={() => {
-          setSigning(true);
-          void send().finally(() => setSigning(false));
-        }} />
+      <>
+        <Questions room={room} address={address} step={step} awarding={awarding} header={header} isCorrection={head !== null} isSigning={isSigning} isOvertaken={isOvertaken}
+          warning={isEarly && <SendEarly unit={unit} />}
+          send={() => {
+            setSigning(true);
+            void send().finally(() => setSigning(false));
+          }} />
+        {telephone}
+      </>
     );
   }
   if (newest !== undefined) {
