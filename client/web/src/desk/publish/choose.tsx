@@ -12,7 +12,7 @@ import { SignButton } from "../sign-button.tsx";
 import { type Act, actText, hasScope, type Kind, type Scope, scopeIn, totalsReason, written } from "./act.ts";
 import { namesOf } from "./effect.tsx";
 import { Preview } from "./preview.tsx";
-import { type Publisher, sentenceOf, useName, useOpenPrecincts } from "./publisher.tsx";
+import { type Publisher, sentenceOf, useName, useUnfinished } from "./publisher.tsx";
 import { say } from "./words.ts";
 
 const OUTDATED = "outdated";
@@ -64,7 +64,7 @@ export function Choose({
   const effect = useEffectOf(text);
   const exceptions = effect?.exceptions ?? [];
   const named = kind === "hold" || liftsHolds ? exceptions.map((exception) => exception.scope) : [];
-  const open = useOpenPrecincts(kind, effect);
+  const open = useUnfinished(desk, kind, effect);
   const sign = async (act: Act): Promise<void> => {
     setProblem(null);
     if (own === null) return setProblem(say.notConfirmed);

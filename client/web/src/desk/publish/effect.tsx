@@ -26,7 +26,6 @@ export function Remarks({ kind, effect, named }: { kind: Kind; effect: Effect; n
     kind,
     effect.exceptions.filter(({ scope }) => !named.includes(scope)),
   );
-  const missing = (effect.before?.units ?? 0) - (effect.before?.reported ?? 0);
   const early = effect.early.slice(0, MOST_NAMED).map(({ name }) => name);
   return (
     <>
@@ -34,9 +33,6 @@ export function Remarks({ kind, effect, named }: { kind: Kind; effect: Effect; n
       {covered.length > 0 && <p>{say.alsoByName(namesOf(covered))}</p>}
       {staying !== "" && <Says what="again">{staying}</Says>}
       {kind === "certify" && effect.before?.closed === false && <Says what="again">{say.closesToo}</Says>}
-      {kind === "close" && missing > 0 && (
-        <Says what="again">{say.incomplete(count(missing), count(effect.before?.under_review ?? 0))}</Says>
-      )}
       {early.length > 0 && <Says what="again">{say.early(count(effect.early.length), early.join(", "))}</Says>}
     </>
   );

@@ -12,7 +12,7 @@ import { SureButton } from "../sure.tsx";
 import { actIn, written } from "./act.ts";
 import { stateOf } from "./effect.tsx";
 import { Preview } from "./preview.tsx";
-import { type Publisher, sentenceOf, useName, useOpenPrecincts } from "./publisher.tsx";
+import { type Publisher, sentenceOf, useName, useUnfinished } from "./publisher.tsx";
 import { say } from "./words.ts";
 
 type Proposal = Desk["proposals"][number];
@@ -36,7 +36,7 @@ export function Waiting({
   const name = useName(act?.scope ?? { of: "all" }, counties);
   const effect = useEffectOf(textIn(proposal.note));
   const isOwn = proposal.number === desk.me?.number;
-  const open = useOpenPrecincts(act?.kind, effect);
+  const open = useUnfinished(desk, act?.kind, effect);
   if (act === null) return null;
   const scopes = named.map(({ note }) => written(actIn(note)?.scope ?? act.scope));
   const sentence = sentenceOf(act.kind, name, effect, scopes);
@@ -79,7 +79,7 @@ export function Waiting({
       </p>
       {effect !== null && effect.undoes > 0 && <Says what="wrong">{undoes(effect.undoes)}</Says>}
       <Preview act={act} effect={effect} named={scopes} now={shown} />
-      {!isOwn && open.field}
+      {(!isOwn || act.kind === "close") && open.field}
       {problem !== null && <Says what="wrong">{problem}</Says>}
       <div class="row go">
         {isOwn ? (

@@ -4,10 +4,11 @@ import { useEffect, useState } from "preact/hooks";
 import { get, type SheetOfUnit } from "../../api.ts";
 import type { Area, Totals } from "../../board/documents.ts";
 import { count } from "../../board/numbers.ts";
+import { Says } from "../../frame.tsx";
 import type { Effect } from "../act-effect.ts";
 import type { Does } from "../current-item.ts";
 import type { SigningKey } from "../keys.ts";
-import type { Desk } from "../session.ts";
+import type { Desk, Queue } from "../session.ts";
 import type { Kind, Scope } from "./act.ts";
 import { namesOf } from "./effect.tsx";
 import { say } from "./words.ts";
@@ -42,22 +43,39 @@ export function sentenceOf(kind: Kind, name: string, effect: Effect | null, name
   return say.does[kind](staying.length === 0 ? name : say.except(name, namesOf(staying)));
 }
 
-/** Results with precincts that are missing or under review are certified only if each publisher confirms these numbers. */
-export function useOpenPrecincts(
+/** What is unfinished, in sentences: precincts, and the work at headquarters that may become a report. */
+function unfinished({ queues }: Desk, effect: Effect): string {
+  const { units = 0, reported = 0, under_review: review = 0 } = effect.before ?? {};
+  const openIn = (name: Queue): number => {
+    const { waiting = 0, held = 0 } = queues.find(({ queue }) => queue === name) ?? {};
+    return waiting + held;
+  };
+  const open: [string, number][] = [
+    [say.open.missing, units - reported],
+    [say.open.review, review],
+    [say.open.calls, openIn("calls")],
+    [say.open.photos, openIn("photos")],
+  ];
+  return open.flatMap(([what, number]) => (number > 0 ? [`${what}: ${count(number)}.`] : [])).join(" ");
+}
+
+/** Publishers see what is unfinished before they close. To certify, each of them confirms these numbers. */
+export function useUnfinished(
+  desk: Desk,
   kind: Kind | undefined,
   effect: Effect | null,
 ): { isConfirmed: boolean; field: ComponentChildren } {
   const [confirmed, setConfirmed] = useState("");
-  const { units = 0, reported = 0, under_review: review = 0 } = effect?.before ?? {};
-  if (kind !== "certify" || units - reported + review === 0) return { isConfirmed: true, field: null };
-  const sentence = say.certifyAnyway(count(units - reported), count(review));
-  const isConfirmed = confirmed === sentence;
+  const open = effect === null ? "" : unfinished(desk, effect);
+  if (open === "" || kind !== "certify")
+    return { isConfirmed: true, field: open !== "" && kind === "close" && <Says what="again">{open}</Says> };
+  const isConfirmed = confirmed === open;
   return {
     isConfirmed,
     field: (
       <label class="tick again">
-        <input type="checkbox" checked={isConfirmed} onChange={() => setConfirmed(isConfirmed ? "" : sentence)} />
-        {sentence}
+        <input type="checkbox" checked={isConfirmed} onChange={() => setConfirmed(isConfirmed ? "" : open)} />
+        {`${open} ${say.certifyAnyway}`}
       </label>
     ),
   };
