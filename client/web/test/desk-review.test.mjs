@@ -4,7 +4,9 @@ import { after, before } from "node:test";
 import { hold, launch } from "./browser.mjs";
 import { button, enter, leave, next, say, signIn as sitDown, unitOf } from "./desks.mjs";
 import { cluster, kept, isolatedTest as test } from "./fixture.mjs";
+import { load } from "./load.mjs";
 
+const { publish } = await load('export { en as publish } from "./desk/publish/en.ts";');
 const desks = kept.headquarters;
 let browser;
 
@@ -126,6 +128,51 @@ test("a correction is checked on both screens, and each reviewer confirms the ru
 
   await ruth.goto(kept.board);
   await ruth.getByText(`${result.name} was corrected by two reviewers.`).waitFor();
+});
+
+test("a sheet that is not under review can be opened, and its correction names the certification", async () => {
+  const [paula, rita] = await Promise.all([sitDown(browser, desks.publishers[0], "desk 7"), reviewer(0)]);
+  const pedro = await sitDown(browser, desks.publishers[1], "desk 8");
+  const untyped = new RegExp(`${publish.open.photos}: \\d`);
+  await paula.getByLabel(publish.kinds.close).check();
+  await paula.getByLabel(publish.reason).fill("the night is over");
+  for (const [page, label] of [
+    [paula, publish.sign],
+    [pedro, publish.signToo],
+  ]) {
+    await page.getByText(untyped).waitFor();
+    await button(page, label).click();
+  }
+  await paula.getByLabel(publish.kinds.certify).check();
+  for (const [page, label] of [
+    [paula, publish.sign],
+    [pedro, publish.signToo],
+  ]) {
+    await page.getByLabel(untyped).check();
+    await hold(page, "desk-certify");
+    await button(page, label).click();
+  }
+  await pedro.getByText(publish.isCertified.certified).first().waitFor();
+
+  const { units } = await (await fetch(new URL("/v1/results?units=true", kept.board))).json();
+  const { name, unit, attendees, groups } = units.find((one) => one.standing === "received" && one.attendees > 0);
+  const people = rita.getByLabel(say.people, { exact: true }).filter({ visible: true });
+  await rita.locator(".bar button", { hasText: say.sheets.title }).click();
+  await rita.getByRole("searchbox").fill(unit);
+  await button(rita, name).click();
+  assert.equal(await people.inputValue(), String(attendees));
+  await hold(rita, "desk-sheet-figures");
+  await button(rita, say.sheets.correct).click();
+  await button(rita, say.correct).click();
+  await people.fill(String(attendees + 1));
+  await rita.getByText(say.keepsCertified).waitFor();
+  const winner = groups.find(({ delegates }) => delegates > 0);
+  await rita.getByLabel(`${winner.name}, ${say.first}`).fill(String(winner.first_alignment + 1));
+  await rita.getByText(say.changesCertified).waitFor();
+  await hold(rita, "desk-correct-certified");
+  await button(rita, say.cancel).click();
+  await button(rita, say.nothingToCorrect).click();
+  await rita.getByText(say.closed).waitFor();
 });
 
 test("a question to the chair is a call, and the review waits for her answer", async () => {

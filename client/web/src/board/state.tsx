@@ -9,10 +9,11 @@ const [FRESH_SECONDS, FRESH_SECONDS_POLLING] = [10, 30];
 
 export function State({ totals, live: { at, seconds, isPolling } }: { totals: Totals; live: Live }) {
   const tag = totals.whole.values.length === 0 ? "none" : isCertified(totals) ? "certified" : "unofficial";
+  const isWithheld = tag === "none" && totals.withheld.some(({ units }) => units > 0);
   const isOld = seconds > (isPolling ? FRESH_SECONDS_POLLING : FRESH_SECONDS);
   return (
     <p class="state">
-      <b class={`tag ${tag}`}>{words.tag[tag]}</b>
+      <b class={`tag ${tag}`}>{words.tag[isWithheld ? "withheld" : tag]}</b>
       <span class="updated">
         {(ARCHIVED_AT === null ? words.updated : words.archived)(time(at), day(at))}
         {isPolling && !isOld && ` · ${words.ago(seconds)}`}

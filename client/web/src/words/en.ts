@@ -7,7 +7,7 @@ const precincts = (units: number): string => one(units, "precinct", "precincts")
 export const en = {
   ...report,
 
-  tag: { none: "No results yet", unofficial: "Unofficial", certified: "Certified" },
+  tag: { none: "No results yet", withheld: "Withheld", unofficial: "Unofficial", certified: "Certified" },
   updated: (time: string, day: string) => `Updated ${time}, ${day}`,
   archived: (time: string, day: string) => `Archive. Figures of ${time}, ${day}`,
   ago: (seconds: number) => `${one(seconds, "second", "seconds")} ago`,
@@ -168,7 +168,7 @@ export const en = {
     void: "taken back",
     dispute: "dispute",
     answer: "answer",
-    recanvass: "sheet checked by two reviewers",
+    recanvass: "figures entered by two reviewers",
     recount: "recount",
     publish: "published",
     hold: "withheld",

@@ -8,7 +8,7 @@ const precincts = (units: number): string => one(units, "precinto", "precintos")
 export const es: Words = {
   ...report,
 
-  tag: { none: "Aún sin resultados", unofficial: "No oficial", certified: "Certificado" },
+  tag: { none: "Aún sin resultados", withheld: "Retenidos", unofficial: "No oficial", certified: "Certificado" },
   updated: (time, day) => `Actualizado: ${time}, ${day}`,
   archived: (time, day) => `Archivo. Cifras de: ${time}, ${day}`,
   ago: (seconds) => `hace ${one(seconds, "segundo", "segundos")}`,
@@ -175,7 +175,7 @@ export const es: Words = {
     void: "retirado",
     dispute: "impugnación",
     answer: "respuesta",
-    recanvass: "revisión de actas",
+    recanvass: "cifras introducidas por dos revisores",
     recount: "recuento",
     publish: "publicado",
     hold: "retenido",

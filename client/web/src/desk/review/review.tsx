@@ -7,6 +7,7 @@ import { openFindingsOf } from "../../findings.ts";
 import { Says } from "../../frame.tsx";
 import { words } from "../../words/index.ts";
 import { textIn } from "../act-effect.ts";
+import { ActButton } from "../button.tsx";
 import { type CurrentItem, useUnit } from "../current-item.ts";
 import { Ends, Remarks } from "../ends.tsx";
 import { type Cells, changesOf, figuresOn, sheetOf, UNREAD, unfinished } from "../figures.ts";
@@ -285,6 +286,11 @@ function Decide({ reviewed }: { reviewed: Reviewed }) {
           <button class="second" type="button" onClick={() => choose("hold")}>
             {say.hold}
           </button>
+          {unit.result.standing !== "held" && (
+            <ActButton does={does} act={{ end: { item: item.id, ending: "settled" } }}>
+              {say.nothingToCorrect}
+            </ActButton>
+          )}
         </div>
       </>
     ) : decision === "ask" ? (

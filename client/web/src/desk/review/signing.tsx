@@ -80,7 +80,8 @@ const shown = (total: string): string =>
 function OnTotals({ effect }: { effect: Effect | null }) {
   if (effect === null) return <p role="status">{words.waitingForNode}</p>;
   if (effect.refusal !== "") return <Says what="wrong">{effect.refusal}</Says>;
-  const { totals, leads, units } = effect;
+  const { totals, leads, units, after: night } = effect;
+  const wasHeld = units[0]?.standing_before === "held";
   return (
     <section class="effect">
       <h3>{say.onTotals}</h3>
@@ -100,7 +101,14 @@ function OnTotals({ effect }: { effect: Effect | null }) {
           {say.leadChanges(area, before.join(" = "), after.join(" = "))}
         </Says>
       ))}
-      {units[0] !== undefined && <p>{units[0].standing_after === "held" ? say.staysInReview : say.leavesReview}</p>}
+      {night != null && night.certification !== "none" && (
+        <Says what="again">{night.certification === "corrected" ? say.changesCertified : say.keepsCertified}</Says>
+      )}
+      {units[0]?.standing_after === "held" ? (
+        <p>{wasHeld ? say.staysInReview : say.entersReview}</p>
+      ) : (
+        wasHeld && <p>{say.leavesReview}</p>
+      )}
     </section>
   );
 }

@@ -49,7 +49,7 @@ export const sheets = {
   older: (time: string) => `more than ${time}`,
   channels: { web: "chair's page", phone: "telephone", photo: "photograph", paper: "paper" },
   none: "No sheet matches.",
-  close: "Close", review: "Review it", nothingOpen: "Nothing is open.",
+  close: "Close", review: "Review it", correct: "Open it to correct a figure", nothingOpen: "Nothing is open.",
   comments: "Comments", comment: "For everybody at headquarters", write: "Add comment", history: "History",
 };
 

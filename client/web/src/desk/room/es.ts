@@ -51,6 +51,6 @@ export const sheets: SheetsWords = {
   older: (time) => `más de ${time}`,
   channels: { web: "página del presidente", phone: "teléfono", photo: "fotografía", paper: "papel" },
   none: "Ninguna coincide.",
-  close: "Cerrar", review: "Revisarla", nothingOpen: "No hay nada pendiente.",
+  close: "Cerrar", review: "Revisarla", correct: "Abrirla para corregir una cifra", nothingOpen: "No hay nada pendiente.",
   comments: "Comentarios", comment: "Para todos en la sede", write: "Añadir comentario", history: "Historia",
 };

@@ -1,11 +1,15 @@
-/** One sheet: its open findings, headquarters' notes about it, and its history. */
+/** One sheet: its figures and open findings, headquarters' notes about it, and its history. */
 import { useEffect, useState } from "preact/hooks";
-import { type Unit, get, reasonOf } from "../../api.ts";
+import { type SheetOfUnit, type Unit, get, reasonOf } from "../../api.ts";
+import { parseRules } from "../../caucus/rules.ts";
 import { openFindingsOf } from "../../findings.ts";
 import { Says } from "../../frame.tsx";
 import { time, words } from "../../words/index.ts";
 import { ActButton } from "../button.tsx";
-import type { Does } from "../current-item.ts";
+import { type Does, useUnit } from "../current-item.ts";
+import { type Cells, sheetOf } from "../figures.ts";
+import { Grid } from "../grid.tsx";
+import { recordsOf } from "../review/records.tsx";
 import { type Desk, type OpenItem, type SheetNotes, read } from "../session.ts";
 import { say } from "../words.ts";
 
@@ -19,8 +23,10 @@ export function Sheet({ unit: id, desk, does, close }: { unit: string; desk: Des
     void get<Unit>(`/v1/units/${path}`).then(setUnit, fail);
     void read<SheetNotes>(`/v1/headquarters/sheets/${path}`).then(setNotes, fail);
   }, [desk]);
+  const place = useUnit({ unit: id });
   if (unit === null || notes === null) return <section class="sheet"><p role="status">{problem ?? words.waitingForNode}</p></section>;
   const open = openFindingsOf(unit);
+  const figures = recordsOf(unit).find(({ isCurrent }) => isCurrent)?.figures;
   const isHeld = unit.result.standing === "held";
   const reviews = desk.me?.role === "reviewer" || desk.me?.role === "supervisor";
   const nameOf = (key: string): string => notes.people[key.split("/").at(-1) ?? ""] ?? (key.split("/")[1] === unit.result.unit ? say.roomsCard : key.split("/").slice(1).join(" "));
@@ -29,9 +35,10 @@ export function Sheet({ unit: id, desk, does, close }: { unit: string; desk: Des
       <h2>{unit.result.name} <small>{id}</small> <button class="plain" type="button" onClick={close}>{say.sheets.close}</button></h2>
       <p><strong>{words.standing[unit.result.standing] ?? unit.result.standing}</strong></p>
       {open.map((sentence) => <Says key={sentence} what="again">{sentence}</Says>)}
-      {isHeld && reviews && <ActButton does={does} act={{ review: { unit: id } }}>{say.sheets.review}</ActButton>}
       {notes.items.map((item) => <p key={item.id}><Open item={item} desk={desk} people={notes.people} does={does} /></p>)}
       {open.length === 0 && !isHeld && notes.items.length === 0 && <p>{say.sheets.nothingOpen}</p>}
+      {reviews && figures !== undefined && <ActButton does={does} act={{ review: { unit: id } }}>{isHeld ? say.sheets.review : say.sheets.correct}</ActButton>}
+      {figures !== undefined && place !== null && <Figures place={place} cells={figures} />}
       <h3>{say.sheets.comments}</h3>
       {notes.comments.map(({ by, at, text }) => <p key={at}><strong>{by}</strong> <small>{time(new Date(at))}</small><br />{text}</p>)}
       <Write unit={id} does={does} />
@@ -46,6 +53,11 @@ export function Sheet({ unit: id, desk, does, close }: { unit: string; desk: Des
       </ol>
     </section>
   );
+}
+
+function Figures({ place, cells }: { place: SheetOfUnit; cells: Cells }) {
+  const rules = parseRules(place.rules);
+  return <Grid rules={rules} cells={cells} change={null} marked={[]} sheet={sheetOf(rules, cells, place)} />;
 }
 
 /** An open call, photograph or review of this precinct, with a button that opens it. */
