@@ -90,8 +90,8 @@ pub use views::history::ItemOfUnit;
 pub use views::item_view::{Difference, ItemView, QuestionView, RemarkView, SheetView};
 pub use views::open_items::{ItemKind, OpenItem, WaitReason};
 pub use views::responses::{
-    ActRefusal, CallStatus, CodeLookup, ListedScan, Machines, MessageToChair, Room, ScanList,
-    SheetNotes,
+    ActRefusal, CallStatus, CodeLookup, EnteredReport, ListedScan, Machines, MessageToChair, Room,
+    ScanList, SheetNotes,
 };
 
 /// The earlier name of [`DeskRequest`], which released functions of `client` take.

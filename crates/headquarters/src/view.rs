@@ -3,12 +3,9 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use caucus::UnitId;
 use hotline::CallId;
 use ledger::{Fault, RuleChange, Tables};
-use merkle::LeafHash;
 use note::{KeyId, KeyName, SignedNote, VerifierKey};
-use receipt::Leaf;
 use serde::{Deserialize, Serialize};
 
 use crate::answer::Refusal;
@@ -374,20 +371,6 @@ impl<'a, T: Tables> Headquarters<'a, T> {
             Some((call.unit.clone()?, standing))
         });
         Ok(standings.collect())
-    }
-
-    /// The leaf of a unit's current report, if operators have entered it. The chair's page has no receipt for it.
-    pub fn entered_report(&self, unit: &UnitId) -> Result<Option<LeafHash>, Fault> {
-        let ledger = self.rows.ledger();
-        let Some(head) = ledger.head(unit)? else {
-            return Ok(None);
-        };
-        let entry = ledger.leaf(head.index)?.unwrap_or_default();
-        let is_entered = matches!(
-            Leaf::parse_entry(&entry),
-            Ok((Leaf::Submission(report), _)) if report.channel.is_some()
-        );
-        Ok(is_entered.then_some(head.hash))
     }
 
     /// Checks a chair's question about the state of her call, a signed [`CallQuestion`], and

@@ -113,16 +113,26 @@ fn rank<T: Tables>(
     let head = row.head;
     let next = head.seq.checked_add(1) == Some(submission.seq);
     let names_head = submission.supersedes == Some(head.hash);
-    // A chair alone cannot replace figures that come from a review, recanvass or recount, or that are both verified and
-    // released.
-    let is_chairs = row.origin == HeadOrigin::Submitted
-        && !(sheet.standing() == Standing::Verified
-            && release::release_of(draft, unit)? == Release::Released);
-    Ok(if next && names_head && is_chairs {
+    Ok(if next && names_head && !is_settled(draft, unit, sheet)? {
         Rank::Extends
     } else {
         Rank::Rival
     })
+}
+
+/// A chair alone cannot replace figures that come from a review, recanvass or recount, or that are both verified and
+/// released.
+pub(crate) fn is_settled<T: Tables>(
+    tables: &T,
+    unit: &Unit,
+    sheet: &SheetRow,
+) -> Result<bool, Fault> {
+    let Some(row) = &sheet.head else {
+        return Ok(false);
+    };
+    Ok(row.origin != HeadOrigin::Submitted
+        || sheet.standing() == Standing::Verified
+            && release::release_of(tables, unit)? == Release::Released)
 }
 
 /// The hash of the voucher that the report uses, if it has one. A report taken by telephone must have one.

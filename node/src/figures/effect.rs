@@ -12,7 +12,7 @@ use merkle::{LeafIndex, sha256};
 use note::UnixSeconds;
 use proto::v1::{ActEffect, Exception, NightState, UnitEffect};
 use receipt::Leaf;
-use receipt::leaf::{Enrol, Gate, Role, Scope};
+use receipt::leaf::{Answered, Enrol, Gate, Role, Scope};
 
 use super::early;
 use crate::{Core, ReadError, ReadFor};
@@ -140,6 +140,13 @@ fn undone<T: Tables>(
     leaf: &Leaf,
     recorded_at: impl Fn(LeafIndex) -> Option<UnixSeconds>,
 ) -> Result<Option<UnixSeconds>, Fault> {
+    if let Leaf::Recanvass(again) | Leaf::Recount(again) = leaf
+        && again.adopt == Answered::Yes
+        && let Some(head) = view.head(&again.unit)?
+    {
+        let recorded = recorded_at(head.index).or(early::claimed(view, head.index)?);
+        return Ok(recorded.filter(|time| *time > again.header.time));
+    }
     let Some((gate, release)) = decision(leaf) else {
         return Ok(None);
     };

@@ -141,6 +141,9 @@ pub(super) struct Sheet {
     rules: String,
     /// The current report, if there is one.
     head: Option<HeadJson>,
+    /// Whether a correction counts only once reviewers take it: they have decided the figures, or these are verified
+    /// and published.
+    settled: bool,
 }
 
 /// `GET /v1/units/{unit}/sheet`
@@ -182,6 +185,7 @@ pub(super) async fn sheet(
             voters: size.filter(|_| !has_award),
             rules: rules.to_string(),
             head: view.head(&id)?.map(HeadJson::from),
+            settled: view.is_settled(unit)?,
         }))
     });
     let sheet = made.await?.ok_or_else(|| unknown(&unit))?;

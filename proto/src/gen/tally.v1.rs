@@ -2124,8 +2124,8 @@ pub struct ActEffect {
     /// For a certification: whether a result has changed since the totals that it names.
     #[prost(bool, tag = "10")]
     pub totals_outdated: bool,
-    /// For a publish or hold: when the act that it would undo was recorded, if that was after this one was made. In
-    /// Unix seconds; zero otherwise.
+    /// For a publish, a hold or new figures: when the act or report that it would undo was recorded, if that was after
+    /// this one was made. In Unix seconds; zero otherwise.
     #[prost(uint64, tag = "11")]
     pub undoes: u64,
     /// For an enrolment: the ids of other keys of the same name that stay in force.

@@ -163,8 +163,13 @@ impl<'e> Effect<'e> {
     pub(crate) fn overtaken(&self) -> Option<String> {
         let answer = self.answer;
         if answer.undoes > 0 {
-            let is_hold = matches!(self.leaf, Leaf::Hold(_));
-            let later = if is_hold { "published" } else { "withheld" };
+            let later = if matches!(self.leaf, Leaf::Recanvass(_) | Leaf::Recount(_)) {
+                "changed"
+            } else if matches!(self.leaf, Leaf::Hold(_)) {
+                "published"
+            } else {
+                "withheld"
+            };
             let time = timestamp(UnixSeconds::new(answer.undoes));
             return Some(format!(
                 "these results were {later} at {time}, after this act was made; it would undo that"

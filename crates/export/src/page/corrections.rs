@@ -34,6 +34,8 @@ struct FigureChange {
     schemars(rename = "PageCorrections")
 )]
 pub struct Corrections {
+    /// The size of the log that it shows.
+    tree_size: u64,
     /// The number of all changes.
     total: usize,
     /// The newest change first.
@@ -113,6 +115,7 @@ impl CorrectionLog {
         let changes = self.0.iter().rev().take(most.min(CHANGES));
         let changes = changes.filter_map(|change| Some(change.shown(view, roster.as_ref()?)));
         Ok(Corrections {
+            tree_size: view.tree_size()?.get(),
             total: self.0.len().min(CHANGES),
             changes: changes.collect::<Result<_, _>>()?,
         })

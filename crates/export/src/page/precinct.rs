@@ -39,6 +39,8 @@ struct ListedUnit {
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PagePrecinct"))]
 pub struct Precinct {
+    /// The size of the log that it shows.
+    tree_size: u64,
     id: String,
     name: String,
     /// The id of its county or pool.
@@ -150,6 +152,7 @@ impl Precinct {
         };
         let unit = &recorded.unit;
         Ok(Some(Self {
+            tree_size: view.tree_size()?.get(),
             id: id.to_string(),
             name: unit.name.clone(),
             area: unit.kind.area().to_owned(),

@@ -118,6 +118,8 @@ struct Hold {
     reason: String,
     /// The number of reported units that it keeps back.
     units: u64,
+    /// The index of its leaf. A document of a log without this leaf may show what is withheld.
+    leaf: u64,
 }
 
 impl Totals {
@@ -328,6 +330,7 @@ fn holds<T: Tables>(
             name: name.cloned().unwrap_or_default(),
             reason: reason.map(|it| it.to_string()).unwrap_or_default(),
             units,
+            leaf: leaf.get(),
         })
     });
     holds.collect()

@@ -26,8 +26,18 @@ pub struct CallStatus {
     pub progress: CallProgress,
     /// The messages that she has not read yet.
     pub messages: Vec<MessageToChair>,
-    /// The hash of the unit's current report in hexadecimal digits, if operators have entered it for her.
-    pub entered: Option<String>,
+    /// The unit's newest report, if operators have entered it for her. Her page has no receipt for it.
+    pub entered: Option<EnteredReport>,
+}
+
+/// A report that operators have entered from a call or a photograph.
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct EnteredReport {
+    /// The hash of its leaf, in hexadecimal digits.
+    pub leaf_hash: String,
+    /// Whether its figures are those that count.
+    pub counts: bool,
 }
 
 /// A message, with the data that her page needs to verify it.

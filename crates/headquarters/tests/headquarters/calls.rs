@@ -263,13 +263,6 @@ fn a_chair_learns_that_her_figures_are_signed() {
     }
 }
 
-#[test]
-fn a_chairs_own_report_is_not_one_that_operators_entered() {
-    let mut room = Room::with(&[]);
-    room.reports(0);
-    assert_eq!(room.view().entered_report(&room.unit(0)).unwrap(), None);
-}
-
 /// The operator has written a report with the voucher. A second person hears the figures read back and also writes them
 /// down. Once both have the same figures, the second person signs too.
 #[test]

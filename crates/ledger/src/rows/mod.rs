@@ -217,7 +217,7 @@ pub(crate) fn content_of<T: Tables>(tables: &T, leaf: &LeafRef) -> Result<Arc<Le
     })
 }
 
-fn leaf_ref<T: Tables>(tables: &T, index: LeafIndex) -> Result<LeafRef, Fault> {
+pub(crate) fn leaf_ref<T: Tables>(tables: &T, index: LeafIndex) -> Result<LeafRef, Fault> {
     let hash = NODES.get(tables, &(0, index.get()))?;
     let hash = hash.map(LeafHash::from_hash).ok_or(Fault::Corrupt {
         table: Table::Node,

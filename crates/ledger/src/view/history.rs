@@ -101,6 +101,20 @@ impl<T: Tables> View<'_, T> {
         Ok(trail)
     }
 
+    /// A unit's newest report if operators have entered it, and whether its figures are those that count.
+    pub fn entered_report(&self, id: &UnitId) -> Result<Option<(LeafRef, bool)>, Fault> {
+        let trail = rows::TRAILS.of(self.tables, &Scope::Unit(id.clone()))?;
+        for (index, ()) in trail.into_iter().rev() {
+            let leaf = rows::leaf_ref(self.tables, index)?;
+            if let Leaf::Submission(report) = &*rows::content_of(self.tables, &leaf)? {
+                let head = rows::sheet(self.tables, id)?.head;
+                let counts = head.is_some_and(|head| head.figures == index);
+                return Ok(report.channel.map(|_| (leaf, counts)));
+            }
+        }
+        Ok(None)
+    }
+
     fn leaf_change(&self, index: LeafIndex) -> Result<LeafChange, Fault> {
         let bytes = rows::leaf(self.tables, index)?.ok_or(Fault::Corrupt {
             table: Table::Leaf,

@@ -193,6 +193,11 @@ impl<'a, T: Tables> View<'a, T> {
         Ok(rows::sheet(self.tables, unit)?.head())
     }
 
+    /// Whether a correction would stand beside the unit's figures until reviewers decide, instead of replacing them.
+    pub fn is_settled(&self, unit: &Unit) -> Result<bool, Fault> {
+        crate::submit::is_settled(self.tables, unit, &rows::sheet(self.tables, &unit.id)?)
+    }
+
     /// A unit's standing.
     pub fn standing(&self, unit: &UnitId) -> Result<Standing, Fault> {
         Ok(rows::sheet(self.tables, unit)?.standing())

@@ -2,7 +2,7 @@
 
 use caucus::{Cell, ColumnId, CountyId, GroupId, Kind, Worksheet};
 use ledger::{Command, Memory, Outcome, UnixMillis};
-use receipt::leaf::{Answered, Close, CountAgain, Figures, Gate, StatedReason, Void};
+use receipt::leaf::{Close, CountAgain, Figures, Gate, StatedReason, Void};
 use testkit::{Fixture, Person};
 
 use super::*;
@@ -155,6 +155,21 @@ fn effect_names_the_later_act_that_an_old_one_would_undo() {
     night.publish(Scope::All);
     assert!(undoes(&night, Leaf::Hold(everywhere), made + 1));
     assert!(!undoes(&night, Leaf::Hold(in_county), made + 1));
+
+    let Gate { header, reason, .. } = night.gate(Scope::All);
+    let (made, (unit, _)) = (header.time.get(), night.precinct());
+    let correction = Leaf::Recanvass(Box::new(CountAgain {
+        header,
+        unit,
+        figures: Figures {
+            worksheet: Worksheet::new([], Vec::new()),
+            evidence: Vec::new(),
+        },
+        adopt: Answered::Yes,
+        reason,
+    }));
+    assert!(undoes(&night, correction.clone(), made + 1));
+    assert!(!undoes(&night, correction, made));
 }
 
 #[test]

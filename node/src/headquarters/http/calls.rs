@@ -7,16 +7,16 @@ use std::sync::Arc;
 use axum::extract::{Path, State};
 use axum::http::{Extensions, HeaderMap, StatusCode};
 use axum::response::Response;
-use headquarters::{CallStatus, MessageToChair};
+use headquarters::{CallStatus, EnteredReport, MessageToChair};
 
 use super::waiting::Waiting;
-use crate::Core;
 use crate::front::Caller;
 use crate::front::answer;
 use crate::front::claim::question;
 use crate::front::path::unit_id;
 use crate::front::problem::Problem;
 use crate::headquarters::work;
+use crate::{Core, ReadFor};
 
 /// `GET /v1/units/{unit}/call`. A caller without a signed request, such as a page of an earlier release, gets an empty
 /// status.
@@ -47,13 +47,16 @@ pub(crate) async fn call(
         enrolment: sent.enrolment.clone(),
     });
     let own = id.clone();
-    let entered = work::read(&core, move |work| work.entered_report(&own)).await?;
+    let entered = core.read_as(ReadFor::Chair, move |_, view| view.entered_report(&own));
     let call = CallStatus {
         origin: core.whoami.origin.to_string(),
         waits: standing.is_some(),
         progress: standing.cloned().unwrap_or_default(),
         messages: unread.collect(),
-        entered: entered.map(|leaf| leaf.to_hex()),
+        entered: entered.await?.map(|(leaf, counts)| EnteredReport {
+            leaf_hash: leaf.hash.to_hex(),
+            counts,
+        }),
     };
     Ok(answer::json(StatusCode::OK, &call))
 }
