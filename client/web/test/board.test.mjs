@@ -9,7 +9,7 @@ globalThis.navigator ??= { language: "en" };
 globalThis.location ??= new URL("http://127.0.0.1/");
 globalThis.document ??= { documentElement: {}, querySelector: () => null };
 const { headline, waitingHeadline, status, isCertified, rank, share, searchFor, ageOf, sentenceOf } = await load(`
-  export * from "./board/headline.ts"; export * from "./board/ranking.ts"; export * from "./board/search.ts"; export { ageOf } from "./board/live.ts";
+  export * from "./board/headline.ts"; export * from "./board/ranking.ts"; export * from "./board/search.ts"; export { ageOf } from "./board/documents.ts";
   export { share } from "./board/numbers.ts"; export * from "./words/index.ts";`);
 
 const group = (name, more = {}) => ({

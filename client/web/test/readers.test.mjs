@@ -159,11 +159,16 @@ isolatedTest("a hold removes figures and scans from the cache, and the page outl
   await page.locator(".map").waitFor();
   tally("hold", "--unit", unit, "--reason", "it is counted again", ...publishers);
   await hurry(page, page.getByText("it is counted again").first().waitFor());
+  await hurry(page, page.locator(".counties a").first().waitFor());
   await cluster.stop();
   await until("no scan is served without a node", async () => (await cache.ask(scan)).status >= 500);
   await page.reload();
   await page.getByRole("heading", { name: / leads .* by / }).waitFor();
   await page.locator(".counties a").first().waitFor();
+  assert.notEqual((await precinct()).sheet, null, "the cache has no copy from before the hold");
+  await page.goto(`${cache.address}/#unit=${unit}`);
+  await page.getByText("A part of this page cannot be loaded now.").waitFor();
+  assert.equal(await page.getByRole("table").count(), 0);
   await page.route("**/v1/page/totals", (route) => route.abort());
   await hurry(page, page.getByText(/^! These figures are \d+ \w+ old$/).waitFor());
   assert.deepEqual([[...hosts], page.faults], [[cache.address], []]);

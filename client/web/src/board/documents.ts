@@ -1,6 +1,7 @@
 /** The documents of the results page, and where they come from: a node, a cache in front of the nodes, or an archive. */
-import { useEffect, useRef, useState } from "preact/hooks";
-import { get, Refused } from "../api.ts";
+import { createContext } from "preact";
+import { useContext, useEffect, useRef, useState } from "preact/hooks";
+import { ask, Refused } from "../api.ts";
 import type { components } from "../schema.d.ts";
 
 type Schemas = components["schemas"];
@@ -31,15 +32,51 @@ const PAUSE_MS = 15_000;
 /** A cache may answer with a copy from before the newest totals, so a document is requested again after this time. */
 const CACHED_MS = 4_000;
 
+/** The age of an answer in milliseconds, by the servers' clocks. Some caches renew `Date`; the others send `Age`. */
+export function ageOf(headers: Headers): number {
+  const number = (name: string): number => Number(headers.get(name) ?? 0);
+  const since = Date.parse(headers.get("date") ?? "") - 1000 * Number(headers.get("tally-as-of") ?? Number.NaN);
+  return Math.max(1000 * number("age") + number("tally-leader-heard-ms-ago"), Number.isNaN(since) ? 0 : since);
+}
+
+/** A document that lags behind the totals: when it was current, or that none can be had. */
+export type Lag = Date | "missing";
+
+/** Receives the lag of each document on the page; null once it has none. */
+export const Lags = createContext<(path: string, lag: Lag | null) => void>(() => undefined);
+
+interface Copy<T> {
+  path: string;
+  document: T | "unknown";
+  /** The size of the log that it shows, and when a node last confirmed that. */
+  size: number;
+  at: Date | null;
+}
+
+async function copyOf<T>(path: string): Promise<Copy<T> | null> {
+  try {
+    const answer = await ask(path, { headers: { accept: "application/json" } });
+    const document = (await answer.json()) as T & { tree_size?: number };
+    const asOf = Number(answer.headers.get("tally-as-of"));
+    const at = ageOf(answer.headers) > PAUSE_MS && asOf > 0 ? new Date(1000 * asOf) : null;
+    return { path, document, size: document.tree_size ?? Number.POSITIVE_INFINITY, at };
+  } catch (error) {
+    const isUnknown = error instanceof Refused && [400, 404].includes(error.status);
+    return isUnknown ? { path, document: "unknown", size: Number.POSITIVE_INFINITY, at: null } : null;
+  }
+}
+
 /**
  * A document that follows the totals. Null until it arrives, and "unknown" if no node has it. After a hold or a
- * publication it is requested at once.
+ * publication it is requested at once. A cache without nodes has old copies, and none from before a hold is shown.
  */
 export function useDocument<T>(path: string | null, totals: Totals): T | "unknown" | null {
-  const [found, setFound] = useState<{ path: string; document: T | "unknown" } | null>(null);
+  const [found, setFound] = useState<Copy<T> | null>(null);
+  const [failed, setFailed] = useState<string | null>(null);
   const size = useRef(totals.tree_size);
   size.current = totals.tree_size;
-  const shown = [totals.election, totals.whole.values.length, ...totals.withheld.map(({ scope }) => scope)].join();
+  const held = Math.max(-1, ...totals.withheld.map(({ leaf }) => leaf));
+  const shown = [totals.election, totals.whole.values.length, held, totals.withheld.length].join();
   const isFirst = useRef(true);
   useEffect(() => {
     if (path === null) return;
@@ -49,15 +86,13 @@ export function useDocument<T>(path: string | null, totals: Totals): T | "unknow
     const look = async (pause: number): Promise<void> => {
       const asked = size.current;
       if (sizes.some((one) => one !== asked) && (sizes[0] === -1 || !document.hidden)) {
-        const answer = await get<T>(path).catch((error: unknown) =>
-          error instanceof Refused && [400, 404].includes(error.status) ? ("unknown" as const) : null,
-        );
-        if (answer !== null && isWanted) {
-          setFound({ path, document: answer });
-          sizes = [sizes[1] ?? -1, asked];
-        }
+        const copy = await copyOf<T>(path);
+        if (!isWanted) return;
+        setFailed(copy === null || copy.size <= held ? path : null);
+        if (copy !== null) setFound(copy);
+        if (copy !== null && copy.size > held) sizes = [sizes[1] ?? -1, copy.at === null ? asked : copy.size];
       }
-      if (isWanted) timer = window.setTimeout(() => void look(PAUSE_MS), sizes[0] === -1 ? CACHED_MS : pause);
+      timer = window.setTimeout(() => void look(PAUSE_MS), sizes[0] === -1 ? CACHED_MS : pause);
     };
     isFirst.current = false;
     void look(CACHED_MS);
@@ -66,7 +101,15 @@ export function useDocument<T>(path: string | null, totals: Totals): T | "unknow
       window.clearTimeout(timer);
     };
   }, [path, shown]);
-  return found?.path === path ? found.document : null;
+  const copy = found?.path === path && found.size > held ? found : null;
+  const lag = copy === null ? (failed === path ? "missing" : null) : copy.size < totals.tree_size ? copy.at : null;
+  const tell = useContext(Lags);
+  useEffect(() => {
+    if (path === null || lag === null) return;
+    tell(path, lag);
+    return () => tell(path, null);
+  }, [path, lag]);
+  return copy?.document ?? null;
 }
 
 /** A document that every election has. */

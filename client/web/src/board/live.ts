@@ -10,7 +10,7 @@ import { ask } from "../api.ts";
 import { about, follow, type Stream } from "../stream.ts";
 import { learnNodes } from "../submission/nodes.ts";
 import { showTimesIn } from "../words/language.ts";
-import { ARCHIVED_AT, pathOf, type Totals } from "./documents.ts";
+import { ARCHIVED_AT, ageOf, pathOf, type Totals } from "./documents.ts";
 
 export interface Live {
   /** Null until the first answer. */
@@ -38,13 +38,6 @@ const SLEPT_MS = 6_000;
 function agingFrom(behind: number): () => number {
   const [ticks, day] = [performance.now(), Date.now()];
   return () => Math.max(performance.now() - ticks, Date.now() - day) + behind;
-}
-
-/** The age of an answer in milliseconds, by the servers' clocks. Some caches renew `Date`; the others send `Age`. */
-export function ageOf(headers: Headers): number {
-  const number = (name: string): number => Number(headers.get(name) ?? 0);
-  const since = Date.parse(headers.get("date") ?? "") - 1000 * Number(headers.get("tally-as-of") ?? Number.NaN);
-  return Math.max(1000 * number("age") + number("tally-leader-heard-ms-ago"), Number.isNaN(since) ? 0 : since);
 }
 
 /** Passes each new state to `show`. Returns the function that ends this. */

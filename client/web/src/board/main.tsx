@@ -1,17 +1,17 @@
 /** The results page. The public, campaigns and the press see the same figures at the same time. */
 import { type ComponentChildren, render } from "preact";
-import { useEffect, useLayoutEffect, useState } from "preact/hooks";
+import { useCallback, useEffect, useLayoutEffect, useState } from "preact/hooks";
 import { Frame } from "../frame.tsx";
 import { useRenewal } from "../renewal.ts";
 import { words } from "../words/index.ts";
 import { METHOD } from "./addresses.ts";
 import { AllChanges } from "./changes.tsx";
 import { CountyPage } from "./county.tsx";
-import { ARCHIVED_AT, type Counties, PRESS_FILE, pathOf, type Totals, useKnown } from "./documents.ts";
+import { ARCHIVED_AT, type Counties, type Lag, Lags, PRESS_FILE, pathOf, type Totals, useKnown } from "./documents.ts";
 import { Front, Method, Waiting } from "./front.tsx";
 import { isCertified } from "./headline.ts";
 import { OpenUnits } from "./lists.tsx";
-import { type Live, useLive } from "./live.ts";
+import { useLive } from "./live.ts";
 import { PrecinctPage } from "./precinct.tsx";
 import { setsOf } from "./ranking.ts";
 import { State } from "./state.tsx";
@@ -30,6 +30,8 @@ const LINKS =
 function ResultsPage() {
   const live = useLive();
   const { totals } = live;
+  const [lags, setLags] = useState<Record<string, Lag | null>>({});
+  const tell = useCallback((path: string, lag: Lag | null) => setLags((all) => ({ ...all, [path]: lag })), []);
   useRenewal(() => ARCHIVED_AT === null);
   return (
     <Frame place={totals} kind="results" links={LINKS} footer={totals !== null && <Footer totals={totals} />}>
@@ -39,14 +41,16 @@ function ResultsPage() {
           <p role="status">{words.waitingForNode}</p>
         </>
       ) : (
-        <Part totals={totals} live={live} />
+        <Lags.Provider value={tell}>
+          <Part totals={totals} state={<State totals={totals} live={live} lags={Object.values(lags)} />} />
+        </Lags.Provider>
       )}
     </Frame>
   );
 }
 
 /** The part of the results that the address names. */
-function Part({ totals, live }: { totals: Totals; live: Live }) {
+function Part({ totals, state }: { totals: Totals; state: ComponentChildren }) {
   const place = usePlace();
   const [chosen, choose] = useState("");
   const unit = place.get("unit");
@@ -60,7 +64,6 @@ function Part({ totals, live }: { totals: Totals; live: Live }) {
   const sets = setsOf(totals);
   const set = sets.find(({ id }) => id === chosen) ?? sets[0];
   if (set === undefined) return null;
-  const state = <State totals={totals} live={live} />;
   const inner = (look: string, page: ComponentChildren) => (
     <div class={look}>
       <p class="back quiet">
@@ -72,6 +75,7 @@ function Part({ totals, live }: { totals: Totals; live: Live }) {
   );
   if (unit !== null) return inner("column", <PrecinctPage id={unit} totals={totals} />);
   if (area !== undefined) return inner("", <CountyPage totals={totals} area={area} choice={{ set, choose }} />);
+  if (place.has("county") && counties === null) return inner("", <p role="status">{words.waitingForNode}</p>);
   if (place.has("open")) return inner("column", <OpenUnits totals={totals} areas={areas} />);
   if (place.has("corrections")) return inner("column", <AllChanges totals={totals} />);
   if (place.has("counted")) return inner("column", <Method totals={totals} />);

@@ -1,13 +1,17 @@
 /** The line above a headline: how official the figures are, and how old. */
 import { day, time, words } from "../words/index.ts";
-import { ARCHIVED_AT, type Totals } from "./documents.ts";
+import { ARCHIVED_AT, type Lag, type Totals } from "./documents.ts";
 import { isCertified } from "./headline.ts";
 import type { Live } from "./live.ts";
 
 /** Figures count as old after this many seconds. A page that polls is always some seconds behind. */
 const [FRESH_SECONDS, FRESH_SECONDS_POLLING] = [10, 30];
 
-export function State({ totals, live: { at, seconds, isPolling } }: { totals: Totals; live: Live }) {
+/** The time and the age are those of the oldest document on the page. */
+export function State({ totals, live, lags }: { totals: Totals; live: Live; lags: readonly (Lag | null)[] }) {
+  const at = lags.reduce<Date>((oldest, lag) => (lag instanceof Date && lag < oldest ? lag : oldest), live.at);
+  const seconds = live.seconds + Math.floor((live.at.getTime() - at.getTime()) / 1000);
+  const { isPolling } = live;
   const tag = totals.whole.values.length === 0 ? "none" : isCertified(totals) ? "certified" : "unofficial";
   const isWithheld = tag === "none" && totals.withheld.some(({ units }) => units > 0);
   const isOld = seconds > (isPolling ? FRESH_SECONDS_POLLING : FRESH_SECONDS);
@@ -21,6 +25,11 @@ export function State({ totals, live: { at, seconds, isPolling } }: { totals: To
       {isOld && (
         <strong class="old" role="status">
           ! {words.old(seconds)}
+        </strong>
+      )}
+      {lags.includes("missing") && (
+        <strong class="old" role="status">
+          ! {words.partMissing}
         </strong>
       )}
     </p>
