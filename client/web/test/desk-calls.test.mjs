@@ -4,6 +4,7 @@ import { after, before } from "node:test";
 import { hold, launch, open } from "./browser.mjs";
 import {
   button,
+  emptyQueue,
   figuresOf,
   gridIsReady,
   leave,
@@ -54,21 +55,6 @@ async function correctedOf(unit) {
 /** The number of items that the person has finished tonight, from the bar. */
 const doneBy = async (page) => Number(/(\d+) done/.exec(await page.locator(".bar .end").textContent())[1]);
 
-/** Closes all waiting calls, so that each test knows which call comes next. */
-async function emptyQueue(page) {
-  const [none, closed] = [page.getByText(say.nothing.calls), page.locator(".station")];
-  await cluster.settle();
-  const { queues } = await (await fetch(new URL("/v1/headquarters", kept.board))).json();
-  const { waiting, later } = queues.find(({ queue }) => queue === "calls");
-  for (let left = waiting - later; left > 0; left--) {
-    await next(page, "calls");
-    await closed.waitFor();
-    await leave(page, say.settled);
-    await page.getByText(say.closed).waitFor();
-  }
-  await none.waitFor();
-}
-
 const trailOf = async (unit) => (await (await fetch(new URL(`/v1/units/${unit}`, kept.board))).json()).trail;
 
 /** Clicks into the field for the people present, and types another figure. */
@@ -82,6 +68,7 @@ const operatorAt = (desk) => signIn(desks.operators[desk - 1], `desk ${desk}`, {
 /** Two operators, with no call waiting. */
 async function twoOperators() {
   const [ana, jo] = await Promise.all([1, 2].map(operatorAt));
+  await cluster.settle();
   await emptyQueue(ana);
   return [ana, jo];
 }
@@ -355,6 +342,7 @@ test("a call fits on a laptop and on a tablet, with 12 groups and with 30", asyn
 
 test("a chair asks to be called, and the operator sees her number and the word on her page", async () => {
   const ana = await operatorAt(1);
+  await cluster.settle();
   await emptyQueue(ana);
   const page = await open(browser, kept.chair);
   await page.getByText(en.report.help, { exact: true }).click();

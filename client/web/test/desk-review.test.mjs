@@ -1,9 +1,9 @@
 // Headquarters: reviews.
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
-import { hold, launch } from "./browser.mjs";
-import { button, enter, leave, next, say, signIn as sitDown, unitOf } from "./desks.mjs";
-import { cluster, kept, isolatedTest as test } from "./fixture.mjs";
+import { hold, launch, open } from "./browser.mjs";
+import { button, emptyQueue, enter, leave, next, say, signIn as sitDown, unitOf, voucherOf } from "./desks.mjs";
+import { cluster, kept, unit as own, isolatedTest as test } from "./fixture.mjs";
 import { load } from "./load.mjs";
 
 const { publish } = await load('export { en as publish } from "./desk/publish/en.ts";');
@@ -27,6 +27,26 @@ async function confirmAll(page, label) {
     assert.ok(await button(page, label).isDisabled(), "a finding is not confirmed yet");
     await box.check();
   }
+}
+
+/** Two operators take a chair's new number of people. Each reads `effect` before signing. */
+async function callIn([ana, jo], unit, people, voucher, effect) {
+  await button(ana, say.takeCall).click();
+  await ana.getByLabel(say.voucher).fill(voucherOf(unit, voucher));
+  await ana.keyboard.press("Enter");
+  for (const page of [ana, jo]) {
+    await button(page, say.changesSome).click();
+    await page.getByLabel(say.people, { exact: true }).fill(String(people));
+    await button(page, page === ana ? say.readBack : say.compare).click();
+    await page.getByText(effect).waitFor();
+    await page.locator("[data-signs]").click();
+    if (page === jo) break;
+    await button(ana, say.endCall).click();
+    await ana.getByText(say.secondCalls).waitFor();
+    await next(jo, "calls");
+    await button(jo, say.hasAnswered).click();
+  }
+  await jo.locator(".code").waitFor();
 }
 
 before(async () => {
@@ -173,6 +193,47 @@ test("a sheet that is not under review can be opened, and its correction names t
   await button(rita, say.cancel).click();
   await button(rita, say.nothingToCorrect).click();
   await rita.getByText(say.closed).waitFor();
+});
+
+test("a report that comes during a review is shown to its signers, and a later call does not replace their figures", async () => {
+  const [rita, ruth] = await Promise.all([0, 1].map(reviewer));
+  const { name, attendees } = (await unitSeen(own)).result;
+  await rita.locator(".bar button", { hasText: say.sheets.title }).click();
+  await rita.getByRole("searchbox").fill(own);
+  await button(rita, name).click();
+  await button(rita, say.sheets.correct).or(button(rita, say.sheets.review)).click();
+  await button(rita, say.correct).click();
+  await rita.getByLabel(say.people, { exact: true }).fill(String(attendees + 1));
+  await rita.getByLabel(say.reason).fill("one more signed in");
+  await rita.locator(".effect").waitFor();
+  for (const box of await rita.getByRole("checkbox").all()) await box.check();
+  await button(rita, say.propose).click();
+  await rita.getByText(say.waitsForReviewer).waitFor();
+  await next(ruth, "review");
+  await ruth.getByText(say.changed(say.people, attendees, attendees + 1)).waitFor();
+
+  const operators = await Promise.all([0, 1].map((one) => sitDown(browser, desks.operators[one], `desk ${one + 1}`)));
+  await emptyQueue(operators[0]);
+  await callIn(operators, own, attendees + 2, 0, /This changes the report of/);
+  await ruth.getByText(say.newFigures).waitFor();
+  await ruth.getByText(say.changed(say.people, attendees + 2, attendees + 1)).waitFor();
+  await ruth.getByLabel(/Signing replaces them/).waitFor();
+  await confirmAll(ruth, say.agree);
+  await hold(ruth, "desk-review-overtaken");
+  await button(ruth, say.agree).click();
+  await ruth.getByText(say.decisionRecorded).waitFor();
+  await cluster.settle();
+
+  await callIn(operators, own, attendees + 3, 1, /count only if reviewers take them/);
+  await operators[1].getByText(say.besideReport(name)).waitFor();
+  await cluster.settle();
+  const phone = await open(browser, kept.chair);
+  await phone.getByText(/Other figures count for your precinct now/).waitFor();
+  await phone.getByText(/replaces it only if reviewers agree/).waitFor();
+  assert.equal(await phone.locator(".code").textContent(), await operators[1].locator(".code").textContent());
+  await hold(phone, "report-entered-beside");
+  await phone.locator(".panel a").click();
+  await phone.getByRole("heading", { name: "No longer counts" }).waitFor();
 });
 
 test("a question to the chair is a call, and the review waits for her answer", async () => {

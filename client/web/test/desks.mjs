@@ -90,9 +90,9 @@ export async function type(page, figures) {
 }
 
 /** A code from the sealed card of a unit, from the folder of this desk's election. */
-export function voucherOf(unit) {
+export function voucherOf(unit, number = 0) {
   const folder = /\. '?([^']*)\/tally\.env/.exec(kept.commands[0])[1];
-  return execFileSync("sh", ["-c", `head -1 "${folder}/chairs/${unit}.vouchers"`], { encoding: "utf8" }).trim();
+  return execFileSync("sh", ["-c", `sed -n ${number + 1}p "${folder}/chairs/${unit}.vouchers"`], { encoding: "utf8" }).trim();
 }
 
 /** Takes the next item of a queue. */
@@ -109,4 +109,18 @@ export async function read(person, figures) {
     if (figure !== 0) await person.type(String(figure));
     await person.press("Enter");
   }
+}
+
+/** Closes all waiting calls, so that each test knows which call comes next. */
+export async function emptyQueue(page) {
+  const [none, closed] = [page.getByText(say.nothing.calls), page.locator(".station")];
+  const { queues } = await (await fetch(new URL("/v1/headquarters", kept.board))).json();
+  const { waiting, later } = queues.find(({ queue }) => queue === "calls");
+  for (let left = waiting - later; left > 0; left--) {
+    await next(page, "calls");
+    await closed.waitFor();
+    await leave(page, say.settled);
+    await page.getByText(say.closed).waitFor();
+  }
+  await none.waitFor();
 }

@@ -85,7 +85,10 @@ function answerOf({ found: { verdict, leaf, checks, code } }: Checked, name: str
       if (verdict.lost !== null) return ["again", say.lost];
       if (leaf === null) return ["done", [say.genuine, say.unread(code), ""]];
       if (name === null) return ["done", [say.genuine, say.entry(null), ""]];
-      if (checks.some(({ name: step, result }) => step === "author" && result !== "passed")) return ["again", [say.recorded, say.unknownSigner(name), ""]];
+      if (checks.some(({ name: step, result }) => step === "author" && result !== "passed")) {
+        // People at headquarters make their keys during the night, so the election's files never have them.
+        return leaf.signers.who === "role" ? ["done", [say.recorded, sentenceOf(leaf.type, false, name), say.admittedSigners]] : ["again", [say.recorded, say.unknownSigner(name), ""]];
+      }
       return ["done", [say.genuine, sentenceOf(leaf.type, leaf.signers.who === "chair", name), ""]];
   }
 }

@@ -28,6 +28,7 @@ export const en = {
   entry: (unit: string | null) => `The election's log has exactly this entry${unit === null ? "" : ` about ${unit}`}.`,
   outdated: "No longer counts",
   recorded: "Recorded",
+  admittedSigners: "The nodes have checked who signed them. This page cannot, because the signers were admitted after the election was set up.",
   unknownSigner: (unit: string) => `The log has exactly these numbers for ${unit}. This page cannot check who signed them, because the key was added later. Ask headquarters.`,
   unread: (code: string) => `The log has a report with the code ${code}. To see its numbers, connect to a network and check again.`,
   lost: ["Genuine, but lost", "Headquarters had to repair its log, and this report is no longer in it.", "Send the report again, or call headquarters."] as Told,

@@ -25,6 +25,7 @@ export const es: CheckWords = {
   entry: (unit) => `El registro de la elección tiene exactamente esta entrada${unit === null ? "" : ` sobre ${unit}`}.`,
   outdated: "Ya no cuenta",
   recorded: "Registrado",
+  admittedSigners: "Los nodos comprobaron quién los firmó. Esta página no puede, porque los firmantes fueron admitidos después de preparar la elección.",
   unknownSigner: (unit) => `El registro tiene exactamente estos números para ${unit}. Esta página no puede comprobar quién los firmó, porque la clave se agregó después. Pregunte a la sede.`,
   unread: (code) => `El registro tiene un reporte con el código ${code}. Para ver sus números, conéctese a una red y compruebe otra vez.`,
   lost: ["Auténtico, pero perdido", "La sede tuvo que reparar su registro, y este reporte ya no está allí.", "Envíe el reporte otra vez o llame a la sede."],

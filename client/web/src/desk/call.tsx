@@ -103,9 +103,10 @@ type Progress = "new" | "typing" | "typed" | "compared" | "settled";
 function Sheet({ line, unit }: { line: Line; unit: SheetOfUnit }) {
   const { current, head, isOnLine } = line;
   const { desk, item, does, ended } = current;
-  const entry = useEntry(current, unit, (leaf) =>
-    ended(leaf, isOnLine ? say.received(unit.name) : say.callWithCode(unit.name, numbersOf(item)[0]?.phone ?? null)),
-  );
+  const entry = useEntry(current, unit, (leaf, isRival) => {
+    const tellCode = isOnLine ? say.readCode : say.callWithCode(numbersOf(item)[0]?.phone ?? null);
+    ended(leaf, `${(isRival ? say.besideReport : say.photoReported)(unit.name)} ${tellCode}`);
+  });
   const { rules, cells, change, tell } = entry;
   const reported = useReported(unit);
   const [progress, setProgress] = useState<Progress>("new");
@@ -178,7 +179,7 @@ function Sheet({ line, unit }: { line: Line; unit: SheetOfUnit }) {
     <Says what="again">
       {changes.length === 0
         ? say.sameAsReported(reported.at)
-        : `${say.replaces(reported.at)} ${changes.map(({ label, was, is }) => say.changed(label, was, is)).join("; ")}`}
+        : `${(unit.settled ? say.asksReviewers : say.replaces)(reported.at)} ${changes.map(({ label, was, is }) => say.changed(label, was, is)).join("; ")}`}
     </Says>
   );
   // A report may only be replaced once this page has shown it.
@@ -243,7 +244,7 @@ function Sheet({ line, unit }: { line: Line; unit: SheetOfUnit }) {
         <div class="row">
           {isShown && (
             <SignButton kind={changes?.length === 0 && !isSecond ? "second" : ""} sign={sign}>
-              {changes === null || changes.length === 0 ? say.signAndSend : say.signChange}
+              {changes === null || changes.length === 0 || unit.settled ? say.signAndSend : say.signChange}
             </SignButton>
           )}
           {changes?.length === 0 && !isSecond && (

@@ -36,11 +36,11 @@ export interface Entry {
   signing: (work: (key: SigningKey) => Promise<void>) => () => void;
 }
 
-/** `recorded` receives the leaf of a note that is on record. */
+/** `recorded` receives the leaf of a note that is on record, and whether other figures go on counting. */
 export function useEntry(
   { item, own, does, keepDraft }: CurrentItem,
   unit: SheetOfUnit,
-  recorded: (leaf: string) => void,
+  recorded: (leaf: string, isRival: boolean) => void,
 ): Entry {
   const rules = parseRules(unit.rules);
   const [cells, setCells] = useState<Cells>(item.typed?.cells ?? {});
@@ -77,7 +77,7 @@ export function useEntry(
     const result = await recorder.record(note);
     if (result === null) return;
     if ("why" in result) return tell(result.why);
-    if ((await endRecorded(does, item.id, result.leaf)) !== null) recorded(result.leaf);
+    if ((await endRecorded(does, item.id, result.leaf)) !== null) recorded(result.leaf, result.isRival);
   };
   const sheet = (): Sheet => sheetOf(rules, typed.current, unit);
 

@@ -111,8 +111,8 @@ function Read({
   screen: Screen;
 }) {
   const { item, does, told } = current;
-  const entry = useEntry(current, unit, () =>
-    told(reported === null ? say.photoReported(unit.name) : say.photoCompared(unit.name)),
+  const entry = useEntry(current, unit, (_, isRival) =>
+    told(reported === null && !isRival ? say.photoReported(unit.name) : say.photoCompared(unit.name)),
   );
   const { rules, cells, tell } = entry;
   /** Whether the sheet has come back to a reader because the other one insists on other figures. */

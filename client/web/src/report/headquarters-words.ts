@@ -4,10 +4,15 @@ import { language } from "../words/report/index.ts";
 export const en = {
   told: "Headquarters sees that this card was opened, whether you have practised, and which of its messages you have read. It sees nothing that you type before you send your report.",
   fromHeadquarters: "From headquarters",
-  callSteps: "To report by telephone, have your paper sheet and a telephone code ready. You get two calls: a second person calls with the same word and takes your figures again. Your report counts after that call.",
-  secondCall: "The first operator has your figures. They do not count yet: a second person takes them again.",
-  beingSigned: "Both operators have your figures. They count once this page shows a code.",
+  callSteps:
+    "To report by telephone, have your paper sheet and a telephone code ready. You get two calls: a second person calls with the same word and takes your figures again. Your report is recorded after that call.",
+  secondCall: "The first operator has your figures. They are not recorded yet: a second person takes them again.",
+  beingSigned: "Both operators have your figures. They are recorded once this page shows a code.",
   entered: "Headquarters has recorded your report from your call or photograph. Write this code on the paper sheet:",
+  othersCount:
+    "Other figures count for your precinct now: reviewers have changed yours, or still compare them. If you disagree, ask headquarters.",
+  needsReviewers:
+    "Headquarters has checked your precinct's report. What you send now replaces it only if reviewers agree.",
   checkEntered: "Check the figures that were recorded",
   sending: "Sending your request …",
   haveRead: "I have read this",
@@ -19,10 +24,15 @@ export const en = {
   askQuestion: "Send the question",
   youAsk: "You ask:",
   answerComes: "Nobody has answered yet.",
-  readyOffline: "Ready without a network: this browser has your card and your sheet. Use the same browser on the night.",
-  notOpen: (opens: string) => `The night begins on ${opens}. A report that you send now is not practice: it counts as your precinct's result.`,
+  readyOffline:
+    "Ready without a network: this browser has your card and your sheet. Use the same browser on the night.",
+  notOpen: (opens: string) =>
+    `The night begins on ${opens}. A report that you send now is not practice: it counts as your precinct's result.`,
   areReal: "These are the real results",
-  lookAtPhotograph: (pages: number) => (pages === 1 ? "Can you read every number? Nothing is sent yet." : `The file has ${pages} pages. Can you read every number? Nothing is sent yet.`),
+  lookAtPhotograph: (pages: number) =>
+    pages === 1
+      ? "Can you read every number? Nothing is sent yet."
+      : `The file has ${pages} pages. Can you read every number? Nothing is sent yet.`,
   page: (number: number) => `Page ${number} of your photograph`,
   sendPhotograph: "Yes, send it",
 };
@@ -30,10 +40,15 @@ export const en = {
 export const es: typeof en = {
   told: "La sede ve que se abrió esta tarjeta, si usted practicó y qué mensajes ha leído. No ve nada de lo que escriba antes de enviar el reporte.",
   fromHeadquarters: "De la sede",
-  callSteps: "Para reportar por teléfono, tenga a mano su hoja de papel y un código telefónico. Recibirá dos llamadas: una segunda persona llama con la misma palabra y toma sus cifras otra vez. Su reporte cuenta después de esa llamada.",
-  secondCall: "El primer operador tiene sus cifras. Aún no cuentan: una segunda persona las toma otra vez.",
-  beingSigned: "Los dos operadores tienen sus cifras. Cuentan cuando esta página muestre un código.",
+  callSteps:
+    "Para reportar por teléfono, tenga a mano su hoja de papel y un código telefónico. Recibirá dos llamadas: una segunda persona llama con la misma palabra y toma sus cifras otra vez. Su reporte se registra después de esa llamada.",
+  secondCall: "El primer operador tiene sus cifras. Aún no están registradas: una segunda persona las toma otra vez.",
+  beingSigned: "Los dos operadores tienen sus cifras. Están registradas cuando esta página muestre un código.",
   entered: "La sede registró su reporte a partir de su llamada o su foto. Escriba este código en la hoja de papel:",
+  othersCount:
+    "Ahora cuentan otras cifras para su precinto: los revisores cambiaron las suyas o aún las comparan. Si no está de acuerdo, pregunte a la sede.",
+  needsReviewers:
+    "La sede ya revisó el reporte de su precinto. Lo que envíe ahora solo lo reemplaza si los revisores están de acuerdo.",
   checkEntered: "Comprobar las cifras registradas",
   sending: "Enviando su petición …",
   haveRead: "Lo he leído",
@@ -46,9 +61,13 @@ export const es: typeof en = {
   youAsk: "Usted pregunta:",
   answerComes: "Todavía no hay respuesta.",
   readyOffline: "Lista sin conexión: este navegador tiene su tarjeta y su hoja. Use el mismo navegador esa noche.",
-  notOpen: (opens) => `La noche empieza el ${opens}. Un reporte que envíe ahora no es una práctica: cuenta como el resultado de su precinto.`,
+  notOpen: (opens) =>
+    `La noche empieza el ${opens}. Un reporte que envíe ahora no es una práctica: cuenta como el resultado de su precinto.`,
   areReal: "Estos son los resultados reales",
-  lookAtPhotograph: (pages) => (pages === 1 ? "¿Se leen todos los números? Aún no se ha enviado nada." : `El archivo tiene ${pages} páginas. ¿Se leen todos los números? Aún no se ha enviado nada.`),
+  lookAtPhotograph: (pages) =>
+    pages === 1
+      ? "¿Se leen todos los números? Aún no se ha enviado nada."
+      : `El archivo tiene ${pages} páginas. ¿Se leen todos los números? Aún no se ha enviado nada.`,
   page: (number) => `Página ${number} de su foto`,
   sendPhotograph: "Sí, enviarla",
 };

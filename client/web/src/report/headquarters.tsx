@@ -48,11 +48,12 @@ export function Telephone({ held, place }: { held: Held; place: Place }) {
   };
   useRepeated(() => void look(), LOOKS_MS);
   // The code of her report appears at the top of the page.
-  const entered = useRef(call?.entered);
+  const entered = call === null ? null : (call.entered?.leaf_hash ?? "");
+  const known = useRef(entered);
   useEffect(() => {
-    if (entered.current !== undefined && typeof call?.entered === "string") scrollTo(0, 0);
-    entered.current = call?.entered;
-  }, [call?.entered]);
+    if (known.current !== null && entered !== "") scrollTo(0, 0);
+    known.current = entered;
+  }, [entered]);
   const wish = (what: Wish): void => {
     wanted.current = what;
     setSending(true);

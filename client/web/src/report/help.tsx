@@ -58,7 +58,7 @@ export function FromHeadquarters({ held, place }: { held: Held; place: Place }) 
   const looking = useRef(look);
   looking.current = look;
   useRepeated(() => looking.current(), ASKS_MS, [place.unit]);
-  const hasMessages = typeof call?.entered === "string" || (call?.messages ?? []).length > 0 || (call?.asked ?? []).length > 0 || kept(readMessages(place)) !== null;
+  const hasMessages = call?.entered != null || (call?.messages ?? []).length > 0 || (call?.asked ?? []).length > 0 || kept(readMessages(place)) !== null;
   const parts = useLoaded(hasMessages ? () => import("./messages.tsx") : null);
   return (
     <>

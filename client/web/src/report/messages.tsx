@@ -68,12 +68,13 @@ export const Asked = ({ asked }: { asked: Call["asked"] }) => (
 
 /** The code of a report that operators have entered for her. It is hidden while they enter a newer one. */
 export function Entered({ call }: { call: Call | null }) {
-  if (typeof call?.entered !== "string" || call.signatures > 0) return null;
-  const code = codeOfHex(call.entered);
+  if (call?.entered == null || call.signatures > 0) return null;
+  const [code, { counts }] = [codeOfHex(call.entered.leaf_hash), call.entered];
   return (
-    <div class="panel done" role="status">
+    <div class={`panel ${counts ? "done" : "again"}`} role="status">
       <p>{say.entered}</p>
       <span class="code" translate={false}>{code}</span>
+      {!counts && <p><strong>{say.othersCount}</strong></p>}
       <p><a href={`/check#code=${code}`}>{say.checkEntered}</a></p>
     </div>
   );

@@ -75,8 +75,8 @@ export function Night({ held, unit, opensAt, leave }: { held: Held; unit: SheetO
   if (step !== null) {
     return (
       <>
-        <Questions room={room} address={address} step={step} awarding={awarding} header={header} isCorrection={head !== null} isSigning={isSigning} isOvertaken={isOvertaken}
-          warning={isEarly && <SendEarly unit={unit} />}
+        <Questions room={room} address={address} step={step} awarding={awarding} header={header} isCorrection={head !== null && !unit.settled} isSigning={isSigning} isOvertaken={isOvertaken}
+          warning={unit.settled ? <Says what="again">{own.needsReviewers}</Says> : isEarly && <SendEarly unit={unit} />}
           send={() => {
             setSigning(true);
             void send().finally(() => setSigning(false));
@@ -107,7 +107,7 @@ export function Night({ held, unit, opensAt, leave }: { held: Held; unit: SheetO
         <button class="second" type="button" onClick={leave}>{say.no}</button>
       </div>
       <p>{say.lede}</p>
-      {head !== null && <Says what="again">{say.correction}</Says>}
+      {head !== null && <Says what="again">{unit.settled ? own.needsReviewers : say.correction}</Says>}
       {!isEarly && <p><a href={practice}>{say.practise}</a></p>}
       {telephone}
       {isStored && isKept && <p class="soft">{own.readyOffline}</p>}

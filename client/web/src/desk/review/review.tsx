@@ -1,12 +1,13 @@
 /** The review of a unit: its sheet in the usual grid, its photographs and other records, and one decision. */
 import type { ComponentChildren } from "preact";
-import { useEffect, useMemo, useState } from "preact/hooks";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { get, hexOf, type SheetOfUnit, type Unit } from "../../api.ts";
 import { parseRules, type Rules, type Sheet, tiesIn } from "../../caucus/rules.ts";
 import { openFindingsOf } from "../../findings.ts";
 import { Says } from "../../frame.tsx";
+import { useRepeated } from "../../repeated.ts";
 import { words } from "../../words/index.ts";
-import { textIn } from "../act-effect.ts";
+import { REFRESH_MS, textIn } from "../act-effect.ts";
 import { ActButton } from "../button.tsx";
 import { type CurrentItem, useUnit } from "../current-item.ts";
 import { Ends, Remarks } from "../ends.tsx";
@@ -35,6 +36,8 @@ interface Reviewed {
   records: readonly SheetRecord[];
   /** The record that counts now. */
   report: Pick<SheetRecord, "figures" | "note">;
+  /** Asks a node whether the figures on the screen still count. If not, the screen shows the new ones. */
+  isCurrent: () => Promise<boolean>;
   /** Submits a note that has all its signatures. */
   settle: (note: string) => Promise<void>;
   tell: (problem: string | null) => void;
@@ -55,13 +58,20 @@ export function Review({ current }: { current: CurrentItem }) {
   const place = useUnit(item);
   const [unit, setUnit] = useState<Unit | null>(null);
   const [problem, tell] = useState<string | null>(null);
+  const isSettling = useRef(false);
   const [at, see] = useState<string | null>(null);
   const album = useAlbumOf(item, does);
   const recorder = useRecorder(desk.genesis, tell);
-  useEffect(
-    () => void get<Unit>(`/v1/units/${encodeURIComponent(item.unit ?? "")}`).then(setUnit, () => tell(words.noAnswer)),
-    [item.unit],
-  );
+  const look = async (): Promise<Unit | null> => {
+    const now = await get<Unit>(`/v1/units/${encodeURIComponent(item.unit ?? "")}`).catch(() => null);
+    // While this desk's own decision is on its way, the figures that it brings are no news.
+    if (now !== null && !isSettling.current)
+      setUnit((known) => (known !== null && known.tree_size >= now.tree_size ? known : now));
+    return now;
+  };
+  useRepeated(() => void look(), REFRESH_MS, [item.unit]);
+  const first = useRef<number | null>(null);
+  first.current ??= unit?.figures_leaf ?? null;
   useEffect(() => void passedOver.add(item.unit), [item.unit]);
   const head = { place: place ?? say.queues.review, about: say.queues.review, actions: <Ends current={current} /> };
   if (unit === null || place === null)
@@ -79,14 +89,22 @@ export function Review({ current }: { current: CurrentItem }) {
     );
 
   const [rules, records] = [parseRules(place.rules), recordsOf(unit)];
-  const report = records.find(({ isCurrent }) => isCurrent) ?? { figures: {}, note: "" };
+  const report = records.find((record) => record.isCurrent) ?? { figures: {}, note: "" };
+  const isCurrent = async (): Promise<boolean> => {
+    const now = await look();
+    if (now === null) tell(words.noAnswer);
+    return now !== null && (now.tree_size < unit.tree_size || now.figures_leaf === unit.figures_leaf);
+  };
   const settle = async (note: string): Promise<void> => {
     if (recorder.isBusy()) return;
     tell(null);
+    if (!(await isCurrent())) return;
+    isSettling.current = true;
     const recorded = await recorder.record(note);
     if (recorded === null) return;
+    isSettling.current = "leaf" in recorded;
     if ("why" in recorded) return tell(recorded.why);
-    const now = await get<Unit>(`/v1/units/${encodeURIComponent(place.unit)}`).catch(() => null);
+    const now = await look();
     const state =
       now === null || now.tree_size <= unit.tree_size
         ? ""
@@ -112,6 +130,7 @@ export function Review({ current }: { current: CurrentItem }) {
           <div class="review">
             {album.images.length > 0 && <Pictures album={album} row={rowOf(rules, at)} />}
             <div class="talk">
+              {first.current !== unit.figures_leaf && <Says what="again">{say.newFigures}</Says>}
               <Remarks item={item} />
               {decision}
               {problem !== null && <Says what={problem === say.notRecordedYet ? "wait" : "wrong"}>{problem}</Says>}
@@ -134,9 +153,13 @@ export function Review({ current }: { current: CurrentItem }) {
       />
     );
   };
-  const reviewed: Reviewed = { current, unit, place, rules, records, report, settle, tell, screen };
+  const reviewed: Reviewed = { current, unit, place, rules, records, report, isCurrent, settle, tell, screen };
   const note = item.matter.review?.note ?? null;
-  return note === null ? <Decide reviewed={reviewed} /> : <Second reviewed={reviewed} note={note} />;
+  return note === null ? (
+    <Decide key={unit.figures_leaf} reviewed={reviewed} />
+  ) : (
+    <Second key={unit.figures_leaf} reviewed={reviewed} note={note} />
+  );
 }
 
 /** What a signer of this decision must confirm, and why nobody may sign it. Both reviewers' screens use this. */
@@ -227,6 +250,7 @@ function Decide({ reviewed }: { reviewed: Reviewed }) {
     if (own === null || text === null) return;
     const note = await signed(text, own);
     if (!needsTwo) return settle(note);
+    if (!(await reviewed.isCurrent())) return;
     if ((await does({ countersign: { item: item.id, note } }, tell)) === null) return;
     inTab.forget("review");
     // If the second reviewer rejects it, it returns to its place in this desk's list.
@@ -361,6 +385,7 @@ function Second({ reviewed, note }: { reviewed: Reviewed; note: string }) {
         <Signing
           {...checked(reviewed, decision, shown)}
           text={textIn(note)}
+          isSecond
           label={say.agree}
           sign={sign}
           other={
