@@ -67,6 +67,8 @@ pub enum RuleChange {
     Chairs,
     /// Headquarters keeps enough proposals of publishers to withhold every county and precinct by name.
     ManyProposals,
+    /// Headquarters gives an operator a call that lacks only her signature before all others.
+    SignaturesFirst,
 }
 
 impl RuleChange {
@@ -85,7 +87,7 @@ impl RuleChange {
             | Self::SettledReadings
             | Self::Supervision
             | Self::Chairs => RuleLevel(1),
-            Self::ManyProposals => RuleLevel(2),
+            Self::ManyProposals | Self::SignaturesFirst => RuleLevel(2),
         }
     }
 

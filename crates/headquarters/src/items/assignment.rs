@@ -53,9 +53,11 @@ impl<T: Tables> Author<'_, '_, T> {
         let first = match queue {
             Queue::Calls => {
                 let listens = |item: &&Item| matches!(item.matter, ItemContent::Listen { .. });
-                let listen = items.iter().filter(fits).find(listens).map(|item| item.id);
-                match listen {
-                    Some(listen) => Some(listen),
+                let signs_first = self.rows.follows(RuleChange::SignaturesFirst)?;
+                let signs = |item: &&Item| signs_first && item.reading_of(me.number).is_some();
+                let fitting = || items.iter().filter(fits);
+                match fitting().find(listens).or_else(|| fitting().find(signs)) {
+                    Some(urgent) => Some(urgent.id),
                     None => self.rows.next_call(&items, &present, |item| fits(&item))?,
                 }
             }

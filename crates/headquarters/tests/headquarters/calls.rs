@@ -263,6 +263,36 @@ fn a_chair_learns_that_her_figures_are_signed() {
     }
 }
 
+#[test]
+fn a_call_that_lacks_only_a_signature_comes_before_older_ones() {
+    let mut room = Room::with(&[(1, Role::Operator), (2, Role::Operator)]);
+    room.raise_rule_level();
+    room.sign_in(1);
+    room.sign_in(2);
+    let later = |item, minutes| Act::Later { item, minutes };
+    room.wants_a_call(0);
+    let older = room.next(1, Queue::Calls).unwrap().id;
+    room.act(1, later(older, 1));
+    room.passes(1);
+    room.wants_a_call(1);
+    for (person, attendees) in [(1, 41), (2, 14)] {
+        let item = room.next(person, Queue::Calls).unwrap().id;
+        let read = Act::Read {
+            item,
+            figures: figures(&[("attendees", attendees)]),
+            note: Some("a note".to_owned()),
+        };
+        assert_ne!(item, older);
+        room.act(person, read);
+        room.act(person, later(item, 0));
+    }
+    room.passes(61);
+    assert_eq!(
+        room.next(1, Queue::Calls).unwrap().differs_in,
+        ["attendees"]
+    );
+}
+
 /// The operator has written a report with the voucher. A second person hears the figures read back and also writes them
 /// down. Once both have the same figures, the second person signs too.
 #[test]
