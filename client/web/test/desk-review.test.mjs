@@ -173,6 +173,13 @@ test("a sheet that is not under review can be opened, and its correction names t
     await button(page, label).click();
   }
   await pedro.getByText(publish.isCertified.certified).first().waitFor();
+  await pedro.getByLabel(publish.kinds.hold, { exact: true }).check();
+  await pedro.getByText(publish.hidesCertified).waitFor();
+  const ana = await sitDown(browser, desks.operators[0], "desk 1");
+  await button(ana, say.takeCall).click();
+  await ana.getByLabel(say.voucher).fill(voucherOf(own));
+  await ana.keyboard.press("Enter");
+  await ana.getByText(say.afterCertification).waitFor();
 
   const { units } = await (await fetch(new URL("/v1/results?units=true", kept.board))).json();
   const { name, unit, attendees, groups } = units.find((one) => one.standing === "received" && one.attendees > 0);

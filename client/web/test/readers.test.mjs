@@ -171,6 +171,8 @@ isolatedTest("a hold removes figures and scans from the cache, and the page outl
   assert.equal(await page.getByRole("table").count(), 0);
   await page.route("**/v1/page/totals", (route) => route.abort());
   await hurry(page, page.getByText(/^! These figures are \d+ \w+ old$/).waitFor());
+  await page.getByText(/^Files for download may be older/).waitFor();
+  await hold(page, "board-without-nodes");
   assert.deepEqual([[...hosts], page.faults], [[cache.address], []]);
 });
 

@@ -144,6 +144,8 @@ pub(super) struct Sheet {
     /// Whether a correction counts only once reviewers take it: they have decided the figures, or these are verified
     /// and published.
     settled: bool,
+    /// Whether publishers have certified the election's results.
+    certified: bool,
 }
 
 /// `GET /v1/units/{unit}/sheet`
@@ -186,6 +188,7 @@ pub(super) async fn sheet(
             rules: rules.to_string(),
             head: view.head(&id)?.map(HeadJson::from),
             settled: view.is_settled(unit)?,
+            certified: view.closed()?.is_some() && view.certification()?.is_some(),
         }))
     });
     let sheet = made.await?.ok_or_else(|| unknown(&unit))?;

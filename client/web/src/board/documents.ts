@@ -66,6 +66,12 @@ async function copyOf<T>(path: string): Promise<Copy<T> | null> {
   }
 }
 
+/** Whether a hold of this scope changes a document. Only a precinct's document is not changed by every hold. */
+function concerns(scope: string, document: unknown): boolean {
+  const { id, area } = document as Partial<Precinct>;
+  return area === undefined || ["all", `county ${area}`, `unit ${id}`].includes(scope);
+}
+
 /**
  * A document that follows the totals. Null until it arrives, and "unknown" if no node has it. After a hold or a
  * publication it is requested at once. A cache without nodes has old copies, and none from before a hold is shown.
@@ -75,8 +81,9 @@ export function useDocument<T>(path: string | null, totals: Totals): T | "unknow
   const [failed, setFailed] = useState<string | null>(null);
   const size = useRef(totals.tree_size);
   size.current = totals.tree_size;
-  const held = Math.max(-1, ...totals.withheld.map(({ leaf }) => leaf));
-  const shown = [totals.election, totals.whole.values.length, held, totals.withheld.length].join();
+  const shown = [totals.election, totals.whole.values.length, ...totals.withheld.map(({ leaf }) => leaf)].join();
+  const isShown = (copy: Copy<T> | null): copy is Copy<T> =>
+    copy !== null && totals.withheld.every(({ scope, leaf }) => copy.size > leaf || !concerns(scope, copy.document));
   const isFirst = useRef(true);
   useEffect(() => {
     if (path === null) return;
@@ -88,9 +95,9 @@ export function useDocument<T>(path: string | null, totals: Totals): T | "unknow
       if (sizes.some((one) => one !== asked) && (sizes[0] === -1 || !document.hidden)) {
         const copy = await copyOf<T>(path);
         if (!isWanted) return;
-        setFailed(copy === null || copy.size <= held ? path : null);
+        setFailed(isShown(copy) ? null : path);
         if (copy !== null) setFound(copy);
-        if (copy !== null && copy.size > held) sizes = [sizes[1] ?? -1, copy.at === null ? asked : copy.size];
+        if (isShown(copy)) sizes = [sizes[1] ?? -1, copy.at === null ? asked : copy.size];
       }
       timer = window.setTimeout(() => void look(PAUSE_MS), sizes[0] === -1 ? CACHED_MS : pause);
     };
@@ -101,7 +108,7 @@ export function useDocument<T>(path: string | null, totals: Totals): T | "unknow
       window.clearTimeout(timer);
     };
   }, [path, shown]);
-  const copy = found?.path === path && found.size > held ? found : null;
+  const copy = found?.path === path && isShown(found) ? found : null;
   const lag = copy === null ? (failed === path ? "missing" : null) : copy.size < totals.tree_size ? copy.at : null;
   const tell = useContext(Lags);
   useEffect(() => {

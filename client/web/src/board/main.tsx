@@ -75,7 +75,7 @@ function Part({ totals, state }: { totals: Totals; state: ComponentChildren }) {
   );
   if (unit !== null) return inner("column", <PrecinctPage id={unit} totals={totals} />);
   if (area !== undefined) return inner("", <CountyPage totals={totals} area={area} choice={{ set, choose }} />);
-  if (place.has("county") && counties === null) return inner("", <p role="status">{words.waitingForNode}</p>);
+  if (place.has("county") && counties === null) return inner("", <h1>{words.waitingForNode}</h1>);
   if (place.has("open")) return inner("column", <OpenUnits totals={totals} areas={areas} />);
   if (place.has("corrections")) return inner("column", <AllChanges totals={totals} />);
   if (place.has("counted")) return inner("column", <Method totals={totals} />);

@@ -16,7 +16,7 @@ export function PrecinctPage({ id, totals }: { id: string; totals: Totals }) {
   useEffect(() => {
     document.title = title;
   }, [title]);
-  if (precinct === null) return <p role="status">{words.waitingForNode}</p>;
+  if (precinct === null) return <h1>{words.waitingForNode}</h1>;
   if (precinct === "unknown") return <h1>{words.noSuchPlace}</h1>;
   const { name, area, area_name: county, state, sheet, withheld_because: reason, leaf_hash: leaf } = precinct;
   const marks = (sheet?.marks ?? []).map((mark) => words.mark[mark] ?? mark);

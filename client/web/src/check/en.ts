@@ -52,7 +52,7 @@ export const en = {
     received: "These numbers count. No second record confirms them yet.", verified: "These numbers count. A second record or a review confirms them.",
     held: "Headquarters is reviewing this report. Its numbers may change.",
   } as Record<string, string>,
-  notReleased: "They are not in the public results yet.",
+  notReleased: "They are not in the public results now.",
   replaced: (unit: string) => `Another report counts for ${unit} now.`,
   seeNewer: "Check the report that counts now",
   nothingCounts: (unit: string) => `No report counts for ${unit} now.`,

@@ -49,7 +49,7 @@ export const es: CheckWords = {
     received: "Estos números cuentan. Todavía no los confirma un segundo registro.", verified: "Estos números cuentan. Los confirma un segundo registro o una revisión.",
     held: "La sede está revisando este reporte. Sus números pueden cambiar.",
   },
-  notReleased: "Todavía no están en los resultados públicos.",
+  notReleased: "Ahora no están en los resultados públicos.",
   replaced: (unit) => `Ahora cuenta otro reporte de ${unit}.`,
   seeNewer: "Comprobar el reporte que cuenta ahora",
   nothingCounts: (unit) => `Ahora no cuenta ningún reporte de ${unit}.`,

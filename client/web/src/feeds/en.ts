@@ -1,7 +1,7 @@
 /** The texts of the page for data editors and programs, in English. */
 export const en = {
   title: "Results as data",
-  lede: "Everybody gets the same figures at the same moment. You need no key and no permission.",
+  lede: "Everybody gets the same figures, without a key or a permission. Check the time in a file: during an outage you get an old copy, which may have figures that are withheld now.",
   press: "Download the results for Excel (CSV)",
   aboutPress: "Candidates, counties and precincts by name. The first row is the total, then come the counties, then the precincts. Filter the column “Level” before you add anything up.",
   programs: "For programs",

@@ -3,7 +3,7 @@ import type { Words } from "./en.ts";
 
 export const es: Words = {
   title: "Resultados como datos",
-  lede: "Todos reciben las mismas cifras en el mismo momento. No necesita clave ni permiso.",
+  lede: "Todos reciben las mismas cifras, sin clave ni permiso. Mire la hora de cada archivo: durante una avería recibe una copia antigua, que puede tener cifras ahora retenidas.",
   press: "Descargar los resultados para Excel (CSV)",
   aboutPress: "Candidatos, condados y precintos por su nombre. La primera fila es el total; siguen los condados y los precintos. Filtre la columna “Level” antes de sumar.",
   programs: "Para programas",

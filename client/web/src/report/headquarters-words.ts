@@ -13,6 +13,7 @@ export const en = {
     "Other figures count for your precinct now: reviewers have changed yours, or still compare them. If you disagree, ask headquarters.",
   needsReviewers:
     "Headquarters has checked your precinct's report. What you send now replaces it only if reviewers agree.",
+  certified: "The results are certified already. A change can make them unofficial again, so tell headquarters too.",
   checkEntered: "Check the figures that were recorded",
   sending: "Sending your request …",
   haveRead: "I have read this",
@@ -49,6 +50,8 @@ export const es: typeof en = {
     "Ahora cuentan otras cifras para su precinto: los revisores cambiaron las suyas o aún las comparan. Si no está de acuerdo, pregunte a la sede.",
   needsReviewers:
     "La sede ya revisó el reporte de su precinto. Lo que envíe ahora solo lo reemplaza si los revisores están de acuerdo.",
+  certified:
+    "Los resultados ya están certificados. Un cambio puede volverlos no oficiales, así que avise también a la sede.",
   checkEntered: "Comprobar las cifras registradas",
   sending: "Enviando su petición …",
   haveRead: "Lo he leído",

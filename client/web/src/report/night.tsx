@@ -76,7 +76,7 @@ export function Night({ held, unit, opensAt, leave }: { held: Held; unit: SheetO
     return (
       <>
         <Questions room={room} address={address} step={step} awarding={awarding} header={header} isCorrection={head !== null && !unit.settled} isSigning={isSigning} isOvertaken={isOvertaken}
-          warning={unit.settled ? <Says what="again">{own.needsReviewers}</Says> : isEarly && <SendEarly unit={unit} />}
+          warning={unit.settled || unit.certified ? <Says what="again">{unit.settled ? own.needsReviewers : own.certified}</Says> : isEarly && <SendEarly unit={unit} />}
           send={() => {
             setSigning(true);
             void send().finally(() => setSigning(false));

@@ -152,7 +152,7 @@ fn documents_have_no_withheld_figure_and_give_the_reason() {
     let totals = poll.totals();
     assert_eq!(totals["whole"]["values"], json!([[7], [5], [0]]));
     assert_eq!(totals["whole"]["progress"]["impossible"], 0);
-    let hold = json!({ "scope": "county dona", "name": "Doña Ana", "reason": "a box was opened", "units": 2 });
+    let hold = json!({ "scope": "county dona", "name": "Doña Ana", "reason": "a box was opened", "units": 2, "leaf": 7 });
     assert_eq!(totals["withheld"], json!([hold]));
     let view = View::new(&poll.state);
     let counties = json!(Counties::read(&view).unwrap());

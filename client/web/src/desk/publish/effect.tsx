@@ -32,6 +32,9 @@ export function Remarks({ kind, effect, named }: { kind: Kind; effect: Effect; n
       {effect.refusal !== "" && <Says what="wrong">{effect.refusal}</Says>}
       {covered.length > 0 && <p>{say.alsoByName(namesOf(covered))}</p>}
       {staying !== "" && <Says what="again">{staying}</Says>}
+      {kind === "hold" && effect.before?.certification === "certified" && (
+        <Says what="again">{say.hidesCertified}</Says>
+      )}
       {kind === "certify" && effect.before?.closed === false && <Says what="again">{say.closesToo}</Says>}
       {early.length > 0 && <Says what="again">{say.early(count(effect.early.length), early.join(", "))}</Says>}
     </>

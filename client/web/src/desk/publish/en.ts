@@ -29,6 +29,8 @@ export const en = {
   staysWithheld: (names: string) => `Still withheld, because they were withheld by name: ${names}.`,
   alsoByName: (names: string) => `The same is signed for each of these, because an earlier act named them: ${names}.`,
   liftHolds: (names: string) => `Also show what was withheld by name: ${names}`,
+  hidesCertified: "The results are certified. While any are withheld, the results page calls them unofficial.",
+  certifyAgain: "Figures have changed since the certification, and the results page calls them unofficial. Close the night again, then certify.",
   closesToo: "The night is still open. Certifying closes it for good: later reports are marked as late.",
   undoes: (time: string) => `The opposite was decided at ${time}, after this proposal was made. Signing undoes that.`,
   early: (count: string, names: string) => `Reports that came before the night began: ${count}. They count. Ask their chairs; two registrars can void a trial report. ${names}`,

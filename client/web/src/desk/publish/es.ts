@@ -31,6 +31,8 @@ export const es: PublishWords = {
   staysWithheld: (names) => `Siguen retenidos, porque se retuvieron por su nombre: ${names}.`,
   alsoByName: (names) => `Se firma lo mismo para cada uno de estos, porque un acto anterior los nombró: ${names}.`,
   liftHolds: (names) => `Mostrar también lo que se retuvo por su nombre: ${names}`,
+  hidesCertified: "Los resultados están certificados. Mientras haya alguno retenido, la página de resultados los llama no oficiales.",
+  certifyAgain: "Hay cifras que cambiaron desde la certificación, y la página de resultados las llama no oficiales. Cierre la noche otra vez y luego certifique.",
   closesToo: "La noche sigue abierta. Certificar la cierra definitivamente: los reportes posteriores se marcan como tardíos.",
   undoes: (time) => `A las ${time}, después de esta propuesta, se decidió lo contrario. Firmar lo deshace.`,
   early: (count, names) => `Reportes que llegaron antes de empezar la noche: ${count}. Cuentan. Pregunte a sus presidentes; dos registradores pueden anular un reporte de prueba. ${names}`,

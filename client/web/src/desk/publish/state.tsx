@@ -5,6 +5,7 @@ import { isCertified } from "../../board/headline.ts";
 import { count } from "../../board/numbers.ts";
 import { ProgressBar } from "../../board/progress.tsx";
 import { publishedIn } from "../../board/ranking.ts";
+import { Says } from "../../frame.tsx";
 import { words } from "../../words/index.ts";
 import { useEffectOf } from "../act-effect.ts";
 import type { Desk } from "../session.ts";
@@ -52,6 +53,7 @@ export function PublishedState({
           {say.openPage}
         </a>
       </p>
+      {totals.certified?.corrected === true && <Says what="again">{say.certifyAgain}</Says>}
       <ProgressBar progress={progress} hasLinks={false} />
       {byName.length > 0 && <p class="soft">{say.publishedByName(namesOf(byName))}</p>}
       <h2>{say.withheld}</h2>
