@@ -25,7 +25,7 @@ const LONGEST: [(&str, usize); 26] = [
     ("docs/operations.md", 700),
     ("docs/performance.md", 1_400),
     ("docs/quickstart.md", 400),
-    ("docs/readers.md", 600),
+    ("docs/readers.md", 650),
     ("docs/recovery.md", 800),
     ("docs/releases.md", 450),
     ("docs/results.md", 650),
