@@ -70,7 +70,8 @@ impl Decision {
         };
         let scope =
             scope.map_err(|_| Problem::bad("this cannot be the id of a county or a unit"))?;
-        let with_named = query.get("named").is_some_and(|named| named == "true");
+        let with_named = query.get("named").map_or(Ok(false), |named| named.parse());
+        let with_named = with_named.map_err(|_| Problem::bad("`named` is true or false"))?;
         Ok(Self {
             release,
             scope,
