@@ -29,6 +29,7 @@ test("a card and a PIN are enough, and what its holder signs counts at once", as
 test("the code of a card and the PIN stay in the browser, and every act is signed", async () => {
   const ana = await signIn(desks.operators[0], "desk 1");
   await next(ana, "photos");
+  await ana.locator(".grid").waitFor();
   await leave(ana, say.laterPhoto);
   await ana.getByRole("button", { name: say.nextOf.photos }).waitFor();
   const [, code] = /#card=(.*)/.exec(desks.operators[0]);
