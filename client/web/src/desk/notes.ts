@@ -1,7 +1,8 @@
 /** The texts that people at headquarters sign. The head of crate `receipt` defines their format. */
-import { hex } from "../../../verifier/src/bytes.ts";
+import { base64, hex } from "../../../verifier/src/bytes.ts";
 import type { SheetOfUnit, Unit } from "../api.ts";
 import { type Rules, type Sheet, isOfIowa } from "../caucus/rules.ts";
+import { bytesOfHex } from "../hex.ts";
 import { text } from "../report/note.ts";
 
 export type Figures = Record<string, string>;
@@ -59,7 +60,7 @@ export function reviewText(unit: Unit, genesis: string, decision: Decision, find
   ].join("\n");
 }
 
-const base64OfHex = (hash: string): string => btoa(String.fromCharCode(...(hash.match(/../g) ?? []).map((pair) => parseInt(pair, 16))));
+const base64OfHex = (hash: string): string => base64(bytesOfHex(hash));
 
 /** In the log, a reason is one line of ASCII. Accents are removed, and their letters are kept. */
 export const plain = (reason: string): string => reason.normalize("NFKD").replace(/[^\x20-\x7e]/g, "").trim().slice(0, 200);

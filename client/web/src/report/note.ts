@@ -3,6 +3,7 @@ import type { components } from "../schema.d.ts";
 import { base64, concat, hex, sha256, utf8 } from "../../../verifier/src/bytes.ts";
 import { leafHash } from "../../../verifier/src/merkle.ts";
 import { type Cell, type Rules, type Sheet, cellsOf, isOfIowa, nameOf, sheetFrom, tiesIn } from "../caucus/rules.ts";
+import { bytesOfHex } from "../hex.ts";
 import { type Card, pkcs8 } from "./card.ts";
 import type { Held, Report } from "./storage.ts";
 
@@ -30,11 +31,10 @@ function inOrder(rules: Rules): Cell[] {
 
 /** The text of a report, without signatures. */
 export function text({ election, genesis, unit, rules, sheet, head, taken }: Content, id: Uint8Array, seconds: number): string {
-  const bytes = head === null ? null : Uint8Array.from(head.leaf_hash.match(/../g) ?? [], (pair) => parseInt(pair, 16));
   return [
     "precinct-tally/submission/v1",
     `election ${election}`, `genesis ${genesis}`, `id ${hex(id)}`, `time ${seconds}`,
-    `unit ${unit}`, `seq ${head === null ? 1 : head.seq + 1}`, `supersedes ${bytes === null ? "-" : base64(bytes)}`,
+    `unit ${unit}`, `seq ${head === null ? 1 : head.seq + 1}`, `supersedes ${head === null ? "-" : base64(bytesOfHex(head.leaf_hash))}`,
     ...(taken === undefined ? [] : [`channel ${taken.channel}`]),
     ...(taken === undefined || taken.voucher === null ? [] : [`voucher ${taken.voucher}`]),
     ...inOrder(rules).map((cell) => `${nameInNote(rules, cell)} ${sheet.numbers.get(nameOf(cell)) ?? 0}`),
