@@ -32,10 +32,16 @@ const PAUSE_MS = 15_000;
 /** A cache may answer with a copy from before the newest totals, so a document is requested again after this time. */
 const CACHED_MS = 4_000;
 
+/** When a leader last confirmed an answer's figures. Null if the server does not say, as in an archive. */
+export function confirmedAt(headers: Headers): Date | null {
+  const seconds = Number(headers.get("tally-as-of"));
+  return seconds > 0 ? new Date(1000 * seconds) : null;
+}
+
 /** The age of an answer in milliseconds, by the servers' clocks. Some caches renew `Date`; the others send `Age`. */
 export function ageOf(headers: Headers): number {
   const number = (name: string): number => Number(headers.get(name) ?? 0);
-  const since = Date.parse(headers.get("date") ?? "") - 1000 * Number(headers.get("tally-as-of") ?? Number.NaN);
+  const since = Date.parse(headers.get("date") ?? "") - (confirmedAt(headers)?.getTime() ?? Number.NaN);
   return Math.max(1000 * number("age") + number("tally-leader-heard-ms-ago"), Number.isNaN(since) ? 0 : since);
 }
 
@@ -57,8 +63,7 @@ async function copyOf<T>(path: string): Promise<Copy<T> | null> {
   try {
     const answer = await ask(path, { headers: { accept: "application/json" } });
     const document = (await answer.json()) as T & { tree_size?: number };
-    const asOf = Number(answer.headers.get("tally-as-of"));
-    const at = ageOf(answer.headers) > PAUSE_MS && asOf > 0 ? new Date(1000 * asOf) : null;
+    const at = ageOf(answer.headers) > PAUSE_MS ? confirmedAt(answer.headers) : null;
     return { path, document, size: document.tree_size ?? Number.POSITIVE_INFINITY, at };
   } catch (error) {
     const isUnknown = error instanceof Refused && [400, 404].includes(error.status);

@@ -10,7 +10,7 @@ import { ask } from "../api.ts";
 import { about, follow, type Stream } from "../stream.ts";
 import { learnNodes } from "../submission/nodes.ts";
 import { showTimesIn } from "../words/language.ts";
-import { ARCHIVED_AT, ageOf, pathOf, type Totals } from "./documents.ts";
+import { ARCHIVED_AT, ageOf, confirmedAt, pathOf, type Totals } from "./documents.ts";
 
 export interface Live {
   /** Null until the first answer. */
@@ -62,9 +62,8 @@ function watch(show: (live: Live) => void): () => void {
   };
   const fetchTotals = async (): Promise<void> => {
     const answer = await ask(pathOf("totals"), {});
-    const asOf = Number(answer.headers.get("tally-as-of"));
     if (!take((await answer.json()) as Totals) || ARCHIVED_AT !== null) return;
-    confirm(ageOf(answer.headers), asOf > 0 ? new Date(1000 * asOf) : undefined);
+    confirm(ageOf(answer.headers), confirmedAt(answer.headers) ?? undefined);
   };
   const poll = (milliseconds: number): void => {
     window.clearTimeout(polling);
