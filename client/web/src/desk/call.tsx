@@ -293,6 +293,8 @@ function Sheet({ line, unit }: { line: Line; unit: SheetOfUnit }) {
     done: () => <Done current={current} isSecond={isSecond} edit={edit} />,
   };
   const isTyping = step === "figures";
+  const typingTask = isSecond ? say.tasks.secondCall : say.tasks.call;
+  const lockedTask = settled.length > 0 ? say.tasks.settled : say.tasks.locked;
   return (
     <Station
       {...head}
@@ -310,20 +312,13 @@ function Sheet({ line, unit }: { line: Line; unit: SheetOfUnit }) {
           />
           <Questions current={current} />
           {talks[step]()}
+          {unit.certified && <Says what="again">{say.afterCertification}</Says>}
           {entry.trouble}
           {isSecond && item.matter.call !== undefined && !item.read && <SentPhotographs unit={unit.unit} />}
           <CallDetails current={current} />
         </div>
       }
-      task={
-        isTyping
-          ? isSecond
-            ? say.tasks.secondCall
-            : say.tasks.call
-          : settled.length > 0
-            ? say.tasks.settled
-            : say.tasks.locked
-      }
+      task={isTyping ? typingTask : lockedTask}
       sheet={
         <Grid
           rules={rules}

@@ -25,7 +25,7 @@ export interface Entry {
   /** Whether the nodes have everything that was typed. */
   isKept: boolean;
   sheet: () => Sheet;
-  /** Why the last step has failed or still waits, and a warning if the results are certified. */
+  /** Why the last step has failed or still waits. */
   trouble: ComponentChildren;
   tell: (why: string | null) => void;
   /** Submits a signed note until it is recorded or refused, and then ends the item. */
@@ -103,18 +103,12 @@ export function useEntry(
   useEffect(() => {
     if (waiting !== null && own !== null) signing(waiting.work)();
   }, [own]);
-  const obstacle =
+  const trouble =
     waiting !== null ? (
       <Says what="again">{say.sentWithKey}</Says>
     ) : (
       problem !== null && <Says what={problem === say.notRecordedYet ? "wait" : "wrong"}>{problem}</Says>
     );
-  const trouble = (
-    <>
-      {unit.certified && <Says what="again">{say.afterCertification}</Says>}
-      {obstacle}
-    </>
-  );
 
   const put = (changed: Cells): void => {
     typed.current = changed;

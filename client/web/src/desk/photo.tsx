@@ -247,6 +247,7 @@ function Read({
                 ) : (
                   warning !== null && <Says what="again">{warning.sentence}</Says>
                 )}
+                {unit.certified && <Says what="again">{say.afterCertification}</Says>}
                 {entry.trouble}
               </div>
             </>
