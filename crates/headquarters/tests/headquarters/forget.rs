@@ -15,7 +15,7 @@ const DONE: Answer = Answer::Done { item: None };
 /// A room with a chair's number, a sender, an operator and photographs.
 fn room() -> Room {
     let mut room = Room::with(&[(1, Role::Mailbox), (2, Role::Operator)]);
-    room.raise_rules();
+    room.raise_rule_level();
     room.sign_in(1);
     room.sign_in(2);
     room.wants_a_call(0);

@@ -201,7 +201,7 @@ fn a_signing_key_has_the_number_of_the_person_who_offers_it() {
 
     // A key of another kind of name would count as another person's.
     assert_eq!(room.act(7, key("tally-2020/other/7")), DONE);
-    room.raise_rules();
+    room.raise_rule_level();
     for name in ["tally-2020/another/7", "tally-2020/person/7/8"] {
         assert!(matches!(
             refused(room.act(7, key(name))),

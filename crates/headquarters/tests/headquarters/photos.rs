@@ -382,7 +382,7 @@ fn one_precinct_cannot_fill_the_disks() {
     for time in 0..25 {
         assert!(matches!(sends(&mut room, 0, time), Answer::Done { .. }));
     }
-    room.raise_rules();
+    room.raise_rule_level();
     let first_refused = (25..100).find(|time| {
         let sent = sends(&mut room, 0, *time);
         matches!(sent, Answer::Refused(Refusal::Malformed { .. }))
@@ -443,7 +443,7 @@ fn photographs_of_known_senders_come_before_those_of_strangers() {
     mails(&mut room, "Ana ana@example.org", 1);
     mails(&mut room, "stranger@example.com", 2);
     photographed(&mut room, 0, "sheet");
-    room.raise_rules();
+    room.raise_rule_level();
     assert_eq!(next(&mut room, None), None, "a chair's page is known");
     assert_eq!(next(&mut room, Some(3)), Some("1".to_owned()));
     mails(&mut room, "Núñez ANA@example.org", 3);

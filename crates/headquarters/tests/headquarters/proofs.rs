@@ -37,7 +37,7 @@ fn own(person: u32) -> SignerKey {
 /// A room in which every card has a key.
 fn room(people: &[(u32, Role)]) -> Room {
     let mut room = Room::opened();
-    room.raise_rules();
+    room.raise_rule_level();
     let people = people.iter().map(|(person, role)| with_key(*person, *role));
     let time = Some(room.now);
     assert_eq!(room.list_at(time, people.collect()), DONE);
@@ -371,7 +371,7 @@ fn a_list_never_takes_the_place_of_a_later_one() {
 #[test]
 fn an_unproven_card_works_as_before() {
     let mut room = Room::with(&[(1, Role::Supervisor), (2, Role::Operator)]);
-    room.raise_rules();
+    room.raise_rule_level();
     room.sign_in(1);
     assert_eq!(room.act(1, Act::Stay), DONE);
     let vouched = Command::Vouched {
@@ -531,6 +531,6 @@ fn nodes_of_the_release_before_and_of_this_one_judge_a_list_with_publishers_alik
         vec![listed(3, Role::Publisher, ListedCard::Code(hash))]
     };
     refused(room.list(publisher()));
-    room.raise_rules();
+    room.raise_rule_level();
     assert_eq!(room.list(publisher()), DONE);
 }

@@ -41,7 +41,7 @@ fn signed(room: &Room, person: u8) -> String {
 /// Two publishers and an operator, who have signed in and offered their keys.
 fn room() -> Room {
     let mut room = Room::opened();
-    room.raise_rules();
+    room.raise_rule_level();
     let roles = [Role::Publisher, Role::Publisher, Role::Operator];
     let people = (1..).zip(roles).map(|(number, role)| {
         let hash = SecretHash::of_card(&number.to_string());

@@ -60,16 +60,10 @@ impl Room {
         room
     }
 
-    /// Changes to the newest rules.
-    pub(crate) fn raise_rules(&mut self) {
-        let raised = ledger::raise_rule_level(&self.state, RuleLevel::NEWEST);
-        self.state.absorb(raised.unwrap());
-    }
-
     /// A room with these people, under the newest rules.
     pub(crate) fn guarded(people: &[(u32, Role)]) -> Self {
         let mut room = Self::with(people);
-        room.raise_rules();
+        room.raise_rule_level();
         room
     }
 
