@@ -118,7 +118,7 @@ struct Hold {
     reason: String,
     /// The number of reported units that it keeps back.
     units: u64,
-    /// The index of its leaf. A document of a log without this leaf may show what is withheld.
+    /// The index of the hold's leaf. Pages hide cached documents from before it, which may have withheld figures.
     leaf: u64,
 }
 

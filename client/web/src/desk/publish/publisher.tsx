@@ -43,7 +43,7 @@ export function sentenceOf(kind: Kind, name: string, effect: Effect | null, name
   return say.does[kind](staying.length === 0 ? name : say.except(name, namesOf(staying)));
 }
 
-/** What is unfinished, in sentences: precincts, and the work at headquarters that may become a report. */
+/** Counts missing precincts, reviews, calls and photographs, in sentences. Each may still change a total. */
 function unfinished({ queues }: Desk, effect: Effect): string {
   const { units = 0, reported = 0, under_review: review = 0 } = effect.before ?? {};
   const openIn = (name: Queue): number => {
@@ -59,7 +59,7 @@ function unfinished({ queues }: Desk, effect: Effect): string {
   return open.flatMap(([what, number]) => (number > 0 ? [`${what}: ${count(number)}.`] : [])).join(" ");
 }
 
-/** Publishers see what is unfinished before they close. To certify, each of them confirms these numbers. */
+/** Shows those counts to a publisher who closes the night. A publisher who certifies must confirm them. */
 export function useUnfinished(
   desk: Desk,
   kind: Kind | undefined,
