@@ -188,7 +188,7 @@ pub(super) async fn sheet(
             rules: rules.to_string(),
             head: view.head(&id)?.map(HeadJson::from),
             settled: view.is_settled(unit)?,
-            certified: view.closed()?.is_some() && view.certification()?.is_some(),
+            certified: view.has_certification()?,
         }))
     });
     let sheet = made.await?.ok_or_else(|| unknown(&unit))?;

@@ -31,18 +31,35 @@ pub struct Certification {
 impl<T: Tables> View<'_, T> {
     /// The latest certification. `None` before two publishers have signed one.
     pub fn certification(&self) -> Result<Option<Certification>, Fault> {
+        let Some((certification, totals)) = self.certification_as_signed()? else {
+            return Ok(None);
+        };
+        Ok(Some(Certification {
+            is_corrected: !self.are_results(&totals)?,
+            ..certification
+        }))
+    }
+
+    /// Whether two publishers have signed a certification. Unlike [`Self::certification`], this computes no totals.
+    pub fn has_certification(&self) -> Result<bool, Fault> {
+        Ok(self.closed()?.is_some() && self.certification_as_signed()?.is_some())
+    }
+
+    /// The latest certification at the moment of signing, and its totals.
+    fn certification_as_signed(&self) -> Result<Option<(Certification, DerivedTotals)>, Fault> {
         for (by, ()) in rows::TRAILS.of(self.tables, &Scope::All)?.into_iter().rev() {
             let leaf = rows::content(self.tables, by)?;
             if let Leaf::Close(close) = &*leaf
                 && let Some(named) = close.certified()
                 && let Some(totals) = self.totals_named(&named, by)?
             {
-                return Ok(Some(Certification {
+                let certification = Certification {
                     by,
                     signed: close.header.time,
                     totals: named.index,
-                    is_corrected: !self.are_results(&totals)?,
-                }));
+                    is_corrected: false,
+                };
+                return Ok(Some((certification, totals)));
             }
         }
         Ok(None)
