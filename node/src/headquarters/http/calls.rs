@@ -7,7 +7,8 @@ use std::sync::Arc;
 use axum::extract::{Path, State};
 use axum::http::{Extensions, HeaderMap, StatusCode};
 use axum::response::Response;
-use headquarters::{CallStatus, EnteredReport, MessageToChair};
+use headquarters::{CallStatus, EnteredReport, Headquarters, MessageToChair};
+use ledger::View;
 
 use super::waiting::Waiting;
 use crate::front::Caller;
@@ -15,7 +16,6 @@ use crate::front::answer;
 use crate::front::claim::question;
 use crate::front::path::unit_id;
 use crate::front::problem::Problem;
-use crate::headquarters::work;
 use crate::{Core, ReadFor};
 
 /// `GET /v1/units/{unit}/call`. A caller without a signed request, such as a page of an earlier release, gets an empty
@@ -31,8 +31,16 @@ pub(crate) async fn call(
     let Some(question) = question(&headers) else {
         return Ok(answer::json(StatusCode::OK, &CallStatus::default()));
     };
-    let asked = work::read(&core, move |work| work.asked_for_call(&question)).await?;
-    let is_hers = asked.is_ok_and(|asked| asked == id.as_str());
+    let own = id.clone();
+    let read = core.read_tables(ReadFor::Chair, move |core, tables| {
+        let work = Headquarters::new(tables, core.clock.millis().get());
+        let asked = work.asked_for_call(&question)?;
+        if !asked.is_ok_and(|asked| asked == own.as_str()) {
+            return Ok((false, None));
+        }
+        Ok((true, View::new(tables).entered_report(&own)?))
+    });
+    let (is_hers, entered) = read.await?;
     core.admission.judged(&Caller::of(&extensions), is_hers);
     if !is_hers {
         let sentence = "only the chair of a precinct is told of her call";
@@ -46,14 +54,12 @@ pub(crate) async fn call(
         note: sent.note.clone(),
         enrolment: sent.enrolment.clone(),
     });
-    let own = id.clone();
-    let entered = core.read_as(ReadFor::Chair, move |_, view| view.entered_report(&own));
     let call = CallStatus {
         origin: core.whoami.origin.to_string(),
         waits: standing.is_some(),
         progress: standing.cloned().unwrap_or_default(),
         messages: unread.collect(),
-        entered: entered.await?.map(|(leaf, counts)| EnteredReport {
+        entered: entered.map(|(leaf, counts)| EnteredReport {
             leaf_hash: leaf.hash.to_hex(),
             counts,
         }),
