@@ -9,16 +9,11 @@ export interface Place { election: string; genesis: string; unit: string }
 export type Call = components["schemas"]["Call"];
 export type Wish = components["schemas"]["Wish"];
 
-/** They get every state of her call, whichever part of the page has read it. */
-export const listeners = new Set<(call: Call) => void>();
-
 /** Reads the state of the chair's call. Nodes show it only to her, so she signs the request. */
 export async function ownCall(held: Held, { election, genesis, unit }: Place): Promise<Call> {
   const question = base64(utf8(await signed(textOf("precinct-tally/call/v1", { election, genesis, unit }), held)));
   const answer = await ask(`/v1/units/${encodeURIComponent(unit)}/call`, { headers: { accept: "application/json", authorization: `Note ${question}` } });
-  const call = (await answer.json()) as Call;
-  for (const listener of listeners) listener(call);
-  return call;
+  return (await answer.json()) as Call;
 }
 
 /** Sends a wish to headquarters. Crate `headquarters` defines the text's format. */

@@ -7,9 +7,10 @@ import { Refused, reasonOf } from "../api.ts";
 import { Says } from "../frame.tsx";
 import { useRepeated } from "../repeated.ts";
 import { words } from "../words/report/index.ts";
-import { type Call, type Place, type Wish, ownCall, request } from "./call.ts";
+import { type Call, type Place, type Wish, request } from "./call.ts";
 import { CallWord } from "./help.tsx";
 import { say as own } from "./headquarters-words.ts";
+import type { Line } from "./line.ts";
 import { Asked } from "./messages.tsx";
 import { type Photograph as OnItsWay, type Unreadable, kindOf, pagesOf, send, unsent } from "./photograph.ts";
 import { type Held, keep, kept, photographed } from "./storage.ts";
@@ -24,8 +25,7 @@ function stateOf({ signatures, ahead, wait_seconds: seconds }: Call): string {
   return ahead === null ? say.callingNow : say.inQueue(ahead + 1, seconds === null ? null : Math.ceil(seconds / 60));
 }
 
-export function Telephone({ held, place }: { held: Held; place: Place }) {
-  const [call, setCall] = useState<Call | null>(null);
+export function Telephone({ line: { held, place, call, refresh } }: { line: Line }) {
   const [phone, setPhone] = useState("");
   const [caller, setCaller] = useState("");
   const [problem, setProblem] = useState<string | null>(null);
@@ -44,7 +44,7 @@ export function Telephone({ held, place }: { held: Held; place: Place }) {
       if (error instanceof Refused && error.status < 500 && error.status !== 429) wanted.current = null;
       setProblem(error instanceof Refused ? error.message : say.callNotAsked);
     }
-    await ownCall(held, place).then(setCall, () => undefined);
+    await refresh();
   };
   useRepeated(() => void look(), LOOKS_MS);
   // The code of her report appears at the top of the page.

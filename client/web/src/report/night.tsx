@@ -12,6 +12,7 @@ import { addressOf, go, useAddress } from "./address.ts";
 import { PractiseFirst, SendEarly } from "./early.tsx";
 import { say as own } from "./headquarters-words.ts";
 import { FromHeadquarters, Headquarters } from "./help.tsx";
+import { useLine } from "./line.ts";
 import { sign } from "./note.ts";
 import { headFor } from "./order.ts";
 import { Outcome } from "./outcome.tsx";
@@ -60,6 +61,7 @@ export function Night({ held, unit, opensAt, leave }: { held: Held; unit: SheetO
   useRenewal(() => step === null && !isSigning && isKept && areKept && reports.every(({ sent }) => sent.state !== "waiting"));
 
   const place = { election: unit.election, genesis: unit.genesis, unit: unit.unit };
+  const line = useLine(held, place, [step === null, newest?.sent.state]);
   const header = (
     <>
       <p class="row place">
@@ -67,10 +69,10 @@ export function Night({ held, unit, opensAt, leave }: { held: Held; unit: SheetO
         <small>{isKept && areKept ? say.saved : say.noStorage}</small>
         {!isOnline && <small role="status">! {say.offline}</small>}
       </p>
-      <FromHeadquarters held={held} place={place} />
+      <FromHeadquarters line={line} />
     </>
   );
-  const telephone = <Headquarters held={held} place={place} label={say.help} telephone={rules.telephone} />;
+  const telephone = <Headquarters line={line} label={say.help} telephone={rules.telephone} />;
   if (isOther) return <><Says what="wrong">{say.otherElection(unit.rehearsal)}</Says><button class="second" type="button" onClick={leave}>{say.no}</button></>;
   if (step !== null) {
     return (
@@ -97,7 +99,7 @@ export function Night({ held, unit, opensAt, leave }: { held: Held; unit: SheetO
   const [first, practice] = [firstOf(room), `?practice${rules.award === null ? "=count" : ""}`];
   return (
     <>
-      <FromHeadquarters held={held} place={place} />
+      <FromHeadquarters line={line} />
       <p>{say.isThisYours}</p>
       <h1 translate={false}>{unit.name}</h1>
       <p translate={false}>{unit.county} {unit.unit}</p>

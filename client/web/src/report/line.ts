@@ -1,0 +1,38 @@
+/** The state of a chair's call, with headquarters' messages. All parts of her page show the same state. */
+import { useRef, useState } from "preact/hooks";
+import { useRepeated } from "../repeated.ts";
+import { type Call, ownCall, type Place } from "./call.ts";
+import { followLog, tellProgress } from "./progress.ts";
+import type { Held } from "./storage.ts";
+
+export interface Line {
+  held: Held;
+  place: Place;
+  /** Null until a node has answered. */
+  call: Call | null;
+  /** Reads the state again. If no node answers, the last state stays. */
+  refresh: () => Promise<void>;
+}
+
+/** The time between two requests for messages and questions from headquarters. */
+const ASKS_MS = 30_000;
+
+/** Follows the state. It is also read at once when one of `on` changes. */
+export function useLine(held: Held, place: Place, on: readonly unknown[]): Line {
+  const [call, setCall] = useState<Call | null>(null);
+  const isKnown = useRef(false);
+  const read = async (): Promise<void> => {
+    const found = await ownCall(held, place);
+    followLog(place, found.origin ?? "");
+    isKnown.current = true;
+    setCall(found);
+  };
+  const poll = async (): Promise<void> => {
+    // While the page is hidden, for example in a pocket, it sends no requests.
+    if (document.hidden && isKnown.current) return;
+    await read();
+    await tellProgress(held, place);
+  };
+  useRepeated(() => void poll().catch(() => undefined), ASKS_MS, [held, place.genesis, place.unit, ...on]);
+  return { held, place, call, refresh: () => read().catch(() => undefined) };
+}
