@@ -49,6 +49,9 @@ test("results are certified when two publishers have signed the totals", async (
     await hold(page, name);
     await page.context().close();
   }
+  const [{ unit }] = await (await fetch(board("/v1/units?standing=received"))).json();
+  const precinct = await open(browser, board(`/#unit=${unit}`));
+  for (const kind of [/: night closed$/, /: results certified$/]) await precinct.getByText(kind).waitFor();
   assert.match(tally("results"), /^certified \d{4}-\d\d-\d\dT/m);
   const table = await (await fetch(board("/v1/exports/csv-wide"))).text();
   assert.match(table.split("\r\n")[1], /,certified,\d{4}-\d\d-\d\dT[\d:]+Z$/);

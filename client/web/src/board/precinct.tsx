@@ -3,6 +3,7 @@ import { useEffect } from "preact/hooks";
 import { hexOf } from "../api.ts";
 import { alignmentsOf, toElect } from "../caucus/award.ts";
 import { nameOf, parseRules, type Rules, sheetFrom, tiesIn } from "../caucus/rules.ts";
+import { kindForPeople } from "../note-kind.ts";
 import { findings as meanings } from "../words/findings.ts";
 import { words } from "../words/index.ts";
 import { addressOfArea } from "./addresses.ts";
@@ -220,7 +221,7 @@ function Notes({ precinct: { scans }, sheet: { notes } }: { precinct: Precinct; 
       {[...notes].reverse().map(({ leaf, kind, text }) => (
         <details key={leaf}>
           <summary>
-            {words.leaf(count(leaf))}: {words.note[kind] ?? kind}
+            {words.leaf(count(leaf))}: {words.note[kindForPeople(kind, text)] ?? kind}
           </summary>
           <pre tabIndex={0} translate={false}>
             {text}

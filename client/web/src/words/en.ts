@@ -177,7 +177,8 @@ export const en = {
     enrol: "key enrolled",
     revoke: "key revoked",
     roster: "list of precincts",
-    close: "close",
+    close: "night closed",
+    certify: "results certified",
   }),
   noReportYet: "This precinct has not reported yet.",
   signedInAndElects: (people: string, delegates: string) =>

@@ -185,6 +185,7 @@ export const es: Words = {
     revoke: "clave revocada",
     roster: "lista de precintos",
     close: "cierre",
+    certify: "resultados certificados",
   },
   noReportYet: "Este precinto aún no ha reportado.",
   signedInAndElects: (people, delegates) =>

@@ -1,4 +1,5 @@
 /** The texts that publishers sign. The head of crate `receipt` defines their format. */
+import { kindForPeople } from "../../note-kind.ts";
 import { header, plain } from "../notes.ts";
 import type { Place } from "../proof.ts";
 
@@ -42,9 +43,8 @@ export function actIn(note: string): (Act & { reason: string }) | null {
   const reason = /^reason (.*)$/m.exec(note)?.[1];
   const [, of, id = ""] = /^scope (all|county|unit) ?(\S*)$/m.exec(note) ?? (kind === "close" ? ["", "all"] : []);
   if (kind === undefined || reason === undefined || of === undefined) return null;
-  const isCertification = kind === "close" && /^certified totals \d+ \S+$/.test(reason);
   return {
-    kind: isCertification ? "certify" : kind,
+    kind: kindForPeople(kind, note),
     reason,
     scope: of === "all" ? { of } : { of: of as "county" | "unit", id },
   };

@@ -4,6 +4,7 @@ import { type SheetOfUnit, type Unit, get, reasonOf } from "../../api.ts";
 import { parseRules } from "../../caucus/rules.ts";
 import { openFindingsOf } from "../../findings.ts";
 import { Says } from "../../frame.tsx";
+import { kindForPeople } from "../../note-kind.ts";
 import { time, words } from "../../words/index.ts";
 import { ActButton } from "../button.tsx";
 import { type Does, useUnit } from "../current-item.ts";
@@ -47,7 +48,7 @@ export function Sheet({ unit: id, desk, does, close }: { unit: string; desk: Des
       <ol class="plainly" reversed>
         {[...unit.trail].reverse().map(({ leaf_index: leaf, type, claimed_time: at, signers, note }) => (
           <li key={leaf}>
-            <details><summary>{time(new Date(at * 1000))} {words.note[type] ?? type}{signers.length > 0 && ` · ${signers.map(nameOf).join(" + ")}`}</summary><pre tabIndex={0}>{note}</pre></details>
+            <details><summary>{time(new Date(at * 1000))} {words.note[kindForPeople(type, note)] ?? type}{signers.length > 0 && ` · ${signers.map(nameOf).join(" + ")}`}</summary><pre tabIndex={0}>{note}</pre></details>
           </li>
         ))}
       </ol>
