@@ -75,6 +75,7 @@ test("one publisher withholds a county, the other sees what changes and signs, a
     const waiting = pedro.getByRole("article").filter({ hasText: say.does[kind](say.everything) });
     await waiting.getByText(say.alsoByName(say.countyOf(county.name))).waitFor();
     await waiting.getByRole("columnheader", { name: say.afterwards }).waitFor();
+    assert.match(await waiting.getByText(say.nationalAfterwards).innerText(), kind === "hold" ? / 0 \(now [1-9]/ : / [1-9]\d* \(now 0\)/);
     if (kind === "hold") await hold(pedro, "desk-publish-hold-all");
     await waiting.getByRole("button", { name: say.signToo }).click();
     await pedro.getByText(`${say.isDone(say.does[kind](say.everything))} Precincts on the results page: ${left} of`).waitFor();

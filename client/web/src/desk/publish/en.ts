@@ -59,6 +59,7 @@ export const en = {
   takeBackScan: "Take it off the results page", otherSheets: "Other sheets",
   notConfirmed: "The registrars have not confirmed you yet. They run `tally headquarters admit`.",
   afterwards: "afterwards",
+  nationalAfterwards: "National delegates afterwards:",
   except: (what: string, names: string) => `${what}, except ${names}`,
   reasonMissing: "Type a reason first.",
   certifyAnyway: "Certify all the same.",

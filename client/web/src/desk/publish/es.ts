@@ -61,6 +61,7 @@ export const es: PublishWords = {
   takeBackScan: "Quitarla de la página de resultados", otherSheets: "Otras hojas",
   notConfirmed: "Los registradores aún no le han confirmado. Para eso usan `tally headquarters admit`.",
   afterwards: "después",
+  nationalAfterwards: "Delegados nacionales después:",
   except: (what, names) => `${what}, excepto ${names}`,
   reasonMissing: "Escriba primero un motivo.",
   certifyAnyway: "Certificar de todos modos.",

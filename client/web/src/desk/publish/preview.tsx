@@ -85,9 +85,22 @@ function Official() {
           ))}
         </tbody>
       </table>
+      <National totals={totals} before={totals} />
       <Impossible totals={totals} />
     </section>
   );
+}
+
+/** The national delegates that follow from `totals`, with the earlier number where it differs. */
+function National({ totals, before }: { totals: Totals; before: Totals }) {
+  const shares = [...totals.groups]
+    .sort((one, other) => other.national - one.national)
+    .flatMap(({ id, name, national }) => {
+      const was = before.groups.find((group) => group.id === id)?.national ?? 0;
+      if (was !== national) return [`${name} ${national} (${say.now} ${was})`];
+      return national > 0 ? [`${name} ${national}`] : [];
+    });
+  return shares.length === 0 ? null : <p>{`${say.nationalAfterwards} ${shares.join(", ")}.`}</p>;
 }
 
 const Impossible = ({ totals: { whole } }: { totals: Totals }) =>
@@ -133,6 +146,7 @@ function Change({ act, withNamed, now }: { act: Act; withNamed: boolean; now: To
           </tbody>
         </table>
       </section>
+      <National totals={next} before={now} />
       <Impossible totals={next} />
     </>
   );
