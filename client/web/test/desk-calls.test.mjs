@@ -214,9 +214,30 @@ test("a chair changes one figure, and the operator who has her on the line settl
   assert.deepEqual(await figuresOf(own), figures);
 });
 
+test("a chair's correction starts from the recorded figures, and undoes no telephone change unseen", async () => {
+  const figures = await figuresOf(own);
+  const people = figures.get(say.people);
+  const phone = await open(browser, kept.chair);
+  await button(phone, chair.startCorrection).click();
+  await phone.getByText(/are the same as these/).waitFor();
+  await phone.goBack();
+  const ana = await settleDifference(own);
+  await button(ana, say.signAndRecord).click();
+  await ana.locator(".code").waitFor();
+  await cluster.settle();
+  await phone.goForward();
+  await phone.getByText(chair.changed(en.report.peopleHere, people + 2, people)).waitFor();
+  await hold(phone, "report-changes");
+  await button(phone, chair.keepFigure(people + 2)).click();
+  await button(phone, en.report.send).click();
+  await phone.getByText(en.report.yourNumbers, { exact: true }).waitFor();
+  await phone.getByText(en.report.writeCode, { exact: true }).waitFor();
+  await cluster.settle();
+  assert.deepEqual(await figuresOf(own), figures.set(say.people, people + 2));
+});
+
 test("a settled figure that the first operator doubts goes to a supervisor, who is asked before it is discarded", async () => {
-  const [, , unit] = await units();
-  const ana = await settleDifference(unit);
+  const ana = await settleDifference(own);
   await button(ana, say.doubtIt).click();
   const sam = await signIn(desks.supervisor, "desk 9");
   await sam.locator("tr", { hasText: say.stillDiffers }).getByRole("button", { name: say.room.open }).click();

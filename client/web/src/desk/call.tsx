@@ -6,6 +6,7 @@
 import { useState } from "preact/hooks";
 import type { SheetOfUnit } from "../api.ts";
 import { Says } from "../frame.tsx";
+import { useReported } from "../report/reported.ts";
 import { ActButton } from "./button.tsx";
 import { Asking, Done, ReadBack, Steps } from "./call-steps.tsx";
 import { CallDetails, SentPhotographs } from "./caller.tsx";
@@ -22,7 +23,6 @@ import { signed } from "./keys.ts";
 import { figuresOf, reportText } from "./notes.ts";
 import { FindPlace } from "./place.tsx";
 import { askedIn, Question } from "./questions.tsx";
-import { useReported } from "./reported.tsx";
 import { BeforeSigning, SignButton } from "./sign-button.tsx";
 import { Keys, Station } from "./station.tsx";
 import { AskCode } from "./telephone-code.tsx";

@@ -9,6 +9,7 @@ import { Says } from "../frame.tsx";
 import { useRenewal } from "../renewal.ts";
 import { words } from "../words/report/index.ts";
 import { addressOf, go, useAddress } from "./address.ts";
+import { Changes, StartCorrection } from "./correction.tsx";
 import { PractiseFirst, SendEarly } from "./early.tsx";
 import { say as own } from "./headquarters-words.ts";
 import { FromHeadquarters, Headquarters } from "./help.tsx";
@@ -75,10 +76,11 @@ export function Night({ held, unit, opensAt, leave }: { held: Held; unit: SheetO
   const telephone = <Headquarters line={line} label={say.help} telephone={rules.telephone} />;
   if (isOther) return <><Says what="wrong">{say.otherElection(unit.rehearsal)}</Says><button class="second" type="button" onClick={leave}>{say.no}</button></>;
   if (step !== null) {
+    const warning = unit.settled || unit.certified ? <Says what="again">{unit.settled ? own.needsReviewers : own.certified}</Says> : isEarly && <SendEarly unit={unit} />;
     return (
       <>
         <Questions room={room} address={address} step={step} awarding={awarding} header={header} isCorrection={head !== null && !unit.settled} isSigning={isSigning} isOvertaken={isOvertaken}
-          warning={unit.settled || unit.certified ? <Says what="again">{unit.settled ? own.needsReviewers : own.certified}</Says> : isEarly && <SendEarly unit={unit} />}
+          warning={<>{head !== null && <Changes unit={unit} room={room} />}{warning}</>}
           send={() => {
             setSigning(true);
             void send().finally(() => setSigning(false));
@@ -110,6 +112,7 @@ export function Night({ held, unit, opensAt, leave }: { held: Held; unit: SheetO
       </div>
       <p>{say.lede}</p>
       {head !== null && <Says what="again">{unit.settled ? own.needsReviewers : say.correction}</Says>}
+      <StartCorrection unit={unit} leaf={line.call?.entered?.leaf_hash} room={room} />
       {!isEarly && <p><a href={practice}>{say.practise}</a></p>}
       {telephone}
       {isStored && isKept && <p class="soft">{own.readyOffline}</p>}

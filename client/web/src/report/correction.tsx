@@ -1,0 +1,68 @@
+/**
+ * A correction beside the figures that count. These may come from a call, a review or another phone, so the sheet on
+ * this phone can be empty or older.
+ */
+import type { SheetOfUnit } from "../api.ts";
+import { type Cell, cellsOf, nameOf, type Rules } from "../caucus/rules.ts";
+import { count, words } from "../words/report/index.ts";
+import { addressOf, go } from "./address.ts";
+import { say } from "./headquarters-words.ts";
+import { useReported } from "./reported.ts";
+import { type Room, sheetOf, titleOf } from "./steps.tsx";
+
+/** Lists each figure that sending would change, and lets the chair keep the recorded one. */
+export function Changes({ unit, room }: { unit: SheetOfUnit; room: Room }) {
+  const reported = useReported(unit);
+  if (reported === null) return <p class="soft">{say.notCompared}</p>;
+  const typed = sheetOf(room);
+  const changes = cellsOf(room.rules).flatMap((cell) => {
+    const name = nameOf(cell);
+    const [was = 0, is = 0] = [reported.sheet.numbers.get(name), typed.numbers.get(name)];
+    return was === is ? [] : [{ name, label: labelOf(room.rules, cell), was, is }];
+  });
+  if (changes.length === 0) return <p>{say.changesNothing(reported.at)}</p>;
+  const keep = (name: string, was: number): void =>
+    room.change((draft) => ({ ...draft, cells: { ...draft.cells, [name]: String(was) } }));
+  return (
+    <section class="next">
+      <h2>{say.changes(reported.at)}</h2>
+      {changes.map(({ name, label, was, is }) => (
+        <p key={name} class="row">
+          <span>{say.changed(label, count(was), count(is))}</span>
+          <button class="second" type="button" onClick={() => keep(name, was)}>
+            {say.keepFigure(count(was))}
+          </button>
+        </p>
+      ))}
+    </section>
+  );
+}
+
+function labelOf({ form, groups }: Rules, { column, group }: Cell): string {
+  const ofGroups = form.columns.find(({ id }) => id === column);
+  if (group === null || ofGroups === undefined)
+    return form.room.find(({ id }) => id === column)?.name || words.report.peopleHere;
+  return `${groups.find(({ id }) => id === group)?.name ?? group}, ${titleOf(ofGroups)}`;
+}
+
+/** Opens the whole sheet, with the recorded figures in the cells that the chair has not typed. */
+export function StartCorrection({ unit, leaf, room }: { unit: SheetOfUnit; leaf: string | undefined; room: Room }) {
+  const reported = useReported(unit, leaf);
+  if (reported === null) return null;
+  const start = (): void => {
+    const { numbers, ties } = reported.sheet;
+    const recorded = Object.fromEntries([...numbers].map(([name, number]) => [name, String(number)]));
+    room.change((draft) => ({
+      cells: { ...recorded, ...draft.cells },
+      ties: draft.ties.length > 0 ? draft.ties : [...ties],
+    }));
+    go(addressOf("check"));
+  };
+  return (
+    <p>
+      <button class="second" type="button" onClick={start}>
+        {say.startCorrection}
+      </button>
+    </p>
+  );
+}

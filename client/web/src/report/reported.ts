@@ -1,0 +1,41 @@
+/** What a precinct has already reported, and when. People always see the old report before a new one replaces it. */
+import { useEffect, useState } from "preact/hooks";
+import { get, type SheetOfUnit, type Unit } from "../api.ts";
+import { parseRules, type Sheet } from "../caucus/rules.ts";
+import { time } from "../words/language.ts";
+import { sheetIn } from "./note.ts";
+
+/** The time between two attempts to read a report. It cannot be replaced before it was read. */
+const AGAIN_MS = 3_000;
+
+export interface Reported {
+  at: string;
+  sheet: Sheet;
+}
+
+/** The current report of a precinct. Null if there is none, or until a node has sent it. It is read again when `head` changes. */
+export function useReported(unit: SheetOfUnit | null, head = unit?.head?.leaf_hash): Reported | null {
+  const [reported, setReported] = useState<Reported | null>(null);
+  useEffect(() => {
+    setReported(null);
+    if (unit === null || head === undefined) return;
+    let asking: ReturnType<typeof setTimeout> | undefined;
+    const ask = (): void =>
+      void get<Unit>(`/v1/units/${encodeURIComponent(unit.unit)}`)
+        .then(({ trail, figures_leaf: figures }) => {
+          // After a review, the figures may come from another record.
+          const leaf = trail.find(({ leaf_index: index }) => index === figures);
+          if (leaf !== undefined)
+            setReported({
+              at: time(new Date(Number(leaf.claimed_time) * 1000)),
+              sheet: sheetIn(leaf.note, parseRules(unit.rules), null),
+            });
+        })
+        .catch(() => {
+          asking = setTimeout(ask, AGAIN_MS);
+        });
+    ask();
+    return () => clearTimeout(asking);
+  }, [head]);
+  return reported;
+}
