@@ -49,6 +49,47 @@ async function callIn([ana, jo], unit, people, voucher, effect) {
   await jo.locator(".code").waitFor();
 }
 
+async function openSheet(page, unit) {
+  await page.locator(".bar button", { hasText: say.sheets.title }).click();
+  const [search, opens] = [
+    page.getByRole("searchbox"),
+    button(page, say.sheets.correct).or(button(page, say.sheets.review)),
+  ];
+  await search.or(opens).first().waitFor();
+  if (await search.isVisible()) {
+    await search.fill(unit);
+    await button(page, (await unitSeen(unit)).result.name).click();
+  }
+  await opens.click();
+}
+
+async function tickAll(page) {
+  await page.locator(".effect").waitFor();
+  for (const box of await page.getByRole("checkbox").all()) await box.check();
+}
+
+async function propose(page) {
+  await page.getByLabel(say.reason).fill("the sheet says so");
+  await tickAll(page);
+  await button(page, say.propose).click();
+  await page.getByText(say.waitsForReviewer).waitFor();
+}
+
+async function proposePeople(page, people) {
+  await button(page, say.correct).click();
+  await page.getByLabel(say.people, { exact: true }).fill(String(people));
+  await propose(page);
+}
+
+async function returnOvertaken(page) {
+  await page.getByText(say.overtaken).waitFor();
+  assert.equal(await page.locator("[data-signs]").count(), 0);
+  await hold(page, "desk-review-overtaken");
+  await button(page, say.decideAgain).click();
+  await button(page, say.reject).click();
+  await page.getByText(say.disagreed).waitFor();
+}
+
 before(async () => {
   browser = await launch();
 });
@@ -202,31 +243,23 @@ test("a sheet that is not under review can be opened, and its correction names t
   await rita.getByText(say.closed).waitFor();
 });
 
-test("a report that comes during a review is shown to its signers, and a later call does not replace their figures", async () => {
+test("no decision is signed after a report that its first reviewer has not seen", async () => {
   const [rita, ruth] = await Promise.all([0, 1].map(reviewer));
   const { name, attendees } = (await unitSeen(own)).result;
-  await rita.locator(".bar button", { hasText: say.sheets.title }).click();
-  await rita.getByRole("searchbox").fill(own);
-  await button(rita, name).click();
-  await button(rita, say.sheets.correct).or(button(rita, say.sheets.review)).click();
-  await button(rita, say.correct).click();
-  await rita.getByLabel(say.people, { exact: true }).fill(String(attendees + 1));
-  await rita.getByLabel(say.reason).fill("one more signed in");
-  await rita.locator(".effect").waitFor();
-  for (const box of await rita.getByRole("checkbox").all()) await box.check();
-  await button(rita, say.propose).click();
-  await rita.getByText(say.waitsForReviewer).waitFor();
+  await openSheet(rita, own);
+  await proposePeople(rita, attendees + 1);
   await next(ruth, "review");
   await ruth.getByText(say.changed(say.people, attendees, attendees + 1)).waitFor();
 
   const operators = await Promise.all([0, 1].map((one) => sitDown(browser, desks.operators[one], `desk ${one + 1}`)));
   await emptyQueue(operators[0]);
   await callIn(operators, own, attendees + 2, 0, /This changes the report of/);
-  await ruth.getByText(say.newFigures).waitFor();
+  await returnOvertaken(ruth);
+  await openSheet(rita, own);
+  await proposePeople(rita, attendees + 1);
+  await next(ruth, "review");
   await ruth.getByText(say.changed(say.people, attendees + 2, attendees + 1)).waitFor();
-  await ruth.getByLabel(/Signing replaces them/).waitFor();
-  await confirmAll(ruth, say.agree);
-  await hold(ruth, "desk-review-overtaken");
+  await tickAll(ruth);
   await button(ruth, say.agree).click();
   await ruth.getByText(say.decisionRecorded).waitFor();
   await cluster.settle();
@@ -241,6 +274,14 @@ test("a report that comes during a review is shown to its signers, and a later c
   await hold(phone, "report-entered-beside");
   await phone.locator(".panel a").click();
   await phone.getByRole("heading", { name: "No longer counts" }).waitFor();
+
+  // A rival changes no figure, but an acceptance would settle it.
+  await openSheet(rita, own);
+  await button(rita, say.accept).click();
+  await propose(rita);
+  await callIn(operators, own, attendees + 4, 2, /count only if reviewers take them/);
+  await next(ruth, "review");
+  await returnOvertaken(ruth);
 });
 
 test("a question to the chair is a call, and the review waits for her answer", async () => {

@@ -20,6 +20,9 @@ export function figuresOf(note: string): Figures {
   return Object.fromEntries(lines.map((line) => [line.slice(0, line.lastIndexOf(" ")), line.slice(line.lastIndexOf(" ") + 1)]));
 }
 
+/** Whether a note in a unit's trail is about another unit. That happens if both have reported the same counts. */
+export const isOfOtherUnit = (note: string, unit: string): boolean => (/^unit (\S+)$/m.exec(note)?.[1] ?? unit) !== unit;
+
 /** Whether two signed notes have the same figures for the same unit. Check this before adding a signature. */
 export function agree(one: string, other: string): boolean {
   const said = (note: string): string => note.split("\n").filter((line) => /^(election|genesis|unit|attendees|votes|delegates|cell) /.test(line)).join("\n");

@@ -4,7 +4,6 @@ import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { get, hexOf, type SheetOfUnit, type Unit } from "../../api.ts";
 import { parseRules, type Rules, type Sheet, tiesIn } from "../../caucus/rules.ts";
 import { openFindingsOf } from "../../findings.ts";
-import { Says } from "../../frame.tsx";
 import { useRepeated } from "../../repeated.ts";
 import { words } from "../../words/index.ts";
 import { REFRESH_MS, textIn } from "../act-effect.ts";
@@ -16,12 +15,14 @@ import { Grid } from "../grid.tsx";
 import { alsoSigned, signed } from "../keys.ts";
 import { type Decision, evidence, figuresOf, plain, recanvassText, reviewText } from "../notes.ts";
 import { Pictures, useAlbumOf } from "../pictures.tsx";
+import { Problem } from "../problem.tsx";
 import { endRecorded, useRecorder } from "../recorder.ts";
 import { inTab } from "../remembered.ts";
 import { rowOf } from "../rows.ts";
 import { Station } from "../station.tsx";
 import { useUndo } from "../undo.ts";
 import { say } from "../words.ts";
+import { basedOn, basisOf, isBasedOn } from "./basis.ts";
 import { brokenRules, byRules } from "./checks.ts";
 import { passedOver } from "./list.tsx";
 import { differencesIn, isDisputed, Records, recordsOf, type SheetRecord } from "./records.tsx";
@@ -36,7 +37,7 @@ interface Reviewed {
   records: readonly SheetRecord[];
   /** The record that counts now. */
   report: Pick<SheetRecord, "figures" | "note">;
-  /** Asks a node whether the figures on the screen still count. If not, the screen shows the new ones. */
+  /** Asks a node whether the screen has all records. If not, the screen shows the new ones. */
   isCurrent: () => Promise<boolean>;
   /** Submits a note that has all its signatures. */
   settle: (note: string) => Promise<void>;
@@ -70,8 +71,8 @@ export function Review({ current }: { current: CurrentItem }) {
     return now;
   };
   useRepeated(() => void look(), REFRESH_MS, [item.unit]);
-  const first = useRef<number | null>(null);
-  first.current ??= unit?.figures_leaf ?? null;
+  const first = useRef<string | null>(null);
+  first.current ??= unit === null ? null : basisOf(unit);
   useEffect(() => void passedOver.add(item.unit), [item.unit]);
   const head = { place: place ?? say.queues.review, about: say.queues.review, actions: <Ends current={current} /> };
   if (unit === null || place === null)
@@ -90,17 +91,18 @@ export function Review({ current }: { current: CurrentItem }) {
 
   const [rules, records] = [parseRules(place.rules), recordsOf(unit)];
   const report = records.find((record) => record.isCurrent) ?? { figures: {}, note: "" };
+  const note = item.matter.review?.note ?? null;
   const isCurrent = async (): Promise<boolean> => {
     const now = await look();
     if (now === null) tell(words.noAnswer);
-    return now !== null && (now.tree_size < unit.tree_size || now.figures_leaf === unit.figures_leaf);
+    return now !== null && (now.tree_size < unit.tree_size || basisOf(now) === basisOf(unit));
   };
-  const settle = async (note: string): Promise<void> => {
+  const settle = async (complete: string): Promise<void> => {
     if (recorder.isBusy()) return;
     tell(null);
     if (!(await isCurrent())) return;
     isSettling.current = true;
-    const recorded = await recorder.record(note);
+    const recorded = await recorder.record(complete);
     if (recorded === null) return;
     isSettling.current = "leaf" in recorded;
     if ("why" in recorded) return tell(recorded.why);
@@ -130,10 +132,12 @@ export function Review({ current }: { current: CurrentItem }) {
           <div class="review">
             {album.images.length > 0 && <Pictures album={album} row={rowOf(rules, at)} />}
             <div class="talk">
-              {first.current !== unit.figures_leaf && <Says what="again">{say.newFigures}</Says>}
+              {first.current !== basisOf(unit) && note === null && (
+                <Problem key={basisOf(unit)} what="again" text={say.newFigures} />
+              )}
               <Remarks item={item} />
               {decision}
-              {problem !== null && <Says what={problem === say.notRecordedYet ? "wait" : "wrong"}>{problem}</Says>}
+              <Problem text={problem} />
             </div>
           </div>
         }
@@ -154,7 +158,6 @@ export function Review({ current }: { current: CurrentItem }) {
     );
   };
   const reviewed: Reviewed = { current, unit, place, rules, records, report, isCurrent, settle, tell, screen };
-  const note = item.matter.review?.note ?? null;
   return note === null ? (
     <Decide key={unit.figures_leaf} reviewed={reviewed} />
   ) : (
@@ -248,7 +251,7 @@ function Decide({ reviewed }: { reviewed: Reviewed }) {
     tell(own === null ? say.keyWaits : plain(reason) === "" ? say.reasonMissing : null);
     if (plain(reason) === "") return document.getElementById("reason")?.focus();
     if (own === null || text === null) return;
-    const note = await signed(text, own);
+    const note = await signed(basedOn(unit, text), own);
     if (!needsTwo) return settle(note);
     if (!(await reviewed.isCurrent())) return;
     if ((await does({ countersign: { item: item.id, note } }, tell)) === null) return;
@@ -333,7 +336,9 @@ function Decide({ reviewed }: { reviewed: Reviewed }) {
           {say.decisions[kind]} {taken !== undefined && say.records[taken.kind]}
         </h2>
         {preview === null && checks.refusal === null && <p>{say.correctHint}</p>}
+        <Records rules={rules} records={records} take={null} />
         <Signing
+          key={basisOf(unit)}
           {...checks}
           findings={preview === null ? [] : checks.findings}
           text={preview}
@@ -381,11 +386,17 @@ function Second({ reviewed, note }: { reviewed: Reviewed; note: string }) {
       <Records rules={rules} records={records} take={null} />
       {item.read ? (
         <p>{say.waitsForReviewer}</p>
+      ) : why === null && !isBasedOn(reviewed.unit, note) ? (
+        <>
+          <Problem what="again" text={say.overtaken} />
+          <button type="button" onClick={() => setWhy(say.overtakenReason)}>
+            {say.decideAgain}
+          </button>
+        </>
       ) : why === null ? (
         <Signing
           {...checked(reviewed, decision, shown)}
           text={textIn(note)}
-          isSecond
           label={say.agree}
           sign={sign}
           other={

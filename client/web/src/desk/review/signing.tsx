@@ -2,7 +2,7 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { Says } from "../../frame.tsx";
-import { time, words } from "../../words/index.ts";
+import { words } from "../../words/index.ts";
 import { type Effect, useEffectOf } from "../act-effect.ts";
 import type { changesOf } from "../figures.ts";
 import { SignButton } from "../sign-button.tsx";
@@ -16,8 +16,6 @@ interface Props {
   refusal: string | null;
   /** The text of the act, for its effect. */
   text: string | null;
-  /** Whether another reviewer made the decision, perhaps before the current figures came. */
-  isSecond?: boolean;
   label: string;
   sign: () => unknown;
   /** Shown above the buttons, and beside the one that signs. */
@@ -25,17 +23,7 @@ interface Props {
   other: ComponentChildren;
 }
 
-export function Signing({
-  changes,
-  findings: broken,
-  refusal,
-  text,
-  label,
-  sign,
-  children,
-  other,
-  isSecond = false,
-}: Props) {
+export function Signing({ changes, findings, refusal, text, label, sign, children, other }: Props) {
   // A confirmation is for these very figures: any change asks again.
   const figures = changes.map(({ name, is }) => `${name} ${is}`).join();
   const [confirmed, setConfirmed] = useState<readonly string[]>([]);
@@ -46,8 +34,6 @@ export function Signing({
       isConfirmed(finding) ? confirmed.filter((key) => key !== keyOf(finding)) : [...confirmed, keyOf(finding)],
     );
   const effect = useEffectOf(refusal === null ? text : null);
-  const undoes = effect?.undoes ?? 0;
-  const findings = undoes > 0 && isSecond ? [say.undoesReport(time(new Date(1000 * undoes))), ...broken] : broken;
   return (
     <>
       {changes.length > 0 && (
