@@ -15,7 +15,7 @@ use crate::front::answer::SHARED;
 use crate::front::problem::Problem;
 
 /// The time since a leader last confirmed this node's state, in milliseconds.
-const HEARD: HeaderName = HeaderName::from_static("tally-leader-heard-ms-ago");
+pub(crate) const HEARD: HeaderName = HeaderName::from_static("tally-leader-heard-ms-ago");
 
 /// When that was, in Unix seconds. A cache keeps this header, so a page can tell how old its figures are.
 const AS_OF: HeaderName = HeaderName::from_static("tally-as-of");

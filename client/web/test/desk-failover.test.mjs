@@ -1,14 +1,16 @@
 // A node is killed while people work at its desks.
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
-import { WORKER, hold, launch } from "./browser.mjs";
+import { hold, launch, WORKER } from "./browser.mjs";
 import { enter, next, say, signIn } from "./desks.mjs";
 import { cluster, kept, isolatedTest as test } from "./fixture.mjs";
 
 const [card] = kept.headquarters.operators;
 let browser;
 
-before(async () => { browser = await launch(); });
+before(async () => {
+  browser = await launch();
+});
 after(() => browser?.close());
 
 test("a desk whose node dies goes on at the others without a certificate, and so does its owner at another address", async () => {
@@ -38,5 +40,23 @@ test("a desk whose node dies goes on at the others without a certificate, and so
   await again.first().waitFor();
   assert.deepEqual([await again.nth(0).inputValue(), await again.nth(1).inputValue()], ["41", "17"]);
   assert.equal(await other.getByText(say.keyWaits).count(), 0, "the registrars must still confirm the key");
-  for (const one of [page, other]) { assert.deepEqual(one.faults, []); await one.context().close(); }
+  for (const one of [page, other]) {
+    assert.deepEqual(one.faults, []);
+    await one.context().close();
+  }
+});
+
+test("a publisher without a majority is told so, and sees that her hold has failed", async () => {
+  const page = await signIn(browser, kept.headquarters.publishers[0], "desk 1", { size: { width: 1366, height: 600 } });
+  await page.getByLabel("Withhold results", { exact: true }).check();
+  await page.locator("#why").fill("a fault is checked");
+  await page.locator("table.changes").waitFor();
+  for (const [at, address] of kept.pages.entries()) if (address !== new URL(page.url()).origin) await cluster.kill(at);
+  await page.locator("[data-signs]").click();
+  await page.getByText(say.cutOff).waitFor();
+  await page.waitForFunction(() => {
+    const { x = 0, y = 0, height = 0 } = document.querySelector(".publish .problem")?.getBoundingClientRect() ?? {};
+    return document.elementFromPoint(x + 20, y + height / 2)?.closest(".problem") != null;
+  });
+  await hold(page, "desk-no-majority");
 });

@@ -1,11 +1,11 @@
 /** What is known about a call: colleagues' notes, the chair's progress, and tonight's history. */
 import { useEffect, useState } from "preact/hooks";
-import { Says } from "../frame.tsx";
 import { time } from "../words/index.ts";
 import { stateOf } from "./chairs/state.ts";
 import { say as chairs } from "./chairs/words.ts";
 import type { CurrentItem } from "./current-item.ts";
 import { Pictures, useAlbum } from "./pictures.tsx";
+import { Problem } from "./problem.tsx";
 import { type ItemOfUnit, read } from "./session.ts";
 import { say } from "./words.ts";
 
@@ -62,7 +62,7 @@ function Notes({ current: { item, does } }: { current: CurrentItem }) {
       <form onSubmit={(event) => { event.preventDefault(); setProblem(null); void add(); }}>
         <input data-notes="" aria-label={say.addNote} placeholder={say.addNote} autocomplete="off" value={text} onInput={({ currentTarget }) => setText(currentTarget.value)} />
       </form>
-      {problem !== null && <Says what="wrong">{problem}</Says>}
+      <Problem text={problem} />
     </section>
   );
 }

@@ -211,6 +211,7 @@ export const en = {
   },
   waitingNow: (items: number, seconds: number | null) => `${items} ${items === 1 ? "waits" : "wait"}${seconds === null ? "" : `, the oldest for ${minutes(seconds)} min`}.`,
   forOthers: (items: number) => `${items} ${items === 1 ? "waits" : "wait"} for another person or for a chair's answer.`,
+  cutOff: "This desk reaches no majority of the nodes. Until it does, nothing that you sign takes effect. Tell a supervisor at once.",
   untrusted: "What you type stays on this page. If this lasts, tell a supervisor: this browser may not trust the certificates of the other nodes.",
   roomsCard: "the precinct's card",
   elects: (delegates: number) => `${delegates} ${delegates === 1 ? "delegate" : "delegates"}`,

@@ -11,6 +11,7 @@ import type { CurrentItem, KeepDraft } from "./current-item.ts";
 import { type Cells, sheetOf } from "./figures.ts";
 import { alsoSigned, type SigningKey } from "./keys.ts";
 import { agree, reportText } from "./notes.ts";
+import { Problem } from "./problem.tsx";
 import { endRecorded, pause, useRecorder } from "./recorder.ts";
 import { useUndo } from "./undo.ts";
 import { say } from "./words.ts";
@@ -103,12 +104,7 @@ export function useEntry(
   useEffect(() => {
     if (waiting !== null && own !== null) signing(waiting.work)();
   }, [own]);
-  const trouble =
-    waiting !== null ? (
-      <Says what="again">{say.sentWithKey}</Says>
-    ) : (
-      problem !== null && <Says what={problem === say.notRecordedYet ? "wait" : "wrong"}>{problem}</Says>
-    );
+  const trouble = waiting !== null ? <Says what="again">{say.sentWithKey}</Says> : <Problem text={problem} />;
 
   const put = (changed: Cells): void => {
     typed.current = changed;

@@ -207,6 +207,7 @@ export const es: DeskWords = {
   },
   waitingNow: (items, seconds) => `${items} en espera${seconds === null ? "" : `; la más antigua, ${minutes(seconds)} min`}.`,
   forOthers: (items) => `${items} ${items === 1 ? "espera" : "esperan"} a otra persona o la respuesta de un presidente.`,
+  cutOff: "Este puesto no llega a la mayoría de los nodos. Hasta entonces, nada de lo que firme tiene efecto. Avise de inmediato a un supervisor.",
   untrusted: "Lo que escribe se queda en esta página. Si esto dura, avise a un supervisor: quizá este navegador no confía en los certificados de los otros nodos.",
   roomsCard: "la tarjeta del precinto",
   elects: (delegates) => `${delegates} ${delegates === 1 ? "delegado" : "delegados"}`,

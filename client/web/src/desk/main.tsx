@@ -20,6 +20,7 @@ import { Enter } from "./enter.tsx";
 import type { Does, CurrentItem, KeepDraft } from "./current-item.ts";
 import { type SigningKey, ownKey } from "./keys.ts";
 import { Photo } from "./photo.tsx";
+import { Problem } from "./problem.tsx";
 import { Publish } from "./publish/publish.tsx";
 import { Waiting } from "./queue.tsx";
 import { pause } from "./recorder.ts";
@@ -27,7 +28,7 @@ import { Review } from "./review/review.tsx";
 import { Room } from "./room/room.tsx";
 import { SupervisorRequest } from "./room/supervisor-request.tsx";
 import { SecurityKeys } from "./security-keys.tsx";
-import { type Act, type Desk, type Me, act, isSignedIn, lock, look, signOut, takeCard } from "./session.ts";
+import { type Act, type Desk, type Me, act, isCutOff, isSignedIn, lock, look, signOut, takeCard } from "./session.ts";
 import { isAsked, open } from "./sheets/filter.ts";
 import { Sheets } from "./sheets/sheets.tsx";
 import { hasKeys } from "./touch.ts";
@@ -172,7 +173,8 @@ function App() {
         <div class="notices">
           <SupervisorRequest desk={desk} does={does} />
           {silence !== null && <Says what="wait">{silence} {say.untrusted}</Says>}
-          {refusal !== null && <Says what="wrong">{refusal}</Says>}
+          {silence === null && isCutOff() && <Says what="again">{say.cutOff}</Says>}
+          <Problem text={refusal} />
           {(desk.mailbox_silent_seconds ?? 0) > UNREAD_SECONDS && <Says what="again">{say.mailboxUnread(desk.mailbox_silent_seconds ?? 0)}</Says>}
           {own !== null && counting === null && <Says what="again">{say.keyWaits} {say.keyId(own.vkey.split("+")[1] ?? "")}</Says>}
           {code !== null && item === null && <div class="panel done" role="status"><p>{code.sentence}</p><span class="code">{code.code}</span></div>}

@@ -2,13 +2,13 @@
 import { useState } from "preact/hooks";
 import type { SheetOfUnit } from "../api.ts";
 import { parseRules } from "../caucus/rules.ts";
-import { Says } from "../frame.tsx";
 import { readCount } from "../report/count.ts";
 import { figuresOn } from "./figures.ts";
 import type { CurrentItem } from "./current-item.ts";
 import { Dial } from "./dial.tsx";
 import { selectAll, selectOnPress } from "./grid.tsx";
 import { Pictures, useAlbum } from "./pictures.tsx";
+import { Problem } from "./problem.tsx";
 import { rowOf } from "./rows.ts";
 import type { Item } from "./session.ts";
 import { Station } from "./station.tsx";
@@ -48,7 +48,7 @@ export function Question({ current: { item, does, told }, asked: { by, text, que
             </div>
           ))}
           <p><label for="said">{cells.length === 0 ? say.herAnswer : say.whatElse}</label><input id="said" autocomplete="off" maxLength={500} data-next={cells.length === 0 ? "" : undefined} value={said} onInput={({ currentTarget }) => setSaid(currentTarget.value)} /></p>
-          {problem !== null && <Says what="wrong">{problem}</Says>}
+          <Problem text={problem} />
           <button type="submit">{say.saveAnswer}</button>
         </form>
       } />

@@ -60,12 +60,20 @@ export const nameStation = (name: string): void => onDevice.write(STATION, name)
 /** The number that was used last in this tab. It survives a reload. */
 export const lastNumber = (): string => inTab.read(NUMBER) ?? "";
 
+/** Longer than an election of a leader. */
+const CUT_OFF_MS = 6_000;
+let leaderHeardMsAgo = 0;
+
+/** Whether the node that answered last has lost its leader. It then records nothing, and its state may be old. */
+export const isCutOff = (): boolean => leaderHeardMsAgo > CUT_OFF_MS;
+
 async function call(path: string, token: string | null, asked?: Asked): Promise<Desk> {
   const answer = await asking(path, {
     method: asked === undefined ? "GET" : "POST",
     headers: { accept: "application/json", ...(token === null ? {} : { authorization: `Bearer ${token}` }) },
     ...(asked === undefined ? {} : { body: JSON.stringify(asked) }),
   });
+  leaderHeardMsAgo = Number(answer.headers.get("tally-leader-heard-ms-ago"));
   return answer.json() as Promise<Desk>;
 }
 

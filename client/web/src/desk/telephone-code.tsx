@@ -5,6 +5,7 @@ import { reasonOf } from "../api.ts";
 import { Says } from "../frame.tsx";
 import { isCardKey } from "../report/card.ts";
 import type { CurrentItem } from "./current-item.ts";
+import { Problem } from "./problem.tsx";
 import { type FoundCode, findCode } from "./session.ts";
 import { say } from "./words.ts";
 
@@ -74,7 +75,7 @@ export function AskCode({ current: { item, does }, name, later }: { current: Cur
       {found?.used === true && <Says what="wrong">{say.codeUsed}</Says>}
       {checked === "key" && <Says what="wrong">{say.cardKey}</Says>}
       {checked === "wrong" && <Says what="wrong">{say.codeWrong}</Says>}
-      {problem !== null && <Says what="wrong">{problem}</Says>}
+      <Problem text={problem} />
       <div class="row">
         <button type="submit">{say.goOn}</button>
         <button class="plain" type="button" onClick={later}>{name === null ? say.placeFirst : say.codeLater}</button>

@@ -16,13 +16,15 @@ use receipt::leaf::Role as Place;
 
 use super::networks;
 use super::waiting::Waiting;
+use crate::caching::HEARD;
+use crate::figures::snapshot::confirmed_ms_ago;
 use crate::front::answer;
 use crate::front::claim::session;
 use crate::front::problem::Problem;
 use crate::headquarters::erase;
 use crate::{Core, ReadFor};
 
-/// `GET /v1/headquarters`
+/// `GET /v1/headquarters`. A node without a leader answers too, so a header gives the age of its state.
 pub(crate) async fn desk(
     State(core): State<Arc<Core>>,
     State(waiting): State<Arc<Waiting>>,
@@ -36,7 +38,10 @@ pub(crate) async fn desk(
         Err(_outside) if session.is_none() => CallerKind::Outsider,
         Err(outside) => return Err(outside.into()),
     };
-    shown(&core, &waiting, session, by, None).await
+    let mut response = shown(&core, &waiting, session, by, None).await?;
+    let heard_ms = confirmed_ms_ago(&core);
+    response.headers_mut().insert(HEARD, heard_ms.into());
+    Ok(response)
 }
 
 /// The kind of caller.

@@ -5,6 +5,7 @@ import { textOf } from "../../report/note.ts";
 import type { components } from "../../schema.d.ts";
 import type { Does } from "../current-item.ts";
 import { type SigningKey, signed } from "../keys.ts";
+import { Problem } from "../problem.tsx";
 import type { Desk } from "../session.ts";
 import { say } from "./words.ts";
 
@@ -35,7 +36,7 @@ export function Compose({ desk: { election, genesis, time }, to, label, own, doe
         <textarea id={id} required rows={4} value={text} onInput={({ currentTarget }) => setText(currentTarget.value)} />
         {left < 200 && <small role="status">{say.left(left)}</small>}
       </p>
-      {problem !== null && <Says what="wrong">{problem}</Says>}
+      <Problem text={problem} />
       <button type="submit" disabled={left < 0 || text.trim() === ""}>{say.send}</button>
     </form>
   );

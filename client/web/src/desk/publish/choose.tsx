@@ -4,10 +4,12 @@ import { get, Refused, reasonOf } from "../../api.ts";
 import { Says } from "../../frame.tsx";
 import { useRepeated } from "../../repeated.ts";
 import type { components } from "../../schema.d.ts";
+import { words } from "../../words/index.ts";
 import { REFRESH_MS, useEffectOf } from "../act-effect.ts";
 import { signed } from "../keys.ts";
 import { plain } from "../notes.ts";
 import { FindPlace } from "../place.tsx";
+import { Problem } from "../problem.tsx";
 import { SignButton } from "../sign-button.tsx";
 import { type Act, actText, hasScope, type Kind, type Scope, scopeIn, totalsReason, written } from "./act.ts";
 import { namesOf } from "./effect.tsx";
@@ -171,7 +173,7 @@ export function Choose({
           scope !== null && <Preview act={{ kind, scope }} effect={effect} named={named} now={now} />
         )}
         {open.field}
-        {problem !== null && <Says what="wrong">{problem}</Says>}
+        <Problem text={problem} />
         <div class="row go">
           <SignButton
             disabled={effect === null || effect.totals_outdated || isSigning || !open.isConfirmed}
@@ -179,6 +181,7 @@ export function Choose({
           >
             {say.sign}
           </SignButton>
+          {isSigning && <p role="status">{words.waitingForNode}</p>}
         </div>
       </div>
     </section>

@@ -5,6 +5,7 @@ import { Says } from "../../frame.tsx";
 import { time } from "../../words/index.ts";
 import { effectOf, textIn, useEffectOf } from "../act-effect.ts";
 import { alsoSigned, type SigningKey } from "../keys.ts";
+import { Problem } from "../problem.tsx";
 import { useRecorder } from "../recorder.ts";
 import type { Desk } from "../session.ts";
 import { SignButton } from "../sign-button.tsx";
@@ -80,7 +81,7 @@ export function Waiting({
       {effect !== null && effect.undoes > 0 && <Says what="wrong">{undoes(effect.undoes)}</Says>}
       <Preview act={act} effect={effect} named={scopes} now={shown} />
       {(!isOwn || act.kind === "close") && open.field}
-      {problem !== null && <Says what="wrong">{problem}</Says>}
+      <Problem text={problem} />
       <div class="row go">
         {isOwn ? (
           <p role="status">{say.waitsForSecond}</p>

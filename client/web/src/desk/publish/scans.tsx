@@ -4,12 +4,12 @@
  */
 import { useEffect, useState } from "preact/hooks";
 import { reasonOf } from "../../api.ts";
-import { Says } from "../../frame.tsx";
 import { useRepeated } from "../../repeated.ts";
 import { packed, sendParts } from "../../report/photograph.ts";
 import { textOf } from "../../report/note.ts";
 import type { components } from "../../schema.d.ts";
 import { type SigningKey, alsoSigned, signed } from "../keys.ts";
+import { Problem } from "../problem.tsx";
 import { type Desk, look, picture, post, read } from "../session.ts";
 import { type Cover, Covers, covered } from "./covers.tsx";
 import { SignButton } from "../sign-button.tsx";
@@ -80,7 +80,7 @@ function Sheet({ scan, desk, own, close }: Props & { scan: Scan; close: () => vo
       <h2>{scan.name} · {scan.county}</h2>
       <p>{isEditing ? say.coverNames : isWaiting ? (isOwn ? say.waitsForSecond : say.lookForNames) : say.isPublic}</p>
       {address !== null && (isEditing ? <Covers address={address} covers={covers} change={setCovers} /> : <img class="evidence" src={address} alt={say.sheetOf(scan.name)} />)}
-      {problem !== null && <Says what="wrong">{problem}</Says>}
+      <Problem text={problem} />
       <div class="row">
         {isEditing && <SignButton disabled={address === null || covers.length === 0} sign={() => attempt(release)}>{say.signCopy}</SignButton>}
         {isWaiting && !isAgain && !isOwn && <SignButton disabled={address === null} sign={() => attempt(async (key) => { await post({ scan: { note: await alsoSigned(scan.note ?? "", key) } }); })}>{say.noNameShows}</SignButton>}
