@@ -307,6 +307,7 @@ export const en = {
   newFigures: "This precinct has just got a new record. The page now shows it. Look again before you sign.",
   overtaken: "This precinct got a new record after the first signature. Both reviewers must see it, so this decision cannot be signed any more.",
   overtakenReason: "A new record came after the first signature. Decide again.",
+  ofOtherUnit: "of another precinct that had the same counts",
   decideAgain: "Return it for a new decision",
   entersReview: "The precinct is under review afterwards.",
   nothingToCorrect: "Nothing to correct",

@@ -300,6 +300,7 @@ export const es: DeskWords = {
   newFigures: "Este precinto acaba de recibir un registro nuevo. La página ya lo muestra. Mire otra vez antes de firmar.",
   overtaken: "Este precinto recibió un registro nuevo después de la primera firma. Los dos revisores deben verlo, así que esta decisión ya no se puede firmar.",
   overtakenReason: "Llegó un registro nuevo después de la primera firma. Decida otra vez.",
+  ofOtherUnit: "de otro precinto que tenía los mismos conteos",
   decideAgain: "Devolver para decidir otra vez",
   entersReview: "El precinto queda en revisión.",
   nothingToCorrect: "Nada que corregir",

@@ -242,7 +242,7 @@ impl Finding {
 }
 
 fn notes<T: Tables>(view: &View<'_, T>, id: &UnitId) -> Result<Vec<Note>, Fault> {
-    let trail = view.trail(id)?;
+    let trail = view.own_trail(id)?;
     let newest = trail.iter().skip(trail.len().saturating_sub(MOST_NOTES));
     let notes = newest.map(|change| {
         let text = view.leaf(change.leaf.index)?.unwrap_or_default();

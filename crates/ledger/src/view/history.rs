@@ -101,12 +101,26 @@ impl<T: Tables> View<'_, T> {
         Ok(trail)
     }
 
+    /// The trail without the leaves of other units. The trail has those if two units have reported the same counts.
+    pub fn own_trail(&self, id: &UnitId) -> Result<Vec<LeafChange>, Fault> {
+        let mut own = Vec::new();
+        for change in self.trail(id)? {
+            let leaf = rows::content_of(self.tables, &change.leaf)?;
+            if leaf.unit().is_none_or(|unit| unit == id) {
+                own.push(change);
+            }
+        }
+        Ok(own)
+    }
+
     /// A unit's newest report if operators have entered it, and whether its figures are those that count.
     pub fn entered_report(&self, id: &UnitId) -> Result<Option<(LeafRef, bool)>, Fault> {
         let trail = rows::TRAILS.of(self.tables, &Scope::Unit(id.clone()))?;
         for (index, ()) in trail.into_iter().rev() {
             let leaf = rows::leaf_ref(self.tables, index)?;
-            if let Leaf::Submission(report) = &*rows::content_of(self.tables, &leaf)? {
+            if let Leaf::Submission(report) = &*rows::content_of(self.tables, &leaf)?
+                && report.unit == *id
+            {
                 let head = rows::sheet(self.tables, id)?.head;
                 let counts = head.is_some_and(|head| head.figures == index);
                 return Ok(report.channel.map(|_| (leaf, counts)));

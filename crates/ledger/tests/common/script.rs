@@ -17,6 +17,7 @@
 //! <unit> is                                        -> <standing> <facts…>
 //! <unit> has                                       -> <records beside its head> <findings>
 //! <unit> went                                      -> <leaf>:<what it did> …
+//! <unit> owns                                      -> <its own leaves> entered=<leaf by operators>
 //! night  is                                        -> <facts…>
 //! night  certified                                 -> <by which leaf, which totals>
 //! night  judges <rule level>                                         from the next line on
@@ -142,6 +143,7 @@ impl Stage {
             "is" => Some(self.unit_is(subject)),
             "has" => Some(self.unit_has(subject)),
             "went" => Some(self.unit_went(subject)),
+            "owns" => Some(self.unit_owns(subject)),
             "send" => {
                 let note = self.notes[&((*subject).to_string(), words.id.to_string())].clone();
                 Some(self.send(&note))

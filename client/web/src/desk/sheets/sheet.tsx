@@ -10,6 +10,7 @@ import { ActButton } from "../button.tsx";
 import { type Does, useUnit } from "../current-item.ts";
 import { type Cells, sheetOf } from "../figures.ts";
 import { Grid } from "../grid.tsx";
+import { isOfOtherUnit } from "../notes.ts";
 import { recordsOf } from "../review/records.tsx";
 import { type Desk, type OpenItem, type SheetNotes, read } from "../session.ts";
 import { say } from "../words.ts";
@@ -48,7 +49,7 @@ export function Sheet({ unit: id, desk, does, close }: { unit: string; desk: Des
       <ol class="plainly" reversed>
         {[...unit.trail].reverse().map(({ leaf_index: leaf, type, claimed_time: at, signers, note }) => (
           <li key={leaf}>
-            <details><summary>{time(new Date(at * 1000))} {words.note[kindForPeople(type, note)] ?? type}{signers.length > 0 && ` · ${signers.map(nameOf).join(" + ")}`}</summary><pre tabIndex={0}>{note}</pre></details>
+            <details><summary>{time(new Date(at * 1000))} {words.note[kindForPeople(type, note)] ?? type}{isOfOtherUnit(note, id) && ` (${say.ofOtherUnit})`}{signers.length > 0 && ` · ${signers.map(nameOf).join(" + ")}`}</summary><pre tabIndex={0}>{note}</pre></details>
           </li>
         ))}
       </ol>

@@ -110,6 +110,16 @@ impl Stage {
         trail.iter().map(step).collect::<Vec<_>>().join(" ")
     }
 
+    /// The leaves that a unit's page lists, and the report whose code its chair gets.
+    pub(super) fn unit_owns(&self, unit: &str) -> String {
+        let (unit, view) = (UnitId::parse(unit).unwrap(), View::new(&self.night.state));
+        let own = view.own_trail(&unit).unwrap();
+        let leaves = own.iter().map(|change| change.leaf.index.to_string());
+        let entered = view.entered_report(&unit).unwrap();
+        let entered = entered.map(|(leaf, _)| format!("entered={}", leaf.index));
+        leaves.chain(entered).collect::<Vec<_>>().join(" ")
+    }
+
     /// The size of the log, and how many units have each standing.
     pub(super) fn night_is(&self) -> String {
         let view = View::new(&self.night.state);
