@@ -16,9 +16,13 @@ export interface SheetRecord {
   isCurrent: boolean;
 }
 
+/** The ledger compares no report with one of these standings, and no review can take it. */
+const SET_ASIDE = ["voided", "superseded", "stray"];
+
 /** The records of a unit whose figures can be compared. */
 export function recordsOf(unit: Unit): SheetRecord[] {
-  const beside = new Set(unit.beside.map(({ leaf_hash: leaf }) => leaf));
+  const compared = unit.beside.filter(({ standing }) => !SET_ASIDE.includes(standing));
+  const beside = new Set(compared.map(({ leaf_hash: leaf }) => leaf));
   const notes = unit.trail.filter(
     ({ type, leaf_hash: leaf, leaf_index: index }) =>
       ["submission", "attest", "recount", "recanvass"].includes(type) &&

@@ -1,0 +1,38 @@
+// Which records a review compares, and when a decision is overtaken.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { load } from "./load.mjs";
+
+// The texts choose their language when they are loaded.
+Object.assign(globalThis, { location: new URL("http://localhost/"), document: { documentElement: {} } });
+globalThis.navigator ??= { language: "en-US" };
+const { recordsOf, basedOn, isBasedOn } = await load(
+  'export * from "./desk/review/basis.ts"; export { recordsOf } from "./desk/review/records.tsx";',
+);
+
+const entry = (index, type = "submission", unit = "P-1") => ({
+  type,
+  leaf_index: index,
+  leaf_hash: String(index).repeat(64),
+  note: `unit ${unit}\nattendees ${index}\n`,
+});
+const unitWith = (...trail) => ({ trail, result: { unit: "P-1" } });
+
+test("recordsOf leaves out reports that no review can take", () => {
+  const standings = ["voided", "superseded", "stray", "differs", "attestation, differs"];
+  const beside = standings.map((standing, index) => ({ ...entry(index), standing }));
+  const records = recordsOf({ ...unitWith(...beside, entry(5)), beside, figures_leaf: 5 });
+  assert.deepEqual(
+    records.map(({ figures }) => figures.attendees),
+    ["3", "4", "5"],
+  );
+});
+
+test("isBasedOn notices later records of the unit, and no other leaves", () => {
+  const note = basedOn(unitWith(entry(1)), `precinct-tally/review/v1\nid ${"ab".repeat(16)}\n`);
+  assert.match(note, /^id (ab){8}1{16}$/m);
+  const survives = (...later) => isBasedOn(unitWith(entry(1), entry(2, ...later)), note);
+  for (const type of ["submission", "attest", "recanvass", "void"]) assert.equal(survives(type), false, type);
+  for (const type of ["publish", "dispute"]) assert.equal(survives(type), true, type);
+  assert.equal(survives("submission", "P-2"), true);
+});
