@@ -12,7 +12,7 @@ use merkle::{LeafIndex, sha256};
 use note::UnixSeconds;
 use proto::v1::{ActEffect, Exception, NightState, UnitEffect};
 use receipt::Leaf;
-use receipt::leaf::{Answered, Enrol, Gate, Role, Scope};
+use receipt::leaf::{Answered, Decision, Enrol, Gate, Role, Scope};
 
 use super::early;
 use crate::{Core, ReadError, ReadFor};
@@ -140,12 +140,12 @@ fn undone<T: Tables>(
     leaf: &Leaf,
     recorded_at: impl Fn(LeafIndex) -> Option<UnixSeconds>,
 ) -> Result<Option<UnixSeconds>, Fault> {
-    if let Leaf::Recanvass(again) | Leaf::Recount(again) = leaf
-        && again.adopt == Answered::Yes
-        && let Some(head) = view.head(&again.unit)?
-    {
-        let recorded = recorded_at(head.index).or(early::claimed(view, head.index)?);
-        return Ok(recorded.filter(|time| *time > again.header.time));
+    if let Some((unit, made)) = settled_unit(leaf) {
+        let Some(newest) = newest_record(view, unit)? else {
+            return Ok(None);
+        };
+        let recorded = recorded_at(newest).or(early::claimed(view, newest)?);
+        return Ok(recorded.filter(|time| *time > made));
     }
     let Some((gate, release)) = decision(leaf) else {
         return Ok(None);
@@ -157,6 +157,28 @@ fn undone<T: Tables>(
     // Within one second the order is unknown, and withholding is the safe side.
     let (made, publishes) = (gate.header.time, release == Release::Released);
     Ok(newest.filter(|time| *time > made || (*time == made && publishes)))
+}
+
+/// The unit whose records an act settles, and when the act was made.
+fn settled_unit(leaf: &Leaf) -> Option<(&UnitId, UnixSeconds)> {
+    if let Leaf::Recanvass(again) | Leaf::Recount(again) = leaf {
+        (again.adopt == Answered::Yes).then_some((&again.unit, again.header.time))
+    } else if let Leaf::Review(review) = leaf {
+        let settles = matches!(review.decision, Decision::Accept | Decision::Take(_));
+        settles.then_some((&review.unit, review.header.time))
+    } else {
+        None
+    }
+}
+
+/// The newest of a unit's current report, its rivals and its second entries.
+fn newest_record<T: Tables>(view: &View<'_, T>, unit: &UnitId) -> Result<Option<LeafIndex>, Fault> {
+    Ok(view.unit(unit)?.and_then(|unit| {
+        let rivals = unit.rivals.iter().map(|rival| rival.leaf.index);
+        let attests = unit.attests.iter().map(|attest| attest.leaf);
+        let head = unit.head.map(|head| head.index);
+        rivals.chain(attests).chain(head).max()
+    }))
 }
 
 fn other_keys<T: Tables>(view: &View<'_, T>, enrol: &Enrol) -> Result<Vec<String>, Fault> {

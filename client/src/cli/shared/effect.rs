@@ -163,14 +163,17 @@ impl<'e> Effect<'e> {
     pub(crate) fn overtaken(&self) -> Option<String> {
         let answer = self.answer;
         if answer.undoes > 0 {
-            let later = if matches!(self.leaf, Leaf::Recanvass(_) | Leaf::Recount(_)) {
-                "changed"
-            } else if matches!(self.leaf, Leaf::Hold(_)) {
+            let time = timestamp(UnixSeconds::new(answer.undoes));
+            if let Some(unit) = self.leaf.unit() {
+                return Some(format!(
+                    "{unit} got a new record at {time}, after this act was made; the act would overrule it, so read `tally trace {unit}` with the first signer"
+                ));
+            }
+            let later = if matches!(self.leaf, Leaf::Hold(_)) {
                 "published"
             } else {
                 "withheld"
             };
-            let time = timestamp(UnixSeconds::new(answer.undoes));
             return Some(format!(
                 "these results were {later} at {time}, after this act was made; it would undo that"
             ));

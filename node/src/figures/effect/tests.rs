@@ -2,7 +2,7 @@
 
 use caucus::{Cell, ColumnId, CountyId, GroupId, Kind, Worksheet};
 use ledger::{Command, Memory, Outcome, UnixMillis};
-use receipt::leaf::{Close, CountAgain, Figures, Gate, StatedReason, Void};
+use receipt::leaf::{Close, CountAgain, Figures, Gate, Review, StatedReason, Void};
 use testkit::{Fixture, Person};
 
 use super::*;
@@ -170,6 +170,38 @@ fn effect_names_the_later_act_that_an_old_one_would_undo() {
     }));
     assert!(undoes(&night, correction.clone(), made + 1));
     assert!(!undoes(&night, correction, made));
+}
+
+#[test]
+fn effect_names_the_later_rival_that_an_acceptance_would_settle() {
+    let mut night = Night::reported();
+    let mut report = night.fixture.night.reports[0].clone();
+    let head = View::new(&night.state).head(&report.unit).unwrap().unwrap();
+    let Gate { header, reason, .. } = night.gate(Scope::All);
+    let (made, later) = (header.time, UnixSeconds::new(header.time.get() + 1));
+    let acceptance = Leaf::Review(Review {
+        header,
+        unit: report.unit.clone(),
+        of: head.hash,
+        decision: Decision::Accept,
+        findings: Vec::new(),
+        reason,
+    });
+    let recorded_at = |index| Some(if index == head.index { made } else { later });
+    let undoes = |night: &Night| undone(&View::new(&night.state), &acceptance, recorded_at);
+    assert_eq!(undoes(&night).unwrap(), None);
+
+    report.worksheet = night.fixture.night.reports[1].worksheet.clone();
+    let Ok(Leaf::Submission(mut rival)) = Leaf::parse(&night.fixture.submission(&report)) else {
+        panic!("no report");
+    };
+    rival.header = night.fixture.header("rival");
+    let chair = Person::For(report.unit, caucus::Slot::A);
+    let note = night.fixture.sign(&Leaf::Submission(rival), &[chair]);
+    let command = Command::note(UnixMillis::new(2), note.bytes());
+    let (_, changes) = ledger::apply(&night.state, &command).unwrap();
+    night.state.absorb(changes);
+    assert_eq!(undoes(&night).unwrap(), Some(later));
 }
 
 #[test]
