@@ -268,7 +268,7 @@ test("no decision is signed after a report that its first reviewer has not seen"
   await operators[1].getByText(say.besideReport(name)).waitFor();
   await cluster.settle();
   const phone = await open(browser, kept.chair);
-  await phone.getByText(/Other figures count for your precinct now/).waitFor();
+  await phone.getByText(/These figures do not count now/).waitFor();
   await phone.getByText(/replaces it only if reviewers agree/).waitFor();
   assert.equal(await phone.locator(".code").textContent(), await operators[1].locator(".code").textContent());
   await hold(phone, "report-entered-beside");

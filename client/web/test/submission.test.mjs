@@ -73,7 +73,8 @@ test("what a report is worth follows from the current one and those beside it", 
   assert.equal(standing("aa", 20), "counts");
   assert.equal(standing("aa", 20, { ...current, standing: "verified" }), "verified");
   assert.equal(standing("aa", 20, { ...current, standing: "held" }), "review");
-  assert.equal(standing("bb", 21), "rival");
+  assert.equal(standing("bb", 21, { ...current, standing: "held" }), "rival");
+  assert.equal(standing("bb", 21), "declined");
   assert.equal(standing("cc", 22), "same");
   assert.equal(standing("dd", 5), "replaced");
   assert.equal(standing("ee", 6), "none");

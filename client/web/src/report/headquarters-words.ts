@@ -10,7 +10,7 @@ export const en = {
   beingSigned: "Both operators have your figures. They are recorded once this page shows a code.",
   entered: "Headquarters has recorded your report from your call or photograph. Write this code on the paper sheet:",
   othersCount:
-    "Other figures count for your precinct now: reviewers have changed yours, or still compare them. If you disagree, ask headquarters.",
+    "These figures do not count now: headquarters has changed them, set them aside, or still compares them. If you disagree, ask headquarters.",
   needsReviewers:
     "Headquarters has checked your precinct's report. What you send now replaces it only if reviewers agree.",
   certified: "The results are certified already. A change can make them unofficial again, so tell headquarters too.",
@@ -53,7 +53,7 @@ export const es: typeof en = {
   beingSigned: "Los dos operadores tienen sus cifras. Están registradas cuando esta página muestre un código.",
   entered: "La sede registró su reporte a partir de su llamada o su foto. Escriba este código en la hoja de papel:",
   othersCount:
-    "Ahora cuentan otras cifras para su precinto: los revisores cambiaron las suyas o aún las comparan. Si no está de acuerdo, pregunte a la sede.",
+    "Estas cifras no cuentan ahora: la sede las cambió, las descartó o aún las compara. Si no está de acuerdo, pregunte a la sede.",
   needsReviewers:
     "La sede ya revisó el reporte de su precinto. Lo que envíe ahora solo lo reemplaza si los revisores están de acuerdo.",
   certified:

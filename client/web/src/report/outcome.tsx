@@ -15,7 +15,7 @@ const say = words.report;
 /** The panel's colour and symbol for each heading in `words.report.states`. */
 const LOOK = {
   sending: ["again", "…"], waiting: ["wrong", "✕"], unconfirmed: ["again", "!"], refused: ["wrong", "✕"], unknown: ["done", "✓"], counts: ["done", "✓"],
-  verified: ["done", "✓✓"], same: ["done", "✓"], replaced: ["done", "✓"], review: ["again", "✓"], rival: ["again", "✓"], none: ["again", "!"],
+  verified: ["done", "✓✓"], same: ["done", "✓"], replaced: ["done", "✓"], review: ["again", "✓"], rival: ["again", "✓"], declined: ["again", "!"], none: ["again", "!"],
 } as const;
 
 /** The report's state, as far as a majority of the nodes has confirmed it. */

@@ -5,9 +5,10 @@ import { isMajority, members } from "./nodes.ts";
 /**
  * `counts`: it is the current report. `verified`: it is the current report, and a second person agrees. `review`: it is
  * the current report, and headquarters must look at it. `same`, `rival`: another report counts, with the same figures
- * or with different ones. `replaced`: a later report corrected it. `none`: no report counts for the precinct.
+ * or with different ones. `declined`: a rival against which reviewers have decided. `replaced`: a later report
+ * corrected it. `none`: no report counts for the precinct.
  */
-export const STANDINGS = ["counts", "verified", "review", "same", "rival", "replaced", "none"] as const;
+export const STANDINGS = ["counts", "verified", "review", "same", "rival", "declined", "replaced", "none"] as const;
 export type Standing = (typeof STANDINGS)[number];
 
 /** The report that a correction has to name. */
@@ -29,7 +30,8 @@ export function standingIn(current: Current | null, { leaf, index }: Recorded): 
   }
   const beside = current.beside.find(({ leaf_hash: other }) => other === leaf)?.standing;
   if (beside === undefined || beside === "superseded") return current.index > index ? "replaced" : null;
-  return beside === "agrees" ? "same" : beside === "differs" ? "rival" : "none";
+  if (beside === "differs") return current.standing === "held" ? "rival" : "declined";
+  return beside === "agrees" ? "same" : "none";
 }
 
 /**

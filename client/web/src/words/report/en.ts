@@ -104,6 +104,7 @@ export const en = {
       review: ["Received. Headquarters checks it.", "Your numbers do not add up, or somebody else has other numbers. Have the paper sheet at hand. If you find a mistake, correct the report."],
       same: ["Received. The same numbers count already.", "Another report of your precinct came first, with the same numbers."],
       rival: ["Received, but another report counts.", "Another report of your precinct has other numbers. Headquarters compares them and may call you. Have the paper sheet at hand."],
+      declined: ["Received, but reviewers kept other numbers.", "“Correct the report” shows the differences. If you disagree, call headquarters ☎."],
       replaced: ["Received, and corrected since.", "A later report of your precinct counts now. If you do not know of it, call headquarters ☎."],
       none: ["Received, but it does not count.", "Headquarters has taken this report out of the results. Call headquarters ☎."],
     },

@@ -103,6 +103,7 @@ export const es: Words = {
       review: ["Recibido. La sede lo revisa.", "Sus números no cuadran, o alguien envió otros. Tenga a mano la hoja de papel. Si encuentra un error, corrija el reporte."],
       same: ["Recibido. Los mismos números ya cuentan.", "Antes llegó otro reporte de su precinto con los mismos números."],
       rival: ["Recibido, pero cuenta otro reporte.", "Otro reporte de su precinto tiene otros números. La sede los compara, y es posible que le llame. Tenga a mano la hoja de papel."],
+      declined: ["Recibido, pero los revisores dejaron otros números.", "“Corregir el reporte” muestra las diferencias. Si no está de acuerdo, llame a la sede ☎."],
       replaced: ["Recibido, y corregido después.", "Ahora cuenta un reporte más reciente de su precinto. Si usted no sabe nada de ese reporte, llame a la sede ☎."],
       none: ["Recibido, pero no cuenta.", "La sede quitó este reporte de los resultados. Llame a la sede ☎."],
     },
