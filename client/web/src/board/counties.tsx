@@ -28,7 +28,11 @@ export function CountyTable({
   const all = [...[...counties].sort((one, other) => other.progress.units - one.progress.units), ...pools];
   const areas = isSearch ? searchFor(typed, all, ({ name }) => name) : all;
   const nameOf = (area: string): string => all.find(({ id }) => id === area)?.name ?? "";
-  const units = searchFor(typed, precincts?.units ?? [], ({ id, name, area }) => `${name} ${nameOf(area)} ${id}`);
+  const listed = precincts?.units ?? [];
+  // An id has numbers that the reader does not see, so it only counts if no name fits.
+  const named = searchFor(typed, listed, ({ name, area }) => `${name} ${nameOf(area)}`);
+  const units =
+    named.length > 0 ? named : searchFor(typed, listed, ({ id, name, area }) => `${name} ${nameOf(area)} ${id}`);
   const leaders = rank(totals.groups, totals.whole, set.at)
     .rows.filter(({ value }) => value > 0)
     .slice(0, COLUMNS);
