@@ -82,6 +82,15 @@ test("one publisher withholds a county, the other sees what changes and signs, a
     await until(`${left} precincts are published`, async () => (await all()) === left);
     await paula.getByRole("heading", { name: say.change }).waitFor();
   }
+  await paula.getByText(say.ownRecorded).waitFor();
+  await paula.getByLabel(say.kinds.hold, { exact: true }).check();
+  await paula.getByLabel(say.reason).fill("another fault is checked");
+  await button(paula, say.sign).click();
+  await pedro.getByRole("heading", { name: say.does.hold(say.everything) }).waitFor();
+  await button(pedro, say.refuse).click();
+  await button(pedro, atDesk.yesDoIt).click();
+  await paula.getByText(say.ownRemoved).waitFor();
+  await hold(paula, "desk-publish-removed");
   for (const page of [paula, pedro]) { assert.deepEqual(page.faults, []); await page.context().close(); }
 });
 

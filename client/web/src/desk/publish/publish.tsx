@@ -2,11 +2,12 @@
  * The publishers' page. One publisher chooses what the results page shows, and signs. The second publisher sees the
  * same change and signs too. `tally publish` writes the same signed notes.
  */
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { get } from "../../api.ts";
 import type { Area, Counties } from "../../board/documents.ts";
 import { Says } from "../../frame.tsx";
-import { words } from "../../words/index.ts";
+import { time, words } from "../../words/index.ts";
+import { effectOf, textIn } from "../act-effect.ts";
 import { type Scope, together, written } from "./act.ts";
 import { Choose } from "./choose.tsx";
 import { useTotalsAt } from "./preview.tsx";
@@ -33,6 +34,12 @@ export function Publish({ desk, own, does }: Pick<Publisher, "desk" | "own" | "d
   const proposals = together(desk.proposals).sort(
     (one, other) => Number(isOwn(one.first)) - Number(isOwn(other.first)),
   );
+  const ownNotes = desk.proposals.filter(isOwn).map(({ note }) => note);
+  const [isRemoved, setRemoved] = useState(false);
+  useEnded(ownNotes, (isRecorded) => {
+    setRemoved(!isRecorded);
+    setDone(isRecorded ? `${time(new Date())}: ${say.ownRecorded}` : null);
+  });
   const now = useTotalsAt("/v1/page/totals", proposals.length);
   const title = <h1 tabIndex={-1}>{say.title}</h1>;
   if (now === null)
@@ -44,6 +51,7 @@ export function Publish({ desk, own, does }: Pick<Publisher, "desk" | "own" | "d
     );
   const tell = (outcome: string): void => {
     setDone(outcome);
+    setRemoved(false);
     choose(null);
   };
   const publisher = { desk, own, does, counties, now, tell };
@@ -53,6 +61,7 @@ export function Publish({ desk, own, does }: Pick<Publisher, "desk" | "own" | "d
     <>
       {title}
       {done !== null && (done !== say.secondSigns || desk.proposals.some(isOwn)) && <Says what="done">{done}</Says>}
+      {isRemoved && <Says what="again">{say.ownRemoved}</Says>}
       <div class="publish">
         {waiting === undefined || chosen !== null ? (
           <div>
@@ -69,6 +78,7 @@ export function Publish({ desk, own, does }: Pick<Publisher, "desk" | "own" | "d
               {say.waiting}
               {proposals.length > 1 && <small> {say.firstOf(proposals.length)}</small>}
             </h2>
+            {ownNotes.length > 0 && !isOwn(waiting.first) && <Says what="again">{say.notOwn}</Says>}
             <Waiting key={waiting.first.id} proposal={waiting.first} named={waiting.named} publisher={publisher} />
             <button class="plain" type="button" onClick={() => choose({ of: "all" })}>
               {say.somethingElse}
@@ -82,4 +92,17 @@ export function Publish({ desk, own, does }: Pick<Publisher, "desk" | "own" | "d
       </div>
     </>
   );
+}
+
+/** Calls `ended` for each of these notes that no longer waits. */
+function useEnded(notes: readonly string[], ended: (isRecorded: boolean) => void): void {
+  const known = useRef(notes);
+  useEffect(() => {
+    for (const note of known.current.filter((one) => !notes.includes(one)))
+      effectOf(textIn(note)).then(
+        ({ recorded }) => ended(recorded),
+        () => undefined,
+      );
+    known.current = notes;
+  }, [notes.join()]);
 }
