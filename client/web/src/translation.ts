@@ -13,7 +13,7 @@ options.vnode = (vnode) => {
   const { type, props } = vnode as { type: unknown; props: { children?: unknown } | string | number };
   if (typeof props !== "object") {
     // A new key makes Preact create a new element.
-    Object.assign(vnode, { type: "tally-text", key: props, props: { textContent: props } });
+    Object.assign(vnode, { type: "tally-text", key: props, props: { textContent: props, class: props === " " ? "space" : undefined } });
   } else if (PLAIN.includes(type as string)) {
     // Preact does not turn a `String` object into an element.
     props.children = new String([props.children].flat().join(""));

@@ -122,6 +122,7 @@ test("a chair whose report is not sent reads whom to call", async () => {
   const [, next] = states.waiting;
   await page.getByText(next.replace("☎", `${say.at} 515-555-0100`)).waitFor();
   assert.equal(await page.getByRole("link", { name: "515-555-0100" }).first().getAttribute("href"), "tel:5155550100");
+  assert.match(await page.locator("main").innerText(), /Or call headquarters at 515/, "the spaces are not drawn");
   await hold(page, "report-not-sent");
   await page.context().setOffline(false);
   await code(page);
