@@ -5,6 +5,7 @@ import { hold, launch, open } from "./browser.mjs";
 import { button, emptyQueue, enter, leave, next, say, signIn as sitDown, unitOf, voucherOf } from "./desks.mjs";
 import { cluster, kept, unit as own, isolatedTest as test } from "./fixture.mjs";
 import { load } from "./load.mjs";
+import { en, fill } from "./sheet.mjs";
 
 const { publish } = await load('export { en as publish } from "./desk/publish/en.ts";');
 const desks = kept.headquarters;
@@ -279,7 +280,12 @@ test("no decision is signed after a report that its first reviewer has not seen"
   await openSheet(rita, own);
   await button(rita, say.accept).click();
   await propose(rita);
-  await callIn(operators, own, attendees + 4, 2, /count only if reviewers take them/);
+  await phone.goBack();
+  await phone.getByText(en.report.isThisYours).waitFor();
+  await fill(phone);
+  await button(phone, en.report.send).click();
+  await phone.getByText(en.report.states.rival[0]).waitFor();
+  await cluster.settle();
   await next(ruth, "review");
   await returnOvertaken(ruth);
 });
