@@ -14,6 +14,8 @@ const MOST_NAMED = 10;
 export const namesOf = (exceptions: readonly Pick<Exception, "scope" | "name">[]): string =>
   exceptions.map(({ scope, name }) => (scope.startsWith("county ") ? say.countyOf(name) : name)).join(", ");
 
+const hasUnpublished = ({ before: night }: Effect): boolean => night != null && night.published < night.reported;
+
 function stays(kind: Kind, exceptions: readonly Exception[]): string {
   if (exceptions.length === 0) return "";
   return (kind === "hold" ? say.staysPublic : say.staysWithheld)(namesOf(exceptions));
@@ -36,15 +38,18 @@ export function Remarks({ kind, effect, named }: { kind: Kind; effect: Effect; n
         <Says what="again">{say.hidesCertified}</Says>
       )}
       {kind === "certify" && effect.before?.closed === false && <Says what="again">{say.closesToo}</Says>}
+      {kind === "certify" && hasUnpublished(effect) && <Says what="again">{say.certifiesUnpublished}</Says>}
       {early.length > 0 && <Says what="again">{say.early(count(effect.early.length), early.join(", "))}</Says>}
     </>
   );
 }
 
 /** The state after an act was recorded, in sentences. */
-export function stateOf(kind: Kind, { before: night, exceptions }: Effect): string {
+export function stateOf(kind: Kind, effect: Effect): string {
+  const { before: night, exceptions } = effect;
   if (night === undefined || night === null) return "";
-  const phase = night.certification === "none" ? say.isClosed : (say.isCertified[night.certification] ?? "");
+  const isHidden = night.certification === "certified" && hasUnpublished(effect);
+  const phase = isHidden ? say.hidesCertified : (say.isCertified[night.certification] ?? say.isClosed);
   const shown = say.shows(count(night.published), count(night.reported));
   return [shown, stays(kind, exceptions), night.closed ? phase : ""].filter(Boolean).join(" ");
 }

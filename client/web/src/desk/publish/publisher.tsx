@@ -43,15 +43,16 @@ export function sentenceOf(kind: Kind, name: string, effect: Effect | null, name
   return say.does[kind](staying.length === 0 ? name : say.except(name, namesOf(staying)));
 }
 
-/** Counts missing precincts, reviews, calls and photographs, in sentences. Each may still change a total. */
+/** Counts missing and unpublished precincts, reviews, calls and photographs, in sentences. */
 function unfinished({ queues }: Desk, effect: Effect): string {
-  const { units = 0, reported = 0, under_review: review = 0 } = effect.before ?? {};
+  const { units = 0, reported = 0, published = 0, under_review: review = 0 } = effect.before ?? {};
   const openIn = (name: Queue): number => {
     const { waiting = 0, held = 0 } = queues.find(({ queue }) => queue === name) ?? {};
     return waiting + held;
   };
   const open: [string, number][] = [
     [say.open.missing, units - reported],
+    [say.open.unpublished, reported - published],
     [say.open.review, review],
     [say.open.calls, openIn("calls")],
     [say.open.photos, openIn("photos")],
