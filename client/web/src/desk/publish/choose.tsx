@@ -170,7 +170,7 @@ export function Choose({
         {why === OUTDATED ? (
           <Says what="wrong">{say.closeFirst}</Says>
         ) : (
-          scope !== null && <Preview act={{ kind, scope }} effect={effect} named={named} now={now} />
+          scope !== null && <Preview act={{ kind, scope }} text={text ?? ""} effect={effect} named={named} now={now} />
         )}
         {open.field}
         <Problem text={problem} />

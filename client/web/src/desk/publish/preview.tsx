@@ -7,7 +7,7 @@ import { publishedIn, rank, setsOf } from "../../board/ranking.ts";
 import { Says } from "../../frame.tsx";
 import { useRepeated } from "../../repeated.ts";
 import { words } from "../../words/index.ts";
-import { type Effect, REFRESH_MS } from "../act-effect.ts";
+import { type Effect, effectOf, REFRESH_MS } from "../act-effect.ts";
 import { type Act, previewOf } from "./act.ts";
 import { Remarks } from "./effect.tsx";
 import { say } from "./words.ts";
@@ -27,11 +27,13 @@ export function useTotalsAt(address: string, version: unknown = null): Totals | 
 /** `named` has the scopes of the same acts that are signed together with this one. */
 export function Preview({
   act,
+  text,
   effect,
   named,
   now,
 }: {
   act: Act;
+  text: string;
   effect: Effect | null;
   named: readonly string[];
   now: Totals;
@@ -47,7 +49,7 @@ export function Preview({
       {act.kind === "close" ? (
         <p>{say.closes}</p>
       ) : act.kind === "certify" ? (
-        <Official />
+        <Official key={text} text={text} />
       ) : (
         hasFigures && <Change act={act} withNamed={covered > 0} now={now} />
       )}
@@ -56,13 +58,20 @@ export function Preview({
 }
 
 /** The results that an act certifies: everything on record. They are shown only while they equal the signed totals. */
-function Official() {
-  const totals = useTotalsAt(previewOf({ kind: "publish", scope: { of: "all" } }, true));
+function Official({ text }: { text: string }) {
+  const [totals, setTotals] = useState<Totals | null>(null);
+  const look = async (): Promise<void> => {
+    const found = await get<Totals>(previewOf({ kind: "publish", scope: { of: "all" } }, true), "no-cache");
+    // The check comes second, so it notices every change that these figures include.
+    if (!(await effectOf(text)).totals_outdated) setTotals(found);
+  };
+  useRepeated(() => void look().catch(() => undefined), REFRESH_MS);
   if (totals === null) return <p role="status">{words.waitingForNode}</p>;
   const sets = setsOf(totals);
   const { groups, whole } = totals;
   return (
     <section class="scroll" tabIndex={0} aria-label={say.official}>
+      <Impossible totals={totals} />
       <table class="changes">
         <thead>
           <tr>
@@ -86,7 +95,6 @@ function Official() {
         </tbody>
       </table>
       <National totals={totals} before={totals} />
-      <Impossible totals={totals} />
     </section>
   );
 }
@@ -124,6 +132,7 @@ function Change({ act, withNamed, now }: { act: Act; withNamed: boolean; now: To
       <p>
         <strong>{say.precincts(count(before), count(after), count(after + next.whole.progress.unpublished))}</strong>
       </p>
+      <Impossible totals={next} />
       <section class="scroll" tabIndex={0} aria-label={say.changes}>
         <table class="changes">
           <thead>
@@ -147,7 +156,6 @@ function Change({ act, withNamed, now }: { act: Act; withNamed: boolean; now: To
         </table>
       </section>
       <National totals={next} before={now} />
-      <Impossible totals={next} />
     </>
   );
 }

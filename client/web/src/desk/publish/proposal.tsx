@@ -79,7 +79,7 @@ export function Waiting({
         {act.kind !== "certify" && say.because(act.reason)}
       </p>
       {effect !== null && effect.undoes > 0 && <Says what="wrong">{undoes(effect.undoes)}</Says>}
-      <Preview act={act} effect={effect} named={scopes} now={shown} />
+      <Preview act={act} text={textIn(proposal.note)} effect={effect} named={scopes} now={shown} />
       {(!isOwn || act.kind === "close") && open.field}
       <Problem text={problem} />
       <div class="row go">
