@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { hold, launch } from "./browser.mjs";
-import { button, figuresOf, next, read, say as atDesk, sign, signIn, unitOf } from "./desks.mjs";
-import { kept, test } from "./fixture.mjs";
+import { say as atDesk, button, figuresOf, next, read, sign, signIn, unitOf } from "./desks.mjs";
+import { isolatedTest, kept, test } from "./fixture.mjs";
 import { load } from "./load.mjs";
 import { Person } from "./person.mjs";
 import { hurry, until } from "./wait.mjs";
@@ -11,24 +11,33 @@ import { hurry, until } from "./wait.mjs";
 const { say } = await load('export { en as say } from "./desk/publish/en.ts";');
 let browser;
 
-before(async () => { browser = await launch(); });
+before(async () => {
+  browser = await launch();
+});
 after(() => browser?.close());
 
 const counties = async () => (await (await fetch(new URL("/v1/results", kept.board))).json()).counties;
 
 test("one publisher withholds a county, the other sees what changes and signs, and then it is shown again", async () => {
-  const [paula, pedro] = await Promise.all(kept.headquarters.publishers.map((card, at) => signIn(browser, card, `desk ${at + 1}`)));
+  const [paula, pedro] = await Promise.all(
+    kept.headquarters.publishers.map((card, at) => signIn(browser, card, `desk ${at + 1}`)),
+  );
   const county = (await counties()).find(({ units_released: released }) => released > 0);
   const released = async () => (await counties()).find(({ id }) => id === county.id).units_released;
   await paula.getByRole("heading", { name: say.change }).waitFor();
-  for (const [kind, left] of [["hold", 0], ["publish", county.units_released]]) {
+  for (const [kind, left] of [
+    ["hold", 0],
+    ["publish", county.units_released],
+  ]) {
     if (kind === "hold") {
       await paula.getByText(say.noHolds).waitFor();
       await paula.getByLabel(say.kinds[kind]).check();
       await paula.getByLabel(say.scopes.county, { exact: true }).first().check();
       await paula.getByRole("combobox", { name: say.scopes.county }).selectOption(county.id);
     } else {
-      await paula.getByRole("heading", { name: say.does.publish(say.except(say.everything, say.countyOf(county.name))) }).waitFor();
+      await paula
+        .getByRole("heading", { name: say.does.publish(say.except(say.everything, say.countyOf(county.name))) })
+        .waitFor();
       await button(paula, `${say.release} ${county.name}`).click();
     }
     await paula.getByLabel(say.reason).fill("the chair of the county checks it");
@@ -60,7 +69,10 @@ test("one publisher withholds a county, the other sees what changes and signs, a
   // The county is now published by name. One confirmation of each publisher withholds it with everything else.
   const all = async () => (await (await fetch(new URL("/v1/results", kept.board))).json()).units_released;
   const before = await all();
-  for (const [kind, left] of [["hold", 0], ["publish", before]]) {
+  for (const [kind, left] of [
+    ["hold", 0],
+    ["publish", before],
+  ]) {
     await paula.getByLabel(say.kinds[kind], { exact: true }).check();
     await paula.getByLabel(say.scopes.all, { exact: true }).check();
     await paula.getByLabel(say.reason).fill("a fault is checked");
@@ -75,10 +87,15 @@ test("one publisher withholds a county, the other sees what changes and signs, a
     const waiting = pedro.getByRole("article").filter({ hasText: say.does[kind](say.everything) });
     await waiting.getByText(say.alsoByName(say.countyOf(county.name))).waitFor();
     await waiting.getByRole("columnheader", { name: say.afterwards }).waitFor();
-    assert.match(await waiting.getByText(say.nationalAfterwards).innerText(), kind === "hold" ? / 0 \(now [1-9]/ : / [1-9]\d* \(now 0\)/);
+    assert.match(
+      await waiting.getByText(say.nationalAfterwards).innerText(),
+      kind === "hold" ? / 0 \(now [1-9]/ : / [1-9]\d* \(now 0\)/,
+    );
     if (kind === "hold") await hold(pedro, "desk-publish-hold-all");
     await waiting.getByRole("button", { name: say.signToo }).click();
-    await pedro.getByText(`${say.isDone(say.does[kind](say.everything))} Precincts on the results page: ${left} of`).waitFor();
+    await pedro
+      .getByText(`${say.isDone(say.does[kind](say.everything))} Precincts on the results page: ${left} of`)
+      .waitFor();
     await until(`${left} precincts are published`, async () => (await all()) === left);
     await paula.getByRole("heading", { name: say.change }).waitFor();
   }
@@ -91,7 +108,10 @@ test("one publisher withholds a county, the other sees what changes and signs, a
   await button(pedro, atDesk.yesDoIt).click();
   await paula.getByText(say.ownRemoved).waitFor();
   await hold(paula, "desk-publish-removed");
-  for (const page of [paula, pedro]) { assert.deepEqual(page.faults, []); await page.context().close(); }
+  for (const page of [paula, pedro]) {
+    assert.deepEqual(page.faults, []);
+    await page.context().close();
+  }
 });
 
 test("one publisher covers the names on a photographed sheet, the other looks, and everybody sees the copy", async () => {
@@ -106,9 +126,19 @@ test("one publisher covers the names on a photographed sheet, the other looks, a
   await olivia.getByText(/your figures are saved next to/).waitFor();
   await olivia.context().close();
 
-  const [paula, pedro] = await Promise.all(kept.headquarters.publishers.map((card, at) => signIn(browser, card, `desk ${at + 1}`, { clock: new Date() })));
+  const [paula, pedro] = await Promise.all(
+    kept.headquarters.publishers.map((card, at) => signIn(browser, card, `desk ${at + 1}`, { clock: new Date() })),
+  );
   const sheet = (page) => page.getByRole("listitem").filter({ hasText: name }).getByRole("button").first();
-  const is = (page, state) => hurry(page, page.getByRole("listitem").filter({ hasText: `${name} · ${county} ${say.states[state]}` }).first().waitFor());
+  const is = (page, state) =>
+    hurry(
+      page,
+      page
+        .getByRole("listitem")
+        .filter({ hasText: `${name} · ${county} ${say.states[state]}` })
+        .first()
+        .waitFor(),
+    );
   await sheet(paula).click();
   await paula.getByRole("img", { name: say.originalSheet }).waitFor();
   await paula.getByRole("button", { name: say.addCover }).click();
@@ -148,5 +178,36 @@ test("one publisher covers the names on a photographed sheet, the other looks, a
   await pedro.getByRole("button", { name: say.takeBackScan }).click();
   await button(pedro, atDesk.yesDoIt).click();
   await is(pedro, "withdrawn");
-  for (const page of [paula, pedro]) { assert.deepEqual(page.faults, []); await page.context().close(); }
+  for (const page of [paula, pedro]) {
+    assert.deepEqual(page.faults, []);
+    await page.context().close();
+  }
 });
+
+isolatedTest(
+  "an older proposal lifts no emergency stop, and a certification names the withheld precincts",
+  async () => {
+    const [paula, pedro] = await Promise.all(
+      kept.headquarters.publishers.map((card, at) => signIn(browser, card, `desk ${at + 1}`)),
+    );
+    await paula.getByLabel(say.reason).fill("all is well");
+    await button(paula, say.sign).click();
+    await button(pedro, say.somethingElse).click();
+    const second = Math.ceil(Date.now() / 1000);
+    await until("the log's time has moved on", () => Date.now() > 1000 * second);
+    await pedro.getByLabel(say.kinds.hold, { exact: true }).check();
+    await pedro.getByLabel(say.reason).fill("a fault is checked");
+    await button(pedro, say.sign).click();
+    await button(paula, say.signToo).click();
+    await pedro.getByText(say.withheldSince).waitFor();
+    assert.equal(await pedro.locator("[data-signs]").count(), 0);
+    await hold(pedro, "desk-publish-lapsed");
+
+    await button(pedro, say.somethingElse).click();
+    await pedro.getByLabel(say.kinds.certify).check();
+    await pedro.getByText(say.certifiesUnpublished).waitFor();
+    await pedro.getByRole("columnheader", { name: say.official }).waitFor();
+    await pedro.getByLabel(`${say.open.unpublished}: 240.`).waitFor();
+    await hold(pedro, "desk-certify-withheld");
+  },
+);

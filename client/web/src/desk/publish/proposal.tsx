@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import { reasonOf } from "../../api.ts";
 import { Says } from "../../frame.tsx";
 import { time } from "../../words/index.ts";
-import { effectOf, textIn, useEffectOf } from "../act-effect.ts";
+import { type Effect, effectOf, textIn, useEffectOf } from "../act-effect.ts";
 import { alsoSigned, type SigningKey } from "../keys.ts";
 import { Problem } from "../problem.tsx";
 import { useRecorder } from "../recorder.ts";
@@ -40,7 +40,13 @@ export function Waiting({
   const open = useUnfinished(desk, act?.kind, effect);
   if (act === null) return null;
   const scopes = named.map(({ note }) => written(actIn(note)?.scope ?? act.scope));
-  const sentence = sentenceOf(act.kind, name, effect, scopes);
+  /** Why the first signature may no longer be used. Both times are the nodes', so no desk's clock can block an act. */
+  const lapseIn = ({ totals_outdated: isOutdated, undoes: heldAt }: Effect): string | null => {
+    if (isOutdated) return say.outdated;
+    return act.kind === "publish" && 1000 * heldAt > proposal.at ? say.withheldSince : null;
+  };
+  const lapse = effect === null ? null : lapseIn(effect);
+  const sentence = sentenceOf(act.kind, name, lapse === null ? effect : null, scopes);
   const sign = async (): Promise<void> => {
     if (own === null) return setProblem(say.notConfirmed);
     setProblem(null);
@@ -60,7 +66,7 @@ export function Waiting({
   const all = [...named, proposal];
   const recordAll = async (key: SigningKey): Promise<string | null | undefined> => {
     const now = await effectOf(textIn(proposal.note));
-    if (now.totals_outdated) return say.outdated;
+    if (lapseIn(now) !== null) return lapseIn(now);
     if (now.undoes > 0 && effect?.undoes === 0) return undoes(now.undoes);
     for (const { note } of all) {
       const recorded = await recorder.record(await alsoSigned(note, key));
@@ -78,18 +84,18 @@ export function Waiting({
         {say.signedBy(isOwn ? null : proposal.name, time(new Date(proposal.at)))}{" "}
         {act.kind !== "certify" && say.because(act.reason)}
       </p>
-      {effect !== null && effect.undoes > 0 && <Says what="wrong">{undoes(effect.undoes)}</Says>}
-      <Preview act={act} text={textIn(proposal.note)} effect={effect} named={scopes} now={shown} />
-      {(!isOwn || act.kind === "close") && open.field}
-      <Problem text={problem} />
+      {lapse === null && (
+        <>
+          {effect !== null && effect.undoes > 0 && <Says what="wrong">{undoes(effect.undoes)}</Says>}
+          <Preview act={act} text={textIn(proposal.note)} effect={effect} named={scopes} now={shown} />
+          {(!isOwn || act.kind === "close") && open.field}
+        </>
+      )}
+      <Problem text={lapse ?? problem} />
       <div class="row go">
-        {isOwn ? (
-          <p role="status">{say.waitsForSecond}</p>
-        ) : (
-          <SignButton
-            disabled={isSending || effect === null || effect.totals_outdated || !open.isConfirmed}
-            sign={sign}
-          >
+        {lapse === null && isOwn && <p role="status">{say.waitsForSecond}</p>}
+        {lapse === null && !isOwn && (
+          <SignButton disabled={isSending || effect === null || !open.isConfirmed} sign={sign}>
             {say.signToo}
           </SignButton>
         )}
