@@ -6,7 +6,6 @@ import { count } from "../../board/numbers.ts";
 import { ProgressBar } from "../../board/progress.tsx";
 import { publishedIn } from "../../board/ranking.ts";
 import { Says } from "../../frame.tsx";
-import { words } from "../../words/index.ts";
 import { useEffectOf } from "../act-effect.ts";
 import type { Desk } from "../session.ts";
 import { actText, type Scope, scopeIn } from "./act.ts";
@@ -39,8 +38,8 @@ export function PublishedState({
   const unreleased = progress.unpublished - withheld.reduce((sum, { units }) => sum + units, 0);
   const phase = isCertified(totals)
     ? say.isCertified.certified
-    : totals.certified?.corrected === true
-      ? say.isCertified.corrected
+    : totals.certified?.corrected === false
+      ? say.hidesCertified
       : effect?.before?.closed === true
         ? say.isClosed
         : "";
@@ -79,9 +78,7 @@ export function PublishedState({
           </li>
         ))}
       </ul>
-      <p class="soft">
-        {say.notSecret} {totals.certified === null && words.notCertified}
-      </p>
+      <p class="soft">{say.notSecret}</p>
     </section>
   );
 }
