@@ -242,6 +242,22 @@ test("a sheet that is not under review can be opened, and its correction names t
   await button(rita, say.cancel).click();
   await button(rita, say.nothingToCorrect).click();
   await rita.getByText(say.closed).waitFor();
+
+  await paula.getByLabel(publish.kinds.hold, { exact: true }).check();
+  await paula.getByLabel(publish.reason).fill("a fault is checked");
+  await button(paula, publish.sign).click();
+  await button(pedro, publish.signToo).click();
+  const outcome = pedro.locator("p.done");
+  await outcome.getByText(publish.hidesCertified).waitFor();
+  await openSheet(rita, unit);
+  await button(rita, say.correct).click();
+  await rita.getByLabel(`${winner.name}, ${say.first}`).fill(String(winner.first_alignment + 1));
+  await propose(rita);
+  const ruth = await reviewer(1);
+  await next(ruth, "review");
+  await tickAll(ruth);
+  await button(ruth, say.agree).click();
+  await outcome.getByText(publish.isCertified.corrected).waitFor();
 });
 
 test("no decision is signed after a report that its first reviewer has not seen", async () => {

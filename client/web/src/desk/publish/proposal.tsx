@@ -11,7 +11,6 @@ import type { Desk } from "../session.ts";
 import { SignButton } from "../sign-button.tsx";
 import { SureButton } from "../sure.tsx";
 import { actIn, written } from "./act.ts";
-import { stateOf } from "./effect.tsx";
 import { Preview } from "./preview.tsx";
 import { type Publisher, sentenceOf, useName, useUnfinished } from "./publisher.tsx";
 import { say } from "./words.ts";
@@ -55,12 +54,7 @@ export function Waiting({
       .catch(reasonOf)
       .finally(() => setSending(false));
     if (problem !== undefined) return setProblem(problem);
-    tell(
-      `${time(new Date())}: ${say.isDone(sentence)} ${await effectOf(textIn(proposal.note)).then(
-        (now) => stateOf(act.kind, now),
-        () => "",
-      )}`,
-    );
+    tell(`${time(new Date())}: ${say.isDone(sentence)}`, proposal.note);
   };
   // The widest act comes last, so that an interruption leaves the rest as one proposal.
   const all = [...named, proposal];

@@ -7,9 +7,10 @@ import { get } from "../../api.ts";
 import type { Area, Counties } from "../../board/documents.ts";
 import { Says } from "../../frame.tsx";
 import { time, words } from "../../words/index.ts";
-import { effectOf, textIn } from "../act-effect.ts";
-import { type Scope, together, written } from "./act.ts";
+import { effectOf, textIn, useEffectOf } from "../act-effect.ts";
+import { actIn, type Scope, together, written } from "./act.ts";
 import { Choose } from "./choose.tsx";
+import { stateOf } from "./effect.tsx";
 import { useTotalsAt } from "./preview.tsx";
 import { Waiting } from "./proposal.tsx";
 import type { Publisher } from "./publisher.tsx";
@@ -27,7 +28,7 @@ export function Publish({ desk, own, does }: Pick<Publisher, "desk" | "own" | "d
       ),
     [],
   );
-  const [done, setDone] = useState<string | null>(null);
+  const [done, setDone] = useState<Outcome | null>(null);
   /** The scope of a new act. While it is null, a waiting proposal is shown instead of the form. */
   const [chosen, choose] = useState<Scope | null>(null);
   const isOwn = ({ number }: { number: number }): boolean => number === desk.me?.number;
@@ -36,9 +37,10 @@ export function Publish({ desk, own, does }: Pick<Publisher, "desk" | "own" | "d
   );
   const ownNotes = desk.proposals.filter(isOwn).map(({ note }) => note);
   const [isRemoved, setRemoved] = useState(false);
-  useEnded(ownNotes, (isRecorded) => {
+  useEnded(ownNotes, (note, isRecorded) => {
     setRemoved(!isRecorded);
-    setDone(isRecorded ? `${time(new Date())}: ${say.ownRecorded}` : null);
+    const sentence = `${time(new Date())}, ${say.kinds[actIn(note)?.kind ?? "publish"]}: ${say.ownRecorded}`;
+    setDone(isRecorded ? { sentence, note } : null);
   });
   const now = useTotalsAt("/v1/page/totals", proposals.length);
   const title = <h1 tabIndex={-1}>{say.title}</h1>;
@@ -49,8 +51,8 @@ export function Publish({ desk, own, does }: Pick<Publisher, "desk" | "own" | "d
         <p role="status">{words.waitingForNode}</p>
       </>
     );
-  const tell = (outcome: string): void => {
-    setDone(outcome);
+  const tell = (sentence: string, note?: string): void => {
+    setDone({ sentence, note });
     setRemoved(false);
     choose(null);
   };
@@ -60,7 +62,7 @@ export function Publish({ desk, own, does }: Pick<Publisher, "desk" | "own" | "d
   return (
     <>
       {title}
-      {done !== null && (done !== say.secondSigns || desk.proposals.some(isOwn)) && <Says what="done">{done}</Says>}
+      {done !== null && (done.note !== undefined || ownNotes.length > 0) && <Done {...done} />}
       {isRemoved && <Says what="again">{say.ownRemoved}</Says>}
       <div class="publish">
         {waiting === undefined || chosen !== null ? (
@@ -94,13 +96,28 @@ export function Publish({ desk, own, does }: Pick<Publisher, "desk" | "own" | "d
   );
 }
 
+/** `note` is the act, once it is recorded. */
+interface Outcome {
+  sentence: string;
+  note: string | undefined;
+}
+
+/** The outcome stays on the screen while others act, so the state behind it is kept current. */
+function Done({ sentence, note }: Outcome) {
+  const effect = useEffectOf(note === undefined ? null : textIn(note));
+  const act = actIn(note ?? "");
+  return (
+    <Says what="done">{effect === null || act === null ? sentence : `${sentence} ${stateOf(act.kind, effect)}`}</Says>
+  );
+}
+
 /** Calls `ended` for each of these notes that no longer waits. */
-function useEnded(notes: readonly string[], ended: (isRecorded: boolean) => void): void {
+function useEnded(notes: readonly string[], ended: (note: string, isRecorded: boolean) => void): void {
   const known = useRef(notes);
   useEffect(() => {
     for (const note of known.current.filter((one) => !notes.includes(one)))
       effectOf(textIn(note)).then(
-        ({ recorded }) => ended(recorded),
+        ({ recorded }) => ended(note, recorded),
         () => undefined,
       );
     known.current = notes;

@@ -20,8 +20,8 @@ export interface Publisher {
   counties: readonly Area[];
   /** What the results page shows now. */
   now: Totals;
-  /** Shows the outcome of a signature. */
-  tell: (done: string) => void;
+  /** Shows the outcome of a signature. If its note is recorded, the current state follows. */
+  tell: (done: string, note?: string) => void;
 }
 
 /** The name of a scope. */
