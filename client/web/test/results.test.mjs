@@ -55,6 +55,8 @@ test("results are certified when two publishers have signed the totals", async (
   assert.match(tally("results"), /^certified \d{4}-\d\d-\d\dT/m);
   const table = await (await fetch(board("/v1/exports/csv-wide"))).text();
   assert.match(table.split("\r\n")[1], /,certified,\d{4}-\d\d-\d\dT[\d:]+Z$/);
+  tally("hold", "--all", "--reason", "a fault is checked", ...publishers, "--yes");
+  await precinct.getByText(/The full results were certified/).waitFor();
 });
 
 test("a paper sheet is shown once two people have released a copy, and vanishes when one takes it back", async () => {

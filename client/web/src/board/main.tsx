@@ -94,7 +94,9 @@ function Part({ totals, state }: { totals: Totals; state: ComponentChildren }) {
 const Footer = ({ totals }: { totals: Totals }) => (
   <>
     <p>
-      {words.everyFigure} {!isCertified(totals) && words.notCertified}
+      {words.everyFigure}{" "}
+      {!isCertified(totals) &&
+        (totals.certified?.corrected === false ? words.certifiedButWithheld : words.notCertified)}
       <span class="printed"> {location.host}</span>
     </p>
     <p class="quiet">

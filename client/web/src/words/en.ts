@@ -42,6 +42,7 @@ export const en = {
   neverReported: (units: number) => `${one(units, "precinct has", "precincts have")} not reported.`,
   stillInReview: (units: number) => `${one(units, "precinct is", "precincts are")} included while under review.`,
   correctedSince: (day: string) => `The results were corrected after their certification on ${day}.`,
+  certifiedButWithheld: "The full results were certified. This page is unofficial while any of them are withheld.",
   notCertified: "These results are not certified.",
   withheld: (name: string, units: number) =>
     name === ""

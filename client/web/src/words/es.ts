@@ -43,6 +43,8 @@ export const es: Words = {
   neverReported: (units) => `${one(units, "precinto no ha", "precintos no han")} reportado.`,
   stillInReview: (units) => `${units === 1 ? "Se incluye" : "Se incluyen"} ${precincts(units)} en revisión.`,
   correctedSince: (day) => `Los resultados se corrigieron después de su certificación del ${day}.`,
+  certifiedButWithheld:
+    "Los resultados completos se certificaron. Esta página no es oficial mientras haya resultados retenidos.",
   notCertified: "Estos resultados no están certificados.",
   withheld: (name, units) =>
     name === ""
