@@ -1,11 +1,12 @@
 // Headquarters: two publishers decide what the results page shows.
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
-import { hold, launch } from "./browser.mjs";
+import { hold, launch, open } from "./browser.mjs";
 import { say as atDesk, button, figuresOf, next, read, sign, signIn, unitOf } from "./desks.mjs";
-import { isolatedTest, kept, test } from "./fixture.mjs";
+import { isolatedTest, kept, unit as own, test } from "./fixture.mjs";
 import { load } from "./load.mjs";
 import { Person } from "./person.mjs";
+import { en, fill } from "./sheet.mjs";
 import { hurry, until } from "./wait.mjs";
 
 const { say } = await load('export { en as say } from "./desk/publish/en.ts";');
@@ -211,3 +212,23 @@ isolatedTest(
     await hold(pedro, "desk-certify-withheld");
   },
 );
+
+isolatedTest("the release of a precinct lapses if its chair reports between the signatures", async () => {
+  const [paula, pedro] = await Promise.all(
+    kept.headquarters.publishers.map((card, at) => signIn(browser, card, `desk ${at + 1}`)),
+  );
+  const { name } = await (await fetch(new URL(`/v1/units/${own}/sheet`, kept.board))).json();
+  await paula.getByLabel(say.scopes.unit, { exact: true }).check();
+  await paula.getByPlaceholder(atDesk.findPrecinct).fill(own);
+  await paula.getByRole("button", { name }).first().click();
+  await paula.getByLabel(say.reason).fill("checked");
+  await button(paula, say.sign).click();
+  await pedro.getByText(say.changesNothing).and(pedro.locator("article *")).waitFor();
+  const phone = await open(browser, kept.chair);
+  await phone.getByText(en.report.isThisYours).waitFor();
+  await fill(phone);
+  assert.ok(await button(pedro, say.signToo).isEnabled());
+  await button(phone, en.report.send).click();
+  for (const page of [paula, pedro]) await page.getByText(say.newRecord).waitFor();
+  assert.equal(await pedro.locator("[data-signs]").count(), 0);
+});

@@ -7,7 +7,7 @@ import { load } from "./load.mjs";
 Object.assign(globalThis, { location: new URL("http://localhost/"), document: { documentElement: {} } });
 globalThis.navigator ??= { language: "en-US" };
 const { recordsOf, basedOn, isBasedOn } = await load(
-  'export * from "./desk/review/basis.ts"; export { recordsOf } from "./desk/review/records.tsx";',
+  'export * from "./desk/basis.ts"; export { recordsOf } from "./desk/review/records.tsx";',
 );
 
 const entry = (index, type = "submission", unit = "P-1") => ({

@@ -15,6 +15,7 @@ import { type Act, actText, hasScope, type Kind, type Scope, scopeIn, totalsReas
 import { namesOf } from "./effect.tsx";
 import { Preview } from "./preview.tsx";
 import { type Publisher, sentenceOf, useName, useUnfinished } from "./publisher.tsx";
+import { tiedToRecords } from "./release.ts";
 import { say } from "./words.ts";
 
 const OUTDATED = "outdated";
@@ -81,7 +82,8 @@ export function Choose({
     setSigning(true);
     try {
       for (const one of texts)
-        if ((await does({ propose: { note: await signed(one, own) } }, setProblem)) === null) return;
+        if ((await does({ propose: { note: await signed(await tiedToRecords(one), own) } }, setProblem)) === null)
+          return;
     } catch (error) {
       return setProblem(reasonOf(error));
     } finally {

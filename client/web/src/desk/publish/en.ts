@@ -98,6 +98,10 @@ export const en = {
     "You also certify the precincts that are withheld or not published: the figures below include them. The results page says “Certified” only once it shows them all.",
   withheldSince:
     "These results were withheld after this proposal was signed, so it cannot show them. Remove it; both publishers can sign a new one.",
+  newRecord:
+    "A precinct that this releases got a new record after the first signature. Remove the proposal; both publishers can sign a new one.",
+  figuresAreLive:
+    "The figures below are those of this moment, not of the first signature. Later reports and corrections are published too.",
   except: (what: string, names: string) => `${what}, except ${names}`,
   reasonMissing: "Type a reason first.",
   certifyAnyway: "Certify all the same.",

@@ -107,6 +107,10 @@ export const es: PublishWords = {
     "También certifica los precintos retenidos o no publicados: las cifras de abajo los incluyen. La página de resultados los llama certificados solo cuando los muestra todos.",
   withheldSince:
     "Estos resultados se retuvieron después de firmarse esta propuesta, así que no puede mostrarlos. Quítela; los dos publicadores pueden firmar una nueva.",
+  newRecord:
+    "Un precinto que esto publica recibió un registro nuevo después de la primera firma. Quite la propuesta; los dos publicadores pueden firmar una nueva.",
+  figuresAreLive:
+    "Las cifras de abajo son las de este momento, no las de la primera firma. También se publican los reportes y correcciones posteriores.",
   except: (what, names) => `${what}, excepto ${names}`,
   reasonMissing: "Escriba primero un motivo.",
   certifyAnyway: "Certificar de todos modos.",

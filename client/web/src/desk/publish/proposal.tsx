@@ -2,8 +2,9 @@
 import { useState } from "preact/hooks";
 import { reasonOf } from "../../api.ts";
 import { Says } from "../../frame.tsx";
+import { useRepeated } from "../../repeated.ts";
 import { time } from "../../words/index.ts";
-import { type Effect, effectOf, textIn, useEffectOf } from "../act-effect.ts";
+import { type Effect, effectOf, REFRESH_MS, textIn, useEffectOf } from "../act-effect.ts";
 import { alsoSigned, type SigningKey } from "../keys.ts";
 import { Problem } from "../problem.tsx";
 import { useRecorder } from "../recorder.ts";
@@ -13,6 +14,7 @@ import { SureButton } from "../sure.tsx";
 import { actIn, written } from "./act.ts";
 import { Preview } from "./preview.tsx";
 import { type Publisher, sentenceOf, useName, useUnfinished } from "./publisher.tsx";
+import { hasNewRecord } from "./release.ts";
 import { say } from "./words.ts";
 
 type Proposal = Desk["proposals"][number];
@@ -37,10 +39,17 @@ export function Waiting({
   const effect = useEffectOf(textIn(proposal.note));
   const isOwn = proposal.number === desk.me?.number;
   const open = useUnfinished(desk, act?.kind, effect);
+  // The widest act comes last, so that an interruption leaves the rest as one proposal.
+  const all = [...named, proposal];
+  const [isOvertaken, setOvertaken] = useState(false);
+  const anyNewRecord = async (): Promise<boolean> =>
+    (await Promise.all(all.map(({ note }) => hasNewRecord(note)))).includes(true);
+  useRepeated(() => void anyNewRecord().then(setOvertaken, () => undefined), REFRESH_MS / 2);
   if (act === null) return null;
   const scopes = named.map(({ note }) => written(actIn(note)?.scope ?? act.scope));
   /** Why the first signature may no longer be used. Both times are the nodes', so no desk's clock can block an act. */
   const lapseIn = ({ totals_outdated: isOutdated, undoes: heldAt }: Effect): string | null => {
+    if (isOvertaken) return say.newRecord;
     if (isOutdated) return say.outdated;
     return act.kind === "publish" && 1000 * heldAt > proposal.at ? say.withheldSince : null;
   };
@@ -56,9 +65,8 @@ export function Waiting({
     if (problem !== undefined) return setProblem(problem);
     tell(`${time(new Date())}: ${say.isDone(sentence)}`, proposal.note);
   };
-  // The widest act comes last, so that an interruption leaves the rest as one proposal.
-  const all = [...named, proposal];
   const recordAll = async (key: SigningKey): Promise<string | null | undefined> => {
+    if (await anyNewRecord()) return say.newRecord;
     const now = await effectOf(textIn(proposal.note));
     if (lapseIn(now) !== null) return lapseIn(now);
     if (now.undoes > 0 && effect?.undoes === 0) return undoes(now.undoes);
@@ -81,6 +89,7 @@ export function Waiting({
       {lapse === null && (
         <>
           {effect !== null && effect.undoes > 0 && <Says what="wrong">{undoes(effect.undoes)}</Says>}
+          {act.kind === "publish" && <p class="soft">{say.figuresAreLive}</p>}
           <Preview act={act} text={textIn(proposal.note)} effect={effect} named={scopes} now={shown} />
           {(!isOwn || act.kind === "close") && open.field}
         </>

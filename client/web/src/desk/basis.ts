@@ -1,12 +1,12 @@
 /**
- * Ties a decision to the records that its first reviewer saw. A review names only the current report, and a correction
+ * Ties a decision to the records that its first signer saw. A review names only the current report, and a correction
  * names none, yet both settle every record that arrives before the second signature.
  *
  * A note's id only has to be unique. Here its second half is the start of the newest record's hash, so the second desk
  * needs no clock to notice a later record.
  */
-import type { Unit } from "../../api.ts";
-import { isOfOtherUnit } from "../notes.ts";
+import type { Unit } from "../api.ts";
+import { isOfOtherUnit } from "./notes.ts";
 
 /** Disputes are absent: no decision settles them, and an observer must not be able to delay a review. */
 const RECORDS = ["submission", "attest", "recount", "recanvass", "review", "void"];
