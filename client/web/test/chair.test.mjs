@@ -46,17 +46,22 @@ async function signOffline(page) {
 }
 
 test("a translated page says at each step what an untranslated one says", async () => {
-  const read = [];
+  const [read, pages] = [[], []];
   for (const prepare of [() => undefined, translated]) {
     const page = await chairs({ prepare });
     const texts = {};
     await fill(page, { look: async (question) => { texts[question] = await textOn(page); } });
+    await page.locator("section.next").waitFor();
     texts.check = await textOn(page);
+    read.push(texts);
+    pages.push(page);
+  }
+  // Both are read before either signs, because the last step compares with the recorded figures.
+  for (const page of pages) {
     await sign(page);
     // A code that people copy to paper must not be translated.
     assert.match(await code(page), /^[0-9A-Z-]+$/);
     assert.deepEqual((await textOn(page)).match(/Sign and send|Sending …|not sent/gi), null);
-    read.push(texts);
     await page.context().close();
   }
   assert.deepEqual(read[1], read[0]);
