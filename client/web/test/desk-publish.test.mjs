@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { hold, launch, open } from "./browser.mjs";
 import { say as atDesk, button, figuresOf, next, read, sign, signIn, unitOf } from "./desks.mjs";
-import { isolatedTest, kept, unit as own, test } from "./fixture.mjs";
+import { cluster, isolatedTest, kept, unit as own, test } from "./fixture.mjs";
 import { load } from "./load.mjs";
 import { Person } from "./person.mjs";
 import { en, fill } from "./sheet.mjs";
@@ -19,10 +19,32 @@ after(() => browser?.close());
 
 const counties = async () => (await (await fetch(new URL("/v1/results", kept.board))).json()).counties;
 
+const twoPublishers = (options) =>
+  Promise.all(kept.headquarters.publishers.map((card, at) => signIn(browser, card, `desk ${at + 1}`, options)));
+
+/** The log's times are whole seconds. */
+function nextSecond() {
+  const second = Math.ceil(Date.now() / 1000);
+  return until("the log's time has moved on", () => Date.now() > 1000 * second);
+}
+
+async function choosePrecinct(page) {
+  const { name } = await (await fetch(new URL(`/v1/units/${own}/sheet`, kept.board))).json();
+  await page.getByLabel(say.scopes.unit, { exact: true }).check();
+  await page.getByPlaceholder(atDesk.findPrecinct).fill(own);
+  await page.getByRole("button").filter({ hasText: name }).first().click();
+}
+
+/** A chair's phone on which a correction is ready to be sent. */
+async function filledPhone() {
+  const phone = await open(browser, kept.chair);
+  await phone.getByText(en.report.isThisYours).waitFor();
+  await fill(phone);
+  return phone;
+}
+
 test("one publisher withholds a county, the other sees what changes and signs, and then it is shown again", async () => {
-  const [paula, pedro] = await Promise.all(
-    kept.headquarters.publishers.map((card, at) => signIn(browser, card, `desk ${at + 1}`)),
-  );
+  const [paula, pedro] = await twoPublishers();
   const county = (await counties()).find(({ units_released: released }) => released > 0);
   const released = async () => (await counties()).find(({ id }) => id === county.id).units_released;
   await paula.getByRole("heading", { name: say.change }).waitFor();
@@ -127,9 +149,7 @@ test("one publisher covers the names on a photographed sheet, the other looks, a
   await olivia.getByText(/your figures are saved next to/).waitFor();
   await olivia.context().close();
 
-  const [paula, pedro] = await Promise.all(
-    kept.headquarters.publishers.map((card, at) => signIn(browser, card, `desk ${at + 1}`, { clock: new Date() })),
-  );
+  const [paula, pedro] = await twoPublishers({ clock: new Date() });
   const sheet = (page) => page.getByRole("listitem").filter({ hasText: name }).getByRole("button").first();
   const is = (page, state) =>
     hurry(
@@ -186,16 +206,13 @@ test("one publisher covers the names on a photographed sheet, the other looks, a
 });
 
 isolatedTest(
-  "an older proposal lifts no emergency stop, and a certification names the withheld precincts",
+  "an older proposal with a fast clock lifts no emergency stop, and a certification names the withheld precincts",
   async () => {
-    const [paula, pedro] = await Promise.all(
-      kept.headquarters.publishers.map((card, at) => signIn(browser, card, `desk ${at + 1}`)),
-    );
+    const [paula, pedro] = await twoPublishers({ clock: new Date(Date.now() + 120_000) });
     await paula.getByLabel(say.reason).fill("all is well");
     await button(paula, say.sign).click();
     await button(pedro, say.somethingElse).click();
-    const second = Math.ceil(Date.now() / 1000);
-    await until("the log's time has moved on", () => Date.now() > 1000 * second);
+    await nextSecond();
     await pedro.getByLabel(say.kinds.hold, { exact: true }).check();
     await pedro.getByLabel(say.reason).fill("a fault is checked");
     await button(pedro, say.sign).click();
@@ -214,21 +231,55 @@ isolatedTest(
 );
 
 isolatedTest("the release of a precinct lapses if its chair reports between the signatures", async () => {
-  const [paula, pedro] = await Promise.all(
-    kept.headquarters.publishers.map((card, at) => signIn(browser, card, `desk ${at + 1}`)),
-  );
-  const { name } = await (await fetch(new URL(`/v1/units/${own}/sheet`, kept.board))).json();
-  await paula.getByLabel(say.scopes.unit, { exact: true }).check();
-  await paula.getByPlaceholder(atDesk.findPrecinct).fill(own);
-  await paula.getByRole("button", { name }).first().click();
+  const [paula, pedro] = await twoPublishers();
+  await choosePrecinct(paula);
   await paula.getByLabel(say.reason).fill("checked");
   await button(paula, say.sign).click();
   await pedro.getByText(say.changesNothing).and(pedro.locator("article *")).waitFor();
-  const phone = await open(browser, kept.chair);
-  await phone.getByText(en.report.isThisYours).waitFor();
-  await fill(phone);
+  const phone = await filledPhone();
   assert.ok(await button(pedro, say.signToo).isEnabled());
   await button(phone, en.report.send).click();
   for (const page of [paula, pedro]) await page.getByText(say.newRecord).waitFor();
   assert.equal(await pedro.locator("[data-signs]").count(), 0);
+});
+
+isolatedTest("the first signature of a release waits until the publisher has seen a new report", async () => {
+  const [paula, pedro] = await twoPublishers();
+  await choosePrecinct(paula);
+  await paula.getByLabel(say.reason).fill("checked");
+  await paula.getByText(say.changesNothing).waitFor();
+  const phone = await filledPhone();
+  await button(phone, en.report.send).click();
+  await phone.getByText(en.report.writeCode).waitFor();
+  await cluster.settle();
+  await button(paula, say.sign).click();
+  await paula.getByText(say.unseenRecord).or(paula.getByRole("article")).waitFor();
+  assert.equal(await paula.getByRole("article").count(), 0, "the release was signed");
+  await hold(paula, "desk-publish-unseen");
+  await button(paula, say.sign).click();
+  await button(pedro, say.signToo).click();
+  await paula.getByText(say.ownRecorded).waitFor();
+});
+
+isolatedTest("a proposal that lifts holds by name lapses if one of them is renewed", async () => {
+  const [paula, pedro] = await twoPublishers();
+  const withhold = async (reason) => {
+    await pedro.getByLabel(say.kinds.hold, { exact: true }).check();
+    await choosePrecinct(pedro);
+    await pedro.getByLabel(say.reason).fill(reason);
+    await button(pedro, say.sign).click();
+    await button(paula, say.signToo).click();
+    await pedro.getByText(say.ownRecorded).waitFor();
+  };
+  await withhold("a first doubt");
+  await paula.getByRole("checkbox").check();
+  await paula.getByLabel(say.reason).fill("all is well");
+  await button(paula, say.sign).click();
+  await pedro.getByText(/^The same is signed/).waitFor();
+  await button(pedro, say.somethingElse).click();
+  await nextSecond();
+  await withhold("a second doubt");
+  await button(pedro, say.signToo).click();
+  await pedro.getByText(say.withheldSince).or(pedro.getByText(say.noHolds)).waitFor();
+  assert.equal(await pedro.getByText(say.noHolds).count(), 0, "the newer hold was lifted");
 });

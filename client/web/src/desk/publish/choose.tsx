@@ -1,6 +1,6 @@
 /** The form for a new act. It shows the effect before the publisher signs. */
 import { useMemo, useState } from "preact/hooks";
-import { get, Refused, reasonOf } from "../../api.ts";
+import { get, Refused, reasonOf, type Unit } from "../../api.ts";
 import { Says } from "../../frame.tsx";
 import { useRepeated } from "../../repeated.ts";
 import type { components } from "../../schema.d.ts";
@@ -11,11 +11,11 @@ import { plain } from "../notes.ts";
 import { FindPlace } from "../place.tsx";
 import { Problem } from "../problem.tsx";
 import { SignButton } from "../sign-button.tsx";
-import { type Act, actText, hasScope, type Kind, type Scope, scopeIn, totalsReason, written } from "./act.ts";
+import { actText, hasScope, type Kind, type Scope, scopeIn, totalsReason, written } from "./act.ts";
 import { namesOf } from "./effect.tsx";
 import { Preview } from "./preview.tsx";
 import { type Publisher, sentenceOf, useName, useUnfinished } from "./publisher.tsx";
-import { tiedToRecords } from "./release.ts";
+import { hasNewRecord, tiedTo, useReleased } from "./release.ts";
 import { say } from "./words.ts";
 
 const OUTDATED = "outdated";
@@ -68,22 +68,27 @@ export function Choose({
   const exceptions = effect?.exceptions ?? [];
   const named = kind === "hold" || liftsHolds ? exceptions.map((exception) => exception.scope) : [];
   const open = useUnfinished(desk, kind, effect);
-  const sign = async (act: Act): Promise<void> => {
+  // The widest act comes last, so that the second publisher never sees it without the others.
+  const acts = scope === null ? [] : [...named.map(scopeIn), scope].map((one) => ({ kind, scope: one }));
+  const [readings, setReadings] = useState(0);
+  const released = useReleased(acts, readings);
+  const shown = released === null ? null : effect;
+  const sign = async (seen: readonly Unit[]): Promise<void> => {
     setProblem(null);
     if (own === null) return setProblem(say.notConfirmed);
     if (kind !== "certify" && plain(reason) === "") {
       document.getElementById("why")?.focus();
       return setProblem(say.reasonMissing);
     }
-    // The widest act comes last, so that the second publisher never sees it without the others.
-    const texts = [...named.map(scopeIn), act.scope].map((one) =>
-      actText(desk, { kind, scope: one }, kind === "certify" ? (totals ?? "") : reason),
-    );
+    const texts = acts.map((act) => tiedTo(seen, actText(desk, act, kind === "certify" ? (totals ?? "") : reason)));
     setSigning(true);
     try {
+      if (await hasNewRecord(texts)) {
+        setReadings(readings + 1);
+        return setProblem(say.unseenRecord);
+      }
       for (const one of texts)
-        if ((await does({ propose: { note: await signed(await tiedToRecords(one), own) } }, setProblem)) === null)
-          return;
+        if ((await does({ propose: { note: await signed(one, own) } }, setProblem)) === null) return;
     } catch (error) {
       return setProblem(reasonOf(error));
     } finally {
@@ -172,14 +177,14 @@ export function Choose({
         {why === OUTDATED ? (
           <Says what="wrong">{say.closeFirst}</Says>
         ) : (
-          scope !== null && <Preview act={{ kind, scope }} text={text ?? ""} effect={effect} named={named} now={now} />
+          scope !== null && <Preview act={{ kind, scope }} text={text ?? ""} effect={shown} named={named} now={now} />
         )}
         {open.field}
         <Problem text={problem} />
         <div class="row go">
           <SignButton
-            disabled={effect === null || effect.totals_outdated || isSigning || !open.isConfirmed}
-            sign={() => scope !== null && sign({ kind, scope })}
+            disabled={shown === null || shown.totals_outdated || isSigning || !open.isConfirmed}
+            sign={() => released !== null && sign(released)}
           >
             {say.sign}
           </SignButton>

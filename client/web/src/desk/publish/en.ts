@@ -32,9 +32,9 @@ export const en = {
     calls: "Open calls",
     photos: "Photographs that are not typed yet",
   },
-  outdated: "The results have changed since these totals. Close the night again, then make a new proposal to certify.",
+  outdated: "The results have changed since this proposal. Remove it, and choose “Certify the results” again.",
   closeFirst:
-    "The log has no totals of the current results. Close the night, also if it was closed before; then certify.",
+    "Choose “Close the night” first, also if it was closed before. That records the current totals, which you then certify.",
   corrects:
     "To correct a precinct: withhold it, let a reviewer open it in “All sheets” and correct it, then show it again.",
   reason: "Why? Everybody can read it.",
@@ -49,7 +49,7 @@ export const en = {
   liftHolds: (names: string) => `Also show what was withheld by name: ${names}`,
   hidesCertified: "The results are certified. While any are withheld, the results page calls them unofficial.",
   certifyAgain:
-    "Figures have changed since the certification, and the results page calls them unofficial. Close the night again, then certify.",
+    "Figures have changed since the certification, and the results page calls them unofficial. They must be certified again.",
   closesToo: "The night is still open. Certifying closes it for good: later reports are marked as late.",
   undoes: (time: string) => `The opposite was decided at ${time}, after this proposal was made. Signing undoes that.`,
   early: (count: string, names: string) =>
@@ -98,6 +98,8 @@ export const en = {
     "You also certify the precincts that are withheld or not published: the figures below include them. The results page says “Certified” only once it shows them all.",
   withheldSince:
     "These results were withheld after this proposal was signed, so it cannot show them. Remove it; both publishers can sign a new one.",
+  unseenRecord:
+    "Nothing was signed: a precinct that this releases got a new record. Look at the figures again, then sign.",
   newRecord:
     "A precinct that this releases got a new record after the first signature. Remove the proposal; both publishers can sign a new one.",
   figuresAreLive:

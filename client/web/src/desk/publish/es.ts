@@ -34,10 +34,9 @@ export const es: PublishWords = {
     calls: "Llamadas pendientes",
     photos: "Fotos sin transcribir",
   },
-  outdated:
-    "Los resultados han cambiado desde estos totales. Cierre la noche otra vez y haga una nueva propuesta de certificación.",
+  outdated: "Los resultados han cambiado desde esta propuesta. Retírela y proponga certificar otra vez.",
   closeFirst:
-    "El registro no tiene los totales de los resultados actuales. Cierre la noche, aunque ya la haya cerrado, y después certifique.",
+    "Primero cierre la noche, aunque ya la haya cerrado. Así se registran los totales actuales, que luego certifica.",
   corrects:
     "Para corregir un precinto: reténgalo, deje que un revisor lo abra en la lista de hojas y lo corrija, y muéstrelo de nuevo.",
   reason: "¿Por qué? Todos pueden leerlo.",
@@ -53,7 +52,7 @@ export const es: PublishWords = {
   hidesCertified:
     "Los resultados están certificados. Mientras haya alguno retenido, la página de resultados los llama no oficiales.",
   certifyAgain:
-    "Hay cifras que cambiaron desde la certificación, y la página de resultados las llama no oficiales. Cierre la noche otra vez y luego certifique.",
+    "Hay cifras que cambiaron desde la certificación, y la página de resultados las llama no oficiales. Hay que certificarlas de nuevo.",
   closesToo:
     "La noche sigue abierta. Certificar la cierra definitivamente: los reportes posteriores se marcan como tardíos.",
   undoes: (time) => `A las ${time}, después de esta propuesta, se decidió lo contrario. Firmar lo deshace.`,
@@ -107,6 +106,8 @@ export const es: PublishWords = {
     "También certifica los precintos retenidos o no publicados: las cifras de abajo los incluyen. La página de resultados los llama certificados solo cuando los muestra todos.",
   withheldSince:
     "Estos resultados se retuvieron después de firmarse esta propuesta, así que no puede mostrarlos. Quítela; los dos publicadores pueden firmar una nueva.",
+  unseenRecord:
+    "No se firmó nada: un precinto que esto publica recibió un registro nuevo. Revise las cifras otra vez y luego firme.",
   newRecord:
     "Un precinto que esto publica recibió un registro nuevo después de la primera firma. Quite la propuesta; los dos publicadores pueden firmar una nueva.",
   figuresAreLive:

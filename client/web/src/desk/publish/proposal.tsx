@@ -21,6 +21,16 @@ type Proposal = Desk["proposals"][number];
 
 const undoes = (seconds: number): string => say.undoes(time(new Date(seconds * 1000)));
 
+/** A proposal's text with the time at which the nodes got it, so that no desk's clock decides which act is older. */
+const asReceived = ({ note, at }: Proposal): string =>
+  textIn(note).replace(/^time \d+$/m, `time ${Math.floor(at / 1000)}`);
+
+/** Why a proposal with this effect may no longer be signed. */
+function lapseOf({ note, at }: Proposal, effect: Effect): string | null {
+  if (effect.totals_outdated) return say.outdated;
+  return actIn(note)?.kind === "publish" && 1000 * effect.undoes > at ? say.withheldSince : null;
+}
+
 /** `named` are the same act for scopes within it. */
 export function Waiting({
   proposal,
@@ -36,24 +46,18 @@ export function Waiting({
   const recorder = useRecorder(desk.genesis, setProblem);
   const act = actIn(proposal.note);
   const name = useName(act?.scope ?? { of: "all" }, counties);
-  const effect = useEffectOf(textIn(proposal.note));
+  const effect = useEffectOf(asReceived(proposal));
   const isOwn = proposal.number === desk.me?.number;
   const open = useUnfinished(desk, act?.kind, effect);
   // The widest act comes last, so that an interruption leaves the rest as one proposal.
   const all = [...named, proposal];
+  const notes = all.map(({ note }) => note);
+  const [foundLapse, setLapse] = useState<string | null>(null);
   const [isOvertaken, setOvertaken] = useState(false);
-  const anyNewRecord = async (): Promise<boolean> =>
-    (await Promise.all(all.map(({ note }) => hasNewRecord(note)))).includes(true);
-  useRepeated(() => void anyNewRecord().then(setOvertaken, () => undefined), REFRESH_MS / 2);
+  useRepeated(() => void hasNewRecord(notes).then(setOvertaken, () => undefined), REFRESH_MS / 2, [notes.length]);
   if (act === null) return null;
   const scopes = named.map(({ note }) => written(actIn(note)?.scope ?? act.scope));
-  /** Why the first signature may no longer be used. Both times are the nodes', so no desk's clock can block an act. */
-  const lapseIn = ({ totals_outdated: isOutdated, undoes: heldAt }: Effect): string | null => {
-    if (isOvertaken) return say.newRecord;
-    if (isOutdated) return say.outdated;
-    return act.kind === "publish" && 1000 * heldAt > proposal.at ? say.withheldSince : null;
-  };
-  const lapse = effect === null ? null : lapseIn(effect);
+  const lapse = isOvertaken ? say.newRecord : (foundLapse ?? (effect && lapseOf(proposal, effect)));
   const sentence = sentenceOf(act.kind, name, lapse === null ? effect : null, scopes);
   const sign = async (): Promise<void> => {
     if (own === null) return setProblem(say.notConfirmed);
@@ -66,11 +70,16 @@ export function Waiting({
     tell(`${time(new Date())}: ${say.isDone(sentence)}`, proposal.note);
   };
   const recordAll = async (key: SigningKey): Promise<string | null | undefined> => {
-    if (await anyNewRecord()) return say.newRecord;
-    const now = await effectOf(textIn(proposal.note));
-    if (lapseIn(now) !== null) return lapseIn(now);
-    if (now.undoes > 0 && effect?.undoes === 0) return undoes(now.undoes);
-    for (const { note } of all) {
+    if (await hasNewRecord(notes)) return say.newRecord;
+    // An effect costs a node a pass over all units, so those of the named acts are read only here. Holds never lapse.
+    for (const one of act.kind === "publish" ? all : [proposal]) {
+      const now = await effectOf(asReceived(one));
+      const found = lapseOf(one, now);
+      setLapse(found);
+      if (found !== null) return found;
+      if (one === proposal && now.undoes > 0 && effect?.undoes === 0) return undoes(now.undoes);
+    }
+    for (const note of notes) {
       const recorded = await recorder.record(await alsoSigned(note, key));
       if (recorded === null || "why" in recorded) return recorded?.why ?? null;
     }
