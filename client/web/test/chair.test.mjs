@@ -407,3 +407,21 @@ test("a wish to be called is sent when the network is back, and a photograph com
   await hurry(page, page.getByRole("button", { name: say.noCall }).click());
   await page.context().close();
 });
+
+test("the whole sheet shows the game of chance that the chair signs", async () => {
+  const page = await open(browser, "about:blank");
+  await page.route("**/sheet", async (route) => route.fulfill({ json: { ...(await (await route.fetch()).json()), delegates: 3 } }));
+  await page.goto(kept.chair);
+  await page.getByText(en.report.isThisYours).waitFor();
+  let sentence;
+  const toss = async () => {
+    const choice = page.locator("fieldset select").first();
+    await choice.selectOption({ index: 2 });
+    sentence = `${await choice.getAttribute("aria-label")} ${await choice.locator(":checked").textContent()} (${en.report.coin})`;
+  };
+  await fill(page, { first: "20", second: "20", look: (step) => step === "delegates" && toss() });
+  assert.equal(await page.getByText(sentence).count(), 1);
+  await hold(page, "report-check-tie");
+  await page.getByRole("button", { name: say.noGame }).click();
+  await page.getByText(sentence).waitFor({ state: "detached" });
+});

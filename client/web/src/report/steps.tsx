@@ -263,6 +263,10 @@ export function Check({ room, isCorrection }: { room: Room; isCorrection: boolea
       <p>{say.checkHint}</p>
       {isCorrection && <Says what="again">{say.correction}</Says>}
       <Figures rules={rules} sheet={sheet} isOpen />
+      {draft.ties.map(({ kind, settledFor, by }) => (
+        <p key={settledFor}>{say.tieAsks[kind]} <strong translate={false}>{rules.groups.find(({ id }) => id === settledFor)?.name ?? settledFor}</strong> ({say[by]})</p>
+      ))}
+      {draft.ties.length > 0 && <p><button class="plain" type="button" onClick={() => room.change((now) => ({ ...now, ties: [] }))}>{say.noGame}</button></p>}
       {isCountedOnce(room) && <p>{say.countedOnce}</p>}
       <Found rules={rules} says={found} hasNames />
       {found.some(isError) && <p><strong>{say.paperToo}</strong></p>}
