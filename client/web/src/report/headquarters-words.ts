@@ -13,7 +13,7 @@ export const en = {
     "These figures do not count now: headquarters has changed them, set them aside, or still compares them. If you disagree, ask headquarters.",
   needsReviewers:
     "Headquarters has checked your precinct's report. What you send now replaces it only if reviewers agree.",
-  certified: "The results are certified already. A change can make them unofficial again, so tell headquarters too.",
+  certified: "Results have been certified before. A change may need a new certification, so tell headquarters too.",
   startCorrection: "Change some of the recorded figures",
   changes: (time: string) => `Differences from the figures recorded at ${time}`,
   changed: (label: string, was: string, is: string) => `${label}: you send ${is} instead of ${was}.`,
@@ -57,7 +57,7 @@ export const es: typeof en = {
   needsReviewers:
     "La sede ya revisó el reporte de su precinto. Lo que envíe ahora solo lo reemplaza si los revisores están de acuerdo.",
   certified:
-    "Los resultados ya están certificados. Un cambio puede volverlos no oficiales, así que avise también a la sede.",
+    "Ya se certificaron resultados antes. Un cambio puede requerir otra certificación, así que avise también a la sede.",
   startCorrection: "Cambiar algunas de las cifras registradas",
   changes: (time) => `Diferencias con las cifras registradas (${time})`,
   changed: (label, was, is) => `${label}: usted envía ${is} en lugar de ${was}.`,

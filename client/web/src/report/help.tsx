@@ -38,12 +38,12 @@ export const CallWord = ({ word }: { word: Call["word"] | undefined }) =>
   typeof word !== "string" ? null : <p>{words.report.callWord} <strong class="spoken" translate={false}>{word}</strong>. {words.report.noCallWord}</p>;
 
 /** Messages and questions from headquarters for this chair. */
-export function FromHeadquarters({ line: { held, place, call } }: { line: Line }) {
+export function FromHeadquarters({ line: { held, place, call }, corrected }: { line: Line; corrected?: string | undefined }) {
   const hasMessages = call?.entered != null || (call?.messages ?? []).length > 0 || (call?.asked ?? []).length > 0 || kept(readMessages(place)) !== null;
   const parts = useLoaded(hasMessages ? () => import("./messages.tsx") : null);
   return (
     <>
-      {parts !== null && <><parts.Entered call={call} /><parts.Messages held={held} place={place} unread={call?.messages ?? []} /><parts.Asked asked={call?.asked ?? []} /></>}
+      {parts !== null && <>{call?.entered?.leaf_hash !== corrected && <parts.Entered call={call} />}<parts.Messages held={held} place={place} unread={call?.messages ?? []} /><parts.Asked asked={call?.asked ?? []} /></>}
       {call?.questions.map((question) => <Says key={question} what="again"><strong>{words.report.headquartersAsks}</strong> {question}</Says>)}
       {call !== null && (call.questions.length > 0 || (call.waits && call.asked?.length === 0)) && <CallWord word={call.word} />}
     </>

@@ -36,6 +36,8 @@ export function Night({ held, unit, opensAt, leave }: { held: Held; unit: SheetO
   const [isOther, setOther] = useState(false);
   const [isOnline, setOnline] = useState(navigator.onLine);
   const [isStored, setStored] = useState(false);
+  /** The operators' report that she has corrected. Its code must not appear above the state of her correction. */
+  const [corrected, setCorrected] = useState<string | undefined>(undefined);
   const address = useAddress(() => setOvertaken(false));
   const step = stepAt(room, address);
   useEffect(() => { document.title = `${unit.name} – ${say.title}`; }, [unit.name]);
@@ -57,6 +59,7 @@ export function Night({ held, unit, opensAt, leave }: { held: Held; unit: SheetO
     const content = { election: unit.election, genesis: unit.genesis, unit: unit.unit, rules, sheet: sheetOf(room), head: (await headBeside(newest)) ?? head };
     const report = await sign(content, held, crypto.getRandomValues(new Uint8Array(16)), new Date());
     add({ ...report, sent: { state: "waiting", isUntried: !navigator.onLine } });
+    setCorrected(line.call?.entered?.leaf_hash);
     location.hash = "";
   };
   useRenewal(() => step === null && !isSigning && isKept && areKept && reports.every(({ sent }) => sent.state !== "waiting"));
@@ -70,7 +73,7 @@ export function Night({ held, unit, opensAt, leave }: { held: Held; unit: SheetO
         <small>{isKept && areKept ? say.saved : say.noStorage}</small>
         {!isOnline && <small role="status">! {say.offline}</small>}
       </p>
-      <FromHeadquarters line={line} />
+      <FromHeadquarters line={line} corrected={corrected} />
     </>
   );
   const telephone = <Headquarters line={line} label={say.help} telephone={rules.telephone} />;
