@@ -212,6 +212,13 @@ test("a chair changes one figure, and the operator who has her on the line settl
   await hold(phone, "report-entered");
   await cluster.settle();
   assert.deepEqual(await figuresOf(own), figures);
+
+  await button(phone, chair.startCorrection).click();
+  await phone.getByText(/are the same as these/).waitFor();
+  await phone.context().setOffline(true);
+  await button(phone, en.report.send).click();
+  await phone.getByText(en.report.states.waiting[0]).waitFor();
+  assert.equal(await phone.locator(".code").count(), 0, "an unsent correction appears with the earlier code");
 });
 
 test("a chair's correction starts from the recorded figures, and undoes no telephone change unseen", async () => {
@@ -398,4 +405,16 @@ test("a queue that nobody looks after is marked on every desk", async () => {
   assert.equal(await page.locator(".bar .late").count(), 1);
   await hold(page, "desk-late");
   await page.context().close();
+});
+
+test("a call gets its sheet although the first answer breaks off", async () => {
+  const ana = await operatorAt(1);
+  await button(ana, say.takeCall).click();
+  await ana.getByLabel(say.voucher).fill(voucherOf(own));
+  await ana.getByText(/The code is right/).waitFor();
+  await ana.route(`**/v1/units/${own}/sheet`, (route) => route.fulfill({ body: "{" }), { times: 1 });
+  await ana.keyboard.press("Enter");
+  await button(ana, say.changesSome).waitFor();
+  await leave(ana, say.settled);
+  await ana.getByText(say.closed).waitFor();
 });

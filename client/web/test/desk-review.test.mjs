@@ -195,6 +195,11 @@ test("a correction is checked on both screens, and each reviewer confirms the ru
 test("a sheet that is not under review can be opened, and its correction names the certification", async () => {
   const [paula, rita] = await Promise.all([sitDown(browser, desks.publishers[0], "desk 7"), reviewer(0)]);
   const pedro = await sitDown(browser, desks.publishers[1], "desk 8");
+  const ana = await sitDown(browser, desks.operators[0], "desk 1");
+  await button(ana, say.takeCall).click();
+  await ana.getByLabel(say.voucher).fill(voucherOf(own));
+  await ana.keyboard.press("Enter");
+  await button(ana, say.changesSome).waitFor();
   const untyped = new RegExp(`${publish.open.photos}: \\d`);
   await paula.getByLabel(publish.kinds.close).check();
   await paula.getByLabel(publish.reason).fill("the night is over");
@@ -217,10 +222,6 @@ test("a sheet that is not under review can be opened, and its correction names t
   await pedro.getByText(publish.isCertified.certified).first().waitFor();
   await pedro.getByLabel(publish.kinds.hold, { exact: true }).check();
   await pedro.getByText(publish.hidesCertified).waitFor();
-  const ana = await sitDown(browser, desks.operators[0], "desk 1");
-  await button(ana, say.takeCall).click();
-  await ana.getByLabel(say.voucher).fill(voucherOf(own));
-  await ana.keyboard.press("Enter");
   await ana.getByText(say.afterCertification).waitFor();
 
   const { units } = await (await fetch(new URL("/v1/results?units=true", kept.board))).json();

@@ -1,6 +1,7 @@
 /** The current item, and what its view can do with it. */
-import { useEffect, useState } from "preact/hooks";
-import { type SheetOfUnit, get } from "../api.ts";
+import { useRef, useState } from "preact/hooks";
+import { get, type SheetOfUnit } from "../api.ts";
+import { useRepeated } from "../repeated.ts";
 import type { SigningKey } from "./keys.ts";
 import type { Act, Desk, Item } from "./session.ts";
 
@@ -53,12 +54,25 @@ export function useElsewhere({ item, does }: CurrentItem): Elsewhere {
   };
 }
 
-/** The sheet of an item's precinct. */
-export function useUnit(item: Pick<Item, "unit">): SheetOfUnit | null {
+/** The time between two readings of a sheet. */
+const READS_MS = 5_000;
+
+/**
+ * The sheet of an item's precinct. It keeps the report that was current at first, so that a person replaces no report
+ * that she has not seen. Only a certification is followed.
+ */
+export function useUnit({ unit: id }: Pick<Item, "unit">): SheetOfUnit | null {
   const [unit, setUnit] = useState<SheetOfUnit | null>(null);
-  useEffect(() => {
-    if (item.unit === null) return setUnit(null);
-    void get<SheetOfUnit>(`/v1/units/${encodeURIComponent(item.unit)}/sheet`).then(setUnit, () => setUnit(null));
-  }, [item.unit]);
-  return unit;
+  const wanted = useRef(id);
+  wanted.current = id;
+  const read = async (): Promise<void> => {
+    if (id === null) return setUnit(null);
+    const found = await get<SheetOfUnit>(`/v1/units/${encodeURIComponent(id)}/sheet`);
+    if (wanted.current !== id) return;
+    setUnit((known) =>
+      known?.unit !== id ? found : found.certified && !known.certified ? { ...known, certified: true } : known,
+    );
+  };
+  useRepeated(() => void read().catch(() => undefined), READS_MS, [id]);
+  return unit?.unit === id ? unit : null;
 }
