@@ -255,6 +255,7 @@ isolatedTest("the first signature of a release waits until the publisher has see
   await button(paula, say.sign).click();
   await paula.getByText(say.unseenRecord).or(paula.getByRole("article")).waitFor();
   assert.equal(await paula.getByRole("article").count(), 0, "the release was signed");
+  await paula.getByText(say.changesNothing).or(paula.getByRole("table")).waitFor();
   await hold(paula, "desk-publish-unseen");
   await button(paula, say.sign).click();
   await button(pedro, say.signToo).click();

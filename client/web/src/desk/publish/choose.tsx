@@ -180,8 +180,8 @@ export function Choose({
           scope !== null && <Preview act={{ kind, scope }} text={text ?? ""} effect={shown} named={named} now={now} />
         )}
         {open.field}
-        <Problem text={problem} />
         <div class="row go">
+          <Problem text={problem} />
           <SignButton
             disabled={shown === null || shown.totals_outdated || isSigning || !open.isConfirmed}
             sign={() => released !== null && sign(released)}
