@@ -30,8 +30,8 @@ async function confirmAll(page, label) {
   }
 }
 
-/** Two operators take a chair's new number of people. Each reads `effect` before signing. */
-async function callIn([ana, jo], unit, people, voucher, effect) {
+/** Two operators take a chair's new number of people. Each reads `effect`, and does `beforeSigning`. */
+async function callIn([ana, jo], unit, people, voucher, effect, beforeSigning = () => undefined) {
   await button(ana, say.takeCall).click();
   await ana.getByLabel(say.voucher).fill(voucherOf(unit, voucher));
   await ana.keyboard.press("Enter");
@@ -40,6 +40,7 @@ async function callIn([ana, jo], unit, people, voucher, effect) {
     await page.getByLabel(say.people, { exact: true }).fill(String(people));
     await button(page, page === ana ? say.readBack : say.compare).click();
     await page.getByText(effect).waitFor();
+    await beforeSigning(page);
     await page.locator("[data-signs]").click();
     if (page === jo) break;
     await button(ana, say.endCall).click();
@@ -330,4 +331,29 @@ test("a question to the chair is a call, and the review waits for her answer", a
   await sam.context().close();
   await button(rita, (await unitSeen(unit)).result.name).click();
   await rita.getByText(/the tenth is a slip/).waitFor();
+});
+
+test("operators and reviewers are told that a call has missed the chair's newer report", async () => {
+  const [ana, jo] = await Promise.all([0, 1].map((one) => sitDown(browser, desks.operators[one], `desk ${one + 1}`)));
+  await cluster.settle();
+  await emptyQueue(ana);
+  const { attendees, groups } = (await unitSeen(own)).result;
+  const phone = await open(browser, kept.chair);
+  await phone.getByText(en.report.isThisYours).waitFor();
+  await fill(phone);
+  await callIn([ana, jo], own, attendees + 1, 0, /This changes the report/, async (page) => {
+    if (page === ana) return;
+    await button(phone, en.report.send).click();
+    await jo.getByText(say.callOvertaken).waitFor();
+    assert.equal(await jo.getByText(/This changes the report/).count(), 0);
+    await hold(jo, "desk-call-overtaken");
+  });
+  await cluster.settle();
+  const rita = await reviewer(0);
+  await openSheet(rita, own);
+  await button(rita, say.take).click();
+  const undone = await rita.locator("label.tick", { hasText: say.undoesChanges("").split(":")[0] }).textContent();
+  assert.ok(undone.includes(`${groups[0].name}, ${say.first}`) && !undone.includes(say.people), undone);
+  await hold(rita, "desk-take-outdated");
+  await confirmAll(rita, say.propose);
 });

@@ -4,14 +4,13 @@
  * her. The other then only signs, or asks a supervisor.
  */
 import { useState } from "preact/hooks";
-import type { SheetOfUnit } from "../api.ts";
 import { Says } from "../frame.tsx";
 import { useReported } from "../report/reported.ts";
 import { ActButton } from "./button.tsx";
 import { Asking, Done, ReadBack, Steps } from "./call-steps.tsx";
 import { CallDetails, SentPhotographs } from "./caller.tsx";
 import { Questions } from "./chairs/contacts.tsx";
-import { type CurrentItem, numbersOf, useElsewhere, useUnit } from "./current-item.ts";
+import { type CurrentItem, numbersOf, type OpenSheet, useElsewhere, useUnit } from "./current-item.ts";
 import { Dial } from "./dial.tsx";
 import { Differences } from "./differences.tsx";
 import { CallLater, Ends, WrongPrecinct } from "./ends.tsx";
@@ -20,7 +19,7 @@ import { cellsFrom, changesOf, figuresOn, sheetOf, UNREAD, unfinished } from "./
 import { useNext } from "./focus.ts";
 import { focusFigure, Grid } from "./grid.tsx";
 import { signed } from "./keys.ts";
-import { figuresOf, reportText } from "./notes.ts";
+import { figuresOf, reportText, supersededBy } from "./notes.ts";
 import { FindPlace } from "./place.tsx";
 import { askedIn, Question } from "./questions.tsx";
 import { BeforeSigning, SignButton } from "./sign-button.tsx";
@@ -100,7 +99,7 @@ function Greeting({ line: { current, answered }, isFirst }: { line: Line; isFirs
 /** What the operator has done on this screen. The rest of a call's state is with the nodes. */
 type Progress = "new" | "typing" | "typed" | "compared" | "settled";
 
-function Sheet({ line, unit }: { line: Line; unit: SheetOfUnit }) {
+function Sheet({ line, unit }: { line: Line; unit: OpenSheet }) {
   const { current, head, isOnLine } = line;
   const { desk, item, does, ended } = current;
   const entry = useEntry(current, unit, (leaf, isRival) => {
@@ -175,13 +174,18 @@ function Sheet({ line, unit }: { line: Line; unit: SheetOfUnit }) {
     edit();
   };
 
-  const replaces = reported !== null && changes !== null && (
-    <Says what="again">
-      {changes.length === 0
-        ? say.sameAsReported(reported.at)
-        : `${(unit.settled ? say.asksReviewers : say.replaces)(reported.at)} ${changes.map(({ label, was, is }) => say.changed(label, was, is)).join("; ")}`}
-    </Says>
-  );
+  const isOvertaken =
+    unit.isOvertaken || (item.to_sign !== null && supersededBy(item.to_sign) !== unit.head?.leaf_hash);
+  const replaces = isOvertaken
+    ? !entry.isSent && <Says what="again">{say.callOvertaken}</Says>
+    : reported !== null &&
+      changes !== null && (
+        <Says what="again">
+          {changes.length === 0
+            ? say.sameAsReported(reported.at)
+            : `${(unit.settled ? say.asksReviewers : say.replaces)(reported.at)} ${changes.map(({ label, was, is }) => say.changed(label, was, is)).join("; ")}`}
+        </Says>
+      );
   // A report may only be replaced once this page has shown it.
   const isShown = unit.head === null || changes !== null;
   const broken = warning !== null && <Says what="again">{warning.sentence}</Says>;

@@ -57,21 +57,28 @@ export function useElsewhere({ item, does }: CurrentItem): Elsewhere {
 /** The time between two readings of a sheet. */
 const READS_MS = 5_000;
 
-/**
- * The sheet of an item's precinct. It keeps the report that was current at first, so that a person replaces no report
- * that she has not seen. Only a certification is followed.
- */
-export function useUnit({ unit: id }: Pick<Item, "unit">): SheetOfUnit | null {
-  const [unit, setUnit] = useState<SheetOfUnit | null>(null);
+/** `isOvertaken`: the precinct has another report than at first, or its figures have been settled since. */
+export type OpenSheet = SheetOfUnit & { isOvertaken: boolean };
+
+/** Keeps the report that was current at first, so that a person replaces no report that she has not seen. */
+function updated(known: OpenSheet | null, found: SheetOfUnit): OpenSheet {
+  if (known?.unit !== found.unit) return { ...found, isOvertaken: false };
+  return {
+    ...known,
+    certified: found.certified,
+    isOvertaken: found.head?.leaf_hash !== known.head?.leaf_hash || (found.settled && !known.settled),
+  };
+}
+
+/** The sheet of an item's precinct. */
+export function useUnit({ unit: id }: Pick<Item, "unit">): OpenSheet | null {
+  const [unit, setUnit] = useState<OpenSheet | null>(null);
   const wanted = useRef(id);
   wanted.current = id;
   const read = async (): Promise<void> => {
     if (id === null) return setUnit(null);
     const found = await get<SheetOfUnit>(`/v1/units/${encodeURIComponent(id)}/sheet`);
-    if (wanted.current !== id) return;
-    setUnit((known) =>
-      known?.unit !== id ? found : found.certified && !known.certified ? { ...known, certified: true } : known,
-    );
+    if (wanted.current === id) setUnit((known) => updated(known, found));
   };
   useRepeated(() => void read().catch(() => undefined), READS_MS, [id]);
   return unit?.unit === id ? unit : null;

@@ -25,6 +25,8 @@ export interface Entry {
   change: (cells: Cells) => void;
   /** Whether the nodes have everything that was typed. */
   isKept: boolean;
+  /** Whether a note of this entry is on its way or recorded. A new record of the precinct may then be that note. */
+  isSent: boolean;
   sheet: () => Sheet;
   /** Why the last step has failed or still waits. */
   trouble: ComponentChildren;
@@ -46,6 +48,7 @@ export function useEntry(
   const rules = parseRules(unit.rules);
   const [cells, setCells] = useState<Cells>(item.typed?.cells ?? {});
   const [isKept, setKept] = useState(true);
+  const [isSent, setSent] = useState(false);
   const [problem, tell] = useState<string | null>(null);
   const typed = useRef(cells);
   typed.current = cells;
@@ -75,8 +78,10 @@ export function useEntry(
   const hand = async (note: string): Promise<void> => {
     // A draft that arrived after the end of its item would be refused.
     clearTimeout(keeping.current);
+    setSent(true);
     const result = await recorder.record(note);
     if (result === null) return;
+    setSent("leaf" in result);
     if ("why" in result) return tell(result.why);
     if ((await endRecorded(does, item.id, result.leaf)) !== null) recorded(result.leaf, result.isRival);
   };
@@ -117,5 +122,5 @@ export function useEntry(
     remember(typed.current, changed);
     put(changed);
   };
-  return { rules, cells, change, isKept, sheet, trouble, tell, hand, signToo, signing };
+  return { rules, cells, change, isKept, isSent, sheet, trouble, tell, hand, signToo, signing };
 }

@@ -1,6 +1,6 @@
 /** The texts that people at headquarters sign. The head of crate `receipt` defines their format. */
 import { base64, hex } from "../../../verifier/src/bytes.ts";
-import type { SheetOfUnit, Unit } from "../api.ts";
+import { type SheetOfUnit, type Unit, hexOf } from "../api.ts";
 import { type Rules, type Sheet, isOfIowa } from "../caucus/rules.ts";
 import { bytesOfHex } from "../hex.ts";
 import { text } from "../report/note.ts";
@@ -18,6 +18,12 @@ export const header = ({ election, genesis }: { election: string; genesis: strin
 export function figuresOf(note: string): Figures {
   const lines = note.split("\n").filter((line) => /^(attendees|votes|delegates|cell) /.test(line));
   return Object.fromEntries(lines.map((line) => [line.slice(0, line.lastIndexOf(" ")), line.slice(line.lastIndexOf(" ") + 1)]));
+}
+
+/** The hash of the report that a report corrects, in hexadecimal digits. */
+export function supersededBy(note: string): string | undefined {
+  const hash = /^supersedes (\S{44})$/m.exec(note)?.[1];
+  return hash === undefined ? undefined : hexOf(hash);
 }
 
 /** Whether a note in a unit's trail is about another unit. That happens if both have reported the same counts. */

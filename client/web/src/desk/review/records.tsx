@@ -3,7 +3,7 @@ import type { Unit } from "../../api.ts";
 import type { Rules } from "../../caucus/rules.ts";
 import { time, words } from "../../words/index.ts";
 import { figuresOn } from "../figures.ts";
-import { type Figures, figuresOf } from "../notes.ts";
+import { type Figures, figuresOf, supersededBy } from "../notes.ts";
 import { say } from "../words.ts";
 
 /** `kind` is a submission or an attestation, with its channel. */
@@ -14,6 +14,8 @@ export interface SheetRecord {
   figures: Figures;
   note: string;
   isCurrent: boolean;
+  /** The names of the figures that it repeats from the report that it corrects, although others count by now. */
+  outdated: string[];
 }
 
 /** The ledger compares no report with one of these standings, and no review can take it. */
@@ -28,6 +30,12 @@ export function recordsOf(unit: Unit): SheetRecord[] {
       ["submission", "attest", "recount", "recanvass"].includes(type) &&
       (beside.has(leaf) || index === unit.figures_leaf),
   );
+  const current = figuresOf(notes.find(({ leaf_index: index }) => index === unit.figures_leaf)?.note ?? "");
+  const outdatedIn = (note: string): string[] => {
+    const replaced = figuresOf(unit.trail.find(({ leaf_hash: leaf }) => leaf === supersededBy(note))?.note ?? "");
+    const figures = figuresOf(note);
+    return Object.keys(figures).filter((name) => figures[name] === replaced[name] && figures[name] !== current[name]);
+  };
   return notes.map(({ type, note, leaf_hash: leaf, leaf_index: index, claimed_time: at }) => ({
     leaf,
     kind: `${type} ${/^channel (\w+)$/m.exec(note)?.[1] ?? ""}`.trim(),
@@ -35,6 +43,7 @@ export function recordsOf(unit: Unit): SheetRecord[] {
     figures: figuresOf(note),
     note,
     isCurrent: index === unit.figures_leaf,
+    outdated: outdatedIn(note),
   }));
 }
 
@@ -77,7 +86,8 @@ export function Records({
               <th key={leaf} scope="col">
                 {say.records[kind] ?? kind}
                 <br />
-                {isCurrent ? say.current : time(at)}
+                {time(at)}
+                {isCurrent && <div>{say.current}</div>}
               </th>
             ))}
           </tr>
@@ -86,9 +96,10 @@ export function Records({
           {differing.map(({ name, label }) => (
             <tr key={name}>
               <th scope="row">{label}</th>
-              {records.map(({ leaf, figures }) => (
+              {records.map(({ leaf, figures, outdated }) => (
                 <td key={leaf} class="differs">
                   {figures[name] === "-" ? say.unread : figures[name]}
+                  {outdated.includes(name) && <small> ({say.asBefore})</small>}
                 </td>
               ))}
             </tr>

@@ -47,7 +47,7 @@ interface Reviewed {
 }
 
 /** The figures that would count after a decision, with the note whose games of chance they keep. */
-type Figures = Pick<SheetRecord, "figures" | "note">;
+type Figures = Pick<SheetRecord, "figures" | "note"> & { outdated?: readonly string[] };
 
 const sheetIn = ({ rules, place }: Pick<Reviewed, "rules" | "place">, { figures, note }: Figures): Sheet => ({
   ...sheetOf(rules, figures, place),
@@ -180,6 +180,8 @@ function checked(
       : decision === "hold" || decision === "ask"
         ? []
         : broken.map(({ sentence }) => sentence);
+  const undone = changes.filter(({ name }) => shown.outdated?.includes(name)).map(({ label }) => label);
+  if (undone.length > 0) findings.unshift(say.undoesChanges(undone.join("; ")));
   if (decision !== "correct") return { changes, findings, refusal: null };
   const open = unfinished(shown.figures, rules) ?? figuresOn(rules).find(({ name }) => shown.figures[name] === UNREAD);
   const refusal =
