@@ -12,7 +12,9 @@ export function State({ totals, live, lags }: { totals: Totals; live: Live; lags
   const at = lags.reduce<Date>((oldest, lag) => (lag instanceof Date && lag < oldest ? lag : oldest), live.at);
   const seconds = live.seconds + Math.floor((live.at.getTime() - at.getTime()) / 1000);
   const { isPolling } = live;
-  const tag = totals.whole.values.length === 0 ? "none" : isCertified(totals) ? "certified" : "unofficial";
+  // A document that is older than the totals may have other figures than the certified ones.
+  const certified = lags.some((lag) => lag instanceof Date) ? "copy" : "certified";
+  const tag = totals.whole.values.length === 0 ? "none" : isCertified(totals) ? certified : "unofficial";
   const isWithheld = tag === "none" && totals.withheld.some(({ units }) => units > 0);
   const isOld = seconds > (isPolling ? FRESH_SECONDS_POLLING : FRESH_SECONDS);
   return (

@@ -7,7 +7,13 @@ const precincts = (units: number): string => one(units, "precinct", "precincts")
 export const en = {
   ...report,
 
-  tag: { none: "No results yet", withheld: "Withheld", unofficial: "Unofficial", certified: "Certified" },
+  tag: {
+    none: "No results yet",
+    withheld: "Withheld",
+    unofficial: "Unofficial",
+    certified: "Certified",
+    copy: "Old copy",
+  },
   updated: (time: string, day: string) => `Updated ${time}, ${day}`,
   archived: (time: string, day: string) => `Archive. Figures of ${time}, ${day}`,
   ago: (seconds: number) => `${one(seconds, "second", "seconds")} ago`,

@@ -8,7 +8,13 @@ const precincts = (units: number): string => one(units, "precinto", "precintos")
 export const es: Words = {
   ...report,
 
-  tag: { none: "Aún sin resultados", withheld: "Retenidos", unofficial: "No oficial", certified: "Certificado" },
+  tag: {
+    none: "Aún sin resultados",
+    withheld: "Retenidos",
+    unofficial: "No oficial",
+    certified: "Certificado",
+    copy: "Copia antigua",
+  },
   updated: (time, day) => `Actualizado: ${time}, ${day}`,
   archived: (time, day) => `Archivo. Cifras de: ${time}, ${day}`,
   ago: (seconds) => `hace ${one(seconds, "segundo", "segundos")}`,
