@@ -60,6 +60,7 @@ export const en = {
 
   followTitle: "Follow the results with a program",
   follow: "Request the feed with cursor 0, keep the “next” that it returns, and use that as the next cursor. You miss nothing. A newer row for a precinct replaces the older one.",
+  poll: "Request /v1/results every 10 seconds, or /v1/results?units=true for every precinct. Each answer is complete. Of two answers, the one with the larger “tree_size” is newer.",
   nodes: "All of these servers have the same results. If one does not answer, the examples ask the next:",
 };
 

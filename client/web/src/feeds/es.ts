@@ -62,5 +62,6 @@ export const es: Words = {
 
   followTitle: "Seguir los resultados con un programa",
   follow: "Pida las novedades con el cursor 0, guarde el «next» que recibe y úselo como cursor siguiente. Así no se pierde nada. Una fila más nueva de un precinto reemplaza la anterior.",
+  poll: "Pida /v1/results cada 10 segundos, o /v1/results?units=true para todos los precintos. Cada respuesta está completa. De dos respuestas, la más nueva es la de mayor «tree_size».",
   nodes: "Todos estos servidores tienen los mismos resultados. Si uno no responde, los ejemplos preguntan al siguiente:",
 };

@@ -1,7 +1,7 @@
 /** The page for data editors and programs: the results as a table, its columns, and a working example. */
 import { render } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { type NodeStatus, get } from "../api.ts";
+import { type NodeStatus, Refused, get } from "../api.ts";
 import type { Totals } from "../board/documents.ts";
 import { Frame } from "../frame.tsx";
 import { findings } from "../words/findings.ts";
@@ -13,12 +13,16 @@ import { es } from "./es.ts";
 
 const say = language === "es" ? es : en;
 
+/** The paths that a cache for readers does not pass on. */
+const OF_NODES = /^\/v1\/(feed|results\/events)/;
+
 function Feeds() {
   const [node, setNode] = useState<NodeStatus | null>(null);
   const [totals, setTotals] = useState<Totals | null>(null);
+  const [isCache, setCache] = useState(false);
   useEffect(() => {
     // A cache for readers does not answer the first request.
-    void get<NodeStatus>("/v1/status").then(setNode, () => undefined);
+    void get<NodeStatus>("/v1/status").then(setNode, (error: unknown) => setCache(error instanceof Refused && error.status < 500));
     void get<Totals>("/v1/page/totals").then(setTotals, () => undefined);
   }, []);
   const columns = totals?.sets[0]?.id === "result" ? Object.entries(totals.columns).map(([id, name]) => `${id} (${name})`).join(", ") : null;
@@ -39,15 +43,23 @@ function Feeds() {
       <Pairs rows={say.codes} />
       <details><summary>{say.findings}</summary><Pairs rows={Object.entries(findings)} /></details>
       <h2>{say.formatsTitle}</h2>
-      <dl class="pairs">{say.formats.map(([what = "", path = ""]) => <div key={path}><dt><a href={path}>{path}</a></dt><dd>{what}</dd></div>)}</dl>
+      <dl class="pairs">{say.formats.filter(([, path = ""]) => !(isCache && OF_NODES.test(path))).map(([what = "", path = ""]) => <div key={path}><dt><a href={path}>{path}</a></dt><dd>{what}</dd></div>)}</dl>
       <h2>{say.followTitle}</h2>
+      {isCache ? <p>{say.poll}</p> : <Follow node={node} />}
+    </Frame>
+  );
+}
+
+function Follow({ node }: { node: NodeStatus | null }) {
+  return (
+    <>
       <p>{say.follow}</p>
       {node !== null && <><p>{say.nodes}</p><ul translate={false}>{node.nodes.map((address) => <li key={address}>https://{address}</li>)}</ul></>}
       <h3>Python</h3>
       <pre tabIndex={0} translate={false}>{python}</pre>
       <h3>Shell</h3>
       <pre tabIndex={0} translate={false}>{shell}</pre>
-    </Frame>
+    </>
   );
 }
 
