@@ -34,6 +34,12 @@ after(async () => {
   rmSync(folder, { recursive: true });
 });
 
+async function certify() {
+  tally("close", "--reason", "all sites have reported", ...publishers);
+  tally("certify", ...publishers);
+  await cluster.settle();
+}
+
 /** Starts nginx with an empty cache. `passedOn` lists the requests that it has sent to the nodes. */
 async function startCache(t) {
   const place = mkdtempSync(join(folder, "cache-"));
@@ -174,6 +180,48 @@ isolatedTest("a hold removes figures and scans from the cache, and the page outl
   await page.getByText(/^Files for download may be older/).waitFor();
   await hold(page, "board-without-nodes");
   assert.deepEqual([[...hosts], page.faults], [[cache.address], []]);
+});
+
+isolatedTest("a precinct's copy from before a certification is not called certified", async () => {
+  const path = `/v1/page/precinct/${unit}`;
+  const json = await (await fetch(new URL(path, kept.board))).json();
+  await certify();
+  const page = await open(browser, kept.board);
+  await page.locator(".tag.certified").waitFor();
+  const headers = { age: "180", "tally-as-of": String(Math.floor(Date.now() / 1000) - 180) };
+  await page.route(`**${path}`, (route) => route.fulfill({ json, headers }));
+  await page.goto(new URL(`/#unit=${unit}`, kept.board).href);
+  await page.getByText(/^! These figures are/).waitFor();
+  assert.equal(await page.locator(".state .tag").textContent(), "Old copy");
+  await hold(page, "board-old-copy");
+});
+
+test("the feeds page behind the cache offers only what the cache serves", async (t) => {
+  const cache = await startCache(t);
+  const page = await open(browser, `${cache.address}/feeds`, { ignoreHTTPSErrors: true });
+  await page.waitForLoadState("networkidle");
+  const paths = await page.locator('a[href^="/v1/"]').evaluateAll((all) => all.map((one) => one.getAttribute("href")));
+  assert.ok(paths.includes("/v1/results"));
+  for (const path of paths) assert.equal((await cache.ask(path)).status, 200, path);
+  await hold(page, "feeds-cache");
+});
+
+isolatedTest("an archive has the same documents as a node, with certification, corrections and notes", async () => {
+  for (const act of ["hold", "publish"]) tally(act, "--unit", unit, "--reason", "it is checked", ...publishers);
+  await certify();
+  tally("log", "archive", "certified");
+  const archived = (name) => readFileSync(join(folder, "certified/results", name), "utf8");
+  const served = async (path) => (await fetch(new URL(path, kept.board))).text();
+  // The log has no time zone, and an archive has the signers' times instead of the nodes'.
+  const timeless = (text) => JSON.parse(text, (name, value) => (name.startsWith("time") ? undefined : value));
+  await until("the node shows the certification", async () => timeless(await served("/v1/page/totals")).certified);
+  const { units } = JSON.parse(archived("precincts.json"));
+  for (const name of ["totals", "counties", "precincts", ...units.slice(0, 30).map(({ id }) => `precinct/${id}`)])
+    assert.deepEqual(timeless(archived(`${name}.json`)), timeless(await served(`/v1/page/${name}`)), name);
+  const { changes } = timeless(archived("corrections.json"));
+  assert.ok(changes.length > 0);
+  assert.deepEqual(changes, timeless(await served("/v1/timeline")).changes);
+  assert.equal(archived("csv-wide.csv"), await served("/v1/exports/csv-wide"));
 });
 
 const TYPES = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css", ".svg": "image/svg+xml" };

@@ -1,6 +1,6 @@
 //! The state that the rules lead to, in bounded memory. The leaves stay in the folder, and the tree is
 //! the one whose tiles were checked against the checkpoint. Tables that are only needed for histories are
-//! not kept. A leaf that is read again is checked against the tree again.
+//! kept only on request. A leaf that is read again is checked against the tree again.
 
 use std::collections::{BTreeMap, HashMap};
 use std::ops::ControlFlow;
@@ -12,10 +12,19 @@ use super::folder::Folder;
 use super::hashes::Hashes;
 use super::ids::Ids;
 
+/// Whether a state has the trails and moves of units. No rule reads them, and every leaf adds some. Without them a view
+/// finds no history, no correction and no certification.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum History {
+    Kept,
+    Dropped,
+}
+
 /// The state during the replay of a folder's leaves.
 #[derive(Debug)]
 pub struct State<'f> {
     memory: Memory,
+    history: History,
     folder: &'f Folder,
     tree: &'f Hashes,
     /// The index of a leaf, by the leaf's hash and by the hash of its text.
@@ -33,9 +42,10 @@ pub struct State<'f> {
 }
 
 impl<'f> State<'f> {
-    pub(super) fn new(folder: &'f Folder, tree: &'f Hashes) -> Self {
+    pub(super) fn new(folder: &'f Folder, tree: &'f Hashes, history: History) -> Self {
         Self {
             memory: Memory::new(),
+            history,
             folder,
             tree,
             by_hash: HashMap::new(),
@@ -105,9 +115,9 @@ impl<'f> State<'f> {
                 }
             }
             (Table::LeafDigest, Some(value)) => self.digest = Some((row.key, value)),
-            // The tiles provide the tree. Trails and moves are for histories: no rule reads them, and
-            // every leaf adds some.
-            (Table::Node | Table::Trail | Table::Moved, _) => {}
+            // The tiles provide the tree.
+            (Table::Node, _) => {}
+            (Table::Trail | Table::Moved, _) if self.history == History::Dropped => {}
             (table, value) => self.memory.write(Row {
                 table,
                 key: row.key,

@@ -17,7 +17,7 @@ use super::examine;
 use super::folder::{CHECKPOINT, FileError, Folder};
 use super::hashes::Hashes;
 pub use super::state::State;
-use super::state::bundle_of;
+use super::state::{History, bundle_of};
 
 /// A valid log.
 #[derive(Debug, Clone)]
@@ -115,14 +115,27 @@ pub fn verify(
     bundle: &Bundle,
     election: &Election,
 ) -> Result<Verified, VerifyError> {
-    verify_and_read(folder, bundle, election, |verified, _| verified)
+    verify_with(folder, bundle, election, History::Dropped, |verified, _| {
+        verified
+    })
 }
 
-/// Verifies the folder, and lets `read` look at the state that its leaves give.
+/// Verifies the folder, and lets `read` look at the state that its leaves give. That state has the histories of all
+/// units, so it needs more memory than [`verify`].
 pub fn verify_and_read<R>(
     folder: &Folder,
     bundle: &Bundle,
     election: &Election,
+    read: impl FnOnce(Verified, &State<'_>) -> R,
+) -> Result<R, VerifyError> {
+    verify_with(folder, bundle, election, History::Kept, read)
+}
+
+fn verify_with<R>(
+    folder: &Folder,
+    bundle: &Bundle,
+    election: &Election,
+    history: History,
     read: impl FnOnce(Verified, &State<'_>) -> R,
 ) -> Result<R, VerifyError> {
     let signed = folder.checkpoint()?.ok_or(VerifyError::NoCheckpoint)?;
@@ -142,7 +155,7 @@ pub fn verify_and_read<R>(
     })?;
     let tree = read_tree(folder, stated.size, &stated.root)?;
     check_manifest_positions(bundle, election, &tree)?;
-    let state = replay(folder, bundle, election, &tree)?;
+    let state = replay(folder, bundle, election, &tree, history)?;
     let view = View::new(&state);
     if view.tree_size()? != stated.size || view.root()? != stated.root {
         let what = "the state recomputed from the leaves is not the one that it covers";
@@ -313,6 +326,7 @@ fn replay<'f>(
     bundle: &Bundle,
     election: &Election,
     tree: &'f Hashes,
+    history: History,
 ) -> Result<State<'f>, VerifyError> {
     let breaks = |source: ReplayError| match source {
         ReplayError::Fault(fault) => VerifyError::Fault(fault),
@@ -322,7 +336,7 @@ fn replay<'f>(
         },
     };
     let keys = examine::keys_of(election);
-    let state = State::new(folder, tree);
+    let state = State::new(folder, tree, history);
     let mut replay = Replay::new(&bundle.files, state);
     let applied = examine::in_order(folder, tree, &keys, |leaves| {
         let lengths: Vec<usize> = leaves.iter().map(|leaf| leaf.bytes().len()).collect();
