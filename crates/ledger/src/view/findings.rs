@@ -109,7 +109,7 @@ impl<T: Tables> View<'_, T> {
         for (group, _) in rows::WITHDRAWN.all(self.tables)? {
             found.extend(Finding::withdrawn_group(&rules, &group, worksheet));
         }
-        self.add_records_beside(unit, &rules, worksheet, &mut found)?;
+        self.add_records_beside(unit, &rules, (head.figures, worksheet), &mut found)?;
         for key in self.doubted_keys(unit, sheet, head)? {
             found.push(Finding::key_doubted(key.name.as_str()));
         }
@@ -158,11 +158,13 @@ impl<T: Tables> View<'_, T> {
         &self,
         unit: &Unit,
         rules: &Rules,
-        head: &Worksheet,
+        (source, head): (LeafIndex, &Worksheet),
         found: &mut Vec<Finding>,
     ) -> Result<(), Fault> {
         for (index, rival) in rows::rivals(self.tables, &unit.id)? {
             match rival.standing {
+                // A rival that reviewers have taken is the source of the figures, and no repetition.
+                RivalStanding::Agrees if index == source => {}
                 RivalStanding::Agrees => found.push(Finding::reported_twice(index.get())),
                 RivalStanding::Differs => {
                     let figures = rows::worksheet_of(self.tables, index)?;
