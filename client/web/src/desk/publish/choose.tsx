@@ -179,8 +179,8 @@ export function Choose({
         ) : (
           scope !== null && <Preview act={{ kind, scope }} text={text ?? ""} effect={shown} named={named} now={now} />
         )}
-        {open.field}
         <div class="row go">
+          {open.field}
           <Problem text={problem} />
           <SignButton
             disabled={shown === null || shown.totals_outdated || isSigning || !open.isConfirmed}

@@ -68,7 +68,9 @@ function Official({ text }: { text: string }) {
   useRepeated(() => void look().catch(() => undefined), REFRESH_MS);
   if (totals === null) return <p role="status">{words.waitingForNode}</p>;
   const sets = setsOf(totals);
-  const { groups, whole } = totals;
+  const rows = totals.groups
+    .map((group, row) => ({ ...group, values: totals.whole.values[row] ?? [] }))
+    .sort((one, other) => (other.values[0] ?? 0) - (one.values[0] ?? 0));
   return (
     <section class="scroll" tabIndex={0} aria-label={say.official}>
       <Impossible totals={totals} />
@@ -84,11 +86,11 @@ function Official({ text }: { text: string }) {
           </tr>
         </thead>
         <tbody>
-          {groups.map(({ id, name }, row) => (
+          {rows.map(({ id, name, values }) => (
             <tr key={id}>
               <th scope="row">{name}</th>
               {sets.map((set) => (
-                <td key={set.id}>{set.format(whole.values[row]?.[set.at] ?? 0)}</td>
+                <td key={set.id}>{set.format(values[set.at] ?? 0)}</td>
               ))}
             </tr>
           ))}

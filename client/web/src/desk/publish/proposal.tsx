@@ -63,9 +63,9 @@ export function Waiting({
     if (own === null) return setProblem(say.notConfirmed);
     setProblem(null);
     setSending(true);
-    const problem = await recordAll(own)
-      .catch(reasonOf)
-      .finally(() => setSending(false));
+    const problem = await recordAll(own).catch(reasonOf);
+    // A recorded proposal stays in the list for a moment, and must not be offered again.
+    setSending(problem === undefined);
     if (problem !== undefined) return setProblem(problem);
     tell(`${time(new Date())}: ${say.isDone(sentence)}`, proposal.note);
   };
@@ -100,11 +100,11 @@ export function Waiting({
           {effect !== null && effect.undoes > 0 && <Says what="wrong">{undoes(effect.undoes)}</Says>}
           {act.kind === "publish" && <p class="soft">{say.figuresAreLive}</p>}
           <Preview act={act} text={textIn(proposal.note)} effect={effect} named={scopes} now={shown} />
-          {(!isOwn || act.kind === "close") && open.field}
         </>
       )}
       <Problem text={lapse ?? problem} />
       <div class="row go">
+        {lapse === null && (!isOwn || act.kind === "close") && open.field}
         {lapse === null && isOwn && <p role="status">{say.waitsForSecond}</p>}
         {lapse === null && !isOwn && (
           <SignButton disabled={isSending || effect === null || !open.isConfirmed} sign={sign}>
