@@ -39,7 +39,7 @@ export function Outcome({ report, isKept, held, place, room: { rules, size }, co
     <>
       <div class={`panel ${look}`} role="status">
         <h1>{shape} {title}</h1>
-        {receipt !== null && <><span class="code" translate={false}>{receipt.code}</span>{state !== "replaced" && <p>{say.writeCode}</p>}</>}
+        {receipt !== null && <><span class="code" translate={false}>{receipt.code}</span>{state !== "replaced" && state !== "declined" && <p>{say.writeCode}</p>}</>}
       </div>
       <p><Calling text={next} telephone={rules.telephone} /></p>
       {odd.length > 0 && <><p>{say.mayCall}</p><Found rules={rules} says={odd} hasNames /></>}

@@ -154,7 +154,7 @@ export const en = {
     ["National delegates", "How the delegates to the national convention would be divided by the state delegates."],
   ],
   method: [
-    ["Reported once", "The precinct has sent a signed report. Nobody has compared it with a second record yet."],
+    ["Reported once", "The precinct has sent a signed report. No second record confirms its current figures yet."],
     ["Confirmed", "A second record has the same figures, or reviewers have accepted them."],
     [
       "Under review",

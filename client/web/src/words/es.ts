@@ -162,7 +162,10 @@ export const es: Words = {
     ],
   ],
   method: [
-    ["Reportado una vez", "El precinto envió un reporte firmado. Nadie lo ha comparado aún con un segundo registro."],
+    [
+      "Reportado una vez",
+      "El precinto envió un reporte firmado. Ningún segundo registro confirma aún sus cifras actuales.",
+    ],
     ["Confirmado", "Un segundo registro tiene las mismas cifras, o los revisores las aceptaron."],
     [
       "En revisión",
