@@ -3,12 +3,14 @@ import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { hold, launch, open } from "./browser.mjs";
 import { button, emptyQueue, enter, leave, next, say, signIn as sitDown, unitOf, voucherOf } from "./desks.mjs";
-import { cluster, kept, unit as own, isolatedTest as test } from "./fixture.mjs";
+import { cluster, kept, unit as own, isolatedTest as test, usePrecinct } from "./fixture.mjs";
 import { load } from "./load.mjs";
 import { en, fill } from "./sheet.mjs";
 
 const { publish } = await load('export { en as publish } from "./desk/publish/en.ts";');
 const desks = kept.headquarters;
+/** A precinct with an odd number of delegates, so that two equal groups tie. */
+const TIED = "c01-006";
 let browser;
 
 const unitSeen = async (unit) => (await fetch(new URL(`/v1/units/${unit}`, kept.board))).json();
@@ -356,4 +358,46 @@ test("operators and reviewers are told that a call has missed the chair's newer 
   assert.ok(undone.includes(`${groups[0].name}, ${say.first}`) && !undone.includes(say.people), undone);
   await hold(rita, "desk-take-outdated");
   await confirmAll(rita, say.propose);
+});
+
+test("delegates that contradict a coin toss are named to the chair, the public, operators and reviewers", async () => {
+  const sheet = await (await fetch(new URL(`/v1/units/${TIED}/sheet`, kept.board))).json();
+  assert.equal(sheet.delegates % 2, 1);
+  const [fewer, more] = [(sheet.delegates - 1) / 2, (sheet.delegates + 1) / 2].map(String);
+  usePrecinct(TIED);
+  const phone = await open(browser, kept.chair);
+  await phone.getByText(en.report.isThisYours).waitFor();
+  const toss = async () => {
+    await phone.locator("fieldset select").first().selectOption({ index: 2 });
+    for (const [first, second] of [
+      [more, fewer],
+      [fewer, more],
+    ]) {
+      assert.equal(await phone.getByText(en.againstChance).count(), 0);
+      await phone.locator("input.count").nth(0).fill(first);
+      await phone.locator("input.count").nth(1).fill(second);
+    }
+  };
+  await fill(phone, { first: "20", second: "20", look: (step) => step === "delegates" && toss() });
+  assert.equal(await phone.getByText(en.againstChance).count(), 1);
+  await button(phone, en.report.send).click();
+  await phone.getByText(en.report.writeCode).waitFor();
+  await cluster.settle();
+  const reader = await open(browser, new URL(`/#unit=${TIED}`, kept.board).href);
+  await reader.getByText(en.againstChance).waitFor();
+  await hold(reader, "precinct-against-chance");
+
+  const rita = await reviewer(0);
+  await openSheet(rita, TIED);
+  await button(rita, say.correct).click();
+  await rita.getByLabel(say.people, { exact: true }).filter({ visible: true }).fill("39");
+  await rita.getByLabel(`${en.againstChance} ${say.dropsChance}`).waitFor();
+  await hold(rita, "desk-against-chance");
+  await confirmAll(rita, say.propose);
+
+  const operators = await Promise.all([0, 1].map((one) => sitDown(browser, desks.operators[one], `desk ${one + 1}`)));
+  await emptyQueue(operators[0]);
+  await callIn(operators, TIED, 39, 0, en.againstChance);
+  await cluster.settle();
+  assert.doesNotMatch((await unitSeen(TIED)).trail.findLast(({ type }) => type === "submission").note, /^tie /m);
 });

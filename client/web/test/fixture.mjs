@@ -27,7 +27,7 @@ const precincts = [...readElection("bundle/roster.txt").matchAll(/^unit (\S+) pr
   .filter(([, , delegates]) => delegates !== "1")
   .map(([, id]) => id);
 
-function usePrecinct(id) {
+export function usePrecinct(id) {
   unit = id;
   const [secret] = /PRIVATE\S+/.exec(readElection(`chairs/${id}.key`));
   kept.chair = kept.chair.replace(/#[^&]*/, () => `#${secret}`);

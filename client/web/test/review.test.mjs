@@ -28,6 +28,19 @@ test("recordsOf leaves out reports that no review can take", () => {
   );
 });
 
+test("recordsOf marks the records that reviewers have passed over", () => {
+  const beside = [1, 4].map((index) => ({ ...entry(index), standing: "differs" }));
+  const declined = (decision) => {
+    const review = { ...entry(3, "review"), note: `unit P-1\n${decision}\n` };
+    const records = recordsOf({ ...unitWith(entry(0), beside[0], review, beside[1]), beside, figures_leaf: 0 });
+    return records.map(({ isDeclined }) => isDeclined);
+  };
+  for (const decision of ["decision accept\nfinding E_rival_differs", "decision take"])
+    assert.deepEqual(declined(decision), [false, true, false]);
+  for (const decision of ["decision hold", "decision accept\nfinding E_allocation"])
+    assert.deepEqual(declined(decision), [false, false, false]);
+});
+
 test("isBasedOn notices later records of the unit, and no other leaves", () => {
   const note = basedOn(unitWith(entry(1)), `precinct-tally/review/v1\nid ${"ab".repeat(16)}\n`);
   assert.match(note, /^id (ab){8}1{16}$/m);

@@ -1,7 +1,7 @@
 /** One precinct or satellite with everything behind its figures: the sheet, its checks, and the signed notes. */
 import { useEffect } from "preact/hooks";
 import { hexOf } from "../api.ts";
-import { alignmentsOf, toElect } from "../caucus/award.ts";
+import { alignmentsOf, isAgainstChance, toElect } from "../caucus/award.ts";
 import { nameOf, parseRules, type Rules, sheetFrom, tiesIn } from "../caucus/rules.ts";
 import { kindForPeople } from "../note-kind.ts";
 import { findings as meanings } from "../words/findings.ts";
@@ -72,6 +72,7 @@ function Published({ precinct, sheet, totals }: { precinct: Precinct; sheet: Pre
         {room.join(" ")}
       </p>
       <Figures rules={rules} sheet={sheet} totals={totals} />
+      {isAgainstChance(rules, figures) && <p class="again">! {words.againstChance}</p>}
       <Checks rules={rules} sheet={sheet} />
       {rules.award !== null && alignments !== null && (
         <Award rules={rules.award} groups={rules.groups} sheet={alignments} />

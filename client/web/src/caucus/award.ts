@@ -65,6 +65,20 @@ export type Award =
 /** The award by the rules, including the games of chance on the sheet. */
 export const award = (rules: AwardRules, sheet: Alignments): Award => settle(openAward(rules, sheet), sheet.ties);
 
+/**
+ * Whether the delegates follow from another outcome of a game of chance than the one on the sheet. This is no finding
+ * of the ledger, which accepts every possible outcome.
+ */
+export function isAgainstChance(rules: Rules, sheet: Sheet): boolean {
+  if (rules.award === null) return false;
+  const read = alignmentsOf(rules, rules.award, sheet);
+  const open = openAward(rules.award, read);
+  return permits(open, read) && !permits(settle(open, read.ties), read);
+}
+
+/** The sheet for a correction at a desk. Desks cannot edit a game of chance, so one that the delegates contradict is left out. */
+export const withFittingTies = (rules: Rules, sheet: Sheet): Sheet => (isAgainstChance(rules, sheet) ? { ...sheet, ties: [] } : sheet);
+
 /** The award before any game of chance. */
 export function openAward(rules: AwardRules, sheet: Alignments): Award {
   const { attendees } = sheet;

@@ -4,8 +4,10 @@
  * her. The other then only signs, or asks a supervisor.
  */
 import { useState } from "preact/hooks";
+import { isAgainstChance, withFittingTies } from "../caucus/award.ts";
 import { Says } from "../frame.tsx";
 import { useReported } from "../report/reported.ts";
+import { words } from "../words/index.ts";
 import { ActButton } from "./button.tsx";
 import { Asking, Done, ReadBack, Steps } from "./call-steps.tsx";
 import { CallDetails, SentPhotographs } from "./caller.tsx";
@@ -119,6 +121,7 @@ function Sheet({ line, unit }: { line: Line; unit: OpenSheet }) {
   /** The figures that this operator would sign. */
   const shown = { ...cells, ...Object.fromEntries(settled.map(({ name, other }) => [name, other ?? "0"])) };
   const sheet = sheetOf(rules, shown, unit);
+  const ties = reported?.sheet.ties ?? [];
   const changes = before === null ? null : changesOf(rules, before, shown);
   const warning = warningIn({ rules, cells: shown, sheet: () => sheet }, step !== "figures");
   useNext([step, item.matter.call?.phone, changes === null]);
@@ -136,12 +139,11 @@ function Sheet({ line, unit }: { line: Line; unit: OpenSheet }) {
     return unit.head !== null && progress === "new" && Object.keys(cells).length === 0 ? "purpose" : "figures";
   }
   const text = (): string =>
-    reportText(
-      unit,
-      rules,
-      { ...entry.sheet(), ties: isChange ? (reported?.sheet.ties ?? []) : [] },
-      { channel: "phone", voucher: item.voucher, evidence: [] },
-    );
+    reportText(unit, rules, withFittingTies(rules, { ...entry.sheet(), ties: isChange ? ties : [] }), {
+      channel: "phone",
+      voucher: item.voucher,
+      evidence: [],
+    });
   /** Sends the figures without a signature, to learn whether they agree with the other operator's. */
   const compare = async (next: Progress): Promise<string | null> => {
     const seen = await does({ read: { item: item.id, figures: figuresOf(text()), note: null } }, tell);
@@ -188,7 +190,14 @@ function Sheet({ line, unit }: { line: Line; unit: OpenSheet }) {
       );
   // A report may only be replaced once this page has shown it.
   const isShown = unit.head === null || changes !== null;
-  const broken = warning !== null && <Says what="again">{warning.sentence}</Says>;
+  const broken = (
+    <>
+      {warning !== null && <Says what="again">{warning.sentence}</Says>}
+      {isAgainstChance(rules, { ...sheet, ties }) && (
+        <Says what="again">{`${words.againstChance} ${say.dropsChance}`}</Says>
+      )}
+    </>
+  );
   const talks = {
     dial: () => <Greeting line={line} isFirst={!isSecond} />,
     code: () => (

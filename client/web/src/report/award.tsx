@@ -1,7 +1,8 @@
 /** The questions for elections that award delegates: who is viable, and how many delegates each group gets. */
-import { type Alignments, alignmentsOf, award, openAward, threshold, toElect } from "../caucus/award.ts";
+import { type Alignments, alignmentsOf, award, isAgainstChance, openAward, threshold, toElect } from "../caucus/award.ts";
 import { type AwardRules, type Column, type Tie, type TieKind, nameOf } from "../caucus/rules.ts";
 import { worked } from "../caucus/worked.ts";
+import { Says } from "../frame.tsx";
 import { count, words } from "../words/report/index.ts";
 import { aloud, listed } from "../words/worked.ts";
 import { Count, Counted, Found, Name, type Room, Sum, isOfColumn, saysOf, sheetOf, typedIn } from "./steps.tsx";
@@ -56,6 +57,7 @@ export function Delegates({ room, rules }: Props) {
           </li>
         ))}
       </ul>
+      {isAgainstChance(room.rules, sheetOf(room)) && <Says what="again">{words.againstChance}</Says>}
       <details>
         <summary>{words.workedAward}</summary>
         <ol>{worked(rules, sheet, aloud, name).map((sentence) => <li key={sentence}>{sentence}</li>)}</ol>

@@ -1,7 +1,7 @@
 /** The questions in the order of the evening: the room, each column, and the whole sheet for comparison. */
 import type { ComponentChildren } from "preact";
 import { useId } from "preact/hooks";
-import { threshold } from "../caucus/award.ts";
+import { isAgainstChance, threshold } from "../caucus/award.ts";
 import { type Finding, findings, isError } from "../caucus/findings.ts";
 import { type Column, type Rules, type Sheet, cellsOf, isOfIowa, nameOf, sheetFrom, total } from "../caucus/rules.ts";
 import { Says } from "../frame.tsx";
@@ -266,6 +266,7 @@ export function Check({ room, isCorrection }: { room: Room; isCorrection: boolea
       {draft.ties.map(({ kind, settledFor, by }) => (
         <p key={settledFor}>{say.tieAsks[kind]} <strong translate={false}>{rules.groups.find(({ id }) => id === settledFor)?.name ?? settledFor}</strong> ({say[by]})</p>
       ))}
+      {isAgainstChance(rules, sheet) && <Says what="again">{words.againstChance}</Says>}
       {draft.ties.length > 0 && <p><button class="plain" type="button" onClick={() => room.change((now) => ({ ...now, ties: [] }))}>{say.noGame}</button></p>}
       {isCountedOnce(room) && <p>{say.countedOnce}</p>}
       <Found rules={rules} says={found} hasNames />

@@ -3,7 +3,7 @@ import type { Unit } from "../../api.ts";
 import type { Rules } from "../../caucus/rules.ts";
 import { time, words } from "../../words/index.ts";
 import { figuresOn } from "../figures.ts";
-import { type Figures, figuresOf, supersededBy } from "../notes.ts";
+import { type Figures, figuresOf, isOfOtherUnit, supersededBy } from "../notes.ts";
 import { say } from "../words.ts";
 
 /** `kind` is a submission or an attestation, with its channel. */
@@ -14,12 +14,17 @@ export interface SheetRecord {
   figures: Figures;
   note: string;
   isCurrent: boolean;
+  /** Whether reviewers have chosen other figures since. The ledger compares it again with each new report. */
+  isDeclined: boolean;
   /** The names of the figures that it repeats from the report that it corrects, although others count by now. */
   outdated: string[];
 }
 
 /** The ledger compares no report with one of these standings, and no review can take it. */
 const SET_ASIDE = ["voided", "superseded", "stray"];
+
+/** The lines with which reviewers choose between records. */
+const CHOOSES = /^(decision take|adopt yes|finding E_(rival|attest)_differs)$/m;
 
 /** The records of a unit whose figures can be compared. */
 export function recordsOf(unit: Unit): SheetRecord[] {
@@ -36,6 +41,10 @@ export function recordsOf(unit: Unit): SheetRecord[] {
     const figures = figuresOf(note);
     return Object.keys(figures).filter((name) => figures[name] === replaced[name] && figures[name] !== current[name]);
   };
+  const choices = unit.trail.filter(({ note }) => CHOOSES.test(note) && !isOfOtherUnit(note, unit.result.unit));
+  const chosenAt = choices.at(-1)?.leaf_index ?? 0;
+  const differs = (note: string): boolean =>
+    Object.entries(figuresOf(note)).some(([name, figure]) => figure !== "-" && figure !== current[name]);
   return notes.map(({ type, note, leaf_hash: leaf, leaf_index: index, claimed_time: at }) => ({
     leaf,
     kind: `${type} ${/^channel (\w+)$/m.exec(note)?.[1] ?? ""}`.trim(),
@@ -43,6 +52,7 @@ export function recordsOf(unit: Unit): SheetRecord[] {
     figures: figuresOf(note),
     note,
     isCurrent: index === unit.figures_leaf,
+    isDeclined: index < chosenAt && differs(note),
     outdated: outdatedIn(note),
   }));
 }
@@ -82,12 +92,13 @@ export function Records({
         <thead>
           <tr>
             <td />
-            {records.map(({ leaf, kind, at, isCurrent }) => (
+            {records.map(({ leaf, kind, at, isCurrent, isDeclined }) => (
               <th key={leaf} scope="col">
                 {say.records[kind] ?? kind}
                 <br />
                 {time(at)}
                 {isCurrent && <div>{say.current}</div>}
+                {isDeclined && <div>{say.declined}</div>}
               </th>
             ))}
           </tr>

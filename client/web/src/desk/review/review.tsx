@@ -2,6 +2,7 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { get, hexOf, type SheetOfUnit, type Unit } from "../../api.ts";
+import { isAgainstChance, withFittingTies } from "../../caucus/award.ts";
 import { parseRules, type Rules, type Sheet, tiesIn } from "../../caucus/rules.ts";
 import { openFindingsOf } from "../../findings.ts";
 import { useRepeated } from "../../repeated.ts";
@@ -47,7 +48,7 @@ interface Reviewed {
 }
 
 /** The figures that would count after a decision, with the note whose games of chance they keep. */
-type Figures = Pick<SheetRecord, "figures" | "note"> & { outdated?: readonly string[] };
+type Figures = Pick<SheetRecord, "figures" | "note"> & Partial<Pick<SheetRecord, "outdated" | "isDeclined">>;
 
 const sheetIn = ({ rules, place }: Pick<Reviewed, "rules" | "place">, { figures, note }: Figures): Sheet => ({
   ...sheetOf(rules, figures, place),
@@ -165,6 +166,21 @@ export function Review({ current }: { current: CurrentItem }) {
   );
 }
 
+/** What speaks against these figures in the unit's records, although it breaks no rule. */
+function doubtsOf(reviewed: Reviewed, decision: string, shown: Figures): string[] {
+  const { rules, report } = reviewed;
+  const isCorrection = decision === "correct";
+  const undone = figuresOn(rules)
+    .filter(({ name }) => shown.outdated?.includes(name))
+    .map(({ label }) => label);
+  return [
+    shown.isDeclined === true && say.takesDeclined,
+    undone.length > 0 && say.undoesChanges(undone.join("; ")),
+    isAgainstChance(rules, sheetIn(reviewed, isCorrection ? { ...shown, note: report.note } : shown)) &&
+      (isCorrection ? `${words.againstChance} ${say.dropsChance}` : words.againstChance),
+  ].filter((doubt) => doubt !== false);
+}
+
 /** What a signer of this decision must confirm, and why nobody may sign it. Both reviewers' screens use this. */
 function checked(
   reviewed: Reviewed,
@@ -180,8 +196,7 @@ function checked(
       : decision === "hold" || decision === "ask"
         ? []
         : broken.map(({ sentence }) => sentence);
-  const undone = changes.filter(({ name }) => shown.outdated?.includes(name)).map(({ label }) => label);
-  if (undone.length > 0) findings.unshift(say.undoesChanges(undone.join("; ")));
+  if (decision !== "hold" && decision !== "ask") findings.unshift(...doubtsOf(reviewed, decision, shown));
   if (decision !== "correct") return { changes, findings, refusal: null };
   const open = unfinished(shown.figures, rules) ?? figuresOn(rules).find(({ name }) => shown.figures[name] === UNREAD);
   const refusal =
@@ -235,7 +250,13 @@ function Decide({ reviewed }: { reviewed: Reviewed }) {
     if (decision === "correct")
       return checks.changes.length === 0
         ? null
-        : recanvassText(place, rules, sheetIn(reviewed, shown), evidence(item.matter.review?.images ?? []), why);
+        : recanvassText(
+            place,
+            rules,
+            withFittingTies(rules, sheetIn(reviewed, shown)),
+            evidence(item.matter.review?.images ?? []),
+            why,
+          );
     const codes =
       decision === "accept" ? unit.findings.filter(({ state }) => state === "open").map(({ code }) => code) : [];
     return decision === null ? null : reviewText(unit, desk.genesis, decision, codes, why);

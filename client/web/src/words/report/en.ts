@@ -16,6 +16,7 @@ export const en = {
   heads: { first: "First align\u00adment", final: "Final align\u00adment", delegates: "Dele\u00adgates" },
   sheet: "The sheet",
   group: "Group",
+  againstChance: "The delegates contradict the coin toss or draw in this report.",
   workedAward: "How the delegates follow from the count",
 
   report: {
@@ -187,7 +188,7 @@ export const en = {
     E_allocation: "The rules do not permit this award. Compare it with what they give.",
     E_sat_allocation: "The rules do not permit this award. Compare it with what they give.",
     W_single_delegate_not_top: "The only delegate went to a group that is not the largest. That is allowed: the room decides.",
-    I_game_of_chance: "These groups are exactly tied. Write down how it was settled, and for whom.",
+    I_game_of_chance: "These groups are exactly tied. The paper sheet must say how it was settled, and for whom.",
   }),
 };
 

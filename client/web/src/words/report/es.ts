@@ -16,6 +16,7 @@ export const es: Words = {
   heads: { first: "Primera alinea\u00adción", final: "Alinea\u00adción final", delegates: "Dele\u00adgados" },
   sheet: "La hoja",
   group: "Grupo",
+  againstChance: "Los delegados contradicen el sorteo que consta en este reporte.",
   workedAward: "Cómo se calculan los delegados",
 
   report: {
@@ -184,6 +185,6 @@ export const es: Words = {
     E_allocation: "Las reglas no permiten este reparto. Compárelo con lo que dan.",
     E_sat_allocation: "Las reglas no permiten este reparto. Compárelo con lo que dan.",
     W_single_delegate_not_top: "El único delegado fue para un grupo que no es el mayor. Está permitido: decide la sala.",
-    I_game_of_chance: "Hay un empate entre estos grupos. Escriba cómo se decidió y quién ganó.",
+    I_game_of_chance: "Hay un empate entre estos grupos. La hoja de papel debe decir cómo se decidió y quién ganó.",
   },
 };
