@@ -227,12 +227,10 @@ test("a chair's correction starts from the recorded figures, and undoes no telep
   const phone = await open(browser, kept.chair);
   await button(phone, chair.startCorrection).click();
   await phone.getByText(/are the same as these/).waitFor();
-  await phone.goBack();
   const ana = await settleDifference(own);
   await button(ana, say.signAndRecord).click();
   await ana.locator(".code").waitFor();
   await cluster.settle();
-  await phone.goForward();
   await phone.getByText(chair.changed(en.report.peopleHere, people + 2, people)).waitFor();
   await hold(phone, "report-changes");
   await button(phone, chair.keepFigure(people + 2)).click();

@@ -18,6 +18,9 @@ import { type Held, keep, kept, keys } from "./storage.ts";
 
 const say = words.report;
 
+/** The time between two readings of the current report while a chair compares her sheet with it. */
+const COMPARES_MS = 10_000;
+
 /** The time between two attempts to import a card's key. */
 const AGAIN_MS = 4_000;
 
@@ -85,7 +88,9 @@ function App() {
     // Another phone may have sent a report since, and a correction must name that report.
     const moved = (): void => { if (location.hash === "#check") ask(); };
     addEventListener("hashchange", moved);
+    const asking = setInterval(() => { if (!document.hidden) moved(); }, COMPARES_MS);
     return () => {
+      clearInterval(asking);
       removeEventListener("online", ask);
       removeEventListener("hashchange", moved);
     };
