@@ -29,7 +29,7 @@ export function State({ totals, live, lags }: { totals: Totals; live: Live; lags
           ! {words.old(seconds)}
         </strong>
       )}
-      {isOld && totals.withheld.length > 0 && <span>{words.oldFiles}</span>}
+      {isOld && <span>{words.oldFiles}</span>}
       {lags.includes("missing") && (
         <strong class="old" role="status">
           ! {words.partMissing}

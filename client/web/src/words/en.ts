@@ -17,7 +17,7 @@ export const en = {
   updated: (time: string, day: string) => `Updated ${time}, ${day}`,
   archived: (time: string, day: string) => `Archive. Figures of ${time}, ${day}`,
   ago: (seconds: number) => `${one(seconds, "second", "seconds")} ago`,
-  oldFiles: "Files for download may be older, and have figures that are withheld now.",
+  oldFiles: "Files for download may be older, and differ from this page.",
   partMissing: "A part of this page cannot be loaded now. The page keeps trying.",
   old: (seconds: number) =>
     `These figures are ${seconds < 120 ? one(seconds, "second", "seconds") : one(Math.floor(seconds / 60), "minute", "minutes")} old`,

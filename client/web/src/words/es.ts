@@ -18,7 +18,7 @@ export const es: Words = {
   updated: (time, day) => `Actualizado: ${time}, ${day}`,
   archived: (time, day) => `Archivo. Cifras de: ${time}, ${day}`,
   ago: (seconds) => `hace ${one(seconds, "segundo", "segundos")}`,
-  oldFiles: "Los archivos para descargar pueden ser más antiguos y tener cifras ahora retenidas.",
+  oldFiles: "Los archivos para descargar pueden ser más antiguos y diferir de esta página.",
   partMissing: "Una parte de esta página no se puede cargar ahora. La página sigue intentándolo.",
   old: (seconds) =>
     `Estas cifras tienen ${seconds < 120 ? one(seconds, "segundo", "segundos") : one(Math.floor(seconds / 60), "minuto", "minutos")}`,
