@@ -304,6 +304,7 @@ export const en = {
   onTotals: "Effect on the totals of all reports",
   noTotalChanges: "The totals that rank the candidates stay the same.",
   changesCertified: "The results were certified. This differs from the certified totals, and the results page says so until the publishers certify again.",
+  restoresCertified: "This restores the totals that were certified, so that certification is in force again.",
   keepsCertified: "The results are certified. This changes none of the certified totals.",
   dropsChance: "Check who won it. If you sign, these delegates are recorded without the toss or draw.",
   declined: "passed over in an earlier review",

@@ -297,6 +297,7 @@ export const es: DeskWords = {
   onTotals: "Efecto en los totales de todos los reportes",
   noTotalChanges: "Los totales que ordenan a los candidatos no cambian.",
   changesCertified: "Los resultados están certificados. Esto difiere de los totales certificados, y la página de resultados lo dirá hasta que los publicadores certifiquen de nuevo.",
+  restoresCertified: "Esto restablece los totales que se certificaron, así que esa certificación vuelve a estar vigente.",
   keepsCertified: "Los resultados están certificados. Esto no cambia ninguno de los totales certificados.",
   dropsChance: "Compruebe quién lo ganó. Si firma, estos delegados se registran sin el sorteo.",
   declined: "descartado en una revisión anterior",

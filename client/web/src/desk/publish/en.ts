@@ -32,7 +32,8 @@ export const en = {
     calls: "Open calls",
     photos: "Photographs that are not typed yet",
   },
-  outdated: "The results have changed since this proposal. Remove it, and choose “Certify the results” again.",
+  outdated:
+    "The results have changed since this proposal. Remove it. To certify the new totals, close the night again first.",
   closeFirst:
     "Choose “Close the night” first, also if it was closed before. That records the current totals, which you then certify.",
   corrects:
@@ -49,7 +50,8 @@ export const en = {
   liftHolds: (names: string) => `Also show what was withheld by name: ${names}`,
   hidesCertified: "The results are certified. While any are withheld, the results page calls them unofficial.",
   certifyAgain:
-    "Figures have changed since the certification, and the results page calls them unofficial. They must be certified again.",
+    "Figures have changed since the certification, and the results page calls them unofficial. A chair can change them alone. Let reviewers check each change before you certify again.",
+  whatChanged: "See what has changed",
   closesToo: "The night is still open. Certifying closes it for good: later reports are marked as late.",
   undoes: (time: string) => `The opposite was decided at ${time}, after this proposal was made. Signing undoes that.`,
   early: (count: string, names: string) =>

@@ -34,7 +34,8 @@ export const es: PublishWords = {
     calls: "Llamadas pendientes",
     photos: "Fotos sin transcribir",
   },
-  outdated: "Los resultados han cambiado desde esta propuesta. Retírela y proponga certificar otra vez.",
+  outdated:
+    "Los resultados han cambiado desde esta propuesta. Retírela. Para certificar los nuevos totales, primero cierre la noche otra vez.",
   closeFirst:
     "Primero cierre la noche, aunque ya la haya cerrado. Así se registran los totales actuales, que luego certifica.",
   corrects:
@@ -52,7 +53,8 @@ export const es: PublishWords = {
   hidesCertified:
     "Los resultados están certificados. Mientras haya alguno retenido, la página de resultados los llama no oficiales.",
   certifyAgain:
-    "Hay cifras que cambiaron desde la certificación, y la página de resultados las llama no oficiales. Hay que certificarlas de nuevo.",
+    "Hay cifras que cambiaron desde la certificación, y la página de resultados las llama no oficiales. Un presidente puede cambiarlas por sí solo. Que los revisores comprueben cada cambio antes de certificar de nuevo.",
+  whatChanged: "Ver qué cambió",
   closesToo:
     "La noche sigue abierta. Certificar la cierra definitivamente: los reportes posteriores se marcan como tardíos.",
   undoes: (time) => `A las ${time}, después de esta propuesta, se decidió lo contrario. Firmar lo deshace.`,

@@ -1,5 +1,6 @@
 /** What the results page shows now, and every hold with the button that proposes to end it. */
 import { useMemo } from "preact/hooks";
+import { CORRECTIONS } from "../../board/addresses.ts";
 import type { Totals } from "../../board/documents.ts";
 import { isCertified } from "../../board/headline.ts";
 import { count } from "../../board/numbers.ts";
@@ -52,7 +53,14 @@ export function PublishedState({
           {say.openPage}
         </a>
       </p>
-      {totals.certified?.corrected === true && <Says what="again">{say.certifyAgain}</Says>}
+      {totals.certified?.corrected === true && (
+        <Says what="again">
+          {say.certifyAgain}{" "}
+          <a href={`/${CORRECTIONS}`} target="_blank" rel="noopener">
+            {say.whatChanged}
+          </a>
+        </Says>
+      )}
       <ProgressBar progress={progress} hasLinks={false} />
       {byName.length > 0 && <p class="soft">{say.publishedByName(namesOf(byName))}</p>}
       <h2>{say.withheld}</h2>

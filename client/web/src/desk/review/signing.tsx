@@ -81,6 +81,7 @@ function OnTotals({ effect }: { effect: Effect | null }) {
   if (effect === null) return <p role="status">{words.waitingForNode}</p>;
   if (effect.refusal !== "") return <Says what="wrong">{effect.refusal}</Says>;
   const { totals, leads, units, after: night } = effect;
+  const certified = effect.before?.certification === "corrected" ? say.restoresCertified : say.keepsCertified;
   const wasHeld = units[0]?.standing_before === "held";
   return (
     <section class="effect">
@@ -102,7 +103,7 @@ function OnTotals({ effect }: { effect: Effect | null }) {
         </Says>
       ))}
       {night != null && night.certification !== "none" && (
-        <Says what="again">{night.certification === "corrected" ? say.changesCertified : say.keepsCertified}</Says>
+        <Says what="again">{night.certification === "corrected" ? say.changesCertified : certified}</Says>
       )}
       {units[0]?.standing_after === "held" ? (
         <p>{wasHeld ? say.staysInReview : say.entersReview}</p>
