@@ -178,16 +178,15 @@ function Sheet({ line, unit }: { line: Line; unit: OpenSheet }) {
 
   const isOvertaken =
     unit.isOvertaken || (item.to_sign !== null && supersededBy(item.to_sign) !== unit.head?.leaf_hash);
-  const replaces = isOvertaken
-    ? !entry.isSent && <Says what="again">{say.callOvertaken}</Says>
-    : reported !== null &&
-      changes !== null && (
-        <Says what="again">
-          {changes.length === 0
-            ? say.sameAsReported(reported.at)
-            : `${(unit.settled ? say.asksReviewers : say.replaces)(reported.at)} ${changes.map(({ label, was, is }) => say.changed(label, was, is)).join("; ")}`}
-        </Says>
-      );
+  const effectOnReport = (): string | null => {
+    if (isOvertaken) return entry.isSent ? null : say.callOvertaken;
+    if (reported === null || changes === null) return null;
+    if (changes.length === 0) return say.sameAsReported(reported.at);
+    const figures = changes.map(({ label, was, is }) => say.changed(label, was, is)).join("; ");
+    return `${(unit.settled ? say.asksReviewers : say.replaces)(reported.at)} ${figures}`;
+  };
+  const effect = effectOnReport();
+  const replaces = effect !== null && <Says what="again">{effect}</Says>;
   // A report may only be replaced once this page has shown it.
   const isShown = unit.head === null || changes !== null;
   const broken = (

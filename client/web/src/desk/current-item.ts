@@ -2,6 +2,7 @@
 import { useRef, useState } from "preact/hooks";
 import { get, type SheetOfUnit } from "../api.ts";
 import { useRepeated } from "../repeated.ts";
+import { REFRESH_MS } from "./act-effect.ts";
 import type { SigningKey } from "./keys.ts";
 import type { Act, Desk, Item } from "./session.ts";
 
@@ -54,9 +55,6 @@ export function useElsewhere({ item, does }: CurrentItem): Elsewhere {
   };
 }
 
-/** The time between two readings of a sheet. */
-const READS_MS = 5_000;
-
 /** `isOvertaken`: the precinct has another report than at first, or its figures have been settled since. */
 export type OpenSheet = SheetOfUnit & { isOvertaken: boolean };
 
@@ -80,6 +78,6 @@ export function useUnit({ unit: id }: Pick<Item, "unit">): OpenSheet | null {
     const found = await get<SheetOfUnit>(`/v1/units/${encodeURIComponent(id)}/sheet`);
     if (wanted.current === id) setUnit((known) => updated(known, found));
   };
-  useRepeated(() => void read().catch(() => undefined), READS_MS, [id]);
+  useRepeated(() => void read().catch(() => undefined), REFRESH_MS, [id]);
   return unit?.unit === id ? unit : null;
 }

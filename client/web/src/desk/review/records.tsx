@@ -36,25 +36,24 @@ export function recordsOf(unit: Unit): SheetRecord[] {
       (beside.has(leaf) || index === unit.figures_leaf),
   );
   const current = figuresOf(notes.find(({ leaf_index: index }) => index === unit.figures_leaf)?.note ?? "");
-  const outdatedIn = (note: string): string[] => {
-    const replaced = figuresOf(unit.trail.find(({ leaf_hash: leaf }) => leaf === supersededBy(note))?.note ?? "");
-    const figures = figuresOf(note);
-    return Object.keys(figures).filter((name) => figures[name] === replaced[name] && figures[name] !== current[name]);
-  };
   const choices = unit.trail.filter(({ note }) => CHOOSES.test(note) && !isOfOtherUnit(note, unit.result.unit));
   const chosenAt = choices.at(-1)?.leaf_index ?? 0;
-  const differs = (note: string): boolean =>
-    Object.entries(figuresOf(note)).some(([name, figure]) => figure !== "-" && figure !== current[name]);
-  return notes.map(({ type, note, leaf_hash: leaf, leaf_index: index, claimed_time: at }) => ({
-    leaf,
-    kind: `${type} ${/^channel (\w+)$/m.exec(note)?.[1] ?? ""}`.trim(),
-    at: new Date(Number(at) * 1000),
-    figures: figuresOf(note),
-    note,
-    isCurrent: index === unit.figures_leaf,
-    isDeclined: index < chosenAt && differs(note),
-    outdated: outdatedIn(note),
-  }));
+  return notes.map(({ type, note, leaf_hash: leaf, leaf_index: index, claimed_time: at }) => {
+    const figures = figuresOf(note);
+    const superseded = supersededBy(note);
+    const replaced = figuresOf(unit.trail.find(({ leaf_hash: other }) => other === superseded)?.note ?? "");
+    const differing = Object.keys(figures).filter((name) => figures[name] !== current[name]);
+    return {
+      leaf,
+      kind: `${type} ${/^channel (\w+)$/m.exec(note)?.[1] ?? ""}`.trim(),
+      at: new Date(Number(at) * 1000),
+      figures,
+      note,
+      isCurrent: index === unit.figures_leaf,
+      isDeclined: index < chosenAt && differing.some((name) => figures[name] !== "-"),
+      outdated: differing.filter((name) => figures[name] === replaced[name]),
+    };
+  });
 }
 
 export const isDisputed = (records: readonly SheetRecord[], name: string): boolean =>

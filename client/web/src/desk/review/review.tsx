@@ -190,13 +190,9 @@ function checked(
   const { rules, report, unit } = reviewed;
   const broken = brokenRules(rules, sheetIn(reviewed, shown));
   const changes = changesOf(rules, report.figures, shown.figures);
-  const findings =
-    decision === "accept"
-      ? openFindingsOf(unit)
-      : decision === "hold" || decision === "ask"
-        ? []
-        : broken.map(({ sentence }) => sentence);
-  if (decision !== "hold" && decision !== "ask") findings.unshift(...doubtsOf(reviewed, decision, shown));
+  if (decision === "hold" || decision === "ask") return { changes, findings: [], refusal: null };
+  const ofRules = decision === "accept" ? openFindingsOf(unit) : broken.map(({ sentence }) => sentence);
+  const findings = [...doubtsOf(reviewed, decision, shown), ...ofRules];
   if (decision !== "correct") return { changes, findings, refusal: null };
   const open = unfinished(shown.figures, rules) ?? figuresOn(rules).find(({ name }) => shown.figures[name] === UNREAD);
   const refusal =
