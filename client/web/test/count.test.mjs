@@ -124,7 +124,8 @@ isolatedTest("a photograph of a count is read with the keyboard and verifies the
   await page.context().close();
 });
 
-test("the receipt of a count is checked, and the answer has every number of the report", async () => {
+// Another test may correct the report of this receipt.
+isolatedTest("the receipt of a count is checked, and the answer has every number of the report", async () => {
   const page = await open(browser, `${kept.verifier}#code=${code}`, { size: NARROW });
   await page.getByRole("heading", { name: `✓ ${check.genuine}` }).waitFor();
   await assertShowsNumbers(page);

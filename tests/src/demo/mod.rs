@@ -11,7 +11,7 @@ mod options;
 mod summary;
 
 use std::net::SocketAddr;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use anyhow::Context;
 use caucus::Telephone;
@@ -75,7 +75,11 @@ pub async fn run(options: &DemoOptions) -> anyhow::Result<Summary> {
         let node = pages.first().context("no node shows pages")?;
         let node = format!("http://{node}");
         let desks = headquarters::furnish(&cluster, &night, &node).await?;
-        keep(cluster, watching, place, &pages, &mut summary)?;
+        // No correction has replaced the last report.
+        let last = course.receipted.last().context("no receipt was kept")?;
+        let receipt = place.path.join("last.receipt");
+        std::fs::write(&receipt, last.receipt.to_bytes())?;
+        keep(cluster, watching, place, &pages, &receipt, &mut summary)?;
         if let Some(kept) = &mut summary.kept {
             kept.headquarters = Some(desks);
         }
@@ -132,6 +136,7 @@ fn keep(
     watching: Option<Watching>,
     place: Place,
     pages: &[SocketAddr],
+    receipt: &Path,
     summary: &mut Summary,
 ) -> anyhow::Result<()> {
     let environment = cluster.written.folder.join("tally.env");
@@ -149,10 +154,6 @@ fn keep(
         .iter()
         .map(|node| format!("http://{}/metrics", node.operations))
         .collect();
-    let receipt = std::fs::read_dir(place.path.join("outbox"))?
-        .filter_map(|file| Some(file.ok()?.path()))
-        .find(|path| path.extension().is_some_and(|e| e == "receipt"))
-        .context("no receipt was kept")?;
     let tally = beside_this_program("tally")?;
     let node = pages.first().context("no node shows pages")?;
     let node = format!("http://{node}");
