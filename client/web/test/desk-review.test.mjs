@@ -262,11 +262,13 @@ test("a sheet that is not under review can be opened, and its correction names t
   await tickAll(ruth);
   await button(ruth, say.agree).click();
   await outcome.getByText(publish.isCertified.corrected).waitFor();
+  await hold(pedro, "desk-certify-again");
   await ruth.getByText(say.decisionRecorded).waitFor();
   await openSheet(ruth, unit);
   await button(ruth, say.correct).click();
   await ruth.getByLabel(`${winner.name}, ${say.first}`).fill(String(winner.first_alignment));
   await ruth.getByText(say.restoresCertified).waitFor();
+  await hold(ruth, "desk-restore-certified");
 });
 
 test("no decision is signed after a report that its first reviewer has not seen", async () => {
