@@ -196,13 +196,16 @@ isolatedTest("a precinct's copy from before a certification is not called certif
   await hold(page, "board-old-copy");
 });
 
-test("the feeds page behind the cache offers only what the cache serves", async (t) => {
+isolatedTest("the feeds page behind the cache offers only what the cache serves", async (t) => {
+  await cluster.settle();
   const cache = await startCache(t);
   const page = await open(browser, `${cache.address}/feeds`, { ignoreHTTPSErrors: true });
   await page.waitForLoadState("networkidle");
   const paths = await page.locator('a[href^="/v1/"]').evaluateAll((all) => all.map((one) => one.getAttribute("href")));
   assert.ok(paths.includes("/v1/results"));
   for (const path of paths) assert.equal((await cache.ask(path)).status, 200, path);
+  const [, row] = (await (await fetch(new URL("/v1/exports/csv-wide", kept.board))).text()).split("\r\n");
+  await page.getByText(`“log_size” is below ${row.split(",")[2]} is older`).waitFor();
   await hold(page, "feeds-cache");
 });
 

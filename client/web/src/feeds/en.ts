@@ -1,7 +1,8 @@
 /** The texts of the page for data editors and programs, in English. */
 export const en = {
   title: "Results as data",
-  lede: "Everybody gets the same figures, without a key or a permission. Check the time in a file: during an outage you get an old copy, which may have figures that are withheld now.",
+  lede: "Everybody gets the same figures, without a key or a permission. During an outage you get an old copy. Its figures may have been corrected or withheld since, even if it says “certified”. Check the time or “log_size” in the file.",
+  newest: (size: number) => `A file whose “log_size” is below ${size} is older than the results page.`,
   press: "Download the results for Excel (CSV)",
   aboutPress: "Candidates, counties and precincts by name. The first row is the total, then come the counties, then the precincts. Filter the column “Level” before you add anything up.",
   programs: "For programs",

@@ -3,7 +3,8 @@ import type { Words } from "./en.ts";
 
 export const es: Words = {
   title: "Resultados como datos",
-  lede: "Todos reciben las mismas cifras, sin clave ni permiso. Mire la hora de cada archivo: durante una avería recibe una copia antigua, que puede tener cifras ahora retenidas.",
+  lede: "Todos reciben las mismas cifras, sin clave ni permiso. Durante una avería recibe una copia antigua. Sus cifras pueden haberse corregido o retenido después, aunque diga «certified». Mire la hora o «log_size» en el archivo.",
+  newest: (size) => `Un archivo con «log_size» menor que ${size} es más antiguo que la página de resultados.`,
   press: "Descargar los resultados para Excel (CSV)",
   aboutPress: "Candidatos, condados y precintos por su nombre. La primera fila es el total; siguen los condados y los precintos. Filtre la columna “Level” antes de sumar.",
   programs: "Para programas",

@@ -34,6 +34,7 @@ function Feeds() {
       <p>{say.aboutPress}</p>
       <h2>{say.programs}</h2>
       <p><a class="button second" href="/v1/exports/csv-wide">{say.wide}</a></p>
+      {totals !== null && <p>{say.newest(totals.tree_size)}</p>}
       <p>{say.aboutWide} {totals?.rehearsal === true && say.rehearsal}</p>
       <h2>{say.columnsTitle}</h2>
       <Pairs rows={[...say.columns, ...(columns === null ? say.awardColumns : [])]} />
