@@ -87,10 +87,10 @@ test("status says what can change only of the leader that the page shows", () =>
 test("status of certified results names what was open, and never that the lead can change", () => {
   const certified = { time: Date.UTC(2020, 1, 9, 18) / 1000, corrected: false };
   const expected =
-    "Certified on February 9, 2020. 180 precincts have not reported. 20 precincts are included while under review.";
-  assert.equal(status(night([1, 2, 0], { certified }), outlook("bo best", false)), expected);
+    /^Certified on February 9, 2020 \(\d+:\d\d.+\)\. 180 precincts have not reported\. 20 precincts are included while under review\.$/;
+  assert.match(status(night([1, 2, 0], { certified }), outlook("bo best", false)), expected);
   const corrected = night([1, 2, 0], { certified: { ...certified, corrected: true } });
-  assert.match(status(corrected, null), /corrected after their certification on February 9, 2020\.$/);
+  assert.match(status(corrected, null), /corrected after their certification on February 9, 2020 \(.+\)\.$/);
   assert.deepEqual([corrected, night([1, 2, 0], { certified }, { unpublished: 1 })].map(isCertified), [false, false]);
 });
 

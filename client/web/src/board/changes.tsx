@@ -2,6 +2,7 @@
 import { day, minute, words } from "../words/index.ts";
 import { addressOfUnit, CORRECTIONS } from "./addresses.ts";
 import { ALL_CORRECTIONS, type Change, type Corrections, pathOf, type Totals, useKnown } from "./documents.ts";
+import { momentOf } from "./headline.ts";
 import { count } from "./numbers.ts";
 
 /** How many corrections the front page shows, and how many cells each names there. */
@@ -27,6 +28,7 @@ export function AllChanges({ totals }: { totals: Totals }) {
   return (
     <>
       <h1>{words.changes}</h1>
+      {totals.certified?.corrected === true && <p>{words.correctedSince(momentOf(totals.certified.time))}</p>}
       {found === null ? (
         <p role="status">{words.waitingForNode}</p>
       ) : (

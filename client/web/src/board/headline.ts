@@ -32,12 +32,18 @@ export function waitingHeadline({ whole, withheld, first_results: first }: Total
 export const isCertified = ({ certified, whole }: Totals): boolean =>
   certified !== null && !certified.corrected && whole.progress.unpublished === 0;
 
+/** The day and time of a certification. There can be several on one day. */
+export function momentOf(seconds: number): string {
+  const at = new Date(1000 * seconds);
+  return `${date(at)} (${time(at)})`;
+}
+
 /** One line on what is missing. `outlook` arrives later than the totals. */
 export function status(totals: Totals, outlook: Outlook | null): string {
   const { certified, whole } = totals;
   const [published, missing] = [publishedIn(whole.progress), missingIn(whole.progress)];
   const { units, under_review: review, unpublished } = whole.progress;
-  const signed = certified === null ? "" : date(new Date(1000 * certified.time));
+  const signed = certified === null ? "" : momentOf(certified.time);
   if (isCertified(totals)) {
     const open = [missing > 0 && words.neverReported(missing), review > 0 && words.stillInReview(review)];
     return [words.certifiedOn(signed), ...open].filter(Boolean).join(" ");
