@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { hold, launch, open } from "./browser.mjs";
+import { chair } from "./chair-words.mjs";
 import {
   button,
   emptyQueue,
@@ -17,14 +18,9 @@ import {
   voucherOf,
 } from "./desks.mjs";
 import { cluster, kept, NIGHTLY, unit as own, test } from "./fixture.mjs";
-import { load } from "./load.mjs";
 import { holdTo, Person } from "./person.mjs";
 import { en } from "./sheet.mjs";
 
-// The module chooses its language when it is loaded.
-Object.assign(globalThis, { location: new URL(kept.board), document: { documentElement: {} } });
-globalThis.navigator ??= { language: "en-US" };
-const { chair } = await load('export { en as chair } from "./report/headquarters-words.ts";');
 const desks = kept.headquarters;
 /** The screens of headquarters' laptops, and of a 10-inch tablet in both orientations. */
 const LAPTOP = { width: 1366, height: 768 };

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { hold, launch, open } from "./browser.mjs";
+import { chair } from "./chair-words.mjs";
 import { button, emptyQueue, enter, leave, next, say, signIn as sitDown, unitOf, voucherOf } from "./desks.mjs";
 import { cluster, kept, unit as own, isolatedTest as test, usePrecinct } from "./fixture.mjs";
 import { load } from "./load.mjs";
@@ -263,6 +264,10 @@ test("a sheet that is not under review can be opened, and its correction names t
   await button(ruth, say.agree).click();
   await outcome.getByText(publish.isCertified.corrected).waitFor();
   await hold(pedro, "desk-certify-again");
+  const changes = await pedro.getByRole("link", { name: publish.whatChanged }).getAttribute("href");
+  const reader = await open(browser, new URL(changes, kept.board).href);
+  await reader.getByText(/after their certification on .+ \(\d+:\d\d/).waitFor();
+  await hold(reader, "corrections-after-certification");
   await ruth.getByText(say.decisionRecorded).waitFor();
   await openSheet(ruth, unit);
   await button(ruth, say.correct).click();
@@ -296,7 +301,7 @@ test("no decision is signed after a report that its first reviewer has not seen"
   await operators[1].getByText(say.besideReport(name)).waitFor();
   await cluster.settle();
   const phone = await open(browser, kept.chair);
-  await phone.getByText(/These figures do not count now/).waitFor();
+  await phone.getByText(chair.othersCount).waitFor();
   await phone.getByText(/replaces it only if reviewers agree/).waitFor();
   assert.equal(await phone.locator(".code").textContent(), await operators[1].locator(".code").textContent());
   await hold(phone, "report-entered-beside");
@@ -342,11 +347,12 @@ test("a question to the chair is a call, and the review waits for her answer", a
   await rita.getByText(/the tenth is a slip/).waitFor();
 });
 
-test("operators and reviewers are told that a call has missed the chair's newer report", async () => {
+/** Records a call, during which the chair sends other figures. Returns her page. */
+async function overtakeCall() {
   const [ana, jo] = await Promise.all([0, 1].map((one) => sitDown(browser, desks.operators[one], `desk ${one + 1}`)));
   await cluster.settle();
   await emptyQueue(ana);
-  const { attendees, groups } = (await unitSeen(own)).result;
+  const { attendees } = (await unitSeen(own)).result;
   const phone = await open(browser, kept.chair);
   await phone.getByText(en.report.isThisYours).waitFor();
   await fill(phone);
@@ -358,6 +364,12 @@ test("operators and reviewers are told that a call has missed the chair's newer 
     await hold(jo, "desk-call-overtaken");
   });
   await cluster.settle();
+  return phone;
+}
+
+test("operators and reviewers are told that a call has missed the chair's newer report", async () => {
+  const { groups } = (await unitSeen(own)).result;
+  await overtakeCall();
   const rita = await reviewer(0);
   await openSheet(rita, own);
   await button(rita, say.take).click();
@@ -407,4 +419,25 @@ test("delegates that contradict a coin toss are named to the chair, the public, 
   await callIn(operators, TIED, 39, 0, en.againstChance);
   await cluster.settle();
   assert.doesNotMatch((await unitSeen(TIED)).trail.findLast(({ type }) => type === "submission").note, /^tie /m);
+});
+
+test("a chair is told whether reviewers have decided about a call that does not count", async () => {
+  const phone = await overtakeCall();
+  await phone.reload();
+  await phone.getByText(`${chair.othersCount} ${chair.reviewOpen}`).waitFor();
+  const [rita, ruth] = await Promise.all([0, 1].map(reviewer));
+  await openSheet(rita, own);
+  await button(rita, say.accept).click();
+  await propose(rita);
+  await next(ruth, "review");
+  await tickAll(ruth);
+  await button(ruth, say.agree).click();
+  await ruth.getByText(say.decisionRecorded).waitFor();
+  await cluster.settle();
+  await phone.reload();
+  await phone.getByText(`${chair.othersCount} ${chair.noReviewOpen}`).waitFor();
+  await phone.getByText(chair.fromThisPhone).waitFor();
+  await phone.getByText(en.report.writeCode, { exact: true }).waitFor();
+  assert.equal(await phone.getByText(/Write this code/).count(), 1);
+  await hold(phone, "report-call-set-aside");
 });

@@ -9,8 +9,11 @@ export const en = {
   secondCall: "The first operator has your figures. They are not recorded yet: a second person takes them again.",
   beingSigned: "Both operators have your figures. They are recorded once this page shows a code.",
   entered: "Headquarters has recorded your report from your call or photograph. Write this code on the paper sheet:",
-  othersCount:
-    "These figures do not count now: headquarters has changed them, set them aside, or still compares them. If you disagree, ask headquarters.",
+  othersCount: "The report from your call or photograph is not the one that counts.",
+  reviewOpen: "Reviewers still check your precinct.",
+  noReviewOpen: "No review is open. If the figures that count are wrong, call headquarters.",
+  recordedAs: "It was recorded with this code:",
+  fromThisPhone: "Your report from this phone",
   needsReviewers:
     "Headquarters has checked your precinct's report. What you send now replaces it only if reviewers agree.",
   certified: "Results have been certified before. A change may need a new certification, so tell headquarters too.",
@@ -52,8 +55,11 @@ export const es: typeof en = {
   secondCall: "El primer operador tiene sus cifras. Aún no están registradas: una segunda persona las toma otra vez.",
   beingSigned: "Los dos operadores tienen sus cifras. Están registradas cuando esta página muestre un código.",
   entered: "La sede registró su reporte a partir de su llamada o su foto. Escriba este código en la hoja de papel:",
-  othersCount:
-    "Estas cifras no cuentan ahora: la sede las cambió, las descartó o aún las compara. Si no está de acuerdo, pregunte a la sede.",
+  othersCount: "El reporte de su llamada o su foto no es el que cuenta.",
+  reviewOpen: "Los revisores aún comprueban su precinto.",
+  noReviewOpen: "No hay ninguna revisión abierta. Si las cifras que cuentan están mal, llame a la sede.",
+  recordedAs: "Se registró con este código:",
+  fromThisPhone: "Su reporte desde este teléfono",
   needsReviewers:
     "La sede ya revisó el reporte de su precinto. Lo que envíe ahora solo lo reemplaza si los revisores están de acuerdo.",
   certified:

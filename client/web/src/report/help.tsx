@@ -43,7 +43,7 @@ export function FromHeadquarters({ line: { held, place, call }, corrected }: { l
   const parts = useLoaded(hasMessages ? () => import("./messages.tsx") : null);
   return (
     <>
-      {parts !== null && <>{call?.entered?.leaf_hash !== corrected && <parts.Entered call={call} />}<parts.Messages held={held} place={place} unread={call?.messages ?? []} /><parts.Asked asked={call?.asked ?? []} /></>}
+      {parts !== null && <>{call?.entered?.leaf_hash !== corrected && <parts.Entered call={call} unit={place.unit} />}<parts.Messages held={held} place={place} unread={call?.messages ?? []} /><parts.Asked asked={call?.asked ?? []} /></>}
       {call?.questions.map((question) => <Says key={question} what="again"><strong>{words.report.headquartersAsks}</strong> {question}</Says>)}
       {call !== null && (call.questions.length > 0 || (call.waits && call.asked?.length === 0)) && <CallWord word={call.word} />}
     </>

@@ -1,6 +1,5 @@
 /** What headquarters tells this chair. This part is loaded only if there is something. */
 import { useEffect, useState } from "preact/hooks";
-import { codeOfHex } from "../receipt-code.ts";
 import { time } from "../words/report/index.ts";
 import type { Call, Place } from "./call.ts";
 import { say } from "./headquarters-words.ts";
@@ -66,16 +65,4 @@ export const Asked = ({ asked }: { asked: Call["asked"] }) => (
   <>{(asked ?? []).map((question) => <p key={question} role="status"><strong>{say.youAsk}</strong> <span dir="auto">{question}</span> <span class="soft">{say.answerComes}</span></p>)}</>
 );
 
-/** The code of a report that operators have entered for her. It is hidden while they enter a newer one. */
-export function Entered({ call }: { call: Call | null }) {
-  if (call?.entered == null || call.signatures > 0) return null;
-  const [code, { counts }] = [codeOfHex(call.entered.leaf_hash), call.entered];
-  return (
-    <div class={`panel ${counts ? "done" : "again"}`} role="status">
-      <p>{say.entered}</p>
-      <span class="code" translate={false}>{code}</span>
-      {!counts && <p><strong>{say.othersCount}</strong></p>}
-      <p><a href={`/check#code=${code}`}>{say.checkEntered}</a></p>
-    </div>
-  );
-}
+export { Entered } from "./entered.tsx";

@@ -96,6 +96,7 @@ export function Night({ held, unit, opensAt, leave }: { held: Held; unit: SheetO
     return (
       <>
         {header}
+        {line.call?.entered != null && <p><b>{own.fromThisPhone}</b></p>}
         <Outcome report={newest} isKept={areKept} held={held} place={unit} room={room} correct={() => go(addressOf("check"))} />
         {telephone}
       </>

@@ -1,0 +1,40 @@
+/** A report that operators have entered for this chair, from her call or photograph. */
+import { useEffect, useState } from "preact/hooks";
+import { get, type Unit } from "../api.ts";
+import { codeOfHex } from "../receipt-code.ts";
+import type { Call } from "./call.ts";
+import { say } from "./headquarters-words.ts";
+
+/** Its code, and whether it counts. It is hidden while operators enter a newer one. */
+export function Entered({ call, unit }: { call: Call | null; unit: string }) {
+  if (call?.entered == null || call.signatures > 0) return null;
+  const [code, { counts }] = [codeOfHex(call.entered.leaf_hash), call.entered];
+  return (
+    <div class={`panel ${counts ? "done" : "again"}`} role="status">
+      {!counts && <NotCounting call={call} unit={unit} />}
+      <p>{counts ? say.entered : say.recordedAs}</p>
+      <span class="code" translate={false}>
+        {code}
+      </span>
+      <p>
+        <a href={`/check#code=${code}`}>{say.checkEntered}</a>
+      </p>
+    </div>
+  );
+}
+
+/** Says whether a decision is still to come. That is read again with each new state of the call. */
+function NotCounting({ call, unit }: { call: Call; unit: string }) {
+  const [next, setNext] = useState("");
+  useEffect(() => {
+    void get<Unit>(`/v1/units/${encodeURIComponent(unit)}`).then(
+      ({ result }) => setNext(result.standing === "held" ? say.reviewOpen : say.noReviewOpen),
+      () => setNext(""),
+    );
+  }, [call, unit]);
+  return (
+    <p>
+      <b>{say.othersCount}</b> {next}
+    </p>
+  );
+}
