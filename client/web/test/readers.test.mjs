@@ -196,16 +196,28 @@ isolatedTest("a precinct's copy from before a certification is not called certif
   await hold(page, "board-old-copy");
 });
 
-isolatedTest("the feeds page behind the cache offers only what the cache serves", async (t) => {
+isolatedTest("the feeds page behind the cache offers what it serves, and says which files are old", async (t) => {
   await cluster.settle();
   const cache = await startCache(t);
-  const page = await open(browser, `${cache.address}/feeds`, { ignoreHTTPSErrors: true });
+  const page = await open(browser, `${cache.address}/feeds`, { ignoreHTTPSErrors: true, clock: new Date() });
   await page.waitForLoadState("networkidle");
   const paths = await page.locator('a[href^="/v1/"]').evaluateAll((all) => all.map((one) => one.getAttribute("href")));
   assert.ok(paths.includes("/v1/results"));
   for (const path of paths) assert.equal((await cache.ask(path)).status, 200, path);
-  const [, row] = (await (await fetch(new URL("/v1/exports/csv-wide", kept.board))).text()).split("\r\n");
-  await page.getByText(`“log_size” is below ${row.split(",")[2]} is older`).waitFor();
+  const numberOfFile = async () => {
+    const { headers } = await fetch(new URL("/v1/exports/press", kept.board));
+    return Number(/-(\d+)\.press/.exec(headers.get("content-disposition"))[1]);
+  };
+  const first = await numberOfFile();
+  await page.getByText(`below ${first},`).waitFor();
+  tally("hold", "--unit", unit, "--reason", "it is counted again", ...publishers);
+  await until("there is a newer file", async () => (await numberOfFile()) > first);
+  await until("the cache has the hold", async () =>
+    (await cache.ask("/v1/page/totals")).text.includes("counted again"),
+  );
+  await hurry(page, page.getByText(`below ${await numberOfFile()},`).waitFor());
+  await page.route("**/v1/page/totals", (route) => route.abort());
+  await hurry(page, page.getByText(/No update has come since/).waitFor());
   await hold(page, "feeds-cache");
 });
 

@@ -22,6 +22,12 @@ export interface Live {
   isPolling: boolean;
 }
 
+/** Figures count as old after this many seconds. A page that polls is always some seconds behind. */
+const [FRESH_SECONDS, FRESH_SECONDS_POLLING] = [10, 30];
+
+export const areOld = ({ seconds, isPolling }: Pick<Live, "seconds" | "isPolling">): boolean =>
+  seconds > (isPolling ? FRESH_SECONDS_POLLING : FRESH_SECONDS);
+
 /** The average time between two requests while there is no stream. docs/readers.md counts on it. */
 const POLLS_MS = 10_000;
 

@@ -2,10 +2,7 @@
 import { day, time, words } from "../words/index.ts";
 import { ARCHIVED_AT, type Lag, type Totals } from "./documents.ts";
 import { isCertified } from "./headline.ts";
-import type { Live } from "./live.ts";
-
-/** Figures count as old after this many seconds. A page that polls is always some seconds behind. */
-const [FRESH_SECONDS, FRESH_SECONDS_POLLING] = [10, 30];
+import { areOld, type Live } from "./live.ts";
 
 /** The time and the age are those of the oldest document on the page. */
 export function State({ totals, live, lags }: { totals: Totals; live: Live; lags: readonly (Lag | null)[] }) {
@@ -16,7 +13,7 @@ export function State({ totals, live, lags }: { totals: Totals; live: Live; lags
   const certified = lags.some((lag) => lag instanceof Date) ? "copy" : "certified";
   const tag = totals.whole.values.length === 0 ? "none" : isCertified(totals) ? certified : "unofficial";
   const isWithheld = tag === "none" && totals.withheld.some(({ units }) => units > 0);
-  const isOld = seconds > (isPolling ? FRESH_SECONDS_POLLING : FRESH_SECONDS);
+  const isOld = areOld({ seconds, isPolling });
   return (
     <p class="state">
       <b class={`tag ${tag}`}>{words.tag[isWithheld ? "withheld" : tag]}</b>

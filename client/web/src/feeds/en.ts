@@ -1,8 +1,9 @@
 /** The texts of the page for data editors and programs, in English. */
 export const en = {
   title: "Results as data",
-  lede: "Everybody gets the same figures, without a key or a permission. During an outage you get an old copy. Its figures may have been corrected or withheld since, even if it says “certified”. Check the time or “log_size” in the file.",
-  newest: (size: number) => `A file whose “log_size” is below ${size} is older than the results page.`,
+  lede: "Everybody gets the same figures, without a key or a permission.",
+  newest: (size: number) => `Each file's name ends with a number, its “log_size”. If that is below ${size}, the file is older than the results page.`,
+  outage: (time: string, day: string) => `No update has come since ${time}, ${day}. You get old copies: compare their numbers. Their figures may have been corrected or withheld since, even if they say “certified”.`,
   press: "Download the results for Excel (CSV)",
   aboutPress: "Candidates, counties and precincts by name. The first row is the total, then come the counties, then the precincts. Filter the column “Level” before you add anything up.",
   programs: "For programs",

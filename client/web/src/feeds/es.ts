@@ -3,8 +3,9 @@ import type { Words } from "./en.ts";
 
 export const es: Words = {
   title: "Resultados como datos",
-  lede: "Todos reciben las mismas cifras, sin clave ni permiso. Durante una avería recibe una copia antigua. Sus cifras pueden haberse corregido o retenido después, aunque diga «certified». Mire la hora o «log_size» en el archivo.",
-  newest: (size) => `Un archivo con «log_size» menor que ${size} es más antiguo que la página de resultados.`,
+  lede: "Todos reciben las mismas cifras, sin clave ni permiso.",
+  newest: (size) => `El nombre de cada archivo termina en un número, su «log_size». Si es menor que ${size}, el archivo es más antiguo que la página de resultados.`,
+  outage: (time, day) => `No llegan actualizaciones desde el ${day}, ${time}. Recibe copias antiguas: compare sus números. Sus cifras pueden haberse corregido o retenido después, aunque digan «certified».`,
   press: "Descargar los resultados para Excel (CSV)",
   aboutPress: "Candidatos, condados y precintos por su nombre. La primera fila es el total; siguen los condados y los precintos. Filtre la columna “Level” antes de sumar.",
   programs: "Para programas",

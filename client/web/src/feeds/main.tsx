@@ -2,10 +2,10 @@
 import { render } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { type NodeStatus, Refused, get } from "../api.ts";
-import type { Totals } from "../board/documents.ts";
-import { Frame } from "../frame.tsx";
+import { areOld, useLive } from "../board/live.ts";
+import { Frame, Says } from "../frame.tsx";
 import { findings } from "../words/findings.ts";
-import { language } from "../words/report/index.ts";
+import { day, language, time } from "../words/language.ts";
 import python from "../../examples/follow.py";
 import shell from "../../examples/follow.sh";
 import { en } from "./en.ts";
@@ -18,23 +18,23 @@ const OF_NODES = /^\/v1\/(feed|results\/events)/;
 
 function Feeds() {
   const [node, setNode] = useState<NodeStatus | null>(null);
-  const [totals, setTotals] = useState<Totals | null>(null);
+  const live = useLive();
+  const { totals } = live;
   const [isCache, setCache] = useState(false);
   useEffect(() => {
     // A cache for readers does not answer the first request.
     void get<NodeStatus>("/v1/status").then(setNode, (error: unknown) => setCache(error instanceof Refused && error.status < 500));
-    void get<Totals>("/v1/page/totals").then(setTotals, () => undefined);
   }, []);
   const columns = totals?.sets[0]?.id === "result" ? Object.entries(totals.columns).map(([id, name]) => `${id} (${name})`).join(", ") : null;
   return (
     <Frame place={totals}>
       <h1>{say.title}</h1>
-      <p>{say.lede}</p>
+      <p>{say.lede} {totals !== null && say.newest(totals.tree_size)}</p>
+      {totals !== null && areOld(live) && <Says what="again">{say.outage(time(live.at), day(live.at))}</Says>}
       <p><a class="button" href="/v1/exports/press">{say.press}</a></p>
       <p>{say.aboutPress}</p>
       <h2>{say.programs}</h2>
       <p><a class="button second" href="/v1/exports/csv-wide">{say.wide}</a></p>
-      {totals !== null && <p>{say.newest(totals.tree_size)}</p>}
       <p>{say.aboutWide} {totals?.rehearsal === true && say.rehearsal}</p>
       <h2>{say.columnsTitle}</h2>
       <Pairs rows={[...say.columns, ...(columns === null ? say.awardColumns : [])]} />
