@@ -50,7 +50,7 @@ export function Answer({ judgement }: { judgement: Checked }) {
   const figures = isGood && leaf !== null && !/^(attendees|votes|delegates|cell) (.* )?-$/m.test(leaf.text) ? leaf.figures : null;
   const mayCount = isGood && (leaf?.report !== null || figures !== null);
   const now = useNow(mayCount ? unit : null);
-  // A reader may see only the first screen, so it must say if a genuine report no longer counts.
+  // A reader may see only the first screen, so it must say if a genuine report does not count.
   const isOutdated = look === "done" && leaf?.type !== "attest" && typeof now !== "string" && countingIn(now) !== hash;
   const outdated = (one: Unit): Told => [say.outdated, (one.head === null ? say.nothingCounts : say.replaced)(name ?? ""), `${say.genuine}: ${told[1]}`];
   return (

@@ -26,7 +26,7 @@ export const en = {
   secondEntry: (unit: string) => `A second person recorded exactly these numbers for ${unit}.`,
   countedAgain: (unit: string) => `Headquarters checked ${unit} again and recorded exactly these numbers.`,
   entry: (unit: string | null) => `The election's log has exactly this entry${unit === null ? "" : ` about ${unit}`}.`,
-  outdated: "No longer counts",
+  outdated: "Does not count now",
   recorded: "Recorded",
   admittedSigners: "The nodes have checked who signed them. This page cannot, because the signers were admitted after the election was set up.",
   unknownSigner: (unit: string) => `The log has exactly these numbers for ${unit}. This page cannot check who signed them, because the key was added later. Ask headquarters.`,

@@ -23,7 +23,7 @@ export const es: CheckWords = {
   secondEntry: (unit) => `Una segunda persona registró exactamente estos números para ${unit}.`,
   countedAgain: (unit) => `La sede revisó ${unit} otra vez y registró exactamente estos números.`,
   entry: (unit) => `El registro de la elección tiene exactamente esta entrada${unit === null ? "" : ` sobre ${unit}`}.`,
-  outdated: "Ya no cuenta",
+  outdated: "Ahora no cuenta",
   recorded: "Registrado",
   admittedSigners: "Los nodos comprobaron quién los firmó. Esta página no puede, porque los firmantes fueron admitidos después de preparar la elección.",
   unknownSigner: (unit) => `El registro tiene exactamente estos números para ${unit}. Esta página no puede comprobar quién los firmó, porque la clave se agregó después. Pregunte a la sede.`,

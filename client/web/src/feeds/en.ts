@@ -38,7 +38,7 @@ export const en = {
   codes: [
     ["silent", "The precinct has not reported."],
     ["received", "It has reported, and nobody has verified the report yet."],
-    ["verified", "A second record has the same figures, or reviewers have accepted them."],
+    ["verified", "A second record has the same figures, or reviewers have accepted them unchanged."],
     ["held", "Under review: something does not add up, or two reports differ. The figures can still change."],
     ["released, withheld", "Whether the publishers have released the figures."],
     ["corrected", "The figures are not those that were reported first."],

@@ -40,7 +40,7 @@ export const es: Words = {
   codes: [
     ["silent", "El precinto no ha reportado."],
     ["received", "Ha reportado, y nadie ha verificado el reporte todavía."],
-    ["verified", "Un segundo registro tiene las mismas cifras, o la revisión las aceptó."],
+    ["verified", "Un segundo registro tiene las mismas cifras, o la revisión las aceptó sin cambios."],
     ["held", "En revisión: algo no cuadra, o hay dos reportes distintos. Las cifras todavía pueden cambiar."],
     ["released, withheld", "Si las cifras se han publicado o se retienen."],
     ["corrected", "Las cifras no son las que se reportaron primero."],

@@ -155,7 +155,7 @@ export const en = {
   ],
   method: [
     ["Reported once", "The precinct has sent a signed report. No second record confirms its current figures yet."],
-    ["Confirmed", "A second record has the same figures, or reviewers have accepted them."],
+    ["Confirmed", "A second record has the same figures, or reviewers have accepted them unchanged."],
     [
       "Under review",
       "Something does not add up, or two records differ. The figures are in the totals, and can still change.",
@@ -207,7 +207,7 @@ export const en = {
   }),
   agreesElse: "A second record has the same figures.",
   accepted: (reviewers: number, sentence: string, reason: string) =>
-    `${reviewers === 1 ? "A reviewer has" : `${reviewers} reviewers have`} accepted this: ${sentence} “${reason}”`,
+    `${reviewers === 1 ? "A reviewer has" : `${reviewers} reviewers have`} accepted these figures despite this: ${sentence} “${reason}”`,
   record: "Everything on record",
   leaf: (leaf: string) => `Log entry ${leaf}`,
   dataSets: "Which figures",

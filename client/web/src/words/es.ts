@@ -166,7 +166,7 @@ export const es: Words = {
       "Reportado una vez",
       "El precinto envió un reporte firmado. Ningún segundo registro confirma aún sus cifras actuales.",
     ],
-    ["Confirmado", "Un segundo registro tiene las mismas cifras, o los revisores las aceptaron."],
+    ["Confirmado", "Un segundo registro tiene las mismas cifras, o los revisores las aceptaron sin cambios."],
     [
       "En revisión",
       "Algo no cuadra, o dos registros son distintos. Las cifras están en los totales y todavía pueden cambiar.",
@@ -218,7 +218,7 @@ export const es: Words = {
   },
   agreesElse: "Un segundo registro tiene las mismas cifras.",
   accepted: (reviewers, sentence, reason) =>
-    `${reviewers === 1 ? "Una persona de revisión aceptó" : `${reviewers} personas de revisión aceptaron`} esto: ${sentence} “${reason}”`,
+    `${reviewers === 1 ? "Una persona de revisión aceptó" : `${reviewers} personas de revisión aceptaron`} estas cifras a pesar de esto: ${sentence} “${reason}”`,
   record: "Todo lo registrado",
   leaf: (leaf) => `Entrada ${leaf} del registro`,
   dataSets: "Qué cifras",
