@@ -440,4 +440,7 @@ test("a chair is told whether reviewers have decided about a call that does not 
   await phone.getByText(en.report.writeCode, { exact: true }).waitFor();
   assert.equal(await phone.getByText(/Write this code/).count(), 1);
   await hold(phone, "report-call-set-aside");
+  await phone.getByRole("link", { name: chair.seePrecinct }).click();
+  await phone.getByText(/accepted these figures despite this: .*Another report/).waitFor();
+  await hold(phone, "precinct-call-set-aside");
 });

@@ -34,7 +34,7 @@ function NotCounting({ call, unit }: { call: Call; unit: string }) {
   }, [call, unit]);
   return (
     <p>
-      <b>{say.othersCount}</b> {next}
+      <b>{say.othersCount}</b> {next} <a href={`/#unit=${encodeURIComponent(unit)}`}>{say.seePrecinct}</a>
     </p>
   );
 }

@@ -12,7 +12,8 @@ export const en = {
   othersCount: "The report from your call or photograph is not the one that counts.",
   reviewOpen: "Reviewers still check your precinct.",
   noReviewOpen: "No review is open. If the figures that count are wrong, call headquarters.",
-  recordedAs: "It was recorded with this code:",
+  seePrecinct: "See your precinct in the results",
+  recordedAs: "That report was recorded with this code:",
   fromThisPhone: "Your report from this phone",
   needsReviewers:
     "Headquarters has checked your precinct's report. What you send now replaces it only if reviewers agree.",
@@ -58,7 +59,8 @@ export const es: typeof en = {
   othersCount: "El reporte de su llamada o su foto no es el que cuenta.",
   reviewOpen: "Los revisores aún comprueban su precinto.",
   noReviewOpen: "No hay ninguna revisión abierta. Si las cifras que cuentan están mal, llame a la sede.",
-  recordedAs: "Se registró con este código:",
+  seePrecinct: "Ver su precinto en los resultados",
+  recordedAs: "Ese reporte se registró con este código:",
   fromThisPhone: "Su reporte desde este teléfono",
   needsReviewers:
     "La sede ya revisó el reporte de su precinto. Lo que envíe ahora solo lo reemplaza si los revisores están de acuerdo.",
