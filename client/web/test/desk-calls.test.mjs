@@ -412,3 +412,23 @@ test("a call gets its sheet although the first answer breaks off", async () => {
   await leave(ana, say.settled);
   await ana.getByText(say.closed).waitFor();
 });
+
+test("a chair who has a receipt is told that her later call is not recorded yet", async () => {
+  const phone = await open(browser, kept.chair);
+  await button(phone, chair.startCorrection).click();
+  await button(phone, en.report.send).click();
+  await phone.locator(".code").waitFor();
+  await cluster.settle();
+  const ana = await settleDifference(own, async () => {
+    await cluster.settle();
+    await phone.reload();
+    await phone.getByText(chair.callUnfinished).waitFor();
+    await hold(phone, "report-call-unfinished");
+  });
+  await button(ana, say.signAndRecord).click();
+  await ana.locator(".code").waitFor();
+  await cluster.settle();
+  await phone.reload();
+  await phone.getByText(chair.checkEntered).waitFor();
+  assert.equal(await phone.getByText(chair.callUnfinished).count(), 0);
+});

@@ -7,6 +7,7 @@ export const en = {
   callSteps:
     "To report by telephone, have your paper sheet and a telephone code ready. You get two calls: a second person calls with the same word and takes your figures again. Your report is recorded after that call.",
   secondCall: "The first operator has your figures. They are not recorded yet: a second person takes them again.",
+  callUnfinished: "The figures that you gave by telephone are not recorded yet. Wait for another call.",
   beingSigned: "Both operators have your figures. They are recorded once this page shows a code.",
   entered: "Headquarters has recorded your report from your call or photograph. Write this code on the paper sheet:",
   othersCount: "The report from your call or photograph is not the one that counts.",
@@ -54,6 +55,7 @@ export const es: typeof en = {
   callSteps:
     "Para reportar por teléfono, tenga a mano su hoja de papel y un código telefónico. Recibirá dos llamadas: una segunda persona llama con la misma palabra y toma sus cifras otra vez. Su reporte se registra después de esa llamada.",
   secondCall: "El primer operador tiene sus cifras. Aún no están registradas: una segunda persona las toma otra vez.",
+  callUnfinished: "Las cifras que dio por teléfono aún no están registradas. Espere otra llamada.",
   beingSigned: "Los dos operadores tienen sus cifras. Están registradas cuando esta página muestre un código.",
   entered: "La sede registró su reporte a partir de su llamada o su foto. Escriba este código en la hoja de papel:",
   othersCount: "El reporte de su llamada o su foto no es el que cuenta.",

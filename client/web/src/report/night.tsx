@@ -66,6 +66,7 @@ export function Night({ held, unit, opensAt, leave }: { held: Held; unit: SheetO
 
   const place = { election: unit.election, genesis: unit.genesis, unit: unit.unit };
   const line = useLine(held, place, [step === null, newest?.sent.state]);
+  const isCallOpen = (line.call?.signatures ?? 0) > 0;
   const header = (
     <>
       <p class="row place">
@@ -73,6 +74,7 @@ export function Night({ held, unit, opensAt, leave }: { held: Held; unit: SheetO
         <small>{isKept && areKept ? say.saved : say.noStorage}</small>
         {!isOnline && <small role="status">! {say.offline}</small>}
       </p>
+      {isCallOpen && <Says what="again">{own.callUnfinished}</Says>}
       <FromHeadquarters line={line} corrected={corrected} />
     </>
   );
@@ -96,7 +98,7 @@ export function Night({ held, unit, opensAt, leave }: { held: Held; unit: SheetO
     return (
       <>
         {header}
-        {line.call?.entered != null && <p><b>{own.fromThisPhone}</b></p>}
+        {(isCallOpen || line.call?.entered != null) && <p><b>{own.fromThisPhone}</b></p>}
         <Outcome report={newest} isKept={areKept} held={held} place={unit} room={room} correct={() => go(addressOf("check"))} />
         {telephone}
       </>
