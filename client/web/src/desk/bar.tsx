@@ -25,6 +25,10 @@ export function viewsOf({ role }: Me): View[] {
         : ["calls", "photos", "chairs"];
 }
 
+/** For reviews the nodes measure how long nobody has worked on any, which is no item's age. */
+export const ageOfOldest = (queue: string, seconds: number | null): number | null =>
+  queue === "review" ? null : seconds;
+
 const isLate = ({ queue, oldest_seconds: oldest }: Desk["queues"][number]): boolean =>
   (oldest ?? 0) >= LATE_SECONDS[queue];
 
@@ -66,7 +70,10 @@ export function Bar({
             {queue !== undefined && (
               <span class={isLate(queue) ? "badge late" : "badge"}>
                 {isLate(queue) && "! "}
-                {say.waiting(queue.waiting, queue.oldest_seconds)}
+                {say.waiting(
+                  queue.waiting,
+                  isLate(queue) ? queue.oldest_seconds : ageOfOldest(queue.queue, queue.oldest_seconds),
+                )}
               </span>
             )}
           </button>

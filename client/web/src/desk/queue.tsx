@@ -1,5 +1,7 @@
 /** A queue while this person has none of its items: what waits, and the button for the next item. */
+
 import { useEffect, useRef, useState } from "preact/hooks";
+import { ageOfOldest } from "./bar.tsx";
 import { ActButton } from "./button.tsx";
 import type { Does } from "./current-item.ts";
 import { nextReview, ReviewList } from "./review/list.tsx";
@@ -25,7 +27,11 @@ export function Waiting({ desk, queue, does }: { desk: Desk; queue: Queue; does:
     <div class="view idle">
       <h1 tabIndex={-1}>{say.queues[queue]}</h1>
       <p role="status">
-        {now <= 0 ? say.nothing[queue] : notMine === waiting ? say.forOthers(now) : say.waitingNow(now, oldest)}{" "}
+        {now <= 0
+          ? say.nothing[queue]
+          : notMine === waiting
+            ? say.forOthers(now)
+            : say.waitingNow(now, ageOfOldest(queue, oldest))}{" "}
         {later > 0 && say.forLater(later)}
       </p>
       <div class="row">
