@@ -316,7 +316,7 @@ export const en = {
   overtakenReason: "A new record came after the first signature. Decide again.",
   ofOtherUnit: "of another precinct that had the same counts",
   decideAgain: "Return it for a new decision",
-  entersReview: "The precinct is under review afterwards.",
+  entersReview: "The precinct is under review afterwards: new figures are checked against the rules and every other record, also one that was passed over. “Leave the figures as they are” in its next review settles that.",
   nothingToCorrect: "Nothing to correct",
   totalChanges: (name: string, before: string, after: string, isAward: boolean) => `${name}: ${before} → ${after} ${isAward ? "state delegates" : "votes"}`,
   nationalChanges: (name: string, before: number, after: number) => `National delegates of ${name}: ${after} instead of ${before}.`,

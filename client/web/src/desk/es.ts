@@ -309,7 +309,7 @@ export const es: DeskWords = {
   overtakenReason: "Llegó un registro nuevo después de la primera firma. Decida otra vez.",
   ofOtherUnit: "de otro precinto que tenía los mismos conteos",
   decideAgain: "Devolver para decidir otra vez",
-  entersReview: "El precinto queda en revisión.",
+  entersReview: "El precinto queda en revisión: las cifras nuevas se comparan con las reglas y con todos los demás registros, también los descartados. «Dejar las cifras como están» lo resuelve en su próxima revisión.",
   nothingToCorrect: "Nada que corregir",
   totalChanges: (name, before, after, isAward) => `${name}: ${before} → ${after} ${isAward ? "delegados estatales" : "votos"}`,
   nationalChanges: (name, before, after) => `Delegados nacionales de ${name}: ${after} en lugar de ${before}.`,
