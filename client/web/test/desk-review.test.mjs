@@ -267,6 +267,7 @@ test("a sheet that is not under review can be opened, and its correction names t
   const changes = await pedro.getByRole("link", { name: publish.whatChanged }).getAttribute("href");
   const reader = await open(browser, new URL(changes, kept.board).href);
   await reader.getByText(/after their certification on .+ \(\d+:\d\d/).waitFor();
+  await reader.getByText(en.afterCertifying).waitFor();
   await hold(reader, "corrections-after-certification");
   await ruth.getByText(say.decisionRecorded).waitFor();
   await openSheet(ruth, unit);
@@ -305,7 +306,7 @@ test("no decision is signed after a report that its first reviewer has not seen"
   await phone.getByText(/replaces it only if reviewers agree/).waitFor();
   assert.equal(await phone.locator(".code").textContent(), await operators[1].locator(".code").textContent());
   await hold(phone, "report-entered-beside");
-  await phone.locator(".panel a").click();
+  await phone.getByRole("link", { name: chair.checkEntered }).click();
   await phone.getByRole("heading", { name: "Does not count now" }).waitFor();
 
   // A rival changes no figure, but an acceptance would settle it.

@@ -52,6 +52,10 @@ test("results are certified when two publishers have signed the totals", async (
   const [{ unit }] = await (await fetch(board("/v1/units?standing=received"))).json();
   const precinct = await open(browser, board(`/#unit=${unit}`));
   for (const kind of [/: night closed$/, /: results certified$/]) await precinct.getByText(kind).waitFor();
+  const [, entry] = /entry (\d+)/.exec(await precinct.getByText(/: results certified$/).textContent());
+  const feeds = await open(browser, board("/feeds"));
+  await feeds.getByText(`The latest certification is log entry ${entry}.`).waitFor();
+  await hold(feeds, "feeds-certified");
   assert.match(tally("results"), /^certified \d{4}-\d\d-\d\dT/m);
   const table = await (await fetch(board("/v1/exports/csv-wide"))).text();
   assert.match(table.split("\r\n")[1], /,certified,\d{4}-\d\d-\d\dT[\d:]+Z$/);

@@ -45,6 +45,7 @@ function List({ totals, changes, cells: most }: { totals: Totals; changes: reado
     <ul class="changes">
       {changes.map(({ leaf, time, unit, name, county, kind, recount, reason, cells }) => {
         const [at, what] = [new Date(1000 * time), kind === "adopt" && recount ? "recount" : kind];
+        const isLate = totals.certified !== null && leaf > totals.certified.leaf;
         const figures = cells
           .slice(0, most)
           .map(({ column, group, before, after }) =>
@@ -52,7 +53,9 @@ function List({ totals, changes, cells: most }: { totals: Totals; changes: reado
           );
         return (
           <li key={`${leaf} ${unit}`}>
-            <small>{[`${minute(at)}, ${day(at)}`, county].filter(Boolean).join(" · ")}</small>
+            <small>
+              {[`${minute(at)}, ${day(at)}`, county, isLate && words.afterCertifying].filter(Boolean).join(" · ")}
+            </small>
             <a href={addressOfUnit(unit)} translate={false}>
               {name}
             </a>{" "}

@@ -3,6 +3,7 @@ export const en = {
   title: "Results as data",
   lede: "Everybody gets the same figures, without a key or a permission.",
   newest: (size: number) => `Each file's name ends with a number, its “log_size”. If that is below ${size}, the file is older than the results page.`,
+  certified: (leaf: number) => `The latest certification is log entry ${leaf}. A file with a higher number that says “certified” has its totals.`,
   outage: (time: string, day: string) => `No update has come since ${time}, ${day}. You get old copies: compare their numbers. Their figures may have been corrected or withheld since, even if they say “certified”.`,
   press: "Download the results for Excel (CSV)",
   aboutPress: "Candidates, counties and precincts by name. The first row is the total, then come the counties, then the precincts. Filter the column “Level” before you add anything up.",

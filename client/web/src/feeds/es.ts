@@ -5,6 +5,7 @@ export const es: Words = {
   title: "Resultados como datos",
   lede: "Todos reciben las mismas cifras, sin clave ni permiso.",
   newest: (size) => `El nombre de cada archivo termina en un número, su «log_size». Si es menor que ${size}, el archivo es más antiguo que la página de resultados.`,
+  certified: (leaf) => `La última certificación es la entrada ${leaf} del registro. Un archivo con un número mayor que diga «certified» tiene sus totales.`,
   outage: (time, day) => `No llegan actualizaciones desde el ${day}, ${time}. Recibe copias antiguas: compare sus números. Sus cifras pueden haberse corregido o retenido después, aunque digan «certified».`,
   press: "Descargar los resultados para Excel (CSV)",
   aboutPress: "Candidatos, condados y precintos por su nombre. La primera fila es el total; siguen los condados y los precintos. Filtre la columna “Level” antes de sumar.",

@@ -30,6 +30,7 @@ function Feeds() {
     <Frame place={totals}>
       <h1>{say.title}</h1>
       <p>{say.lede} {totals !== null && say.newest(totals.tree_size)}</p>
+      {totals?.certified?.corrected === false && <p>{say.certified(totals.certified.leaf)}</p>}
       {totals !== null && areOld(live) && <Says what="again">{say.outage(time(live.at), day(live.at))}</Says>}
       <p><a class="button" href="/v1/exports/press">{say.press}</a></p>
       <p>{say.aboutPress}</p>

@@ -47,6 +47,7 @@ export const en = {
   certifiedOn: (day: string) => `Certified on ${day}.`,
   neverReported: (units: number) => `${one(units, "precinct has", "precincts have")} not reported.`,
   stillInReview: (units: number) => `${one(units, "precinct is", "precincts are")} included while under review.`,
+  afterCertifying: "after the certification",
   correctedSince: (day: string) => `The results were corrected after their certification on ${day}.`,
   certifiedButWithheld: "The full results were certified. This page is unofficial while any of them are withheld.",
   notCertified: "These results are not certified.",

@@ -48,6 +48,7 @@ export const es: Words = {
   certifiedOn: (day) => `Resultados certificados el ${day}.`,
   neverReported: (units) => `${one(units, "precinto no ha", "precintos no han")} reportado.`,
   stillInReview: (units) => `${units === 1 ? "Se incluye" : "Se incluyen"} ${precincts(units)} en revisión.`,
+  afterCertifying: "después de la certificación",
   correctedSince: (day) => `Los resultados se corrigieron después de su certificación del ${day}.`,
   certifiedButWithheld:
     "Los resultados completos se certificaron. Esta página no es oficial mientras haya resultados retenidos.",

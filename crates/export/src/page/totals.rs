@@ -54,6 +54,8 @@ pub struct Counties {
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageCertified"))]
 struct Certified {
+    /// The index of the leaf that certifies.
+    leaf: u64,
     /// When the publishers signed, in Unix seconds.
     time: u64,
     /// Whether a result has changed since.
@@ -150,6 +152,7 @@ impl Totals {
             time_zone: None,
             first_results: rules.first_results().map(ToString::to_string),
             certified: view.certification()?.map(|it| Certified {
+                leaf: it.by.get(),
                 time: it.signed.get(),
                 corrected: it.is_corrected,
             }),
