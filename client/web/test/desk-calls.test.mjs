@@ -423,6 +423,10 @@ test("a chair who has a receipt is told that her later call is not recorded yet"
     await cluster.settle();
     await phone.reload();
     await phone.getByText(chair.callUnfinished).waitFor();
+    await phone.locator(".panel.done h1").waitFor();
+    for (const state of ["counts", "verified", "same"]) {
+      assert.equal(await phone.getByText(en.report.states[state][1]).count(), 0, state);
+    }
     await hold(phone, "report-call-unfinished");
   });
   await button(ana, say.signAndRecord).click();

@@ -99,7 +99,7 @@ export function Night({ held, unit, opensAt, leave }: { held: Held; unit: SheetO
       <>
         {header}
         {(isCallOpen || line.call?.entered != null) && <p><b>{own.fromThisPhone}</b></p>}
-        <Outcome report={newest} isKept={areKept} held={held} place={unit} room={room} correct={() => go(addressOf("check"))} />
+        <Outcome report={newest} isKept={areKept} isCallOpen={isCallOpen} held={held} place={unit} room={room} correct={() => go(addressOf("check"))} />
         {telephone}
       </>
     );

@@ -24,13 +24,15 @@ function stateOf({ sent }: Report): keyof typeof LOOK {
   return sent.state === "refused" ? "refused" : (sent.standing ?? "unknown");
 }
 
-interface Props { report: Report; isKept: boolean; held: Held; place: { election: string; genesis: string }; room: Room; correct: () => void }
+interface Props { report: Report; isKept: boolean; isCallOpen: boolean; held: Held; place: { election: string; genesis: string }; room: Room; correct: () => void }
 
-export function Outcome({ report, isKept, held, place, room: { rules, size }, correct }: Props) {
+export function Outcome({ report, isKept, isCallOpen, held, place, room: { rules, size }, correct }: Props) {
   const { sent, unit, note } = report;
   const state = stateOf(report);
   const [title, next = ""] = say.states[state];
   const [look, shape] = LOOK[state];
+  // She is not done while the figures of her call wait. The warning about a replaced report still applies.
+  const isPremature = isCallOpen && look === "done" && state !== "replaced";
   const receipt = sent.state === "received" || sent.state === "verified" ? sent : null;
   const refusal = sent.state === "refused" ? sent.reason : sent.state === "waiting" ? (sent.refusal ?? null) : null;
   const sheet = sheetIn(note, rules, size);
@@ -41,7 +43,7 @@ export function Outcome({ report, isKept, held, place, room: { rules, size }, co
         <h1>{shape} {title}</h1>
         {receipt !== null && <><span class="code" translate={false}>{receipt.code}</span>{state !== "replaced" && state !== "declined" && <p>{say.writeCode}</p>}</>}
       </div>
-      <p><Calling text={next} telephone={rules.telephone} /></p>
+      {!isPremature && <p><Calling text={next} telephone={rules.telephone} /></p>}
       {odd.length > 0 && <><p>{say.mayCall}</p><Found rules={rules} says={odd} hasNames /></>}
       {sent.state === "waiting" && <p>{isKept ? say.closing : say.losing}</p>}
       {sent.state === "waiting" && refusal !== null && <Says what="again"><Calling text={say.refusedByFew} telephone={rules.telephone} /></Says>}
