@@ -436,3 +436,19 @@ test("a chair who has a receipt is told that her later call is not recorded yet"
   await phone.getByText(chair.checkEntered).waitFor();
   assert.equal(await phone.getByText(chair.callUnfinished).count(), 0);
 });
+
+test("a call that a newer report overtakes is read back in full", async () => {
+  const ana = await operatorAt(1);
+  await ring(ana, own, say.changesSome);
+  await retype(ana, (await figuresOf(own)).get(say.people) + 1);
+  await button(ana, say.readBack).click();
+  await ana.getByText(say.restUnchanged).waitFor();
+  const phone = await open(browser, kept.chair);
+  await button(phone, chair.startCorrection).click();
+  await button(phone, en.report.send).click();
+  await ana.getByText(say.callOvertaken).waitFor();
+  assert.equal(await ana.getByText(say.restUnchanged).count(), 0);
+  await ana.locator(".talk p", { hasText: `${say.first}:` }).waitFor();
+  await button(ana, say.signAndSend).waitFor();
+  await hold(ana, "desk-read-back-overtaken");
+});

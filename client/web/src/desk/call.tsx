@@ -186,6 +186,7 @@ function Sheet({ line, unit }: { line: Line; unit: OpenSheet }) {
     return `${(unit.settled ? say.asksReviewers : say.replaces)(reported.at)} ${figures}`;
   };
   const effect = effectOnReport();
+  const changesCurrent = !isOvertaken && changes !== null && changes.length > 0;
   const replaces = effect !== null && <Says what="again">{effect}</Says>;
   // A report may only be replaced once this page has shown it.
   const isShown = unit.head === null || changes !== null;
@@ -250,13 +251,13 @@ function Sheet({ line, unit }: { line: Line; unit: OpenSheet }) {
     ),
     back: () => (
       <>
-        <ReadBack rules={rules} cells={cells} only={isChange && changes?.length !== 0 ? changes : null} />
+        <ReadBack rules={rules} cells={cells} only={isChange && changesCurrent ? changes : null} />
         {broken}
         {replaces}
         <div class="row">
           {isShown && (
             <SignButton kind={changes?.length === 0 && !isSecond ? "second" : ""} sign={sign}>
-              {changes === null || changes.length === 0 || unit.settled ? say.signAndSend : say.signChange}
+              {changesCurrent && !unit.settled ? say.signChange : say.signAndSend}
             </SignButton>
           )}
           {changes?.length === 0 && !isSecond && (
