@@ -452,3 +452,20 @@ test("a call that a newer report overtakes is read back in full", async () => {
   await button(ana, say.signAndSend).waitFor();
   await hold(ana, "desk-read-back-overtaken");
 });
+
+test("an operator has a way out when the caller has no code", async () => {
+  const ana = await operatorAt(1);
+  await button(ana, say.takeCall).click();
+  await button(ana, say.placeFirst).click();
+  await ana.getByPlaceholder(say.findPrecinct).fill(own);
+  await ana.keyboard.press("Enter");
+  await button(ana, say.codeLater).click();
+  await button(ana, say.changesSome).click();
+  await button(ana, say.readBack).click();
+  await ana.getByLabel(say.voucher).waitFor();
+  assert.equal(await button(ana, say.codeLater).count(), 0, "the code cannot wait any longer");
+  await ana.getByText(say.noCode).waitFor();
+  await hold(ana, "desk-no-code");
+  await button(ana, say.changeFigure).click();
+  await gridIsReady(ana);
+});

@@ -64,7 +64,7 @@ export function Call({ current }: { current: CurrentItem }) {
   const talk = isElsewhere ? (
     <FindPlace choose={choose} />
   ) : item.unit !== null ? null : isOnLine ? (
-    <AskCode current={current} name={null} later={change} />
+    <AskCode current={current} name={null} later={change} laterLabel={say.placeFirst} />
   ) : (
     <Greeting line={line} isFirst />
   );
@@ -204,6 +204,7 @@ function Sheet({ line, unit }: { line: Line; unit: OpenSheet }) {
       <AskCode
         current={current}
         name={unit.name}
+        laterLabel={progress === "typed" ? say.changeFigure : say.codeLater}
         later={() => {
           setCodeLater(true);
           setProgress("new");

@@ -35,7 +35,7 @@ async function check(typed: string, unit: string | null): Promise<Checked> {
 }
 
 /** `name` is the name of the precinct, if it is known. */
-export function AskCode({ current: { item, does }, name, later }: { current: CurrentItem; name: string | null; later: () => void }) {
+export function AskCode({ current: { item, does }, name, later, laterLabel }: { current: CurrentItem; name: string | null; later: () => void; laterLabel: string }) {
   const [typed, setTyped] = useState("");
   const [checked, setChecked] = useState<Checked>("more");
   const [problem, setProblem] = useState<string | null>(null);
@@ -78,8 +78,9 @@ export function AskCode({ current: { item, does }, name, later }: { current: Cur
       <Problem text={problem} />
       <div class="row">
         <button type="submit">{say.goOn}</button>
-        <button class="plain" type="button" onClick={later}>{name === null ? say.placeFirst : say.codeLater}</button>
+        <button class="plain" type="button" onClick={later}>{laterLabel}</button>
       </div>
+      <p class="soft">{say.noCode}</p>
     </form>
   );
 }
