@@ -42,7 +42,8 @@ async function certify() {
 
 /** Starts nginx with an empty cache. `passedOn` lists the requests that it has sent to the nodes. */
 async function startCache(t) {
-  const place = mkdtempSync(join(folder, "cache-"));
+  // The script replaces `/run/` in the configuration, and must leave it alone in this path.
+  const place = join(mkdtempSync(join(folder, "cache-")), "run", "cache");
   const free = createServer().listen(0, "127.0.0.1");
   await once(free, "listening");
   const { port } = free.address();
