@@ -451,6 +451,9 @@ test("a call that a newer report overtakes is read back in full", async () => {
   await ana.locator(".talk p", { hasText: `${say.first}:` }).waitFor();
   await button(ana, say.signAndSend).waitFor();
   await hold(ana, "desk-read-back-overtaken");
+  await button(ana, say.startAgain).click();
+  await leave(ana, say.settled);
+  await ana.getByText(say.closed).waitFor();
 });
 
 test("an operator has a way out when the caller has no code", async () => {

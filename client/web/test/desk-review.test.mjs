@@ -445,3 +445,36 @@ test("a chair is told whether reviewers have decided about a call that does not 
   await phone.getByText(/accepted these figures despite this: .*Another report/).waitFor();
   await hold(phone, "precinct-call-set-aside");
 });
+
+test("a call starts from the figures that reviewers have corrected meanwhile", async () => {
+  const [rita, ruth] = await Promise.all([0, 1].map(reviewer));
+  const { attendees } = (await unitSeen(own)).result;
+  const correctTo = async (people) => {
+    await openSheet(rita, own);
+    await proposePeople(rita, people);
+    await openSheet(ruth, own);
+    await tickAll(ruth);
+    await button(ruth, say.agree).click();
+    await ruth.locator(".grid").waitFor({ state: "detached" });
+    await cluster.settle();
+  };
+  const ana = await sitDown(browser, desks.operators[0], "desk 1");
+  const peopleOffered = async () => {
+    await button(ana, say.changesSome).click();
+    await ana.getByText(say.changeHint).waitFor();
+    return Number(await ana.getByLabel(say.people, { exact: true }).inputValue());
+  };
+  await button(ana, say.takeCall).click();
+  await ana.getByLabel(say.voucher).fill(voucherOf(own));
+  await ana.keyboard.press("Enter");
+  await button(ana, say.changesSome).waitFor();
+  await Promise.all([ana.waitForResponse(`**/v1/units/${own}`), correctTo(attendees + 1)]);
+  assert.equal(await peopleOffered(), attendees + 1);
+
+  await correctTo(attendees + 2);
+  await button(ana, say.startAgain).waitFor();
+  assert.equal(await ana.getByText(say.changeHint).count(), 0);
+  await hold(ana, "desk-start-again");
+  await button(ana, say.startAgain).click();
+  assert.equal(await peopleOffered(), attendees + 2);
+});

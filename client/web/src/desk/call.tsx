@@ -3,7 +3,7 @@
  * two calls, and the second does not see the first one's. If they differ, the operator who has the chair on the line asks
  * her. The other then only signs, or asks a supervisor.
  */
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { isAgainstChance, withFittingTies } from "../caucus/award.ts";
 import { Says } from "../frame.tsx";
 import { useReported } from "../report/reported.ts";
@@ -116,6 +116,11 @@ function Sheet({ line, unit }: { line: Line; unit: OpenSheet }) {
   const [at, setAt] = useState<string | null>(null);
   const isSecond = item.read_by_others > 0 || item.matter.listen !== undefined;
   const before = reported === null ? null : cellsFrom(rules, reported.sheet);
+  const isBlank = Object.keys(cells).length === 0;
+  // A blank sheet holds no figure of the older report, so it can follow the precinct.
+  useLayoutEffect(() => {
+    if (isBlank && unit.isOvertaken) unit.catchUp();
+  }, [isBlank, unit]);
   const step = stepOf();
   const settled = step === "settled by other" ? item.differences : [];
   /** The figures that this operator would sign. */
@@ -136,7 +141,7 @@ function Sheet({ line, unit }: { line: Line; unit: OpenSheet }) {
     if (progress === "typed" || progress === "settled") return "back";
     if (item.differences.length > 0 && progress !== "typing") return "differences";
     if (progress === "compared") return "back";
-    return unit.head !== null && progress === "new" && Object.keys(cells).length === 0 ? "purpose" : "figures";
+    return unit.head !== null && progress === "new" && isBlank ? "purpose" : "figures";
   }
   const text = (): string =>
     reportText(unit, rules, withFittingTies(rules, { ...entry.sheet(), ties: isChange ? ties : [] }), {
@@ -175,6 +180,16 @@ function Sheet({ line, unit }: { line: Line; unit: OpenSheet }) {
     if (before !== null) change(before);
     edit();
   };
+  const clear = (): void => {
+    change({});
+    setChange(false);
+    setProgress("new");
+  };
+  const startAgain = isChange && unit.isOvertaken && !item.read && (
+    <button class="second" type="button" onClick={clear}>
+      {say.startAgain}
+    </button>
+  );
 
   const isOvertaken =
     unit.isOvertaken || (item.to_sign !== null && supersededBy(item.to_sign) !== unit.head?.leaf_hash);
@@ -231,7 +246,8 @@ function Sheet({ line, unit }: { line: Line; unit: OpenSheet }) {
         {isChange ? (
           <>
             <p class="say">{say.askChange}</p>
-            <p>{say.changeHint}</p>
+            {unit.isOvertaken ? replaces : <p>{say.changeHint}</p>}
+            {startAgain}
           </>
         ) : (
           <Asking rules={rules} at={at} />
@@ -269,6 +285,7 @@ function Sheet({ line, unit }: { line: Line; unit: OpenSheet }) {
           <button class="second" type="button" onClick={edit}>
             {say.changeFigure}
           </button>
+          {startAgain}
         </div>
       </>
     ),

@@ -1,5 +1,5 @@
 /** The current item, and what its view can do with it. */
-import { useRef, useState } from "preact/hooks";
+import { useMemo, useRef, useState } from "preact/hooks";
 import { get, type SheetOfUnit } from "../api.ts";
 import { useRepeated } from "../repeated.ts";
 import { REFRESH_MS } from "./act-effect.ts";
@@ -55,29 +55,36 @@ export function useElsewhere({ item, does }: CurrentItem): Elsewhere {
   };
 }
 
-/** `isOvertaken`: the precinct has another report than at first, or its figures have been settled since. */
-export type OpenSheet = SheetOfUnit & { isOvertaken: boolean };
-
-/** Keeps the report that was current at first, so that a person replaces no report that she has not seen. */
-function updated(known: OpenSheet | null, found: SheetOfUnit): OpenSheet {
-  if (known?.unit !== found.unit) return { ...found, isOvertaken: false };
-  return {
-    ...known,
-    certified: found.certified,
-    isOvertaken: found.head?.leaf_hash !== known.head?.leaf_hash || (found.settled && !known.settled),
-  };
+export interface OpenSheet extends SheetOfUnit {
+  /** Whether the precinct has another report than at first, or its figures have been settled since. */
+  isOvertaken: boolean;
+  /** Moves on to the precinct's latest report. */
+  catchUp: () => void;
 }
 
-/** The sheet of an item's precinct. */
+/**
+ * The sheet of an item's precinct. It keeps the report that was current at first, so that a person replaces no report
+ * that she has not seen.
+ */
 export function useUnit({ unit: id }: Pick<Item, "unit">): OpenSheet | null {
-  const [unit, setUnit] = useState<OpenSheet | null>(null);
+  const [known, setKnown] = useState<{ first: SheetOfUnit; latest: SheetOfUnit } | null>(null);
   const wanted = useRef(id);
   wanted.current = id;
   const read = async (): Promise<void> => {
-    if (id === null) return setUnit(null);
-    const found = await get<SheetOfUnit>(`/v1/units/${encodeURIComponent(id)}/sheet`);
-    if (wanted.current === id) setUnit((known) => updated(known, found));
+    if (id === null) return setKnown(null);
+    const latest = await get<SheetOfUnit>(`/v1/units/${encodeURIComponent(id)}/sheet`);
+    if (wanted.current === id)
+      setKnown((before) => ({ first: before?.first.unit === id ? before.first : latest, latest }));
   };
   useRepeated(() => void read().catch(() => undefined), REFRESH_MS, [id]);
-  return unit?.unit === id ? unit : null;
+  return useMemo(() => {
+    if (known?.first.unit !== id) return null;
+    const { first, latest } = known;
+    return {
+      ...first,
+      certified: latest.certified,
+      isOvertaken: latest.head?.leaf_hash !== first.head?.leaf_hash || (latest.settled && !first.settled),
+      catchUp: () => setKnown({ first: latest, latest }),
+    };
+  }, [known, id]);
 }

@@ -266,6 +266,7 @@ export const en = {
   askPurpose: (time: string) => `“We have figures of ${time} for your precinct. Do you change some figures, or the whole sheet?”`,
   changesSome: "Some figures", dictatesAll: "The whole sheet",
   askChange: "“Which figure is different, and what is the right number?”",
+  startAgain: "Start again from the newer figures",
   changeHint: "The sheet has the figures that count now, with any correction by reviewers. Click a figure and type the new one.",
   following: "Then:",
   readThis: "Read this aloud. Sign if she agrees.",

@@ -261,6 +261,7 @@ export const es: DeskWords = {
   askPurpose: (time) => `«Tenemos cifras de las ${time} para su precinto. ¿Cambia algunas cifras o toda la hoja?»`,
   changesSome: "Algunas cifras", dictatesAll: "Toda la hoja",
   askChange: "«¿Qué cifra es distinta, y cuál es el número correcto?»",
+  startAgain: "Empezar de nuevo con las cifras más recientes",
   changeHint: "La hoja tiene las cifras que cuentan ahora, con las correcciones de los revisores. Haga clic en una cifra y escriba la nueva.",
   following: "Luego:",
   readThis: "Lea esto en voz alta. Firme si está de acuerdo.",

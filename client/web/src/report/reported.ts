@@ -1,5 +1,5 @@
 /** What a precinct has already reported, and when. People always see the old report before a new one replaces it. */
-import { useEffect, useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { get, type SheetOfUnit, type Unit } from "../api.ts";
 import { parseRules, type Sheet } from "../caucus/rules.ts";
 import { time } from "../words/language.ts";
@@ -16,7 +16,7 @@ export interface Reported {
 /** The current report of a precinct. Null if there is none, or until a node has sent it. It is read again when `head` changes. */
 export function useReported(unit: SheetOfUnit | null, head = unit?.head?.leaf_hash): Reported | null {
   const [reported, setReported] = useState<Reported | null>(null);
-  useEffect(() => {
+  useLayoutEffect(() => {
     setReported(null);
     if (unit === null || head === undefined) return;
     let asking: ReturnType<typeof setTimeout> | undefined;
