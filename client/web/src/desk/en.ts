@@ -93,7 +93,7 @@ export const en = {
   unfinished: (figure: string) => `Ask for this figure first: ${figure}.`,
   tonight: "Tonight",
   cameAs: { calls: "call", photos: "photograph", review: "review" },
-  became: (how: string, by: string) => ({ waits: "waits", held: `${by} has it`, recorded: `became a report${by === "" ? "" : `, ${by}`}`, press: "journalist or campaign", junk: "not a real call" } as Partial<Record<string, string>>)[how] ?? `closed${by === "" ? "" : ` by ${by}`}`,
+  became: (how: string, by: string) => ({ waits: "waits", held: `${by} has it`, recorded: `recorded${by === "" ? "" : `, ${by}`}`, press: "journalist or campaign", junk: "not a real call" } as Partial<Record<string, string>>)[how] ?? `closed${by === "" ? "" : ` by ${by}`}`,
   notes: "Notes", addNote: "Add a note",
   sameAsReported: (time: string) => `These are the figures that were reported at ${time}. Nothing has to be recorded.`,
   replaces: (time: string) => `This changes the report of ${time}:`,
