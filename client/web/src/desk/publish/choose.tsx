@@ -175,7 +175,7 @@ export function Choose({
         )}
         {scope !== null && <h3>{sentenceOf(kind, name, effect, named)}</h3>}
         {why === OUTDATED ? (
-          <Says what="wrong">{say.closeFirst}</Says>
+          <Says what="again">{say.closeFirst}</Says>
         ) : (
           scope !== null && <Preview act={{ kind, scope }} text={text ?? ""} effect={shown} named={named} now={now} />
         )}

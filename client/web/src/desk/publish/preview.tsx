@@ -39,7 +39,7 @@ export function Preview({
   now: Totals;
 }) {
   if (effect === null) return <p role="status">{words.waitingForNode}</p>;
-  if (effect.totals_outdated) return <Says what="wrong">{say.closeFirst}</Says>;
+  if (effect.totals_outdated) return <Says what="again">{say.closeFirst}</Says>;
   const covered = effect.exceptions.filter(({ scope }) => named.includes(scope)).length;
   // A node previews the figures with all named scopes or with none.
   const hasFigures = covered === 0 || covered === effect.exceptions.length;
