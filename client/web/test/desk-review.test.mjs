@@ -477,4 +477,8 @@ test("a call starts from the figures that reviewers have corrected meanwhile", a
   await hold(ana, "desk-start-again");
   await button(ana, say.startAgain).click();
   assert.equal(await peopleOffered(), attendees + 2);
+  const people = ana.getByLabel(say.people, { exact: true });
+  await people.press("Control+z");
+  await people.press("Control+z");
+  assert.equal(Number(await people.inputValue()), attendees + 2);
 });

@@ -177,11 +177,11 @@ function Sheet({ line, unit }: { line: Line; unit: OpenSheet }) {
   const edit = (): void => setProgress("typing");
   const changeSome = (): void => {
     setChange(true);
-    if (before !== null) change(before);
+    if (before !== null) entry.startFrom(before);
     edit();
   };
   const clear = (): void => {
-    change({});
+    entry.startFrom({});
     setChange(false);
     setProgress("new");
   };

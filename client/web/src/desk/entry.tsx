@@ -23,6 +23,8 @@ export interface Entry {
   rules: Rules;
   cells: Cells;
   change: (cells: Cells) => void;
+  /** Replaces the whole sheet. Ctrl Z does not go back beyond it. */
+  startFrom: (cells: Cells) => void;
   /** Whether the nodes have everything that was typed. */
   isKept: boolean;
   /** Whether a note of this entry is on its way or recorded. A new record of the precinct may then be that note. */
@@ -117,10 +119,15 @@ export function useEntry(
     setCells(changed);
     setKept(false);
   };
-  const remember = useUndo(put);
+  const [starts, setStarts] = useState(0);
+  const remember = useUndo(put, starts);
   const change = (changed: Cells): void => {
     remember(typed.current, changed);
     put(changed);
   };
-  return { rules, cells, change, isKept, isSent, sheet, trouble, tell, hand, signToo, signing };
+  const startFrom = (start: Cells): void => {
+    setStarts(starts + 1);
+    put(start);
+  };
+  return { rules, cells, change, startFrom, isKept, isSent, sheet, trouble, tell, hand, signToo, signing };
 }

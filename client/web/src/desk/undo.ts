@@ -1,5 +1,5 @@
 /** Ctrl Z in the grid, which takes back one figure at a time. */
-import { useEffect, useRef } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import type { Cells } from "./figures.ts";
 import { focusFigure } from "./grid.tsx";
 
@@ -9,7 +9,7 @@ import { focusFigure } from "./grid.tsx";
  */
 export function useUndo(restore: (cells: Cells) => void, task: unknown = null): (before: Cells, after: Cells) => void {
   const history = useRef<{ name: string; cells: Cells }[]>([]);
-  useEffect(() => void history.current.splice(0), [task]);
+  useLayoutEffect(() => void history.current.splice(0), [task]);
   useEffect(() => {
     const undo = (event: KeyboardEvent): void => {
       const isOfSheet = !(event.target instanceof HTMLInputElement) || event.target.classList.contains("count");
