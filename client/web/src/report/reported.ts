@@ -20,22 +20,26 @@ export function useReported(unit: SheetOfUnit | null, head = unit?.head?.leaf_ha
     setReported(null);
     if (unit === null || head === undefined) return;
     let asking: ReturnType<typeof setTimeout> | undefined;
+    let isWanted = true;
     const ask = (): void =>
       void get<Unit>(`/v1/units/${encodeURIComponent(unit.unit)}`)
         .then(({ trail, figures_leaf: figures }) => {
           // After a review, the figures may come from another record.
           const leaf = trail.find(({ leaf_index: index }) => index === figures);
-          if (leaf !== undefined)
+          if (isWanted && leaf !== undefined)
             setReported({
               at: time(new Date(Number(leaf.claimed_time) * 1000)),
               sheet: sheetIn(leaf.note, parseRules(unit.rules), null),
             });
         })
         .catch(() => {
-          asking = setTimeout(ask, AGAIN_MS);
+          if (isWanted) asking = setTimeout(ask, AGAIN_MS);
         });
     ask();
-    return () => clearTimeout(asking);
+    return () => {
+      isWanted = false;
+      clearTimeout(asking);
+    };
   }, [head]);
   return reported;
 }
