@@ -78,7 +78,7 @@ export const en = {
   codeWrong: "No precinct has this code. Ask her to read it again, slowly.",
   codeUsed: "A report has used this code already. Ask for the next one on her list.",
   cardKey: "This is the secret key of her card. Do not write it down, and ask her to stop reading. Tell her: “Please read the telephone code, on the other sheet. Type the long key yourself, and never say it.”",
-  noCode: "A call needs an unused code. If she has none, she can use her page or send a photograph of the sheet. Otherwise put her figures into a note and ask a supervisor: two reviewers can correct a precinct that has reported.",
+  noCode: "A call needs an unused code. If she has none, she can use her page or send a photograph of the sheet. Otherwise call her listed number, so that you know who she is. Put her figures into a note and ask a supervisor: two reviewers can correct a precinct that has reported.",
   codeLater: "Ask for the code later",
   placeFirst: "Find the precinct first",
   came: (seconds: number) => `came in ${minutes(seconds)} min ago`,

@@ -77,7 +77,7 @@ export const es: DeskWords = {
   codeWrong: "Ningún precinto tiene este código. Pida que lo lea otra vez, despacio.",
   codeUsed: "Un reporte ya usó este código. Pida el siguiente de la lista.",
   cardKey: "Es la clave secreta de su tarjeta. No la apunte y pida que deje de leer. Diga: «Lea el código telefónico, que está en la otra hoja. La clave larga la escribe usted y no se la dice a nadie».",
-  noCode: "Una llamada necesita un código sin usar. Si no tiene ninguno, puede usar su página o enviar una foto de la hoja. Si no, escriba sus cifras en una nota y consulte a un supervisor: dos revisores pueden corregir un precinto que ya reportó.",
+  noCode: "Una llamada necesita un código sin usar. Si no tiene ninguno, puede usar su página o enviar una foto de la hoja. Si no, llame a su número registrado para saber quién es. Escriba sus cifras en una nota y consulte a un supervisor: dos revisores pueden corregir un precinto que ya reportó.",
   codeLater: "Preguntar el código más tarde",
   placeFirst: "Buscar primero el precinto",
   came: (seconds) => `llegó hace ${minutes(seconds)} min`,
