@@ -13,6 +13,7 @@ import {
   say,
   sign,
   signIn as sitDown,
+  takeCall,
   type,
   unitOf,
   voucherOf,
@@ -35,9 +36,7 @@ const units = async () => (await (await fetch(new URL("/v1/units", kept.board)))
 
 /** A call comes in, and the caller reads a code of this precinct. */
 async function ring(page, unit, purpose = say.dictatesAll) {
-  await button(page, say.takeCall).click();
-  await page.getByLabel(say.voucher).fill(voucherOf(unit));
-  await page.keyboard.press("Enter");
+  await takeCall(page, unit);
   await button(page, purpose).click();
   await gridIsReady(page);
 }

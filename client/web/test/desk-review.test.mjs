@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { hold, launch, open } from "./browser.mjs";
 import { chair } from "./chair-words.mjs";
-import { button, emptyQueue, enter, leave, next, say, signIn as sitDown, unitOf, voucherOf } from "./desks.mjs";
+import { button, emptyQueue, enter, leave, next, say, signIn as sitDown, takeCall, unitOf } from "./desks.mjs";
 import { cluster, kept, unit as own, isolatedTest as test, usePrecinct } from "./fixture.mjs";
 import { load } from "./load.mjs";
 import { en, fill } from "./sheet.mjs";
@@ -35,9 +35,7 @@ async function confirmAll(page, label) {
 
 /** Two operators take a chair's new number of people. Each reads `effect`, and does `beforeSigning`. */
 async function callIn([ana, jo], unit, people, voucher, effect, beforeSigning = () => undefined) {
-  await button(ana, say.takeCall).click();
-  await ana.getByLabel(say.voucher).fill(voucherOf(unit, voucher));
-  await ana.keyboard.press("Enter");
+  await takeCall(ana, unit, voucher);
   for (const page of [ana, jo]) {
     await button(page, say.changesSome).click();
     await page.getByLabel(say.people, { exact: true }).fill(String(people));
@@ -200,9 +198,7 @@ test("a sheet that is not under review can be opened, and its correction names t
   const [paula, rita] = await Promise.all([sitDown(browser, desks.publishers[0], "desk 7"), reviewer(0)]);
   const pedro = await sitDown(browser, desks.publishers[1], "desk 8");
   const ana = await sitDown(browser, desks.operators[0], "desk 1");
-  await button(ana, say.takeCall).click();
-  await ana.getByLabel(say.voucher).fill(voucherOf(own));
-  await ana.keyboard.press("Enter");
+  await takeCall(ana, own);
   await button(ana, say.changesSome).waitFor();
   const untyped = new RegExp(`${publish.open.photos}: \\d`);
   await paula.getByLabel(publish.kinds.close).check();
@@ -464,9 +460,7 @@ test("a call starts from the figures that reviewers have corrected meanwhile", a
     await ana.getByText(say.changeHint).waitFor();
     return Number(await ana.getByLabel(say.people, { exact: true }).inputValue());
   };
-  await button(ana, say.takeCall).click();
-  await ana.getByLabel(say.voucher).fill(voucherOf(own));
-  await ana.keyboard.press("Enter");
+  await takeCall(ana, own);
   await button(ana, say.changesSome).waitFor();
   await Promise.all([ana.waitForResponse(`**/v1/units/${own}`), correctTo(attendees + 1)]);
   assert.equal(await peopleOffered(), attendees + 1);

@@ -95,6 +95,13 @@ export function voucherOf(unit, number = 0) {
   return execFileSync("sh", ["-c", `sed -n ${number + 1}p "${folder}/chairs/${unit}.vouchers"`], { encoding: "utf8" }).trim();
 }
 
+/** Takes a call, and enters a code of the unit. */
+export async function takeCall(page, unit, number = 0) {
+  await button(page, say.takeCall).click();
+  await page.getByLabel(say.voucher).fill(voucherOf(unit, number));
+  await page.keyboard.press("Enter");
+}
+
 /** Takes the next item of a queue. */
 export async function next(page, queue, words = say) {
   await page.locator(".bar button", { hasText: words.queues[queue] }).click();
