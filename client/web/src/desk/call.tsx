@@ -3,12 +3,14 @@
  * two calls, and the second does not see the first one's. If they differ, the operator who has the chair on the line asks
  * her. The other then only signs, or asks a supervisor.
  */
+import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useState } from "preact/hooks";
 import { isAgainstChance, withFittingTies } from "../caucus/award.ts";
 import { Says } from "../frame.tsx";
 import { useReported } from "../report/reported.ts";
 import { words } from "../words/index.ts";
 import { ActButton } from "./button.tsx";
+import { useNote } from "./call-notes.tsx";
 import { Asking, Done, ReadBack, Steps } from "./call-steps.tsx";
 import { CallDetails, SentPhotographs } from "./caller.tsx";
 import { Questions } from "./chairs/contacts.tsx";
@@ -34,6 +36,7 @@ import { say } from "./words.ts";
 interface Line {
   current: CurrentItem;
   head: Pick<Parameters<typeof Station>[0], "place" | "about" | "actions">;
+  details: ComponentChildren;
   /** Whether the caller is on the line. */
   isOnLine: boolean;
   answered: () => void;
@@ -51,7 +54,9 @@ export function Call({ current }: { current: CurrentItem }) {
     </>
   );
   const head = { place: unit ?? say.newCall, about: say.came((Date.now() - item.came) / 1000), actions };
-  const line = { current, head, isOnLine, answered: () => setOnLine(true) };
+  const note = useNote(current);
+  const details = <CallDetails item={item} note={note} />;
+  const line = { current, head, details, isOnLine, answered: () => setOnLine(true) };
   const asked = askedIn(item);
   useNext([isOnLine, isElsewhere]);
   if (unit !== null && !isElsewhere) {
@@ -77,7 +82,7 @@ export function Call({ current }: { current: CurrentItem }) {
         <div class="talk">
           {talk !== null && <Steps at={isOnLine ? "code" : "dial"} />}
           {talk}
-          <CallDetails current={current} />
+          {details}
         </div>
       }
     />
@@ -346,7 +351,7 @@ function Sheet({ line, unit }: { line: Line; unit: OpenSheet }) {
           {unit.certified && <Says what="again">{say.afterCertification}</Says>}
           {entry.trouble}
           {isSecond && item.matter.call !== undefined && !item.read && <SentPhotographs unit={unit.unit} />}
-          <CallDetails current={current} />
+          {line.details}
         </div>
       }
       task={isTyping ? typingTask : lockedTask}

@@ -1,20 +1,19 @@
 /** What is known about a call: colleagues' notes, the chair's progress, and tonight's history. */
 import { useEffect, useState } from "preact/hooks";
 import { time } from "../words/index.ts";
+import { Notes, type TypedNote } from "./call-notes.tsx";
+import { People } from "./chairs/contacts.tsx";
 import { stateOf } from "./chairs/state.ts";
 import { say as chairs } from "./chairs/words.ts";
-import type { CurrentItem } from "./current-item.ts";
 import { Pictures, useAlbum } from "./pictures.tsx";
-import { Problem } from "./problem.tsx";
-import { type ItemOfUnit, read } from "./session.ts";
+import { type Item, type ItemOfUnit, read } from "./session.ts";
 import { say } from "./words.ts";
 
-export function CallDetails({ current }: { current: CurrentItem }) {
-  const { item } = current;
+export function CallDetails({ item, note }: { item: Item; note: TypedNote }) {
   return (
     <div class="details">
-      {item.matter.listen === undefined && <Notes current={current} />}
-      {item.chair != null && <section><h2>{chairs.chair}</h2><p>{stateOf(item.chair)}</p></section>}
+      {item.matter.listen === undefined && <Notes item={item} note={note} />}
+      {item.chair != null && <section><h2>{chairs.chair}</h2><p>{stateOf(item.chair)}</p><People people={item.chair.people} /></section>}
       {item.unit !== null && <Tonight unit={item.unit} own={item.id} />}
     </div>
   );
@@ -44,25 +43,6 @@ function Tonight({ unit, own }: { unit: string; own: number }) {
       <ul class="plainly">
         {others.map((one) => <li key={one.id}>{time(new Date(one.came))} {say.cameAs[one.queue]}: {say.became(one.ended === null ? (one.by === null ? "waits" : "held") : typeof one.how === "string" ? one.how : "recorded", one.by ?? "")}</li>)}
       </ul>
-    </section>
-  );
-}
-
-function Notes({ current: { item, does } }: { current: CurrentItem }) {
-  const [text, setText] = useState("");
-  const [problem, setProblem] = useState<string | null>(null);
-  const add = async (): Promise<void> => {
-    if (text.trim() === "") return;
-    if ((await does({ add_note: { item: item.id, text } }, setProblem)) !== null) setText("");
-  };
-  return (
-    <section>
-      <h2>{say.notes}</h2>
-      {item.remarks.filter(({ text, question }) => text !== "" && question === null).map(({ by, text, at }) => <p key={`${at} ${text}`}>{by}{at !== null && ` ${time(new Date(at))}`}{by !== "" && ": "}{text}</p>)}
-      <form onSubmit={(event) => { event.preventDefault(); setProblem(null); void add(); }}>
-        <input data-notes="" aria-label={say.addNote} placeholder={say.addNote} autocomplete="off" value={text} onInput={({ currentTarget }) => setText(currentTarget.value)} />
-      </form>
-      <Problem text={problem} />
     </section>
   );
 }

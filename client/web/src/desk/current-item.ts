@@ -1,5 +1,5 @@
 /** The current item, and what its view can do with it. */
-import { useMemo, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { get, type SheetOfUnit } from "../api.ts";
 import { useRepeated } from "../repeated.ts";
 import { REFRESH_MS } from "./act-effect.ts";
@@ -9,7 +9,7 @@ import type { Act, Desk, Item } from "./session.ts";
 /** Sends an act. Null if it was refused. `tell` receives the reason; without it, the reason appears below the bar. */
 export type Does = (act: Act, tell?: (why: string) => void) => Promise<Desk | null>;
 
-/** Sends unsaved figures now, instead of after a pause. False if the nodes did not take them. */
+/** Sends what was typed and is not saved yet. False if the nodes did not take it. */
 export type KeepDraft = (tell?: (why: string) => void) => Promise<boolean>;
 
 export interface CurrentItem {
@@ -18,14 +18,22 @@ export interface CurrentItem {
   /** The person's key, if its signatures count. */
   own: SigningKey | null;
   does: Does;
-  /** Set while a sheet is open. `does` calls it before an act with which the item may leave this person. */
-  keepDraft: { current: KeepDraft | null };
+  /** `does` calls these before an act with which the item may leave this person. */
+  drafts: Set<KeepDraft>;
   /** Shows the code of the report with which the item has ended, below a sentence on how the chair gets it. */
   ended: (leaf: string, sentence: string) => void;
   /** Shows the outcome of an item that this person no longer has. */
   told: (sentence: string) => void;
   /** Whether the person has taken a call that rang, so that nobody has to be dialled. */
   hasRung: boolean;
+}
+
+/** Has `keep` called before the item leaves this person. */
+export function useDraft(drafts: CurrentItem["drafts"], keep: KeepDraft): void {
+  useLayoutEffect(() => {
+    drafts.add(keep);
+    return () => void drafts.delete(keep);
+  });
 }
 
 /** Whether somebody has entered or signed the item's figures. */

@@ -7,7 +7,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { SheetOfUnit } from "../api.ts";
 import { parseRules, type Rules, type Sheet } from "../caucus/rules.ts";
 import { Says } from "../frame.tsx";
-import type { CurrentItem, KeepDraft } from "./current-item.ts";
+import { type CurrentItem, type KeepDraft, useDraft } from "./current-item.ts";
 import { type Cells, sheetOf } from "./figures.ts";
 import { alsoSigned, type SigningKey } from "./keys.ts";
 import { agree, reportText } from "./notes.ts";
@@ -43,7 +43,7 @@ export interface Entry {
 
 /** `recorded` receives the leaf of a note that is on record, and whether other figures go on counting. */
 export function useEntry(
-  { item, own, does, keepDraft }: CurrentItem,
+  { item, own, does, drafts }: CurrentItem,
   unit: SheetOfUnit,
   recorded: (leaf: string, isRival: boolean) => void,
 ): Entry {
@@ -65,12 +65,7 @@ export function useEntry(
     if (typed.current === kept) setKept(true);
     return true;
   };
-  useLayoutEffect(() => {
-    keepDraft.current = keep;
-    return () => {
-      keepDraft.current = null;
-    };
-  });
+  useDraft(drafts, keep);
   useLayoutEffect(() => {
     if (isKept) return;
     keeping.current = setTimeout(() => void keep(() => undefined), KEPT_AFTER_MS);

@@ -81,7 +81,7 @@ function App() {
   const hasRung = useRef(false);
   const [title, setTitle] = useState("");
   const owner = useRef<Me | null>(null);
-  const keepDraft = useRef<KeepDraft | null>(null);
+  const drafts = useRef(new Set<KeepDraft>()).current;
 
   const take = (seen: Desk): void => {
     setSilence(null);
@@ -96,7 +96,7 @@ function App() {
   const does: Does = async (what, tell = setRefusal) => {
     touched.current = Date.now();
     if (!isInBackground(what)) { setRefusal(null); setOutcome(null); }
-    if (needsDraft(what) && (await keepDraft.current?.(tell)) === false) return null;
+    for (const keep of needsDraft(what) ? [...drafts] : []) if (!(await keep(tell))) return null;
     try {
       const seen = await act(what);
       if (what === "take_call" || seen.item === null) hasRung.current = what === "take_call";
@@ -159,7 +159,7 @@ function App() {
   const leave = (): void => void signOut().then(look).then((seen) => { owner.current = null; setLocked(false); choose(null); take(seen); });
   const counting = me.keys.some(({ vkey, in_force: counts }) => counts && vkey === own?.vkey) ? own : null;
   const current: CurrentItem | null = item === null ? null : {
-    desk, item, own: counting, does, keepDraft, ended: (leaf, sentence) => setCode({ code: codeOfHex(leaf), sentence }), hasRung: hasRung.current,
+    desk, item, own: counting, does, drafts, ended: (leaf, sentence) => setCode({ code: codeOfHex(leaf), sentence }), hasRung: hasRung.current,
     told: (sentence) => { setClosed(null); setOutcome(`${time(new Date())}: ${sentence}`); },
   };
   const asked = isAsked(location.search) && viewsOf(me).includes("sheets") ? "sheets" : null;

@@ -1,0 +1,62 @@
+/** The notes that people write about a call. */
+import { useState } from "preact/hooks";
+import { time } from "../words/index.ts";
+import { type CurrentItem, type KeepDraft, useDraft } from "./current-item.ts";
+import { Problem } from "./problem.tsx";
+import type { Item } from "./session.ts";
+import { say } from "./words.ts";
+
+export interface TypedNote {
+  text: string;
+  setText: (text: string) => void;
+  save: KeepDraft;
+}
+
+export const notesOf = ({ remarks }: Item): Item["remarks"] =>
+  remarks.filter(({ text, question }) => text !== "" && question === null);
+
+/** The note that is being typed. It outlasts the screens of its call, and is saved before the call is left. */
+export function useNote({ item, does, drafts }: CurrentItem): TypedNote {
+  const [text, setText] = useState("");
+  const save: KeepDraft = async (tell) => {
+    if (text.trim() === "") return true;
+    if ((await does({ add_note: { item: item.id, text } }, tell)) === null) return false;
+    setText((now) => (now.startsWith(text) ? now.slice(text.length) : now));
+    return true;
+  };
+  useDraft(drafts, save);
+  return { text, setText, save };
+}
+
+export function Notes({ item, note }: { item: Item; note: TypedNote }) {
+  const [problem, setProblem] = useState<string | null>(null);
+  const submit = (event: Event): void => {
+    event.preventDefault();
+    setProblem(null);
+    void note.save(setProblem);
+  };
+  return (
+    <section>
+      <h2>{say.notes}</h2>
+      {notesOf(item).map(({ by, text, at }) => (
+        <p key={`${at} ${text}`}>
+          {by}
+          {at !== null && ` ${time(new Date(at))}`}
+          {by !== "" && ": "}
+          {text}
+        </p>
+      ))}
+      <form onSubmit={submit}>
+        <input
+          data-notes=""
+          aria-label={say.addNote}
+          placeholder={say.addNote}
+          autocomplete="off"
+          value={note.text}
+          onInput={({ currentTarget }) => note.setText(currentTarget.value)}
+        />
+      </form>
+      <Problem text={problem} />
+    </section>
+  );
+}
