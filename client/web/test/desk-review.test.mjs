@@ -476,3 +476,35 @@ test("a call starts from the figures that reviewers have corrected meanwhile", a
   await people.press("Control+z");
   assert.equal(Number(await people.inputValue()), attendees + 2);
 });
+
+test("the figures of a chair without a code reach the reviewers through a supervisor", async () => {
+  const { name, attendees } = (await unitSeen(own)).result;
+  const said = `${attendees + 1} people were present`;
+  const ana = await sitDown(browser, desks.operators[0], "desk 1");
+  await button(ana, say.takeCall).click();
+  await ana.getByLabel(say.addNote).fill(said);
+  await button(ana, say.placeFirst).click();
+  await ana.getByPlaceholder(say.findPrecinct).fill(own);
+  await ana.keyboard.press("Enter");
+  await button(ana, say.codeLater).waitFor();
+  await leave(ana, say.supervisor);
+
+  const sam = await sitDown(browser, desks.supervisor, "desk 9");
+  await button(sam, `${say.room.open} ${name}`).click();
+  await sam.locator(".details").getByText(said).waitFor();
+  await hold(sam, "desk-referral");
+  await button(sam, say.referral.send).click();
+  await sam.getByText(say.referral.waits(name)).waitFor();
+
+  const rita = await reviewer(0);
+  await button(rita, name).click();
+  await rita.getByText(said).waitFor();
+  assert.equal(await rita.getByText(/Also open.*call/).count(), 0);
+  await hold(rita, "desk-referred");
+  await proposePeople(rita, attendees + 1);
+
+  await next(sam, "review");
+  await sam.getByLabel(say.referral.question).waitFor();
+  assert.equal(await button(sam, say.agree).or(button(sam, say.nothingToCorrect)).count(), 0);
+  await hold(sam, "desk-review-supervisor");
+});

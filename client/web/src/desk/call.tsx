@@ -14,7 +14,7 @@ import { useNote } from "./call-notes.tsx";
 import { Asking, Done, ReadBack, Steps } from "./call-steps.tsx";
 import { CallDetails, SentPhotographs } from "./caller.tsx";
 import { Questions } from "./chairs/contacts.tsx";
-import { type CurrentItem, numbersOf, type OpenSheet, useElsewhere, useUnit } from "./current-item.ts";
+import { type CurrentItem, hasSignature, numbersOf, type OpenSheet, useElsewhere, useUnit } from "./current-item.ts";
 import { Dial } from "./dial.tsx";
 import { Differences } from "./differences.tsx";
 import { CallLater, Ends, WrongPrecinct } from "./ends.tsx";
@@ -26,6 +26,7 @@ import { signed } from "./keys.ts";
 import { figuresOf, reportText, supersededBy } from "./notes.ts";
 import { FindPlace } from "./place.tsx";
 import { askedIn, Question } from "./questions.tsx";
+import { Referral } from "./review/referral.tsx";
 import { BeforeSigning, SignButton } from "./sign-button.tsx";
 import { Keys, Station } from "./station.tsx";
 import { AskCode } from "./telephone-code.tsx";
@@ -218,6 +219,8 @@ function Sheet({ line, unit }: { line: Line; unit: OpenSheet }) {
       )}
     </>
   );
+  const mayRefer =
+    desk.me?.role === "supervisor" && unit.head !== null && !hasSignature(item) && (step === "dial" || step === "code");
   const talks = {
     dial: () => <Greeting line={line} isFirst={!isSecond} />,
     code: () => (
@@ -348,6 +351,7 @@ function Sheet({ line, unit }: { line: Line; unit: OpenSheet }) {
           />
           <Questions current={current} />
           {talks[step]()}
+          {mayRefer && <Referral current={current} place={unit} />}
           {unit.certified && <Says what="again">{say.afterCertification}</Says>}
           {entry.trouble}
           {isSecond && item.matter.call !== undefined && !item.read && <SentPhotographs unit={unit.unit} />}

@@ -35,7 +35,7 @@ async function check(typed: string, unit: string | null): Promise<Checked> {
 }
 
 /** `name` is the name of the precinct, if it is known. */
-export function AskCode({ current: { item, does }, name, later, laterLabel }: { current: CurrentItem; name: string | null; later: () => void; laterLabel: string }) {
+export function AskCode({ current: { desk, item, does }, name, later, laterLabel }: { current: CurrentItem; name: string | null; later: () => void; laterLabel: string }) {
   const [typed, setTyped] = useState("");
   const [checked, setChecked] = useState<Checked>("more");
   const [problem, setProblem] = useState<string | null>(null);
@@ -80,7 +80,7 @@ export function AskCode({ current: { item, does }, name, later, laterLabel }: { 
         <button type="submit">{say.goOn}</button>
         <button class="plain" type="button" onClick={later}>{laterLabel}</button>
       </div>
-      <p class="soft">{say.noCode}</p>
+      <p class="soft">{say.noCode} {desk.me?.role !== "supervisor" && say.noCodeNote}</p>
     </form>
   );
 }

@@ -30,7 +30,10 @@ function stateOf(item: OpenItem | undefined, me: Desk["me"]): ListedReview["stat
   return item.read_by.length === 0 ? "left" : item.read_by.includes(me?.number ?? 0) ? "own" : "second";
 }
 
-/** Decisions that need a second signature come first, then the largest effects. What this desk has left comes last. */
+/**
+ * Decisions that need a second signature come first, then reviews that people have asked for, then the largest effects.
+ * What this desk has left comes last.
+ */
 async function listed({ me }: Desk): Promise<ListedReview[]> {
   const [{ contests }, items] = await Promise.all([
     get<Outlook>("/v1/outlook?question=held"),
@@ -40,7 +43,7 @@ async function listed({ me }: Desk): Promise<ListedReview[]> {
   const others = items.flatMap(({ unit, name }) =>
     unit === null || held.some((one) => one.unit === unit) ? [] : [{ unit, name: name ?? unit, effect: null }],
   );
-  const all = [...held, ...others].map(({ unit, name, effect }) => ({
+  const all = [...others, ...held].map(({ unit, name, effect }) => ({
     unit,
     name,
     effect,

@@ -10,7 +10,7 @@ import { words } from "../../words/index.ts";
 import { REFRESH_MS, textIn } from "../act-effect.ts";
 import { basedOn, basisOf, isBasedOn } from "../basis.ts";
 import { ActButton } from "../button.tsx";
-import { type CurrentItem, useUnit } from "../current-item.ts";
+import { type CurrentItem, hasSignature, useUnit } from "../current-item.ts";
 import { Ends, Remarks } from "../ends.tsx";
 import { type Cells, changesOf, figuresOn, sheetOf, UNREAD, unfinished } from "../figures.ts";
 import { Grid } from "../grid.tsx";
@@ -25,8 +25,10 @@ import { Station } from "../station.tsx";
 import { useUndo } from "../undo.ts";
 import { say } from "../words.ts";
 import { brokenRules, byRules } from "./checks.ts";
+import { Comments } from "./comments.tsx";
 import { passedOver } from "./list.tsx";
 import { differencesIn, isDisputed, Records, recordsOf, type SheetRecord } from "./records.tsx";
+import { Referral } from "./referral.tsx";
 import { Signing } from "./signing.tsx";
 
 /** The unit under review, and what both reviewers' screens do with it. */
@@ -137,6 +139,7 @@ export function Review({ current }: { current: CurrentItem }) {
                 <Problem key={basisOf(unit)} what="again" text={say.newFigures} />
               )}
               <Remarks item={item} />
+              <Comments unit={place.unit} />
               {decision}
               <Problem text={problem} />
             </div>
@@ -159,11 +162,49 @@ export function Review({ current }: { current: CurrentItem }) {
     );
   };
   const reviewed: Reviewed = { current, unit, place, rules, records, report, isCurrent, settle, tell, screen };
+  if (desk.me?.role === "supervisor") return <Supervise reviewed={reviewed} />;
   return note === null ? (
     <Decide key={unit.figures_leaf} reviewed={reviewed} />
   ) : (
     <Second key={unit.figures_leaf} reviewed={reviewed} note={note} />
   );
+}
+
+function Findings({ unit }: { unit: Unit }) {
+  const open = openFindingsOf(unit);
+  return open.length === 0 ? null : (
+    <div class="again">
+      <b>! {say.whyInReview}</b>
+      <ul>
+        {open.map((sentence) => (
+          <li key={sentence}>{sentence}</li>
+        ))}
+      </ul>
+    </div>
+  );
+}
+
+/** Ends a review that somebody has opened although the ledger asks for none. */
+const CloseReview = ({ current: { item, does }, unit }: Pick<Reviewed, "current" | "unit">) =>
+  unit.result.standing === "held" || hasSignature(item) ? null : (
+    <ActButton does={does} act={{ end: { item: item.id, ending: "settled" } }}>
+      {say.nothingToCorrect}
+    </ActButton>
+  );
+
+function Supervise({ reviewed: { current, unit, place, rules, records, report, screen } }: { reviewed: Reviewed }) {
+  const panel = (
+    <>
+      <Findings unit={unit} />
+      <Records rules={rules} records={records} take={null} />
+      {hasSignature(current.item) && <p>{say.waitsForReviewer}</p>}
+      <Referral current={current} place={place} />
+      <div class="row">
+        <CloseReview current={current} unit={unit} />
+      </div>
+    </>
+  );
+  return <>{screen(report, null, panel)}</>;
 }
 
 /** What speaks against these figures in the unit's records, although it breaks no rule. */
@@ -306,16 +347,7 @@ function Decide({ reviewed }: { reviewed: Reviewed }) {
   const panel =
     decision === null ? (
       <>
-        {open.length > 0 && (
-          <div class="again">
-            <b>! {say.whyInReview}</b>
-            <ul>
-              {open.map((sentence) => (
-                <li key={sentence}>{sentence}</li>
-              ))}
-            </ul>
-          </div>
-        )}
+        <Findings unit={unit} />
         <Records rules={rules} records={records} take={(leaf) => choose({ take: leaf })} />
         <div class="row">
           <button type="button" data-next="" onClick={() => choose("correct")}>
@@ -332,11 +364,7 @@ function Decide({ reviewed }: { reviewed: Reviewed }) {
           <button class="second" type="button" onClick={() => choose("hold")}>
             {say.hold}
           </button>
-          {unit.result.standing !== "held" && (
-            <ActButton does={does} act={{ end: { item: item.id, ending: "settled" } }}>
-              {say.nothingToCorrect}
-            </ActButton>
-          )}
+          <CloseReview current={reviewed.current} unit={unit} />
         </div>
       </>
     ) : decision === "ask" ? (

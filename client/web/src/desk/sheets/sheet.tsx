@@ -39,7 +39,7 @@ export function Sheet({ unit: id, desk, does, close }: { unit: string; desk: Des
       {open.map((sentence) => <Says key={sentence} what="again">{sentence}</Says>)}
       {notes.items.map((item) => <p key={item.id}><Open item={item} desk={desk} people={notes.people} does={does} /></p>)}
       {open.length === 0 && !isHeld && notes.items.length === 0 && <p>{say.sheets.nothingOpen}</p>}
-      {reviews && figures !== undefined && <ActButton does={does} act={{ review: { unit: id } }}>{isHeld ? say.sheets.review : say.sheets.correct}</ActButton>}
+      {reviews && figures !== undefined && <ActButton does={does} act={{ review: { unit: id } }}>{desk.me?.role === "supervisor" ? say.referral.open : isHeld ? say.sheets.review : say.sheets.correct}</ActButton>}
       {figures !== undefined && place !== null && <Figures place={place} cells={figures} />}
       <h3>{say.sheets.comments}</h3>
       {notes.comments.map(({ by, at, text }) => <p key={at}><strong>{by}</strong> <small>{time(new Date(at))}</small><br />{text}</p>)}
