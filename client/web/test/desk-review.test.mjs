@@ -508,3 +508,13 @@ test("the figures of a chair without a code reach the reviewers through a superv
   assert.equal(await button(sam, say.agree).or(button(sam, say.nothingToCorrect)).count(), 0);
   await hold(sam, "desk-review-supervisor");
 });
+
+test("a publisher is told of a correction that waits for its second signature", async () => {
+  const rita = await reviewer(0);
+  await openSheet(rita, own);
+  await proposePeople(rita, (await unitSeen(own)).result.attendees + 1);
+  const paula = await sitDown(browser, desks.publishers[0], "desk 7");
+  await paula.getByLabel(publish.kinds.close).check();
+  await paula.getByText(`${publish.open.decisions}: 1.`).waitFor();
+  await hold(paula, "desk-close-waiting");
+});

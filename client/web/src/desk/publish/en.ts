@@ -29,6 +29,7 @@ export const en = {
     missing: "Precincts that have not reported",
     unpublished: "Included, but not published",
     review: "Under review",
+    decisions: "Decisions that wait for a second reviewer",
     calls: "Open calls",
     photos: "Photographs that are not typed yet",
   },

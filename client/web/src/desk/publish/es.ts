@@ -31,6 +31,7 @@ export const es: PublishWords = {
     missing: "Precintos sin reporte",
     unpublished: "Incluidos, pero no publicados",
     review: "En revisión",
+    decisions: "Decisiones que esperan al segundo revisor",
     calls: "Llamadas pendientes",
     photos: "Fotos sin transcribir",
   },

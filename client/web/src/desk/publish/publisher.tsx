@@ -5,10 +5,11 @@ import { get, type SheetOfUnit } from "../../api.ts";
 import type { Area, Totals } from "../../board/documents.ts";
 import { count } from "../../board/numbers.ts";
 import { Says } from "../../frame.tsx";
-import type { Effect } from "../act-effect.ts";
+import { useRepeated } from "../../repeated.ts";
+import { type Effect, REFRESH_MS } from "../act-effect.ts";
 import type { Does } from "../current-item.ts";
 import type { SigningKey } from "../keys.ts";
-import type { Desk, Queue } from "../session.ts";
+import { type Desk, type OpenItem, type Queue, read } from "../session.ts";
 import type { Kind, Scope } from "./act.ts";
 import { namesOf } from "./effect.tsx";
 import { say } from "./words.ts";
@@ -44,7 +45,7 @@ export function sentenceOf(kind: Kind, name: string, effect: Effect | null, name
 }
 
 /** Counts missing and unpublished precincts, reviews, calls and photographs, in sentences. */
-function unfinished({ queues }: Desk, effect: Effect): string {
+function unfinished({ queues }: Desk, effect: Effect, reviews: readonly OpenItem[]): string {
   const { units = 0, reported = 0, published = 0, under_review: review = 0 } = effect.before ?? {};
   const openIn = (name: Queue): number => {
     const { waiting = 0, held = 0 } = queues.find(({ queue }) => queue === name) ?? {};
@@ -53,7 +54,9 @@ function unfinished({ queues }: Desk, effect: Effect): string {
   const open: [string, number][] = [
     [say.open.missing, units - reported],
     [say.open.unpublished, reported - published],
-    [say.open.review, review],
+    // The queue also has the reviews that people have asked for.
+    [say.open.review, Math.max(review, openIn("review"))],
+    [say.open.decisions, reviews.filter(({ read_by: signers }) => signers.length > 0).length],
     [say.open.calls, openIn("calls")],
     [say.open.photos, openIn("photos")],
   ];
@@ -67,7 +70,10 @@ export function useUnfinished(
   effect: Effect | null,
 ): { isConfirmed: boolean; field: ComponentChildren } {
   const [confirmed, setConfirmed] = useState("");
-  const open = effect === null ? "" : unfinished(desk, effect);
+  const [reviews, setReviews] = useState<readonly OpenItem[] | null>(null);
+  useRepeated(() => void read<OpenItem[]>("/v1/headquarters/reviews").then(setReviews, () => undefined), REFRESH_MS);
+  if (reviews === null) return { isConfirmed: kind !== "certify", field: null };
+  const open = effect === null ? "" : unfinished(desk, effect, reviews);
   if (open === "" || kind !== "certify")
     return { isConfirmed: true, field: open !== "" && kind === "close" && <Says what="again">{open}</Says> };
   const isConfirmed = confirmed === open;
