@@ -3,9 +3,22 @@ import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { hold, launch, open } from "./browser.mjs";
 import { chair } from "./chair-words.mjs";
-import { button, emptyQueue, enter, leave, next, say, signIn as sitDown, takeCall, unitOf } from "./desks.mjs";
+import {
+  button,
+  emptyQueue,
+  enter,
+  figuresOf,
+  leave,
+  next,
+  read,
+  say,
+  signIn as sitDown,
+  takeCall,
+  unitOf,
+} from "./desks.mjs";
 import { cluster, kept, unit as own, isolatedTest as test, usePrecinct } from "./fixture.mjs";
 import { load } from "./load.mjs";
+import { Person } from "./person.mjs";
 import { en, fill } from "./sheet.mjs";
 
 const { publish } = await load('export { en as publish } from "./desk/publish/en.ts";');
@@ -82,6 +95,16 @@ async function proposePeople(page, people) {
   await button(page, say.correct).click();
   await page.getByLabel(say.people, { exact: true }).fill(String(people));
   await propose(page);
+}
+
+async function correctPeople([rita, ruth], unit, people) {
+  await openSheet(rita, unit);
+  await proposePeople(rita, people);
+  await openSheet(ruth, unit);
+  await tickAll(ruth);
+  await button(ruth, say.agree).click();
+  await ruth.locator(".grid").waitFor({ state: "detached" });
+  await cluster.settle();
 }
 
 async function returnOvertaken(page) {
@@ -445,15 +468,7 @@ test("a chair is told whether reviewers have decided about a call that does not 
 test("a call starts from the figures that reviewers have corrected meanwhile", async () => {
   const [rita, ruth] = await Promise.all([0, 1].map(reviewer));
   const { attendees } = (await unitSeen(own)).result;
-  const correctTo = async (people) => {
-    await openSheet(rita, own);
-    await proposePeople(rita, people);
-    await openSheet(ruth, own);
-    await tickAll(ruth);
-    await button(ruth, say.agree).click();
-    await ruth.locator(".grid").waitFor({ state: "detached" });
-    await cluster.settle();
-  };
+  const correctTo = (people) => correctPeople([rita, ruth], own, people);
   const ana = await sitDown(browser, desks.operators[0], "desk 1");
   const peopleOffered = async () => {
     await button(ana, say.changesSome).click();
@@ -517,4 +532,15 @@ test("a publisher is told of a correction that waits for its second signature", 
   await paula.getByLabel(publish.kinds.close).check();
   await paula.getByText(`${publish.open.decisions}: 1.`).waitFor();
   await hold(paula, "desk-close-waiting");
+});
+
+test("a typed photograph is not said to equal figures that were corrected meanwhile", async () => {
+  const ana = await sitDown(browser, desks.operators[0], "desk 1");
+  await next(ana, "photos");
+  const unit = await unitOf(ana);
+  await read(new Person(ana), await figuresOf(unit));
+  await ana.getByText(say.agreesWithReport).waitFor();
+  await correctPeople(await Promise.all([0, 1].map(reviewer)), unit, (await unitSeen(unit)).result.attendees + 1);
+  await ana.getByText(say.photoOvertaken).waitFor();
+  await hold(ana, "desk-photo-overtaken");
 });

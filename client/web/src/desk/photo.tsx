@@ -1,12 +1,11 @@
 /** Photographs of a sheet. Two people enter the figures. Neither sees the other's before both have finished. */
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import type { SheetOfUnit } from "../api.ts";
 import { Says } from "../frame.tsx";
 import { type Reported, useReported } from "../report/reported.ts";
 import { time } from "../words/index.ts";
 import { ActButton } from "./button.tsx";
-import { type CurrentItem, useElsewhere, useUnit } from "./current-item.ts";
+import { type CurrentItem, type OpenSheet, useElsewhere, useUnit } from "./current-item.ts";
 import { Differences } from "./differences.tsx";
 import { Ends, Remarks, WrongPrecinct } from "./ends.tsx";
 import { useEntry } from "./entry.tsx";
@@ -105,7 +104,7 @@ function Read({
   screen,
 }: {
   current: CurrentItem;
-  unit: SheetOfUnit;
+  unit: OpenSheet;
   reported: Reported | null;
   album: Album;
   screen: Screen;
@@ -254,7 +253,7 @@ function Read({
           ),
           footer: isSigning ? (
             <>
-              <BeforeSigning>{outcome}</BeforeSigning>
+              <BeforeSigning>{unit.isOvertaken && !entry.isSent ? say.photoOvertaken : outcome}</BeforeSigning>
               <SignButton sign={sign}>{say.signAndSend}</SignButton>
               <button class="second" type="button" onClick={() => retype()}>
                 {say.changeFigure}
