@@ -298,8 +298,8 @@ export const es: DeskWords = {
   otherSheets: "Esta imagen muestra varias hojas, y una ya tiene su entrada. Busque el precinto de otra.",
   turnLeft: "Izquierda", turnRight: "Derecha", zoom: "Ampliar", whole: "Entera",
 
-  reviewLede: "Primero las decisiones que necesitan una segunda firma; después, el mayor efecto sobre la ventaja. Lo que usted dejó va al final.",
-  reviewStates: { second: "necesita una segunda firma", open: "", left: "un revisor la dejó", own: "espera a otro revisor", chair: "espera la respuesta del presidente", supervisor: "espera a un supervisor", taken: "alguien la tiene" },
+  reviewLede: "Primero las decisiones que necesitan una segunda firma; después, las revisiones pedidas y el mayor efecto sobre la ventaja. Lo que usted dejó va al final.",
+  reviewStates: { second: "necesita una segunda firma", open: "", left: "un colega la pasó", own: "espera a otro revisor", chair: "espera la respuesta del presidente", supervisor: "espera a un supervisor", taken: "alguien la tiene" },
   effect: (size) => (size.includes(".") ? `hasta ${Number(size).toFixed(1)} delegados estatales` : `hasta ${size} votos`),
   whyInReview: "Por qué está en revisión",
   correctHint: "Todavía no cambió ninguna cifra.",
