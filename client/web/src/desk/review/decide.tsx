@@ -1,0 +1,214 @@
+import { useEffect, useMemo, useState } from "preact/hooks";
+import type { Unit } from "../../api.ts";
+import { withFittingTies } from "../../caucus/award.ts";
+import { openFindingsOf } from "../../findings.ts";
+import { basedOn, basisOf } from "../basis.ts";
+import { ActButton } from "../button.tsx";
+import { hasSignature } from "../current-item.ts";
+import type { Cells } from "../figures.ts";
+import { signed } from "../keys.ts";
+import { type Decision, evidence, plain, recanvassText, reviewText } from "../notes.ts";
+import { inTab } from "../remembered.ts";
+import { useUndo } from "../undo.ts";
+import { say } from "../words.ts";
+import { passedOver } from "./list.tsx";
+import { differencesIn, Records } from "./records.tsx";
+import { Referral } from "./referral.tsx";
+import { checked, type Reviewed, sheetIn } from "./reviewed.ts";
+import { Signing } from "./signing.tsx";
+
+function Findings({ unit }: { unit: Unit }) {
+  const open = openFindingsOf(unit);
+  return open.length === 0 ? null : (
+    <div class="again">
+      <b>! {say.whyInReview}</b>
+      <ul>
+        {open.map((sentence) => (
+          <li key={sentence}>{sentence}</li>
+        ))}
+      </ul>
+    </div>
+  );
+}
+
+/** Ends a review that somebody has opened although the ledger asks for none. */
+const CloseReview = ({ current: { item, does }, unit }: Pick<Reviewed, "current" | "unit">) =>
+  unit.result.standing === "held" || hasSignature(item) ? null : (
+    <ActButton does={does} act={{ end: { item: item.id, ending: "settled" } }}>
+      {say.nothingToCorrect}
+    </ActButton>
+  );
+
+export function Supervise({
+  reviewed: { current, unit, place, rules, records, report, screen },
+}: {
+  reviewed: Reviewed;
+}) {
+  const panel = (
+    <>
+      <Findings unit={unit} />
+      <Records rules={rules} records={records} take={null} />
+      {hasSignature(current.item) && <p>{say.waitsForReviewer}</p>}
+      <Referral current={current} place={place} />
+      <div class="row">
+        <CloseReview current={current} unit={unit} />
+      </div>
+    </>
+  );
+  return <>{screen(report, null, panel)}</>;
+}
+
+/** An unsigned correction, which outlasts a reload. `of` names the person, the item and the figures that it corrects. */
+interface Draft {
+  of: string;
+  corrected: Cells;
+  reason: string;
+}
+
+export function Decide({ reviewed }: { reviewed: Reviewed }) {
+  const {
+    current: { item, own, does, desk, told },
+    unit,
+    place,
+    rules,
+    records,
+    report,
+    settle,
+    tell,
+    screen,
+  } = reviewed;
+  const of = `${desk.me?.number} ${item.id} ${unit.figures_leaf}`;
+  const kept = JSON.parse(inTab.read("review") ?? "null") as Draft | null;
+  const draft = kept?.of === of ? kept : null;
+  const [decision, setDecision] = useState<Decision | "correct" | null>(draft === null ? null : "correct");
+  const [corrected, setCorrected] = useState<Cells>(draft?.corrected ?? report.figures);
+  const [reason, setReason] = useState(draft?.reason ?? "");
+  useEffect(
+    () => inTab.write("review", JSON.stringify(decision === "correct" ? { of, corrected, reason } : null)),
+    [decision, corrected, reason],
+  );
+  const remember = useUndo(setCorrected, decision);
+  const correct = (cells: Cells): void => {
+    remember(corrected, cells);
+    setCorrected(cells);
+  };
+  const kind = decision === null ? "" : typeof decision === "string" ? decision : "take";
+  const taken = typeof decision === "object" ? records.find(({ leaf }) => leaf === decision?.take) : undefined;
+  const shown = decision === "correct" ? { figures: corrected, note: report.note } : (taken ?? report);
+  const checks = checked(reviewed, kind, shown);
+  const textWith = (why: string): string | null => {
+    if (decision === "correct")
+      return checks.changes.length === 0
+        ? null
+        : recanvassText(
+            place,
+            rules,
+            withFittingTies(rules, sheetIn(reviewed, shown)),
+            evidence(item.matter.review?.images ?? []),
+            why,
+          );
+    const codes =
+      decision === "accept" ? unit.findings.filter(({ state }) => state === "open").map(({ code }) => code) : [];
+    return decision === null ? null : reviewText(unit, desk.genesis, decision, codes, why);
+  };
+  const preview = useMemo(() => textWith("preview"), [decision, corrected]);
+  const choose = (chosen: typeof decision): void => {
+    tell(null);
+    setDecision(chosen);
+    setCorrected(report.figures);
+    setReason(chosen === "ask" ? (differencesIn(rules, records)[0] ?? "") : "");
+  };
+  const needsTwo = decision === "correct" || unit.result.released;
+  const sign = async (): Promise<void> => {
+    const text = textWith(reason);
+    tell(own === null ? say.keyWaits : plain(reason) === "" ? say.reasonMissing : null);
+    if (plain(reason) === "") return document.getElementById("reason")?.focus();
+    if (own === null || text === null) return;
+    const note = await signed(basedOn(unit, text), own);
+    if (!needsTwo) return settle(note);
+    if (!(await reviewed.isCurrent())) return;
+    if ((await does({ countersign: { item: item.id, note } }, tell)) === null) return;
+    inTab.forget("review");
+    // If the second reviewer rejects it, it returns to its place in this desk's list.
+    passedOver.delete(item.unit);
+    told(say.waitsForReviewer);
+  };
+  const ask = async (): Promise<void> => {
+    if (reason.trim() === "") return tell(say.questionMissing);
+    if ((await does({ ask: { item: item.id, question: reason, cells: [], waits: true } }, tell)) !== null)
+      told(say.chairAsked(""));
+  };
+
+  const field = (
+    <p>
+      <label for="reason">{decision === "ask" ? say.question : say.reason}</label>
+      <input
+        id="reason"
+        autocomplete="off"
+        maxLength={200}
+        value={reason}
+        onInput={({ currentTarget }) => setReason(currentTarget.value)}
+      />
+    </p>
+  );
+  const back = (
+    <button class="second" type="button" onClick={() => choose(null)}>
+      {say.cancel}
+    </button>
+  );
+  const open = openFindingsOf(unit);
+  const panel =
+    decision === null ? (
+      <>
+        <Findings unit={unit} />
+        <Records rules={rules} records={records} take={(leaf) => choose({ take: leaf })} />
+        <div class="row">
+          <button type="button" data-next="" onClick={() => choose("correct")}>
+            {say.correct}
+          </button>
+          {open.length > 0 && (
+            <button class="second" type="button" onClick={() => choose("accept")}>
+              {say.accept}
+            </button>
+          )}
+          <button class="second" type="button" onClick={() => choose("ask")}>
+            {say.ask}
+          </button>
+          <button class="second" type="button" onClick={() => choose("hold")}>
+            {say.hold}
+          </button>
+          <CloseReview current={reviewed.current} unit={unit} />
+        </div>
+      </>
+    ) : decision === "ask" ? (
+      <>
+        {field}
+        <div class="row">
+          <button type="button" onClick={() => void ask()}>
+            {say.ask}
+          </button>
+          {back}
+        </div>
+      </>
+    ) : (
+      <>
+        <h2>
+          {say.decisions[kind]} {taken !== undefined && say.records[taken.kind]}
+        </h2>
+        {preview === null && checks.refusal === null && <p>{say.correctHint}</p>}
+        <Records rules={rules} records={records} take={null} />
+        <Signing
+          key={basisOf(unit)}
+          {...checks}
+          findings={preview === null ? [] : checks.findings}
+          text={preview}
+          label={needsTwo ? say.propose : say.signAndRecord}
+          sign={sign}
+          other={back}
+        >
+          {field}
+        </Signing>
+      </>
+    );
+  return <>{screen(shown, decision === "correct" ? correct : null, panel)}</>;
+}

@@ -1,0 +1,89 @@
+import { useState } from "preact/hooks";
+import { hexOf } from "../../api.ts";
+import { textIn } from "../act-effect.ts";
+import { isBasedOn } from "../basis.ts";
+import { alsoSigned } from "../keys.ts";
+import { figuresOf } from "../notes.ts";
+import { Problem } from "../problem.tsx";
+import { say } from "../words.ts";
+import { Records } from "./records.tsx";
+import { checked, type Reviewed } from "./reviewed.ts";
+import { Signing } from "./signing.tsx";
+
+export function Second({ reviewed, note }: { reviewed: Reviewed; note: string }) {
+  const {
+    current: { item, own, does, told },
+    rules,
+    records,
+    report,
+    settle,
+    tell,
+    screen,
+  } = reviewed;
+  const [why, setWhy] = useState<string | null>(null);
+  const lineOf = (name: string): string | undefined => new RegExp(`^${name} (.*)$`, "m").exec(note)?.[1];
+  const decision = lineOf("decision") ?? "correct";
+  const taken = records.find(({ leaf }) => leaf === hexOf(lineOf("takes") ?? ""));
+  const shown = decision === "correct" ? { figures: figuresOf(note), note } : (taken ?? report);
+  const disagree = async (): Promise<void> => {
+    if (why === null || why.trim() === "") return tell(say.reasonMissing);
+    if ((await does({ disagree: { item: item.id, why } }, tell)) !== null) told(say.disagreed);
+  };
+  const sign = async (): Promise<void> => (own === null ? tell(say.keyWaits) : settle(await alsoSigned(note, own)));
+  const panel = (
+    <>
+      <p class="soft">{say.countersign}</p>
+      <h2 tabIndex={-1} data-next="">
+        {say.decisions[decision] ?? decision} {taken !== undefined && say.records[taken.kind]}
+      </h2>
+      <p>
+        <q>{lineOf("reason")}</q>
+      </p>
+      <Records rules={rules} records={records} take={null} />
+      {item.read ? (
+        <p>{say.waitsForReviewer}</p>
+      ) : why === null && !isBasedOn(reviewed.unit, note) ? (
+        <>
+          <Problem what="again" text={say.overtaken} />
+          <button type="button" onClick={() => setWhy(say.overtakenReason)}>
+            {say.decideAgain}
+          </button>
+        </>
+      ) : why === null ? (
+        <Signing
+          {...checked(reviewed, decision, shown)}
+          text={textIn(note)}
+          label={say.agree}
+          sign={sign}
+          other={
+            <button class="second" type="button" onClick={() => setWhy("")}>
+              {say.disagree}
+            </button>
+          }
+        />
+      ) : (
+        <>
+          <p>
+            <label for="why">{say.whyNot}</label>
+            <input
+              id="why"
+              autocomplete="off"
+              maxLength={200}
+              value={why}
+              onInput={({ currentTarget }) => setWhy(currentTarget.value)}
+            />
+          </p>
+          <div class="row">
+            <button type="button" onClick={() => void disagree()}>
+              {say.reject}
+            </button>
+            <button class="second" type="button" onClick={() => setWhy(null)}>
+              {say.cancel}
+            </button>
+          </div>
+        </>
+      )}
+    </>
+  );
+  return <>{screen(shown, null, panel)}</>;
+}
