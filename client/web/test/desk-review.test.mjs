@@ -501,22 +501,32 @@ test("the figures of a chair without a code reach the reviewers through a superv
   await button(ana, say.placeFirst).click();
   await ana.getByPlaceholder(say.findPrecinct).fill(own);
   await ana.keyboard.press("Enter");
-  await button(ana, say.codeLater).waitFor();
+  await button(ana, say.codeLater).click();
+  await button(ana, say.changesSome).click();
+  await ana.getByLabel(say.people, { exact: true }).fill(String(attendees + 1));
   await leave(ana, say.supervisor);
 
   const sam = await sitDown(browser, desks.supervisor, "desk 9");
   await button(sam, `${say.room.open} ${name}`).click();
   await sam.locator(".details").getByText(said).waitFor();
+  const rita = await reviewer(0);
+  await openSheet(rita, own);
+  await button(rita, say.correct).waitFor();
+  await button(sam, say.referral.send).click();
+  await sam.getByText(/Your request was not passed on/).waitFor();
   await hold(sam, "desk-referral");
+  await proposePeople(rita, attendees + 2);
   await button(sam, say.referral.send).click();
   await sam.getByText(say.referral.waits(name)).waitFor();
 
-  const rita = await reviewer(0);
-  await button(rita, name).click();
-  await rita.getByText(said).waitFor();
-  assert.equal(await rita.getByText(/Also open.*call/).count(), 0);
-  await hold(rita, "desk-referred");
-  await proposePeople(rita, attendees + 1);
+  const ruth = await reviewer(1);
+  await button(ruth, name).click();
+  await ruth.getByLabel(say.referral.ends(`${said}; ${say.changed(say.people, attendees, attendees + 1)}`)).waitFor();
+  assert.equal(await ruth.locator(".wait", { hasText: said }).count(), 1);
+  assert.equal(await ruth.getByText(/Also open.*call/).count(), 0);
+  await hold(ruth, "desk-referred");
+  await leave(ruth, say.laterPhoto);
+  await ruth.getByText(say.left).waitFor();
 
   await next(sam, "review");
   await sam.getByLabel(say.referral.question).waitFor();

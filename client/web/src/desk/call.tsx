@@ -104,6 +104,8 @@ function Greeting({ line: { current, answered }, isFirst }: { line: Line; isFirs
   );
 }
 
+const inWords = ({ label, was, is }: ReturnType<typeof changesOf>[number]): string => say.changed(label, was, is);
+
 /** What the operator has done on this screen. The rest of a call's state is with the nodes. */
 type Progress = "new" | "typing" | "typed" | "compared" | "settled";
 
@@ -203,7 +205,7 @@ function Sheet({ line, unit }: { line: Line; unit: OpenSheet }) {
     if (isOvertaken) return entry.isSent ? null : say.callOvertaken;
     if (reported === null || changes === null) return null;
     if (changes.length === 0) return say.sameAsReported(reported.at);
-    const figures = changes.map(({ label, was, is }) => say.changed(label, was, is)).join("; ");
+    const figures = changes.map(inWords).join("; ");
     return `${(unit.settled ? say.asksReviewers : say.replaces)(reported.at)} ${figures}`;
   };
   const effect = effectOnReport();
@@ -221,6 +223,7 @@ function Sheet({ line, unit }: { line: Line; unit: OpenSheet }) {
   );
   const mayRefer =
     desk.me?.role === "supervisor" && unit.head !== null && !hasSignature(item) && (step === "dial" || step === "code");
+  const typedChanges = (changes ?? []).filter(({ name }) => (cells[name] ?? "") !== "");
   const talks = {
     dial: () => <Greeting line={line} isFirst={!isSecond} />,
     code: () => (
@@ -351,7 +354,7 @@ function Sheet({ line, unit }: { line: Line; unit: OpenSheet }) {
           />
           <Questions current={current} />
           {talks[step]()}
-          {mayRefer && <Referral current={current} place={unit} />}
+          {mayRefer && <Referral current={current} place={unit} figures={typedChanges.map(inWords)} />}
           {unit.certified && <Says what="again">{say.afterCertification}</Says>}
           {entry.trouble}
           {isSecond && item.matter.call !== undefined && !item.read && <SentPhotographs unit={unit.unit} />}

@@ -82,8 +82,11 @@ export const en = {
   noCodeNote: "Otherwise call her listed number, so that you know who she is. Put her figures into a note and ask a supervisor: two reviewers can correct a precinct that has reported.",
   referral: {
     open: "Ask for a review",
-    question: "Only reviewers can correct a report. What should they check?",
+    question: "Two reviewers can correct this report. What should they check?",
     missing: "Write what the reviewers should check.",
+    figures: (changes: string) => `They also get the changes in the sheet. ${changes}`,
+    refused: (why: string) => `Your request was not passed on, because the review could not be opened. ${why} Keep this open, and try again in a minute.`,
+    ends: (request: string) => `This decision closes a request. Sign only if it deals with it: “${request}”`,
     send: "Pass it to the reviewers",
     waits: (place: string) => `${place} is in the reviewers' list, with your comment. Its figures have not changed.`,
   },

@@ -81,8 +81,11 @@ export const es: DeskWords = {
   noCodeNote: "Si no, llame a su número registrado para saber quién es. Escriba sus cifras en una nota y consulte a un supervisor: dos revisores pueden corregir un precinto que ya reportó.",
   referral: {
     open: "Pedir una revisión",
-    question: "Solo los revisores pueden corregir un reporte. ¿Qué deben comprobar?",
+    question: "Dos revisores pueden corregir este reporte. ¿Qué deben comprobar?",
     missing: "Escriba qué deben comprobar los revisores.",
+    figures: (changes: string) => `También reciben los cambios de la hoja. ${changes}`,
+    refused: (why: string) => `Su petición no se pasó porque no se pudo abrir la revisión. ${why} No cierre esto y vuelva a intentarlo en un minuto.`,
+    ends: (request: string) => `Esta decisión cierra una petición. Firme solo si la atiende: «${request}»`,
     send: "Pasarlo a los revisores",
     waits: (place: string) => `${place} está en la lista de los revisores, con su comentario. Sus cifras no han cambiado.`,
   },

@@ -6,11 +6,14 @@ import { REFRESH_MS } from "../act-effect.ts";
 import { read, type SheetNotes } from "../session.ts";
 import { say } from "../words.ts";
 
-export function Comments({ unit }: { unit: string }) {
+export function useSheetNotes(unit: string): SheetNotes | null {
   const [notes, setNotes] = useState<SheetNotes | null>(null);
   const path = `/v1/headquarters/sheets/${encodeURIComponent(unit)}`;
   useRepeated(() => void read<SheetNotes>(path).then(setNotes, () => undefined), REFRESH_MS, [path]);
-  if (notes === null) return null;
+  return notes;
+}
+
+export function Comments({ notes }: { notes: SheetNotes }) {
   const open = notes.items.filter(({ queue }) => queue !== "review").map(({ queue }) => say.cameAs[queue]);
   return (
     <>

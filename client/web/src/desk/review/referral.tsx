@@ -6,21 +6,38 @@ import { Problem } from "../problem.tsx";
 import type { Act } from "../session.ts";
 import { say } from "../words.ts";
 
-/** Leaves a comment and a waiting review. A call is closed last, so it stays open if a step fails. */
-async function refer({ item, does, drafts }: CurrentItem, unit: string, text: string): Promise<boolean> {
+/** A comment has at most 1,000 bytes, so a longer text becomes several. */
+const PARTS = /\S.{0,240}(?=\s|$)|\S{1,240}/gu;
+
+/** Leaves a waiting review with a comment. A call is closed last, so it stays open if a step fails. */
+async function refer(
+  { item, does, drafts }: CurrentItem,
+  unit: string,
+  request: string,
+  tell: (why: string) => void,
+): Promise<boolean> {
   for (const keep of [...drafts]) if (!(await keep())) return false;
-  if ((await does({ comment: { unit, text } })) === null) return false;
-  const review = (await does({ review: { unit } }))?.item ?? null;
+  const review = (await does({ review: { unit } }, (why) => tell(say.referral.refused(why))))?.item ?? null;
   if (review === null) return false;
   // The call's drafts are saved, and this person no longer has the call.
   drafts.clear();
-  const acts: Act[] = [{ later: { item: review.id, minutes: 0 } }];
+  const acts: Act[] = (request.match(PARTS) ?? []).map((text) => ({ comment: { unit, text } }));
+  acts.push({ later: { item: review.id, minutes: 0 } });
   if (item.id !== review.id) acts.push({ open: { item: item.id } }, { end: { item: item.id, ending: "settled" } });
   for (const act of acts) if ((await does(act)) === null) return false;
   return true;
 }
 
-export function Referral({ current, place }: { current: CurrentItem; place: { unit: string; name: string } }) {
+/** `figures` are the changes in the sheet of a call. They are sent with the text. */
+export function Referral({
+  current,
+  place,
+  figures = [],
+}: {
+  current: CurrentItem;
+  place: { unit: string; name: string };
+  figures?: readonly string[];
+}) {
   const { item, told } = current;
   const [typed, setTyped] = useState<string | null>(null);
   const [problem, setProblem] = useState<string | null>(null);
@@ -28,10 +45,11 @@ export function Referral({ current, place }: { current: CurrentItem; place: { un
   const notes = item.queue === "calls" ? notesOf(item) : [];
   const text = typed ?? notes.map((note) => note.text).join("; ");
   const send = async (): Promise<void> => {
-    if (text.trim() === "") return setProblem(say.referral.missing);
+    const request = [text.trim(), ...figures].filter(Boolean).join("; ");
+    if (request === "") return setProblem(say.referral.missing);
     setProblem(null);
     setSending(true);
-    if (await refer(current, place.unit, text)) told(say.referral.waits(place.name));
+    if (await refer(current, place.unit, request, setProblem)) told(say.referral.waits(place.name));
     setSending(false);
   };
   return (
@@ -41,11 +59,11 @@ export function Referral({ current, place }: { current: CurrentItem; place: { un
         <input
           id="referral"
           autocomplete="off"
-          maxLength={300}
           value={text}
           onInput={({ currentTarget }) => setTyped(currentTarget.value)}
         />
       </p>
+      {figures.length > 0 && <p>{say.referral.figures(figures.join("; "))}</p>}
       <Problem text={problem} />
       <div class="row">
         <button class="second" type="button" disabled={isSending} onClick={() => void send()}>

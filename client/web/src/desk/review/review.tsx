@@ -16,7 +16,7 @@ import { rowOf } from "../rows.ts";
 import { Station } from "../station.tsx";
 import { say } from "../words.ts";
 import { brokenRules, byRules } from "./checks.ts";
-import { Comments } from "./comments.tsx";
+import { Comments, useSheetNotes } from "./comments.tsx";
 import { Decide, Supervise } from "./decide.tsx";
 import { passedOver } from "./list.tsx";
 import { isDisputed, recordsOf } from "./records.tsx";
@@ -31,6 +31,7 @@ export function Review({ current }: { current: CurrentItem }) {
   const isSettling = useRef(false);
   const [at, see] = useState<string | null>(null);
   const album = useAlbumOf(item, does);
+  const notes = useSheetNotes(item.unit ?? "");
   const recorder = useRecorder(desk.genesis, tell);
   const look = async (): Promise<Unit | null> => {
     const now = await get<Unit>(`/v1/units/${encodeURIComponent(item.unit ?? "")}`).catch(() => null);
@@ -105,7 +106,7 @@ export function Review({ current }: { current: CurrentItem }) {
                 <Problem key={basisOf(unit)} what="again" text={say.newFigures} />
               )}
               <Remarks item={item} />
-              <Comments unit={place.unit} />
+              {notes !== null && <Comments notes={notes} />}
               {decision}
               <Problem text={problem} />
             </div>
@@ -127,7 +128,20 @@ export function Review({ current }: { current: CurrentItem }) {
       />
     );
   };
-  const reviewed: Reviewed = { current, unit, place, rules, records, report, isCurrent, settle, tell, screen };
+  const requests = (notes?.comments ?? []).filter((comment) => comment.at >= item.came).map(({ text }) => text);
+  const reviewed: Reviewed = {
+    current,
+    requests,
+    unit,
+    place,
+    rules,
+    records,
+    report,
+    isCurrent,
+    settle,
+    tell,
+    screen,
+  };
   if (desk.me?.role === "supervisor") return <Supervise reviewed={reviewed} />;
   return note === null ? (
     <Decide key={unit.figures_leaf} reviewed={reviewed} />

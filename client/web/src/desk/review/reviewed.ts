@@ -15,6 +15,8 @@ import type { Signing } from "./signing.tsx";
 /** The unit under review, and what both reviewers' screens do with it. */
 export interface Reviewed {
   current: CurrentItem;
+  /** The comments since the review began. Nothing reminds anybody of them once it has ended. */
+  requests: readonly string[];
   unit: Unit;
   place: SheetOfUnit;
   rules: Rules;
@@ -64,7 +66,11 @@ export function checked(
   const changes = changesOf(rules, report.figures, shown.figures);
   if (decision === "hold" || decision === "ask") return { changes, findings: [], refusal: null };
   const ofRules = decision === "accept" ? openFindingsOf(unit) : broken.map(({ sentence }) => sentence);
-  const findings = [...doubtsOf(reviewed, decision, shown), ...ofRules];
+  const findings = [
+    ...new Set(reviewed.requests.map(say.referral.ends)),
+    ...doubtsOf(reviewed, decision, shown),
+    ...ofRules,
+  ];
   if (decision !== "correct") return { changes, findings, refusal: null };
   const open = unfinished(shown.figures, rules) ?? figuresOn(rules).find(({ name }) => shown.figures[name] === UNREAD);
   const refusal =
