@@ -554,3 +554,15 @@ test("a typed photograph is not said to equal figures that were corrected meanwh
   await ana.getByText(say.photoOvertaken).waitFor();
   await hold(ana, "desk-photo-overtaken");
 });
+
+test("a call that rang starts at the code, also if the node answers late", async () => {
+  const ana = await sitDown(browser, desks.operators[0], "desk 1");
+  await ana.route("**/v1/headquarters/acts", async (route) => {
+    const response = await route.fetch();
+    await ana.locator(".call-steps").waitFor();
+    await route.fulfill({ response });
+  });
+  await button(ana, say.takeCall).click();
+  await ana.getByLabel(say.voucher).waitFor();
+  await ana.unrouteAll({ behavior: "wait" });
+});

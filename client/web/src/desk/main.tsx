@@ -97,14 +97,17 @@ function App() {
     touched.current = Date.now();
     if (!isInBackground(what)) { setRefusal(null); setOutcome(null); }
     for (const keep of needsDraft(what) ? [...drafts] : []) if (!(await keep(tell))) return null;
+    // A request for the queues may bring the new call before the answer does.
+    if (what === "take_call") hasRung.current = true;
     try {
       const seen = await act(what);
-      if (what === "take_call" || seen.item === null) hasRung.current = what === "take_call";
+      if (seen.item === null) hasRung.current = false;
       take(seen);
       if (seen.item !== null && !isAboutOthers(what) && !isInBackground(what)) { setCode(null); choose(seen.item.queue); }
       if (!isInBackground(what)) setClosed(undoable(what));
       return seen;
     } catch (error) {
+      if (what === "take_call") hasRung.current = false;
       tell(reasonOf(error));
       return null;
     }
