@@ -28,7 +28,7 @@ export const en = {
   open: {
     missing: "Precincts that have not reported",
     unpublished: "Included, but not published",
-    review: "Under review",
+    review: "Open reviews, including requested ones",
     decisions: "Decisions that wait for a second reviewer",
     calls: "Open calls",
     photos: "Photographs that are not typed yet",

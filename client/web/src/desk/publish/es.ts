@@ -30,7 +30,7 @@ export const es: PublishWords = {
   open: {
     missing: "Precintos sin reporte",
     unpublished: "Incluidos, pero no publicados",
-    review: "En revisión",
+    review: "Revisiones abiertas, incluidas las pedidas",
     decisions: "Decisiones que esperan al segundo revisor",
     calls: "Llamadas pendientes",
     photos: "Fotos sin transcribir",
