@@ -1,3 +1,4 @@
+/** The first screen of a review: a reviewer decides, and a supervisor can only pass it on. */
 import { useEffect, useMemo, useState } from "preact/hooks";
 import type { Unit } from "../../api.ts";
 import { withFittingTies } from "../../caucus/award.ts";

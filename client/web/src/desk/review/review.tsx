@@ -1,3 +1,4 @@
+/** The review of a unit: its sheet in the usual grid, its photographs and other records, and one decision. */
 import { useEffect, useRef, useState } from "preact/hooks";
 import { get, type Unit } from "../../api.ts";
 import { parseRules } from "../../caucus/rules.ts";

@@ -1,3 +1,4 @@
+/** Another reviewer's decision, to be signed or to be rejected with a reason. */
 import { useState } from "preact/hooks";
 import { hexOf } from "../../api.ts";
 import { textIn } from "../act-effect.ts";
