@@ -532,6 +532,16 @@ test("the figures of a chair without a code reach the reviewers through a superv
   await sam.getByLabel(say.referral.question).waitFor();
   assert.equal(await button(sam, say.agree).or(button(sam, say.nothingToCorrect)).count(), 0);
   await hold(sam, "desk-review-supervisor");
+  await leave(sam, say.laterPhoto);
+
+  await button(ruth, name).click();
+  await button(ruth, say.disagree).click();
+  await ruth.getByLabel(say.whyNot).fill("the chair says otherwise");
+  await button(ruth, say.reject).click();
+  await button(ruth, name).click();
+  await ruth.getByText(said).waitFor();
+  await button(ruth, say.nothingToCorrect).click();
+  await ruth.getByRole("dialog").getByText(said).waitFor();
 });
 
 test("a publisher is told of a correction that waits for its second signature", async () => {

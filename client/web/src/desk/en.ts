@@ -87,6 +87,7 @@ export const en = {
     figures: (changes: string) => `They also get the changes in the sheet. ${changes}`,
     refused: (why: string) => `Your request was not passed on, because the review could not be opened. ${why} Keep this open, and try again in a minute.`,
     ends: (request: string) => `This decision closes a request. Sign only if it deals with it: “${request}”`,
+    drops: (request: string) => `Close this request without changing a figure? “${request}”`,
     send: "Pass it to the reviewers",
     waits: (place: string) => `${place} is in the reviewers' list, with your comment. Its figures have not changed.`,
   },

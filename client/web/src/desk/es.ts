@@ -86,6 +86,7 @@ export const es: DeskWords = {
     figures: (changes: string) => `También reciben los cambios de la hoja. ${changes}`,
     refused: (why: string) => `Su petición no se pasó porque no se pudo abrir la revisión. ${why} No cierre esto y vuelva a intentarlo en un minuto.`,
     ends: (request: string) => `Esta decisión cierra una petición. Firme solo si la atiende: «${request}»`,
+    drops: (request: string) => `¿Cerrar esta petición sin cambiar ninguna cifra? «${request}»`,
     send: "Pasarlo a los revisores",
     waits: (place: string) => `${place} está en la lista de los revisores, con su comentario. Sus cifras no han cambiado.`,
   },

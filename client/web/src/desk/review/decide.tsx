@@ -10,6 +10,8 @@ import type { Cells } from "../figures.ts";
 import { signed } from "../keys.ts";
 import { type Decision, evidence, plain, recanvassText, reviewText } from "../notes.ts";
 import { inTab } from "../remembered.ts";
+import type { Act } from "../session.ts";
+import { SureButton } from "../sure.tsx";
 import { useUndo } from "../undo.ts";
 import { say } from "../words.ts";
 import { passedOver } from "./list.tsx";
@@ -33,18 +35,22 @@ function Findings({ unit }: { unit: Unit }) {
 }
 
 /** Ends a review that somebody has opened although the ledger asks for none. */
-const CloseReview = ({ current: { item, does }, unit }: Pick<Reviewed, "current" | "unit">) =>
-  unit.result.standing === "held" || hasSignature(item) ? null : (
-    <ActButton does={does} act={{ end: { item: item.id, ending: "settled" } }}>
+function CloseReview({ current: { item, does }, unit, requests }: Reviewed) {
+  if (unit.result.standing === "held" || hasSignature(item)) return null;
+  const act: Act = { end: { item: item.id, ending: "settled" } };
+  return requests.length === 0 ? (
+    <ActButton does={does} act={act}>
       {say.nothingToCorrect}
     </ActButton>
+  ) : (
+    <SureButton question={say.referral.drops(requests.join(" "))} work={() => does(act)}>
+      {say.nothingToCorrect}
+    </SureButton>
   );
+}
 
-export function Supervise({
-  reviewed: { current, unit, place, rules, records, report, screen },
-}: {
-  reviewed: Reviewed;
-}) {
+export function Supervise({ reviewed }: { reviewed: Reviewed }) {
+  const { current, unit, place, rules, records, report, screen } = reviewed;
   const panel = (
     <>
       <Findings unit={unit} />
@@ -52,7 +58,7 @@ export function Supervise({
       {hasSignature(current.item) && <p>{say.waitsForReviewer}</p>}
       <Referral current={current} place={place} />
       <div class="row">
-        <CloseReview current={current} unit={unit} />
+        <CloseReview {...reviewed} />
       </div>
     </>
   );
@@ -178,7 +184,7 @@ export function Decide({ reviewed }: { reviewed: Reviewed }) {
           <button class="second" type="button" onClick={() => choose("hold")}>
             {say.hold}
           </button>
-          <CloseReview current={reviewed.current} unit={unit} />
+          <CloseReview {...reviewed} />
         </div>
       </>
     ) : decision === "ask" ? (
