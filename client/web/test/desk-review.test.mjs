@@ -521,7 +521,7 @@ test("the figures of a chair without a code reach the reviewers through a superv
 
   const ruth = await reviewer(1);
   await button(ruth, name).click();
-  await ruth.getByLabel(say.referral.ends(`${said}; ${say.changed(say.people, attendees, attendees + 1)}`)).waitFor();
+  await ruth.getByLabel(new RegExp(`${said}.*${say.changed(say.people, attendees, attendees + 1)}`)).waitFor();
   assert.equal(await ruth.locator(".wait", { hasText: said }).count(), 1);
   assert.equal(await ruth.getByText(/Also open.*call/).count(), 0);
   await hold(ruth, "desk-referred");

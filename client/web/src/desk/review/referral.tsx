@@ -1,5 +1,6 @@
 /** A supervisor's request for a review. Her key signs as an operator's, so she cannot decide one herself. */
 import { useState } from "preact/hooks";
+import { time } from "../../words/index.ts";
 import { notesOf } from "../call-notes.tsx";
 import type { CurrentItem } from "../current-item.ts";
 import { Problem } from "../problem.tsx";
@@ -44,8 +45,9 @@ export function Referral({
   const [isSending, setSending] = useState(false);
   const notes = item.queue === "calls" ? notesOf(item) : [];
   const text = typed ?? notes.map((note) => note.text).join("; ");
+  const sheet = figures.length === 0 ? "" : say.referral.figures(time(new Date(item.came)), figures.join("; "));
   const send = async (): Promise<void> => {
-    const request = [text.trim(), ...figures].filter(Boolean).join("; ");
+    const request = [text.trim(), sheet].filter(Boolean).join(" · ");
     if (request === "") return setProblem(say.referral.missing);
     setProblem(null);
     setSending(true);
@@ -63,7 +65,11 @@ export function Referral({
           onInput={({ currentTarget }) => setTyped(currentTarget.value)}
         />
       </p>
-      {figures.length > 0 && <p>{say.referral.figures(figures.join("; "))}</p>}
+      {sheet !== "" && (
+        <p>
+          {say.referral.alsoSent} <q>{sheet}</q>
+        </p>
+      )}
       <Problem text={problem} />
       <div class="row">
         <button class="second" type="button" disabled={isSending} onClick={() => void send()}>
