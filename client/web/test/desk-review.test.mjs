@@ -560,9 +560,19 @@ test("a typed photograph is not said to equal figures that were corrected meanwh
   const unit = await unitOf(ana);
   await read(new Person(ana), await figuresOf(unit));
   await ana.getByText(say.agreesWithReport).waitFor();
+  let release;
+  const clicked = new Promise((resolve) => {
+    release = resolve;
+  });
+  await ana.route("**/sheet", (route) => clicked.then(() => route.continue()));
   await correctPeople(await Promise.all([0, 1].map(reviewer)), unit, (await unitSeen(unit)).result.attendees + 1);
+  await button(ana, say.signAndSend).click();
+  release();
+  await ana.getByText(say.notSignedYet).waitFor();
   await ana.getByText(say.photoOvertaken).waitFor();
   await hold(ana, "desk-photo-overtaken");
+  await button(ana, say.signAndSend).click();
+  await ana.getByText(/your figures are saved next to/).waitFor();
 });
 
 test("a call that rang starts at the code, also if the node answers late", async () => {

@@ -68,7 +68,12 @@ export interface OpenSheet extends SheetOfUnit {
   isOvertaken: boolean;
   /** Moves on to the precinct's latest report. */
   catchUp: () => void;
+  /** Asks a node whether the sheet is overtaken although the page does not say so yet. False without an answer. */
+  hasNews: () => Promise<boolean>;
 }
+
+const overtakes = (latest: SheetOfUnit, first: SheetOfUnit): boolean =>
+  latest.head?.leaf_hash !== first.head?.leaf_hash || (latest.settled && !first.settled);
 
 /**
  * The sheet of an item's precinct. It keeps the report that was current at first, so that a person replaces no report
@@ -78,20 +83,21 @@ export function useUnit({ unit: id }: Pick<Item, "unit">): OpenSheet | null {
   const [known, setKnown] = useState<{ first: SheetOfUnit; latest: SheetOfUnit } | null>(null);
   const wanted = useRef(id);
   wanted.current = id;
-  const read = async (): Promise<void> => {
-    if (id === null) return setKnown(null);
-    const latest = await get<SheetOfUnit>(`/v1/units/${encodeURIComponent(id)}/sheet`);
-    if (wanted.current === id)
-      setKnown((before) => ({ first: before?.first.unit === id ? before.first : latest, latest }));
+  const read = async (unit: string): Promise<SheetOfUnit> => {
+    const latest = await get<SheetOfUnit>(`/v1/units/${encodeURIComponent(unit)}/sheet`);
+    if (wanted.current === unit)
+      setKnown((before) => ({ first: before?.first.unit === unit ? before.first : latest, latest }));
+    return latest;
   };
-  useRepeated(() => void read().catch(() => undefined), REFRESH_MS, [id]);
+  useRepeated(() => (id === null ? setKnown(null) : void read(id).catch(() => undefined)), REFRESH_MS, [id]);
   return useMemo(() => {
     if (known?.first.unit !== id) return null;
     const { first, latest } = known;
     return {
       ...first,
       certified: latest.certified,
-      isOvertaken: latest.head?.leaf_hash !== first.head?.leaf_hash || (latest.settled && !first.settled),
+      isOvertaken: overtakes(latest, first),
+      hasNews: async () => !overtakes(latest, first) && overtakes(await read(first.unit).catch(() => first), first),
       catchUp: () => setKnown({ first: latest, latest }),
     };
   }, [known, id]);

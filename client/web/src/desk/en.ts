@@ -300,6 +300,7 @@ export const en = {
   photoDone: "Check my figures",
   willAsk: (figures: string) => `The chair will be called about: ${figures}.`,
   photoOvertaken: "This precinct got a newer record meanwhile. Sign what the paper says: reviewers compare both if they differ.",
+  notSignedYet: "Nothing is signed yet, because the precinct has just changed. Read the sentence below, then sign.",
   agreesWithReport: "Your figures equal those that count now. Sign to confirm them.",
   firstEntry: "Sign your figures. Another person then reads the same sheet.",
   differsFromReader: "Sign your figures. They differ from the other reader's.",

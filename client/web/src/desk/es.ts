@@ -295,6 +295,7 @@ export const es: DeskWords = {
   photoDone: "Comprobar mis cifras",
   willAsk: (figures) => `Se llamará al presidente por: ${figures}.`,
   photoOvertaken: "Este precinto recibió un registro más nuevo. Firme lo que dice el papel: los revisores comparan ambos si difieren.",
+  notSignedYet: "Aún no se firmó nada porque el precinto acaba de cambiar. Lea la frase de abajo y luego firme.",
   agreesWithReport: "Sus cifras son iguales a las que cuentan ahora. Firme para confirmarlas.",
   firstEntry: "Firme sus cifras. Luego otra persona lee la misma hoja.",
   differsFromReader: "Firme sus cifras. Son distintas de las de la otra persona.",

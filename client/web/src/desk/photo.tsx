@@ -1,6 +1,6 @@
 /** Photographs of a sheet. Two people enter the figures. Neither sees the other's before both have finished. */
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 import { Says } from "../frame.tsx";
 import { type Reported, useReported } from "../report/reported.ts";
 import { time } from "../words/index.ts";
@@ -168,7 +168,13 @@ function Read({
     if (reported === null || seen.to_sign !== null) return setStep("report");
     return seen.read_by_others > 0 && !differs ? setStep("attest") : leave(differs);
   };
+  // A later click takes back one that still waits for a node.
+  const clicks = useRef(0);
   const sign = entry.signing(async (key) => {
+    const click = ++clicks.current;
+    const hasNews = !entry.isSent && (await unit.hasNews());
+    if (click !== clicks.current) return;
+    if (hasNews) return tell(say.notSignedYet);
     if (step === "attest") return entry.hand(await signed(recordText(unit, rules, entry.sheet(), images), key));
     if (item.to_sign !== null) return entry.signToo(item.to_sign, key);
     const seen = await read(await signed(text(), key));
@@ -176,6 +182,7 @@ function Read({
       await (seen.to_sign === null ? leave(seen.differences.length > 0) : entry.signToo(seen.to_sign, key));
   });
   const retype = (name?: string): void => {
+    clicks.current += 1;
     setStep("typing");
     if (name !== undefined) focusFigure(name);
   };
