@@ -107,6 +107,30 @@ async function correctPeople([rita, ruth], unit, people) {
   await cluster.settle();
 }
 
+async function askChair(rita, question) {
+  await button(rita, say.ask).click();
+  await rita.getByLabel(say.question).fill(question);
+  await button(rita, say.ask).click();
+  await rita.getByText(say.chairAsked("")).waitFor();
+}
+
+async function answerQuestion(unit, question, answer, meanwhile = () => undefined) {
+  const sam = await sitDown(browser, desks.supervisor, "desk 9");
+  const asked = sam.getByText(question).first();
+  for (let calls = 0; calls < 12; calls++) {
+    await next(sam, "calls");
+    await asked.or(sam.locator(".call-steps")).first().waitFor();
+    if (await asked.isVisible()) break;
+    await leave(sam, say.noAnswer);
+  }
+  assert.equal(await unitOf(sam), unit);
+  await sam.getByLabel(say.herAnswer).fill(answer);
+  await meanwhile();
+  await button(sam, say.saveAnswer).click();
+  await sam.getByText(say.answered).waitFor();
+  await sam.context().close();
+}
+
 async function returnOvertaken(page) {
   await page.getByText(say.overtaken).waitFor();
   assert.equal(await page.locator("[data-signs]").count(), 0);
@@ -346,23 +370,9 @@ test("a question to the chair is a call, and the review waits for her answer", a
   const rita = await reviewer(0);
   await next(rita, "review");
   const unit = await unitOf(rita);
-  await button(rita, say.ask).click();
-  await rita.getByLabel(say.question).fill("How many delegates did your precinct elect?");
-  await button(rita, say.ask).click();
-  await rita.getByText(say.chairAsked("")).waitFor();
-  const sam = await sitDown(browser, desks.supervisor, "desk 9");
-  const asked = sam.getByText("How many delegates did your precinct elect?").first();
-  for (let calls = 0; calls < 12; calls++) {
-    await next(sam, "calls");
-    await asked.or(sam.locator(".call-steps")).first().waitFor();
-    if (await asked.isVisible()) break;
-    await leave(sam, say.noAnswer);
-  }
-  assert.equal(await unitOf(sam), unit);
-  await sam.getByLabel(say.herAnswer).fill("nine, and the tenth is a slip");
-  await button(sam, say.saveAnswer).click();
-  await sam.getByText(say.answered).waitFor();
-  await sam.context().close();
+  const question = "How many delegates did your precinct elect?";
+  await askChair(rita, question);
+  await answerQuestion(unit, question, "nine, and the tenth is a slip");
   await button(rita, (await unitSeen(unit)).result.name).click();
   await rita.getByText(/the tenth is a slip/).waitFor();
 });
@@ -585,4 +595,19 @@ test("a call that rang starts at the code, also if the node answers late", async
   await button(ana, say.takeCall).click();
   await ana.getByLabel(say.voucher).waitFor();
   await ana.unrouteAll({ behavior: "wait" });
+});
+
+test("a review that waited for the chair's answer is counted, and keeps its place", async () => {
+  const { name, attendees } = (await unitSeen(own)).result;
+  const [rita, ruth] = await Promise.all([0, 1].map(reviewer));
+  const before = await waiting();
+  await correctPeople([rita, ruth], own, attendees + 1);
+  await openSheet(rita, own);
+  await askChair(rita, "How many came?");
+  const paula = await sitDown(browser, desks.publishers[0], "desk 7");
+  await paula.getByLabel(publish.kinds.close).check();
+  await answerQuestion(own, "How many came?", "one more", () =>
+    paula.getByText(`${publish.open.review}: ${before + 1}.`).waitFor(),
+  );
+  for (const page of [rita, ruth]) await button(page.locator(".reviews li").first(), name).waitFor();
 });

@@ -54,8 +54,8 @@ function unfinished({ queues }: Desk, effect: Effect, reviews: readonly OpenItem
   const open: [string, number][] = [
     [say.open.missing, units - reported],
     [say.open.unpublished, reported - published],
-    // The queue also has the reviews that people have asked for.
-    [say.open.review, Math.max(review, openIn("review"))],
+    // The queue also has the reviews that people have asked for, but not those that wait for a chair.
+    [say.open.review, Math.max(review, openIn("review") + reviews.filter((one) => one.waits_for_chair).length)],
     [say.open.decisions, reviews.filter(({ read_by: signers }) => signers.length > 0).length],
     [say.open.calls, openIn("calls")],
     [say.open.photos, openIn("photos")],

@@ -137,13 +137,14 @@ export function Decide({ reviewed }: { reviewed: Reviewed }) {
     if ((await does({ countersign: { item: item.id, note } }, tell)) === null) return;
     inTab.forget("review");
     // If the second reviewer rejects it, it returns to its place in this desk's list.
-    passedOver.delete(item.unit);
+    passedOver.delete(item.id);
     told(say.waitsForReviewer);
   };
   const ask = async (): Promise<void> => {
     if (reason.trim() === "") return tell(say.questionMissing);
-    if ((await does({ ask: { item: item.id, question: reason, cells: [], waits: true } }, tell)) !== null)
-      told(say.chairAsked(""));
+    if ((await does({ ask: { item: item.id, question: reason, cells: [], waits: true } }, tell)) === null) return;
+    passedOver.delete(item.id);
+    told(say.chairAsked(""));
   };
 
   const field = (

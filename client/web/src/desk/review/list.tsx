@@ -17,8 +17,8 @@ export interface ListedReview {
   state: keyof typeof say.reviewStates;
 }
 
-/** The units that this desk has opened without proposing a decision. */
-export const passedOver = new Set<string | null>();
+/** The items that this desk has opened without proposing a decision or asking the chair. */
+export const passedOver = new Set<number>();
 
 const isFree = ({ state }: ListedReview): boolean => ["second", "open", "left"].includes(state);
 
@@ -54,7 +54,9 @@ async function listed({ me }: Desk): Promise<ListedReview[]> {
   }));
   const order = Object.keys(say.reviewStates);
   const rank = ({ unit, state }: ListedReview): number =>
-    order.indexOf(state === "left" && !passedOver.has(unit) ? "open" : state);
+    order.indexOf(
+      state === "left" && !items.some((item) => item.unit === unit && passedOver.has(item.id)) ? "open" : state,
+    );
   return all.sort((one, other) => rank(one) - rank(other));
 }
 

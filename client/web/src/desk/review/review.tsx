@@ -44,7 +44,7 @@ export function Review({ current }: { current: CurrentItem }) {
   useRepeated(() => void look(), REFRESH_MS, [item.unit]);
   const first = useRef<string | null>(null);
   first.current ??= unit === null ? null : basisOf(unit);
-  useEffect(() => void passedOver.add(item.unit), [item.unit]);
+  useEffect(() => void passedOver.add(item.id), [item.id]);
   const head = { place: place ?? say.queues.review, about: say.queues.review, actions: <Ends current={current} /> };
   if (unit === null || place === null)
     return (
