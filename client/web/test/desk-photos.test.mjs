@@ -204,9 +204,11 @@ test("a chair's photograph waits at headquarters, and a file that is none is nam
   await page.getByRole("button", { name: "Yes, send it" }).click();
   await page.getByText(en.report.photographSending(0)).waitFor();
   await broken;
+  const address = page.url();
+  await page.goto("about:blank");
   await page.unroute("**/v1/images/**");
   const sent = page.waitForRequest("**/v1/images/*/from/0");
-  await page.reload();
+  await page.goto(address);
   await page.getByText(en.report.photographDone).waitFor();
   const picture = (await sent).postDataBuffer();
   const [height, width] = [5, 7].map((at) => picture.readUInt16BE(picture.indexOf(Buffer.from([0xff, 0xc0])) + at));
