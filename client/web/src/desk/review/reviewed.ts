@@ -55,7 +55,7 @@ function doubtsOf(reviewed: Reviewed, decision: string, shown: Figures): string[
   ].filter((doubt) => doubt !== false);
 }
 
-/** What a signer of this decision must confirm, and why nobody may sign it. Both reviewers' screens use this. */
+/** Checks a decision. Returns its changes, the findings that each reviewer must confirm, and any reason to refuse it. */
 export function checked(
   reviewed: Reviewed,
   decision: string,
