@@ -19,6 +19,7 @@ import { differencesIn, Records } from "./records.tsx";
 import { Referral } from "./referral.tsx";
 import { checked, type Reviewed, sheetIn } from "./reviewed.ts";
 import { Signing } from "./signing.tsx";
+import { TextField } from "./text-field.tsx";
 
 function Findings({ unit }: { unit: Unit }) {
   const open = openFindingsOf(unit);
@@ -148,16 +149,13 @@ export function Decide({ reviewed }: { reviewed: Reviewed }) {
   };
 
   const field = (
-    <p>
-      <label for="reason">{decision === "ask" ? say.question : say.reason}</label>
-      <input
-        id="reason"
-        autocomplete="off"
-        maxLength={200}
-        value={reason}
-        onInput={({ currentTarget }) => setReason(currentTarget.value)}
-      />
-    </p>
+    <TextField
+      id="reason"
+      label={decision === "ask" ? say.question : say.reason}
+      maxLength={200}
+      value={reason}
+      change={setReason}
+    />
   );
   const back = (
     <button class="second" type="button" onClick={() => choose(null)}>

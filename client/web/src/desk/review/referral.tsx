@@ -6,6 +6,7 @@ import type { CurrentItem } from "../current-item.ts";
 import { Problem } from "../problem.tsx";
 import type { Act } from "../session.ts";
 import { say } from "../words.ts";
+import { TextField } from "./text-field.tsx";
 
 /** A comment has at most 1,000 bytes, so a longer text becomes several. */
 const PARTS = /\S.{0,240}(?=\s|$)|\S{1,240}/gu;
@@ -56,15 +57,7 @@ export function Referral({
   };
   return (
     <>
-      <p>
-        <label for="referral">{say.referral.question}</label>
-        <input
-          id="referral"
-          autocomplete="off"
-          value={text}
-          onInput={({ currentTarget }) => setTyped(currentTarget.value)}
-        />
-      </p>
+      <TextField id="referral" label={say.referral.question} value={text} change={setTyped} />
       {sheet !== "" && (
         <p>
           {say.referral.alsoSent} <q>{sheet}</q>

@@ -10,6 +10,7 @@ import { say } from "../words.ts";
 import { Records } from "./records.tsx";
 import { checked, type Reviewed } from "./reviewed.ts";
 import { Signing } from "./signing.tsx";
+import { TextField } from "./text-field.tsx";
 
 export function Second({ reviewed, note }: { reviewed: Reviewed; note: string }) {
   const {
@@ -64,16 +65,7 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
         />
       ) : (
         <>
-          <p>
-            <label for="why">{say.whyNot}</label>
-            <input
-              id="why"
-              autocomplete="off"
-              maxLength={200}
-              value={why}
-              onInput={({ currentTarget }) => setWhy(currentTarget.value)}
-            />
-          </p>
+          <TextField id="why" label={say.whyNot} maxLength={200} value={why} change={setWhy} />
           <div class="row">
             <button type="button" onClick={() => void disagree()}>
               {say.reject}
