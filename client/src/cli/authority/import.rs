@@ -5,7 +5,7 @@ mod candidates;
 mod questions;
 mod written;
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use caucus::{LocalTime, Telephone};
 use ceremony::import::{self, Choice, ColumnKind, Columns, Night, Problem};
@@ -13,6 +13,7 @@ use ceremony::size;
 use clap::Args;
 use release::Table;
 
+pub(crate) use self::written::ImportResult;
 use crate::cli::shared::guessed_columns::{GuessedColumns, unusable};
 use crate::cli::shared::wrong_file::ExpectedFileKind;
 use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, args, files, names, output};
@@ -46,12 +47,19 @@ Examples:
 pub(crate) struct ImportPrecincts {
     /// The list of precincts.
     list: PathBuf,
-    /// What the precincts report. The command asks if it is missing.
-    #[arg(long, value_name = "KIND", value_parser = questions::night_parser())]
-    night: Option<Night>,
     /// The folder to write to; it must be empty or not exist yet.
     #[arg(long, value_name = "DIR", default_value = "caucus")]
     out: PathBuf,
+    #[command(flatten)]
+    options: ListOptions,
+}
+
+// How a list of precincts becomes an election. A doc comment here would replace the command's own in `--help`.
+#[derive(Debug, Args)]
+pub(crate) struct ListOptions {
+    /// What the precincts report. The command asks if it is missing.
+    #[arg(long, value_name = "KIND", value_parser = questions::night_parser())]
+    night: Option<Night>,
     /// A candidate; repeat it for each. The command asks if there is none.
     #[arg(long = "candidate", value_name = "NAME")]
     candidates: Vec<String>,
@@ -73,26 +81,64 @@ pub(crate) struct ImportPrecincts {
     columns: Vec<Choice>,
     /// Accept the guessed columns without a question.
     #[arg(long)]
-    yes: bool,
+    pub(crate) yes: bool,
+}
+
+/// What an import chooses where no option decides.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Defaults {
+    /// Nothing beyond the options, so that a script keeps getting the same files.
+    Released,
+    /// What a real night needs.
+    Recommended,
 }
 
 impl ImportPrecincts {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let folder = files::Room::at(&self.out)?;
+        let defaults = if self.options.yes {
+            Defaults::Released
+        } else {
+            Defaults::Recommended
+        };
+        let made = self.options.read(&self.list, defaults, output)?;
+        made.write(&self.out).inspect_err(|_| folder.clear())?;
+        made.tell(output, &self.out)
+    }
+}
+
+impl ListOptions {
+    /// Whether no option but `--yes` was given.
+    pub(crate) fn is_empty(&self) -> bool {
+        self.night.is_none()
+            && self.candidates.is_empty()
+            && self.candidates_file.is_none()
+            && self.telephone.is_none()
+            && self.first_results.is_none()
+            && self.columns.is_empty()
+    }
+
+    /// Reads the list and asks for what the options leave open. Writes no file.
+    pub(crate) fn read(
+        &self,
+        file: &Path,
+        _defaults: Defaults,
+        output: Output,
+    ) -> Outcome<ImportResult> {
         let night = match self.night {
             Some(night) => night,
             None => questions::night(output)?,
         };
-        let table = self.table()?;
-        let columns = self.columns(&table, night)?;
+        let table = self.table(file)?;
+        let columns = self.columns(file, &table, night)?;
         let guess = GuessedColumns::of(&table, &columns, night.columns());
         if self.yes || output.can_ask() {
             guess.show(output);
         }
         let list = import::list(&table, &columns, night, names::printed)
-            .map_err(|problems| self.unusable(&problems))?;
-        let roster =
-            import::roster(&list.precincts, night).map_err(|problems| self.unusable(&problems))?;
+            .map_err(|problems| Self::unusable(file, &problems))?;
+        let roster = import::roster(&list.precincts, night)
+            .map_err(|problems| Self::unusable(file, &problems))?;
         // Checks the names as `tally election new` will.
         names::roster(&roster.to_string())
             .or_fail(Exit::Usage, "cannot make a roster from this list")?;
@@ -120,22 +166,20 @@ impl ImportPrecincts {
             Some(time) => rules.with_first_results(time.clone()),
             None => rules,
         };
-        let made = written::ImportResult {
+        Ok(ImportResult {
             night,
             list,
             roster,
             rules,
-        };
-        made.write(&self.out).inspect_err(|_| folder.clear())?;
-        made.tell(output, &self.out)
+        })
     }
 
-    fn table(&self) -> Outcome<Table> {
+    fn table(&self, file: &Path) -> Outcome<Table> {
         let is_known =
             |cell: &str| Columns::is_known(ColumnKind::OF_PRECINCTS, cell, &self.columns);
         // Without this check a roster would pass for a list with one column.
-        ExpectedFileKind::Precincts.check(&self.list)?;
-        let table = Table::read_any(&self.list, is_known)
+        ExpectedFileKind::Precincts.check(file)?;
+        let table = Table::read_any(file, is_known)
             .or_fail(Exit::Usage, "the list of precincts cannot be read")?;
         if let Some(skipped) = &table.skipped {
             output::warn(&skipped.to_string());
@@ -143,9 +187,9 @@ impl ImportPrecincts {
         Ok(table)
     }
 
-    fn columns(&self, table: &Table, night: Night) -> Outcome<Columns> {
+    fn columns(&self, file: &Path, table: &Table, night: Night) -> Outcome<Columns> {
         if table.header().is_empty() {
-            let what = format!("`{}` is empty", self.list.display());
+            let what = format!("`{}` is empty", file.display());
             return Err(Failure::new(Exit::Usage, what)
                 .now("save the spreadsheet with the precincts as `CSV UTF-8` again"));
         }
@@ -167,8 +211,8 @@ impl ImportPrecincts {
         }
     }
 
-    fn unusable(&self, problems: &[Problem]) -> Failure {
-        unusable(&self.list, problems, "nothing was written").now(
+    fn unusable(file: &Path, problems: &[Problem]) -> Failure {
+        unusable(file, problems, "nothing was written").now(
             "correct the list and run the command again; if a column was guessed wrongly, name the right one with --column",
         )
     }

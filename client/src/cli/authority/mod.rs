@@ -3,7 +3,7 @@
 
 mod drafts;
 mod guide;
-mod import;
+pub(crate) mod import;
 mod manifest;
 pub(crate) mod plan;
 mod promote;

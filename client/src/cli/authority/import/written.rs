@@ -9,11 +9,11 @@ use client_core::shell;
 use crate::cli::shared::{Exit, Facts, Outcome, Output, files};
 
 /// The result of an import.
-pub(super) struct ImportResult {
-    pub(super) night: Night,
-    pub(super) list: List,
-    pub(super) roster: Roster,
-    pub(super) rules: Rules,
+pub(crate) struct ImportResult {
+    pub(crate) night: Night,
+    pub(crate) list: List,
+    pub(crate) roster: Roster,
+    pub(crate) rules: Rules,
 }
 
 const ROSTER: &str = "roster.txt";
@@ -21,7 +21,7 @@ const RULES: &str = "rules.txt";
 const STAFF: &str = "staff.csv";
 
 impl ImportResult {
-    pub(super) fn write(&self, folder: &Path) -> Outcome<()> {
+    pub(crate) fn write(&self, folder: &Path) -> Outcome<()> {
         files::make_folder(folder)?;
         for (name, text) in [
             (ROSTER, self.roster.to_string()),
