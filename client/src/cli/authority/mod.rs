@@ -29,6 +29,7 @@ use super::shared::args::{self, remark_on};
 use super::shared::wrong_file::{self, ExpectedFileKind};
 use super::shared::{files, names, trust};
 use crate::cli::shared::calendar::Calendar;
+use crate::cli::shared::time::{WrittenTime, hours_in_words};
 use crate::cli::shared::{
     Advise, Exit, Facts, Failure, Network, OrFail, Outcome, Output, Progress, Trust,
 };
@@ -130,12 +131,12 @@ pub(crate) struct NewElection {
     /// The number of paper vouchers for each unit.
     #[arg(long, value_name = "NUMBER", default_value_t = 3)]
     vouchers: u8,
-    /// When the caucuses begin, in seconds since 1970 [default: now].
-    #[arg(long, value_name = "SECONDS")]
-    opens: Option<u64>,
-    /// When the caucuses end, in seconds since 1970 [default: six hours later].
-    #[arg(long, value_name = "SECONDS")]
-    closes: Option<u64>,
+    /// When the caucuses begin, such as "2028-01-31 7pm", in --time-zone or else this machine's zone [default: now].
+    #[arg(long, value_name = "TIME")]
+    opens: Option<WrittenTime>,
+    /// When the caucuses end [default: six hours later].
+    #[arg(long, value_name = "TIME")]
+    closes: Option<WrittenTime>,
     #[command(flatten)]
     calendar: Calendar,
     /// Derive all keys from this number and --opens, the same each time. Anyone who knows both has every key.
@@ -214,8 +215,15 @@ impl NewElection {
             }
         };
         let now = SystemClock::start().unix();
-        let opens = self.opens.map_or(now, UnixSeconds::new);
+        let zone = self.calendar.local_zone();
+        let opens = self
+            .opens
+            .as_ref()
+            .map_or(Ok(now), |time| time.resolve(&zone))?;
         let plan = self.desk_plan(opens)?;
+        if let Some(time) = self.opens.as_ref().or(self.closes.as_ref()) {
+            output.say(&hours_in_words(opens, plan.closes, &time.zone_or(&zone)));
+        }
         if let Some(file) = &self.roster {
             files::say_how_kept(output, file, &plan.roster.to_string())?;
         }
@@ -289,10 +297,10 @@ impl NewElection {
             rules,
             nodes: self.node_plans()?,
             opens,
-            closes: self.closes.map_or_else(
-                || UnixSeconds::new(opens.get().saturating_add(SIX_HOURS)),
-                UnixSeconds::new,
-            ),
+            closes: match &self.closes {
+                Some(time) => time.resolve(&self.calendar.local_zone())?,
+                None => UnixSeconds::new(opens.get().saturating_add(SIX_HOURS)),
+            },
             vouchers_per_unit: self.vouchers,
             witnesses: self.witnesses.clone(),
         })

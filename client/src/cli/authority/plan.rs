@@ -5,14 +5,16 @@ use std::path::{Path, PathBuf};
 use caucus::{ElectionId, LineError, Roll, Roster, Rules};
 use ceremony::Parts;
 use clap::Args;
+use jiff::tz::TimeZone;
 use note::{Origin, UnixSeconds, VerifierKey};
 use receipt::leaf::Role;
 use receipt::{ElectionKind, Manifest, NodeId, NodeLine, PersonKey, WitnessLine};
 use serde::Deserialize;
 
 use crate::cli::shared::output::{self, Output};
+use crate::cli::shared::time::{WrittenTime, hours_in_words};
 use crate::cli::shared::wrong_file::ExpectedFileKind;
-use crate::cli::shared::{Exit, Failure, Outcome, files};
+use crate::cli::shared::{Exit, Failure, Outcome, calendar, files};
 
 /// Warns if each node has its own log key. Tally works with that, but other programs store one key for a log. Only a
 /// new origin can change it later.
@@ -43,9 +45,10 @@ origin = "tally.example/caucus-2028-ia"
 # live or rehearsal. A rehearsal shares no key, voucher or name with the night.
 kind = "live"
 
-# When the caucuses begin and end, with the time zone. For display only.
-opens = "2028-01-31T19:00:00-06:00"
-closes = "2028-02-01T01:00:00-06:00"
+# When the caucuses begin and end, and their time zone. The nodes also accept reports at other times.
+opens = "2028-01-31 7:00 PM"
+closes = "2028-02-01 1:00 AM"
+time_zone = "America/Chicago"
 
 # How many of the authority's keys sign each version of the manifest.
 threshold = 2
@@ -90,14 +93,41 @@ struct PlanFile {
     election: String,
     origin: String,
     kind: String,
-    opens: String,
-    closes: String,
+    opens: toml::Value,
+    closes: toml::Value,
+    time_zone: Option<String>,
     threshold: u64,
     roster: PathBuf,
     rules: PathBuf,
     roll: PathBuf,
     people: PathBuf,
     machines: PathBuf,
+}
+
+impl PlanFile {
+    /// Reads `opens` or `closes`, with the zone to show it in. The machine's own zone is never used, because a plan
+    /// must mean the same on every machine.
+    fn moment(
+        &self,
+        file: &Path,
+        field: &str,
+        value: &toml::Value,
+    ) -> Outcome<(UnixSeconds, TimeZone)> {
+        let zone = self.time_zone.as_deref().map(calendar::zone).transpose();
+        let zone = zone.map_err(|why| wrong(file, &format!("`time_zone`: {why}")))?;
+        let text = value.as_str().map(str::to_owned);
+        let text = text.or_else(|| value.as_datetime().map(ToString::to_string));
+        let time = text
+            .unwrap_or_else(|| value.to_string())
+            .parse::<WrittenTime>();
+        let time = time.map_err(|why| wrong(file, &format!("`{field}`: {why}")))?;
+        if zone.is_none() && time.needs_zone() {
+            return Err(wrong(file, &format!("`{field}` has no time zone"))
+                .now("add a line such as: time_zone = \"America/Chicago\""));
+        }
+        let zone = zone.unwrap_or_else(|| time.zone_or(&TimeZone::UTC));
+        Ok((time.resolve(&zone)?, zone))
+    }
 }
 
 /// How roster and rules are parsed. The names in a new election must pass stricter checks.
@@ -138,6 +168,9 @@ pub(super) fn read(output: Output, file: &Path, grammar: Grammar) -> Outcome<Par
     let (people_file, people) = text(&written.people)?;
     let (machines_file, machines) = text(&written.machines)?;
     let machines = Machines::parse(&machines_file, &machines)?;
+    let (opens, zone) = written.moment(file, "opens", &written.opens)?;
+    let (closes, _) = written.moment(file, "closes", &written.closes)?;
+    output.say(&hours_in_words(opens, closes, &zone));
     let said = |what: &str| wrong(file, what);
     Ok(Parts {
         election: ElectionId::parse(&written.election)
@@ -153,10 +186,8 @@ pub(super) fn read(output: Output, file: &Path, grammar: Grammar) -> Outcome<Par
         nodes: machines.nodes,
         spares: machines.spares,
         witnesses: machines.witnesses,
-        opens: moment(&written.opens)
-            .ok_or_else(|| said("`opens` must be a time with its zone"))?,
-        closes: moment(&written.closes)
-            .ok_or_else(|| said("`closes` must be a time with its zone"))?,
+        opens,
+        closes,
         roster,
         rules,
         roll,
@@ -241,11 +272,6 @@ fn lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
     (1..)
         .zip(text.lines().map(str::trim))
         .filter(|(_, line)| !line.is_empty() && !line.starts_with('#'))
-}
-
-fn moment(text: &str) -> Option<UnixSeconds> {
-    let time: jiff::Timestamp = text.parse().ok()?;
-    u64::try_from(time.as_second()).ok().map(UnixSeconds::new)
 }
 
 fn wrong(file: &Path, why: &str) -> Failure {

@@ -8,12 +8,13 @@ use ceremony::NodePlan;
 use clap::Args;
 use client_core::clock::{Clock as _, SystemClock};
 use client_core::random::SystemRandom;
-use note::{Origin, UnixSeconds};
+use note::Origin;
 use receipt::leaf::Role;
 use receipt::{ElectionKind, Version};
 use serde::Deserialize;
 
 use crate::cli::shared::calendar::Calendar;
+use crate::cli::shared::time::{WrittenTime, hours_in_words};
 use crate::cli::shared::{
     Advise, Exit, Facts, Failure, OrFail, Outcome, Output, Progress, files, trust, warn,
 };
@@ -32,7 +33,7 @@ docs/election.md (`tally election new --plan`).
 
 Example:
   tally election promote rehearsal --election caucus-2028-ia --origin tally.example/caucus-2028-ia \\
-      --opens 1864688400 --closes 1864710000 --out live")]
+      --opens '2028-01-31 7pm' --closes '2028-02-01 1am' --time-zone America/Chicago --out live")]
 pub(crate) struct PromoteRehearsal {
     /// The rehearsal's folder, as `tally election new` wrote it.
     rehearsal: PathBuf,
@@ -45,12 +46,12 @@ pub(crate) struct PromoteRehearsal {
     /// The live log's name.
     #[arg(long, value_parser = super::origin)]
     origin: Origin,
-    /// When the caucuses begin, in seconds since 1970.
-    #[arg(long, value_name = "SECONDS")]
-    opens: u64,
-    /// When the caucuses end, in seconds since 1970.
-    #[arg(long, value_name = "SECONDS")]
-    closes: u64,
+    /// When the caucuses begin, such as "2028-01-31 7pm", in --time-zone or else this machine's zone.
+    #[arg(long, value_name = "TIME")]
+    opens: WrittenTime,
+    /// When the caucuses end.
+    #[arg(long, value_name = "TIME")]
+    closes: WrittenTime,
     #[command(flatten)]
     calendar: Calendar,
     /// The number of paper vouchers for each unit.
@@ -80,19 +81,7 @@ impl PromoteRehearsal {
                 .now("give the folder of a rehearsal"));
         }
         let latest = rehearsal.latest();
-        let plan = ceremony::Plan {
-            election: self.election.clone(),
-            origin: self.origin.clone(),
-            kind: ElectionKind::Live,
-            roster: latest.roster().clone(),
-            rules: latest.rules().clone(),
-            nodes: nodes(&self.rehearsal, latest)?,
-            opens: UnixSeconds::new(self.opens),
-            closes: UnixSeconds::new(self.closes),
-            vouchers_per_unit: self.vouchers,
-            // The rehearsal's witnesses signed its log; name them again for the live election.
-            witnesses: Vec::new(),
-        };
+        let plan = self.live_plan(output, latest)?;
         let names = ceremony::names_of(latest.manifest());
         let now = SystemClock::start().unix();
         let progress = Progress::start(
@@ -131,6 +120,25 @@ impl PromoteRehearsal {
             .with("hand_out", hand_out(&made));
         let headline = "All keys are new, and those of the rehearsal do not work. Hand out everything on this list.";
         output.facts("tally.promoted/v1", headline, &facts)
+    }
+
+    fn live_plan(&self, output: Output, latest: &Version) -> Outcome<ceremony::Plan> {
+        let zone = self.calendar.local_zone();
+        let (opens, closes) = (self.opens.resolve(&zone)?, self.closes.resolve(&zone)?);
+        output.say(&hours_in_words(opens, closes, &self.opens.zone_or(&zone)));
+        Ok(ceremony::Plan {
+            election: self.election.clone(),
+            origin: self.origin.clone(),
+            kind: ElectionKind::Live,
+            roster: latest.roster().clone(),
+            rules: latest.rules().clone(),
+            nodes: nodes(&self.rehearsal, latest)?,
+            opens,
+            closes,
+            vouchers_per_unit: self.vouchers,
+            // The rehearsal's witnesses signed its log; name them again for the live election.
+            witnesses: Vec::new(),
+        })
     }
 }
 

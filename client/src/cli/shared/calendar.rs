@@ -19,6 +19,11 @@ pub(crate) struct Calendar {
 }
 
 impl Calendar {
+    /// The zone of a time that is written without one: that of the caucuses, or else this machine's.
+    pub(crate) fn local_zone(&self) -> TimeZone {
+        self.time_zone.clone().unwrap_or_else(TimeZone::system)
+    }
+
     /// Writes the night's date and the time zone into the nodes' configurations.
     pub(crate) fn write(&self, written: &Written, opens: UnixSeconds) -> Outcome<()> {
         let Some((day, zone)) = self.day_and_zone(opens) else {

@@ -29,6 +29,7 @@ pub(crate) mod settle;
 pub(crate) mod signers;
 pub(crate) mod signing_session;
 pub(crate) mod table;
+pub(crate) mod time;
 pub(crate) mod trust;
 pub(crate) mod wrong_file;
 

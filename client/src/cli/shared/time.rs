@@ -1,0 +1,219 @@
+//! A date and time as people write it. A text with two meanings is refused, because the time gets signed.
+
+use std::str::FromStr;
+
+use client_core::clock::timestamp;
+use jiff::Timestamp;
+use jiff::civil::{Date, DateTime, Time};
+use jiff::fmt::temporal::DateTimeParser;
+use jiff::tz::TimeZone;
+use note::UnixSeconds;
+
+use super::{Exit, Failure, Outcome};
+
+const FORMS: &str = "write a date and a time, such as `2028-01-31 19:00`, `Jan 31 2028 7pm` or \
+                     `2028-01-31 7:00 PM -06:00`";
+
+/// A moment from a flag, a plan or an answer: `2028-01-31 19:00`, `Jan 31 2028 7pm -06:00`, or seconds since 1970.
+#[derive(Debug, Clone)]
+pub(crate) struct WrittenTime(Form);
+
+#[derive(Debug, Clone)]
+enum Form {
+    Exact(UnixSeconds),
+    /// The time on a clock, and the clock's zone if the text names it.
+    Civil(DateTime, Option<TimeZone>),
+}
+
+impl WrittenTime {
+    /// The moment. `zone` applies if the text names none.
+    pub(crate) fn resolve(&self, zone: &TimeZone) -> Outcome<UnixSeconds> {
+        let (time, zone) = match &self.0 {
+            Form::Exact(seconds) => return Ok(*seconds),
+            Form::Civil(time, own) => (*time, own.as_ref().unwrap_or(zone)),
+        };
+        let unusable = |why: &str| {
+            let what = format!("the time {} cannot be used", time.strftime("%F %H:%M"));
+            Failure::new(Exit::Usage, what).why(why)
+        };
+        let moment = zone.to_ambiguous_timestamp(time);
+        if moment.is_ambiguous() {
+            return Err(unusable("the clocks change then, and skip or repeat it")
+                .now("add its distance from UTC, such as -06:00"));
+        }
+        let seconds = moment.unambiguous().ok().and_then(unix_seconds);
+        seconds.ok_or_else(|| unusable("the year is out of range").now(FORMS))
+    }
+
+    /// Whether the moment depends on the zone that [`WrittenTime::resolve`] gets.
+    pub(crate) fn needs_zone(&self) -> bool {
+        matches!(self.0, Form::Civil(_, None))
+    }
+
+    /// The zone in which to show the moment: the one in the text, UTC for seconds, or else `zone`.
+    pub(crate) fn zone_or(&self, zone: &TimeZone) -> TimeZone {
+        match &self.0 {
+            Form::Exact(_) => TimeZone::UTC,
+            Form::Civil(_, own) => own.as_ref().unwrap_or(zone).clone(),
+        }
+    }
+}
+
+/// A moment for proofreading: `Monday, January 31, 2028, 7:00 PM (America/Chicago)`.
+pub(crate) fn in_words(moment: UnixSeconds, zone: &TimeZone) -> String {
+    let zoned = timestamp(moment).to_zoned(zone.clone());
+    let form = "%A, %B %-d, %Y, %-I:%M %p (%:Q)";
+    zoned.strftime(form).to_string()
+}
+
+/// Tells a person which opening and closing time a command understood.
+pub(crate) fn hours_in_words(opens: UnixSeconds, closes: UnixSeconds, zone: &TimeZone) -> String {
+    let (opens, closes) = (in_words(opens, zone), in_words(closes, zone));
+    format!("opens   {opens}\ncloses  {closes}")
+}
+
+impl FromStr for WrittenTime {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<WrittenTime, String> {
+        let text = text.trim();
+        if let Ok(seconds) = text.parse() {
+            return Ok(WrittenTime(Form::Exact(UnixSeconds::new(seconds))));
+        }
+        let (clock, zone) = split_zone(text);
+        let civil = date_and_time(clock).map(|time| Form::Civil(time, zone));
+        // The rarer forms of RFC 3339 and RFC 9557, such as fractions of a second.
+        let exact = || text.parse().ok().and_then(unix_seconds).map(Form::Exact);
+        civil.or_else(|why| exact().ok_or(why)).map(WrittenTime)
+    }
+}
+
+fn unix_seconds(moment: Timestamp) -> Option<UnixSeconds> {
+    u64::try_from(moment.as_second()).ok().map(UnixSeconds::new)
+}
+
+/// Splits off `Z`, `UTC`, an offset or a zone's full name. Abbreviations are not read: three zones are called CST.
+fn split_zone(text: &str) -> (&str, Option<TimeZone>) {
+    let mut utc = ["UTC", "utc", "GMT", "Z"].into_iter();
+    if let Some(clock) = utc.find_map(|name| text.strip_suffix(name)) {
+        return (clock, Some(TimeZone::UTC));
+    }
+    let name = text.rsplit_once(' ').filter(|(_, name)| name.contains('/'));
+    let sign = text.rfind(['+', '-']);
+    let offset = sign.and_then(|sign| text.split_at_checked(sign));
+    let found = name.into_iter().chain(offset).find_map(|(clock, zone)| {
+        let zone = DateTimeParser::new().parse_time_zone(zone).ok()?;
+        Some((clock.trim_end_matches("UTC"), Some(zone)))
+    });
+    found.unwrap_or((text, None))
+}
+
+fn date_and_time(text: &str) -> Result<DateTime, String> {
+    let text = text.to_lowercase().replace(',', " ");
+    let text = text.replace("a.m.", "am").replace("p.m.", "pm");
+    let words = text.split_whitespace().filter(|word| *word != "at");
+    let text = words.map(without_suffix).collect::<Vec<_>>().join(" ");
+    let text = text.replace(" am", "am").replace(" pm", "pm");
+    let (day, time) = text.rsplit_once([' ', 't']).ok_or(FORMS)?;
+    Ok(date(day)?.to_datetime(time_of_day(time)?))
+}
+
+/// Turns `jan.` into `jan`, and `31st` into `31`.
+fn without_suffix(word: &str) -> &str {
+    let mut suffixes = ["st", "nd", "rd", "th"].into_iter();
+    let day = suffixes.find_map(|suffix| word.strip_suffix(suffix));
+    day.filter(|day| day.parse::<u8>().is_ok())
+        .unwrap_or_else(|| word.trim_end_matches('.'))
+}
+
+fn date(text: &str) -> Result<Date, String> {
+    const DATES: [&str; 9] = [
+        "%Y-%m-%d", "%Y/%m/%d", "%m/%d/%Y", "%d/%m/%Y", "%d.%m.%Y", "%b %d %Y", "%B %d %Y",
+        "%d %b %Y", "%d %B %Y",
+    ];
+    let with_weekday = |form| ["", "%a ", "%A "].map(|weekday| format!("{weekday}{form}"));
+    let forms = DATES.into_iter().flat_map(with_weekday);
+    // `%Y` also reads `28`, as the year 28.
+    let mut meanings = forms
+        .filter_map(|form| Date::strptime(form, text).ok())
+        .filter(|date| date.year() >= 1970);
+    let first = meanings.next().ok_or(FORMS)?;
+    match meanings.find(|other| *other != first) {
+        Some(other) => Err(format!(
+            "`{text}` may be in {} or in {}; write {first} or {other}",
+            first.strftime("%B"),
+            other.strftime("%B")
+        )),
+        None => Ok(first),
+    }
+}
+
+fn time_of_day(text: &str) -> Result<Time, String> {
+    let mut forms = ["%H:%M", "%H:%M:%S", "%I%p", "%I:%M%p", "%I:%M:%S%p"].into_iter();
+    let time = forms.find_map(|form| Time::strptime(form, text).ok());
+    let time = time.ok_or(FORMS)?;
+    // An hour with two digits is on the 24-hour clock.
+    if text.find(':') == Some(1) && !text.ends_with('m') && time.hour() > 0 {
+        return Err(format!("`{text}` may be morning or evening; add AM or PM"));
+    }
+    Ok(time)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn in_chicago(text: &str) -> Result<String, String> {
+        let zone = TimeZone::get("America/Chicago").unwrap();
+        let moment = text.parse::<WrittenTime>()?.resolve(&zone);
+        let moment = moment.map_err(|failure| failure.to_string())?;
+        Ok(in_words(moment, &zone))
+    }
+
+    #[test]
+    fn written_time_reads_common_forms() {
+        for text in [
+            "1832979600",
+            "2028-01-31 19:00",
+            "2028-01-31T19:00:00",
+            " 2028-01-31  7:00\u{202f}PM ",
+            "Jan 31 2028 7pm",
+            "Mon, Jan. 31, 2028 7 PM",
+            "Monday, January 31st, 2028 at 7:00 p.m.",
+            "31 January 2028 19:00",
+            "1/31/2028 7:00:00 PM",
+            "31.1.2028 19:00",
+            "2028-01-31T20:00-05:00",
+            "2028-01-31 8pm UTC-05:00",
+            "Feb 1 2028 2am +0100",
+            "2028-02-01T01:00:00Z",
+            "2028-02-01T01:00:00.000Z",
+            "2028-02-01 01:00 UTC",
+            "2028-01-31 5pm America/Los_Angeles",
+        ] {
+            let expected = "Monday, January 31, 2028, 7:00 PM (America/Chicago)";
+            assert_eq!(in_chicago(text).as_deref(), Ok(expected), "{text}");
+        }
+    }
+
+    #[test]
+    fn written_time_refuses_ambiguous_and_impossible_times() {
+        for (text, why) in [
+            ("2028-01-31 7:00", "morning or evening"),
+            ("2/1/2028 7pm", "2028-02-01 or 2028-01-02"),
+            ("2028-03-12 02:30", "the clocks change"),
+            ("2028-11-05 01:30", "the clocks change"),
+            ("2028-01-31 7pm CST", FORMS),
+            ("Tuesday Jan 31 2028 7pm", FORMS),
+            ("2028-02-30 19:00", FORMS),
+            ("2028-01-31 19:00 AM", FORMS),
+            ("1/31/28 7pm", FORMS),
+            ("2028-01-12", FORMS),
+            ("7pm", FORMS),
+            ("", FORMS),
+        ] {
+            let refused = in_chicago(text).expect_err(text);
+            assert!(refused.contains(why), "{text}: {refused}");
+        }
+    }
+}
