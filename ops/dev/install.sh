@@ -73,6 +73,7 @@ if [ "$want" = test ]; then
     ls /usr/lib/*/faketime/libfaketimeMT.so.1 >/dev/null 2>&1 || missing+=(faketime)
 fi
 if [ -n "$image" ]; then
+    command -v curl >/dev/null || missing+=(curl)
     command -v buildah >/dev/null || missing+=(buildah)
     python3 -c 'import ensurepip' 2>/dev/null || missing+=(python3-venv)
 fi

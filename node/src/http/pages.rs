@@ -11,16 +11,11 @@ use axum::http::{Extensions, HeaderMap, HeaderValue, StatusCode, Uri, header};
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use note::b64;
-use rust_embed::{EmbeddedFile, RustEmbed};
+use pages::{PageFile, PageFiles};
 
 use crate::Core;
 use crate::front::answer::{FOR_EVER, SHARED, TaggedContent, takes};
 use crate::headquarters::http::networks;
-
-#[derive(RustEmbed)]
-#[folder = "../client/web/dist"]
-#[allow_missing = true]
-struct PageFiles;
 
 /// The page that is shown if the pages were not built.
 const NOT_BUILT: &str = "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n<title>Tally</title>\n\
@@ -111,8 +106,8 @@ fn is_script_of_page(path: &str, asked: &HeaderMap) -> bool {
 
 /// The file in the smallest form that the browser accepts, or no body if the browser has the current version. The tag
 /// of a page also depends on its policy, which contains the addresses of the nodes.
-fn sent(path: &str, file: EmbeddedFile, policy: Option<&str>, asked: &HeaderMap) -> Response {
-    let mut hash = merkle::Hash::from_bytes(file.metadata.sha256_hash());
+fn sent(path: &str, file: PageFile, policy: Option<&str>, asked: &HeaderMap) -> Response {
+    let mut hash = file.hash;
     if let Some(policy) = policy {
         hash = merkle::sha256(&[hash.as_bytes(), policy.as_bytes()].concat());
     }

@@ -1,13 +1,7 @@
 //! The pages that this program contains, and their content security policy.
 
 use note::b64;
-use rust_embed::RustEmbed;
-
-/// The files that `ops/pages` builds.
-#[derive(RustEmbed)]
-#[folder = "web/dist"]
-#[allow_missing = true]
-pub(crate) struct PageFiles;
+pub(crate) use pages::PageFiles;
 
 /// The content security policy of the pages. Nodes that serve pages send the same one.
 const POLICY: &str = include_str!("../../../web/pages/policy.txt");

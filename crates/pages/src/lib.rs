@@ -1,0 +1,59 @@
+//! The built pages, as files inside a program. This crate does not serve them.
+//!
+//! In a checkout they are the output of `ops/pages`, which a debug build reads from disk each time. `cargo install`
+//! does not run that script, so `build.rs` builds them then.
+
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+use std::sync::LazyLock;
+
+use merkle::Hash;
+use rust_embed::RustEmbed;
+
+/// A page or a part of one.
+#[derive(Debug, Clone)]
+pub struct PageFile {
+    /// The content.
+    pub data: Cow<'static, [u8]>,
+    /// The SHA-256 hash of the content.
+    pub hash: Hash,
+}
+
+/// All files of the pages. There are none if the pages were not built.
+#[derive(Debug)]
+pub struct PageFiles;
+
+impl PageFiles {
+    /// The file with this name, such as `report.html` or `assets/icon.svg`.
+    pub fn get(name: &str) -> Option<PageFile> {
+        if !BUILT_BY_CARGO.is_empty() {
+            return BUILT_BY_CARGO.get(name).cloned();
+        }
+        Checkout::get(name).map(|file| PageFile {
+            hash: Hash::from_bytes(file.metadata.sha256_hash()),
+            data: file.data,
+        })
+    }
+
+    /// The names of all files.
+    pub fn iter() -> impl Iterator<Item = Cow<'static, str>> {
+        let checkout = BUILT_BY_CARGO.is_empty().then(Checkout::iter);
+        let built = BUILT_BY_CARGO.keys().copied().map(Cow::Borrowed);
+        built.chain(checkout.into_iter().flatten())
+    }
+}
+
+#[derive(RustEmbed)]
+#[folder = "../../client/web/dist"]
+#[allow_missing = true]
+struct Checkout;
+
+/// The output of `build.rs`. A debug build embeds it too, because `cargo install` deletes its build folder.
+static BUILT_BY_CARGO: LazyLock<BTreeMap<&str, PageFile>> = LazyLock::new(|| {
+    let files: &[(&str, &'static [u8])] = &include!(concat!(env!("OUT_DIR"), "/files.rs"));
+    let hashed = files.iter().map(|&(name, data)| {
+        let (hash, data) = (merkle::sha256(data), Cow::Borrowed(data));
+        (name, PageFile { data, hash })
+    });
+    hashed.collect()
+});
