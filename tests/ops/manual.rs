@@ -26,7 +26,8 @@ fn rows(help: &str, heading: &str) -> Vec<(String, String)> {
     let below = help.split_once(&format!("\n{heading}:\n"));
     let lines = below.map_or("", |(_, rest)| rest).lines();
     let mut rows: Vec<(String, String)> = Vec::new();
-    for line in lines.take_while(|line| line.starts_with("  ")) {
+    let lines = lines.take_while(|line| line.is_empty() || line.starts_with(' '));
+    for line in lines.filter(|line| line.starts_with("  ")) {
         let text = line.trim();
         match (
             line.starts_with("   "),

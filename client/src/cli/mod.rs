@@ -8,6 +8,7 @@ mod authority;
 mod chair;
 mod completions;
 mod headquarters;
+mod help;
 mod operator;
 mod shared;
 
@@ -15,7 +16,7 @@ use std::ffi::OsString;
 use std::io::Write as _;
 use std::process::ExitCode;
 
-use clap::{Parser, Subcommand};
+use clap::{CommandFactory as _, Parser, Subcommand};
 
 use shared::{Exit, Failure, OrFail, Outcome, Output, SignedAct};
 
@@ -25,7 +26,7 @@ use shared::{Exit, Failure, OrFail, Outcome, Output, SignedAct};
     name = "tally",
     version = client_core::VERSION,
     about,
-    max_term_width = 100,
+    max_term_width = HELP_WIDTH,
     propagate_version = true
 )]
 #[command(after_help = HELP_AFTER, subcommand_required = true, arg_required_else_help = true)]
@@ -40,14 +41,25 @@ struct Cli {
     verb: TallyCommand,
 }
 
+/// The longest line of a help text.
+const HELP_WIDTH: usize = 100;
+
 const HELP_AFTER: &str = "\
+How to:
+  try it with your list of precincts  tally rehearse precincts.xlsx
+  prepare the live election           tally election setup --help
+  replace a lost card                 tally key replace --help
+  add a precinct with its cards       tally roster add --help
+  replace a publisher who is ill      tally enrol --help
+
 Environment:
   TALLY_NODES        addresses of all nodes, host:port, separated by commas
   TALLY_CA           certificate of the authority that signed the nodes' certificates
   TALLY_BUNDLE       folder of the election bundle
   TALLY_FINGERPRINT  the election's fingerprint, as printed before the night
   TALLY_OUTBOX       folder that keeps signed reports and their receipts
-  `tally election new` writes all five to the file tally.env. Source it in your shell.
+  TALLY_PAGES        address of the pages, printed on cards and guides
+  An election's folder has them in the file tally.env. Source it in your shell.
 
 Exit codes:
   0    done
@@ -60,12 +72,6 @@ Exit codes:
   10   a receipt, bundle or log is not valid
   11   data to verify it is missing; it may still be valid
   130  stopped at a question
-
-Try:
-  tally election new --development night
-  tally sheet P-0001 > sheet.toml
-  tally submit sheet.toml --key night/chairs/P-0001.key
-  tally receipt verify P-0001.receipt --bundle night/bundle
 ";
 
 #[derive(Debug, Subcommand)]
@@ -138,7 +144,7 @@ enum TallyCommand {
 /// Runs the command line `tally` was started with.
 pub fn run(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
     let arguments: Vec<OsString> = arguments.into_iter().collect();
-    let cli = match Cli::try_parse_from(&arguments) {
+    let cli = match parse(&arguments) {
         Ok(cli) => cli,
         Err(error) => return usage(&error, arguments.iter().any(|word| word == "--json")),
     };
@@ -153,6 +159,16 @@ pub fn run(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
             failure.exit.into()
         }
     }
+}
+
+/// Parses the command line. The grouped help is laid out only if clap has something to print.
+fn parse(arguments: &[OsString]) -> Result<Cli, clap::Error> {
+    Cli::try_parse_from(arguments).map_err(|plain| {
+        let grouped = help::grouped(Cli::command()).try_get_matches_from(arguments);
+        let mut error = grouped.err().unwrap_or(plain);
+        help::suggest(&Cli::command(), arguments, &mut error);
+        error
+    })
 }
 
 /// Prints clap's message: help and version on standard output, anything else as an error.

@@ -13,7 +13,7 @@ use crate::cli::shared::args::Network;
 use crate::cli::shared::output::print_bytes;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, files, names, print, trust};
 
-/// Fetch the released results as a file: CSV, JSON or NIST SP 1500-100.
+/// Fetch the published results as a file: CSV, JSON or NIST SP 1500-100.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 A node offers a file only after it has read it back and compared every figure. This command checks

@@ -28,7 +28,7 @@ const AT_ONCE: usize = 32;
 /// The time in an election that is made for a replay in memory: the evening of 3 February 2020.
 const EVENING: u64 = 1_580_776_200;
 
-/// Replay the published releases as signed notes, followed by a generated release.
+/// Replay a past night's releases. For a list of precincts use `tally election import`.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Each release adds units; the command compares the results after it with the published ones. The

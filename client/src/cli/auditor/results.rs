@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use crate::cli::shared::args::{LARGEST, Network};
 use crate::cli::shared::{Outcome, Output, table, trust, without_nulls};
 
-/// Show the results: people at both alignments and state delegate equivalents.
+/// Show the results: every candidate's votes or delegates.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 The three columns are three different data sets; never add them. State delegate equivalents are

@@ -34,7 +34,7 @@ use crate::cli::shared::{
     Advise, Exit, Facts, Failure, Network, OrFail, Outcome, Output, Progress, Trust,
 };
 
-/// Create an election, fetch its bundle, show its manifest.
+/// Set up an election from a spreadsheet of precincts; sign, show and change it.
 #[derive(Debug, Subcommand)]
 pub(crate) enum ElectionCommand {
     Import(import::ImportPrecincts),

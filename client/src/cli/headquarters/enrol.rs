@@ -11,13 +11,21 @@ use crate::cli::shared::{
     Act, Exit, Failure, Outcome, ReasonFlag, SigningSession, files, key_place, signers,
 };
 
-/// Add a key for a unit's slot or a role; two registrars sign.
+/// Add a person's key, for example to replace a publisher who is ill; two registrars sign.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 The key can sign from the next leaf on. Its holder makes it with `tally key new` and gives you the
 public key that the command prints.
 
-Example:
+To replace a publisher who is ill, the substitute makes a key, and two registrars enrol it. The ill
+person is not needed. `tally election show` prints the election's NAME. Other roles work alike.
+  tally key new --election NAME --person maria --out maria.key --encrypt > maria.pub
+  tally enrol --role publisher --verifier maria.pub --reason 'stands in for Lee' \\
+      --key registrar-1.key --key registrar-2.key
+The ill person's key stays valid, unless you run `tally revoke`. If publishers sign in at /desk,
+print the substitute a card with `tally headquarters cards` instead.
+
+Example for a chair:
   tally enrol --unit P-0001 --slot a --verifier new.pub --reason 'phone lost, seen in person' \\
       --key registrar-1.key --key registrar-2.key")]
 pub(crate) struct Enrol {

@@ -15,6 +15,8 @@ The pages and feeds show no results before the first `tally publish`. Counties a
 withheld by name stay withheld: the command names them, and asks whether to publish them too. With
 --yes they stay, unless you give --lift-holds. The log always shows every leaf.
 
+If a publisher is ill or absent, two registrars add another one: see `tally enrol --help`.
+
 Examples:
   tally publish --all --reason 'first results' --key publisher-1.key --key publisher-2.key
   tally publish --county polk --reason 'checked' --sign-only polk.note --key publisher-1.key")]
