@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use client_core::connection::Connections;
 use proto::v1;
-use receipt::Election;
+use receipt::{Election, Leaf};
 use serde::Serialize;
 
 use super::results::has_figures;
@@ -181,7 +181,10 @@ impl TracedUnit {
             let settled = finding
                 .settled_by
                 .map_or_else(String::new, |leaf| format!(" by leaf {leaf}"));
-            format!("{}{settled}: {}", finding.state, finding.for_headquarters)
+            format!(
+                "{}{settled}: {} ({})",
+                finding.state, finding.for_headquarters, finding.code
+            )
         };
         let beside =
             |beside: &v1::Beside| format!("leaf {}: {}", beside.leaf_index, beside.standing);
@@ -211,7 +214,7 @@ impl TracedUnit {
             format!(
                 "leaf {} {} by {}: {}",
                 entry.leaf_index,
-                entry.r#type,
+                act_name(entry),
                 if entry.signers.is_empty() {
                     "nobody (derived)".to_owned()
                 } else {
@@ -345,6 +348,14 @@ impl ReceiptState {
             ),
             Self::Invalid { why } => format!("Receipt: NOT VALID: {why}"),
         }
+    }
+}
+
+/// The name of a leaf's act. In the log a certification is a close that names totals.
+fn act_name(entry: &v1::TrailEntry) -> &str {
+    match Leaf::parse_entry(&entry.note) {
+        Ok((Leaf::Close(close), _)) if close.certified().is_some() => "certification",
+        Ok(_) | Err(_) => &entry.r#type,
     }
 }
 

@@ -18,7 +18,7 @@ use crate::cli::shared::{Act, Exit, Failure, Outcome, ReasonFlag, SigningSession
 The command first fetches and shows the current report, and the decision names it. If the unit's
 figures change before the decision arrives, it is refused as stale.
 
-  --accept  settles findings for the current figures; each reason for the review has a code
+  --accept  settles findings for the current figures; `tally trace UNIT` shows their codes
   --take    the figures of another report or record become the unit's
   --ask     the unit stays under review, and the reason is the question to its chair
   --hold    the unit stays under review
