@@ -36,23 +36,31 @@ group ada Ada
 group ben Ben
 ";
 
+pub(crate) const PAGES: &str = "https://report.example";
+
 const THREE_WEEKS: u64 = 21 * 86_400;
 
-struct Night {
-    cluster: Cluster,
-    folder: TempDir,
+pub(crate) struct Night {
+    pub(crate) cluster: Cluster,
+    pub(crate) folder: TempDir,
 }
 
 /// The exit code, the JSON and the warnings of a command.
 #[derive(Debug)]
-struct Ran {
-    code: i32,
-    json: Value,
+pub(crate) struct Ran {
+    pub(crate) code: i32,
+    pub(crate) json: Value,
     warned: String,
 }
 
 impl Night {
-    async fn open() -> Night {
+    pub(crate) async fn open() -> Night {
+        let Night { cluster, folder } = Night::prepare();
+        let cluster = cluster.begin().await.unwrap();
+        Night { cluster, folder }
+    }
+
+    fn prepare() -> Night {
         let folder = tempfile::tempdir().unwrap();
         let spec = Spec {
             log_keys: LogKeys::Shared,
@@ -70,17 +78,17 @@ impl Night {
             plan.opens = UnixSeconds::new(plan.opens.get() + THREE_WEEKS);
             plan.closes = UnixSeconds::new(plan.closes.get() + THREE_WEEKS);
         });
-        let cluster = cluster.unwrap().begin().await.unwrap();
+        let cluster = cluster.unwrap();
         Night { cluster, folder }
     }
 
-    fn write(&self, name: &str, text: &str) {
+    pub(crate) fn write(&self, name: &str, text: &str) {
         std::fs::write(self.folder.path().join(name), text).unwrap();
     }
 
     /// Runs `tally --json`. The word `publisher-1` stands for that key, and `publishers` for two keys of the role.
     /// With `offline` it knows no node.
-    async fn run(&self, words: &str) -> Ran {
+    pub(crate) async fn run(&self, words: &str) -> Ran {
         let mut command = program::for_election_of(&self.cluster).unwrap();
         let key =
             |role: &str, number: &str| format!("--key=election/keys/{role}/{role}-{number}.key");
@@ -94,6 +102,7 @@ impl Night {
             };
         }
         command.arg("--json").env("TALLY_OUTBOX", "outbox");
+        command.env("TALLY_PAGES", PAGES);
         command.current_dir(self.folder.path()).stdin(Stdio::null());
         let output = Command::from(command).output().await.unwrap();
         Ran {
@@ -103,7 +112,7 @@ impl Night {
         }
     }
 
-    async fn done(&self, words: &str) -> Ran {
+    pub(crate) async fn done(&self, words: &str) -> Ran {
         let ran = self.run(words).await;
         assert_eq!(ran.code, 0, "{words}: {ran:?}");
         ran
@@ -258,6 +267,10 @@ async fn tie_is_exported_and_certified(night: &Night) {
     );
     let certified = night.done("certify publishers --yes").await;
     assert_eq!(certified.json["night"]["certification"], "certified");
+    let mut trace = Command::from(program::for_election_of(&night.cluster).unwrap());
+    let trace = trace.args(["trace", "3"]).output().await.unwrap().stdout;
+    let trace = String::from_utf8(trace).unwrap();
+    assert!(trace.contains(" certification by "), "{trace}");
 }
 
 async fn nist_has_the_standards_fields(night: &Night) {
@@ -399,4 +412,28 @@ async fn orders_keep_the_majority(night: &Night) {
     );
     let again = night.run("cluster drain n2 admin-1").await;
     assert_eq!(again.code, 5, "{again:?}");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn commands_name_a_forgotten_cluster_init() {
+    const NOT_STARTED: &str = "the cluster has not been started";
+    let night = Night::prepare();
+    for ordinal in night.cluster.ordinals() {
+        night.cluster.start_node(ordinal).unwrap();
+    }
+    night.cluster.answering().await.unwrap();
+    let status = night.run("status").await.json["problems"][0].to_string();
+    let doctor = night.run("doctor").await.json["checks"][1]["mend"].to_string();
+    let results = night.run("results").await.json["now"].to_string();
+    let submit = night.submit(1, 9, "--yes --wait 1").await.warned;
+    assert!(status.contains(NOT_STARTED), "{status}");
+    for said in [status, doctor, results, submit] {
+        assert!(said.contains("`tally cluster init"), "{said}");
+    }
+    // A node that does not respond may have the log.
+    night.cluster.kill(1).await.unwrap();
+    for command in ["status", "results"] {
+        let said = night.run(command).await.json.to_string();
+        assert!(!said.contains(NOT_STARTED), "{said}");
+    }
 }

@@ -9,7 +9,7 @@ use client_core::connection::{self, Connections};
 use receipt::leaf::UnknownKind;
 use receipt::{Bundle, Election, Fingerprint, Leaf, UnverifiedReceipt};
 
-use super::{Advise, Exit, Failure, OrFail, Outcome, Output, Remote, Trust};
+use super::{Advise, Exit, Failure, OrFail, Outcome, Output, Remote, Trust, warn};
 
 /// An election that was verified with a fingerprint.
 #[derive(Debug)]
@@ -131,6 +131,10 @@ pub(crate) async fn open_for_sending(
             Ok((opened, Some(connections), true))
         }
         Err(error) => match (kept, error) {
+            (Some(opened), FetchError::NoAnswer(error)) if awaits_init(&error) => {
+                warn(&format!("{NOT_STARTED}; {START}"));
+                Ok((opened, Some(connections), false))
+            }
             (Some(opened), error) => {
                 let why = match error {
                     FetchError::NoAnswer(_) => "no node sent the bundle",
@@ -180,6 +184,15 @@ fn keep_bundle(bundle: &Bundle, fingerprint: &Fingerprint, outbox: &Path) {
     let _ = bundle::write_folder(bundle, &cache(outbox, fingerprint));
 }
 
+const NOT_STARTED: &str = "the cluster has not been started";
+const START: &str = "an administrator must run `tally cluster init --key FILE`";
+
+/// Whether every node has answered that it has no election.
+fn awaits_init(error: &connection::Error) -> bool {
+    matches!(error, connection::Error::AllFailed(troubles)
+        if troubles.iter().all(|(_, trouble)| trouble.is_without_election()))
+}
+
 /// The failure if no node gave an answer, with the reason of each node.
 pub(crate) fn no_answer(doing: &str, error: &connection::Error) -> Failure {
     let connection::Error::AllFailed(troubles) = error else {
@@ -189,7 +202,9 @@ pub(crate) fn no_answer(doing: &str, error: &connection::Error) -> Failure {
         Trouble::Unreachable(_) | Trouble::TimedOut => false,
         Trouble::Unavailable(_) | Trouble::Busy(_) | Trouble::Misbehaved(_) => true,
     });
-    let (what, now) = if reached {
+    let (what, now) = if awaits_init(error) {
+        (format!("cannot {doing}: {NOT_STARTED}"), START)
+    } else if reached {
         (
             format!("cannot {doing}: no node can answer at the moment"),
             "try again in a moment; `tally status` shows the state of the nodes",

@@ -131,7 +131,11 @@ fn leader(view: &View) -> Check {
             Verdict::Failed,
             health::leaderless(view).into_iter().collect(),
         ),
-        "start nodes until a majority runs, and check the network between their peer addresses",
+        if health::awaits_init(view) {
+            "run `tally cluster init --key FILE` with an administrator's key"
+        } else {
+            "start nodes until a majority runs, and check the network between their peer addresses"
+        },
     )
 }
 

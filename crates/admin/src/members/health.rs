@@ -13,6 +13,8 @@ const DRAINED: &str = "taking_submissions: ";
 const LEADER: &str = "leader: ";
 /// The beginning of a sentence that follows from most other faults.
 const READ: &str = "linearizable_read: ";
+/// The end of the sentence of a new node.
+const AWAITS_INIT: &str = "waits for `tally cluster init`";
 
 /// Whether a leader with a majority has answered this node recently. An earlier version reports only
 /// which node it believes to lead.
@@ -26,12 +28,25 @@ pub fn leaderless(view: &View) -> Option<String> {
     if view.seen().next().is_none() || view.seen().any(|seen| has_leader(seen.says)) {
         return None;
     }
+    if awaits_init(view) {
+        return Some(format!(
+            "the cluster has not been started: every node {AWAITS_INIT}"
+        ));
+    }
     let mut reasons = view.seen().flat_map(|seen| &seen.says.problems);
     let no_majority = reasons.find_map(|reason| {
         let why = reason.strip_prefix(LEADER)?;
         why.starts_with("no majority").then(|| why.to_owned())
     });
     Some(no_majority.unwrap_or_else(|| "no node leads: nothing can be recorded".to_owned()))
+}
+
+/// Whether every node responds and waits for the cluster's first start. A waiting spare beside unreachable members
+/// does not count, nor does a member that knows that it has lost its data.
+pub fn awaits_init(view: &View) -> bool {
+    let waits = |says: &NodeStatus| says.problems.iter().any(|it| it.ends_with(AWAITS_INIT));
+    let mut answers = view.nodes.iter();
+    !view.nodes.is_empty() && answers.all(|(_, answer)| answer.as_ref().is_ok_and(waits))
 }
 
 /// The addresses at which no node answers, one sentence each.

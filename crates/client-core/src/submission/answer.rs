@@ -46,3 +46,13 @@ pub enum Trouble {
     #[display("gave an answer that is wrong: {_0}")]
     Misbehaved(String),
 }
+
+impl Trouble {
+    /// How a node of any release begins its answer before it has joined a cluster.
+    pub(crate) const NO_ELECTION: &str = "this node has no election yet";
+
+    /// Whether the node runs, but has not joined a cluster.
+    pub fn is_without_election(&self) -> bool {
+        matches!(self, Self::Unavailable(why) if why.starts_with(Self::NO_ELECTION))
+    }
+}

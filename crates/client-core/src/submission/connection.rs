@@ -359,6 +359,9 @@ pub(crate) fn trouble(status: &tonic::Status) -> Trouble {
             Trouble::Unreachable(cause::of(status))
         }
         Code::Unavailable => Trouble::Unavailable(cause::said(status.message())),
+        Code::FailedPrecondition if status.message().starts_with(Trouble::NO_ELECTION) => {
+            Trouble::Unavailable(cause::said(status.message()))
+        }
         Code::ResourceExhausted => Trouble::Busy(pause_asked(status)),
         Code::DeadlineExceeded | Code::Cancelled => Trouble::TimedOut,
         Code::Ok
