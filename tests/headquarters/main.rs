@@ -15,6 +15,8 @@ mod forget;
 #[cfg(test)]
 mod killed;
 #[cfg(test)]
+mod later_cards;
+#[cfg(test)]
 mod lying_node;
 #[cfg(test)]
 mod mailbox;

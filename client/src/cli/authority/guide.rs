@@ -28,7 +28,7 @@ pub(crate) struct Guide {
     #[arg(value_enum)]
     reader: Reader,
     /// The address of the pages, such as `https://report.example`.
-    #[arg(long, value_name = "URL", value_parser = web_address)]
+    #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL", value_parser = web_address)]
     pages: String,
     /// The PDF to write; it must not exist.
     #[arg(long, value_name = "FILE")]

@@ -1,16 +1,17 @@
 //! `tally sheet`: prints an empty sheet.
 
-use caucus::UnitId;
+use caucus::{Unit, UnitId};
 use clap::Args;
 
-use crate::cli::shared::args::Trust;
-use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, trust};
+use crate::cli::on_network;
+use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, Remote, current_report, trust};
 
 /// Print an empty sheet for a unit, to fill in.
 #[derive(Debug, Args)]
 #[command(after_help = "\
-The sheet is TOML: attendance, then for every group the people at first and final alignment and
-the delegates. `tally submit` also reads the same structure as JSON.
+The sheet is TOML, with a zero for every figure that the election's rules ask for. `tally submit`
+also reads the same structure as JSON. The nodes are asked only about a unit that is not in the
+bundle, because `tally roster add` may have added it.
 
 Example:
   tally sheet P-0001 > sheet.toml
@@ -20,17 +21,17 @@ pub(crate) struct Sheet {
     /// The precinct or satellite.
     unit: UnitId,
     #[command(flatten)]
-    trust: Trust,
+    remote: Remote,
 }
 
 impl Sheet {
     pub(crate) fn run(self, output: Output) -> Outcome {
-        let opened = trust::open_folder(&self.trust)?;
+        let opened = trust::open_folder(&self.remote.trust)?;
         let version = opened.election.latest();
-        let unit = version
-            .roster()
-            .unit(&self.unit)
-            .ok_or_else(|| unknown_unit(&self.unit))?;
+        let unit = match version.roster().unit(&self.unit) {
+            Some(unit) => unit.clone(),
+            None => on_network(self.added_unit())?,
+        };
         let text = client_core::sheet::Sheet::blank(&unit.id, version.rules());
         let blank = Facts::default()
             .with("unit", unit.id.as_str())
@@ -39,6 +40,15 @@ impl Sheet {
         output.result("tally.sheet/v1", &blank, || {
             format!("# {}\n{text}", unit.name)
         })
+    }
+
+    async fn added_unit(&self) -> Outcome<Unit> {
+        let unknown = || unknown_unit(&self.unit);
+        if self.remote.network.nodes.is_empty() {
+            return Err(unknown().why("a unit that was added later is found only with --nodes"));
+        }
+        let unit = current_report::unit(&self.remote.network.connect()?, &self.unit).await;
+        unit.ok_or_else(|| unknown().why("neither the bundle nor a node that responds has it"))
     }
 }
 

@@ -69,7 +69,7 @@ pub(crate) struct StaffCards {
     #[arg(long, short)]
     yes: bool,
     /// The address of the pages, such as `https://report.example`. The code on a card then opens headquarters' page.
-    #[arg(long, value_name = "URL")]
+    #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL")]
     pages: Option<String>,
     /// The paper size.
     #[arg(long, value_enum, default_value_t = Sheets::Letter)]

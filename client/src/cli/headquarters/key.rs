@@ -1,5 +1,6 @@
 //! `tally key`: makes personal keys, prints them as cards, and reads cards.
 
+pub(super) mod added_unit;
 mod cards;
 pub(super) mod holder;
 mod paper;
@@ -19,7 +20,7 @@ use crate::cli::shared::{
     Exit, Facts, Failure, Outcome, Output, Passphrases, files, key_place, secrets,
 };
 
-/// Make, show, encrypt, print and replace personal keys.
+/// Print the chairs' cards, replace a lost card, and make personal keys.
 #[derive(Debug, Subcommand)]
 #[command(after_help = "\
 A key is one line of text in a file that only its owner can read, or a file encrypted with a

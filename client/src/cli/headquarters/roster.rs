@@ -5,11 +5,13 @@ use clap::{Args, Subcommand};
 use receipt::Leaf;
 use receipt::leaf::{Amendment, RosterChange};
 
+use super::key::added_unit::AddedUnitCards;
+use crate::cli::on_network;
 use crate::cli::shared::{
     Act, Exit, Failure, Outcome, Output, ReasonFlag, SignedAct, SigningSession, names,
 };
 
-/// Change the roster on the night; two registrars sign.
+/// Add, close or merge precincts, or withdraw a candidate; two registrars sign.
 #[derive(Debug, Subcommand)]
 pub(crate) enum RosterCommand {
     Add(SignedAct<AddUnit>),
@@ -18,11 +20,14 @@ pub(crate) enum RosterCommand {
     Withdraw(SignedAct<Withdraw>),
 }
 
-/// Add a precinct or a satellite.
+/// Add a precinct or a satellite, and print its cards.
 #[derive(Debug, Args)]
 #[command(after_help = "\
-Enrol its chair's key afterwards, with `tally enrol --unit`. If only votes are counted, leave
---voters out if the number of people who may vote in the precinct is unknown.
+With --print-cards the command also makes and enrols the unit's secrets, and writes the same sheets
+as `tally key cards`. With one --key it writes numbered notes beside the PDF; the second registrar
+signs them with `tally sign`. If the unit was added without cards, repeat the command with this flag.
+
+If only votes are counted, leave --voters out if the number of people who may vote is unknown.
 
 Examples:
   tally roster add P-0190 --name 'Ames 2-4' --county story --delegates 5 --reason 'hall split' \\
@@ -30,7 +35,7 @@ Examples:
   tally roster add S-0088 --name 'Tbilisi' --pool OOS --reason 'approved today' \\
       --key registrar-1.key --key registrar-2.key
   tally roster add ames-12 --name 'Ames 12' --county story --voters 840 --reason 'hall split' \\
-      --key registrar-1.key --key registrar-2.key")]
+      --print-cards ames-12.pdf --key registrar-1.key --key registrar-2.key")]
 pub(crate) struct AddUnit {
     /// The new unit's id.
     unit: UnitId,
@@ -54,6 +59,8 @@ pub(crate) struct AddUnit {
     /// The pool of a satellite. Its delegates depend on its attendance.
     #[arg(long, value_name = "ID", required_unless_present = "county")]
     pool: Option<PoolId>,
+    #[command(flatten)]
+    cards: AddedUnitCards,
     #[command(flatten)]
     why: ReasonFlag,
 }
@@ -110,7 +117,7 @@ pub(crate) struct Withdraw {
 impl RosterCommand {
     pub(crate) fn run(self, output: Output) -> Outcome {
         match self {
-            RosterCommand::Add(add) => add.run(output),
+            RosterCommand::Add(add) => add_unit(add, output),
             RosterCommand::Close(close) => close.run(output),
             RosterCommand::Merge(merge) => merge.run(output),
             RosterCommand::Withdraw(withdraw) => withdraw.run(output),
@@ -118,11 +125,36 @@ impl RosterCommand {
     }
 }
 
+fn add_unit(command: SignedAct<AddUnit>, output: Output) -> Outcome {
+    let Some(pdf) = command.act.cards.print_cards.clone() else {
+        return command.run(output);
+    };
+    let SignedAct { act, mut signers } = command;
+    signers.sign_only_if_alone(&pdf);
+    on_network(async {
+        let session = signers.open(output).await?;
+        let unit = act.checked_unit(&session)?;
+        act.cards
+            .issue(&session, &pdf, &unit, &act.why.reason)
+            .await
+    })
+}
+
 impl Act for AddUnit {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
-        let kind = match (self.county, self.pool) {
+        let unit = self.checked_unit(session)?;
+        session
+            .output
+            .say("the unit gets no cards; --print-cards FILE makes them, now or later");
+        Ok(change(session, self.why, Amendment::Add(unit)))
+    }
+}
+
+impl AddUnit {
+    fn checked_unit(&self, session: &SigningSession) -> Outcome<Unit> {
+        let kind = match (&self.county, self.pool.clone()) {
             (Some(county), _) => Kind::Precinct {
-                county: super::publish::county(session, &county)?,
+                county: super::publish::county(session, county)?,
                 size: size(session, self.delegates, self.voters)?,
             },
             (None, Some(pool)) => Kind::Satellite { pool },
@@ -134,9 +166,9 @@ impl Act for AddUnit {
             }
         };
         let unit = Unit {
-            id: self.unit,
+            id: self.unit.clone(),
             kind,
-            name: self.name,
+            name: self.name.clone(),
         };
         if let Some(fault) = names::printed(&unit.name) {
             return Err(Failure::new(Exit::Usage, "this name cannot be used").why(fault));
@@ -173,7 +205,7 @@ impl Act for AddUnit {
             return Err(Failure::new(Exit::Usage, problem)
                 .now("`tally election show --units` lists counties, pools and units"));
         }
-        Ok(change(session, self.why, Amendment::Add(unit)))
+        Ok(unit)
     }
 }
 

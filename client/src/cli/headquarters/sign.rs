@@ -7,11 +7,12 @@ use client_core::text_repair::as_written;
 use headquarters::{ScanRelease, Signable as _};
 use note::SignedNote;
 use receipt::Leaf;
+use receipt::leaf::Amendment;
 
 use super::certify;
 use crate::cli::shared::settle::{Acts, PendingAct};
 use crate::cli::shared::{
-    Exit, Failure, Outcome, Output, SendOptions, Signers, SigningSession, effect, files,
+    Exit, Failure, Outcome, Output, SendOptions, Signers, SigningSession, effect, files, warn,
 };
 
 /// Show a signed note, add a signature, and send it.
@@ -68,6 +69,12 @@ impl SignNote {
             // If one note is refused, continue with the others: a stolen key must be revoked.
             let ended = add_hand(&session, acts).await?;
             exit = if exit == Exit::Done { ended } else { exit };
+            // If a unit was not added, the keys that follow could go to another unit with its id.
+            let adds_unit = matches!(&acts.first.leaf, Leaf::Roster(it) if matches!(it.amendment, Amendment::Add(_)));
+            if adds_unit && ended != Exit::Done && notes.len() > 1 {
+                warn("the unit is not added, so the notes after it were not signed or sent");
+                break;
+            }
         }
         Ok(exit)
     }

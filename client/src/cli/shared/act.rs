@@ -42,9 +42,9 @@ pub(crate) enum NamedScopes {
 )]
 pub(crate) struct SignedAct<A: Args> {
     #[command(flatten)]
-    act: A,
+    pub(crate) act: A,
     #[command(flatten)]
-    signers: Signers,
+    pub(crate) signers: Signers,
 }
 
 /// The act's own help. Without it clap would show the help of the flattened flags.

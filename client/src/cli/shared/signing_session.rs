@@ -89,6 +89,15 @@ pub(crate) struct SigningSession {
 }
 
 impl Signers {
+    /// If only one person signs here, writes to this file instead of sending, as --sign-only does.
+    pub(crate) fn sign_only_if_alone(&mut self, file: &Path) {
+        if self.keys.len().saturating_add(self.cards.len()) == 1 && !self.options.dry_run {
+            self.options
+                .sign_only
+                .get_or_insert_with(|| file.to_owned());
+        }
+    }
+
     /// Reads the keys and opens the election.
     pub(crate) async fn open(self, output: Output) -> Outcome<SigningSession> {
         let keys = self.options.passphrases.signers(output, &self.keys)?;

@@ -3,17 +3,17 @@
 
 use std::path::{Path, PathBuf};
 
-use caucus::{Slot, UnitId};
+use caucus::{Slot, Unit, UnitId};
 use clap::{Args, ValueEnum};
 use keyfile::SecretKey;
 use note::{KeyId, KeyName, SignerKey, VerifierKey};
-use pdf::Paper;
-use receipt::Election;
+use pdf::{Card, Paper};
+use receipt::{Election, ElectionKind};
 
 use super::paper;
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, Progress, Trust, files, key_card,
-    trust,
+    trust, warn,
 };
 
 /// Print the cards of chairs, spares and secretaries, and the vouchers, for the envelopes.
@@ -32,18 +32,47 @@ pub(crate) struct KeyCards {
     /// The PDF to write; it must not exist.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
-    /// The paper size.
-    #[arg(long, value_enum, default_value_t = Sheets::Letter)]
-    paper: Sheets,
-    /// The address of the pages, such as `https://report.example`. The code on a card then opens the chairs' page with
-    /// the card's key.
-    #[arg(long, value_name = "URL", value_parser = web_address)]
-    pages: Option<String>,
+    #[command(flatten)]
+    layout: CardLayout,
     /// Print only this unit. Repeat it for several.
     #[arg(long, value_name = "UNIT")]
     unit: Vec<UnitId>,
     #[command(flatten)]
     trust: Trust,
+}
+
+/// The flags of every command that prints a unit's cards.
+#[derive(Debug, Args)]
+pub(super) struct CardLayout {
+    /// The paper size.
+    #[arg(long, value_enum, default_value_t = Sheets::Letter)]
+    paper: Sheets,
+    /// The address of the pages, such as `https://report.example`. The code on a card then opens the chairs' page with
+    /// the card's key.
+    #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL", value_parser = web_address)]
+    pub(super) pages: Option<String>,
+}
+
+impl CardLayout {
+    /// Warns if the cards would lead to no page, or to a rehearsal's page that is still set in the shell.
+    pub(super) fn check_address(&self, election: &Election) {
+        match &self.pages {
+            None => warn(
+                "without --pages URL or TALLY_PAGES a card has no address, and its code opens no page",
+            ),
+            Some(pages) if pages.starts_with("http:") && election.kind() == ElectionKind::Live => {
+                warn(&format!(
+                    "`{pages}` is not encrypted; give --pages https://… for a live election"
+                ));
+            }
+            Some(_) => {}
+        }
+    }
+
+    /// The PDF of these cards.
+    pub(super) fn draw(&self, cards: &[Card]) -> Outcome<Vec<u8>> {
+        pdf::cards(self.paper.into(), cards).or_fail(Exit::Failed, "cannot draw the cards")
+    }
 }
 
 /// The paper sizes.
@@ -98,42 +127,54 @@ impl KeyCards {
     pub(super) fn run(self, output: Output) -> Outcome {
         let opened = trust::open_folder(&self.trust)?;
         let election = &opened.election;
-        let latest = election.latest();
         let mut cards = Vec::new();
-        for unit in latest.roster().units() {
-            if !self.unit.is_empty() && !self.unit.contains(&unit.id) {
-                continue;
-            }
-            let place = format!("{} ({})", unit.name, unit.id);
-            for (slot, file) in [
-                (Slot::A, format!("{}.key", unit.id)),
-                (Slot::B, format!("{}.b.key", unit.id)),
-                (Slot::S, format!("{}.s.key", unit.id)),
-            ] {
-                let path = self.folder.join(file);
-                let key = Passphrases::default().signer(output, &path)?;
-                check(election, &unit.id, slot, key.verifier(), &path)?;
-                cards.push(paper::card(
-                    election,
-                    &place,
-                    slot,
-                    &key,
-                    self.pages.as_deref(),
-                ));
-            }
-            cards.push(paper::vouchers(election, &self.folder, &unit.id, &place)?);
+        for unit in self.units(election)? {
+            cards.extend(self.cards_of(output, election, unit)?);
         }
+        self.layout.check_address(election);
         let progress = Progress::start(output, "drawing", cards.len(), "cards");
-        let pdf =
-            pdf::cards(self.paper.into(), &cards).or_fail(Exit::Failed, "cannot draw the cards")?;
-        files::write_private(&self.out, &pdf)?;
+        files::write_private(&self.out, &self.layout.draw(&cards)?)?;
         drop(progress);
         let facts = Facts::default()
             .with("election", election.id().as_str())
             .with("kind", election.kind().to_string())
             .with("cards", cards.len())
+            .with_any("pages", &self.layout.pages)
             .with("file", &self.out);
         output.facts("tally.cards/v1", "", &facts)
+    }
+
+    /// The units to print, in the order of the roster.
+    fn units<'e>(&self, election: &'e Election) -> Outcome<Vec<&'e Unit>> {
+        let roster = election.latest().roster();
+        let is_asked = |unit: &&Unit| self.unit.is_empty() || self.unit.contains(&unit.id);
+        let units: Vec<&Unit> = roster.units().filter(is_asked).collect();
+        let unknown = self.unit.iter().filter(|id| roster.unit(id).is_none());
+        let unknown: Vec<String> = unknown
+            .map(|id| format!("the bundle has no unit `{id}`"))
+            .collect();
+        if unknown.is_empty() && !units.is_empty() {
+            return Ok(units);
+        }
+        Err(Failure::new(Exit::Usage, "no card was printed").why_each(unknown).now(
+            "`tally election show --units` lists the ids; for a precinct that was added later, repeat its \
+             `tally roster add` with --print-cards FILE",
+        ))
+    }
+
+    fn cards_of(&self, output: Output, election: &Election, unit: &Unit) -> Outcome<Vec<Card>> {
+        let (place, pages) = (paper::place(unit), self.layout.pages.as_deref());
+        let file = |ending| self.folder.join(format!("{}.{ending}", unit.id));
+        let mut cards = Vec::new();
+        for (slot, ending) in [(Slot::A, "key"), (Slot::B, "b.key"), (Slot::S, "s.key")] {
+            let path = file(ending);
+            let key = Passphrases::default().signer(output, &path)?;
+            check(election, &unit.id, slot, key.verifier(), &path)?;
+            cards.push(paper::card(election, &place, slot, &key, pages));
+        }
+        let codes = files::read_text(&file("vouchers"))?;
+        cards.push(paper::vouchers(election, &place, codes.lines()));
+        Ok(cards)
     }
 }
 

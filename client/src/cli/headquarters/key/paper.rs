@@ -1,16 +1,12 @@
 //! The texts of the sealed cards in English and Spanish: one sheet for each key, and one for the vouchers. The crate
 //! `pdf` draws them.
 
-use std::path::Path;
-
-use caucus::{Slot, UnitId};
+use caucus::{Slot, Unit};
 use client_core::chair;
 use note::SignerKey;
 use pdf::{Card, Notice, NoticeKind};
 use receipt::leaf::Role;
 use receipt::{Election, ElectionKind, Fingerprint};
-
-use crate::cli::shared::{Outcome, files};
 
 /// The first line of a rehearsal's cards.
 pub(crate) fn banner(election: &Election) -> String {
@@ -18,6 +14,11 @@ pub(crate) fn banner(election: &Election) -> String {
         ElectionKind::Rehearsal => "REHEARSAL / ENSAYO".to_owned(),
         ElectionKind::Live => String::new(),
     }
+}
+
+/// How cards name a unit.
+pub(super) fn place(unit: &Unit) -> String {
+    format!("{} ({})", unit.name, unit.id)
 }
 
 /// The card of one key. `pages` is the address of the pages.
@@ -52,10 +53,12 @@ pub(super) fn card(
         Slot::S => (
             "Secretary's key card (s) / Tarjeta del secretario",
             [
-                "This card confirms what the secretary reads from the sheet, without looking at the chair's report. Scan the \
-                 code, or type the groups where the program asks for the card. Show it to nobody, the chair included.",
-                "Esta tarjeta confirma lo que el secretario lee en la hoja, sin mirar el reporte del presidente. Escanee el \
-                 código o escriba los grupos donde el programa pida la tarjeta. No la muestre a nadie, tampoco al presidente.",
+                "With this card you confirm the results. Scan the code with your phone, or open the page and type the \
+                 groups. Then copy the numbers from the paper sheet, without looking at the chair's report. Show this card \
+                 to nobody, the chair included.",
+                "Con esta tarjeta usted confirma los resultados. Escanee el código con su teléfono, o abra la página y \
+                 escriba los grupos. Luego copie los números de la hoja, sin mirar el reporte del presidente. No muestre \
+                 esta tarjeta a nadie, tampoco al presidente.",
             ],
         ),
     };
@@ -67,7 +70,7 @@ pub(super) fn card(
     let short = named.split_once('/').map_or(named, |(_, short)| short);
     let mut card = key_card(election, title, ("unit / precinto", place), key, advice);
     let mut needed = Vec::new();
-    if let (Some(pages), Slot::A | Slot::B) = (pages, slot) {
+    if let Some(pages) = pages {
         let fingerprint = Fingerprint::of(*election.genesis());
         card.scan = Some(chair::page_of(pages, key, fingerprint));
         needed.push(("page / página".to_owned(), chair::address_of(pages)));
@@ -141,11 +144,9 @@ fn key_card(
 /// numbers and unlike keys.
 pub(super) fn vouchers(
     election: &Election,
-    folder: &Path,
-    unit: &UnitId,
     place: &str,
-) -> Outcome<Card> {
-    let text = files::read_text(&folder.join(format!("{unit}.vouchers")))?;
+    codes: impl Iterator<Item = impl ToString>,
+) -> Card {
     let notice = Notice {
         kind: NoticeKind::Spoken,
         lines: vec![
@@ -153,7 +154,7 @@ pub(super) fn vouchers(
             "LEA UNO EN VOZ ALTA CUANDO LA SEDE LE PIDA UN CÓDIGO.".to_owned(),
         ],
     };
-    Ok(Card {
+    Card {
         banner: banner(election),
         title: "Telephone codes / Códigos para el teléfono".to_owned(),
         notice: Some(notice),
@@ -163,7 +164,7 @@ pub(super) fn vouchers(
             ("election / elección".to_owned(), election.id().to_string()),
         ],
         scan: None,
-        groups: text.lines().map(spoken).collect(),
+        groups: codes.map(|code| spoken(&code.to_string())).collect(),
         advice: vec![
             "You need a code only to report by telephone. Each code works once: strike it out when you have read it. Read \
              none to a caller, unless you asked to be called and the caller says the word that your phone shows."
@@ -173,7 +174,7 @@ pub(super) fn vouchers(
              teléfono."
                 .to_owned(),
         ],
-    })
+    }
 }
 
 /// A code in groups of three.

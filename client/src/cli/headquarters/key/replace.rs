@@ -12,23 +12,24 @@ use client_core::random::{Random as _, SystemRandom};
 use client_core::shell;
 use keyfile::SecretKey;
 use note::{KeyName, SignedNote, SignerKey, VerifierKey};
+use receipt::Leaf;
 use receipt::leaf::{Earlier, Enrol, KeyReference, Place, Revoke, Role, StatedReason};
-use receipt::{Election, Leaf};
 
-use super::cards::Sheets;
+use super::cards::CardLayout;
 use super::{holder, paper};
 use crate::cli::on_network;
 use crate::cli::shared::{
-    Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, ReasonFlag, Signers,
-    SigningSession, describe, files, key_place, send, signers, warn,
+    Exit, Facts, Failure, Outcome, Output, Passphrases, ReasonFlag, Signers, SigningSession, files,
+    key_place, send, signers, warn,
 };
 
-/// Replace a lost or stolen key with a new one for the same place; two registrars sign.
+/// Replace a lost or stolen card or key; two registrars sign.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 The command makes the new key and enrols it in place of the old one. With --stolen it also revokes
 the old key: its earlier reports are then in doubt, and their units stay under review until
-somebody has checked them. The log tells which key is replaced. A unit's vouchers stay valid.
+somebody has checked them. The log tells which key is replaced. A unit's other cards and its
+telephone codes stay valid. To replace a person, see `tally enrol --help`.
 
 With two --key the acts are signed and sent. With one, the command writes them beside the new key;
 the second registrar signs them with `tally sign`. Until then the old key stays valid.
@@ -36,7 +37,7 @@ the second registrar signs them with `tally sign`. Until then the old key stays 
 The holder can make the new key instead with `tally key new`; give its public key in --verifier.
 
 Examples:
-  tally key replace --unit P-0001 --out P-0001.new.key --reason 'card lost, seen in person' \\
+  tally key replace --unit P-0001 --print-card card.pdf --reason 'card lost, seen in person' \\
       --key registrar-1.key --key registrar-2.key
   tally key replace --unit P-0001 --stolen --out new.key --print-card card.pdf \\
       --reason 'car broken into' --key registrar-1.key     # then on the other machine:
@@ -77,14 +78,13 @@ pub(crate) struct ReplaceKey {
 #[derive(Debug, Args)]
 struct NewKeyFiles {
     /// The file for the new secret key; it must not exist.
-    #[arg(long, value_name = "FILE", required_unless_present = "verifier")]
+    #[arg(long, value_name = "FILE", required_unless_present_any = ["verifier", "print_card"])]
     out: Option<PathBuf>,
-    /// Also print the new key's card to this PDF.
-    #[arg(long, value_name = "FILE", requires = "out")]
+    /// Print the new key's card to this PDF; it must not exist.
+    #[arg(long, value_name = "FILE", conflicts_with = "verifier")]
     print_card: Option<PathBuf>,
-    /// The paper size of the card.
-    #[arg(long, value_enum, default_value_t = Sheets::Letter)]
-    paper: Sheets,
+    #[command(flatten)]
+    layout: CardLayout,
     /// Encrypt the new secret key with a passphrase, typed twice or read from --new-passphrase-file.
     #[arg(long, requires = "out")]
     encrypt: bool,
@@ -98,23 +98,9 @@ impl ReplaceKey {
         let place = self.place()?;
         // If a second signature is missing, the notes are written beside the new key.
         let stem = self.made.out.as_ref().or(self.verifier.as_ref());
-        let notes = match (&self.signers.options.sign_only, stem) {
-            (Some(file), _) => file.clone(),
-            (None, Some(stem)) => stem.with_extension("note"),
-            (None, None) => {
-                return Err(Failure::new(
-                    Exit::Usage,
-                    "no file for the new key was given",
-                ));
-            }
-        };
-        let hands = self
-            .signers
-            .keys
-            .len()
-            .saturating_add(self.signers.cards.len());
-        if hands == 1 && !self.signers.options.dry_run {
-            self.signers.options.sign_only = Some(notes);
+        if let Some(stem) = stem.or(self.made.print_card.as_ref()) {
+            self.signers
+                .sign_only_if_alone(&stem.with_extension("note"));
         }
         let written = [
             &self.made.out,
@@ -159,6 +145,7 @@ impl ReplaceKey {
             let verifier = key.verifier().clone();
             (Some(key), verifier)
         };
+        let card = self.made.card(&session, &place, made.as_ref()).await?;
         let mut leaves = vec![Leaf::Enrol(Enrol {
             header: session.header(),
             place: place.clone(),
@@ -191,7 +178,7 @@ impl ReplaceKey {
             .with_any("replaces", old.map(|old| old.id.to_string()))
             .with("stolen", self.stolen);
         if let Some(key) = made {
-            facts = self.made.keep(&session, &place, key, facts)?;
+            facts = self.made.keep(output, key, card, facts)?;
         }
         match &session.options.sign_only {
             Some(file) => wait_for_second(&session, file, &notes, facts),
@@ -201,32 +188,52 @@ impl ReplaceKey {
 }
 
 impl NewKeyFiles {
+    /// The PDF of the new key's card, if --print-card asks for it.
+    async fn card(
+        &self,
+        session: &SigningSession,
+        place: &Place,
+        key: Option<&SignerKey>,
+    ) -> Outcome<Option<Vec<u8>>> {
+        let Some(key) = key.filter(|_| self.print_card.is_some()) else {
+            return Ok(None);
+        };
+        let election = &session.election;
+        let card = match place {
+            Place::Slot { unit, slot } => {
+                let name = match session.unit(unit).await {
+                    Some(known) => paper::place(&known),
+                    None => unit.to_string(),
+                };
+                self.layout.check_address(election);
+                paper::card(election, &name, *slot, key, self.layout.pages.as_deref())
+            }
+            Place::Role(role) => paper::role_card(election, *role, key),
+        };
+        self.layout.draw(&[card]).map(Some)
+    }
+
     /// Writes the key and its card. The key must be on disk before the first signature, so that no leaf names a key
     /// that was lost.
     fn keep(
         self,
-        session: &SigningSession,
-        place: &Place,
+        output: Output,
         key: SignerKey,
+        card: Option<Vec<u8>>,
         facts: Facts,
     ) -> Outcome<Facts> {
-        let Some(out) = self.out else {
-            return Ok(facts);
-        };
-        let pdf = card(&session.election, place, &key, self.paper)?;
-        let passphrases = Passphrases {
-            files: self.new_passphrase_file.into_iter().collect(),
-        };
-        let secret = SecretKey::Signer(key);
-        passphrases.write_new(session.output, &out, &secret, self.encrypt)?;
-        if let Some(file) = &self.print_card {
-            files::write_private(file, &pdf)?;
-            session
-                .output
-                .say("print the card, seal it, and delete its file");
+        if let Some(out) = &self.out {
+            let passphrases = Passphrases {
+                files: self.new_passphrase_file.into_iter().collect(),
+            };
+            passphrases.write_new(output, out, &SecretKey::Signer(key), self.encrypt)?;
+        }
+        if let Some((file, card)) = self.print_card.as_ref().zip(card) {
+            files::write_private(file, &card)?;
+            output.say("print the card, seal it, and delete its file");
         }
         Ok(facts
-            .with("key_file", out)
+            .with_any("key_file", self.out)
             .with_any("card", self.print_card))
     }
 }
@@ -411,14 +418,4 @@ fn named_rightly(key: VerifierKey, name: &KeyName) -> Outcome<VerifierKey> {
         format!("the new key is named {}, not {name}", key.name()),
     )
     .now("make it again with the same --unit and --slot, or --person"))
-}
-
-fn card(election: &Election, place: &Place, key: &SignerKey, sheets: Sheets) -> Outcome<Vec<u8>> {
-    let card = match place {
-        Place::Slot { unit, slot } => {
-            paper::card(election, &describe::unit(election, unit), *slot, key, None)
-        }
-        Place::Role(role) => paper::role_card(election, *role, key),
-    };
-    pdf::cards(sheets.into(), &[card]).or_fail(Exit::Failed, "cannot draw the card")
 }

@@ -1,0 +1,218 @@
+//! `tally roster add --print-cards`: adds a unit, makes and enrols its secrets, and prints them.
+//!
+//! Each act needs the one before it, so they are sent in order. Their notes stay beside the PDF until all are
+//! recorded; `tally sign` continues from them.
+
+use std::path::{Path, PathBuf};
+
+use caucus::{Slot, Unit};
+use clap::Args;
+use client_core::random::{Random as _, SystemRandom};
+use client_core::shell;
+use note::{SignedNote, SignerKey};
+use pdf::Card;
+use receipt::Leaf;
+use receipt::leaf::{Amendment, Enrol, Place, RosterChange, StatedReason};
+
+use super::cards::CardLayout;
+use super::{holder, paper};
+use crate::cli::shared::send::SendResult;
+use crate::cli::shared::{Exit, Facts, Failure, Outcome, SigningSession, files};
+
+const SCHEMA: &str = "tally.unit-added/v1";
+const SLOTS: [Slot; 3] = [Slot::A, Slot::B, Slot::S];
+
+/// The flags for the cards of an added unit.
+#[derive(Debug, Args)]
+pub(crate) struct AddedUnitCards {
+    /// Also make the unit's cards, and print them to this PDF; it must not exist.
+    #[arg(long, value_name = "FILE")]
+    pub(crate) print_cards: Option<PathBuf>,
+    #[command(flatten)]
+    layout: CardLayout,
+}
+
+impl AddedUnitCards {
+    /// Shows the acts, asks, writes the PDF, and signs and sends the acts.
+    pub(crate) async fn issue(
+        &self,
+        session: &SigningSession,
+        pdf: &Path,
+        unit: &Unit,
+        reason: &StatedReason,
+    ) -> Outcome {
+        let addition = addition(session, unit, reason).await?;
+        let (enrolments, cards): (Vec<Leaf>, Vec<Card>) =
+            self.secrets(session, unit, reason)?.into_iter().unzip();
+        let leaves: Vec<Leaf> = addition.into_iter().chain(enrolments).collect();
+        let stem = session.options.sign_only.as_deref().unwrap_or(pdf);
+        let note_file = |number| stem.with_extension(format!("{number}.note"));
+        let note_files: Vec<PathBuf> = (1..=leaves.len()).map(note_file).collect();
+        for file in note_files.iter().map(PathBuf::as_path).chain([pdf]) {
+            files::expect_absent(
+                file,
+                "choose another file; cards and notes are never overwritten",
+            )?;
+        }
+        show(session, &leaves).await?;
+        self.layout.check_address(&session.election);
+        if session.options.dry_run {
+            return Ok(Exit::Done);
+        }
+        session.confirm("Make the cards and sign these acts?")?;
+
+        let notes = leaves.iter().map(|leaf| session.sign(leaf, Vec::new()));
+        let notes = notes.collect::<Outcome<Vec<_>>>()?;
+        // The PDF is the only copy of the secrets, so it is written before any note that names them.
+        files::write_private(pdf, &self.layout.draw(&cards)?)?;
+        for (file, note) in note_files.iter().zip(&notes) {
+            files::write_new(file, note.bytes())?;
+        }
+        let facts = Facts::default()
+            .with("unit", unit.id.as_str())
+            .with("cards", cards.len())
+            .with_any("pages", &self.layout.pages)
+            .with("file", pdf);
+        if session.options.sign_only.is_some() {
+            let headline = format!(
+                "The cards do not work yet. Take the notes to the second registrar, who runs\n  `{} --key FILE`",
+                sign_command(&note_files)
+            );
+            return session
+                .output
+                .facts(SCHEMA, &headline, &facts.with("notes", note_files));
+        }
+        send(session, &notes, &note_files, facts).await
+    }
+
+    /// Makes the unit's secrets: for each sheet, the act that makes it valid.
+    fn secrets(
+        &self,
+        session: &SigningSession,
+        unit: &Unit,
+        reason: &StatedReason,
+    ) -> Outcome<Vec<(Leaf, Card)>> {
+        let (election, place) = (&session.election, paper::place(unit));
+        let mut secrets = Vec::new();
+        for slot in SLOTS {
+            let name = super::key_name(&format!("{}/{}/{slot}", election.id(), unit.id))?;
+            let key = SignerKey::from_seed(name, SystemRandom.card_seed());
+            let enrol = Enrol {
+                header: session.header(),
+                place: place_of(unit, slot),
+                key: key.verifier().clone(),
+                replaces: None,
+                reason: reason.clone(),
+            };
+            let card = paper::card(election, &place, slot, &key, self.layout.pages.as_deref());
+            secrets.push((Leaf::Enrol(enrol), card));
+        }
+        Ok(secrets)
+    }
+}
+
+/// The act that adds the unit; none if it was added without cards. Refuses a second set of cards.
+async fn addition(
+    session: &SigningSession,
+    unit: &Unit,
+    reason: &StatedReason,
+) -> Outcome<Option<Leaf>> {
+    let amendment = Amendment::Add(unit.clone());
+    if let Some(known) = session.unit(&unit.id).await {
+        let log = holder::leaves(session.output, session.reached()).await;
+        let is_added = |leaf: &Leaf| matches!(leaf, Leaf::Roster(it) if it.amendment == amendment);
+        let has_key =
+            |slot| !holder::holders(&session.election, &log, &place_of(unit, slot)).is_empty();
+        let taken = Failure::new(
+            Exit::Usage,
+            format!("`{}` is already on the roster", unit.id),
+        );
+        return if SLOTS.into_iter().any(has_key) {
+            Err(taken.why(format!("{} has a key already", known.name)).now(format!(
+                "choose another id, or make a single card with `tally key replace --unit {} --print-card FILE`",
+                unit.id
+            )))
+        } else if log.iter().any(is_added) {
+            Ok(None)
+        } else {
+            Err(taken
+                .why(format!("its line is `{}`", known.to_line()))
+                .now("choose another id; to print that unit's cards, give the same values"))
+        };
+    }
+    Ok(Some(Leaf::Roster(RosterChange {
+        header: session.header(),
+        amendment,
+        reason: reason.clone(),
+    })))
+}
+
+fn place_of(unit: &Unit, slot: Slot) -> Place {
+    let unit = unit.id.clone();
+    Place::Slot { unit, slot }
+}
+
+/// Checks the signers and describes the acts. The nodes can tell the effect only of the first.
+async fn show(session: &SigningSession, leaves: &[Leaf]) -> Outcome<()> {
+    for leaf in leaves {
+        session.hands(leaf, &[])?;
+        session.say(leaf);
+        if session.options.dry_run {
+            session.sign_and_send(leaf, Vec::new()).await?;
+        }
+    }
+    if let Some(first) = leaves.first() {
+        session.say_effect(first).await;
+    }
+    Ok(())
+}
+
+/// Sends the notes until one gets no receipt, and reports the state.
+async fn send(
+    session: &SigningSession,
+    notes: &[SignedNote],
+    note_files: &[PathBuf],
+    facts: Facts,
+) -> Outcome {
+    let mut sent = Vec::new();
+    let mut exit = Exit::Done;
+    let mut headline =
+        "The unit is on the roster, and its cards work. Print them, then delete the file."
+            .to_owned();
+    for note in notes {
+        let outcome = session.send(note).await?;
+        exit = outcome.exit;
+        if exit != Exit::Done {
+            headline = unfinished(&outcome, note_files);
+        }
+        sent.push(outcome);
+        if exit != Exit::Done {
+            break;
+        }
+    }
+    if exit == Exit::Done {
+        // The outbox has them now, and a copy that remains does no harm.
+        for file in note_files {
+            let _ = std::fs::remove_file(file);
+        }
+    }
+    let words = format!("{headline}\n{}", facts.lines().join("\n"));
+    let facts = facts
+        .with("sent", sent)
+        .with_any("notes", (exit != Exit::Done).then_some(note_files));
+    session.output.result(SCHEMA, &facts, || words)?;
+    Ok(exit)
+}
+
+fn unfinished(outcome: &SendResult, note_files: &[PathBuf]) -> String {
+    format!(
+        "{}\nDo not hand out the cards yet. Once the cause is fixed, send all their acts with\n  `{}`",
+        outcome.words,
+        sign_command(note_files)
+    )
+}
+
+fn sign_command(note_files: &[PathBuf]) -> String {
+    let words: Vec<String> = note_files.iter().map(shell::path).collect();
+    format!("tally sign {}", words.join(" "))
+}

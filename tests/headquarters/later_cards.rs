@@ -1,0 +1,162 @@
+//! Cards that are printed after the election was signed, used as their holders would: typed from the paper.
+
+use std::io::Write as _;
+use std::process::Stdio;
+
+use serde_json::json;
+use tests::program;
+
+use crate::slips::{Night, PAGES};
+
+const ADD: &str = "roster add --name Annex --county Birch --reason hall --yes";
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn later_cards_are_complete_and_work() {
+    let night = Night::open().await;
+    added_unit_reports_with_its_cards(&night).await;
+    replacement_has_name_and_address(&night).await;
+    cards_follow_a_plain_addition_once(&night).await;
+    refused_addition_enrols_no_key(&night).await;
+    let unknown = night
+        .run("key cards election/chairs --unit 1 --unit 99 --out none.pdf")
+        .await;
+    assert_eq!(unknown.json["error"], "no card was printed");
+}
+
+async fn added_unit_reports_with_its_cards(night: &Night) {
+    night
+        .done(&format!("{ADD} 5 --print-cards 5.pdf registrars"))
+        .await;
+    assert_eq!(night.done("sheet 5").await.json["name"], "Annex");
+    let sheets = sheets(night, "5.pdf");
+    for (sheet, slot) in sheets[..3].iter().zip(["a", "b", "s"]) {
+        type_card(night, sheet, &format!("5/{slot}"), &format!("{slot}.key"));
+    }
+    write_sheet(night, "5", 3);
+    night.done("submit sheet.json --key a.key --yes").await;
+    night
+        .done("attest sheet.json --channel room --key s.key --yes")
+        .await;
+    assert_eq!(
+        night.done("trace 5").await.json["unit"]["standing"],
+        "verified"
+    );
+}
+
+async fn replacement_has_name_and_address(night: &Night) {
+    night
+        .done("key replace --unit 5 --print-card new.pdf --reason lost registrars --yes")
+        .await;
+    type_card(night, &sheets(night, "new.pdf")[0], "5/a", "new.key");
+    for (key, votes, code) in [("a", 4, 4), ("new", 5, 0), ("b", 6, 0)] {
+        write_sheet(night, "5", votes);
+        let sent = night
+            .run(&format!("correct sheet.json --key {key}.key --yes"))
+            .await;
+        assert_eq!(sent.code, code, "{key}: {sent:?}");
+    }
+}
+
+async fn cards_follow_a_plain_addition_once(night: &Night) {
+    night.done(&format!("{ADD} 6 registrars")).await;
+    let other = night
+        .run(&format!(
+            "{ADD} 6 --voters 7 --print-cards 6.pdf registrars"
+        ))
+        .await;
+    assert_eq!(other.json["error"], "`6` is already on the roster");
+    night
+        .done(&format!("{ADD} 6 --print-cards 6.pdf registrar-1"))
+        .await;
+    night
+        .done("sign 6.1.note 6.2.note 6.3.note registrar-2 --yes")
+        .await;
+    let again = night
+        .run(&format!("{ADD} 6 --print-cards again.pdf registrars"))
+        .await;
+    assert_eq!(again.json["why"][0], "Annex has a key already");
+}
+
+async fn refused_addition_enrols_no_key(night: &Night) {
+    night
+        .done(&format!(
+            "{ADD} 5 --print-cards twin.pdf registrar-1 offline"
+        ))
+        .await;
+    let before = night.done("trace 5").await.json["trail"].take();
+    let refused = night
+        .run("sign twin.1.note twin.2.note registrar-2 --yes")
+        .await;
+    assert_eq!(refused.code, 4, "{refused:?}");
+    assert!(before.is_array());
+    assert_eq!(night.done("trace 5").await.json["trail"], before);
+}
+
+fn write_sheet(night: &Night, unit: &str, votes: u32) {
+    let sheet = json!({
+        "unit": unit, "registered": 20, "ballots": votes + 1, "rejected": 0,
+        "groups": { "ada": { "early": 0, "hall": votes }, "ben": { "early": 0, "hall": 1 } },
+    });
+    night.write("sheet.json", &sheet.to_string());
+}
+
+/// The text of each sheet of a PDF, with a line for each piece that is drawn.
+fn sheets(night: &Night, pdf: &str) -> Vec<String> {
+    let pdf = std::fs::read(night.folder.path().join(pdf)).unwrap();
+    let text_of = |stream: &str| {
+        stream
+            .lines()
+            .filter_map(drawn_text)
+            .collect::<Vec<_>>()
+            .join("\n")
+    };
+    let pdf = String::from_utf8_lossy(&pdf);
+    pdf.split("endstream")
+        .map(text_of)
+        .filter(|text| !text.is_empty())
+        .collect()
+}
+
+/// The text that a line of a PDF draws. Text with accents is written in hexadecimal.
+fn drawn_text(line: &str) -> Option<String> {
+    let Some(hex) = line.strip_prefix('<') else {
+        return Some(line.strip_prefix('(')?.strip_suffix(") Tj")?.to_owned());
+    };
+    let hex = hex.strip_suffix("> Tj")?;
+    let letter = |at| {
+        u8::from_str_radix(hex.get(at..at + 2)?, 16)
+            .ok()
+            .map(char::from)
+    };
+    (0..hex.len()).step_by(2).map(letter).collect()
+}
+
+/// The groups or codes of a sheet. Each is drawn just before its number.
+fn groups(sheet: &str) -> Vec<&str> {
+    let is_number = |line: &str| {
+        line.strip_suffix('.')
+            .is_some_and(|it| it.parse::<u8>().is_ok())
+    };
+    let pairs = sheet.lines().zip(sheet.lines().skip(1));
+    pairs
+        .filter(|(_, next)| is_number(next))
+        .map(|(group, _)| group)
+        .collect()
+}
+
+/// Checks a card's name and address, and turns its groups into a key file.
+fn type_card(night: &Night, sheet: &str, place: &str, file: &str) {
+    assert!(
+        sheet.contains("Annex (5)") && sheet.contains(&format!("{PAGES}/report")),
+        "{sheet}"
+    );
+    let name = sheet.split_whitespace().find(|word| word.ends_with(place));
+    let mut command = program::for_election_of(&night.cluster).unwrap();
+    command.args(["key", "from-card", "--name", name.unwrap(), "--out", file]);
+    command
+        .current_dir(night.folder.path())
+        .stdin(Stdio::piped());
+    let mut typing = command.spawn().unwrap();
+    writeln!(typing.stdin.take().unwrap(), "{}", groups(sheet).join(" ")).unwrap();
+    assert!(typing.wait().unwrap().success(), "{sheet}");
+}
