@@ -3,6 +3,8 @@ import "./older.ts";
 import "./elsewhere.ts";
 import "./translation.ts";
 import type { ComponentChildren } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import { watchRehearsal } from "./rehearsal.ts";
 import { language, switchLanguage, words } from "./words/report/index.ts";
 
 type Links = readonly (readonly [address: string, name: string])[];
@@ -56,7 +58,10 @@ export function Frame({
           </div>
         </header>
       )}
-      <main class={kind}>{children}</main>
+      <main class={kind}>
+        <RestartNotice />
+        {children}
+      </main>
       {footer !== false && (
         <footer>
           <div>{footer}</div>
@@ -65,6 +70,30 @@ export function Frame({
     </>
   );
 }
+
+const restart = watchRehearsal();
+
+/** Says why the page has started again, until the reader goes on. */
+function RestartNotice() {
+  const [shown, setShown] = useState(restart);
+  useEffect(() => {
+    for (const event of ["submit", "hashchange"]) addEventListener(event, () => setShown(null), { once: true });
+  }, []);
+  return shown === null ? null : (
+    <p class="again restarted" role="status">
+      <b>!</b> {words.restarted[shown]}
+    </p>
+  );
+}
+
+/** Whether a live election's page came over a connection on which others can change it. No card may be used there. */
+export const isUnprotected = (place: Props["place"]): boolean => place?.rehearsal === false && !isSecureContext;
+
+export const Unprotected = ({ place }: Pick<Props, "place">) => (
+  <Frame place={place} kind="calm">
+    <Says what="wrong">{words.unprotected}</Says>
+  </Frame>
+);
 
 export function OtherLanguage() {
   const other = language === "es" ? "en" : "es";

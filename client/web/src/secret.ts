@@ -27,3 +27,6 @@ function take(): string {
 
 /** The part of the address from the `#` on. Empty if the page was opened without a card. */
 export const secret = take();
+
+// `rehearsal.ts` is about to reload the page before the card was used.
+addEventListener("tally:keep-card", () => sessionStorage.setItem(NAME, secret));

@@ -46,6 +46,8 @@ pub(super) struct NodeJson {
     nodes: Vec<String>,
     /// If all nodes run on one machine: where each serves pages without TLS. Pages from there use these instead.
     plain_pages: Vec<String>,
+    /// In a rehearsal: a hash for each member's data directory. If all of them change, the log was started again.
+    rehearsal_directories: Vec<String>,
     /// The time zone of the caucuses for times on pages.
     #[cfg_attr(test, schemars(with = "Option<String>"))]
     time_zone: Option<ZoneName>,
@@ -77,11 +79,12 @@ pub(super) async fn status(State(core): State<Arc<Core>>) -> Result<Response, Pr
     });
     // A node that cannot read its state still tells pages where the other nodes are.
     let title = title.await.ok().flatten();
+    let rehearsal = active.is_some_and(|active| active.is_rehearsal());
     let node = NodeJson {
         election: core.whoami.election.clone(),
         title: title.unwrap_or_default(),
         genesis: b64::encode_hash(&core.whoami.genesis),
-        rehearsal: active.is_some_and(|active| active.is_rehearsal()),
+        rehearsal,
         node: core.whoami.id.clone(),
         version: crate::VERSION,
         leads: core.leads(),
@@ -92,7 +95,22 @@ pub(super) async fn status(State(core): State<Arc<Core>>) -> Result<Response, Pr
         time: core.clock.seconds().get(),
         nodes: core.api_addresses(),
         plain_pages: core.plain_pages.clone(),
+        rehearsal_directories: if rehearsal {
+            directories(&core)
+        } else {
+            Vec::new()
+        },
         time_zone: core.publisher.time_zone.clone(),
     };
     Ok(answer::json(StatusCode::OK, &node))
+}
+
+/// Identifies the members' data directories without publishing the incarnations by which peers recognise them.
+fn directories(core: &Core) -> Vec<String> {
+    core.replica.read_status(|status| {
+        let nodes = status.members.nodes.values();
+        nodes
+            .map(|node| b64::encode_hash(&merkle::sha256(node.incarnation.as_bytes())))
+            .collect()
+    })
 }

@@ -17,6 +17,7 @@ export const en = {
   photograph: "Photograph the square code",
   file: "Open a receipt file",
   opened: "You can use this page without a network now.",
+  maybeReset: "If this rehearsal was started again, the codes from before are no longer in its log.",
   checking: "Checking …",
   another: "Check another receipt",
 

@@ -14,6 +14,7 @@ export const es: CheckWords = {
   photograph: "Fotografiar el código cuadrado",
   file: "Abrir un archivo de recibo",
   opened: "Ya puede usar esta página sin conexión.",
+  maybeReset: "Si este ensayo empezó de nuevo, los códigos de antes ya no están en su registro.",
   checking: "Comprobando…",
   another: "Comprobar otro recibo",
 

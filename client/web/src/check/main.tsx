@@ -76,6 +76,7 @@ function Checker() {
   return (
     <Frame place={place}>
       {shown === null || judgement === null || judgement.kind === "checked" ? <><h1>{say.title}</h1><p>{say.lede}</p></> : <shown.Problem judgement={judgement} check={(code) => { setText(code); void run(({ judgeText }) => judgeText(code)); }} />}
+      {place?.rehearsal === true && judgement?.kind === "problem" && judgement.problem.kind === "unknown" && <p>{say.maybeReset}</p>}
       <form onSubmit={(event) => { event.preventDefault(); submit(); }}>
         <label for="code">{say.code}</label>
         <p id="code-hint" class="soft">{say.codeHint}</p>
@@ -87,7 +88,7 @@ function Checker() {
         <Pick label={say.photograph} accept="image/*" take={take} />
         <Pick label={say.file} take={take} />
       </p>
-      {place !== null && <p class="soft">{say.opened}</p>}
+      {place !== null && isSecureContext && <p class="soft">{say.opened}</p>}
     </Frame>
   );
 }

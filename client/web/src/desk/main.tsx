@@ -5,7 +5,7 @@
 import { render } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { reasonOf } from "../api.ts";
-import { Frame, Says } from "../frame.tsx";
+import { Frame, Says, Unprotected, isUnprotected } from "../frame.tsx";
 import { keepOffline } from "../offline.ts";
 import { codeOfHex } from "../receipt-code.ts";
 import { useRenewal } from "../renewal.ts";
@@ -156,6 +156,7 @@ function App() {
   useRenewal(() => desk?.me === null && !isLocked);
   const place = desk === null ? null : { rehearsal: desk.rehearsal, title };
   if (desk === null) return <Frame place={null} kind="calm"><p role="status">{silence ?? words.waitingForNode}</p></Frame>;
+  if (isUnprotected(place)) return <Unprotected place={place} />;
   const { me, item } = desk;
   const enter = <Enter owner={me} take={(seen) => { setLocked(false); touched.current = Date.now(); take(seen); }} />;
   if (me === null) return <Frame place={place} kind="calm">{enter}</Frame>;

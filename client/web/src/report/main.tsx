@@ -7,7 +7,7 @@ import { useEffect, useState } from "preact/hooks";
 import { fromHash, hex } from "../../../verifier/src/bytes.ts";
 import { fingerprintOf } from "../../../verifier/src/code.ts";
 import { type CardOwner, type NodeStatus, Refused, type SheetOfUnit, get } from "../api.ts";
-import { Frame, Says } from "../frame.tsx";
+import { Frame, Says, Unprotected, isUnprotected } from "../frame.tsx";
 import { keepOffline } from "../offline.ts";
 import { secret } from "../secret.ts";
 import { words } from "../words/report/index.ts";
@@ -73,12 +73,15 @@ function App() {
     if (id === null) return setUnit(null);
     const name = `tally.unit.${held?.name ?? ""}`;
     setUnit(kept<SheetOfUnit>(name));
+    let isAnswered = false;
     const ask = (): void => void get<SheetOfUnit>(`/v1/units/${encodeURIComponent(id)}/sheet`).then(
       (found) => {
+        isAnswered = true;
         const isOwn = held?.name.split("/")[0] === found.election;
         setUnit(isOwn ? found : null);
         setProblem(isOwn ? null : say.otherElection(found.rehearsal));
         if (isOwn) keep(name, found);
+        if (isUnprotected(found)) void keys.clear();
         setOpensAt((found.early_seconds ?? 0) > 0 ? Date.now() + 1000 * (found.early_seconds ?? 0) : 0);
       },
       (error: unknown) => { if (error instanceof Refused) setProblem(error.status === 404 ? say.noSuchUnit : error.message); },
@@ -86,7 +89,7 @@ function App() {
     ask();
     addEventListener("online", ask);
     // Another phone may have sent a report since, and a correction must name that report.
-    const moved = (): void => { if (location.hash === "#check") ask(); };
+    const moved = (): void => { if (location.hash === "#check" || !isAnswered) ask(); };
     addEventListener("hashchange", moved);
     const asking = setInterval(() => { if (!document.hidden) moved(); }, COMPARES_MS);
     return () => {
@@ -99,6 +102,7 @@ function App() {
   const night = useLoaded(held === null ? null : () => import("./night.tsx"));
 
   const place = unit === null ? null : { rehearsal: unit.rehearsal, title: /^title (.*)$/m.exec(unit.rules)?.[1] ?? unit.election };
+  if (isUnprotected(place)) return <Unprotected place={place} />;
   if (!isReady) return <Frame place={null}><p role="status">…</p></Frame>;
   return (
     <Frame place={place} kind={held === null ? "plain" : "calm"}>
@@ -115,10 +119,12 @@ function App() {
 async function ownerOf({ seed, election }: Typed): Promise<Card | { wrong: string }> {
   const { genesis, rehearsal } = await get<NodeStatus>("/v1/status");
   const other = { wrong: say.otherElection(rehearsal) };
-  if (election !== null && !fingerprintOf(fromHash(genesis) ?? new Uint8Array()).startsWith(election)) return other;
+  const fingerprint = fingerprintOf(fromHash(genesis) ?? new Uint8Array());
+  if (election !== null && !fingerprint.startsWith(election)) return other;
   try {
     const { name } = await get<CardOwner>(`/v1/cards/${hex(await publicKey(seed))}`);
-    return { name, seed, election: null };
+    // The next rehearsal at this address may have the same name and precincts.
+    return { name, seed, election: rehearsal ? fingerprint : null };
   } catch (error) {
     if (error instanceof Refused && error.status === 404) return other;
     throw error;
@@ -165,7 +171,7 @@ function TypeCard({ take }: { take: (card: Card) => Promise<void> }) {
       {shown !== null && <Says what="wrong">{shown}</Says>}
       <div class="row"><button type="submit">{say.openIt}</button></div>
       <p><a href="?practice">{say.practise}</a></p>
-      <p class="soft">{say.install}</p>
+      {isSecureContext && <p class="soft">{say.install}</p>}
     </form>
   );
 }

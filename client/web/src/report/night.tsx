@@ -123,7 +123,7 @@ export function Night({ held, unit, opensAt, leave }: { held: Held; unit: SheetO
       {telephone}
       {isStored && isKept && <p class="soft">{own.readyOffline}</p>}
       <p class="soft">{own.told}</p>
-      {held.key instanceof Uint8Array && <Says what="again">{say.weaker}</Says>}
+      {isSecureContext && held.key instanceof Uint8Array && <Says what="again">{say.weaker}</Says>}
     </>
   );
 }

@@ -87,14 +87,15 @@ export async function lineOf(held: Pick<Held, "name" | "id" | "key">, signed: st
 }
 
 async function signatureOf({ key }: Pick<Held, "key">, message: Uint8Array): Promise<Uint8Array> {
-  if (key instanceof CryptoKey) return new Uint8Array(await crypto.subtle.sign("Ed25519", key, Uint8Array.from(message)));
+  // Outside a secure context the name `CryptoKey` is not defined.
+  if (!(key instanceof Uint8Array)) return new Uint8Array(await crypto.subtle.sign("Ed25519", key, Uint8Array.from(message)));
   const { ed25519 } = await import("./ed25519.ts");
   return ed25519.sign(message, key);
 }
 
 /**
  * Imports a card's key into this browser, so that it can sign and cannot be read. Browsers from before 2025 cannot do
- * that; they keep the seed itself.
+ * that, nor can any page outside a secure context; they keep the seed itself.
  */
 export async function hold({ name, seed, election }: Card): Promise<Held> {
   const { id, key } = await keyOf(name, seed);

@@ -4,21 +4,14 @@
  */
 import { base64, sha256 } from "../../../verifier/src/bytes.ts";
 import { Refused, ask, imageAt } from "../api.ts";
-import { database, rows } from "../database.ts";
 import { isDrawable } from "../dimensions.ts";
 import type { components } from "../schema.d.ts";
-import { PHOTOGRAPHS, keep } from "./storage.ts";
+import { PHOTOGRAPHS, keep, photographs as waiting } from "./storage.ts";
 
 type Received = components["schemas"]["Received"];
 
 /** A JPEG file. `hash` is its SHA-256 in base64. */
 export interface Photograph { hash: string; unit: string; bytes: Uint8Array<ArrayBuffer> }
-
-/**
- * Photographs that are not completely sent yet. They have their own database, because a new store in the database of
- * reports would change the version of that database.
- */
-const waiting = rows<Photograph>(database("tally-photographs", { waiting: "hash" }), "waiting");
 
 /** The longer side in pixels, and the JPEG quality. With these values the digits on a whole sheet are readable. */
 const [LONGER_SIDE, QUALITY] = [2_600, 0.82];

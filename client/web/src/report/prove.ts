@@ -6,10 +6,10 @@ import { receiptQuorum } from "../../../verifier/src/manifest.ts";
 import { bundleFrom } from "../../../verifier/src/node.ts";
 import { parseReceipt } from "../../../verifier/src/receipt.ts";
 import { verify } from "../../../verifier/src/verify.ts";
+import type { Quorum } from "../submission/nodes.ts";
 import type { Signed } from "../submission/submit.ts";
 
-/** `quorum` is the number of nodes that make a majority, from the election's manifest. */
-export interface Proven { code: string; nodes: number; quorum: number }
+export interface Proven extends Quorum { code: string; nodes: number }
 
 /** Whether a printed fingerprint belongs to the election whose first manifest has the hash `genesis`. */
 export function isOf(genesis: string, printed: string): boolean {
@@ -27,15 +27,18 @@ export async function proveThat(node: string, receipt: string, pinned: Pick<Sign
   const election = await electionOf(node, pinned);
   const { verdict, summary, code } = verify(parsed, election);
   if (verdict.kind !== "recorded") throw new Error(summary);
-  return { code, nodes: verdict.signers.length, quorum: quorumIn(election) };
+  return { code, nodes: verdict.signers.length, ...quorumIn(election) };
 }
 
 /** The number of nodes that make a majority. Uses the first of these nodes that provides the election's manifests. */
-export async function quorumOf(nodes: readonly string[], signed: Pick<Signed, "genesis" | "printed">): Promise<number> {
+export async function quorumOf(nodes: readonly string[], signed: Pick<Signed, "genesis" | "printed">): Promise<Quorum> {
   return quorumIn(await Promise.any(nodes.map((node) => electionOf(node, signed))));
 }
 
-const quorumIn = (election: Election): number => receiptQuorum(latest(election).manifest);
+function quorumIn(election: Election): Quorum {
+  const { manifest } = latest(election);
+  return { quorum: receiptQuorum(manifest), isRehearsal: manifest.kind === "rehearsal" };
+}
 
 /**
  * Reads the election's manifests from a node. The first manifest must match the fingerprint, which does not come from

@@ -2,7 +2,8 @@
  * Sends this phone's reports. Each report is sent until its receipt is verified. After that the page checks whether it
  * counts.
  */
-import { learnNodes, members } from "../submission/nodes.ts";
+import { confirmRun } from "../rehearsal.ts";
+import { learnNodes, members, neededOf } from "../submission/nodes.ts";
 import type { Head } from "./note.ts";
 import { indexIn, lastLeaf, newestFirst } from "./order.ts";
 import { type Held, type Report, type Sent, type Waiting, reports } from "./storage.ts";
@@ -20,8 +21,9 @@ const [FIRST_LOOK_MS, LAST_LOOK_MS] = [4_000, 60_000];
  * Loads the code for sending and verifying while the chair types, since the network may be down when she signs. False
  * if the card belongs to another election.
  */
-export async function loadSending({ election }: Held, genesis: string): Promise<boolean> {
+export async function loadSending({ election, key }: Held, genesis: string): Promise<boolean> {
   const [{ isOf }] = await Promise.all([import("./prove.ts"), import("../submission/submit.ts"), import("../submission/standing.ts")]);
+  if (key instanceof Uint8Array) await import("./ed25519.ts");
   return election === null || isOf(genesis, election);
 }
 
@@ -61,7 +63,7 @@ class Looks {
 async function look({ unit, leaf, sent }: Report): Promise<Sent> {
   if (sent.state !== "received" && sent.state !== "verified") return sent;
   const { standingOf } = await import("../submission/standing.ts");
-  const said = await standingOf({ unit, leaf, index: indexIn(sent.receipt) }, sent.quorum ?? 0);
+  const said = await standingOf({ unit, leaf, index: indexIn(sent.receipt) }, neededOf(sent));
   // The last majority's answer stays until another majority gives a different one.
   return said === null ? sent : { ...sent, state: "received", ...said };
 }
@@ -93,9 +95,11 @@ export function keepSending(held: Held, tell: (isKept: boolean) => void): () => 
   };
   const round = async (): Promise<void> => {
     await reports.all();
+    tell(isKept);
+    const isSameLog = await confirmRun();
     isKept = await reports.restore();
     tell(isKept);
-    if (members().length === 0) await learnNodes().catch(() => undefined);
+    if (members().length === 0) await learnNodes().then(confirmRun).catch(() => undefined);
     for (const report of reports.known()) {
       if (report.sent.state !== "waiting") continue;
       const isFirst = report.sent.isUntried === true && navigator.onLine;
@@ -106,7 +110,7 @@ export function keepSending(held: Held, tell: (isKept: boolean) => void): () => 
       note(tried, await attempt(tried, held.election).catch(() => late(tried.sent)));
     }
     for (const report of newest()) {
-      if (looks.isDue(report)) note(report, await look(report).catch(() => report.sent));
+      if (isSameLog && looks.isDue(report)) note(report, await look(report).catch(() => report.sent));
     }
   };
   const go = (): void => {

@@ -4,7 +4,9 @@
  */
 import type { Tie } from "../caucus/rules.ts";
 import { database, rows } from "../database.ts";
+import type { Quorum } from "../submission/nodes.ts";
 import type { Head, Standing } from "../submission/standing.ts";
+import type { Photograph } from "./photograph.ts";
 
 /** The chair's key, as far as this browser can use it. */
 export interface Held {
@@ -33,7 +35,7 @@ export type Sent =
   | { state: "refused"; reason: string; after?: number };
 
 /** A verified receipt. `standing` is what a majority of the nodes says about the report; null without a majority. */
-export interface Received { receipt: string; code: string; nodes: number; quorum?: number; standing?: Standing | null; head?: Head | null }
+export interface Received extends Partial<Quorum> { receipt: string; code: string; nodes: number; standing?: Standing | null; head?: Head | null }
 
 /** A signed report. Its bytes never change, so it can be sent any number of times. */
 export interface Report { leaf: string; unit: string; genesis: string; note: string; at: number; sent: Sent }
@@ -75,7 +77,7 @@ export function kept<T>(name: string): T | null {
   return (memory.get(name) ?? null) as T | null;
 }
 
-/** Whether a photograph is on its way to headquarters. `photograph.ts` has the photographs themselves. */
+/** Whether a photograph is on its way to headquarters. */
 export const PHOTOGRAPHS = "tally.photographs";
 
 /** Whether headquarters has a photograph of a unit's sheet. */
@@ -84,3 +86,9 @@ export const photographed = ({ genesis, unit }: { genesis: string; unit: string 
 const own = database("tally", { keys: "name", reports: "leaf" });
 export const keys = rows<Held>(own, "keys");
 export const reports = rows<Report>(own, "reports");
+
+/**
+ * Photographs that are not completely sent yet. They have their own database, because a new store in the database of
+ * reports would change the version of that database.
+ */
+export const photographs = rows<Photograph>(database("tally-photographs", { waiting: "hash" }), "waiting");

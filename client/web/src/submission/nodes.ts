@@ -32,13 +32,33 @@ export async function learnNodes(): Promise<NodeStatus | null> {
     const answer = await fetch(`${address}/v1/status`, { signal: AbortSignal.timeout(PATIENCE_MS) }).catch(() => null);
     if (answer?.ok !== true) continue;
     const status = (await answer.json()) as NodeStatus;
-    const plain = status.plain_pages ?? [];
-    named = plain.includes(location.origin) ? plain : status.nodes.map((node) => new URL(`https://${node}`).origin);
+    named = membersIn(status, address);
     keep(NODES, named);
     return status;
   }
   return null;
 }
+
+/** The nodes' addresses for this page, by the status that came from `address`. */
+function membersIn({ plain_pages: plain = [], nodes, rehearsal, tree_size: size }: NodeStatus, address: string): readonly string[] {
+  if (plain.includes(location.origin)) return plain;
+  const isOwnPlain = location.protocol === "http:" && plain.length === 0 && ["", location.origin].includes(address);
+  // A node with an empty log does not know yet that it is in a rehearsal.
+  if (isOwnPlain && (rehearsal || (size === 0 && hasOneAddress()))) return [location.origin];
+  return nodes.map((node) => new URL(`https://${node}`).origin);
+}
+
+/**
+ * Whether this page calls only the address from which it came. That is so in a rehearsal over plain HTTP, because the
+ * browser knows no certificate of its nodes.
+ */
+export const hasOneAddress = (): boolean => location.protocol === "http:" && members().join() === location.origin;
+
+/** From the election's verified manifest: how many nodes make a majority, and whether it is a rehearsal. */
+export interface Quorum { quorum: number; isRehearsal: boolean }
+
+/** How many nodes must give the same answer. In a live election one is never enough, whatever a node's status says. */
+export const neededOf = ({ quorum = 0, isRehearsal = false }: Partial<Quorum>): number => (isRehearsal && hasOneAddress() ? 1 : quorum);
 
 /**
  * Whether these addresses are a majority of the nodes. An address that is not in the list of nodes does not count,

@@ -2,7 +2,7 @@
 import { sentenceIn } from "../api.ts";
 import type { Proven } from "../report/prove.ts";
 import { type Answer, type Delivery, type Refusal, deliver } from "./deliver.ts";
-import { addresses, isMajority } from "./nodes.ts";
+import { addresses, isMajority, neededOf } from "./nodes.ts";
 import type { Standing } from "./standing.ts";
 
 /** A signed note of an election. `printed` is the fingerprint on the signer's card, if the card has one. */
@@ -27,7 +27,7 @@ export const submit = (signed: Signed): Promise<Delivery<Receipt>> => deliver({
   isMajority: async (refusing) => {
     if (!isMajority(refusing, 0)) return false;
     const { quorumOf } = await import("../report/prove.ts");
-    return isMajority(refusing, await quorumOf(refusing, signed));
+    return isMajority(refusing, neededOf(await quorumOf(refusing, signed)));
   },
 });
 

@@ -3,6 +3,11 @@ import { one, table } from "../forms.ts";
 
 export const en = {
   rehearsal: "REHEARSAL – nothing here counts",
+  restarted: {
+    reset: "The rehearsal was started again, without its earlier reports. Use the same cards.",
+    other: "Another rehearsal is at this address now. It has its own cards.",
+  },
+  unprotected: "This connection is not secure, so no card works here. Open the address that begins with https, and tell headquarters.",
   pages: "Pages",
   board: "Results",
   checkReceipt: "Check a receipt",
@@ -33,7 +38,7 @@ export const en = {
     noCard: "This is not a chair's card. Take the card with “Chair's key card” at the top.",
     noSuchUnit: "There is no such precinct in this election. Compare it with your card.",
     otherElection: (isRehearsal: boolean): string => (isRehearsal
-      ? "This page is for a rehearsal, and your card is for another election. Open the page whose address is on your card."
+      ? "This page is for a rehearsal, and your card is for another election or rehearsal. Take a card of this rehearsal, or open the page whose address is on your card."
       : "This card is not for tonight's election. Take the card that you got for tonight, and open the page whose address is on it."),
     isThisYours: "Is this your precinct?",
     yes: "Yes",

@@ -4,6 +4,11 @@ import type { Words } from "./en.ts";
 
 export const es: Words = {
   rehearsal: "ENSAYO – nada de esto cuenta",
+  restarted: {
+    reset: "El ensayo empezó de nuevo, sin los reportes anteriores. Use las mismas tarjetas.",
+    other: "Ahora hay otro ensayo en esta dirección. Tiene sus propias tarjetas.",
+  },
+  unprotected: "Esta conexión no es segura, y aquí no funciona ninguna tarjeta. Abra la dirección que empieza con https y avise a la sede.",
   pages: "Páginas",
   board: "Resultados",
   checkReceipt: "Comprobar un recibo",
@@ -33,7 +38,7 @@ export const es: Words = {
     noCard: "Esta no es una tarjeta de presidente. Use la tarjeta que dice arriba «Tarjeta del presidente».",
     noSuchUnit: "Ese precinto no existe en esta elección. Compárelo con su tarjeta.",
     otherElection: (isRehearsal) => (isRehearsal
-      ? "Esta página es de un ensayo, y su tarjeta es de otra elección. Abra la página cuya dirección está en su tarjeta."
+      ? "Esta página es de un ensayo, y su tarjeta es de otra elección o de otro ensayo. Use una tarjeta de este ensayo, o abra la página cuya dirección está en su tarjeta."
       : "Esta tarjeta no es para la elección de esta noche. Use la tarjeta que recibió para esta noche y abra la página cuya dirección está en ella."),
     isThisYours: "¿Es este su precinto?",
     yes: "Sí",
