@@ -7,7 +7,8 @@ use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::Response;
 use bytes::Bytes;
-use ledger::{Head, LeafRef};
+use caucus::Slot;
+use ledger::{AttestStanding, Head, LeafRef, UnitView};
 use merkle::{Hash, LeafHash};
 use proto::json::ReceiptJson;
 use proto::v1::Beside;
@@ -156,6 +157,28 @@ pub(super) struct CurrentReport {
     /// Reports on record that are not the current one.
     #[cfg_attr(test, schemars(skip))]
     beside: Vec<Beside>,
+    /// The newest second entry of each card of the unit's secretary.
+    secretary_entries: Vec<SecretaryEntry>,
+}
+
+/// A secretary's second entry. Her page learns from it whether she agrees, and gets no figures.
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct SecretaryEntry {
+    leaf_index: u64,
+    /// Whether any of its figures differs from those that count.
+    differs: bool,
+}
+
+fn secretary_entries(recorded: &UnitView) -> Vec<SecretaryEntry> {
+    let attests = recorded.attests.iter();
+    attests
+        .filter(|attest| attest.signer.slot == Some(Slot::S))
+        .map(|attest| SecretaryEntry {
+            leaf_index: attest.leaf.get(),
+            differs: attest.standing == AttestStanding::Differs,
+        })
+        .collect()
 }
 
 /// The current report. The next correction takes its `supersedes` and `seq` from it.
@@ -194,6 +217,7 @@ pub(super) async fn head(
         standing: recorded.standing.as_str(),
         figures_leaf: figures.unwrap_or(head.index).get(),
         beside: trace::rivals(&recorded).collect(),
+        secretary_entries: secretary_entries(&recorded),
         head: head.into(),
     };
     Ok(answer::json(StatusCode::OK, &report))

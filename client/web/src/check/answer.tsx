@@ -139,7 +139,8 @@ function Now({ unit, name, hash, now }: { unit: string; name: string; hash: stri
 function Standing({ unit, name, hash }: { unit: Unit; name: string; hash: string }) {
   const [{ head, result }, counting] = [unit, countingIn(unit)];
   if (head === null) return <Notice>{say.nothingCounts(name)}</Notice>;
-  if (counting !== hash) return <><Notice>{say.replaced(name)}</Notice><p><a class="button second" href={`#leaf=${counting}`}>{say.seeNewer}</a></p></>;
+  const agrees = unit.beside.some(({ leaf_hash: other, standing }) => other === hash && standing === "attestation, agrees");
+  if (counting !== hash && !agrees) return <><Notice>{say.replaced(name)}</Notice><p><a class="button second" href={`#leaf=${counting}`}>{say.seeNewer}</a></p></>;
   const sentence = say.standing[result.standing];
   return <>{result.standing === "held" ? <Notice>{sentence}</Notice> : <p>{sentence}</p>}{!result.released && <p>{say.notReleased}</p>}</>;
 }

@@ -1,15 +1,13 @@
 /** The texts that people at headquarters sign. The head of crate `receipt` defines their format. */
-import { base64, hex } from "../../../verifier/src/bytes.ts";
+import { base64 } from "../../../verifier/src/bytes.ts";
 import { type SheetOfUnit, type Unit, hexOf } from "../api.ts";
-import { type Rules, type Sheet, isOfIowa } from "../caucus/rules.ts";
+import type { Rules, Sheet } from "../caucus/rules.ts";
 import { bytesOfHex } from "../hex.ts";
-import { text } from "../report/note.ts";
+import { entryText, figureLines, headerLines as header, text } from "../report/note.ts";
 
 export type Figures = Record<string, string>;
 
-export const header = ({ election, genesis }: { election: string; genesis: string }): string[] => [
-  `election ${election}`, `genesis ${genesis}`, `id ${hex(crypto.getRandomValues(new Uint8Array(16)))}`, `time ${Math.floor(Date.now() / 1000)}`,
-];
+export { header };
 
 /**
  * The figures of a text by their names: `attendees`, `votes 1 biden`, `delegates biden`. Other forms have names such as
@@ -43,19 +41,13 @@ export const evidence = (images: readonly { hash: string; media_type: string; by
 export const reportText = (unit: SheetOfUnit, rules: Rules, sheet: Sheet, taken: { channel: "phone" | "photo"; voucher: string | null; evidence: string[] }): string =>
   text({ election: unit.election, genesis: unit.genesis, unit: unit.unit, rules, sheet, head: unit.head, taken }, crypto.getRandomValues(new Uint8Array(16)), Math.floor(Date.now() / 1000));
 
-/** The lines of a sheet from its first figure on, with games of chance and images. */
-function linesOf(unit: SheetOfUnit, rules: Rules, sheet: Sheet, images: string[]): string[] {
-  const lines = reportText(unit, rules, sheet, { channel: "photo", voucher: null, evidence: images }).trimEnd().split("\n");
-  return lines.slice(lines.findIndex((line) => line.startsWith(isOfIowa(rules) ? "attendees " : "cell ")));
-}
-
 /** A second entry of a sheet. One operator signs it. */
 export const recordText = (unit: SheetOfUnit, rules: Rules, sheet: Sheet, images: string[]): string =>
-  ["precinct-tally/attest/v1", ...header(unit), `unit ${unit.unit}`, "channel photo", ...linesOf(unit, rules, sheet, images), ""].join("\n");
+  entryText({ ...unit, rules, sheet }, "photo", images);
 
 /** Figures with which two reviewers replace the current ones, after they have looked at the sheet. */
 export const recanvassText = (unit: SheetOfUnit, rules: Rules, sheet: Sheet, images: string[], reason: string): string =>
-  ["precinct-tally/recanvass/v1", ...header(unit), `unit ${unit.unit}`, ...linesOf(unit, rules, sheet, images), "adopt yes", `reason ${plain(reason)}`, ""].join("\n");
+  ["precinct-tally/recanvass/v1", ...header(unit), `unit ${unit.unit}`, ...figureLines(rules, sheet), ...images, "adopt yes", `reason ${plain(reason)}`, ""].join("\n");
 
 export type Decision = "accept" | "ask" | "hold" | { take: string };
 

@@ -1,5 +1,5 @@
 /**
- * Reads a chair's card. Its square code opens this page with the key after the `#`; a chair can also type its groups.
+ * Reads a unit's card. Its square code opens this page with the key after the `#`; people can also type its groups.
  * `card.rs` in crate `keyfile` describes the format: 7 groups, or 13 on cards of earlier releases.
  */
 import { fromBase64, utf8 } from "../../../verifier/src/bytes.ts";
@@ -127,11 +127,16 @@ export function isCardKey(text: string): boolean {
   return groups.length - misread >= 2 && (misread === 0 || symbols.length > SPOKEN);
 }
 
-/** The unit of a chair's key. The key's name is `election/unit/a`, or `election/unit/b` for the sealed spare card. */
+/** The cards of a unit: the chair's, the sealed spare, and the secretary's. */
+export const SLOTS = ["a", "b", "s"];
+
+/** The unit of a card's key, whose name is `election/unit/slot`. */
 export function unitOf({ name }: Pick<Card, "name">): string | null {
-  const [, unit, slot, ...rest] = name.split("/");
-  return unit !== undefined && (slot === "a" || slot === "b") && rest.length === 0 ? unit : null;
+  const [, unit, slot = "", ...rest] = name.split("/");
+  return unit !== undefined && SLOTS.includes(slot) && rest.length === 0 ? unit : null;
 }
+
+export const isSecretary = ({ name }: Pick<Card, "name">): boolean => name.endsWith("/s");
 
 /** The key in the format that WebCrypto imports: a private key by RFC 8410. */
 export function pkcs8(seed: Uint8Array): Uint8Array<ArrayBuffer> {

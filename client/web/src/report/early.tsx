@@ -4,14 +4,20 @@ import { Says } from "../frame.tsx";
 import { language, words } from "../words/report/index.ts";
 import { say } from "./headquarters-words.ts";
 
+interface Props {
+  unit: SheetOfUnit;
+  /** The warning, from the time at which the election opens. */
+  sentence?: (opens: string) => string;
+}
+
 function opening({ opens = 0 }: SheetOfUnit): string {
   return new Intl.DateTimeFormat(`${language}-US`, { dateStyle: "full", timeStyle: "short" }).format(opens * 1000);
 }
 
 /** Leads to the practice, before the first question. */
-export const PractiseFirst = ({ unit, practice }: { unit: SheetOfUnit; practice: string }) => (
+export const PractiseFirst = ({ unit, practice, sentence = say.notOpen }: Props & { practice: string }) => (
   <>
-    <Says what="again">{say.notOpen(opening(unit))}</Says>
+    <Says what="again">{sentence(opening(unit))}</Says>
     <p>
       <a class="button" href={practice}>
         {words.report.practise}
@@ -21,9 +27,9 @@ export const PractiseFirst = ({ unit, practice }: { unit: SheetOfUnit; practice:
 );
 
 /** Stands before the button that sends. The form is not sent until the box is ticked. */
-export const SendEarly = ({ unit }: { unit: SheetOfUnit }) => (
+export const SendEarly = ({ unit, sentence = say.notOpen }: Props) => (
   <>
-    <Says what="again">{say.notOpen(opening(unit))}</Says>
+    <Says what="again">{sentence(opening(unit))}</Says>
     <p>
       <label class="tick">
         <input type="checkbox" required /> {say.areReal}

@@ -15,6 +15,10 @@ export const en = {
   noReviewOpen: "No review is open. If the figures that count are wrong, call headquarters.",
   seePrecinct: "See your precinct in the results",
   recordedAs: "That report was recorded with this code:",
+  anotherCard: "Use another card",
+  stillSending:
+    "Numbers that were signed on this phone are not confirmed yet. Keep this page open: it keeps sending them.",
+  secretaryWaits: "The secretary's entry from this phone is not confirmed yet. This page keeps sending it.",
   fromThisPhone: "Your report from this phone",
   needsReviewers:
     "Headquarters has checked your precinct's report. What you send now replaces it only if reviewers agree.",
@@ -63,6 +67,11 @@ export const es: typeof en = {
   noReviewOpen: "No hay ninguna revisión abierta. Si las cifras que cuentan están mal, llame a la sede.",
   seePrecinct: "Ver su precinto en los resultados",
   recordedAs: "Ese reporte se registró con este código:",
+  anotherCard: "Usar otra tarjeta",
+  stillSending:
+    "Hay números firmados en este teléfono que siguen sin confirmar. No cierre esta página: sigue enviándolos.",
+  secretaryWaits:
+    "El registro del secretario hecho en este teléfono sigue sin confirmar. Esta página sigue enviándolo.",
   fromThisPhone: "Su reporte desde este teléfono",
   needsReviewers:
     "La sede ya revisó el reporte de su precinto. Lo que envíe ahora solo lo reemplaza si los revisores están de acuerdo.",

@@ -1,6 +1,6 @@
 /**
- * The chair's page, from the card to the receipt. After the first visit it opens and works without a network. It stores
- * every keystroke. It shows "received" only for a report whose receipt it has verified.
+ * The page of chairs and secretaries, from the card to the receipt. After the first visit it opens and works without a
+ * network. It stores every keystroke. It shows "received" only for a report whose receipt it has verified.
  */
 import { render } from "preact";
 import { useEffect, useState } from "preact/hooks";
@@ -11,7 +11,7 @@ import { Frame, Says, Unprotected, isUnprotected } from "../frame.tsx";
 import { keepOffline } from "../offline.ts";
 import { secret } from "../secret.ts";
 import { words } from "../words/report/index.ts";
-import { type BadCard, type Card, type Typed, readScanned, readTyped, unitOf } from "./card.ts";
+import { type BadCard, type Card, SLOTS, type Typed, readScanned, readTyped, unitOf } from "./card.ts";
 import { useLoaded } from "./loaded.ts";
 import { hold, publicKey } from "./note.ts";
 import { type Held, keep, kept, keys } from "./storage.ts";
@@ -32,6 +32,8 @@ function App() {
   const [problem, setProblem] = useState<string | null>(null);
   /** When the election opens, by this phone's clock. It is known only from a node's answer on this visit. */
   const [opensAt, setOpensAt] = useState(0);
+  /** The election of the card that was put away. Its reports may still be on their way. */
+  const [left, setLeft] = useState<Pick<Held, "election"> | null>(null);
   const [isReady, setReady] = useState(false);
 
   const take = async (card: Card): Promise<void> => {
@@ -51,6 +53,7 @@ function App() {
   });
   const leave = (): void => {
     void keys.clear();
+    setLeft(held === null ? null : { election: held.election });
     setHeld(null);
     setUnit(null);
     setProblem(null);
@@ -72,7 +75,9 @@ function App() {
   useEffect(() => {
     if (id === null) return setUnit(null);
     const name = `tally.unit.${held?.name ?? ""}`;
-    setUnit(kept<SheetOfUnit>(name));
+    // Without a network, the form may be known from another card of this precinct.
+    const names = [name, ...SLOTS.map((slot) => name.slice(0, -1) + slot)];
+    setUnit(names.map((one) => kept<SheetOfUnit>(one)).find((known) => known !== null) ?? null);
     let isAnswered = false;
     const ask = (): void => void get<SheetOfUnit>(`/v1/units/${encodeURIComponent(id)}/sheet`).then(
       (found) => {
@@ -107,6 +112,7 @@ function App() {
   return (
     <Frame place={place} kind={held === null ? "plain" : "calm"}>
       {problem !== null && <Says what="wrong">{problem}</Says>}
+      {held === null && left !== null && night !== null && <night.StillSending election={left.election} />}
       {held === null ? <TypeCard take={take} />
         : unit !== null && night !== null ? <night.Night held={held} unit={unit} opensAt={opensAt} leave={leave} />
           : problem === null ? <p role="status">{words.waitingForNode}</p>

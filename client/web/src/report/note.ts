@@ -29,16 +29,31 @@ function inOrder(rules: Rules): Cell[] {
   return cellsOf(rules).sort((one, other) => (place(one) < place(other) ? -1 : 1));
 }
 
+/** The lines that follow the first one in every note. */
+export const headerLines = ({ election, genesis }: Pick<Content, "election" | "genesis">, id: Uint8Array = crypto.getRandomValues(new Uint8Array(16)), seconds = Math.floor(Date.now() / 1000)): string[] =>
+  [`election ${election}`, `genesis ${genesis}`, `id ${hex(id)}`, `time ${seconds}`];
+
+/** The lines of a sheet, with its games of chance. */
+export const figureLines = (rules: Rules, sheet: Sheet): string[] => [
+  ...inOrder(rules).map((cell) => `${nameInNote(rules, cell)} ${sheet.numbers.get(nameOf(cell)) ?? 0}`),
+  ...sheet.ties.map(({ kind, groups, settledFor, by }) => `tie ${kind} ${groups.join(",")} ${settledFor} ${by}`),
+];
+
+type EntryContent = Omit<Content, "head" | "taken">;
+
+/** The text of a second entry: a secretary's in the room, or an operator's from a photograph. */
+export const entryText = (content: EntryContent, channel: "room" | "photo", evidence: readonly string[] = []): string =>
+  ["precinct-tally/attest/v1", ...headerLines(content), `unit ${content.unit}`, `channel ${channel}`, ...figureLines(content.rules, content.sheet), ...evidence, ""].join("\n");
+
 /** The text of a report, without signatures. */
 export function text({ election, genesis, unit, rules, sheet, head, taken }: Content, id: Uint8Array, seconds: number): string {
   return [
     "precinct-tally/submission/v1",
-    `election ${election}`, `genesis ${genesis}`, `id ${hex(id)}`, `time ${seconds}`,
+    ...headerLines({ election, genesis }, id, seconds),
     `unit ${unit}`, `seq ${head === null ? 1 : head.seq + 1}`, `supersedes ${head === null ? "-" : base64(bytesOfHex(head.leaf_hash))}`,
     ...(taken === undefined ? [] : [`channel ${taken.channel}`]),
     ...(taken === undefined || taken.voucher === null ? [] : [`voucher ${taken.voucher}`]),
-    ...inOrder(rules).map((cell) => `${nameInNote(rules, cell)} ${sheet.numbers.get(nameOf(cell)) ?? 0}`),
-    ...sheet.ties.map(({ kind, groups, settledFor, by }) => `tie ${kind} ${groups.join(",")} ${settledFor} ${by}`),
+    ...figureLines(rules, sheet),
     ...(taken?.evidence ?? []),
     "",
   ].join("\n");
@@ -54,10 +69,16 @@ export function sheetIn(note: string, rules: Rules, size: number | null): Sheet 
 }
 
 /** Signs a report. Safari's signatures are random, so a report is signed once and its bytes are kept. */
-export async function sign(content: Content, held: Held, id: Uint8Array, now: Date): Promise<Report> {
-  const signed = text(content, id, Math.floor(now.getTime() / 1000));
-  const note = `${signed}\n${await lineOf(held, signed)}\n`;
-  const { unit, genesis } = content;
+export const sign = (content: Content, held: Held, id: Uint8Array, now: Date): Promise<Report> =>
+  toSend(text(content, id, Math.floor(now.getTime() / 1000)), content, held, now);
+
+/** Signs a secretary's entry. */
+export async function signEntry(content: EntryContent, held: Held, number: number): Promise<Report> {
+  return { ...(await toSend(entryText(content, "room"), content, held, new Date())), entry: { keyId: hex(held.id), number } };
+}
+
+async function toSend(text: string, { unit, genesis }: EntryContent, held: Held, now: Date): Promise<Report> {
+  const note = await signed(text, held);
   return { leaf: hex(leafHash(utf8(note))), unit, genesis, note, at: now.getTime(), sent: { state: "waiting" } };
 }
 

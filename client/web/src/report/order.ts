@@ -18,7 +18,23 @@ function position({ sent }: Report): number {
 
 /** Sorts reports, the newest first. */
 export const newestFirst = (reports: readonly Report[]): Report[] =>
-  [...reports].sort((one, other) => position(other) - position(one) || seqOf(other.note) - seqOf(one.note));
+  [...reports].sort((one, other) => position(other) - position(one) || numberOf(other) - numberOf(one));
+
+const numberOf = ({ entry, note }: Report): number => entry?.number ?? seqOf(note);
+
+/** The number of a secretary's next entry. */
+export const nextEntry = (entries: readonly Report[]): number => 1 + Math.max(0, ...entries.map(numberOf));
+
+/** Whether the later of two corrects the earlier: both are reports of one unit, or entries of one card. */
+export const areOfOneSeries = (one: Report, other: Report): boolean =>
+  one.genesis === other.genesis && one.unit === other.unit && one.entry?.keyId === other.entry?.keyId;
+
+/**
+ * Whether an entry must wait for an earlier one. The nodes keep the entry that arrives last, so a delayed mistake would
+ * replace its correction.
+ */
+export const isBehind = (report: Report, all: readonly Report[]): boolean =>
+  report.entry !== undefined && all.some((other) => other.sent.state === "waiting" && areOfOneSeries(report, other) && numberOf(other) < numberOf(report));
 
 /** The highest leaf for which this phone has a receipt. A report that is refused now comes after it. */
 export const lastLeaf = (reports: readonly Report[]): number =>

@@ -1,4 +1,5 @@
 /** The page after sending: the state of the report, the next step, and the receipt to print, save or scan. */
+import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { findings, isError } from "../caucus/findings.ts";
 import { Says } from "../frame.tsx";
@@ -8,21 +9,23 @@ import { Calling } from "./help.tsx";
 import { useLoaded } from "./loaded.ts";
 import { sheetIn } from "./note.ts";
 import { Figures, Found, type Room } from "./steps.tsx";
-import { type Held, PHOTOGRAPHS, type Report, kept } from "./storage.ts";
+import { type Held, PHOTOGRAPHS, type Received, type Report, type Sent, kept } from "./storage.ts";
 
 const say = words.report;
 
 /** The panel's colour and symbol for each heading in `words.report.states`. */
-const LOOK = {
+export const LOOK = {
   sending: ["again", "…"], waiting: ["wrong", "✕"], unconfirmed: ["again", "!"], refused: ["wrong", "✕"], unknown: ["done", "✓"], counts: ["done", "✓"],
   verified: ["done", "✓✓"], same: ["done", "✓"], replaced: ["done", "✓"], review: ["again", "✓"], rival: ["again", "✓"], declined: ["again", "!"], none: ["again", "!"],
 } as const;
 
 /** The report's state, as far as a majority of the nodes has confirmed it. */
-function stateOf({ sent }: Report): keyof typeof LOOK {
+export function stateOf({ sent }: Report): keyof typeof LOOK {
   if (sent.state === "waiting") return sent.isUntried === true && !navigator.onLine ? "waiting" : sent.isLate === true ? "unconfirmed" : "sending";
   return sent.state === "refused" ? "refused" : (sent.standing ?? "unknown");
 }
+
+export const receiptOf = ({ sent }: Report): Received | null => (sent.state === "received" || sent.state === "verified" ? sent : null);
 
 interface Props { report: Report; isKept: boolean; isCallOpen: boolean; held: Held; place: { election: string; genesis: string }; room: Room; correct: () => void }
 
@@ -33,8 +36,7 @@ export function Outcome({ report, isKept, isCallOpen, held, place, room: { rules
   const [look, shape] = LOOK[state];
   // She is not done while the figures of her call wait. The warning about a replaced report still applies.
   const isPremature = isCallOpen && look === "done" && state !== "replaced";
-  const receipt = sent.state === "received" || sent.state === "verified" ? sent : null;
-  const refusal = sent.state === "refused" ? sent.reason : sent.state === "waiting" ? (sent.refusal ?? null) : null;
+  const receipt = receiptOf(report);
   const sheet = sheetIn(note, rules, size);
   const odd = state === "review" ? findings(rules, sheet).filter(isError) : [];
   return (
@@ -45,16 +47,38 @@ export function Outcome({ report, isKept, isCallOpen, held, place, room: { rules
       </div>
       {!isPremature && <p><Calling text={next} telephone={rules.telephone} /></p>}
       {odd.length > 0 && <><p>{say.mayCall}</p><Found rules={rules} says={odd} hasNames /></>}
-      {sent.state === "waiting" && <p>{isKept ? say.closing : say.losing}</p>}
-      {sent.state === "waiting" && refusal !== null && <Says what="again"><Calling text={say.refusedByFew} telephone={rules.telephone} /></Says>}
-      {refusal !== null && <p>{refusal}</p>}
+      <Unrecorded sent={sent} isKept={isKept} telephone={rules.telephone} />
       {receipt !== null && (state !== "verified" || kept<boolean>(PHOTOGRAPHS) === true) && <Photograph held={held} place={{ election: place.election, genesis: place.genesis, unit }} />}
+      <OwnFigures report={report} room={{ rules, size }}>
+        <p><button class="second" type="button" onClick={correct}>{say.corrected}</button></p>
+      </OwnFigures>
+    </>
+  );
+}
+
+/** Why there is no receipt, and what closing the page would do. */
+export function Unrecorded({ sent, isKept, telephone }: { sent: Sent; isKept: boolean; telephone: string | null }) {
+  const refusal = sent.state === "refused" ? sent.reason : sent.state === "waiting" ? (sent.refusal ?? null) : null;
+  return (
+    <>
+      {sent.state === "waiting" && <p>{isKept ? say.closing : say.losing}</p>}
+      {sent.state === "waiting" && refusal !== null && <Says what="again"><Calling text={say.refusedByFew} telephone={telephone} /></Says>}
+      {refusal !== null && <p>{refusal}</p>}
+    </>
+  );
+}
+
+/** The signed figures and their receipt. `children` stand between them. */
+export function OwnFigures({ report, room: { rules, size }, children }: { report: Report; room: Pick<Room, "rules" | "size">; children: ComponentChildren }) {
+  const receipt = receiptOf(report);
+  return (
+    <>
       <h2>{say.yourNumbers}</h2>
       <p class="soft">{say.signedAt(time(new Date(report.at)))}</p>
-      <Figures rules={rules} sheet={sheet} />
-      <p><button class="second" type="button" onClick={correct}>{say.corrected}</button></p>
+      <Figures rules={rules} sheet={sheetIn(report.note, rules, size)} />
+      {children}
       {receipt !== null && <p class="soft">{say.proof(receipt.nodes)}</p>}
-      {receipt !== null && <Keep receipt={receipt.receipt} name={`${unit}.tlog-proof`} code={receipt.code} />}
+      {receipt !== null && <Keep receipt={receipt.receipt} name={`${report.unit}${report.entry === undefined ? "" : "-secretary"}.tlog-proof`} code={receipt.code} />}
     </>
   );
 }

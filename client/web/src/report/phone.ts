@@ -1,6 +1,8 @@
 /** The data on this phone: the sheet that is being typed, and the reports. All tabs share it. */
 import { useEffect, useState } from "preact/hooks";
+import { hex } from "../../../verifier/src/bytes.ts";
 import type { SheetOfUnit } from "../api.ts";
+import { isSecretary } from "./card.ts";
 import { newestFirst } from "./order.ts";
 import { keepSending } from "./send.ts";
 import { type Draft, type Held, type Report, keepDraft, readDraft, reports as stored } from "./storage.ts";
@@ -29,10 +31,12 @@ export function useSheet(place: string): { draft: Draft; isKept: boolean; change
 }
 
 export interface Reports {
-  /** The reports of this precinct, the newest first. */
+  /** The reports of this precinct, or for a secretary the entries of her card, the newest first. */
   reports: readonly Report[];
   /** False if closing the page loses a report. */
   areKept: boolean;
+  /** Whether chair and secretary share this phone, and the other one has no receipt yet. */
+  isPartnerWaiting: boolean;
   /** Reads the reports again, including those that other tabs have signed. */
   latest: () => Promise<readonly Report[]>;
   /** Shows and sends a report, even if the database cannot store it. */
@@ -40,7 +44,9 @@ export interface Reports {
 }
 
 export function useReports(held: Held, { unit, genesis }: SheetOfUnit): Reports {
-  const own = (): Report[] => newestFirst(stored.known().filter((report) => report.unit === unit && report.genesis === genesis));
+  const keyId = isSecretary(held) ? hex(held.id) : undefined;
+  const ofUnit = (): Report[] => stored.known().filter((report) => report.unit === unit && report.genesis === genesis);
+  const own = (): Report[] => newestFirst(ofUnit().filter(({ entry }) => entry?.keyId === keyId));
   const [reports, setReports] = useState<readonly Report[]>(own);
   const [areKept, setKept] = useState(true);
   const show = (isKept: boolean): void => {
@@ -48,7 +54,8 @@ export function useReports(held: Held, { unit, genesis }: SheetOfUnit): Reports 
     setKept(isKept);
   };
   useEffect(() => keepSending(held, show), [held, unit, reports.length]);
-  const isLost = !areKept && reports[0]?.sent.state === "waiting";
+  const isPartnerWaiting = ofUnit().some(({ entry, sent }) => sent.state === "waiting" && (entry === undefined) === isSecretary(held));
+  const isLost = !areKept && (reports[0]?.sent.state === "waiting" || isPartnerWaiting);
   useEffect(() => {
     if (!isLost) return;
     const ask = (event: BeforeUnloadEvent): void => {
@@ -59,7 +66,7 @@ export function useReports(held: Held, { unit, genesis }: SheetOfUnit): Reports 
     return () => removeEventListener("beforeunload", ask);
   }, [isLost]);
   return {
-    reports, areKept,
+    reports, areKept, isPartnerWaiting,
     latest: async () => {
       await stored.all();
       setReports(own());

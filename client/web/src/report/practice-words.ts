@@ -14,7 +14,7 @@ export const en = {
   told: "Headquarters now knows that you have practised.",
   alike: "Your numbers are those of the practice sheet.",
   different: "Some of your numbers differ from the practice sheet. On caucus night, compare each line before you send.",
-  realNight: "On caucus night the page says “Received” here and shows a code. Write the code on your paper sheet. Then photograph the sheet.",
+  realNight: "On caucus night the page says “Received” here and shows a code. The chair writes her code on the paper sheet, and then photographs the sheet.",
   again: "Practise again",
   end: "End practice",
 };
@@ -34,7 +34,7 @@ export const es: typeof en = {
   told: "La sede ya sabe que usted practicó.",
   alike: "Sus números son los de la hoja de práctica.",
   different: "Algunos números no son los de la hoja de práctica. La noche del caucus, compare cada línea antes de enviar.",
-  realNight: "La noche del caucus, aquí dice «Recibido» y aparece un código. Escríbalo en su hoja de papel. Luego tome una foto de la hoja.",
+  realNight: "La noche del caucus, aquí dice «Recibido» y aparece un código. El presidente escribe su código en la hoja de papel y luego le toma una foto.",
   again: "Practicar otra vez",
   end: "Terminar la práctica",
 };

@@ -1,8 +1,8 @@
 /**
  * The practice page: it asks the real page's questions about an invented sheet. What a chair types is neither sent nor
  * stored, so it cannot be mixed with a real report. The last page shows no code that a program could mistake for a
- * receipt's code. If a card was opened in this browser, headquarters learns that its holder has practised, and nothing
- * else.
+ * receipt's code. If a chair's card was opened in this browser, headquarters learns that its holder has practised, and
+ * nothing else.
  */
 import { useEffect, useState } from "preact/hooks";
 import type { SheetOfUnit } from "../api.ts";
@@ -10,6 +10,7 @@ import { type Rules, type Sheet, cellsOf, nameOf, parseRules, sheetFrom } from "
 import { Frame, Says } from "../frame.tsx";
 import { count, language } from "../words/report/index.ts";
 import { go, useAddress } from "./address.ts";
+import { isSecretary } from "./card.ts";
 import { en, es } from "./practice-words.ts";
 import { tellProgress } from "./progress.ts";
 import { Questions, firstOf, stepAt, useAwarding } from "./questions.tsx";
@@ -97,11 +98,11 @@ function Paper({ rules, sheet, step }: { rules: Rules; sheet: Sheet; step: Step 
   return <span>{say.onPaper} <span translate={false}>{numbers.join(", ")}</span></span>;
 }
 
-/** Reports to headquarters that the holder of this browser's card has practised. False if there is no card. */
+/** Reports to headquarters that the holder of this browser's card has practised. False without a chair's card. */
 async function tellPractised(): Promise<boolean> {
   const [held] = await keys.all().catch(() => []);
   const unit = held === undefined ? null : kept<SheetOfUnit>(`tally.unit.${held.name}`);
-  if (held === undefined || unit === null) return false;
+  if (held === undefined || unit === null || isSecretary(held)) return false;
   // If this fails, the chair's page reports it when it is opened next.
   await tellProgress(held, unit, { practised: true }).catch(() => undefined);
   return true;

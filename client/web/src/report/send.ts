@@ -5,7 +5,7 @@
 import { confirmRun } from "../rehearsal.ts";
 import { learnNodes, members, neededOf } from "../submission/nodes.ts";
 import type { Head } from "./note.ts";
-import { indexIn, lastLeaf, newestFirst } from "./order.ts";
+import { areOfOneSeries, indexIn, isBehind, lastLeaf, newestFirst } from "./order.ts";
 import { type Held, type Report, type Sent, type Waiting, reports } from "./storage.ts";
 
 /**
@@ -28,11 +28,12 @@ export async function loadSending({ election, key }: Held, genesis: string): Pro
 }
 
 async function attempt(report: Report, printed: string | null): Promise<Sent> {
+  if (isBehind(report, reports.known())) return late(report.sent);
   const { submit } = await import("../submission/submit.ts");
   const delivery = await submit({ note: report.note, genesis: report.genesis, printed });
   if (delivery.kind === "received") return { state: "received", ...delivery.receipt };
   const reason = delivery.refusal?.reason ?? null;
-  if (delivery.kind === "refused") return { state: "refused", reason: reason ?? "", after: lastLeaf(reports.known()) };
+  if (delivery.kind === "refused") return { state: "refused", reason: reason ?? "", code: delivery.refusal.code, after: lastLeaf(reports.known()) };
   return { ...late(report.sent), refusal: reason };
 }
 
@@ -42,10 +43,10 @@ async function attempt(report: Report, printed: string | null): Promise<Sent> {
  */
 const late = (sent: Sent): Waiting => ({ state: "waiting", isLate: true, isUntried: sent.state === "waiting" && sent.isUntried === true && !navigator.onLine });
 
-/** The last report of each unit. The log shows what happened to earlier ones. */
+/** The last report of each unit, and the last entry of each secretary. The log shows what happened to earlier ones. */
 function newest(): Report[] {
   const ordered = newestFirst(reports.known());
-  return ordered.filter(({ unit }, at) => ordered.findIndex((other) => other.unit === unit) === at);
+  return ordered.filter((report, at) => ordered.findIndex((other) => areOfOneSeries(report, other)) === at);
 }
 
 /** When each report is checked again. */
@@ -60,10 +61,10 @@ class Looks {
   }
 }
 
-async function look({ unit, leaf, sent }: Report): Promise<Sent> {
+async function look({ unit, leaf, sent, entry }: Report): Promise<Sent> {
   if (sent.state !== "received" && sent.state !== "verified") return sent;
   const { standingOf } = await import("../submission/standing.ts");
-  const said = await standingOf({ unit, leaf, index: indexIn(sent.receipt) }, neededOf(sent));
+  const said = await standingOf({ unit, leaf, index: indexIn(sent.receipt), isEntry: entry !== undefined }, neededOf(sent));
   // The last majority's answer stays until another majority gives a different one.
   return said === null ? sent : { ...sent, state: "received", ...said };
 }
@@ -82,7 +83,7 @@ export async function headBeside(report: Report | undefined): Promise<Head | nul
  * Sends and checks reports until the returned function is called. Several tabs may do so, because the same bytes are
  * recorded only once. `tell` is called after each change. If `isKept` is false, closing the page loses a report.
  */
-export function keepSending(held: Held, tell: (isKept: boolean) => void): () => void {
+export function keepSending(held: Pick<Held, "election">, tell: (isKept: boolean) => void): () => void {
   let [isOver, isKept, timer, since]: [boolean, boolean, number | undefined, number] = [false, true, undefined, -Infinity];
   const looks = new Looks();
   const note = (report: Report, sent: Sent): void => {
@@ -100,7 +101,7 @@ export function keepSending(held: Held, tell: (isKept: boolean) => void): () => 
     isKept = await reports.restore();
     tell(isKept);
     if (members().length === 0) await learnNodes().then(confirmRun).catch(() => undefined);
-    for (const report of reports.known()) {
+    for (const report of newestFirst(reports.known()).reverse()) {
       if (report.sent.state !== "waiting") continue;
       const isFirst = report.sent.isUntried === true && navigator.onLine;
       const tried = isFirst ? { ...report, sent: { ...report.sent, isUntried: false } } : report;

@@ -32,13 +32,16 @@ export type Sent =
   /** Earlier versions of this page wrote `verified` when a single node had said so. */
   | ({ state: "received" | "verified" } & Received)
   /** `after` is the last leaf for which this phone had a receipt. */
-  | { state: "refused"; reason: string; after?: number };
+  | { state: "refused"; reason: string; code?: string; after?: number };
 
 /** A verified receipt. `standing` is what a majority of the nodes says about the report; null without a majority. */
 export interface Received extends Partial<Quorum> { receipt: string; code: string; nodes: number; standing?: Standing | null; head?: Head | null }
 
-/** A signed report. Its bytes never change, so it can be sent any number of times. */
-export interface Report { leaf: string; unit: string; genesis: string; note: string; at: number; sent: Sent }
+/** A signed report or secretary's entry. Its bytes never change, so it can be sent any number of times. */
+export interface Report { leaf: string; unit: string; genesis: string; note: string; at: number; sent: Sent; entry?: Entry }
+
+/** Marks a secretary's entry. Its note has no sequence number, so this phone numbers the entries of each card. */
+export interface Entry { keyId: string; number: number }
 
 /** Reads the sheet, which all tabs share. */
 export const readDraft = (place: string): Draft => ({ cells: {}, ties: [], ...kept<Draft>(`tally.sheet.${place}`) });

@@ -14,8 +14,8 @@ export type Standing = (typeof STANDINGS)[number];
 /** The report that a correction has to name. */
 export interface Head { leaf_hash: string; seq: number }
 
-/** A report on record. `leaf` is its leaf's hash, `index` its position in the log. */
-export interface Recorded { unit: string; leaf: string; index: number }
+/** A report or a secretary's entry on record. `leaf` is its leaf's hash, `index` its position in the log. */
+export interface Recorded { unit: string; leaf: string; index: number; isEntry: boolean }
 
 type Current = components["schemas"]["Standing"];
 
@@ -35,6 +35,20 @@ export function standingIn(current: Current | null, { leaf, index }: Recorded): 
 }
 
 /**
+ * The same for a secretary's entry. If it agrees with the current report, the precinct is `verified`, under `review`, or
+ * neither (`same`). If it differs, it is a `rival` until reviewers have `declined` it.
+ */
+export function entryStandingIn(current: Current | null, { index }: Recorded): Standing | null {
+  if (current === null) return "none";
+  // Nodes of earlier releases list no entries.
+  const { secretary_entries: entries = [], standing } = current;
+  const own = entries.find(({ leaf_index: other }) => other === index);
+  if (own === undefined) return entries.some(({ leaf_index: other }) => other > index) ? "replaced" : null;
+  if (own.differs) return standing === "held" ? "rival" : "declined";
+  return standing === "held" ? "review" : standing === "verified" ? "verified" : "same";
+}
+
+/**
  * The standing on which a majority of the nodes agrees; null without a majority. `head` is the current report according
  * to the same nodes.
  */
@@ -43,7 +57,7 @@ export async function standingOf(report: Recorded, quorum: number): Promise<{ st
     const answer = await fetch(`${node}/v1/units/${encodeURIComponent(report.unit)}/head`, { signal: AbortSignal.timeout(PATIENCE_MS) });
     if (!answer.ok && answer.status !== 404) throw new Error(answer.statusText);
     const current = answer.ok ? ((await answer.json()) as Current) : null;
-    return { node, standing: standingIn(current, report), head: current };
+    return { node, standing: (report.isEntry ? entryStandingIn : standingIn)(current, report), head: current };
   });
   const answers = (await Promise.allSettled(asked)).flatMap((one) => (one.status === "fulfilled" ? [one.value] : []));
   for (const { standing, head } of answers) {

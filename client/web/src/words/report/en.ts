@@ -35,7 +35,7 @@ export const en = {
     misread: (groups: string) => `Group ${groups} has a mistake. Compare it with the card and type it again.`,
     cardLength: (found: number, groups: number) => `Your card has ${groups} groups of 5 letters and digits. You typed ${found} letters and digits.`,
     cardSymbol: (symbol: string, group: number) => `“${symbol}” in group ${group} does not occur on a card.`,
-    noCard: "This is not a chair's card. Take the card with “Chair's key card” at the top.",
+    noCard: "This card does not work here. Take the card with “Chair's key card” or “Secretary's key card” at the top.",
     noSuchUnit: "There is no such precinct in this election. Compare it with your card.",
     otherElection: (isRehearsal: boolean): string => (isRehearsal
       ? "This page is for a rehearsal, and your card is for another election or rehearsal. Take a card of this rehearsal, or open the page whose address is on your card."

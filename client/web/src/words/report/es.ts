@@ -35,7 +35,7 @@ export const es: Words = {
     misread: (groups) => `Hay un error en el grupo ${groups}. Compárelo con la tarjeta y escríbalo de nuevo.`,
     cardLength: (found, groups) => `Su tarjeta tiene ${groups} grupos de 5 letras y números. Usted escribió ${found} letras y números.`,
     cardSymbol: (symbol, group) => `El signo «${symbol}» del grupo ${group} no existe en las tarjetas.`,
-    noCard: "Esta no es una tarjeta de presidente. Use la tarjeta que dice arriba «Tarjeta del presidente».",
+    noCard: "Esta tarjeta no funciona aquí. Use la que dice arriba «Tarjeta del presidente» o «Tarjeta del secretario».",
     noSuchUnit: "Ese precinto no existe en esta elección. Compárelo con su tarjeta.",
     otherElection: (isRehearsal) => (isRehearsal
       ? "Esta página es de un ensayo, y su tarjeta es de otra elección o de otro ensayo. Use una tarjeta de este ensayo, o abra la página cuya dirección está en su tarjeta."

@@ -1,0 +1,138 @@
+/** What the pages of the chair and of the secretary share: the state of this phone, and the screens around the sheet. */
+import type { ComponentChildren } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import type { SheetOfUnit } from "../api.ts";
+import { Says } from "../frame.tsx";
+import { words } from "../words/report/index.ts";
+import { go } from "./address.ts";
+import { say as own } from "./headquarters-words.ts";
+import { firstOf } from "./questions.tsx";
+import { keepSending, loadSending } from "./send.ts";
+import type { Room } from "./steps.tsx";
+import { type Held, keys, reports } from "./storage.ts";
+
+const say = words.report;
+
+export interface OpenedCard {
+  held: Held;
+  unit: SheetOfUnit;
+  /** When the election opens, by this phone's clock. */
+  opensAt: number;
+  /** Forgets the card. What was typed and signed stays on this phone. */
+  leave: () => void;
+}
+
+interface Readiness {
+  isOnline: boolean;
+  /** Whether the page and the card would open without a network. */
+  isStored: boolean;
+  /** Whether the card belongs to another election. */
+  isOther: boolean;
+}
+
+/** Prepares this phone for signing and sending. */
+export function useReadiness({ held, unit }: OpenedCard): Readiness {
+  const [isOther, setOther] = useState(false);
+  const [isOnline, setOnline] = useState(navigator.onLine);
+  const [isStored, setStored] = useState(false);
+  useEffect(
+    () =>
+      void loadSending(held, unit.genesis).then(
+        (isOwn) => setOther(!isOwn),
+        () => undefined,
+      ),
+    [held, unit.genesis, isOnline],
+  );
+  useEffect(() => {
+    const wired = (): void => setOnline(navigator.onLine);
+    for (const event of ["online", "offline"]) addEventListener(event, wired);
+    void navigator.storage?.persist?.();
+    return () => {
+      for (const event of ["online", "offline"]) removeEventListener(event, wired);
+    };
+  }, []);
+  // The worker is ready once it has stored every script.
+  useEffect(() => void navigator.serviceWorker?.ready.then(() => keys.restore()).then(setStored), []);
+  return { isOnline, isStored, isOther };
+}
+
+export const practiceOf = ({ rules }: Room): string => `?practice${rules.award === null ? "=count" : ""}`;
+
+/** The first question. If there is a warning that the night has not begun, "Yes" is not the primary button. */
+export function IsThisYours({
+  card: { unit, leave },
+  room,
+  early,
+}: {
+  card: OpenedCard;
+  room: Room;
+  early: ComponentChildren;
+}) {
+  const first = firstOf(room);
+  return (
+    <>
+      <p>{say.isThisYours}</p>
+      <h1 translate={false}>{unit.name}</h1>
+      <p translate={false}>
+        {unit.county} {unit.unit}
+      </p>
+      {early}
+      <div class="row">
+        <a
+          class={early === false ? "button" : "button second"}
+          href={first}
+          onClick={(event) => {
+            event.preventDefault();
+            go(first);
+          }}
+        >
+          {say.yes}
+        </a>
+        <button class="second" type="button" onClick={leave}>
+          {say.no}
+        </button>
+      </div>
+    </>
+  );
+}
+
+/** The line above each later screen. */
+export const PlaceLine = ({ name, isKept, isOnline }: { name: string; isKept: boolean; isOnline: boolean }) => (
+  <p class="row place">
+    <strong translate={false}>{name}</strong>
+    <small>{isKept ? say.saved : say.noStorage}</small>
+    {!isOnline && <small role="status">! {say.offline}</small>}
+  </p>
+);
+
+export const OtherElection = ({ card: { unit, leave } }: { card: OpenedCard }) => (
+  <>
+    <Says what="wrong">{say.otherElection(unit.rehearsal)}</Says>
+    <button class="second" type="button" onClick={leave}>
+      {own.anotherCard}
+    </button>
+  </>
+);
+
+/** Hides the figures before the phone is handed on. It also leads to a spare card or a replacement. */
+export const AnotherCard = ({ card: { leave } }: { card: OpenedCard }) => (
+  <p class="quiet">
+    <button class="plain" type="button" onClick={leave}>
+      {own.anotherCard}
+    </button>
+  </p>
+);
+
+/** Goes on sending while no card is open. */
+export function StillSending({ election }: Pick<Held, "election">) {
+  const [isWaiting, setWaiting] = useState(false);
+  useEffect(
+    () => keepSending({ election }, () => setWaiting(reports.known().some(({ sent }) => sent.state === "waiting"))),
+    [election],
+  );
+  return isWaiting ? <Says what="again">{own.stillSending}</Says> : null;
+}
+
+/** Outside a secure context every browser keeps the seed, and only a rehearsal's cards work there. */
+export const WeakerKey = ({ held }: { held: Held }) =>
+  isSecureContext && held.key instanceof Uint8Array ? <Says what="again">{say.weaker}</Says> : null;

@@ -1,0 +1,164 @@
+/**
+ * The secretary's second entry of the sheet. Her page never requests or shows the chair's figures, also after she has
+ * signed: if she could copy them, her entry would verify nothing. It tells headquarters nothing else, because
+ * headquarters would take that for the chair's progress.
+ */
+import { useEffect, useState } from "preact/hooks";
+import { parseRules } from "../caucus/rules.ts";
+import { Says } from "../frame.tsx";
+import { useRenewal } from "../renewal.ts";
+import { words } from "../words/report/index.ts";
+import { addressOf, go, useAddress } from "./address.ts";
+import { PractiseFirst, SendEarly } from "./early.tsx";
+import { say as shared } from "./headquarters-words.ts";
+import { Calling } from "./help.tsx";
+import { signEntry } from "./note.ts";
+import {
+  AnotherCard,
+  IsThisYours,
+  type OpenedCard,
+  OtherElection,
+  PlaceLine,
+  practiceOf,
+  useReadiness,
+  WeakerKey,
+} from "./opened-card.tsx";
+import { nextEntry } from "./order.ts";
+import { LOOK, OwnFigures, receiptOf, stateOf, Unrecorded } from "./outcome.tsx";
+import { useReports, useSheet } from "./phone.ts";
+import { Questions, stepAt, useAwarding } from "./questions.tsx";
+import { say } from "./secretary-words.ts";
+import { type Room, sheetOf } from "./steps.tsx";
+import type { Report } from "./storage.ts";
+
+export function Secretary(card: OpenedCard) {
+  const { held, unit, opensAt } = card;
+  // The chair may have typed her own sheet on this phone.
+  const { draft, isKept, change } = useSheet(`${unit.election}.${unit.unit}/s`);
+  const { reports, areKept, isPartnerWaiting, latest, add } = useReports(held, unit);
+  const { isOnline, isStored, isOther } = useReadiness(card);
+  const rules = parseRules(unit.rules);
+  const room: Room = { rules, size: unit.delegates ?? unit.voters ?? null, draft, change };
+  const awarding = useAwarding(room);
+  const [isSigning, setSigning] = useState(false);
+  const address = useAddress();
+  const step = stepAt(room, address);
+  useEffect(() => {
+    document.title = `${unit.name} – ${say.title}`;
+  }, [unit.name]);
+  useRenewal(
+    () => step === null && !isSigning && isKept && areKept && reports.every(({ sent }) => sent.state !== "waiting"),
+  );
+
+  const send = async (): Promise<void> => {
+    setSigning(true);
+    const entry = await signEntry({ ...unit, rules, sheet: sheetOf(room) }, held, nextEntry(await latest()));
+    add({ ...entry, sent: { state: "waiting", isUntried: !navigator.onLine } });
+    location.hash = "";
+  };
+
+  if (isOther) return <OtherElection card={card} />;
+  const [newest] = reports;
+  const place = <PlaceLine name={unit.name} isKept={isKept && areKept} isOnline={isOnline} />;
+  const warning = (
+    <>
+      <p>{reports.some(({ sent }) => sent.state !== "refused") ? say.replaces : say.effect}</p>
+      {Date.now() < opensAt && <SendEarly unit={unit} sentence={say.notOpen} />}
+    </>
+  );
+  return (
+    <>
+      <p class="role">{say.title}</p>
+      {isPartnerWaiting && <Says what="again">{say.chairWaits}</Says>}
+      {step !== null && (
+        <Questions
+          room={room}
+          address={address}
+          step={step}
+          awarding={awarding}
+          header={place}
+          isSigning={isSigning}
+          warning={warning}
+          send={() => void send().finally(() => setSigning(false))}
+        />
+      )}
+      {step === null && newest === undefined && <Start card={card} room={room} isReadyOffline={isStored && isKept} />}
+      {step === null && newest !== undefined && (
+        <>
+          {place}
+          <EntryOutcome entry={newest} isKept={areKept} room={room} />
+          <AnotherCard card={card} />
+        </>
+      )}
+      {rules.telephone !== null && (
+        <p class="quiet">
+          <Calling text={words.report.callUs} telephone={rules.telephone} />
+        </p>
+      )}
+    </>
+  );
+}
+
+function Start({ card, room, isReadyOffline }: { card: OpenedCard; room: Room; isReadyOffline: boolean }) {
+  const isEarly = Date.now() < card.opensAt;
+  return (
+    <>
+      <IsThisYours
+        card={card}
+        room={room}
+        early={isEarly && <PractiseFirst unit={card.unit} practice={practiceOf(room)} sentence={say.notOpen} />}
+      />
+      <p>{say.lede}</p>
+      <p>{words.report.lede}</p>
+      {!isEarly && (
+        <p>
+          <a href={practiceOf(room)}>{words.report.practise}</a>
+        </p>
+      )}
+      {isReadyOffline && <p class="soft">{shared.readyOffline}</p>}
+      <WeakerKey held={card.held} />
+    </>
+  );
+}
+
+/** An entry that waits for the chair's report is in order. One that differs from it is not. */
+const ENTRY_LOOK = { ...LOOK, none: LOOK.unknown, rival: LOOK.declined };
+
+function EntryOutcome({ entry, isKept, room }: { entry: Report; isKept: boolean; room: Room }) {
+  const [state, receipt] = [stateOf(entry), receiptOf(entry)];
+  // The nodes' advice for a revoked card is to open the spare, which is the chair's.
+  const isRevoked = entry.sent.state === "refused" && entry.sent.code === "revoked_key";
+  const [title, next = ""] = isRevoked ? say.revoked : { ...words.report.states, ...say.states }[state];
+  const [look, shape] = ENTRY_LOOK[state];
+  const { telephone } = room.rules;
+  return (
+    <>
+      <div class={`panel ${look}`} role="status">
+        <h1>
+          {shape} {title}
+        </h1>
+        {receipt !== null && (
+          <>
+            <span class="code" translate={false}>
+              {receipt.code}
+            </span>
+            <p>{say.code}</p>
+          </>
+        )}
+      </div>
+      <p>
+        <Calling text={next} telephone={telephone} />
+      </p>
+      {!isRevoked && <Unrecorded sent={entry.sent} isKept={isKept} telephone={telephone} />}
+      <OwnFigures report={entry} room={room}>
+        {!isRevoked && (
+          <p>
+            <button class="second" type="button" onClick={() => go(addressOf("check"))}>
+              {say.correct}
+            </button>
+          </p>
+        )}
+      </OwnFigures>
+    </>
+  );
+}
