@@ -52,7 +52,7 @@ export async function textOfPages() {
 export const closePages = () => Promise.all([...contexts].map((context) => context.close()));
 
 /** Prefers the headless shell. It has the same engine as the whole browser, and opens a page with a third of the work. */
-export const launch = () => chromium.launch({ ...options(), executablePath: process.env.CHROMIUM ?? installed("chromium-headless-shell", "chromium") });
+export const launch = (args = []) => chromium.launch({ ...options(), args: [...options().args, ...args], executablePath: process.env.CHROMIUM ?? installed("chromium-headless-shell", "chromium") });
 
 /** The addresses in the browser's history after these were opened. */
 export async function historyOf(addresses) {

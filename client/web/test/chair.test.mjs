@@ -382,7 +382,7 @@ test("a card of another election is refused when it is opened", async () => {
   for (const card of elsewhere) {
     const page = await open(browser, new URL(`/report${card}`, kept.chair).href);
     await page.getByText(say.otherElection(true)).waitFor();
-    await page.getByRole("button", { name: say.no }).click();
+    await page.getByRole("button", { name: /another card/ }).click();
     await page.getByLabel(say.groups).waitFor();
     await page.context().close();
   }

@@ -1,7 +1,17 @@
 // Runs the demo once and saves its nodes' data. Any number of clusters can then start from that data, one at a time.
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { appendFileSync, closeSync, cpSync, existsSync, openSync, readFileSync, renameSync, rmSync } from "node:fs";
+import {
+  appendFileSync,
+  closeSync,
+  cpSync,
+  existsSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { connect, createServer } from "node:net";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -72,6 +82,9 @@ export class Night {
 export class Cluster {
   nodes = [];
 
+  /** Changes the text of each node's configuration, for this cluster only. */
+  configure = (text) => text;
+
   constructor(kept) {
     this.kept = kept;
     process.on("exit", () => {
@@ -79,18 +92,24 @@ export class Cluster {
     });
   }
 
-  /** Starts the nodes from the saved data, and waits until they are ready. */
-  async start() {
+  /** Starts the nodes from the saved data, or empty if there is an `initialise`, and waits until they are ready. */
+  async start(initialise = null) {
     this.nodes = nodeFolders(this.kept).map((folder) => {
       rmSync(join(folder, "data"), { recursive: true, force: true });
-      cpSync(join(folder, "saved"), join(folder, "data"), { recursive: true });
+      if (initialise === null) cpSync(join(folder, "saved"), join(folder, "data"), { recursive: true });
+      const config = join(folder, "running.toml");
+      writeFileSync(config, this.configure(readFileSync(join(folder, "node.toml"), "utf8")));
       const log = join(folder, "node.log");
       const output = openSync(log, "w");
       const options = { stdio: ["ignore", output, output] };
-      const child = spawn(join(PROGRAMS, "tally-node"), ["--config", join(folder, "node.toml")], options);
+      const child = spawn(join(PROGRAMS, "tally-node"), ["--config", config], options);
       closeSync(output);
       return { child, log, ended: once(child, "exit") };
     });
+    if (initialise !== null) {
+      await until("the empty nodes answer", async () => !(await this.statuses()).includes(null));
+      await initialise();
+    }
     for (const [index, { child, log }] of this.nodes.entries()) {
       await until(`node ${index + 1} is ready`, async () => {
         if (child.exitCode !== null) throw new Error(`node ${index + 1} has ended: ${readFileSync(log, "utf8")}`);

@@ -1,6 +1,7 @@
 // Fills in a chair's sheet.
 import assert from "node:assert/strict";
 import { load } from "./load.mjs";
+import { hurry } from "./wait.mjs";
 
 export const { en, es, check } = await load('export { en } from "./words/en.ts"; export { es } from "./words/es.ts"; export { en as check } from "./check/en.ts";');
 
@@ -29,6 +30,16 @@ export async function fill(page, { first = "30", second = "2", say = en.report, 
   await next("delegates");
   await at(say.checkTitle);
 }
+
+/** Fills in a sheet as `fill` does, and signs it. */
+export async function send(page, { say = en.report, ...others }) {
+  await fill(page, { say, ...others });
+  await page.getByRole("button", { name: say.send }).click();
+  await page.getByRole("heading", { name: say.yourNumbers }).waitFor();
+}
+
+/** Waits until a page with a clock shows this state of its report. */
+export const shows = (page, [title]) => hurry(page, page.getByRole("heading", { name: title }).waitFor());
 
 /** The number of delegates by the rules, from the text next to this field. */
 export async function byRules(page, field, say = en.report) {

@@ -4,7 +4,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { load } from "./load.mjs";
 
-const { deliver, newestFirst, standingIn } = await load(`
+const { deliver, entryStandingIn, learnNodes, members, neededOf, newestFirst, restartBetween, standingIn } = await load(`
+  export * from "./submission/nodes.ts"; export * from "./rehearsal.ts";
   export * from "./submission/deliver.ts"; export * from "./submission/standing.ts"; export * from "./report/order.ts";`);
 
 const RECEIPT = { kind: "receipt", receipt: "a receipt" };
@@ -82,4 +83,33 @@ test("what a report is worth follows from the current one and those beside it", 
   assert.equal(standing("ff", 30), null, "the node has not reached this leaf");
   assert.equal(standing("bb", 21, { ...current, figures_leaf: 21 }), "counts", "a review chose its figures");
   assert.equal(standing("aa", 20, null), "none");
+});
+
+test("entryStandingIn follows the comparison and the precinct's standing", () => {
+  const of = (standing, differs, index = 9) => entryStandingIn({ standing, secretary_entries: [{ leaf_index: 9, differs }] }, { index });
+  assert.deepEqual(["verified", "received", "held"].map((standing) => of(standing, false)), ["verified", "same", "review"]);
+  assert.deepEqual(["verified", "received", "held"].map((standing) => of(standing, true)), ["declined", "declined", "rival"]);
+  assert.equal(of("verified", false, 8), "replaced");
+  assert.equal(of("verified", false, 10), null, "the node has not reached this leaf");
+  assert.equal(entryStandingIn({ standing: "verified" }, { index: 9 }), null, "a node of an earlier release");
+});
+
+test("one node's word is enough only in a rehearsal over plain HTTP", async (context) => {
+  /** The number of addresses and of needed answers. `rehearsal` is the node's claim, `isRehearsal` the manifest's. */
+  const learned = async (address, rehearsal, isRehearsal) => {
+    globalThis.location = new URL(address);
+    const status = { rehearsal, tree_size: 1, plain_pages: [], nodes: ["n1.example", "n2.example", "n3.example"] };
+    context.mock.method(globalThis, "fetch", async () => new Response(JSON.stringify(status)));
+    await learnNodes();
+    return [members().length, neededOf({ quorum: 2, isRehearsal })];
+  };
+  assert.deepEqual(await learned("http://front.example", true, true), [1, 1]);
+  assert.deepEqual(await learned("http://front.example", true, false), [1, 2]);
+  assert.deepEqual(await learned("http://front.example", false, false), [3, 2]);
+  assert.deepEqual(await learned("https://front.example", true, true), [3, 2]);
+});
+
+test("restartBetween takes no replaced node for a reset", () => {
+  const after = (genesis, directories) => restartBetween({ genesis: "g", directories: [..."abc"] }, { genesis, directories: [...directories] });
+  assert.deepEqual([after("g", "abc"), after("g", "abd"), after("g", "def"), after("h", "def")], [null, null, "reset", "other"]);
 });
