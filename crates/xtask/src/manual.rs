@@ -12,7 +12,7 @@ use anyhow::{Context, ensure};
 const LONGEST: [(&str, usize); 26] = [
     ("docs/api.md", 900),
     ("docs/architecture.md", 1_300),
-    ("docs/chairs.md", 375),
+    ("docs/chairs.md", 500),
     ("docs/concepts.md", 800),
     ("docs/configuration.md", 900),
     ("docs/decisions.md", 1_800),

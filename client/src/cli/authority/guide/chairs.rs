@@ -48,11 +48,13 @@ fn english(places: &Places) -> Sheet {
                      codes”, then your numbers.",
                 ],
             ),
+            secretary_in_english(),
             steps(
                 "Your card",
                 [
                     "Never say the groups on your card to anybody. Headquarters does not ask for them.",
                     "If the card is lost, call headquarters at once and open the second envelope.",
+                    "If the telephone codes or the secretary's card are lost, tell headquarters. Your card still works.",
                 ],
             ),
         ],
@@ -103,16 +105,42 @@ fn spanish(places: &Places) -> Sheet {
                      teléfono» y después sus números.",
                 ],
             ),
+            secretary_in_spanish(),
             steps(
                 "Su tarjeta",
                 [
                     "Nunca le diga a nadie los grupos de su tarjeta. La sede no se los pide.",
                     "Si pierde la tarjeta, llame de inmediato a la sede y abra el segundo sobre.",
+                    "Si se pierden los códigos o la tarjeta del secretario, avise a la sede. Su tarjeta sigue funcionando.",
                 ],
             ),
         ],
         ..Sheet::default()
     }
+}
+
+/// The secretary's second entry.
+fn secretary_in_english() -> Section {
+    steps(
+        "The secretary",
+        [
+            "She scans her own card and copies the paper sheet, without looking at your numbers. If you share a phone, \
+             press “Use another card” first.",
+            "If you agree, the page says “Verified”. If not, both compare with the paper and correct the mistake.",
+        ],
+    )
+}
+
+/// The same in Spanish.
+fn secretary_in_spanish() -> Section {
+    steps(
+        "El secretario",
+        [
+            "Escanea su propia tarjeta y copia la hoja de papel, sin mirar los números de usted. Si comparten el \
+             teléfono, pulse antes «Usar otra tarjeta».",
+            "Si coinciden, la página dice «Verificado». Si no, comparen con el papel y corrijan el error.",
+        ],
+    )
 }
 
 /// The page's messages after sending.
@@ -193,13 +221,18 @@ mod tests {
             include_str!("../../../../web/src/words/report/en.ts"),
             include_str!("../../../../web/src/words/report/es.ts"),
         ];
+        let later = include_str!("../../../../web/src/report/headquarters-words.ts");
         for (sheet, page) in sheets(&places).iter().zip(pages) {
+            let page = [page, later].concat();
             let said = &sheet.sections[2].items;
             assert_eq!(said.len(), 6);
             for (answer, _) in said {
                 assert!(page.contains(&format!("[\"{answer}\"")), "{answer}");
             }
-            let steps = sheet.sections[1].items.iter();
+            let steps = sheet.sections[1]
+                .items
+                .iter()
+                .chain(&sheet.sections[4].items);
             let quoted = steps.filter_map(|(_, text)| {
                 let (_, quoted) = text.split_once(['“', '«'])?;
                 quoted.split(['”', '»']).next()
