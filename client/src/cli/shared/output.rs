@@ -88,6 +88,8 @@ impl Output {
         let answer = dialoguer::Confirm::new()
             .with_prompt(printable::text(question))
             .default(false)
+            // Otherwise the Enter after `y` would answer the next question.
+            .wait_for_newline(true)
             .interact_opt()?;
         Ok(answer.unwrap_or(false))
     }
