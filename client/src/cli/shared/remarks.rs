@@ -1,7 +1,7 @@
 //! Describes findings and games of chance that are due, in the chair's words. [`caucus::worked`] describes the steps of
 //! the award.
 
-use caucus::{Finding, GroupId, Severity, TieToBreak};
+use caucus::{Finding, FindingCode, GroupId, Severity, TieToBreak};
 
 /// Describes a game of chance that must be played.
 pub(crate) fn due(tie: &TieToBreak) -> String {
@@ -28,8 +28,15 @@ pub(crate) fn finding_line(finding: &Finding) -> String {
         Severity::Warning => "odd",
         Severity::Evidence => "note",
     };
+    // The sentence of a form's own check does not say which figures it is about.
+    let is_of_form = matches!(finding.code, FindingCode::Must | FindingCode::Should);
+    let figures = if is_of_form {
+        format!(" ({})", finding.figures)
+    } else {
+        String::new()
+    };
     format!(
-        "{weight}: {} [{}]",
+        "{weight}: {}{figures} [{}]",
         finding.for_chair(),
         finding.code.as_str()
     )
