@@ -203,6 +203,8 @@ pub(super) struct OutputSelection {
     #[serde(rename = "@id")]
     pub(super) id: String,
     pub(super) candidate_ids: [String; 1],
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(super) is_write_in: bool,
     pub(super) vote_counts: Vec<OutputVoteCounts>,
 }
 

@@ -435,6 +435,7 @@ fn selection(publication: &Publication, areas: &[Area<'_>], group: &GroupId) -> 
     OutputSelection {
         id: format!("sel-{group}"),
         candidate_ids: [format!("cand-{group}")],
+        is_write_in: group.is_write_ins(),
         vote_counts,
     }
 }

@@ -196,6 +196,15 @@ fn outlook_never_has_write_ins_in_the_lead() {
 }
 
 #[test]
+fn nist_marks_only_the_write_ins() {
+    let nist: Value =
+        serde_json::from_str(&Poll::new().file(Download::Data(Format::Nist))).unwrap();
+    let selections = &nist["Election"][0]["Contest"][0]["ContestSelection"];
+    let marks = [0, 1, 2].map(|place| selections[place]["IsWriteIn"].as_bool());
+    assert_eq!(marks, [None, None, Some(true)]);
+}
+
+#[test]
 fn a_withdrawn_candidate_is_marked_on_the_page_and_in_the_files() {
     let mut poll = Poll::new();
     let withdrawal = RosterChange {
