@@ -277,8 +277,15 @@ pub fn read<T: DeserializeOwned>(text: &str) -> Result<T, BadSheet> {
 }
 
 fn read_exactly<T: DeserializeOwned>(text: &str) -> Result<T, BadSheet> {
+    let mut lines = text.lines().map(str::trim_start);
+    let first = lines.find(|line| !line.is_empty() && !line.starts_with(['#', '/', '*']));
     if text.trim_start().starts_with('{') {
-        serde_json::from_str(text).map_err(|error| BadSheet(error.to_string()))
+        serde_json::from_str(&typed::without_point_zero(text))
+            .map_err(|error| BadSheet(error.to_string()))
+    } else if first.is_some_and(|line| line.starts_with('{')) {
+        Err(BadSheet(
+            "JSON has no comments; delete the lines before `{`".to_owned(),
+        ))
     } else {
         toml::from_str(text).map_err(|error| BadSheet(error.to_string().trim_end().to_owned()))
     }
@@ -380,12 +387,22 @@ mod tests {
             TOML.replace("= 90", "= \"90\""),
             TOML.replace("= 90", "= \" 90 \""),
             json.replace(":90", ":\"90\""),
+            json.replace(":90", ":90.0"),
             json.replace('"', "”"),
         ] {
             assert_eq!(read(&text).as_ref(), Ok(&sheet), "{text}");
         }
         let large = read(&TOML.replace("= 90", "= \"1,060\"")).unwrap();
         assert_eq!(large.room["attendees"], 1060);
+    }
+
+    #[test]
+    fn read_names_a_comment_before_json() {
+        let error = read("// Ames 1\n{}").unwrap_err();
+        assert!(
+            error.to_string().contains("JSON has no comments"),
+            "{error}"
+        );
     }
 
     #[test]

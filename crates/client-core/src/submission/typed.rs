@@ -22,6 +22,25 @@ pub(crate) fn number<'de, D: Deserializer<'de>>(from: D) -> Result<Option<i64>, 
     from.deserialize_any(Number)
 }
 
+/// JSON with spaces in place of the `.0` of numbers such as `1050.0`, which programs for tables write. After parsing,
+/// `7.0` could not be told from `7.000`, which may mean 7000.
+pub(crate) fn without_point_zero(json: &str) -> String {
+    let (mut is_quoted, mut is_escaped) = (false, false);
+    let mut plain = String::with_capacity(json.len());
+    for sign in json.chars() {
+        if !is_quoted
+            && (sign.is_whitespace() || matches!(sign, ',' | '}'))
+            && plain.ends_with(".0")
+        {
+            plain.replace_range(plain.len().saturating_sub(2).., "  ");
+        }
+        is_quoted ^= sign == '"' && !is_escaped;
+        is_escaped = sign == '\\' && !is_escaped;
+        plain.push(sign);
+    }
+    plain
+}
+
 struct Number;
 
 impl Visitor<'_> for Number {
@@ -56,6 +75,13 @@ impl Visitor<'_> for Number {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn without_point_zero_keeps_texts_and_other_decimals() {
+        let json = r#"{"a":7.0,"b":7.000,"c":"\" 1.0 ","d":7.05,"e":1.0}"#;
+        let plain = r#"{"a":7  ,"b":7.000,"c":"\" 1.0 ","d":7.05,"e":1  }"#;
+        assert_eq!(without_point_zero(json), plain);
+    }
 
     #[test]
     fn whole_number_reads_typed_text_or_explains_the_fault() {
