@@ -2,6 +2,7 @@
 
 mod ceremony;
 mod conversations;
+mod lists;
 mod log;
 mod night;
 mod released_paths;

@@ -2,24 +2,30 @@
 //! state is a file of votes, and possibly one of turnout.
 //!
 //! ```text
-//! votes-<state>.csv     county, precinct_id, precinct, candidate, votes
-//! turnout-<state>.csv   county or precinct_id, attended or voters, [registered], [rejected]
+//! votes-<state>.csv     county, [precinct_id], precinct, [office], candidate, votes
+//! turnout-<state>.csv   county, [precinct_id or precinct], attended or voters, [registered], [rejected]
 //! ```
 //!
 //! The name of a state contains its day, such as `20191020-1940`. The columns of the turnout files determine the form
 //! of the sheet. If a state has no attendance for a precinct, it is the number of votes and rejected ballots.
 
+mod files;
+mod sums;
+mod turnout;
+mod votes;
+
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use caucus::{
-    Cell, County, CountyId, CountyWorth, GroupId, Kind, Roster, Rules, Unit, UnitId, Worksheet,
+    Cell, County, CountyId, CountyWorth, GroupId, Kind, Roster, Rules, TOKEN_MAX, Unit, UnitId,
+    Worksheet,
 };
-use text::words;
 
 use crate::error::{ReleaseError, Wrong};
-use crate::series::paths_in;
 use crate::table::{Row, Table};
+use files::{files, name_of, turnout_of};
+use votes::{ListedPrecinct, Turnout, VOTES, VotesFile, key};
 
 /// The count of a night.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -41,18 +47,11 @@ pub struct State {
     pub name: String,
     /// The sheets by precinct. A missing precinct has not reported yet, or has disappeared.
     pub sheets: BTreeMap<UnitId, Worksheet>,
-}
-
-/// A precinct's row in a file of turnout.
-#[derive(Debug, Clone, Copy, Default)]
-struct Turnout {
-    registered: Option<u64>,
-    attended: Option<u64>,
-    rejected: Option<u64>,
+    /// The rows and files that were left out or could not be matched.
+    pub warnings: Vec<String>,
 }
 
 /// One precinct in one state, as read from the files.
-#[derive(Debug, Default)]
 struct Precinct {
     votes: BTreeMap<GroupId, u64>,
     turnout: Turnout,
@@ -62,6 +61,7 @@ struct Precinct {
 struct CountFiles {
     name: String,
     precincts: BTreeMap<UnitId, Precinct>,
+    warnings: Vec<String>,
 }
 
 /// Whether a folder contains files of this kind.
@@ -69,25 +69,70 @@ pub fn is_counted(folder: &Path) -> bool {
     files(folder, "votes-").is_ok_and(|files| !files.is_empty())
 }
 
+/// Whether a file of any name has the columns that mark a file of votes.
+pub fn has_votes(file: &Path) -> bool {
+    Table::read(file, &["candidate", "votes"]).is_ok()
+}
+
 impl NightCount {
     /// Reads the first vote of a folder.
     pub fn read(folder: &Path) -> Result<Self, ReleaseError> {
-        let mut places = PlaceNames::default();
-        let (mut states, mut others) = (Vec::new(), Vec::new());
+        Self::of_files(folder, &files(folder, "votes-")?, None)
+    }
+
+    /// Reads the count of a file in `folder`: all states if it is named as one, or else the file alone. `office`
+    /// chooses among several contests in one file.
+    pub fn of_file(folder: &Path, file: &Path, office: Option<&str>) -> Result<Self, ReleaseError> {
+        let mut states = files(folder, "votes-")?;
+        // The same state may also be there in another format.
+        states.retain(|state| {
+            state.file_name() == file.file_name() || name_of(state) != name_of(file)
+        });
+        if states
+            .iter()
+            .any(|state| state.file_name() == file.file_name())
+        {
+            Self::of_files(folder, &states, office)
+        } else {
+            Self::of_files(folder, &[file], office)
+        }
+    }
+
+    fn of_files(
+        folder: &Path,
+        paths: &[impl AsRef<Path>],
+        office: Option<&str>,
+    ) -> Result<Self, ReleaseError> {
+        let paths = || paths.iter().map(AsRef::as_ref);
+        let tables: Vec<Table> = paths()
+            .map(|path| Table::read(path, &VOTES))
+            .collect::<Result<_, _>>()?;
+        let read = paths()
+            .zip(&tables)
+            .map(|(path, table)| VotesFile::read(path, table, office));
+        let mut read: Vec<VotesFile<'_>> = read.collect::<Result<_, _>>()?;
+        read.iter_mut().for_each(sums::remove);
+        let mut places = PlaceNames {
+            ids_repeat: read.iter().any(VotesFile::repeats_ids),
+            ..PlaceNames::default()
+        };
         let turnouts = files(folder, "turnout-")?;
-        for file in files(folder, "votes-")? {
-            let votes = Table::read(&file, &VOTES)?;
-            let name = name_of(&file);
-            if !places.is_same_vote(&votes)? {
-                others.push(name);
+        let (mut states, mut others) = (Vec::new(), Vec::new());
+        for mut votes in read {
+            if !places.is_same_vote(&votes) {
+                others.push(votes.name);
                 continue;
             }
-            let day = day_of(&name);
-            let turnout = turnouts
-                .iter()
-                .find(|turnout| day_of(&name_of(turnout)) == day);
-            let precincts = places.state(&votes, turnout.map(PathBuf::as_path))?;
-            states.push(CountFiles { name, precincts });
+            match turnout_of(&votes.name, &turnouts) {
+                Some(file) => turnout::add(file, &mut votes)?,
+                None if turnouts.is_empty() => {}
+                None => votes.warnings.push(format!(
+                    "no file of turnout belongs to `{}`, so no turnout was checked; name the two files `votes-STATE` and \
+                     `turnout-STATE`",
+                    votes.name
+                )),
+            }
+            states.push(places.state(votes)?);
         }
         if states.is_empty() {
             let folder = folder.display().to_string();
@@ -97,90 +142,101 @@ impl NightCount {
     }
 }
 
-const VOTES: [&str; 5] = ["county", "precinct_id", "precinct", "candidate", "votes"];
-
 /// Counties, precincts and candidates as the files name them.
 #[derive(Default)]
 struct PlaceNames {
     counties: BTreeMap<CountyId, String>,
     precincts: BTreeMap<UnitId, (CountyId, String)>,
     groups: BTreeMap<GroupId, String>,
+    /// Whether counties number their precincts anew, so that an id needs its county.
+    ids_repeat: bool,
+    /// The ids of names that cannot be ids themselves.
+    shortened: BTreeMap<String, String>,
 }
 
 impl PlaceNames {
     /// Whether a file belongs to the same vote as those before it: it shares a candidate with them.
-    fn is_same_vote(&self, votes: &Table) -> Result<bool, ReleaseError> {
-        let mut shares = self.groups.is_empty();
-        for row in votes.rows() {
-            shares |= self.groups.contains_key(&group(row)?);
-        }
-        Ok(shares)
+    fn is_same_vote(&self, votes: &VotesFile<'_>) -> bool {
+        let known: BTreeSet<String> = self.groups.values().map(|name| key(name)).collect();
+        let mut candidates = votes
+            .precincts
+            .iter()
+            .flat_map(|precinct| precinct.votes.keys());
+        known.is_empty() || candidates.any(|candidate| known.contains(candidate))
     }
 
-    fn state(
-        &mut self,
-        votes: &Table,
-        turnout: Option<&Path>,
-    ) -> Result<BTreeMap<UnitId, Precinct>, ReleaseError> {
-        let mut precincts: BTreeMap<UnitId, Precinct> = BTreeMap::new();
-        for row in votes.rows() {
-            let unit = row.parse(
-                "precinct_id",
-                |text| UnitId::parse(text).ok(),
-                Wrong::NotAnId,
-            )?;
-            let county = row.parse("county", county, Wrong::NotAName)?;
-            let group = group(row)?;
-            self.counties
-                .entry(county.clone())
-                .or_insert_with(|| row.text("county").to_owned());
-            let named = || (county, row.text("precinct").to_owned());
-            self.precincts.entry(unit.clone()).or_insert_with(named);
-            self.groups
-                .entry(group.clone())
-                .or_insert_with(|| row.text("candidate").to_owned());
-            let votes = &mut precincts.entry(unit).or_default().votes;
-            if votes.insert(group, row.count("votes")?).is_some() {
-                let twice = Wrong::GroupTwice(row.text("candidate").to_owned());
-                return Err(row.wrong("candidate", twice));
+    fn state(&mut self, file: VotesFile<'_>) -> Result<CountFiles, ReleaseError> {
+        let mut precincts = BTreeMap::new();
+        for listed in &file.precincts {
+            let mut votes = BTreeMap::new();
+            for (candidate, (row, count)) in &listed.votes {
+                let group = row.parse(
+                    "candidate",
+                    |_| GroupId::parse(&self.id(candidate)),
+                    Wrong::NotAName,
+                )?;
+                self.groups
+                    .entry(group.clone())
+                    .or_insert(name(*row, "candidate")?);
+                votes.insert(group, *count);
+            }
+            let (unit, turnout) = (self.unit(listed)?, listed.turnout.unwrap_or_default());
+            if precincts
+                .insert(unit.clone(), Precinct { votes, turnout })
+                .is_some()
+            {
+                return Err(listed.row.wrong("precinct", Wrong::Twice(unit.to_string())));
             }
         }
-        if let Some(file) = turnout {
-            self.add_turnout(&Table::read(file, &["county"])?, &mut precincts)?;
-        }
-        Ok(precincts)
+        Ok(CountFiles {
+            name: file.name,
+            precincts,
+            warnings: file.warnings,
+        })
     }
 
-    /// Adds a file of turnout. If it has one row for each county, the night's votes are by county too.
-    fn add_turnout(
-        &self,
-        turnout: &Table,
-        precincts: &mut BTreeMap<UnitId, Precinct>,
-    ) -> Result<(), ReleaseError> {
-        for row in turnout.rows() {
-            let here = county(row.text("county"));
-            let unit = match row.optional("precinct_id") {
-                Some(id) => UnitId::parse(id).ok(),
-                None => self
-                    .precincts
-                    .iter()
-                    .find(|(_, (county, _))| here.as_ref() == Some(county))
-                    .map(|(unit, _)| unit.clone()),
-            };
-            let Some(precinct) = unit.and_then(|unit| precincts.get_mut(&unit)) else {
-                continue;
-            };
-            let number = |field: &str| match row.optional(field) {
-                None | Some("") => Ok(None),
-                Some(_) => row.count(field).map(Some),
-            };
-            precinct.turnout = Turnout {
-                registered: number("registered")?,
-                attended: number("attended")?.or(number("voters")?),
-                rejected: number("rejected")?,
-            };
+    fn unit(&mut self, listed: &ListedPrecinct<'_>) -> Result<UnitId, ReleaseError> {
+        let row = listed.row;
+        let county = row.parse(
+            "county",
+            |_| CountyId::parse(&self.id(&listed.county)),
+            Wrong::NotAName,
+        )?;
+        let id = match listed.id() {
+            "" => format!("{}-{}", listed.county, listed.name),
+            id if self.ids_repeat => format!("{}-{id}", listed.county),
+            id => id.to_owned(),
+        };
+        let unit = row.parse(
+            "precinct_id",
+            |_| UnitId::parse(&self.id(&id)),
+            Wrong::NotAnId,
+        )?;
+        self.counties
+            .entry(county.clone())
+            .or_insert(name(row, "county")?);
+        self.precincts
+            .entry(unit.clone())
+            .or_insert((county, name(row, "precinct")?));
+        Ok(unit)
+    }
+
+    /// The text itself if it can be an id. Otherwise its beginning, with a number that keeps it apart from others.
+    fn id(&mut self, text: &str) -> String {
+        if text.is_empty() || UnitId::parse(text).is_ok() {
+            return text.to_owned();
         }
-        Ok(())
+        let number = format!("_{}", self.shortened.len().saturating_add(1));
+        let id = self.shortened.entry(text.to_owned()).or_insert_with(|| {
+            let room = TOKEN_MAX.saturating_sub(number.len());
+            key(text)
+                .chars()
+                .filter(char::is_ascii)
+                .take(room)
+                .chain(number.chars())
+                .collect()
+        });
+        id.clone()
     }
 
     fn put_together(
@@ -211,6 +267,7 @@ impl PlaceNames {
         let roster = Roster::new(counties, units).map_err(made)?;
         let sheets = |state: CountFiles| State {
             name: state.name,
+            warnings: state.warnings,
             sheets: state
                 .precincts
                 .iter()
@@ -278,35 +335,10 @@ fn made(what: String) -> ReleaseError {
     ReleaseError::NotMade { what }
 }
 
-fn county(name: &str) -> Option<CountyId> {
-    CountyId::parse(&words(name).join("-")).ok()
-}
-
-fn group(row: Row<'_>) -> Result<GroupId, ReleaseError> {
-    let id = |text: &str| GroupId::parse(&words(text).join("-")).ok();
-    row.parse("candidate", id, Wrong::NotAName)
-}
-
-/// The CSV files whose names begin with `prefix`, in the order of their days.
-fn files(folder: &Path, prefix: &str) -> Result<Vec<PathBuf>, ReleaseError> {
-    let mut found = BTreeSet::new();
-    for path in paths_in(folder)? {
-        let name = name_of(&path);
-        if name.starts_with(prefix) && path.extension().is_some_and(|ending| ending == "csv") {
-            found.insert((day_of(&name), path));
-        }
-    }
-    Ok(found.into_iter().map(|(_, path)| path).collect())
-}
-
-fn name_of(file: &Path) -> String {
-    let name = file.file_stem().unwrap_or_default();
-    name.to_string_lossy().into_owned()
-}
-
-/// The day, and perhaps the time, in the name of a state: `20191020-1940`.
-fn day_of(name: &str) -> String {
-    let parts = name.split('-');
-    let digits = parts.filter(|part| part.len() >= 4 && part.bytes().all(|it| it.is_ascii_digit()));
-    digits.collect::<Vec<_>>().join("-")
+fn name(row: Row<'_>, field: &str) -> Result<String, ReleaseError> {
+    row.parse(
+        field,
+        |text| caucus::parse_name(&row.unwrapped(text)),
+        Wrong::NotAName,
+    )
 }

@@ -77,6 +77,23 @@ pub enum ReleaseError {
         #[source]
         source: NotText,
     },
+    /// A workbook gives no table.
+    #[error("read `{path}`")]
+    Workbook {
+        /// The file.
+        path: String,
+        /// The cause.
+        #[source]
+        source: WorkbookError,
+    },
+    /// A file of votes has several offices, or lacks the chosen one.
+    #[error("`{path}` has votes for {offices}; choose one of them with --office")]
+    Offices {
+        /// The file.
+        path: String,
+        /// Its offices.
+        offices: String,
+    },
     /// A folder of snapshots contains none.
     #[error(
         "`{folder}` contains no snapshots; their names begin with the release's number and end in .csv"
@@ -99,6 +116,44 @@ pub enum ReleaseError {
         /// What is wrong there.
         wrong: Wrong,
     },
+}
+
+/// Why a workbook gives no table.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum WorkbookError {
+    /// It cannot be opened.
+    #[error(
+        "the file is damaged, has a password, or is no .xlsx, .xls or .ods workbook; open it and save the sheet as `CSV UTF-8`"
+    )]
+    Damaged,
+    /// It is above a limit.
+    #[error(
+        "the workbook unpacks to more than {mebibytes} MiB or {cells} cells; copy the table alone into a new workbook"
+    )]
+    TooLarge {
+        /// The most cells.
+        cells: usize,
+        /// The most text.
+        mebibytes: usize,
+    },
+    /// No visible sheet has a value.
+    #[error("the workbook is empty; check that it is the right file")]
+    Empty,
+    /// These sheets fit equally well.
+    #[error(
+        "the table may be in any of the sheets {0}; if they are parts of one table, copy them into one sheet"
+    )]
+    SeveralSheets(String),
+    /// The chosen sheet is not among these.
+    #[error("no sheet with values has that name; choose one of {0}")]
+    NoSuchSheet(String),
+}
+
+impl WorkbookError {
+    /// The libraries' messages name parts of the format, which helps no user.
+    pub(crate) fn damaged(_: impl std::error::Error) -> Self {
+        Self::Damaged
+    }
 }
 
 /// What is wrong with a field.

@@ -8,9 +8,9 @@
 //!
 //! [`Places`] reads the first two files, and [`Snapshot`] reads one of the third. A [`Series`] is all snapshots in the
 //! order of their numbers, with what each adds and changes. Columns are found by name and can have any order. Columns
-//! that are not named above are ignored. A table can come from any spreadsheet: with commas, semicolons or tabs, a
-//! title above the header, empty rows, or `1,060` for 1060. Input that does not fit returns a [`ReleaseError`], which
-//! names the file, line and field and explains how to fix it.
+//! that are not named above are ignored. A table can come from any spreadsheet: as a workbook, or with commas,
+//! semicolons or tabs, a title above the header, empty rows, or `1,060` for 1060. Input that does not fit returns a
+//! [`ReleaseError`], which names the file, line and field and explains how to fix it.
 //!
 //! A release contains less than a chair reports, so [`Sheets`] infers the rest. Attendance was never published. It is
 //! inferred as the total of a unit's first alignment, or of the final one if the first is empty. If a satellite's
@@ -20,7 +20,7 @@
 //!
 //! Other nights were simple counts. [`NightCount`] reads the files that remain of them.
 //!
-//! This crate does not judge sheets; `caucus` does. It uses no floating-point numbers.
+//! This crate does not judge sheets; `caucus` does. It calculates with no floating-point numbers.
 
 mod arrivals;
 mod audit;
@@ -33,16 +33,18 @@ mod series;
 mod sheets;
 mod snapshot;
 mod stamp;
+mod sum_label;
 mod table;
 
 pub use arrivals::{Arrival, arrivals};
 pub use audit::{Audit, Part, PlacedFinding, Population, Reproduction, Subject, Worth};
-pub use counted::{NightCount, State, is_counted};
-pub use error::{Place, ReleaseError, SkippedLines, Wrong};
+pub use counted::{NightCount, State, has_votes, is_counted};
+pub use error::{Place, ReleaseError, SkippedLines, WorkbookError, Wrong};
 pub use places::{Places, UnitLabel};
 pub use published::Published;
 pub use series::{Series, Step, numbered};
 pub use sheets::Sheets;
 pub use snapshot::{Equivalents, Snapshot};
 pub use stamp::Stamp;
-pub use table::{Row, Table};
+pub use sum_label::{is_sum_label, is_sum_word};
+pub use table::{Likeness, Row, Table};

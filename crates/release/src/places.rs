@@ -10,7 +10,7 @@ use caucus::{
 
 use crate::error::{ReleaseError, SkippedLines, Wrong};
 use crate::stamp::Stamp;
-use crate::table::{Row, Table};
+use crate::table::{Row, Table, table_in};
 
 const UNIT_COLUMNS: [&str; 9] = [
     "precinct_id",
@@ -58,9 +58,9 @@ pub struct UnitLabel {
 impl Places {
     /// Reads `precincts.csv` and `counties.csv` from a folder. The pools of satellites come from `rules`.
     pub fn read(dir: &Path, rules: &Rules) -> Result<Self, ReleaseError> {
-        let county_table = Table::read(&dir.join("counties.csv"), &COUNTY_COLUMNS)?;
+        let county_table = Table::read(&table_in(dir, "counties"), &COUNTY_COLUMNS)?;
         let counties = counties(&county_table)?;
-        let table = Table::read(&dir.join("precincts.csv"), &UNIT_COLUMNS)?;
+        let table = Table::read(&table_in(dir, "precincts"), &UNIT_COLUMNS)?;
         let mut units = BTreeMap::new();
         let mut sited = BTreeMap::new();
         for row in table.rows() {

@@ -8,6 +8,7 @@ use caucus::{Finding, PublishedFigure, PublishedRow, Rules, UnitId, changed_afte
 use crate::error::ReleaseError;
 use crate::places::Places;
 use crate::snapshot::{Equivalents, Snapshot};
+use crate::table::is_table;
 
 /// Snapshots in the order of their numbers.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -141,8 +142,7 @@ pub fn numbered(folder: &Path) -> Result<Vec<PathBuf>, ReleaseError> {
     let mut files = paths_in(folder)?;
     files.retain(|path| {
         let name = path.file_name().unwrap_or_default().to_string_lossy();
-        let ending = path.extension().unwrap_or_default();
-        name.starts_with(|first: char| first.is_ascii_digit()) && ending.eq_ignore_ascii_case("csv")
+        name.starts_with(|first: char| first.is_ascii_digit()) && is_table(path)
     });
     files.sort();
     if files.is_empty() {

@@ -1,27 +1,39 @@
-//! One CSV file: its columns by name, and its rows with the line numbers that an editor shows.
+//! One CSV file or sheet of a workbook: its columns by name, and its rows with the numbers that an editor or a
+//! spreadsheet shows.
 //!
 //! Spreadsheets save the same table in many ways, and all of them can be read. [`text::decode`] handles
-//! the encodings, and [`header`] handles separators and titles. Rows without any value are skipped.
+//! the encodings, [`source`] separators and sheets, and [`header`] titles. Rows without any value are skipped.
 
 mod header;
+mod record;
+mod source;
+mod unpacked_size;
+mod workbook;
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use caucus::{Delegates, MAX_WRITTEN};
 use text::{DecimalMark, NotText, whole_digits};
 
 use crate::error::{Place, ReleaseError, SkippedLines, Wrong, has_exponent};
-use header::{Header, normal, records};
+pub use header::Likeness;
+use header::{Header, Judge, normal};
+use record::Record;
+use source::Source;
+
+/// The endings of tables in a folder.
+const ENDINGS: [&str; 4] = ["csv", "xlsx", "xls", "ods"];
 
 /// A file whose header has every required column, and whose rows are as long as the header.
 #[derive(Debug)]
 pub struct Table {
     file: String,
+    source: Source,
     /// The names of the columns, as the file writes them.
     header: Vec<String>,
     /// The same names, normalised by [`normal`].
     columns: Vec<String>,
-    rows: Vec<(u64, Vec<String>)>,
+    rows: Vec<Record>,
     decimal_mark: DecimalMark,
     /// Lines above the header.
     pub skipped: Option<SkippedLines>,
@@ -32,8 +44,8 @@ pub struct Table {
 struct Sought<'a> {
     /// Names that it must contain exactly once.
     columns: &'a [&'a str],
-    /// Whether a cell looks like the name of a column.
-    is_known: &'a dyn Fn(&str) -> bool,
+    sheet: Option<&'a str>,
+    judge: Judge<'a>,
 }
 
 /// One row of a table.
@@ -47,15 +59,37 @@ pub struct Row<'a> {
 impl Table {
     /// Reads a whole file. Every name in `columns` must be in the header exactly once.
     pub fn read(path: &Path, columns: &[&str]) -> Result<Self, ReleaseError> {
-        let is_known = |name: &str| columns.contains(&normal(name).as_str());
-        let is_known = &is_known;
-        Self::open(path, Sought { columns, is_known })
+        let judge = &|name: &str| {
+            columns
+                .contains(&normal(name).as_str())
+                .then_some(Likeness::Exact)
+        };
+        Self::open(
+            path,
+            Sought {
+                columns,
+                sheet: None,
+                judge,
+            },
+        )
     }
 
-    /// Reads a file whose columns can have any names. Its header is the row with the most known names.
-    pub fn read_any(path: &Path, is_known: impl Fn(&str) -> bool) -> Result<Self, ReleaseError> {
-        let (columns, is_known) = (&[][..], &is_known);
-        Self::open(path, Sought { columns, is_known })
+    /// Reads a file whose columns can have any names. Its header is the row with the most known names. If there is
+    /// none, all names are empty and every row is data. `sheet` chooses among the sheets of a workbook.
+    pub fn read_any(
+        path: &Path,
+        sheet: Option<&str>,
+        judge: impl Fn(&str) -> Option<Likeness>,
+    ) -> Result<Self, ReleaseError> {
+        let (columns, judge) = (&[][..], &judge);
+        Self::open(
+            path,
+            Sought {
+                columns,
+                sheet,
+                judge,
+            },
+        )
     }
 
     fn open(path: &Path, sought: Sought<'_>) -> Result<Self, ReleaseError> {
@@ -66,67 +100,104 @@ impl Table {
         })?;
         match text::decode(&bytes) {
             Ok(text) => Self::parse(&file, &text, sought),
+            Err(NotText::Workbook) => match Source::workbook(&bytes, sought.sheet, sought.judge) {
+                Ok((source, records)) => Self::new(&file, source, records, sought),
+                Err(source) => Err(ReleaseError::Workbook { path: file, source }),
+            },
             Err(NotText::Encoding { line, .. }) => Err(not_utf8(&file, &bytes, line, sought)),
             Err(source) => Err(ReleaseError::NotText { path: file, source }),
         }
     }
 
     fn parse(file: &str, text: &str, sought: Sought<'_>) -> Result<Self, ReleaseError> {
-        let broken = |error: &csv::Error| {
+        let (source, records) = Source::csv(text, sought.judge).map_err(|error| {
             let line = error.position().map_or(1, csv::Position::line);
             wrong(file, line, "", Wrong::NotCsv(error.to_string()))
-        };
-        let header = Header::find(text, sought.is_known).map_err(|error| broken(&error))?;
-        let names: Vec<String> = header.names.iter().map(|name| normal(name)).collect();
-        for name in sought.columns {
-            match names.iter().filter(|column| column == name).count() {
-                1 => {}
-                0 => return Err(wrong(file, header.line, name, Wrong::NoColumn)),
-                _ => return Err(wrong(file, header.line, name, Wrong::ColumnTwice)),
-            }
-        }
-        let mut table = Self {
+        })?;
+        Self::new(file, source, records, sought)
+    }
+
+    fn new(
+        file: &str,
+        source: Source,
+        mut above: Vec<Record>,
+        sought: Sought<'_>,
+    ) -> Result<Self, ReleaseError> {
+        let found = Header::find(&above, sought.judge);
+        let mut rows = above.split_off(found.map_or(0, |header| header.index.saturating_add(1)));
+        let header = above.pop().unwrap_or_else(|| Record {
+            line: 1,
+            cells: vec![String::new(); rows.iter().map(|row| row.cells.len()).max().unwrap_or(0)],
+        });
+        rows.retain(|row| row.cells != header.cells);
+        let width = rows
+            .iter()
+            .map(Record::width)
+            .fold(header.width(), usize::max);
+        let names: Vec<String> = header
+            .cells
+            .iter()
+            .take(width)
+            .map(|name| one_line(name))
+            .collect();
+        let table = Self {
             file: file.to_owned(),
-            rows: Vec::new(),
+            source,
+            columns: names.iter().map(|name| normal(name)).collect(),
+            header: names,
+            rows,
             decimal_mark: DecimalMark::Point,
-            skipped: header.above.map(|(first, last)| SkippedLines {
-                file: file.to_owned(),
-                first,
-                last,
-            }),
-            columns: names,
-            header: header.names,
+            skipped: above
+                .first()
+                .zip(above.last())
+                .map(|(first, last)| SkippedLines {
+                    file: file.to_owned(),
+                    first: first.line,
+                    last: last.line,
+                }),
         };
-        for record in records(text, header.separator) {
-            let (line, cells) = record.map_err(|error| broken(&error))?;
-            if line > header.line {
-                table.add(line, cells)?;
+        for name in sought.columns {
+            match table.columns.iter().filter(|column| column == name).count() {
+                1 => {}
+                0 => return Err(table.wrong(header.line, name, Wrong::NoColumn)),
+                _ => return Err(table.wrong(header.line, name, Wrong::ColumnTwice)),
             }
         }
+        table
+            .rows
+            .iter()
+            .try_for_each(|row| table.check_length(row, &header))?;
         Ok(table)
     }
 
-    /// Adds a row unless it is empty. A row must be as long as the header. Surplus empty cells at its end
-    /// are dropped, because a spreadsheet writes a separator for every column that was ever touched.
-    fn add(&mut self, line: u64, mut cells: Vec<String>) -> Result<(), ReleaseError> {
-        if cells.iter().all(String::is_empty) {
-            return Ok(());
+    /// A row must have every named column. A spreadsheet writes a separator for every column that was ever touched, so
+    /// values after the last name are a column without a name only if the header has separators for them.
+    fn check_length(&self, row: &Record, header: &Record) -> Result<(), ReleaseError> {
+        let named = self.columns.get(..header.width()).unwrap_or_default();
+        if let Some(missing) = named.get(row.cells.len()) {
+            return Err(self.wrong(row.line, missing, Wrong::RowTooShort));
         }
-        while cells.len() > self.columns.len() && cells.last().is_some_and(String::is_empty) {
-            cells.pop();
+        if row.width() > named.len() && row.cells.len() > header.cells.len() {
+            let last = named.last().map_or("", String::as_str);
+            return Err(self.wrong(row.line, last, Wrong::RowTooLong));
         }
-        if let Some(missing) = self.columns.get(cells.len()) {
-            return Err(self.wrong(line, missing, Wrong::RowTooShort));
-        }
-        match self.columns.last() {
-            Some(last) if cells.len() > self.columns.len() => {
-                Err(self.wrong(line, last, Wrong::RowTooLong))
-            }
-            Some(_) | None => {
-                self.rows.push((line, cells));
-                Ok(())
-            }
-        }
+        Ok(())
+    }
+
+    /// What was left out of the file: other sheets, and lines above the header.
+    pub fn warnings(&self) -> impl Iterator<Item = String> {
+        let sheets = self
+            .source
+            .unread_sheets()
+            .map(|sheets| format!("`{}`: {sheets}", self.file));
+        sheets
+            .into_iter()
+            .chain(self.skipped.as_ref().map(ToString::to_string))
+    }
+
+    /// Whether a row with the names of the columns was found.
+    pub fn has_header(&self) -> bool {
+        self.header.iter().any(|name| !name.is_empty())
     }
 
     /// Sets the decimal mark from a column of decimal numbers. It is a comma if the column contains commas
@@ -151,7 +222,7 @@ impl Table {
 
     /// The rows in their order.
     pub fn rows(&self) -> impl Iterator<Item = Row<'_>> {
-        self.rows.iter().map(|(line, cells)| Row {
+        self.rows.iter().map(|Record { line, cells }| Row {
             table: self,
             line: *line,
             cells,
@@ -161,6 +232,29 @@ impl Table {
     fn wrong(&self, line: u64, field: &str, what: Wrong) -> ReleaseError {
         wrong(&self.file, line, field, what)
     }
+}
+
+/// Whether a file's name says that it is a table.
+pub(crate) fn is_table(path: &Path) -> bool {
+    let ending = path.extension().unwrap_or_default();
+    ENDINGS
+        .iter()
+        .any(|known| ending.eq_ignore_ascii_case(known))
+}
+
+/// The table of this name in a folder; the CSV file if there is none.
+pub(crate) fn table_in(folder: &Path, name: &str) -> PathBuf {
+    let path = |ending| folder.join(name).with_extension(ending);
+    ENDINGS
+        .into_iter()
+        .map(path)
+        .find(|path| path.exists())
+        .unwrap_or_else(|| path("csv"))
+}
+
+fn one_line(cell: &str) -> String {
+    let lines = cell.lines().map(str::trim).filter(|line| !line.is_empty());
+    lines.collect::<Vec<_>>().join(" ")
 }
 
 fn wrong(file: &str, line: u64, field: &str, wrong: Wrong) -> ReleaseError {
@@ -182,7 +276,7 @@ fn not_utf8(file: &str, bytes: &[u8], line: u64, sought: Sought<'_>) -> ReleaseE
         .and_then(|text| Table::parse(file, &text, sought).ok());
     let damaged = |cell: &String| cell.contains(char::REPLACEMENT_CHARACTER);
     let field = table.as_ref().and_then(|table| {
-        let (_, cells) = table.rows.iter().find(|(here, _)| *here == line)?;
+        let Record { cells, .. } = table.rows.iter().find(|row| row.line == line)?;
         table.columns.get(cells.iter().position(damaged)?)
     });
     wrong(file, line, field.map_or("", String::as_str), Wrong::NotText)
@@ -197,6 +291,24 @@ impl<'a> Row<'a> {
     /// The value in the column with this index in [`Table::header`].
     pub fn cell(self, column: usize) -> &'a str {
         self.cells.get(column).map_or("", String::as_str)
+    }
+
+    /// A value of this row with spaces for its line breaks. They stay if the value seems to contain further rows.
+    pub fn unwrapped(self, value: &str) -> String {
+        if self
+            .table
+            .source
+            .has_rows_in(value, self.table.header.len())
+        {
+            value.to_owned()
+        } else {
+            one_line(value)
+        }
+    }
+
+    /// The decimal mark that the file's separator implies. A tab implies none.
+    pub const fn implied_decimal_mark(self) -> Option<DecimalMark> {
+        self.table.source.decimal_mark()
     }
 
     /// The value in a column. None if the file has no such column.

@@ -23,12 +23,18 @@ use crate::cli::shared::{
 #[command(after_help = "\
 The release is one file of snapshots. Earlier files in the same folder show what was changed after
 it was published. The roster is precincts.csv and counties.csv in the folder above. All files may
-come from a spreadsheet: with commas, semicolons or tabs, in UTF-8 or as Unicode text.
+come from a spreadsheet: as a workbook, or with commas, semicolons or tabs.
 
 If a release has only counts of people, only these are checked.
 
 A file `votes-STATE.csv` is one state of a simple count; its turnout is in `turnout-STATE.csv` in
-the same folder. Its rules are derived from the files.
+the same folder. A file of votes with another name is read alone. The rules are derived from the
+columns, of which those in brackets are optional:
+
+  votes     county, precinct, candidate, votes, [precinct_id], [office]
+  turnout   county, precinct_id or precinct, attended, [registered], [rejected]
+
+Rows of totals are left out. Warnings name them, and all turnout that matches no precinct.
 
 Contradictions are counted as in the published analysis of 2020: alignment by precinct, the others
 by unit. The contradictions of satellites are listed separately.
@@ -47,6 +53,9 @@ pub(crate) struct Audit {
     /// A rule file [default: the Iowa rules of 2020 with the fourteen published groups].
     #[arg(long, value_name = "FILE")]
     rules: Option<PathBuf>,
+    /// The contest to audit, if a file of votes has several in its column `office`.
+    #[arg(long, value_name = "NAME")]
+    office: Option<String>,
     /// Also list the units that each finding is about.
     #[arg(long)]
     units: bool,
@@ -55,7 +64,7 @@ pub(crate) struct Audit {
 impl Audit {
     pub(crate) fn run(self, output: Output) -> Outcome {
         if count::is_state(&self.release) {
-            return count::run(&self.release, self.units, output);
+            return count::run(&self.release, self.office.as_deref(), self.units, output);
         }
         let rules = match &self.rules {
             Some(file) => files::read_lines(file, Rules::parse)?.map_err(|error| {

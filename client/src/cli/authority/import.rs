@@ -1,22 +1,24 @@
 //! `tally election import`: makes roster, rules and staff list from a party's list of precincts. `election/import`
 //! parses the list; this module handles files and questions.
 
+mod ballot;
 mod candidates;
+mod precincts;
 mod questions;
 mod written;
 
 use std::path::{Path, PathBuf};
 
-use caucus::{LocalTime, Telephone};
-use ceremony::import::{self, Choice, ColumnKind, Columns, Night, Problem};
+use caucus::{LocalTime, Rules, Telephone};
+use ceremony::import::{self, Night};
 use ceremony::size;
 use clap::Args;
-use release::Table;
 
+use self::ballot::BallotOptions;
+pub(crate) use self::ballot::Defaults;
+use self::precincts::PrecinctOptions;
 pub(crate) use self::written::ImportResult;
-use crate::cli::shared::guessed_columns::{GuessedColumns, unusable};
-use crate::cli::shared::wrong_file::ExpectedFileKind;
-use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, args, files, names, output};
+use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, args, files, names};
 
 /// The election has no name and no vouchers yet, so its size is checked with the defaults of `tally election new`.
 const USUAL_NAME: &str = "caucus-desk";
@@ -25,8 +27,8 @@ const USUAL_VOUCHERS: u8 = 3;
 /// Make the roster, rules and staff list from a party's list of precincts.
 #[derive(Debug, Args)]
 #[command(after_help = "\
-LIST is a CSV file saved from any spreadsheet, with a row for each precinct. Its columns may have
-any names and order: the command guesses their meaning, shows the guess, and asks. --column
+LIST is a workbook (.xlsx, .xls, .ods) or a CSV file, with a row for each precinct. Its columns may
+have any names and order: the command guesses their meaning, shows the guess, and asks. --column
 corrects it. Use one of these words for WHAT:
 
   name             the precinct's name
@@ -38,10 +40,15 @@ corrects it. Use one of these words for WHAT:
   convention       how many delegates its county's convention has [default: those that its precincts elect]
   district         its congressional district
 
-Use `--column voters=` if no column has it. Rows that are sums of others are skipped and listed.
+Use `--column voters=` if no column has it, `--column name=Ward+Precinct` for several, and
+`--column 'name=column B'` for one without a name. Rows of totals are skipped and listed.
+
+Without --yes the command also chooses --canary, --order given and, where ballots are cast,
+--blank-ballots and --write-ins. With --yes it adds only what the options say.
 
 Examples:
-  tally election import precincts.csv
+  tally election import precincts.xlsx
+  tally election import corrected.xlsx --keep-ids caucus --out corrected
   tally election import precincts.csv --night vote --candidate 'Ana Ruiz' --candidate 'Jo Park' --yes
   tally election import precincts.csv --night iowa-2020 --candidates candidates.txt --column 'id=Precinct No.'")]
 pub(crate) struct ImportPrecincts {
@@ -55,7 +62,7 @@ pub(crate) struct ImportPrecincts {
 }
 
 // How a list of precincts becomes an election. A doc comment here would replace the command's own in `--help`.
-#[derive(Debug, Args)]
+#[derive(Debug, Default, PartialEq, Eq, Args)]
 pub(crate) struct ListOptions {
     /// What the precincts report. The command asks if it is missing.
     #[arg(long, value_name = "KIND", value_parser = questions::night_parser())]
@@ -76,21 +83,13 @@ pub(crate) struct ListOptions {
     /// When the results page expects its first results: `2028-01-31T20:30-06:00`.
     #[arg(long, value_name = "TIME", value_parser = args::local_time)]
     first_results: Option<LocalTime>,
-    /// The column with the value WHAT.
-    #[arg(long = "column", value_name = "WHAT=HEADER", value_parser = Choice::parse)]
-    columns: Vec<Choice>,
+    #[command(flatten)]
+    ballot: BallotOptions,
+    #[command(flatten)]
+    precincts: PrecinctOptions,
     /// Accept the guessed columns without a question.
     #[arg(long)]
     pub(crate) yes: bool,
-}
-
-/// What an import chooses where no option decides.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Defaults {
-    /// Nothing beyond the options, so that a script keeps getting the same files.
-    Released,
-    /// What a real night needs.
-    Recommended,
 }
 
 impl ImportPrecincts {
@@ -103,56 +102,61 @@ impl ImportPrecincts {
         };
         let made = self.options.read(&self.list, defaults, output)?;
         made.write(&self.out).inspect_err(|_| folder.clear())?;
-        made.tell(output, &self.out)
+        made.tell(output, &self.list, &self.out)
     }
 }
 
 impl ListOptions {
     /// Whether no option but `--yes` was given.
     pub(crate) fn is_empty(&self) -> bool {
-        self.night.is_none()
-            && self.candidates.is_empty()
-            && self.candidates_file.is_none()
-            && self.telephone.is_none()
-            && self.first_results.is_none()
-            && self.columns.is_empty()
+        let only_yes = Self {
+            yes: self.yes,
+            ..Self::default()
+        };
+        *self == only_yes
     }
 
     /// Reads the list and asks for what the options leave open. Writes no file.
     pub(crate) fn read(
         &self,
         file: &Path,
-        _defaults: Defaults,
+        defaults: Defaults,
         output: Output,
     ) -> Outcome<ImportResult> {
         let night = match self.night {
             Some(night) => night,
             None => questions::night(output)?,
         };
-        let table = self.table(file)?;
-        let columns = self.columns(file, &table, night)?;
-        let guess = GuessedColumns::of(&table, &columns, night.columns());
-        if self.yes || output.can_ask() {
-            guess.show(output);
+        self.ballot.check(night)?;
+        let (list, mut roster) = self.precincts.read(file, night, self.yes, output)?;
+        if self.ballot.has_canary(defaults) {
+            roster = import::with_canary(&roster, night).map_err(|why| {
+                Failure::new(Exit::Usage, "cannot add the canary")
+                    .why(why)
+                    .now("give --no-canary")
+            })?;
         }
-        let list = import::list(&table, &columns, night, names::printed)
-            .map_err(|problems| Self::unusable(file, &problems))?;
-        let roster = import::roster(&list.precincts, night)
-            .map_err(|problems| Self::unusable(file, &problems))?;
-        // Checks the names as `tally election new` will.
-        names::roster(&roster.to_string())
-            .or_fail(Exit::Usage, "cannot make a roster from this list")?;
         size::check_units(&roster, USUAL_NAME, USUAL_VOUCHERS)
             .or_fail(Exit::Usage, "the list is too long for one election")?;
-        questions::summary(output, &list, &roster, night);
-        if !self.yes {
-            guess.confirm(output)?;
+        let rules = self.rules(night, defaults, output)?;
+        if defaults == Defaults::Recommended {
+            questions::sheet(output, &rules);
         }
+        Ok(ImportResult {
+            night,
+            list,
+            roster,
+            rules,
+        })
+    }
+
+    fn rules(&self, night: Night, defaults: Defaults, output: Output) -> Outcome<Rules> {
         let names = candidates::names(output, &self.candidates, self.candidates_file.as_deref())?;
         let wrong = |why| Failure::new(Exit::Usage, "cannot make a rule file").why(why);
-        let rules = import::groups(&names)
-            .and_then(|groups| night.rules(groups))
-            .map_err(wrong)?;
+        let ballot = self
+            .ballot
+            .ballot(night, &names, defaults, (!self.yes).then_some(output))?;
+        let rules = night.rules(&names, &ballot).map_err(wrong)?;
         names::rules(&rules.to_string()).map_err(|error| wrong(error.what))?;
         let telephone = match &self.telephone {
             None if !self.yes => questions::telephone(output)?,
@@ -162,58 +166,9 @@ impl ListOptions {
             Some(telephone) => rules.with_telephone(telephone),
             None => rules,
         };
-        let rules = match &self.first_results {
+        Ok(match &self.first_results {
             Some(time) => rules.with_first_results(time.clone()),
             None => rules,
-        };
-        Ok(ImportResult {
-            night,
-            list,
-            roster,
-            rules,
         })
-    }
-
-    fn table(&self, file: &Path) -> Outcome<Table> {
-        let is_known =
-            |cell: &str| Columns::is_known(ColumnKind::OF_PRECINCTS, cell, &self.columns);
-        // Without this check a roster would pass for a list with one column.
-        ExpectedFileKind::Precincts.check(file)?;
-        let table = Table::read_any(file, is_known)
-            .or_fail(Exit::Usage, "the list of precincts cannot be read")?;
-        if let Some(skipped) = &table.skipped {
-            output::warn(&skipped.to_string());
-        }
-        Ok(table)
-    }
-
-    fn columns(&self, file: &Path, table: &Table, night: Night) -> Outcome<Columns> {
-        if table.header().is_empty() {
-            let what = format!("`{}` is empty", file.display());
-            return Err(Failure::new(Exit::Usage, what)
-                .now("save the spreadsheet with the precincts as `CSV UTF-8` again"));
-        }
-        let wrong = |what: &str, now: &str| {
-            Failure::new(Exit::Usage, what)
-                .why(format!("its columns are {}", table.header().join(", ")))
-                .now(format!(
-                    "{now}; `tally election import --help` lists every WHAT"
-                ))
-        };
-        let columns = Columns::guess(table.header(), night, &self.columns)
-            .map_err(|what| wrong(&what, "correct --column WHAT=HEADER or leave it out"))?;
-        match columns.missing(night) {
-            Some(what) => Err(wrong(
-                what,
-                "add the column to the list, or name it with --column WHAT=HEADER",
-            )),
-            None => Ok(columns),
-        }
-    }
-
-    fn unusable(file: &Path, problems: &[Problem]) -> Failure {
-        unusable(file, problems, "nothing was written").now(
-            "correct the list and run the command again; if a column was guessed wrongly, name the right one with --column",
-        )
     }
 }

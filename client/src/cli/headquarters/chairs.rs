@@ -11,12 +11,11 @@ use headquarters::ListedChair;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use receipt::{Election, ElectionKind};
-use release::Table;
 
 use super::{desks, not_done};
 use crate::cli::on_network;
 use crate::cli::shared::calendar::zone;
-use crate::cli::shared::guessed_columns::{GuessedColumns, unusable};
+use crate::cli::shared::guessed_columns::{GuessedColumns, known_columns, read_list, unusable};
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, Progress, Remote, trust, warn,
 };
@@ -24,8 +23,10 @@ use crate::cli::shared::{
 /// Load the chairs' telephone list, so that operators can call them if a report is late.
 #[derive(Debug, Args)]
 #[command(after_help = "\
-LIST is a CSV file saved from any spreadsheet, with a row for each person; a precinct may have
-several. Its columns may have any names: the command guesses their meaning, shows the guess, and
+LIST is a workbook or a CSV file with a row for each person; a precinct may have several. The list
+for `tally election import` will do, if it has the telephone numbers.
+
+Its columns may have any names: the command guesses their meaning, shows the guess, and
 asks. --column corrects it. Use one of these words for WHAT:
 
   name      the precinct's name
@@ -55,6 +56,12 @@ pub(crate) struct SendChairList {
     /// The column with the value WHAT.
     #[arg(long = "column", value_name = "WHAT=HEADER", value_parser = choice)]
     columns: Vec<Choice>,
+    /// The sheet of a workbook [default: the one with such columns].
+    #[arg(long, value_name = "NAME")]
+    sheet: Option<String>,
+    /// Accept a list without people, which removes the chairs of its precincts.
+    #[arg(long)]
+    remove: bool,
     /// When the caucuses end if the list has no time for them.
     #[arg(long, value_name = "TIME")]
     ends: Option<String>,
@@ -105,7 +112,8 @@ impl SendChairList {
             }
             Ok(())
         })?;
-        let precincts = election.latest().roster().unit_count();
+        let units = election.latest().roster().units();
+        let precincts = units.filter(|unit| !unit.id.is_canary()).count();
         let people = chairs.iter().map(|chair| chair.people.len()).sum::<usize>();
         let with_chair = chairs.iter().filter(|chair| !chair.people.is_empty());
         let with_end = chairs.iter().filter(|chair| chair.ends.is_some());
@@ -146,15 +154,18 @@ impl SendChairList {
         clock: &Clock,
     ) -> Outcome<Vec<ListedChair>> {
         let kinds = ColumnKind::OF_CHAIRS;
-        let is_known = |cell: &str| Columns::is_known(kinds, cell, &self.columns);
-        let table = Table::read_any(&self.list, is_known)
-            .or_fail(Exit::Usage, "the list of chairs cannot be read")?;
+        let table = read_list(
+            &self.list,
+            self.sheet.as_deref(),
+            ("chairs", kinds),
+            &self.columns,
+        )?;
         let wrong = |what: String| {
             Failure::new(Exit::Usage, what)
-                .why(format!("its columns are {}", table.header().join(", ")))
+                .why(known_columns(&table))
                 .now("name the column with --column WHAT=HEADER; `tally headquarters chairs --help` lists every WHAT")
         };
-        let columns = Columns::among(kinds, table.header(), &self.columns).map_err(wrong)?;
+        let columns = Columns::among(kinds, &table, &self.columns).map_err(wrong)?;
         let has = |kind| columns.place(kind).is_some();
         if !has(ColumnKind::Name) && !has(ColumnKind::Id) {
             return Err(wrong(
@@ -173,6 +184,15 @@ impl SendChairList {
             unusable(&self.list, &problems, "nothing was loaded")
                 .now("correct the list and run the command again")
         })?;
+        if chairs.is_empty() || !self.remove && chairs.iter().all(|chair| chair.people.is_empty()) {
+            let what = format!(
+                "`{}` has no people; nothing was loaded",
+                self.list.display()
+            );
+            return Err(Failure::new(Exit::Usage, what).now(
+                "fill in names and telephone numbers; to remove the chairs of the listed precincts, give --remove",
+            ));
+        }
         if chairs.iter().any(|chair| ends_after(chair, clock.closes)) {
             let closes = clock.words(clock.closes);
             warn(&format!(

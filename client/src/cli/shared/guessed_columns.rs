@@ -1,11 +1,61 @@
-//! Shows which columns of a list were guessed to have which meaning, and asks a person to confirm them.
+//! Reads a list, shows which of its columns were guessed to have which meaning, and asks a person to confirm them.
 
 use std::path::Path;
 
-use ceremony::import::{ColumnKind, Columns, Problem};
-use release::Table;
+use ceremony::import::{Choice, ColumnKind, Columns, Problem};
+use release::{ReleaseError, Table, WorkbookError};
 
-use super::{Exit, Failure, Outcome, Output, table};
+use super::{Exit, Failure, Outcome, Output, table, warn};
+
+/// Reads a list of `what` with columns of these kinds, and warns of what was left out.
+pub(crate) fn read_list(
+    file: &Path,
+    sheet: Option<&str>,
+    (what, kinds): (&str, &[ColumnKind]),
+    chosen: &[Choice],
+) -> Outcome<Table> {
+    let table = Table::read_any(file, sheet, |cell| Columns::likeness(kinds, cell, chosen))
+        .map_err(|error| {
+            let failure = Failure::new(Exit::Usage, format!("the list of {what} cannot be read"))
+                .because(&error);
+            if let ReleaseError::Workbook {
+                source: WorkbookError::SeveralSheets(_),
+                ..
+            } = error
+            {
+                return failure.now("to read one of them, give --sheet NAME");
+            }
+            failure
+        })?;
+    table.warnings().for_each(|warning| warn(&warning));
+    if table.header().is_empty() {
+        let failure = Failure::new(Exit::Usage, format!("`{}` is empty", file.display()));
+        return Err(failure.now(format!("save the spreadsheet with the {what} again")));
+    }
+    Ok(table)
+}
+
+/// Says which columns `--column` can name. It shows no values, because they may be private.
+pub(crate) fn known_columns(table: &Table) -> String {
+    let names: Vec<String> = filled(table)
+        .map(|place| Columns::label(table, place))
+        .collect();
+    let names = names.join(", ");
+    if table.has_header() {
+        return format!("its columns are {names}");
+    }
+    format!(
+        "no row has names such as `County` or `Precinct`; HEADER is a name in your own first row or, if that row is \
+         data, one of {names}"
+    )
+}
+
+/// The places of the columns with a name or a value.
+fn filled(table: &Table) -> impl Iterator<Item = usize> {
+    let has_value = |place| table.rows().any(|row| !row.cell(place).is_empty());
+    let columns = table.header().iter().enumerate();
+    columns.filter_map(move |(place, name)| (!name.is_empty() || has_value(place)).then_some(place))
+}
 
 /// The guessed meaning of each column.
 pub(crate) struct GuessedColumns {
@@ -18,22 +68,20 @@ impl GuessedColumns {
     pub(crate) fn of(table: &Table, columns: &Columns, kinds: &[ColumnKind]) -> Self {
         let first = table.rows().next();
         let found = kinds.iter().map(|kind| {
-            let place = columns.place(*kind);
-            let name = place.and_then(|place| table.header().get(place));
-            let cell = place.and_then(|place| Some(first?.cell(place)));
-            let cell = cell.map(|cell| if kind.is_private() { "(private)" } else { cell });
-            [
-                kind.to_string(),
-                name.map_or("-", String::as_str).to_owned(),
-                cell.unwrap_or_default().to_owned(),
-            ]
+            let places = columns.places(*kind).iter();
+            let names: Vec<String> = places.map(|place| Columns::label(table, *place)).collect();
+            let cell = match first {
+                _ if names.is_empty() => return [kind.to_string(), "-".to_owned(), String::new()],
+                Some(_) if kind.is_private() => "(private)".to_owned(),
+                Some(row) => columns.text(row, *kind),
+                None => String::new(),
+            };
+            [kind.to_string(), names.join("+"), cell]
         });
-        let used = |place: usize| kinds.iter().any(|kind| columns.place(*kind) == Some(place));
-        let unused = table.header().iter().enumerate();
-        let unused = unused.filter(|(place, name)| !used(*place) && !name.is_empty());
+        let unused = filled(table).filter(|place| !columns.uses(*place));
         Self {
             found: found.collect(),
-            unused: unused.map(|(_, name)| name.clone()).collect(),
+            unused: unused.map(|place| Columns::label(table, place)).collect(),
         }
     }
 

@@ -89,7 +89,10 @@ impl ExpectedFileKind {
             (self, found),
             (Self::Roster, FoundFileKind::Roster)
                 | (Self::Rules, FoundFileKind::Rules)
-                | (Self::People | Self::Precincts, FoundFileKind::Table)
+                | (
+                    Self::People | Self::Precincts,
+                    FoundFileKind::Table | FoundFileKind::Workbook
+                )
                 | (Self::Releases, FoundFileKind::Releases)
         )
     }
@@ -109,7 +112,7 @@ impl ExpectedFileKind {
     fn remedy(self, found: FoundFileKind, path: &Path) -> String {
         let file = shell::path(path);
         let text = match (self, found) {
-            (Self::Roster | Self::Releases, FoundFileKind::Table) => {
+            (Self::Roster | Self::Releases, FoundFileKind::Table | FoundFileKind::Workbook) => {
                 return format!(
                     "`tally election import {file}` makes a roster from a list of precincts"
                 );
@@ -118,9 +121,6 @@ impl ExpectedFileKind {
                 return format!(
                     "`tally election new --development DIR --roster {file}` makes an election from it"
                 );
-            }
-            (Self::Roster | Self::Precincts, FoundFileKind::Workbook) => {
-                "save the sheet with the precincts as `CSV UTF-8`; `tally election import FILE.csv` makes a roster from it"
             }
             (Self::Roster, _) => {
                 "a roster begins with `precinct-tally/roster/v1`; `tally election import` makes one from a list of precincts"
@@ -136,9 +136,7 @@ impl ExpectedFileKind {
                 "give a folder with precincts.csv, counties.csv and snapshots/, as `tally audit --help` describes it; if you \
                  only have a list of precincts, use `tally election import`"
             }
-            (Self::Precincts, _) => {
-                "give a CSV file with a row for each precinct, saved from any spreadsheet"
-            }
+            (Self::Precincts, _) => "give a workbook or a CSV file with a row for each precinct",
         };
         text.to_owned()
     }

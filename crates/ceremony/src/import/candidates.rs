@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Group, GroupId};
+use caucus::{Group, GroupId, TOKEN_MAX};
 use text::words;
 
 use super::ids::short;
@@ -63,6 +63,33 @@ pub fn groups(names: &[String]) -> Result<Vec<Group>, String> {
         groups.push(Group { id, name });
     }
     Ok(groups)
+}
+
+/// Whether a name stands for the votes for all names that are not on the ballot.
+pub fn is_write_ins(name: &str) -> bool {
+    let name = words(name).concat();
+    matches!(
+        name.as_str(),
+        "writein" | "writeins" | "writeinvotes" | "writeincandidates" | "candidatosnoregistrados"
+    )
+}
+
+/// Makes the ids ascend in the given order, because rules and sheets list groups by id. If they do not already, each
+/// candidate's id gets a number in front: `01-ruiz`. Groups that exports know by their ids keep them, and come last.
+pub(super) fn keep_order(groups: &mut [Group]) -> Result<(), String> {
+    if groups.is_sorted_by_key(|group| &group.id) {
+        return Ok(());
+    }
+    let is_person =
+        |group: &&mut Group| !matches!(group.id.as_str(), "other" | "uncommitted" | "write-ins");
+    for (number, group) in (1..).zip(groups.iter_mut().filter(is_person)) {
+        let id: String = format!("{number:02}-{}", group.id)
+            .chars()
+            .take(TOKEN_MAX)
+            .collect();
+        group.id = GroupId::parse(&id).map_err(|error| error.to_string())?;
+    }
+    Ok(())
 }
 
 /// `castro` for `Julián Castro Jr.` and for `Castro, Julián`.

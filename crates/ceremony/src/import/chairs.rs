@@ -1,22 +1,23 @@
 //! Reads a list of chairs: whom headquarters can call about which precinct, and when its caucus should
 //! have ended.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{Kind, Roster, Unit, UnitId};
+use caucus::Roster;
 use headquarters::{ChairContact, ListedChair};
 use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ToSpan as _};
 use release::{Row, Table};
-use text::words;
 
 use super::Problem;
 use super::column_kind::ColumnKind;
 use super::columns::Columns;
-use super::ids::{candidates, county_words};
 use super::phone;
+use super::places::Places;
 use super::precinct::Precinct;
+use super::precinct_reader::PrecinctReader;
+use super::sums;
 
 /// How to read the times in a list.
 #[derive(Debug, Clone)]
@@ -34,7 +35,7 @@ pub struct Clock {
 }
 
 /// Reads every row. Several rows for one precinct are several people. A row without a name and a number
-/// means that the precinct has no chair.
+/// means that the precinct has no chair. Rows of totals are skipped.
 pub fn chairs(
     table: &Table,
     columns: &Columns,
@@ -44,9 +45,28 @@ pub fn chairs(
     let places = Places::of(roster);
     let other_phones = columns.unused_like(ColumnKind::Phone, table.header());
     let (mut chairs, mut problems) = (BTreeMap::new(), Vec::new());
-    for row in table.rows() {
-        match chair(row, (columns, &other_phones), &places, clock) {
-            Ok((unit, contacts, ends)) => {
+    let reader = PrecinctReader::new(table, columns);
+    let precincts: Vec<Precinct> = table.rows().map(|row| reader.read(row)).collect();
+    let sums: BTreeSet<u64> = sums::split(&precincts)
+        .0
+        .iter()
+        .map(|sum| sum.line)
+        .collect();
+    for (row, precinct) in table.rows().zip(&precincts) {
+        let unit = places
+            .find(precinct)
+            .map_err(|why| reader.damage(row).unwrap_or(why));
+        let people = people(row, columns, &other_phones, clock);
+        let is_unnamed_sum = precinct.name.is_empty()
+            && precinct.code.is_empty()
+            && people
+                .as_ref()
+                .is_ok_and(|(contacts, _)| contacts.is_empty());
+        if unit.is_err() && (is_unnamed_sum || sums.contains(&row.line())) {
+            continue;
+        }
+        match unit.and_then(|unit| Ok((unit, people?))) {
+            Ok((unit, (contacts, ends))) => {
                 let chair = chairs.entry(unit.clone()).or_insert_with(|| ListedChair {
                     unit: unit.to_string(),
                     people: Vec::new(),
@@ -65,22 +85,15 @@ pub fn chairs(
     }
 }
 
-fn chair(
+/// Whom a row names, and when the caucus ends.
+fn people(
     row: Row<'_>,
-    (columns, other_phones): (&Columns, &[usize]),
-    places: &Places<'_>,
+    columns: &Columns,
+    other_phones: &[usize],
     clock: &Clock,
-) -> Result<(UnitId, Vec<ChairContact>, Option<u64>), String> {
+) -> Result<(Vec<ChairContact>, Option<u64>), String> {
     let text = |kind| columns.cell(row, kind).trim();
-    let precinct = Precinct {
-        line: row.line(),
-        name: text(ColumnKind::Name).to_owned(),
-        code: text(ColumnKind::Id).to_owned(),
-        county: text(ColumnKind::County).to_owned(),
-        ..Precinct::default()
-    };
-    let unit = places.find(&precinct)?;
-    let names = [ColumnKind::Chair, ColumnKind::Surname].map(text);
+    let names = [ColumnKind::Chair, ColumnKind::Surname].map(|kind| columns.text(row, kind));
     let name = names.join(" ").trim().to_owned();
     let numbers = match text(ColumnKind::Phone) {
         "" => {
@@ -106,7 +119,7 @@ fn chair(
         Some(own)
     };
     let ends = ends.map(|ends| clock.read(ends)).transpose()?;
-    Ok((unit, contacts, ends))
+    Ok((contacts, ends))
 }
 
 impl Clock {
@@ -177,90 +190,10 @@ fn has_two_meanings(text: &str, time: Time) -> bool {
     (1..=12).contains(&time.hour()) && !text.starts_with('0') && !text.ends_with('m')
 }
 
-/// Finds the precincts of an election by any name that a list may use.
-struct Places<'a> {
-    roster: &'a Roster,
-    /// By their ids in lower case.
-    ids: BTreeMap<String, &'a Unit>,
-    names: BTreeMap<Vec<String>, Vec<&'a Unit>>,
-}
-
-impl<'a> Places<'a> {
-    fn of(roster: &'a Roster) -> Self {
-        let mut names: BTreeMap<Vec<String>, Vec<&Unit>> = BTreeMap::new();
-        for unit in roster.units() {
-            names.entry(words(&unit.name)).or_default().push(unit);
-        }
-        let ids = roster
-            .units()
-            .map(|unit| (unit.id.as_str().to_lowercase(), unit));
-        Self {
-            roster,
-            ids: ids.collect(),
-            names,
-        }
-    }
-
-    fn find(&self, precinct: &Precinct) -> Result<UnitId, String> {
-        let by_id = candidates(precinct).find_map(|id| self.ids.get(&id.as_str().to_lowercase()));
-        if let Some(unit) = by_id {
-            return self
-                .check_agreement(unit, precinct)
-                .map(|()| unit.id.clone());
-        }
-        let called = if precinct.name.is_empty() {
-            &precinct.code
-        } else {
-            &precinct.name
-        };
-        let named = self.names.get(&words(called)).into_iter().flatten();
-        let named: Vec<_> = named
-            .filter(|unit| self.is_in(unit, &precinct.county))
-            .collect();
-        match named.as_slice() {
-            [unit] => Ok(unit.id.clone()),
-            [] => Err(format!(
-                "the election has no precinct `{called}`; write its name or id as on its cards"
-            )),
-            [..] => Err(format!(
-                "the election has several precincts `{called}`; add a column with the county, or with the ids"
-            )),
-        }
-    }
-
-    /// Refuses a row whose id, name and county belong to different precincts, as with a column that only counts rows.
-    fn check_agreement(&self, unit: &Unit, precinct: &Precinct) -> Result<(), String> {
-        let (listed, own) = (words(&precinct.name), words(&unit.name));
-        let within = |few: &[String], all: &[String]| few.iter().all(|word| all.contains(word));
-        let is_short_form =
-            !self.names.contains_key(&listed) && (within(&listed, &own) || within(&own, &listed));
-        let is_id = precinct.name.eq_ignore_ascii_case(unit.id.as_str());
-        if (listed == own || is_id || is_short_form) && self.is_in(unit, &precinct.county) {
-            return Ok(());
-        }
-        Err(format!(
-            "the election's precinct `{}` is `{}`, but this line has another name or county; if the column of ids \
-             only counts rows, leave it out with `--column id=`",
-            unit.id, unit.name
-        ))
-    }
-
-    fn is_in(&self, unit: &Unit, county: &str) -> bool {
-        let area = unit.kind.area();
-        let name = match &unit.kind {
-            Kind::Precinct { county, .. } => self.roster.county(county),
-            // A satellite is in no county of the roster.
-            Kind::Satellite { .. } => return true,
-        };
-        county.is_empty()
-            || area.eq_ignore_ascii_case(county)
-            || name.is_some_and(|own| county_words(&own.name) == county_words(county))
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::import::{Night, list, roster, table_of};
 
     const ROSTER: &str = "\
 precinct-tally/roster/v1
@@ -272,12 +205,8 @@ unit polk-ankeny-2 precinct C02 - Ankeny 2
 ";
 
     fn read(text: &str) -> Result<Vec<ListedChair>, Vec<Problem>> {
-        let folder = tempfile::tempdir().unwrap();
-        let file = folder.path().join("chairs.csv");
-        std::fs::write(&file, text).unwrap();
-        let kinds = ColumnKind::OF_CHAIRS;
-        let table = Table::read_any(&file, |cell| Columns::is_known(kinds, cell, &[])).unwrap();
-        let columns = Columns::among(kinds, table.header(), &[]).unwrap();
+        let table = table_of(text, ColumnKind::OF_CHAIRS);
+        let columns = Columns::among(ColumnKind::OF_CHAIRS, &table, &[]).unwrap();
         chairs(&table, &columns, &Roster::parse(ROSTER).unwrap(), &clock())
     }
 
@@ -325,6 +254,29 @@ unit polk-ankeny-2 precinct C02 - Ankeny 2
             assert_eq!(problems[0].line, 2, "{row}");
             assert!(problems[0].what.contains(words), "{}", problems[0]);
             assert!(!problems[0].what.contains("555"), "{}", problems[0]);
+        }
+    }
+
+    #[test]
+    fn chairs_reads_the_list_that_the_roster_was_made_of() {
+        for text in [
+            "County,Precinct,Voters,Chair,Phone\nA,X,5,Al,5550101\nA,Y,6,Bo,5550102\nA,Total,11,2,\n,,11,,\n",
+            "Town,Ward,Precinct,Chair,Phone\nA,1,1,Al,5550101\nA,2,1,Bo,5550102\n",
+            "Code,County,Precinct,Chair,Phone\n1,A,X,Al,5550101\n1,A,Y,Bo,5550102\n",
+            "County,Id,Precinct,CD,Chair,Phone\nA,1.0,Hall,3,Al,5550101\nA,2.0,Hall,4,Bo,5550102\n",
+            "PrecinctName,Chair,Reach at\n\"X\nhall\",Al,515-555-0101\nY,Bo,515-555-0102\n",
+        ] {
+            let table = table_of(text, ColumnKind::OF_PRECINCTS);
+            let columns = Columns::guess(&table, Night::Vote, &[]).unwrap();
+            let list = list(&table, &columns, Night::Vote, |_| None).unwrap();
+            let roster = roster(&list.precincts, Night::Vote, None).unwrap();
+            let columns = Columns::among(ColumnKind::OF_CHAIRS, &table, &[]).unwrap();
+            let chairs = chairs(&table, &columns, &roster, &clock()).unwrap();
+            let names: Vec<&str> = chairs
+                .iter()
+                .map(|chair| chair.people[0].name.as_str())
+                .collect();
+            assert_eq!(names, ["Al", "Bo"], "{text}");
         }
     }
 

@@ -1,5 +1,10 @@
 //! The kinds of columns in a list, and the names that such columns have.
 
+use release::Likeness;
+
+/// What is added to the fit of a header that has other words next to a known name.
+const OTHER_WORDS: usize = 200;
+
 /// What a column of the list contains about a precinct.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
 #[display(rename_all = "kebab-case")]
@@ -74,7 +79,8 @@ impl ColumnKind {
             Self::County => [
                 "county name, county, parish, condado, municipio, municipality, provincia, province, departamento, \
                  borough, region",
-                "town, city, ciudad, canton, estado",
+                "town, city, ciudad, canton, estado, city town, town city, town or city, city or town, locality, \
+                 locality name, jurisdiction, jurisdiction name",
             ],
             Self::Voters => [
                 "registered voters, active voters, eligible voters, total registered, total voters, voters, \
@@ -128,18 +134,41 @@ impl ColumnKind {
         matches!(self, Self::Chair | Self::Surname | Self::Phone)
     }
 
+    /// How much a header looks like the name of such a column.
+    pub(super) fn likeness(self, header: &[String]) -> Option<Likeness> {
+        let is_exact = self.fit(header)? < OTHER_WORDS;
+        Some(if is_exact {
+            Likeness::Exact
+        } else {
+            Likeness::Partial
+        })
+    }
+
     /// How well a header fits: the smaller, the better. `None` if it does not.
     pub(super) fn fit(self, header: &[String]) -> Option<usize> {
-        const OTHER_WORDS: usize = 200;
         let [open, closed] = self.names();
         let listed = |names: &'static str| names.split(", ").map(|name| name.split_whitespace());
+        // Databases write `PRECINCTNAME`.
+        let letters = || header.iter().flat_map(|word| word.chars());
         let whole = listed(open)
             .chain(listed(closed))
-            .position(|name| name.eq(header.iter()));
+            .position(|name| name.flat_map(str::chars).eq(letters()));
         whole.or_else(|| {
             let within = |name: Vec<&str>| header.windows(name.len()).any(|part| part == name);
             let place = listed(open).position(|name| within(name.collect()))?;
             Some(place.saturating_add(OTHER_WORDS))
         })
     }
+}
+
+/// The words of a column's name. A capital after a small letter begins a word, as in `PrecinctName`.
+pub(super) fn header_words(name: &str) -> Vec<String> {
+    let mut spaced = String::new();
+    for sign in name.chars() {
+        if sign.is_uppercase() && spaced.ends_with(char::is_lowercase) {
+            spaced.push(' ');
+        }
+        spaced.push(sign);
+    }
+    text::words(&spaced)
 }

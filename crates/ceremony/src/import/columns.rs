@@ -1,25 +1,25 @@
-//! Finds the meaning of each column of a list. It is guessed from the column's name, in English or
-//! Spanish, and people can correct it.
+//! The meaning of each column of a list, and how people choose it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use release::Row;
+use release::{Likeness, Row, Table};
 use text::words;
 
-use super::column_kind::ColumnKind;
+use super::column_kind::{ColumnKind, header_words};
 use super::night::Night;
+use super::profile::has_word;
 
 /// A column that a person has chosen.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Choice {
-    kind: ColumnKind,
+    pub(super) kind: ColumnKind,
     /// Its name in the header; `None` if no column has it.
     header: Option<String>,
 }
 
 /// The places of the columns in the header.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Columns(BTreeMap<ColumnKind, usize>);
+pub struct Columns(BTreeMap<ColumnKind, Vec<usize>>);
 
 /// A cell with more words is a sentence, not the name of a column.
 const LONGEST_HEADER: usize = 6;
@@ -45,64 +45,123 @@ impl Choice {
         Ok(Self { kind, header })
     }
 
-    fn names(&self, header: &str) -> bool {
-        let own = self.header.as_deref();
-        own.is_some_and(|own| own == header || words(own) == words(header))
+    /// The places of its columns. A name, an id or a county may be in several: `Ward+Precinct`.
+    fn places(&self, table: &Table) -> Result<Vec<usize>, String> {
+        let Some(chosen) = &self.header else {
+            return Ok(Vec::new());
+        };
+        let place = |name: &str| {
+            let header = table.header();
+            let exact = header.iter().position(|own| own == name.trim());
+            exact
+                .or_else(|| header.iter().position(|own| is_same(own, name)))
+                .or_else(|| (0..header.len()).find(|place| is_same(&by_letter(*place), name)))
+                .ok_or_else(|| format!("no column is called `{name}`"))
+        };
+        match place(chosen) {
+            Err(_)
+                if matches!(
+                    self.kind,
+                    ColumnKind::Name | ColumnKind::Id | ColumnKind::County
+                ) =>
+            {
+                chosen.split('+').map(place).collect()
+            }
+            whole => whole.map(|place| vec![place]),
+        }
+    }
+
+    fn names(&self, cell: &str) -> bool {
+        let mut names = self
+            .header
+            .iter()
+            .flat_map(|own| own.split('+').chain([own.as_str()]));
+        names.any(|name| is_same(name, cell))
     }
 }
 
+fn is_same(one: &str, other: &str) -> bool {
+    let own = words(one);
+    one == other || !own.is_empty() && own == words(other)
+}
+
+/// A column as a spreadsheet calls it: `column A`, `column AB`.
+fn by_letter(place: usize) -> String {
+    let digits = std::iter::successors(Some(place), |rest| (rest / 26).checked_sub(1));
+    let letters: Vec<char> = digits
+        .filter_map(|digit| ('A'..='Z').nth(digit % 26))
+        .collect();
+    format!("column {}", letters.iter().rev().collect::<String>())
+}
+
 impl Columns {
-    /// Whether a cell looks like the name of a column of one of these kinds.
-    pub fn is_known(kinds: &[ColumnKind], cell: &str, chosen: &[Choice]) -> bool {
-        let header = words(cell);
-        chosen.iter().any(|choice| choice.names(cell))
-            || header.len() <= LONGEST_HEADER
-                && kinds.iter().any(|kind| kind.fit(&header).is_some())
-    }
-
-    /// The columns that a person chose, and the likeliest ones for the rest. The error says what is wrong
-    /// with a choice.
-    pub fn guess(header: &[String], night: Night, chosen: &[Choice]) -> Result<Self, String> {
-        let useless = chosen
+    /// How much a cell looks like the name of a column of one of these kinds.
+    pub fn likeness(kinds: &[ColumnKind], cell: &str, chosen: &[Choice]) -> Option<Likeness> {
+        let header = header_words(cell);
+        let is = |likeness| {
+            kinds
+                .iter()
+                .any(|kind| kind.likeness(&header) == Some(likeness))
+        };
+        if chosen.iter().any(|choice| choice.names(cell)) || is(Likeness::Exact) {
+            return Some(Likeness::Exact);
+        }
+        // `Precinct 12` is a value, but `Voters 2024` is a name.
+        let is_numbered = header
             .iter()
-            .find(|choice| !night.columns().contains(&choice.kind));
-        if let Some(choice) = useless {
-            let (night, kind) = (night.as_str(), choice.kind);
-            return Err(format!(
-                "a night of the kind `{night}` has no use for `{kind}`"
-            ));
-        }
-        Self::among(night.columns(), header, chosen)
+            .any(|word| word.len() < 4 && word.parse::<u16>().is_ok());
+        (header.len() <= LONGEST_HEADER && !is_numbered && is(Likeness::Partial))
+            .then_some(Likeness::Partial)
     }
 
-    /// The same for a list with columns of these kinds.
-    pub fn among(
-        kinds: &[ColumnKind],
-        header: &[String],
-        chosen: &[Choice],
-    ) -> Result<Self, String> {
-        let mut columns = Self::default();
-        for choice in chosen {
-            if let Some(name) = &choice.header {
-                let place = header.iter().position(|header| choice.names(header));
-                let place = place.ok_or_else(|| format!("no column is called `{name}`"))?;
-                columns.0.insert(choice.kind, place);
-            }
-        }
-        let header: Vec<Vec<String>> = header.iter().map(|name| words(name)).collect();
-        let open = |kind: &ColumnKind| chosen.iter().all(|choice| choice.kind != *kind);
-        let mut fits: Vec<(usize, usize, ColumnKind)> = Vec::new();
-        for kind in kinds.iter().copied().filter(open) {
-            let all = header.iter().enumerate();
-            fits.extend(all.filter_map(|(place, name)| Some((kind.fit(name)?, place, kind))));
-        }
-        fits.sort_unstable();
-        for (_, place, kind) in fits {
-            if !columns.0.contains_key(&kind) && !columns.0.values().any(|taken| *taken == place) {
-                columns.0.insert(kind, place);
-            }
-        }
-        Ok(columns)
+    /// A column's name for people and for `--column`: its letter if it has no name of its own.
+    pub fn label(table: &Table, place: usize) -> String {
+        let header = table.header();
+        let is_own = |name: &&String| {
+            !name.is_empty() && !header.iter().take(place).any(|before| before == *name)
+        };
+        header
+            .get(place)
+            .filter(is_own)
+            .cloned()
+            .unwrap_or_else(|| by_letter(place))
+    }
+
+    pub(super) fn chosen(table: &Table, chosen: &[Choice]) -> Result<Self, String> {
+        let places = chosen
+            .iter()
+            .map(|choice| Ok((choice.kind, choice.places(table)?)));
+        places.collect::<Result<_, _>>().map(Self)
+    }
+
+    pub(super) fn set(&mut self, kind: ColumnKind, places: Vec<usize>) {
+        self.0.insert(kind, places);
+    }
+
+    /// The kind that tells the precincts of a county apart.
+    pub fn key(&self) -> ColumnKind {
+        self.place(ColumnKind::Id)
+            .map_or(ColumnKind::Name, |_| ColumnKind::Id)
+    }
+
+    /// How many rows have the county and the key of an earlier row.
+    pub fn repeats(&self, table: &Table) -> usize {
+        let mut seen = BTreeSet::new();
+        let keys = table.rows().filter_map(|row| {
+            let mut own = [ColumnKind::Id, ColumnKind::Name]
+                .into_iter()
+                .map(|kind| self.text(row, kind));
+            let own = own.find(|text| !text.is_empty())?;
+            Some([self.text(row, ColumnKind::County), own].map(|text| text.to_lowercase()))
+        });
+        keys.map(|key| seen.insert(key))
+            .filter(|is_new| !is_new)
+            .count()
+    }
+
+    /// Whether so many rows repeat that the columns must be wrong, not the rows: several, and more than one in twenty.
+    pub fn repeats_too_often(&self, table: &Table) -> bool {
+        self.repeats(table) > (table.rows().count() / 20).max(1)
     }
 
     /// Says which column this kind of night needs, if the list lacks it.
@@ -123,14 +182,33 @@ impl Columns {
 
     /// The place of a column in the header, if the list has it.
     pub fn place(&self, kind: ColumnKind) -> Option<usize> {
-        self.0.get(&kind).copied()
+        self.places(kind).last().copied()
+    }
+
+    /// The places of all columns that make up a value.
+    pub fn places(&self, kind: ColumnKind) -> &[usize] {
+        self.0.get(&kind).map_or(&[], Vec::as_slice)
+    }
+
+    /// Whether the column at this place has a meaning.
+    pub fn uses(&self, place: usize) -> bool {
+        self.0.values().any(|places| places.contains(&place))
+    }
+
+    /// A row's value on one line. Several columns give `2-1` or `Milltown 2 1`.
+    pub fn text(&self, row: Row<'_>, kind: ColumnKind) -> String {
+        join(
+            self.places(kind)
+                .iter()
+                .map(|place| row.unwrapped(row.cell(*place))),
+        )
     }
 
     /// The places of further columns that look like this kind and have no other use.
     pub(super) fn unused_like(&self, kind: ColumnKind, header: &[String]) -> Vec<usize> {
-        let is_unused = |place: &usize| !self.0.values().any(|taken| taken == place);
+        let is_unused = |place: &usize| !self.uses(*place);
         let alike = header.iter().enumerate();
-        let alike = alike.filter(|(_, name)| kind.fit(&words(name)).is_some());
+        let alike = alike.filter(|(_, name)| kind.fit(&header_words(name)).is_some());
         alike.map(|(place, _)| place).filter(is_unused).collect()
     }
 
@@ -140,9 +218,20 @@ impl Columns {
     }
 }
 
+/// Joins the parts of a value that is in several columns.
+pub(super) fn join(parts: impl Iterator<Item = String>) -> String {
+    let parts: Vec<String> = parts.filter(|part| !part.is_empty()).collect();
+    parts.join(if parts.iter().any(|part| has_word(part)) {
+        " "
+    } else {
+        "-"
+    })
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::import::table_of;
 
     /// A header, the kind of night, and the columns that are found: `-` for none.
     const HEADERS: &str = "\
@@ -164,29 +253,32 @@ A,B | vote |
     fn columns_are_found_by_what_people_call_them() {
         for case in HEADERS.lines() {
             let parts: Vec<&str> = case.split('|').map(str::trim).collect();
-            let header: Vec<String> = parts[0].split(',').map(str::to_owned).collect();
+            let table = table_of(parts[0], ColumnKind::OF_PRECINCTS);
             let night = Night::ALL
                 .into_iter()
                 .find(|night| night.as_str() == parts[1]);
-            let columns = Columns::guess(&header, night.unwrap(), &[]).unwrap();
+            let columns = Columns::guess(&table, night.unwrap(), &[]).unwrap();
             let found = columns
                 .0
                 .iter()
-                .map(|(kind, place)| format!("{kind}={}", header[*place]));
+                .map(|(kind, places)| format!("{kind}={}", table.header()[places[0]]));
             assert_eq!(found.collect::<Vec<_>>().join(" "), parts[2], "{case}");
         }
     }
 
     #[test]
     fn a_person_decides() {
-        let header = ["County", "Precinct", "Active", "All voters"].map(str::to_owned);
+        let table = table_of(
+            "County,Precinct,Active,All voters",
+            ColumnKind::OF_PRECINCTS,
+        );
         let choices = ["voters=active", "county="].map(|text| Choice::parse(text).unwrap());
-        let columns = Columns::guess(&header, Night::Vote, &choices).unwrap();
+        let columns = Columns::guess(&table, Night::Vote, &choices).unwrap();
         assert_eq!(columns.place(ColumnKind::Voters), Some(2));
         assert_eq!(columns.place(ColumnKind::County), None);
         let wrong = |text| {
             let choice = Choice::parse(text)?;
-            Columns::guess(&header, Night::Vote, &[choice]).map(|_| ())
+            Columns::guess(&table, Night::Vote, &[choice]).map(|_| ())
         };
         assert!(wrong("voters=Total").unwrap_err().contains("`Total`"));
         assert!(wrong("delegates=Active").unwrap_err().contains("no use"));

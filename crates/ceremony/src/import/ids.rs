@@ -1,9 +1,9 @@
 //! Makes the ids of precincts, counties and groups from their names.
 //!
-//! An id that is made from names depends only on its own row, so a list that has grown gives the same ids
-//! as before. Among the 9,600 precincts in the lists of four nights, no two got the same id.
+//! An id that is made from names depends only on its own row, unless two names are shortened to the same id.
+//! Among the 9,600 precincts in the lists of four nights, no two were.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{TOKEN_MAX, UnitId};
 use text::words;
@@ -30,8 +30,15 @@ pub(super) fn ids(precincts: &[Precinct]) -> Result<Vec<UnitId>, Vec<Problem>> {
     }
     let mut problems = Vec::new();
     let mut ids = Vec::new();
-    for precinct in precincts {
-        match made(precinct) {
+    let made: Vec<Option<UnitId>> = precincts.iter().map(made).collect();
+    let mut seen = BTreeSet::new();
+    let shared: BTreeSet<&UnitId> = made
+        .iter()
+        .flatten()
+        .filter(|id| !seen.insert(*id))
+        .collect();
+    for (precinct, id) in precincts.iter().zip(&made) {
+        match id.clone().filter(|id| !shared.contains(id)).or_else(|| numbered(precinct)) {
             Some(id) => ids.push(id),
             None => problems.push(Problem::new(
                 precinct.line,
@@ -53,12 +60,32 @@ pub(super) fn ids(precincts: &[Precinct]) -> Result<Vec<UnitId>, Vec<Problem>> {
     }
 }
 
+/// The first row whose code cannot be an id, if the list has codes. One such row changes the ids of all precincts.
+pub fn unusable_code(precincts: &[Precinct]) -> Option<Problem> {
+    precincts
+        .iter()
+        .find(|precinct| !precinct.code.is_empty())?;
+    let mut lines = BTreeMap::new();
+    precincts.iter().find_map(|Precinct { line, code, .. }| {
+        let what = match usable(code) {
+            None if code.is_empty() => "the code is missing".to_owned(),
+            None => format!("the code `{code}` cannot be an id"),
+            Some(_) => format!(
+                "the code `{code}` is in line {}, too",
+                lines.insert(code.to_lowercase(), line)?
+            ),
+        };
+        Some(Problem::new(*line, what))
+    })
+}
+
 /// The ids that a precinct of a list may have in an election that was made from such a list, the
 /// likeliest first.
 pub(super) fn candidates(precinct: &Precinct) -> impl Iterator<Item = UnitId> {
     [
         usable(&precinct.code),
         usable(&precinct.name),
+        numbered(precinct),
         made(precinct),
     ]
     .into_iter()
@@ -66,13 +93,27 @@ pub(super) fn candidates(precinct: &Precinct) -> impl Iterator<Item = UnitId> {
 }
 
 /// A code that can be an id without changes.
-fn usable(code: &str) -> Option<UnitId> {
+pub(super) fn usable(code: &str) -> Option<UnitId> {
     let says_something = code.contains(|sign: char| sign.is_ascii_alphanumeric());
     UnitId::parse(code).ok().filter(|_| says_something)
 }
 
 /// Makes an id from the county and the code, or from the county and the name if there is no code.
-fn made(precinct: &Precinct) -> Option<UnitId> {
+pub(super) fn made(precinct: &Precinct) -> Option<UnitId> {
+    UnitId::parse(&short(&id_words(precinct)?)).ok()
+}
+
+/// An id for a name that is too long, or that is shortened to the id of another one. It ends in six digits that
+/// follow from the whole name.
+pub(super) fn numbered(precinct: &Precinct) -> Option<UnitId> {
+    let whole = id_words(precinct)?.join("-");
+    let number =
+        u32::from_be_bytes(*merkle::sha256(whole.as_bytes()).as_bytes().first_chunk()?) % 1_000_000;
+    let start: String = whole.chars().take(SHORT).collect();
+    UnitId::parse(&format!("{}-{number:06}", start.trim_end_matches('-'))).ok()
+}
+
+fn id_words(precinct: &Precinct) -> Option<Vec<String>> {
     let county = county_words(&precinct.county);
     let own = if precinct.code.is_empty() {
         &precinct.name
@@ -87,10 +128,7 @@ fn made(precinct: &Precinct) -> Option<UnitId> {
     if own.len() > county.len() && own.starts_with(&county) {
         own.drain(..county.len());
     }
-    if own.is_empty() {
-        return None;
-    }
-    UnitId::parse(&short(&[county, own].concat())).ok()
+    (!own.is_empty()).then(|| [county, own].concat())
 }
 
 /// The words of a county's name that distinguish it from others.

@@ -1,13 +1,16 @@
 //! Reads the rows of a list as precincts, and separates the rows that are sums of others.
 
+use std::collections::BTreeSet;
+
 use release::{Row, Table};
 use text::{DecimalMark, whole_digits};
 
 use super::Problem;
-use super::column_kind::ColumnKind;
+use super::column_kind::{ColumnKind, header_words};
 use super::columns::Columns;
 use super::night::Night;
 use super::precinct::Precinct;
+use super::precinct_reader::PrecinctReader;
 use super::sums::{self, SumLine};
 
 /// The contents of a list.
@@ -17,6 +20,8 @@ pub struct List {
     pub precincts: Vec<Precinct>,
     /// Lines that are sums of others, and not precincts.
     pub sums: Vec<SumLine>,
+    /// How many lines are further parts of a precinct in an earlier line.
+    pub splits: usize,
 }
 
 /// Reads every row. `name_fault` says why a name cannot be used in an election.
@@ -28,13 +33,19 @@ pub fn list(
 ) -> Result<List, Vec<Problem>> {
     let mut problems = Vec::new();
     let mut rows = Vec::new();
+    let reader = PrecinctReader::new(table, columns);
     for row in table.rows() {
-        match precinct(row, columns, night) {
+        if let Some(damage) = reader.damage(row) {
+            problems.push(Problem::new(row.line(), damage));
+            continue;
+        }
+        match with_numbers(reader.read(row), row, columns, night) {
             Ok(precinct) => rows.push(precinct),
             Err(problem) => problems.push(problem),
         }
     }
-    let (sums, precincts) = sums::split(&rows);
+    let (sums, mut precincts) = sums::split(&rows);
+    let splits = join_splits(table, &mut precincts);
     for precinct in &precincts {
         let fault = fault(precinct, columns, &name_fault);
         problems.extend(fault.map(|what| Problem::new(precinct.line, what)));
@@ -48,7 +59,11 @@ pub fn list(
         ));
     }
     if problems.is_empty() {
-        Ok(List { precincts, sums })
+        Ok(List {
+            precincts,
+            sums,
+            splits,
+        })
     } else {
         problems.sort_by_key(|problem| problem.line);
         Err(problems)
@@ -61,9 +76,7 @@ fn fault(
     columns: &Columns,
     name_fault: impl Fn(&str) -> Option<String>,
 ) -> Option<String> {
-    let Precinct {
-        name, county, code, ..
-    } = precinct;
+    let Precinct { name, county, .. } = precinct;
     let has_county = columns.place(ColumnKind::County).is_some();
     if name.is_empty() {
         return Some(
@@ -75,13 +88,12 @@ fn fault(
             "`{name}` has no county; write it into every row, or delete the line if it is a heading"
         ));
     }
-    if let Some(date) = [name, code].into_iter().find(|text| is_date(text)) {
-        return Some(format!(
-            "`{date}` is a date that a spreadsheet made of a code such as 3-2; set the column's format to Text, and type \
-             the codes again"
-        ));
-    }
     for name in [name, county].into_iter().filter(|name| !name.is_empty()) {
+        if let Some((first, _)) = name.split_once('\n') {
+            return Some(format!(
+                "`{first}` goes on after a line break; remove the break, or close the quotation mark"
+            ));
+        }
         if let Some(fault) = name_fault(name) {
             return Some(fault);
         }
@@ -94,24 +106,29 @@ fn fault(
     None
 }
 
-/// Whether a spreadsheet has turned a code into a date: `3-Feb`.
-fn is_date(text: &str) -> bool {
-    const MONTHS: [&str; 12] = [
-        "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec",
-    ];
-    text.split_once('-').is_some_and(|(day, month)| {
-        (1..=2).contains(&day.len())
-            && day.bytes().all(|digit| digit.is_ascii_digit())
-            && MONTHS.contains(&month)
-    })
+/// Keeps one row of each precinct, if the list has a row for each part of a split precinct and no numbers to add.
+/// Returns how many rows were removed.
+fn join_splits(table: &Table, precincts: &mut Vec<Precinct>) -> usize {
+    let rows = precincts.len();
+    let mut words = table.header().iter().flat_map(|name| header_words(name));
+    if words.any(|word| word == "split") {
+        let mut seen = BTreeSet::new();
+        precincts.retain(|it| {
+            it.size.is_some()
+                || seen.insert([&it.county, &it.code, &it.name, &it.district].map(String::clone))
+        });
+    }
+    rows.saturating_sub(precincts.len())
 }
 
-fn precinct(row: Row<'_>, columns: &Columns, night: Night) -> Result<Precinct, Problem> {
-    let text = |kind| columns.cell(row, kind).to_owned();
-    let code = text(ColumnKind::Id);
-    let mut name = text(ColumnKind::Name);
+fn with_numbers(
+    mut precinct: Precinct,
+    row: Row<'_>,
+    columns: &Columns,
+    night: Night,
+) -> Result<Precinct, Problem> {
     if columns.place(ColumnKind::Name).is_none() {
-        name.clone_from(&code);
+        precinct.name.clone_from(&precinct.code);
     }
     let size = if night.awards() {
         ColumnKind::Delegates
@@ -119,19 +136,14 @@ fn precinct(row: Row<'_>, columns: &Columns, night: Night) -> Result<Precinct, P
         ColumnKind::Voters
     };
     Ok(Precinct {
-        line: row.line(),
-        name,
-        code,
-        county: text(ColumnKind::County),
         size: number(row, columns, size)?,
         convention: number(row, columns, ColumnKind::Convention)?,
         state_delegates: number(row, columns, ColumnKind::StateDelegates)?,
-        district: text(ColumnKind::District),
+        ..precinct
     })
 }
 
-/// A number; `None` if it is not known. People and delegates are whole numbers, so `1.060` is 1060
-/// here.
+/// A number; `None` if it is not known.
 fn number(row: Row<'_>, columns: &Columns, kind: ColumnKind) -> Result<Option<u64>, Problem> {
     let text = columns.cell(row, kind);
     if matches!(
@@ -142,6 +154,12 @@ fn number(row: Row<'_>, columns: &Columns, kind: ColumnKind) -> Result<Option<u6
     }
     let digits =
         whole_digits(text, DecimalMark::Point).or_else(|| whole_digits(text, DecimalMark::Comma));
+    if digits.is_some() && may_have_decimals(text, row.implied_decimal_mark(), kind) {
+        let what = format!(
+            "`{text}` in the column `{kind}` may have three decimals or be thousands; write plain digits"
+        );
+        return Err(Problem::new(row.line(), what));
+    }
     let number = digits.and_then(|digits| digits.parse().ok());
     let number = number.filter(|number| *number <= caucus::MAX_WRITTEN);
     number.map(Some).ok_or_else(|| {
@@ -154,20 +172,27 @@ fn number(row: Row<'_>, columns: &Columns, kind: ColumnKind) -> Result<Option<u6
     })
 }
 
+/// Whether `7.000` may be 7. If the file implies no decimal mark, only voters are taken to be thousands.
+fn may_have_decimals(text: &str, mark: Option<DecimalMark>, kind: ColumnKind) -> bool {
+    let has_three_after = |sign: char| {
+        text.split_once(sign)
+            .is_some_and(|(_, rest)| rest.len() == 3)
+    };
+    match mark {
+        Some(mark) => has_three_after(mark.sign()),
+        None => kind != ColumnKind::Voters && (has_three_after('.') || has_three_after(',')),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::import::table_of;
 
     /// Reads a file for a night of votes: its precincts, or its problems.
     fn read(text: &str) -> Result<List, Vec<Problem>> {
-        let folder = tempfile::tempdir().unwrap();
-        let file = folder.path().join("precincts.csv");
-        std::fs::write(&file, text).unwrap();
-        let table = Table::read_any(&file, |cell| {
-            Columns::is_known(ColumnKind::OF_PRECINCTS, cell, &[])
-        })
-        .unwrap();
-        let columns = Columns::guess(table.header(), Night::Vote, &[]).unwrap();
+        let table = table_of(text, ColumnKind::OF_PRECINCTS);
+        let columns = Columns::guess(&table, Night::Vote, &[]).unwrap();
         let fault = |name: &str| name.starts_with('=').then(|| "a formula".to_owned());
         list(&table, &columns, Night::Vote, fault)
     }
@@ -205,6 +230,9 @@ mod tests {
             ("Story,Ames 3,1.5", "`1.5`"),
             ("Story,Ames 3,-5", "`-5`"),
             ("Story,3-Feb,900", "date"),
+            ("#REF!,Ames 3,900", "error value"),
+            ("Story,Ames 3,7.000", "three decimals"),
+            ("Story,\"Ames 3,900\nStory,Ames 4\",800", "line break"),
             ("Story,=A1,900", "formula"),
             ("Story,Ames\u{200b} 3,900", "invisible"),
         ] {

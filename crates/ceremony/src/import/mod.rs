@@ -3,9 +3,9 @@
 //!
 //! ```text
 //! Table ─► Columns::guess ─► list ─► roster ─► Roster
-//! names ─► groups ─► Night::rules ─► Rules          each kind of night has its template in nights/
+//! names, Ballot ─► Night::rules ─► Rules            each kind of night has its template in nights/
 //! Roster ─► staff                                   the people whom headquarters needs
-//! Table, Roster ─► chairs                           whom headquarters can call, from a separate list
+//! Table, Roster ─► chairs                           whom headquarters can call
 //! ```
 //!
 //! A list may have any columns in any order. Uncertain results are shown before anything is written. A
@@ -15,23 +15,30 @@ mod candidates;
 mod chairs;
 mod column_kind;
 mod columns;
+mod damage;
+mod guess;
 mod ids;
+mod kept_ids;
 mod list;
 mod night;
 mod phone;
+mod places;
 mod precinct;
+mod precinct_reader;
+mod profile;
 mod roster;
 mod staff;
 mod sums;
 
-pub use candidates::{groups, heading};
+pub use candidates::{groups, heading, is_write_ins};
 pub use chairs::{Clock, chairs};
 pub use column_kind::ColumnKind;
 pub use columns::{Choice, Columns};
+pub use ids::unusable_code;
 pub use list::{List, list};
-pub use night::Night;
+pub use night::{Ballot, Night};
 pub use precinct::Precinct;
-pub use roster::roster;
+pub use roster::{roster, with_canary};
 pub use staff::staff;
 pub use sums::SumLine;
 
@@ -50,4 +57,15 @@ impl Problem {
         let what = what.into();
         Self { line, what }
     }
+}
+
+/// Reads a text as a list with columns of these kinds.
+#[cfg(test)]
+fn table_of(text: &str, kinds: &[ColumnKind]) -> release::Table {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(&file, text).unwrap();
+    release::Table::read_any(file.path(), None, |cell| {
+        Columns::likeness(kinds, cell, &[])
+    })
+    .unwrap()
 }

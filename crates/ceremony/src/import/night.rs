@@ -2,6 +2,7 @@
 
 use caucus::{Group, GroupId, Rules};
 
+use super::candidates::{groups, is_write_ins, keep_order};
 use super::column_kind::ColumnKind;
 use crate::size::check_size;
 
@@ -18,6 +19,19 @@ pub enum Night {
     Nevada2020,
     /// Delegates by the rules of Iowa's Democrats in 2020.
     Iowa2020,
+}
+
+/// What a party chooses about its sheet, apart from the candidates.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Ballot {
+    /// The title of pages and guides, in place of the template's.
+    pub title: Option<String>,
+    /// Whether there is a line for blank or rejected ballots.
+    pub blank: bool,
+    /// Whether there is a line for write-ins.
+    pub write_ins: bool,
+    /// Whether candidates stay in the given order. Otherwise they are sorted by last name.
+    pub keeps_order: bool,
 }
 
 impl Night {
@@ -96,26 +110,56 @@ impl Night {
         }
     }
 
-    /// The rules with these groups. People at a caucus may be uncommitted, so rules that award delegates
+    /// The template with the ballot's title and its line for blank ballots. Observers always have such a line.
+    fn form(self, ballot: &Ballot) -> String {
+        let adds_blank = ballot.blank && matches!(self, Self::Vote | Self::EarlyVote);
+        let line = |line: &str| match (line.split_once(' '), &ballot.title) {
+            (Some(("title", _)), Some(title)) => format!("title {title}\n"),
+            (Some(("room", _)), _) if adds_blank => {
+                format!("{line}\nroom rejected Blank or rejected ballots\n")
+            }
+            (Some(("must", _)), _) if adds_blank => {
+                format!("{}\n", line.replace(" = ", " + rejected = "))
+            }
+            _ => format!("{line}\n"),
+        };
+        self.template().lines().map(line).collect()
+    }
+
+    /// The rules for these candidates. People at a caucus may be uncommitted, so rules that award delegates
     /// have that group too.
-    pub fn rules(self, mut groups: Vec<Group>) -> Result<Rules, String> {
+    pub fn rules(self, candidates: &[String], ballot: &Ballot) -> Result<Rules, String> {
+        let names = candidates.iter().cloned();
+        let (write_ins, people): (Vec<_>, Vec<_>) =
+            names.partition(|name| ballot.write_ins && is_write_ins(name));
+        let mut groups = groups(&people)?;
         if self.awards() && groups.iter().all(|group| group.id.as_str() != UNCOMMITTED) {
-            groups.push(Group {
-                id: GroupId::parse(UNCOMMITTED).map_err(|error| error.to_string())?,
-                name: "Uncommitted".to_owned(),
-            });
+            groups.push(group(UNCOMMITTED, "Uncommitted")?);
+        }
+        if ballot.write_ins {
+            groups.push(group(
+                "write-ins",
+                write_ins.first().map_or("Write-ins", String::as_str),
+            )?);
+        }
+        if ballot.keeps_order {
+            keep_order(&mut groups)?;
         }
         groups.sort_by(|one, other| one.id.cmp(&other.id));
         let lines = groups
             .iter()
             .map(|group| format!("group {} {}\n", group.id, group.name));
-        let text: String = std::iter::once(self.template().to_owned())
-            .chain(lines)
-            .collect();
+        let text: String = std::iter::once(self.form(ballot)).chain(lines).collect();
         let rules = Rules::parse(&text).map_err(|error| error.what)?;
         check_size(&rules).map_err(|error| error.to_string())?;
         Ok(rules)
     }
+}
+
+fn group(id: &str, name: &str) -> Result<Group, String> {
+    let id = GroupId::parse(id).map_err(|error| error.to_string())?;
+    let name = name.to_owned();
+    Ok(Group { id, name })
 }
 
 const UNCOMMITTED: &str = "uncommitted";
@@ -123,11 +167,10 @@ const UNCOMMITTED: &str = "uncommitted";
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::import::groups;
 
     fn rules(night: Night) -> Rules {
         let names = ["Joe Biden", "Bernie Sanders"].map(str::to_owned);
-        night.rules(groups(&names).unwrap()).unwrap()
+        night.rules(&names, &Ballot::default()).unwrap()
     }
 
     #[test]
@@ -166,7 +209,7 @@ mod tests {
         let names: Vec<String> = (1..=65)
             .map(|number| format!("Candidate {number}"))
             .collect();
-        let why = Night::Vote.rules(groups(&names).unwrap()).unwrap_err();
+        let why = Night::Vote.rules(&names, &Ballot::default()).unwrap_err();
         assert!(why.contains("at most 64"), "{why}");
     }
 }

@@ -9,16 +9,22 @@ use text::words;
 
 use super::Problem;
 use super::ids::{county_words, ids, short};
+use super::kept_ids::kept_ids;
 use super::night::Night;
 use super::precinct::Precinct;
 
 /// The county for a list without counties.
 const WHOLE: (&str, &str) = ("all", "All precincts");
 
-/// The roster of these precincts for this kind of night.
-pub fn roster(precincts: &[Precinct], night: Night) -> Result<Roster, Vec<Problem>> {
+/// The roster of these precincts for this kind of night. Precincts of an `earlier` roster keep their ids.
+pub fn roster(
+    precincts: &[Precinct],
+    night: Night,
+    earlier: Option<&Roster>,
+) -> Result<Roster, Vec<Problem>> {
+    let ids = earlier.map_or_else(|| ids(precincts), |earlier| kept_ids(precincts, earlier))?;
     let mut areas: BTreeMap<Vec<String>, Vec<(&Precinct, UnitId)>> = BTreeMap::new();
-    for (precinct, id) in precincts.iter().zip(ids(precincts)?) {
+    for (precinct, id) in precincts.iter().zip(ids) {
         let area = areas.entry(county_words(&precinct.county)).or_default();
         area.push((precinct, id));
     }
@@ -55,6 +61,20 @@ pub fn roster(precincts: &[Precinct], night: Night) -> Result<Roster, Vec<Proble
         problems.sort_by_key(|problem| problem.line);
         Err(problems)
     }
+}
+
+/// The roster with the unit for which `tally canary` reports. It is worth nothing, so it keeps no lead open.
+pub fn with_canary(roster: &Roster, night: Night) -> Result<Roster, String> {
+    if roster.units().any(|unit| unit.id.is_canary()) {
+        return Ok(roster.clone());
+    }
+    let (convention, size) = if night.awards() { ("1", 1) } else { ("-", 0) };
+    let county = County::parse_line(&format!("county canary {convention} 0 - Test line"))?;
+    let unit = Unit::parse_line(&format!("unit canary precinct canary {size} Test line"))?;
+    Roster::new(
+        roster.counties().cloned().chain([county]),
+        roster.units().cloned().chain([unit]),
+    )
 }
 
 /// A county's precincts.
@@ -256,7 +276,7 @@ mod tests {
                 district: cells[5].to_owned(),
             }
         });
-        let roster = roster(&rows.collect::<Vec<_>>(), night);
+        let roster = roster(&rows.collect::<Vec<_>>(), night, None);
         let roster = roster.map_err(|problems| problems[0].to_string())?;
         let text = roster.to_string();
         assert_eq!(Roster::parse(&text).unwrap(), roster);

@@ -3,56 +3,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use release::{is_sum_label, is_sum_word};
 use text::words;
 
 use super::Problem;
 use super::precinct::Precinct;
-
-/// Words that only a sum has.
-const SUM: [&str; 9] = [
-    "total",
-    "totals",
-    "subtotal",
-    "subtotals",
-    "totales",
-    "subtotales",
-    "sum",
-    "suma",
-    "sums",
-];
-
-/// Words that a sum may have too. Names of counties and numbers are also allowed.
-const BESIDE: [&str; 29] = [
-    "all",
-    "and",
-    "by",
-    "condado",
-    "county",
-    "counties",
-    "de",
-    "del",
-    "delegates",
-    "estado",
-    "for",
-    "general",
-    "gran",
-    "grand",
-    "in",
-    "municipio",
-    "of",
-    "overall",
-    "precinct",
-    "precincts",
-    "provincia",
-    "recintos",
-    "registered",
-    "state",
-    "statewide",
-    "sub",
-    "the",
-    "todos",
-    "voters",
-];
 
 /// Smaller numbers can be the sum of several precincts by chance.
 const TELLING: u64 = 100;
@@ -143,17 +98,7 @@ fn is_called_sum(row: &Precinct, counties: &BTreeSet<&str>) -> bool {
         .into_iter()
         .flat_map(|text| words(text))
         .collect();
-    let beside = |word: &String| {
-        let word = word.as_str();
-        BESIDE.contains(&word)
-            || counties.contains(word)
-            || word.bytes().all(|sign| sign.is_ascii_digit())
-    };
-    words.iter().any(is_sum_word) && words.iter().all(|word| is_sum_word(word) || beside(word))
-}
-
-fn is_sum_word(word: impl AsRef<str>) -> bool {
-    SUM.contains(&word.as_ref())
+    is_sum_label(&words, |word| counties.contains(word))
 }
 
 /// Finds rows with the name of a precinct and as many people as all others together, in the list or in

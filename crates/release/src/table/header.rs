@@ -1,101 +1,97 @@
-//! Finds the header of a table and its separator. A CSV file marks neither, but the line with the column
-//! names shows both.
+//! Finds the header of a table. No file marks it: titles may come before it, and rows such as `Polk County, Precinct
+//! Hall` contain the same words.
 
-/// The separators that spreadsheets use: usually a comma, a semicolon in countries with decimal commas,
-/// and a tab in files saved as "Unicode text".
-const SEPARATORS: [u8; 3] = [b',', b';', b'\t'];
+use std::cmp::Reverse;
+
+use super::record::Record;
 
 /// How many rows are searched for the header. Reports of other programs have titles of up to a dozen
 /// rows.
-const LOOKED_THROUGH: usize = 30;
+pub(super) const LOOKED_THROUGH: usize = 30;
 
-/// A table's header.
+/// How much a cell looks like the name of a column.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Likeness {
+    /// It contains such a name among other words, as values also do.
+    Partial,
+    /// It is such a name.
+    Exact,
+}
+
+/// Judges a cell; `None` if it does not look like the name of a column.
+pub(super) type Judge<'a> = &'a dyn Fn(&str) -> Option<Likeness>;
+
+/// The row with the names of the columns.
+#[derive(Clone, Copy)]
 pub(super) struct Header {
-    /// The separator between two fields.
-    pub(super) separator: u8,
-    /// Its line, from 1.
-    pub(super) line: u64,
-    /// The column names, as the file writes them.
-    pub(super) names: Vec<String>,
-    /// The first and the last line above it that contain text.
-    pub(super) above: Option<(u64, u64)>,
+    /// Its index among the records.
+    pub(super) index: usize,
+    /// How many of its names are known exactly.
+    pub(super) exact: usize,
+    /// How many names it has.
+    names: usize,
 }
 
 impl Header {
-    /// Finds the row with the most known names. Every separator is tried. If no name is known, it is the
-    /// first row.
-    pub(super) fn find(text: &str, is_known: impl Fn(&str) -> bool) -> Result<Self, csv::Error> {
-        let mut best: Option<(usize, Self)> = None;
-        for separator in SEPARATORS {
-            let mut above: Option<(u64, u64)> = None;
-            for record in records(text, separator).take(LOOKED_THROUGH) {
-                let (line, mut names) = record?;
-                while names.last().is_some_and(String::is_empty) {
-                    names.pop();
-                }
-                // A line such as `sep=;` only tells Excel the separator, so it does not count as skipped
-                // text.
-                let says = !names.is_empty() && !names.iter().any(|cell| cell.starts_with("sep="));
-                let count = names.iter().filter(|name| is_known(name)).count();
-                if best.as_ref().is_none_or(|(most, _)| count > *most) {
-                    let header = Self {
-                        separator,
-                        line,
-                        names,
-                        above,
-                    };
-                    best = Some((count, header));
-                }
-                if says {
-                    above = Some((above.map_or(line, |(first, _)| first), line));
-                }
-            }
-        }
-        let nothing = || Self {
-            separator: b',',
-            line: 1,
-            names: Vec::new(),
-            above: None,
-        };
-        Ok(best.map_or_else(nothing, |(_, header)| header))
+    /// Finds the first row with the most known names that is not a row of data.
+    pub(super) fn find(records: &[Record], judge: Judge<'_>) -> Option<Self> {
+        let records = records.get(..LOOKED_THROUGH).unwrap_or(records);
+        let headers = (0..records.len()).filter_map(|index| Self::at(index, records, judge));
+        headers.min_by_key(|header| Reverse(header.rank()))
     }
+
+    /// The larger, the likelier.
+    pub(super) const fn rank(self) -> (usize, usize) {
+        (self.exact, self.names)
+    }
+
+    fn at(index: usize, records: &[Record], judge: Judge<'_>) -> Option<Self> {
+        let record = records.get(index)?;
+        // A printed report repeats its whole header on each page; data repeat single values.
+        let is_repeated = |&(column, cell): &(usize, &str)| {
+            let mut others = records.iter().filter(|other| other.cells != record.cells);
+            others.any(|other| other.cells.get(column).is_some_and(|it| it == cell))
+        };
+        let exact = || {
+            record
+                .values()
+                .filter(|(_, cell)| judge(cell) == Some(Likeness::Exact))
+        };
+        let names = record.values().count();
+        let has_number = record.values().any(|(_, cell)| is_number(cell));
+        let is_header = match exact().filter(|value| !is_repeated(value)).count() {
+            0 => {
+                let mut above = records.iter().take(index);
+                !has_number
+                    && !record.values().any(|value| is_repeated(&value))
+                    && above.all(|title| title.values().count() < names)
+                    && heads(record, records.get(index.saturating_add(1))?, judge)
+            }
+            1 => !has_number,
+            _ => true,
+        };
+        is_header.then(|| Self {
+            index,
+            exact: exact().count(),
+            names,
+        })
+    }
+}
+
+/// Whether a row is more than a title, and has a known word above a cell that has none.
+fn heads(record: &Record, next: &Record, judge: Judge<'_>) -> bool {
+    let is_title = record.values().count() == 1 && next.values().count() > 1;
+    let mut pairs = record.cells.iter().zip(&next.cells);
+    !is_title && pairs.any(|(name, value)| judge(name).is_some() && judge(value).is_none())
+}
+
+/// A year may be the name of a column.
+fn is_number(cell: &str) -> bool {
+    cell.parse::<u64>()
+        .is_ok_and(|number| !(1990..2100).contains(&number))
 }
 
 /// Normalises a column's name: `precinct_id`, `Precinct ID` and `PRECINCT-ID` are the same column.
 pub(super) fn normal(name: &str) -> String {
     name.to_lowercase().replace([' ', '-'], "_")
-}
-
-/// The records of a text whose lines end in LF, each with the line in which it begins.
-pub(super) fn records(
-    text: &str,
-    separator: u8,
-) -> impl Iterator<Item = Result<(u64, Vec<String>), csv::Error>> {
-    let reader = csv::ReaderBuilder::new()
-        .has_headers(false)
-        .flexible(true)
-        .delimiter(separator)
-        .from_reader(text.as_bytes());
-    reader.into_records().map(move |record| {
-        let record = record?;
-        let (line, byte) = record
-            .position()
-            .map_or((1, 0), |place| (place.line(), place.byte()));
-        // The reader skips empty lines before a record, but reports the position before them.
-        let before = usize::try_from(byte).unwrap_or(usize::MAX);
-        let rest = text.as_bytes().iter().skip(before);
-        let empty = rest.take_while(|byte| **byte == b'\n').count();
-        let line = line.saturating_add(u64::try_from(empty).unwrap_or(u64::MAX));
-        Ok((line, record.iter().map(cell).collect()))
-    })
-}
-
-/// The value of a cell, without the spaces around it and without `="…"`, which keeps a spreadsheet from
-/// turning a text such as `02` into a number.
-fn cell(text: &str) -> String {
-    let text = text::name(text);
-    let kept = text
-        .strip_prefix("=\"")
-        .and_then(|text| text.strip_suffix('"'));
-    kept.map(str::to_owned).unwrap_or(text)
 }

@@ -7,6 +7,8 @@
 
 mod counts;
 mod spreadsheets;
+mod votes;
+mod workbooks;
 
 use std::fs;
 use std::path::Path;
@@ -123,6 +125,8 @@ fn wrong(error: ReleaseError) -> Wrong {
         ReleaseError::Unreadable { .. }
         | ReleaseError::NotText { .. }
         | ReleaseError::NoSnapshot { .. }
+        | ReleaseError::Workbook { .. }
+        | ReleaseError::Offices { .. }
         | ReleaseError::NotMade { .. } => None,
     };
     field.unwrap()

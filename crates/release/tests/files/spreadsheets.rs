@@ -145,7 +145,7 @@ fn a_wrong_cell_is_named_at_the_line_that_an_editor_shows() {
 }
 
 #[test]
-fn a_workbook_is_called_one() {
+fn read_refuses_a_damaged_workbook() {
     let dir = folder("counties.csv", "Adair", "Adair");
     let file = dir.path().join("snapshots/02_second.csv");
     fs::write(&file, b"PK\x03\x04\x14\0\x06\0").unwrap();

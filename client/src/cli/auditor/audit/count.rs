@@ -4,7 +4,7 @@ use std::path::Path;
 
 use caucus::{Basis, Finding, Results, Severity, Standing, UnitId, findings};
 use client_core::disk::folder_of;
-use release::{Equivalents, NightCount, State, is_counted};
+use release::{Equivalents, NightCount, State, has_votes, is_counted};
 use serde_json::{Value, json};
 
 use super::super::results::{contest_totals, percent};
@@ -15,13 +15,13 @@ use crate::cli::shared::{
 /// Whether a file is one state of a simple count.
 pub(super) fn is_state(file: &Path) -> bool {
     let name = file.file_name().unwrap_or_default().to_string_lossy();
-    name.starts_with("votes-") && is_counted(folder_of(file))
+    name.starts_with("votes-") && is_counted(folder_of(file)) || has_votes(file)
 }
 
 /// Checks every sheet of a state against the sums of its form.
-pub(super) fn run(file: &Path, all: bool, output: Output) -> Outcome {
-    let counted =
-        NightCount::read(folder_of(file)).or_fail(Exit::Usage, "the count cannot be read")?;
+pub(super) fn run(file: &Path, office: Option<&str>, all: bool, output: Output) -> Outcome {
+    let counted = NightCount::of_file(folder_of(file), file, office)
+        .or_fail(Exit::Usage, "the count cannot be read")?;
     let name = file.file_stem().unwrap_or_default().to_string_lossy();
     let state = counted.states.iter().find(|state| state.name == name);
     let state = state.ok_or_else(|| {
@@ -30,6 +30,9 @@ pub(super) fn run(file: &Path, all: bool, output: Output) -> Outcome {
     })?;
     for other in &counted.others {
         warn(&format!("{other} belongs to another vote and was skipped"));
+    }
+    for warning in &state.warnings {
+        warn(warning);
     }
     let audited = CountAudit::of(&counted, state)?;
     output.result("tally.audit-count/v1", &audited.report(all), || {
@@ -108,6 +111,7 @@ impl<'c> CountAudit<'c> {
             "any_error": self.errors(),
             "findings": self.counts().into_iter().collect::<Value>(),
             "votes": rows.collect::<Value>(),
+            "warnings": Some(&self.state.warnings).filter(|warnings| !warnings.is_empty()),
             "units_by_finding": all.then(|| found.collect::<Value>()),
         }))
     }

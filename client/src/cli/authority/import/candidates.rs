@@ -3,7 +3,8 @@
 use std::path::Path;
 
 use ceremony::import::heading;
-use release::Table;
+use release::{Likeness, Table};
+use text::NotText;
 
 use super::questions;
 use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, files};
@@ -29,14 +30,26 @@ pub(super) fn names(output: Output, given: &[String], file: Option<&Path>) -> Ou
 
 /// Reads the column of candidates if the file has one with a known name; otherwise every line is a candidate.
 fn read(file: &Path) -> Outcome<Vec<String>> {
-    let text = files::read_text(file)?;
     let is_heading = |cell: &str| heading(cell.trim_matches('"')).is_some();
-    let mut head = text.lines().take(LOOKED_THROUGH);
-    if !head.any(|line| line.split([',', ';', '\t']).any(is_heading)) {
-        return Ok(text.lines().map(str::to_owned).collect());
+    let text = text::decode(&files::read(file)?);
+    if text != Err(NotText::Workbook) {
+        let text = text.or_unreadable(file)?;
+        let mut head = text.lines().take(LOOKED_THROUGH);
+        if !head.any(|line| line.split([',', ';', '\t']).any(is_heading)) {
+            return Ok(text.lines().map(str::to_owned).collect());
+        }
     }
-    let table = Table::read_any(file, is_heading)
-        .or_fail(Exit::Usage, "the list of candidates cannot be read")?;
+    let table = Table::read_any(file, None, |cell| {
+        is_heading(cell).then_some(Likeness::Exact)
+    })
+    .or_fail(Exit::Usage, "the list of candidates cannot be read")?;
+    if !table.has_header() && table.header().len() > 1 {
+        return Err(Failure::new(
+            Exit::Usage,
+            "no column looks like the names of the candidates",
+        )
+        .now("write `Candidate` above them"));
+    }
     let columns = table.header().iter().enumerate();
     let column = columns
         .filter_map(|(place, name)| Some((heading(name)?, place)))
@@ -44,7 +57,7 @@ fn read(file: &Path) -> Outcome<Vec<String>> {
     let column = column.map_or(0, |(_, place)| place);
     Ok(table
         .rows()
-        .map(|row| row.cell(column).to_owned())
+        .map(|row| row.unwrapped(row.cell(column)))
         .collect())
 }
 

@@ -1,11 +1,11 @@
 //! What `tally election import` shows and asks before it writes anything.
 
-use caucus::{Roster, Telephone};
+use caucus::{Roster, Rules, Telephone};
 use ceremony::import::{List, Night, SumLine};
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use dialoguer::{Input, Select};
 
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, args};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, args, names};
 
 /// The number of left-out lines that are listed one by one.
 const NAMED: usize = 5;
@@ -45,7 +45,7 @@ pub(super) fn candidates(output: Output) -> Outcome<Vec<String>> {
         let number = names.len().saturating_add(1);
         let name = Input::<String>::new()
             .with_prompt(format!(
-                "Candidate {number} (leave empty if there are no more)"
+                "Candidate {number} on the ballot (leave empty if there are no more)"
             ))
             .allow_empty(true)
             .interact_text()
@@ -56,6 +56,43 @@ pub(super) fn candidates(output: Output) -> Outcome<Vec<String>> {
         names.push(name);
     }
     Ok(names)
+}
+
+/// Reads a title.
+pub(super) fn parse_title(text: &str) -> Result<String, String> {
+    let title =
+        caucus::parse_name(&text::name(text)).ok_or("write 1 to 120 letters on one line")?;
+    names::printed(&title).map_or(Ok(title), Err)
+}
+
+/// Asks for the title, and offers the usual one.
+pub(super) fn title(output: Output, usual: &str) -> Outcome<String> {
+    if !output.can_ask() {
+        return Ok(usual.to_owned());
+    }
+    let title = Input::<String>::new()
+        .with_prompt("Title on pages, cards and guides")
+        .default(usual.to_owned())
+        .validate_with(|typed: &String| parse_title(typed).map(drop))
+        .interact_text()
+        .or_fail(Exit::Interrupted, STOPPED)?;
+    Ok(text::name(&title))
+}
+
+/// Shows the title and the lines that chairs will fill in.
+pub(super) fn sheet(output: Output, rules: &Rules) {
+    let room = rules
+        .form()
+        .room()
+        .iter()
+        .map(|column| column.name.as_str());
+    let groups = rules.groups().iter().map(|group| group.name.as_str());
+    let lines: Vec<&str> = room.chain(groups).collect();
+    output.say(&format!(
+        "the sheet of `{}` has: {}",
+        rules.title(),
+        lines.join("; ")
+    ));
 }
 
 /// Asks for headquarters' telephone number, which cards and the chairs' pages show.
@@ -100,6 +137,12 @@ pub(super) fn summary(output: Output, list: &List, roster: &Roster, night: Night
         output.say(&format!(
             "cards and files show their ids, such as `{}` for {}",
             unit.id, unit.name
+        ));
+    }
+    if list.splits > 0 {
+        output.say(&format!(
+            "lines left out as further parts of split precincts: {}",
+            list.splits
         ));
     }
     if !list.sums.is_empty() {

@@ -1,5 +1,6 @@
 //! The files that an import writes, and the commands to run next.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use caucus::{Roster, Rules};
@@ -16,7 +17,7 @@ pub(crate) struct ImportResult {
     pub(crate) rules: Rules,
 }
 
-const ROSTER: &str = "roster.txt";
+pub(super) const ROSTER: &str = "roster.txt";
 const RULES: &str = "rules.txt";
 const STAFF: &str = "staff.csv";
 
@@ -26,51 +27,34 @@ impl ImportResult {
         for (name, text) in [
             (ROSTER, self.roster.to_string()),
             (RULES, self.rules.to_string()),
-            (STAFF, staff(self.roster.unit_count())),
+            (STAFF, staff(self.list.precincts.len())),
         ] {
             files::write_new(&folder.join(name), text.as_bytes())?;
         }
         Ok(())
     }
 
-    /// Prints the files that were written, and the commands from there to a first receipt.
-    pub(super) fn tell(&self, output: Output, folder: &Path) -> Outcome {
+    /// Prints the files that were written, and the commands to run next.
+    pub(super) fn tell(&self, output: Output, list: &Path, folder: &Path) -> Outcome {
         let groups = self.rules.groups().iter().map(|group| group.id.as_str());
         let left_out = self.list.sums.iter().map(|sum| sum.line);
+        let precincts = self.roster.units().filter(|unit| !unit.id.is_canary());
+        let counties: BTreeSet<&str> = precincts.map(|unit| unit.kind.area()).collect();
         let facts = Facts::default()
             .with("night", self.night.as_str())
-            .with("precincts", self.roster.unit_count())
-            .with("counties", self.roster.counties().count())
+            .with("precincts", self.list.precincts.len())
+            .with("counties", counties.len())
             .with("groups", groups.collect::<Vec<_>>())
             .with_any("lines_left_out", left_out.collect::<Vec<_>>())
             .with("roster", folder.join(ROSTER))
             .with("rules", folder.join(RULES))
             .with("staff", folder.join(STAFF));
         output.facts("tally.election-import/v1", "", &facts)?;
-        let night = folder.join("night");
-        let path = |name: &str| shell::path(folder.join(name));
-        let of_night = |name: &str| shell::path(night.join(name));
-        let first = self.roster.units().next();
-        let chair = first.map(|unit| format!("chairs/{}.key", unit.id));
+        let list = shell::path(list);
         output.say(&format!(
-            "next, for a rehearsal on this machine:\n  \
-             tally election new --development {} --roster {} --rules {}\n  \
-             for node in {}/n?; do tally-node --config \"$node/node.toml\" > \"$node/log\" & done\n  \
-             . {} && tally cluster init --key {}\n  \
-             tally submit --key {}\n\
-             after you have filled in the names in {}:\n  \
-             tally headquarters cards {} --key {} --out {}",
-            shell::path(&night),
-            path(ROSTER),
-            path(RULES),
-            of_night("nodes"),
-            of_night("tally.env"),
-            of_night("keys/admin/admin-1.key"),
-            of_night(&chair.unwrap_or_default()),
-            path(STAFF),
-            path(STAFF),
-            of_night("keys/registrar/registrar-1.key"),
-            path("cards.pdf"),
+            "next (both commands take the options of this one):\n  \
+             to rehearse on this machine:  tally rehearse {list}\n  \
+             to prepare the real night:    tally election setup {list}"
         ));
         Ok(Exit::Done)
     }

@@ -31,7 +31,7 @@ impl ListedPerson {
 pub(super) fn people(path: &Path) -> Outcome<Vec<ListedPerson>> {
     let table = Table::read(path, &["name", "role"])
         .or_fail(Exit::Usage, "the list of people cannot be read")
-        .now("save it as CSV with the columns `name` and `role`; `tally election import` writes one to fill in")
+        .now("give a workbook or a CSV file with the columns `name` and `role`; `tally election import` writes one to fill in")
         .map_err(|failure| ExpectedFileKind::People.or_other(path, failure))?;
     let mut people = Vec::new();
     for row in table.rows() {
@@ -51,16 +51,16 @@ pub(super) fn people(path: &Path) -> Outcome<Vec<ListedPerson>> {
                 .filter(|it| (1..=LAST_NUMBER).contains(it));
             parsed.ok_or_else(|| wrong(line, &format!("`{number}` is not a valid card number")))
         });
-        let name = row.text("name");
+        let name = row.unwrapped(row.text("name"));
         if name.is_empty() {
             return Err(wrong(line, "this person has no name"));
         }
-        if let Some(fault) = names::printed(name) {
+        if let Some(fault) = names::printed(&name) {
             return Err(wrong(line, &fault));
         }
         people.push(ListedPerson {
             line,
-            name: name.to_owned(),
+            name,
             role,
             number: number.transpose()?,
         });

@@ -1,0 +1,127 @@
+//! The options for the title and the lines of the sheet, and their defaults.
+
+use ceremony::import::{Ballot, Night, is_write_ins};
+use clap::{Args, ValueEnum};
+
+use super::questions;
+use crate::cli::shared::{Exit, Failure, Outcome, Output, warn};
+
+/// What an import chooses where no option decides.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Defaults {
+    /// Nothing beyond the options, so that a script keeps getting the same files.
+    Released,
+    /// What a real night needs.
+    Recommended,
+}
+
+impl Defaults {
+    /// The value of a pair of flags such as `--canary` and `--no-canary`.
+    fn choose(self, on: bool, off: bool) -> bool {
+        on || !off && self == Self::Recommended
+    }
+}
+
+#[derive(Debug, Default, PartialEq, Eq, Args)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
+pub(super) struct BallotOptions {
+    /// The title on pages, cards and guides. The command asks if it is missing.
+    #[arg(long, value_name = "TEXT", value_parser = questions::parse_title)]
+    title: Option<String>,
+    /// The order of the candidates on sheets and phones.
+    #[arg(long, value_name = "ORDER")]
+    order: Option<Order>,
+    /// Add a line for blank or rejected ballots.
+    #[arg(long, overrides_with = "no_blank_ballots")]
+    blank_ballots: bool,
+    /// Add no line for blank or rejected ballots.
+    #[arg(long)]
+    no_blank_ballots: bool,
+    /// Add a line for write-ins, which never lead.
+    #[arg(long, overrides_with = "no_write_ins")]
+    write_ins: bool,
+    /// Add no line for write-ins.
+    #[arg(long)]
+    no_write_ins: bool,
+    /// Add the test line for which `tally canary` reports.
+    #[arg(long, overrides_with = "no_canary")]
+    canary: bool,
+    /// Add no test line.
+    #[arg(long)]
+    no_canary: bool,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum Order {
+    Given,
+    Surname,
+}
+
+impl BallotOptions {
+    pub(super) fn has_canary(&self, defaults: Defaults) -> bool {
+        defaults.choose(self.canary, self.no_canary)
+    }
+
+    /// Refuses options that this kind of night cannot follow.
+    pub(super) fn check(&self, night: Night) -> Outcome<()> {
+        let (why, now) = if night.awards() && (self.blank_ballots || self.write_ins) {
+            (
+                "has no ballots",
+                "leave out --blank-ballots and --write-ins",
+            )
+        } else if night == Night::Observers && self.no_blank_ballots {
+            (
+                "always counts rejected ballots",
+                "leave out --no-blank-ballots",
+            )
+        } else {
+            return Ok(());
+        };
+        let what = format!("a night of the kind `{}` {why}", night.as_str());
+        Err(Failure::new(Exit::Usage, what).now(now))
+    }
+
+    /// The ballot. `dialogue` is where a missing title is asked for.
+    pub(super) fn ballot(
+        &self,
+        night: Night,
+        candidates: &[String],
+        defaults: Defaults,
+        dialogue: Option<Output>,
+    ) -> Outcome<Ballot> {
+        let title = match (&self.title, defaults, dialogue) {
+            (Some(_), ..) | (None, Defaults::Released, _) => self.title.clone(),
+            (None, Defaults::Recommended, Some(output)) => {
+                Some(questions::title(output, usual_title(night))?)
+            }
+            (None, Defaults::Recommended, None) => Some(usual_title(night).to_owned()),
+        };
+        let write_ins = defaults.choose(self.write_ins, self.no_write_ins || night.awards());
+        if !write_ins
+            && !night.awards()
+            && let Some(name) = candidates.iter().find(|name| is_write_ins(name))
+        {
+            warn(&format!(
+                "`{name}` counts as one candidate, who can lead; give --write-ins if it stands for many names"
+            ));
+        }
+        Ok(Ballot {
+            title,
+            blank: defaults.choose(self.blank_ballots, self.no_blank_ballots),
+            write_ins,
+            keeps_order: defaults.choose(
+                self.order == Some(Order::Given),
+                self.order == Some(Order::Surname),
+            ),
+        })
+    }
+}
+
+const fn usual_title(night: Night) -> &'static str {
+    match night {
+        Night::Vote => "Straw poll",
+        Night::EarlyVote => "Party vote",
+        Night::Observers => "Parallel vote tabulation",
+        Night::Nevada2020 | Night::Iowa2020 => "Precinct caucuses",
+    }
+}

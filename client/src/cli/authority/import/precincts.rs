@@ -1,0 +1,144 @@
+//! Reads the list of precincts as a roster, and has a person confirm its columns.
+
+use std::path::{Path, PathBuf};
+
+use caucus::Roster;
+use ceremony::import::{self, Choice, ColumnKind, Columns, List, Night, Problem};
+use clap::Args;
+use release::Table;
+
+use super::questions;
+use super::written::ROSTER;
+use crate::cli::shared::guessed_columns::{GuessedColumns, known_columns, read_list, unusable};
+use crate::cli::shared::wrong_file::{self, ExpectedFileKind};
+use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, names, warn};
+
+/// How many precincts or lines a message names.
+const NAMED: usize = 8;
+
+#[derive(Debug, Default, PartialEq, Eq, Args)]
+pub(super) struct PrecinctOptions {
+    /// The column with the value WHAT.
+    #[arg(long = "column", value_name = "WHAT=HEADER", value_parser = Choice::parse)]
+    columns: Vec<Choice>,
+    /// The sheet of a workbook [default: the one with such columns].
+    #[arg(long, value_name = "NAME")]
+    sheet: Option<String>,
+    /// The roster or the folder of an earlier import. Its precincts keep their ids.
+    #[arg(long, value_name = "PATH")]
+    keep_ids: Option<PathBuf>,
+}
+
+impl PrecinctOptions {
+    pub(super) fn read(
+        &self,
+        file: &Path,
+        night: Night,
+        yes: bool,
+        output: Output,
+    ) -> Outcome<(List, Roster)> {
+        // Without this check a roster would pass for a list with one column.
+        ExpectedFileKind::Precincts.check(file)?;
+        let earlier = self.keep_ids.as_deref().map(earlier_roster).transpose()?;
+        let table = read_list(
+            file,
+            self.sheet.as_deref(),
+            ("precincts", ColumnKind::OF_PRECINCTS),
+            &self.columns,
+        )?;
+        let columns = self.columns(&table, night)?;
+        let guess = GuessedColumns::of(&table, &columns, night.columns());
+        if yes || output.can_ask() {
+            guess.show(output);
+        }
+        let list = import::list(&table, &columns, night, names::printed)
+            .map_err(|problems| wrong_lines(file, &problems))?;
+        let roster =
+            import::roster(&list.precincts, night, earlier.as_ref()).map_err(|problems| {
+                if problems.len() > NAMED && columns.repeats_too_often(&table) {
+                    wrong_key(&table, &columns, &problems)
+                } else {
+                    wrong_lines(file, &problems)
+                }
+            })?;
+        // Checks the names as `tally election new` will.
+        names::roster(&roster.to_string())
+            .or_fail(Exit::Usage, "cannot make a roster from this list")?;
+        questions::summary(output, &list, &roster, night);
+        if let Some(earlier) = &earlier {
+            warn_of_missing(earlier, &roster, "no longer in the list");
+            warn_of_missing(&roster, earlier, "new in the list");
+        } else if let Some(cause) = import::unusable_code(&list.precincts) {
+            warn(&format!(
+                "the codes alone are not used as ids ({cause}); if this list corrects an earlier one, give --keep-ids with \
+                 that import's folder"
+            ));
+        }
+        if !yes {
+            guess.confirm(output)?;
+        }
+        Ok((list, roster))
+    }
+
+    fn columns(&self, table: &Table, night: Night) -> Outcome<Columns> {
+        let wrong = |what: &str, now: &str| {
+            Failure::new(Exit::Usage, what)
+                .why(known_columns(table))
+                .now(format!(
+                    "{now}; `tally election import --help` lists every WHAT"
+                ))
+        };
+        let columns = Columns::guess(table, night, &self.columns)
+            .map_err(|what| wrong(&what, "correct --column WHAT=HEADER or leave it out"))?;
+        match columns.missing(night) {
+            Some(what) => Err(wrong(
+                what,
+                "add the column to the list, or name it with --column WHAT=HEADER",
+            )),
+            None => Ok(columns),
+        }
+    }
+}
+
+fn earlier_roster(path: &Path) -> Outcome<Roster> {
+    if path.is_dir() {
+        wrong_file::roster(&path.join(ROSTER))
+    } else {
+        wrong_file::roster(path)
+    }
+}
+
+/// Names the precincts of `roster` that `other` lacks.
+fn warn_of_missing(roster: &Roster, other: &Roster, what: &str) {
+    let missing = || {
+        roster
+            .units()
+            .filter(|unit| !unit.id.is_canary() && other.unit(&unit.id).is_none())
+    };
+    let named: Vec<String> = missing()
+        .take(NAMED)
+        .map(|unit| format!("{} (`{}`)", unit.name, unit.id))
+        .collect();
+    match missing().count() {
+        0 => {}
+        1..=NAMED => warn(&format!("{what}: {}", named.join(", "))),
+        all => warn(&format!(
+            "{what}: {all} precincts, such as {}",
+            named.join(", ")
+        )),
+    }
+}
+
+fn wrong_lines(file: &Path, problems: &[Problem]) -> Failure {
+    unusable(file, problems, "nothing was written").now(
+        "correct the list and run the command again; if a column was guessed wrongly, name the right one with --column",
+    )
+}
+
+fn wrong_key(table: &Table, columns: &Columns, problems: &[Problem]) -> Failure {
+    let (key, repeats) = (columns.key(), columns.repeats(table));
+    Failure::new(Exit::Usage, format!("{repeats} lines repeat the county and {key} of another line; nothing was written"))
+        .why_each(problems.first())
+        .why(known_columns(table))
+        .now("name the columns that tell precincts apart, such as --column county=Town --column id=Ward+Precinct")
+}

@@ -1,0 +1,230 @@
+//! Tests `tally election import` with lists as parties and states keep them.
+
+#![expect(
+    clippy::unwrap_used,
+    reason = "a test fails by panicking, even in its helper functions"
+)]
+
+use std::fs;
+use std::io::{BufRead as _, BufReader, Write as _};
+use std::process::{Command, Stdio};
+
+use caucus::Roster;
+use tempfile::TempDir;
+
+const VOTE: &str = "--night vote --candidate Ash --candidate Elm";
+
+struct Folder(TempDir);
+
+impl Folder {
+    fn new() -> Self {
+        Self(tempfile::tempdir().unwrap())
+    }
+
+    /// Returns the command's messages, as an error if it refuses its input.
+    fn tally(&self, arguments: &str) -> Result<String, String> {
+        let output = Command::new(env!("CARGO_BIN_EXE_tally"))
+            .args(arguments.split_whitespace())
+            .current_dir(&self.0)
+            .output()
+            .unwrap();
+        let said = String::from_utf8(output.stderr).unwrap();
+        assert!(matches!(output.status.code(), Some(0 | 2)), "{said}");
+        if output.status.success() {
+            Ok(said)
+        } else {
+            Err(said)
+        }
+    }
+
+    fn import(&self, list: impl AsRef<[u8]>, out: &str, options: &str) -> Result<String, String> {
+        fs::write(self.0.path().join("list"), list).unwrap();
+        self.tally(&format!("election import list --yes --out {out} {options}"))
+    }
+
+    fn text(&self, file: &str) -> String {
+        fs::read_to_string(self.0.path().join(file)).unwrap()
+    }
+
+    /// Each unit as `county/id/name`.
+    fn units(&self, out: &str) -> String {
+        let roster = Roster::parse(&self.text(&format!("{out}/roster.txt"))).unwrap();
+        let units = roster
+            .units()
+            .map(|it| format!("{}/{}/{}", it.kind.area(), it.id, it.name));
+        units.collect::<Vec<_>>().join(", ")
+    }
+}
+
+#[test]
+fn import_reads_or_refuses_each_list() {
+    let mut wrong = Vec::new();
+    for case in include_str!("lists.txt").split("\n\n").skip(1) {
+        let (head, rest) = case.trim_end().split_once('\n').unwrap();
+        let (list, expected) = rest.rsplit_once('\n').unwrap();
+        let options = head.split_once(':').unwrap_or_default().1;
+        let folder = Folder::new();
+        let read = folder
+            .import(list, "out", &format!("{VOTE} {options}"))
+            .map(|_| folder.units("out"));
+        match (read, expected.split_once(' ').unwrap()) {
+            (Ok(units), ("=", expected)) if units == expected => {}
+            (Err(said), ("!", words)) if said.contains(words) => {}
+            (Ok(other) | Err(other), _) => wrong.push(format!("{head}\n{other}")),
+        }
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
+}
+
+#[test]
+fn import_reads_precincts_and_candidates_from_one_workbook() {
+    let book = include_bytes!("../../crates/release/tests/files/workbooks/party.xlsx");
+    let (folder, options) = (Folder::new(), "--night vote --candidates list");
+    folder.import(book, "out", options).unwrap();
+    assert_eq!(
+        folder.units("out"),
+        "alder/alder-101/Alder 101, alder/alder-pena-blanca/Peña Blanca"
+    );
+    assert!(
+        folder
+            .text("out/rules.txt")
+            .ends_with("ballots\ngroup park Jo Park\ngroup ruiz Ana Ruiz\n")
+    );
+    let said = folder
+        .import(book, "other", &format!("{options} --sheet Damaged"))
+        .unwrap_err();
+    assert!(said.contains("line 2: `2026-03-02` is a date"), "{said}");
+}
+
+#[test]
+fn import_keeps_the_ids_of_an_earlier_list_or_warns() {
+    let folder = Folder::new();
+    let list = |rows: &str| format!("County,No.,Precinct\n{}", rows.replace(' ', "\n"));
+    let said = folder
+        .import(list("A,1,North A,2,Suoth B,3,Lake"), "first", VOTE)
+        .unwrap();
+    assert!(!said.contains("warning"), "{said}");
+    let grown = "C,1,Mill A,1,North A,2,South B,3,Lake";
+    let said = folder.import(list(grown), "unkept", VOTE).unwrap();
+    assert!(said.contains("--keep-ids"), "{said}");
+    for (out, rows, expected, warning) in [
+        (
+            "grown",
+            grown,
+            "a/1/North, a/2/South, b/3/Lake, c/c-1/Mill",
+            "new in the list: Mill",
+        ),
+        (
+            "renumbered",
+            "A,1,East A,2,North A,3,Suoth B,4,Lake",
+            "a/1/North, a/2/Suoth, b/3/Lake, a/a-1/East",
+            "new in the list: East",
+        ),
+        (
+            "moved",
+            "B,1,North C,3,Mill A,4,West",
+            "b/1/North, a/4/West, c/c-3/Mill",
+            "no longer in the list: Suoth (`2`), Lake",
+        ),
+    ] {
+        let said = folder
+            .import(list(rows), out, &format!("{VOTE} --keep-ids first"))
+            .unwrap();
+        assert_eq!(folder.units(out), expected);
+        assert!(said.contains(warning), "{said}");
+    }
+}
+
+#[test]
+fn import_adds_what_the_options_choose() {
+    let (folder, list) = (Folder::new(), "Precinct,Delegates\nNorth,4\n");
+    let names = "--candidate Write-in --candidate Young --candidate Ash";
+    let all = format!("{names} --title Poll --canary --blank-ballots --write-ins --order given");
+    folder
+        .import(list, "vote", &format!("--night early-vote {all}"))
+        .unwrap();
+    let rules = "\
+precinct-tally/rules/v1
+title Poll
+room ballots Ballots cast
+room rejected Blank or rejected ballots
+column early Early votes
+column hall Votes in the room
+result early + hall
+must early + hall + rejected = ballots
+group 01-young Young
+group 02-ash Ash
+group write-ins Write-in
+";
+    assert_eq!(folder.text("vote/rules.txt"), rules);
+    let said = folder
+        .import(list, "plain", &format!("--night vote {names}"))
+        .unwrap();
+    assert!(said.contains("give --write-ins"), "{said}");
+    let said = folder
+        .import(list, "caucus", &format!("--night nevada-2020 {all}"))
+        .unwrap_err();
+    assert!(said.contains("has no ballots"), "{said}");
+    folder
+        .import(
+            list,
+            "caucus",
+            "--night nevada-2020 --candidate Ash --canary",
+        )
+        .unwrap();
+    for out in ["vote", "caucus"] {
+        assert_eq!(
+            folder.units(out),
+            "canary/canary/Test line, all/north/North"
+        );
+        let files = format!("--roster {out}/roster.txt --rules {out}/rules.txt");
+        folder
+            .tally(&format!("election new --development {out}/night {files}"))
+            .unwrap();
+    }
+}
+
+/// `script` of util-linux provides the terminal.
+#[test]
+#[cfg(target_os = "linux")]
+fn import_dialogue_waits_for_enter_and_recommends_a_whole_sheet() {
+    let folder = Folder::new();
+    fs::write(folder.0.path().join("list"), "Precinct\nNorth\n").unwrap();
+    let command = "\"$PROGRAM\" election import list --night vote --telephone 555-0100";
+    let mut terminal = Command::new("timeout")
+        .args(["120", "script", "-qec", command, "/dev/null"])
+        .env("PROGRAM", env!("CARGO_BIN_EXE_tally"))
+        .current_dir(&folder.0)
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .spawn()
+        .unwrap();
+    let mut keys = terminal.stdin.take().unwrap();
+    let mut screen = BufReader::new(terminal.stdout.take().unwrap());
+    screen.skip_until(b'?').unwrap();
+    keys.write_all(b"y\rYoung\rAsh\r\rOur poll\r").unwrap();
+    let shown = std::io::read_to_string(screen).unwrap();
+    assert!(terminal.wait().unwrap().success(), "{shown}");
+    let sheet = "`Our poll` has: Ballots cast; Blank or rejected ballots; Young; Ash; Write-ins";
+    assert!(shown.contains(sheet), "{shown}");
+    assert!(folder.units("caucus").contains("canary"));
+}
+
+#[test]
+fn headquarters_chairs_refuses_a_list_without_people() {
+    let folder = Folder::new();
+    folder
+        .tally("election new --development night --units 2")
+        .unwrap();
+    for rows in ["", "P-0001,,\n"] {
+        fs::write(
+            folder.0.path().join("list"),
+            format!("Precinct,Chair,Phone\n{rows}"),
+        )
+        .unwrap();
+        let command =
+            "headquarters chairs list --key none --bundle night/bundle --time-zone UTC --yes";
+        let said = folder.tally(command).unwrap_err();
+        assert!(said.contains("has no people"), "{said}");
+    }
+}

@@ -1,0 +1,123 @@
+//! Recognises what spreadsheets make of codes and names: dates, powers of ten and error values.
+
+const MONTHS: [&str; 16] = [
+    "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec", "Ene",
+    "Abr", "Ago", "Dic",
+];
+
+const RETYPE: &str = "set the column's format to Text, and type the codes again";
+
+/// What has happened to a name or code, and the remedy. `None` if it looks sound.
+pub(super) fn damage(cell: &str) -> Option<String> {
+    if is_date(cell) {
+        Some(format!(
+            "`{cell}` is a date that a spreadsheet made of a code such as 3-2; {RETYPE}"
+        ))
+    } else if is_power_of_ten(cell) {
+        Some(format!(
+            "`{cell}` is a code that a spreadsheet has rounded to a power of ten; {RETYPE}"
+        ))
+    } else if is_error(cell) {
+        Some(format!(
+            "`{cell}` is a spreadsheet's error value; correct the formula, or type the value"
+        ))
+    } else {
+        None
+    }
+}
+
+/// `3-2`, `1-2-14`, `1/2/3` and `MAR-01` are real codes of precincts.
+fn is_date(cell: &str) -> bool {
+    let within = |text: &str, least, most| {
+        text.parse::<u16>()
+            .is_ok_and(|it| (least..=most).contains(&it))
+    };
+    let is_day = |text: &str| text.len() <= 2 && within(text, 1, 31);
+    let is_year = |text: &str| within(text, 1900, 2099);
+    let is_month = |text: &str| {
+        MONTHS
+            .iter()
+            .any(|month| *month == text || month.to_lowercase() == text)
+    };
+    let without_time = cell
+        .split_once([' ', 'T'])
+        .filter(|(_, time)| time.contains(':'));
+    let date = without_time.map_or(cell, |(date, _)| date);
+    match *date
+        .split(['-', '/', '.'])
+        .map(str::trim)
+        .collect::<Vec<_>>()
+    {
+        [day, month] | [day, month, _] if is_month(month) => is_day(day),
+        [month, year] => MONTHS.contains(&month) && year.len() == 2 && within(year, 0, 99),
+        [year, month, day] if is_year(year) => is_day(month) && is_day(day),
+        [one, other, year] => {
+            // A spreadsheet adds the current year.
+            let is_short_year = date.contains('/')
+                && within(year, 24, 40)
+                && (within(one, 1, 12) || within(other, 1, 12));
+            is_day(one) && is_day(other) && (is_year(year) || is_short_year)
+        }
+        _ => false,
+    }
+}
+
+/// `1E2` may be ward 1, east 2.
+fn is_power_of_ten(cell: &str) -> bool {
+    let is_number = |text: &str| {
+        !text.is_empty()
+            && text
+                .chars()
+                .all(|it| it.is_ascii_digit() || ".,".contains(it))
+    };
+    cell.split_once(['E', 'e'])
+        .is_some_and(|(number, exponent)| {
+            let has_decimals = number.contains(['.', ',']);
+            is_number(number)
+                && is_number(exponent.trim_start_matches(['+', '-']))
+                && (has_decimals || exponent.starts_with('+'))
+        })
+}
+
+/// `#12` and `#A` are names.
+fn is_error(cell: &str) -> bool {
+    matches!(cell, "#N/A" | "#N/D" | "#NV" | "NaN")
+        || cell.starts_with('#') && cell.ends_with(['!', '?']) && !cell.contains(' ')
+        || cell.starts_with("###")
+        || cell.starts_with("Err:")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::damage;
+
+    #[test]
+    fn damage_names_the_cause() {
+        for (cells, cause) in [
+            (
+                "3-Feb|03-feb|3-Feb-26|03. Feb|Jan-50|3/2/2026|03/02/26",
+                "date",
+            ),
+            ("2026-03-02|02.03.2026|2026-03-02 00:00:00", "date"),
+            ("1.9169E+11|1,00E+02|1E+11|1.9e11", "power of ten"),
+            (
+                "#N/A|#REF!|#DIV/0!|#NAME?|#¡VALOR!|Err:502|####",
+                "error value",
+            ),
+        ] {
+            for cell in cells.split('|') {
+                assert!(
+                    damage(cell).is_some_and(|why| why.contains(cause)),
+                    "{cell}"
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn damage_passes_real_codes() {
+        for cell in "3-2|1-2-14|1/2/3|22/23/24|MAR-01|May 1|1E2|1E-2|#12|2.1|Nan".split('|') {
+            assert_eq!(damage(cell), None);
+        }
+    }
+}

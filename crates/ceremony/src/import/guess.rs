@@ -1,0 +1,208 @@
+//! Guesses the columns that a person has not chosen: first by their names, then by their values. Last, it revises a
+//! guess under which precincts cannot be told apart.
+
+use release::Table;
+
+use super::column_kind::ColumnKind::{self, County, Id, Name, Phone};
+use super::columns::{Choice, Columns};
+use super::night::Night;
+use super::profile::Profile;
+
+impl Columns {
+    /// The columns that a person chose, and the likeliest ones for the rest. The error says what is wrong
+    /// with a choice.
+    pub fn guess(table: &Table, night: Night, chosen: &[Choice]) -> Result<Self, String> {
+        let useless = chosen
+            .iter()
+            .find(|choice| !night.columns().contains(&choice.kind));
+        if let Some(choice) = useless {
+            let (night, kind) = (night.as_str(), choice.kind);
+            return Err(format!(
+                "a night of the kind `{night}` has no use for `{kind}`"
+            ));
+        }
+        Self::among(night.columns(), table, chosen)
+    }
+
+    /// The same for a list with columns of these kinds.
+    pub fn among(kinds: &[ColumnKind], table: &Table, chosen: &[Choice]) -> Result<Self, String> {
+        let is_open = |kind: &ColumnKind| chosen.iter().all(|choice| choice.kind != *kind);
+        let mut guess = Guess {
+            table,
+            profiles: &Profile::all(table),
+            open: kinds.iter().copied().filter(is_open).collect(),
+            columns: Self::chosen(table, chosen)?,
+        };
+        guess.by_names();
+        guess.by_values();
+        // A list of chairs may have several rows for a precinct, so its repeats prove less.
+        guess.tell_apart(!kinds.contains(&Phone));
+        Ok(guess.columns)
+    }
+}
+
+struct Guess<'a> {
+    table: &'a Table,
+    profiles: &'a [Profile<'a>],
+    /// The kinds that no person has chosen.
+    open: Vec<ColumnKind>,
+    columns: Columns,
+}
+
+impl<'a> Guess<'a> {
+    fn by_names(&mut self) {
+        let mut fits = Vec::new();
+        for kind in &self.open {
+            let all = self.profiles.iter();
+            fits.extend(all.filter_map(|column| Some((column.fit(*kind)?, column.place, *kind))));
+        }
+        fits.sort_unstable();
+        for (_, place, kind) in fits {
+            if self.of(kind).is_none() && !self.columns.uses(place) {
+                self.columns.set(kind, vec![place]);
+            }
+        }
+    }
+
+    fn by_values(&mut self) {
+        // Without a header the first row may be one with unknown names, so a person must look at it.
+        if self.of(self.columns.key()).is_none() && self.table.has_header() {
+            self.take(Name, |column| column.has_names() && column.is_building());
+            self.take(Name, Profile::has_precincts);
+        }
+        if self.of(Phone).is_none() {
+            self.take(Phone, Profile::has_phones);
+        }
+        let last = self.columns.place(Name).max(self.columns.place(Id));
+        let is_before = |column: &Profile<'_>| Some(column.place) < last;
+        // A town after the precinct is part of its address.
+        let is_postal =
+            |county: &Profile<'_>| county.says("city town ciudad") && !is_before(county);
+        if self.of(County).is_none_or(is_postal) {
+            self.take(County, |column| {
+                let is_vague = column.says_only("name nombre district co cty");
+                column.fit(County).is_some()
+                    && column.says("county locality jurisdiction")
+                    && column.has_names()
+                    || column.has_counties()
+                    || is_vague && is_before(column) && column.has_names() && column.has_blocks()
+            });
+        }
+    }
+
+    /// Takes the first revision that leaves no repeats, or else the one that leaves a few for people to correct.
+    fn tell_apart(&mut self, has_one_row_each: bool) {
+        let repeats = self.columns.repeats(self.table);
+        if repeats == 0 {
+            return;
+        }
+        // Several wards may meet in one building.
+        let ward = self
+            .unused()
+            .find(|it| it.is_area() && it.fit(Name).is_some() && it.has_names());
+        let mut revisions =
+            Vec::from_iter(ward.and_then(|ward| self.revised(Name, vec![ward.place])));
+        revisions.extend(self.with_areas());
+        revisions.extend(self.without_id());
+        if has_one_row_each && self.columns.repeats_too_often(self.table) {
+            revisions.extend(self.with_other_columns());
+        }
+        let counted = revisions
+            .into_iter()
+            .map(|columns| (columns.repeats(self.table), columns));
+        if let Some((left, columns)) = counted.min_by_key(|(left, _)| *left)
+            && (left.saturating_mul(2) < repeats || !has_one_row_each && left < repeats)
+        {
+            self.columns = columns;
+        }
+    }
+
+    /// The precinct with one or two areas in front, such as its town and ward.
+    fn with_areas(&self) -> Vec<Columns> {
+        let kind = self.columns.key();
+        let Some(own) = self.columns.place(kind) else {
+            return Vec::new();
+        };
+        let areas = self
+            .unused()
+            .filter(|it| it.is_area() && (it.place < own || it.says("ward")));
+        // `Ward` passes for the name if the precinct has only a number.
+        let ward = self.of(Name).filter(|name| kind == Id && name.is_area());
+        let areas: Vec<usize> = areas
+            .take(MOST_TRIED)
+            .chain(ward)
+            .map(|area| area.place)
+            .collect();
+        let mut keys: Vec<Vec<usize>> = areas.iter().map(|area| vec![*area, own]).collect();
+        for outer in &areas {
+            let inner = areas.iter().filter(|inner| *inner > outer);
+            keys.extend(inner.map(|inner| vec![*outer, *inner, own]));
+        }
+        keys.into_iter()
+            .filter_map(|places| self.revised(kind, places))
+            .collect()
+    }
+
+    /// A column `Code` that changes only with the county has the county's code.
+    fn without_id(&self) -> Option<Columns> {
+        let (id, county) = (self.of(Id)?, self.of(County)?);
+        let counties = self.revised(Id, vec![county.place])?;
+        let is_of_county = !id.says("precinct pct")
+            && counties.repeats(self.table) == self.columns.repeats(self.table);
+        self.revised(Id, Vec::new())
+            .filter(|_| is_of_county && self.of(Name).is_some())
+    }
+
+    /// Other counties, other ids or none, and other names.
+    fn with_other_columns(&self) -> Vec<Columns> {
+        let counties = self
+            .unused()
+            .filter(|it| self.of(County).is_none() && it.has_blocks());
+        let counties = counties.map(|column| (County, vec![column.place]));
+        let no_id = self.of(Name).map(|_| (Id, Vec::new()));
+        let own = self
+            .unused()
+            .filter(|it| it.fit(Id).is_some() || it.says("precinct pct") && it.fit(Name).is_some());
+        let own = own.filter(|column| !column.says("split")).map(|column| {
+            let kind = if column.fit(Id).is_none() && column.has_names() {
+                Name
+            } else {
+                Id
+            };
+            (kind, vec![column.place])
+        });
+        let changes = counties
+            .take(MOST_TRIED)
+            .chain(own.take(MOST_TRIED))
+            .chain(no_id);
+        changes
+            .filter_map(|(kind, places)| self.revised(kind, places))
+            .collect()
+    }
+
+    fn revised(&self, kind: ColumnKind, places: Vec<usize>) -> Option<Columns> {
+        let mut columns = self.columns.clone();
+        columns.set(kind, places);
+        self.open.contains(&kind).then_some(columns)
+    }
+
+    fn take(&mut self, kind: ColumnKind, fits: impl Fn(&Profile<'a>) -> bool) {
+        let column = self.unused().find(|column| fits(column));
+        if let Some(columns) = column.and_then(|column| self.revised(kind, vec![column.place])) {
+            self.columns = columns;
+        }
+    }
+
+    fn of(&self, kind: ColumnKind) -> Option<&'a Profile<'a>> {
+        self.profiles.get(self.columns.place(kind)?)
+    }
+
+    fn unused(&self) -> impl Iterator<Item = &'a Profile<'a>> {
+        self.profiles
+            .iter()
+            .filter(|column| !self.columns.uses(column.place))
+    }
+}
+
+/// How many columns are tried for one purpose. Each try reads the whole list.
+const MOST_TRIED: usize = 4;

@@ -1,0 +1,127 @@
+//! Finds the precinct of a roster that a row of a list is about.
+
+use std::collections::BTreeMap;
+
+use caucus::{Kind, Roster, Unit, UnitId};
+use text::words;
+
+use super::ids::{candidates, county_words};
+use super::precinct::Precinct;
+
+/// Finds the precincts of an election by any name that a list may use.
+pub(super) struct Places<'a> {
+    roster: &'a Roster,
+    /// By their ids in lower case.
+    ids: BTreeMap<String, &'a Unit>,
+    names: BTreeMap<Vec<String>, Vec<&'a Unit>>,
+}
+
+impl<'a> Places<'a> {
+    pub(super) fn of(roster: &'a Roster) -> Self {
+        let mut names: BTreeMap<Vec<String>, Vec<&Unit>> = BTreeMap::new();
+        for unit in roster.units() {
+            names.entry(words(&unit.name)).or_default().push(unit);
+        }
+        let ids = roster
+            .units()
+            .map(|unit| (unit.id.as_str().to_lowercase(), unit));
+        Self {
+            roster,
+            ids: ids.collect(),
+            names,
+        }
+    }
+
+    /// The units whose id this row may have been given, the likeliest first.
+    pub(super) fn by_id(&self, precinct: &Precinct) -> Vec<&'a Unit> {
+        let ids = candidates(precinct).map(|id| id.as_str().to_lowercase());
+        ids.filter_map(|id| self.ids.get(&id).copied()).collect()
+    }
+
+    /// The units of the row's county with its name. A roster may have the county before the name and the code after it.
+    pub(super) fn by_name(&self, precinct: &Precinct) -> Vec<&'a Unit> {
+        let Precinct {
+            name, code, county, ..
+        } = precinct;
+        let name = if name.is_empty() { code } else { name };
+        let is_number = !name.contains(char::is_alphabetic);
+        let full = if is_number {
+            format!("{county} {name}")
+        } else {
+            name.clone()
+        };
+        let called = |name: &str| -> Vec<&'a Unit> {
+            let units = self.names.get(&words(name)).into_iter().flatten().copied();
+            units.filter(|unit| self.is_in(unit, county)).collect()
+        };
+        let mut with_code = called(&format!("{full} {code}"));
+        with_code.retain(|unit| unit.name.ends_with(&format!("({code})")));
+        [with_code, called(name), called(&full)]
+            .into_iter()
+            .find(|units| !units.is_empty())
+            .unwrap_or_default()
+    }
+
+    pub(super) fn find(&self, precinct: &Precinct) -> Result<UnitId, String> {
+        let by_id = self.by_id(precinct);
+        let agreeing = by_id
+            .iter()
+            .find(|unit| self.check_agreement(unit, precinct).is_ok());
+        if let Some(unit) = agreeing.or_else(|| by_id.first()) {
+            return self
+                .check_agreement(unit, precinct)
+                .map(|()| unit.id.clone());
+        }
+        let called = if precinct.name.is_empty() {
+            &precinct.code
+        } else {
+            &precinct.name
+        };
+        match self.by_name(precinct).as_slice() {
+            [unit] => Ok(unit.id.clone()),
+            [] => Err(format!(
+                "the election has no precinct `{called}`; write its name or id as on its cards"
+            )),
+            [..] => Err(format!(
+                "the election has several precincts `{called}`; add a column with the county, or with the ids"
+            )),
+        }
+    }
+
+    /// Refuses a row whose id, name and county belong to different precincts, as with a column that only counts rows.
+    fn check_agreement(&self, unit: &Unit, precinct: &Precinct) -> Result<(), String> {
+        let (listed, own) = (words(&precinct.name), words(&unit.name));
+        let within = |few: &[String], all: &[String]| few.iter().all(|word| all.contains(word));
+        let is_short_form =
+            !self.names.contains_key(&listed) && (within(&listed, &own) || within(&own, &listed));
+        let is_id = precinct.name.eq_ignore_ascii_case(unit.id.as_str());
+        let is_named = || self.by_name(precinct).contains(&unit);
+        if (listed == own || is_id || is_short_form || is_named())
+            && self.is_in(unit, &precinct.county)
+        {
+            return Ok(());
+        }
+        Err(format!(
+            "the election's precinct `{}` is `{}`, but this line has another name or county; if the column of ids \
+             only counts rows, leave it out with `--column id=`",
+            unit.id, unit.name
+        ))
+    }
+
+    pub(super) fn is_in(&self, unit: &Unit, county: &str) -> bool {
+        let area = unit.kind.area();
+        let name = match &unit.kind {
+            Kind::Precinct { county, .. } => self.roster.county(county),
+            // A satellite is in no county of the roster.
+            Kind::Satellite { .. } => return true,
+        };
+        county.is_empty()
+            || area.eq_ignore_ascii_case(county)
+            || name.is_some_and(|own| {
+                let whole = own.name.split(" (district ").next().unwrap_or_default();
+                [whole, &own.name]
+                    .map(county_words)
+                    .contains(&county_words(county))
+            })
+    }
+}

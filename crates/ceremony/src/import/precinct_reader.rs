@@ -1,0 +1,58 @@
+//! Reads which precinct a row is about, in the same way for lists of precincts and of chairs.
+
+use release::{Row, Table};
+
+use super::column_kind::ColumnKind::{self, County, District, Id, Name};
+use super::columns::{Columns, join};
+use super::damage::damage;
+use super::precinct::Precinct;
+
+const NAMING: [ColumnKind; 4] = [Name, Id, County, District];
+
+pub(super) struct PrecinctReader<'a> {
+    columns: &'a Columns,
+    /// The places of columns whose codes were saved as decimals, such as `101.0`. Next to `101.1` that is a real code.
+    decimals: Vec<usize>,
+}
+
+impl<'a> PrecinctReader<'a> {
+    pub(super) fn new(table: &Table, columns: &'a Columns) -> Self {
+        let has_no_fraction = |place: &usize| {
+            let mut numbers = table.rows().filter_map(|row| decimal(row.cell(*place)));
+            numbers.all(|(_, fraction)| matches!(fraction, "0" | "00"))
+        };
+        let places = NAMING.iter().flat_map(|kind| columns.places(*kind));
+        let decimals = places.copied().filter(has_no_fraction).collect();
+        Self { columns, decimals }
+    }
+
+    /// The precinct without its numbers.
+    pub(super) fn read(&self, row: Row<'_>) -> Precinct {
+        let part = |place: &usize| match decimal(row.cell(*place)) {
+            Some((whole, _)) if self.decimals.contains(place) => whole.to_owned(),
+            Some(_) | None => row.unwrapped(row.cell(*place)),
+        };
+        let [name, code, county, district] =
+            NAMING.map(|kind| join(self.columns.places(kind).iter().map(part)));
+        Precinct {
+            line: row.line(),
+            name,
+            code,
+            county,
+            district,
+            ..Precinct::default()
+        }
+    }
+
+    /// What a spreadsheet has done to one of the cells that name the precinct.
+    pub(super) fn damage(&self, row: Row<'_>) -> Option<String> {
+        let mut places = NAMING.iter().flat_map(|kind| self.columns.places(*kind));
+        places.find_map(|place| damage(row.cell(*place)))
+    }
+}
+
+fn decimal(cell: &str) -> Option<(&str, &str)> {
+    let is_digits = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
+    cell.split_once(['.', ','])
+        .filter(|(whole, fraction)| is_digits(whole) && is_digits(fraction))
+}

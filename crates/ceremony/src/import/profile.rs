@@ -1,0 +1,156 @@
+//! What the name and the values of one column say about its meaning.
+
+use std::collections::BTreeSet;
+
+use release::{Likeness, Table};
+
+use super::column_kind::{ColumnKind, header_words};
+use super::phone;
+
+/// Fewer rows can all differ by chance.
+const TELLING_ROWS: usize = 5;
+
+/// A header with one of these words is about a precinct's building or people, and names no precinct or county.
+const DETAILS: &str =
+    "address street zip hours status type phone email chair captain direccion telefono";
+
+/// Areas that may number their precincts anew.
+const AREAS: &str =
+    "ward wd town city township municipality jurisdiction district village distrito seccion zona";
+
+/// One column.
+pub(super) struct Profile<'a> {
+    pub(super) place: usize,
+    header: Vec<String>,
+    /// Its cells that are not empty.
+    values: Vec<&'a str>,
+    distinct: usize,
+    rows: usize,
+}
+
+impl<'a> Profile<'a> {
+    pub(super) fn all(table: &'a Table) -> Vec<Self> {
+        let profile = |(place, name): (usize, &String)| {
+            let cells = table.rows().map(|row| row.cell(place));
+            let values: Vec<&str> = cells.filter(|cell| !cell.is_empty()).collect();
+            Self {
+                place,
+                header: header_words(name),
+                distinct: values.iter().collect::<BTreeSet<_>>().len(),
+                values,
+                rows: table.rows().count(),
+            }
+        };
+        table.header().iter().enumerate().map(profile).collect()
+    }
+
+    /// How well its name fits a kind: the smaller, the better. `None` if the name or the values rule it out.
+    pub(super) fn fit(&self, kind: ColumnKind) -> Option<usize> {
+        let is_exact = kind.likeness(&self.header)? == Likeness::Exact;
+        let can_name =
+            (is_exact || !self.says(DETAILS)) && (self.rows == 0 || !self.values.is_empty());
+        let is_possible = match kind {
+            ColumnKind::Name | ColumnKind::Id => can_name,
+            // A party may hold one caucus in each county.
+            ColumnKind::County if is_exact && self.says("county parish condado") => can_name,
+            ColumnKind::County => {
+                can_name
+                    && !self.is_nearly_unique()
+                    && (is_exact || !self.says("precinct location"))
+            }
+            // `Active` may hold `yes`, and `State` may hold `IA`.
+            ColumnKind::Voters | ColumnKind::Convention | ColumnKind::StateDelegates => {
+                let is_text = |value: &&str| {
+                    value.chars().all(char::is_alphabetic) || !is_exact && has_word(value)
+                };
+                self.values.is_empty() || !self.values.iter().all(is_text)
+            }
+            ColumnKind::Delegates
+            | ColumnKind::District
+            | ColumnKind::Chair
+            | ColumnKind::Surname
+            | ColumnKind::Phone
+            | ColumnKind::Ends => true,
+        };
+        kind.fit(&self.header).filter(|_| is_possible)
+    }
+
+    /// Whether its name has one of these words.
+    pub(super) fn says(&self, words: &str) -> bool {
+        words
+            .split(' ')
+            .any(|word| self.header.iter().any(|own| own == word))
+    }
+
+    /// Whether its name has no other words than these.
+    pub(super) fn says_only(&self, words: &str) -> bool {
+        self.header
+            .iter()
+            .all(|own| words.split(' ').any(|word| own == word))
+    }
+
+    pub(super) fn is_building(&self) -> bool {
+        self.says("place location site")
+            && self.says_only("poll polling voting caucus place location site name")
+    }
+
+    pub(super) fn is_area(&self) -> bool {
+        self.says(AREAS) && !self.says("code id")
+    }
+
+    /// Whether its values come in blocks of several rows, as the counties of a sorted list do.
+    pub(super) fn has_blocks(&self) -> bool {
+        let blocks = self.values.chunk_by(|one, next| one == next).count();
+        self.mostly(|_| true)
+            && blocks == self.distinct
+            && (2..=self.rows.div_ceil(2)).contains(&blocks)
+    }
+
+    pub(super) fn has_names(&self) -> bool {
+        self.mostly(has_word)
+    }
+
+    pub(super) fn has_counties(&self) -> bool {
+        self.mostly(|value| {
+            let value = value.to_lowercase();
+            value.ends_with(" county") || value.ends_with(" parish")
+        })
+    }
+
+    pub(super) fn has_precincts(&self) -> bool {
+        self.mostly(|value| {
+            text::words(value)
+                .iter()
+                .any(|word| matches!(word.as_str(), "precinct" | "pct" | "recinto"))
+        })
+    }
+
+    /// Dates, postal codes and the ids of voters have fewer digits, or no separators.
+    pub(super) fn has_phones(&self) -> bool {
+        !self.says("fax")
+            && self.mostly(|value| {
+                value.chars().filter(char::is_ascii_digit).count() >= 10
+                    && value.contains(['-', '(', '+'])
+                    && !value.contains(':')
+                    && phone::numbers(value).is_ok()
+            })
+    }
+
+    fn is_nearly_unique(&self) -> bool {
+        self.rows >= TELLING_ROWS && self.is_most(self.distinct)
+    }
+
+    fn mostly(&self, holds: impl Fn(&str) -> bool) -> bool {
+        self.is_most(self.values.iter().filter(|value| holds(value)).count())
+    }
+
+    /// More than four rows in five.
+    const fn is_most(&self, rows: usize) -> bool {
+        rows.saturating_mul(5) > self.rows.saturating_mul(4)
+    }
+}
+
+/// Whether a value is more than a code such as `12B`.
+pub(super) fn has_word(value: &str) -> bool {
+    value.chars().filter(|sign| sign.is_alphabetic()).count() >= 3
+}

@@ -1,0 +1,47 @@
+//! Finds the files of a count in a folder, and pairs votes with turnout by their names.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+
+use crate::error::ReleaseError;
+use crate::series::paths_in;
+use crate::table::is_table;
+
+/// The tables whose names begin with `prefix`, in the order of their days.
+pub(super) fn files(folder: &Path, prefix: &str) -> Result<Vec<PathBuf>, ReleaseError> {
+    let mut found = BTreeSet::new();
+    for path in paths_in(folder)? {
+        let name = name_of(&path);
+        if name.starts_with(prefix) && is_table(&path) {
+            found.insert((day_of(&name), path));
+        }
+    }
+    Ok(found.into_iter().map(|(_, path)| path).collect())
+}
+
+pub(super) fn name_of(file: &Path) -> String {
+    let name = file.file_stem().unwrap_or_default();
+    name.to_string_lossy().into_owned()
+}
+
+/// The day, and perhaps the time, in the name of a state: `20191020-1940`.
+fn day_of(name: &str) -> String {
+    let parts = name.split('-');
+    let digits = parts.filter(|part| part.len() >= 4 && part.bytes().all(|it| it.is_ascii_digit()));
+    digits.collect::<Vec<_>>().join("-")
+}
+
+/// The turnout of the same state. Failing that, the only one of the same day whose name does not contradict:
+/// `votes-first-20200222` has `turnout-20200222`, but `votes-final` does not have `turnout-early`.
+pub(super) fn turnout_of<'a>(votes: &str, turnouts: &'a [PathBuf]) -> Option<&'a PathBuf> {
+    let state =
+        |name: &str| -> BTreeSet<String> { name.split('-').skip(1).map(str::to_owned).collect() };
+    let own = Some(state(votes)).filter(|_| votes.starts_with("votes-"))?;
+    let same = turnouts.iter().find(|file| state(&name_of(file)) == own);
+    let mut alike = turnouts.iter().filter(|file| {
+        let name = name_of(file);
+        let other = state(&name);
+        day_of(&name) == day_of(votes) && (other.is_subset(&own) || own.is_subset(&other))
+    });
+    same.or_else(|| alike.next().filter(|_| alike.next().is_none()))
+}

@@ -1,0 +1,119 @@
+//! Removes the rows of a count that add up other rows. If they stayed, votes would be counted twice.
+
+use std::collections::BTreeMap;
+
+use text::words;
+
+use super::votes::{ListedPrecinct, VotesFile, warning};
+use crate::sum_label::is_sum_label;
+use crate::table::Row;
+
+/// Rows about the whole precinct that public files list among the candidates.
+const NO_CANDIDATES: [&str; 4] = [
+    "ballots-cast",
+    "total-ballots",
+    "total-ballots-cast",
+    "registered-voters",
+];
+
+/// With fewer votes, or fewer precincts in the area, a precinct can equal all others by chance.
+const TELLING_VOTES: u64 = 100;
+const TELLING_PRECINCTS: usize = 4;
+
+/// Removes sums by their labels, then by their figures, and adds warnings that name the lines.
+pub(super) fn remove(file: &mut VotesFile<'_>) {
+    let (mut removed, mut doubtful) = (Vec::new(), Vec::new());
+    // A count by county may call each county's only row `Total`.
+    let is_by_county = file.precincts.iter().all(|it| is_labelled(it.row));
+    for precinct in &mut file.precincts {
+        let is_of_all =
+            precinct.county.is_empty() || is_sum_label(&words(&precinct.county), |_| true);
+        let is_sum = is_labelled(precinct.row) && (is_of_all || !is_by_county);
+        let sums = precinct.votes.extract_if(.., |candidate, _| {
+            is_sum
+                || NO_CANDIDATES.contains(&candidate.as_str())
+                || is_sum_label(&words(candidate), |_| false)
+        });
+        removed.extend(sums.map(|(_, (row, _))| row.line()));
+    }
+    file.precincts.retain(|precinct| !precinct.votes.is_empty());
+    for county in file
+        .precincts
+        .chunk_by_mut(|one, next| one.county == next.county)
+    {
+        clear_sum(county, &mut removed, &mut doubtful);
+    }
+    file.precincts.retain(|precinct| !precinct.votes.is_empty());
+    clear_sum(&mut file.precincts, &mut removed, &mut doubtful);
+    file.precincts.retain(|precinct| !precinct.votes.is_empty());
+    doubtful.dedup();
+    file.warnings
+        .extend(warning(&file.name, removed, "left out as totals"));
+    let what = "counted as a precinct, but its votes equal those of the others together; delete its rows if they are totals";
+    file.warnings.extend(warning(&file.name, doubtful, what));
+}
+
+/// Whether county, id or name call a row a sum.
+pub(super) fn is_labelled(row: Row<'_>) -> bool {
+    let county = words(row.text("county"));
+    let is_label = |field| {
+        is_sum_label(&words(row.text(field)), |word| {
+            county.iter().any(|own| own == word)
+        })
+    };
+    ["county", "precinct_id", "precinct"]
+        .into_iter()
+        .any(is_label)
+}
+
+/// Empties the precinct that has half of each candidate's votes in an area, unless that may be chance.
+fn clear_sum(area: &mut [ListedPrecinct<'_>], removed: &mut Vec<u64>, doubtful: &mut Vec<u64>) {
+    let mut totals: BTreeMap<String, u64> = BTreeMap::new();
+    for (candidate, (_, votes)) in area.iter().flat_map(|precinct| &precinct.votes) {
+        let total = totals.entry(candidate.clone()).or_default();
+        *total = total.saturating_add(*votes);
+    }
+    totals.retain(|_, total| *total > 0);
+    let size = area
+        .iter()
+        .filter(|it| it.votes.values().any(|(_, votes)| *votes > 0))
+        .count();
+    let is_half = |precinct: &&mut ListedPrecinct<'_>| {
+        let doubled = |candidate| precinct.votes.get(candidate)?.1.checked_mul(2);
+        size > 1
+            && totals
+                .iter()
+                .all(|(candidate, total)| doubled(candidate) == Some(*total))
+    };
+    let Some(sum) = area
+        .iter_mut()
+        .filter(is_half)
+        .max_by_key(|it| is_named_as_area(it))
+    else {
+        return;
+    };
+    let votes = sum
+        .votes
+        .values()
+        .map(|(_, votes)| *votes)
+        .fold(0, u64::saturating_add);
+    if is_named_as_area(sum)
+        || votes >= TELLING_VOTES && size >= TELLING_PRECINCTS && totals.len() > 1
+    {
+        removed.extend(
+            std::mem::take(&mut sum.votes)
+                .values()
+                .map(|(row, _)| row.line()),
+        );
+    } else if size > 2 {
+        doubtful.push(sum.row.line());
+    }
+}
+
+fn is_named_as_area(precinct: &ListedPrecinct<'_>) -> bool {
+    let name = precinct.name.as_str();
+    matches!(
+        name,
+        "" | "all" | "all-precincts" | "countywide" | "statewide"
+    ) || name.ends_with("-county")
+}

@@ -1,0 +1,127 @@
+//! Matches the rows of a file of turnout with the precincts of a file of votes. A row goes to exactly one precinct, or
+//! is named in a warning.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use super::files::name_of;
+use super::sums::is_labelled;
+use super::votes::{ListedPrecinct, Turnout, VotesFile, key, warning};
+use crate::error::{ReleaseError, Wrong};
+use crate::table::{Row, Table};
+
+/// Gives the precincts their turnout.
+pub(super) fn add(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), ReleaseError> {
+    let (table, name) = (Table::read(file, &["county"])?, name_of(file));
+    let index = Index::of(&votes.precincts);
+    let (mut unmatched, mut sums) = (Vec::new(), Vec::new());
+    for row in table.rows() {
+        match index
+            .find(row, &votes.precincts)
+            .and_then(|place| votes.precincts.get_mut(place))
+        {
+            Some(precinct) if precinct.turnout.is_some() => {
+                return Err(row.wrong("", Wrong::Twice(precinct.row.text("precinct").to_owned())));
+            }
+            Some(precinct) => precinct.turnout = Some(turnout(row)?),
+            None if is_labelled(row) => sums.push(row.line()),
+            None => unmatched.push(row.line()),
+        }
+    }
+    let unchecked = votes
+        .precincts
+        .iter()
+        .filter(|it| it.turnout.and_then(|turnout| turnout.attended).is_none());
+    let unchecked = unchecked.map(|precinct| precinct.row.line()).collect();
+    let no_match = format!(
+        "not used, because no single precinct of `{}` has this county, id and name",
+        votes.name
+    );
+    let no_turnout = format!(
+        "not checked against turnout, because `{name}` has no `attended` or `voters` for the precinct"
+    );
+    votes.warnings.extend(table.warnings());
+    votes
+        .warnings
+        .extend(warning(&name, sums, "left out as totals"));
+    votes.warnings.extend(warning(&name, unmatched, &no_match));
+    votes
+        .warnings
+        .extend(warning(&votes.name, unchecked, &no_turnout));
+    Ok(())
+}
+
+fn turnout(row: Row<'_>) -> Result<Turnout, ReleaseError> {
+    let number = |field: &str| match row.text(field) {
+        "" => Ok(None),
+        _ => row.count(field).map(Some),
+    };
+    Ok(Turnout {
+        registered: number("registered")?,
+        attended: number("attended")?.or(number("voters")?),
+        rejected: number("rejected")?,
+    })
+}
+
+/// What a row says about its precinct, apart from the county.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Reference {
+    /// Without leading zeros, which spreadsheets drop.
+    Id(String),
+    Name(String),
+    /// Nothing, which is enough in a count by county.
+    WholeCounty,
+}
+
+impl Reference {
+    fn id(id: &str) -> Self {
+        Self::Id(id.trim_start_matches('0').to_lowercase())
+    }
+}
+
+/// The places of the precincts in their file, by county and reference. The empty county has all of them.
+struct Index {
+    places: BTreeMap<(String, Reference), Vec<usize>>,
+    has_ids: bool,
+}
+
+impl Index {
+    fn of(precincts: &[ListedPrecinct<'_>]) -> Self {
+        let mut places: BTreeMap<_, Vec<usize>> = BTreeMap::new();
+        for (place, precinct) in precincts.iter().enumerate() {
+            for county in [precinct.county.as_str(), ""] {
+                let name = Reference::Name(precinct.name.clone());
+                for reference in [Reference::id(precinct.id()), name, Reference::WholeCounty] {
+                    places
+                        .entry((county.to_owned(), reference))
+                        .or_default()
+                        .push(place);
+                }
+            }
+        }
+        let has_ids = precincts.iter().any(|precinct| !precinct.id().is_empty());
+        Self { places, has_ids }
+    }
+
+    fn find(&self, row: Row<'_>, precincts: &[ListedPrecinct<'_>]) -> Option<usize> {
+        let (id, name) = (row.text("precinct_id"), key(row.text("precinct")));
+        let having = |reference| self.places.get(&(key(row.text("county")), reference));
+        let named = having(Reference::Name(name.clone()));
+        let places = match (id, name.as_str()) {
+            ("", "") => having(Reference::WholeCounty),
+            _ if id.is_empty() || !self.has_ids => named,
+            _ => having(Reference::id(id)),
+        }?;
+        let is_exact =
+            |place: &usize| !id.is_empty() && precincts.get(*place).is_some_and(|it| it.id() == id);
+        let mut places = places
+            .iter()
+            .copied()
+            .filter(|place| places.len() == 1 || is_exact(place));
+        let place = places.next().filter(|_| places.next().is_none())?;
+        // The id of one precinct with the name of another one fits neither.
+        named
+            .is_none_or(|named| named.contains(&place))
+            .then_some(place)
+    }
+}

@@ -1,0 +1,145 @@
+//! Groups the rows of a file of votes by precinct.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+
+use text::words;
+
+use super::files::name_of;
+use crate::error::{ReleaseError, Wrong};
+use crate::table::{Row, Table};
+
+/// The required columns.
+pub(super) const VOTES: [&str; 4] = ["county", "precinct", "candidate", "votes"];
+
+/// How many lines a warning names.
+const NAMED: usize = 5;
+
+/// One file of votes.
+pub(super) struct VotesFile<'a> {
+    pub(super) name: String,
+    pub(super) precincts: Vec<ListedPrecinct<'a>>,
+    pub(super) warnings: Vec<String>,
+}
+
+/// The rows of one precinct. County, name and candidates are in the form of [`key`].
+pub(super) struct ListedPrecinct<'a> {
+    /// The first of them.
+    pub(super) row: Row<'a>,
+    pub(super) county: String,
+    pub(super) name: String,
+    pub(super) votes: BTreeMap<String, (Row<'a>, u64)>,
+    pub(super) turnout: Option<Turnout>,
+}
+
+/// A precinct's row in a file of turnout.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Turnout {
+    pub(super) registered: Option<u64>,
+    pub(super) attended: Option<u64>,
+    pub(super) rejected: Option<u64>,
+}
+
+impl<'a> VotesFile<'a> {
+    pub(super) fn read(
+        path: &Path,
+        table: &'a Table,
+        office: Option<&str>,
+    ) -> Result<Self, ReleaseError> {
+        let mut precincts = BTreeMap::new();
+        for row in rows_of_office(path, table, office)? {
+            let (county, name) = (key(row.text("county")), key(row.text("precinct")));
+            let own = match row.text("precinct_id") {
+                "" => name.clone(),
+                id => id.to_owned(),
+            };
+            let precinct =
+                precincts
+                    .entry((county.clone(), own))
+                    .or_insert_with(|| ListedPrecinct {
+                        row,
+                        county,
+                        name,
+                        votes: BTreeMap::new(),
+                        turnout: None,
+                    });
+            let candidate = row.text("candidate");
+            if precinct
+                .votes
+                .insert(key(candidate), (row, row.count("votes")?))
+                .is_some()
+            {
+                return Err(row.wrong("candidate", Wrong::GroupTwice(candidate.to_owned())));
+            }
+        }
+        Ok(Self {
+            name: name_of(path),
+            precincts: precincts.into_values().collect(),
+            warnings: table.warnings().collect(),
+        })
+    }
+
+    /// Whether two counties have a precinct with the same id.
+    pub(super) fn repeats_ids(&self) -> bool {
+        let mut seen = BTreeSet::new();
+        let mut ids = self.precincts.iter().map(ListedPrecinct::id);
+        ids.any(|id| !id.is_empty() && !seen.insert(id))
+    }
+}
+
+impl ListedPrecinct<'_> {
+    /// Empty if the file has no ids.
+    pub(super) fn id(&self) -> &str {
+        self.row.text("precinct_id")
+    }
+}
+
+/// The votes for different offices must not be added.
+fn rows_of_office<'a>(
+    path: &Path,
+    table: &'a Table,
+    chosen: Option<&str>,
+) -> Result<Vec<Row<'a>>, ReleaseError> {
+    let offices: BTreeSet<&str> = table
+        .rows()
+        .map(|row| row.text("office"))
+        .filter(|it| !it.is_empty())
+        .collect();
+    let rows: Vec<Row<'a>> = match chosen.map(key) {
+        _ if offices.is_empty() => return Ok(table.rows().collect()),
+        None if offices.len() == 1 => table.rows().collect(),
+        chosen => table
+            .rows()
+            .filter(|row| Some(key(row.text("office"))) == chosen)
+            .collect(),
+    };
+    if rows.is_empty() {
+        let offices: Vec<String> = offices.iter().map(|office| format!("`{office}`")).collect();
+        return Err(ReleaseError::Offices {
+            path: path.display().to_string(),
+            offices: offices.join(", "),
+        });
+    }
+    Ok(rows)
+}
+
+/// A warning about these lines of a file; `None` if there are none.
+pub(super) fn warning(file: &str, mut lines: Vec<u64>, what: &str) -> Option<String> {
+    lines.sort_unstable();
+    let named: Vec<String> = lines.iter().take(NAMED).map(u64::to_string).collect();
+    let named = named.join(", ");
+    match lines.len() {
+        0 => None,
+        1 => Some(format!("`{file}`, line {named}: {what}")),
+        2..=NAMED => Some(format!("`{file}`, lines {named}: {what}")),
+        all => Some(format!(
+            "`{file}`, lines {named} and {} more: {what}",
+            all.saturating_sub(NAMED)
+        )),
+    }
+}
+
+/// A name in the form in which it is compared.
+pub(super) fn key(name: &str) -> String {
+    words(name).join("-")
+}

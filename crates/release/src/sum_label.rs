@@ -1,0 +1,69 @@
+//! Recognises the labels of rows that add up other rows, in English and Spanish.
+
+/// Words that only a sum has.
+const SUM: [&str; 9] = [
+    "total",
+    "totals",
+    "subtotal",
+    "subtotals",
+    "totales",
+    "subtotales",
+    "sum",
+    "suma",
+    "sums",
+];
+
+/// Words that a sum may have too. Names of counties and numbers are also allowed.
+const BESIDE: [&str; 32] = [
+    "all",
+    "and",
+    "by",
+    "cast",
+    "condado",
+    "county",
+    "counties",
+    "de",
+    "del",
+    "delegates",
+    "estado",
+    "for",
+    "general",
+    "gran",
+    "grand",
+    "in",
+    "municipio",
+    "of",
+    "overall",
+    "precinct",
+    "precincts",
+    "provincia",
+    "recintos",
+    "registered",
+    "state",
+    "statewide",
+    "sub",
+    "the",
+    "todos",
+    "voters",
+    "votes",
+    "votos",
+];
+
+/// Whether these words label a sum: `polk county total` does, `total wine` does not. The words are those of
+/// [`text::words`].
+pub fn is_sum_label(words: &[String], is_county_word: impl Fn(&str) -> bool) -> bool {
+    let is_beside = |word: &str| {
+        BESIDE.contains(&word)
+            || is_county_word(word)
+            || word.bytes().all(|sign| sign.is_ascii_digit())
+    };
+    words.iter().any(is_sum_word)
+        && words
+            .iter()
+            .all(|word| is_sum_word(word) || is_beside(word))
+}
+
+/// Whether only a sum has this word.
+pub fn is_sum_word(word: impl AsRef<str>) -> bool {
+    SUM.contains(&word.as_ref())
+}

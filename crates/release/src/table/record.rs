@@ -1,0 +1,64 @@
+//! The rows of a file before its header is known.
+
+/// One row.
+#[derive(Debug, Clone)]
+pub(super) struct Record {
+    /// Its first line in an editor, or its row in a spreadsheet, from 1.
+    pub(super) line: u64,
+    pub(super) cells: Vec<String>,
+}
+
+impl Record {
+    /// The cells that have a value, with their columns.
+    pub(super) fn values(&self) -> impl Iterator<Item = (usize, &str)> {
+        let cells = self.cells.iter().map(String::as_str).enumerate();
+        cells.filter(|(_, cell)| !cell.is_empty())
+    }
+
+    /// The number of cells up to the last value.
+    pub(super) fn width(&self) -> usize {
+        self.values()
+            .last()
+            .map_or(0, |(column, _)| column.saturating_add(1))
+    }
+
+    /// Whether it is no part of the table. A line such as `sep=;` only tells Excel the separator.
+    pub(super) fn is_blank(&self) -> bool {
+        self.values().all(|(_, cell)| cell.starts_with("sep="))
+    }
+}
+
+/// The records of a text whose lines end in LF, each with the line in which it begins.
+pub(super) fn records(
+    text: &str,
+    separator: u8,
+) -> impl Iterator<Item = Result<Record, csv::Error>> {
+    let reader = csv::ReaderBuilder::new()
+        .has_headers(false)
+        .flexible(true)
+        .delimiter(separator)
+        .from_reader(text.as_bytes());
+    reader.into_records().map(move |record| {
+        let record = record?;
+        let (line, byte) = record
+            .position()
+            .map_or((1, 0), |place| (place.line(), place.byte()));
+        // The reader skips empty lines before a record, but reports the position before them.
+        let before = usize::try_from(byte).unwrap_or(usize::MAX);
+        let rest = text.as_bytes().iter().skip(before);
+        let empty = rest.take_while(|byte| **byte == b'\n').count();
+        let line = line.saturating_add(u64::try_from(empty).unwrap_or(u64::MAX));
+        let cells = record.iter().map(cell).collect();
+        Ok(Record { line, cells })
+    })
+}
+
+/// The value of a cell, without the spaces around it and without `="…"`, which keeps a spreadsheet from
+/// turning a text such as `02` into a number.
+pub(super) fn cell(text: &str) -> String {
+    let text = text::name(text.trim());
+    let kept = text
+        .strip_prefix("=\"")
+        .and_then(|text| text.strip_suffix('"'));
+    kept.map(str::to_owned).unwrap_or(text)
+}

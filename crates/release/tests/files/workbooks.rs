@@ -1,0 +1,109 @@
+//! One workbook in three formats. Its sheets are `Notes`, `Precincts`, `Damaged` and `Candidates`; the .xlsx file also
+//! has a hidden copy of `Precincts`.
+
+use std::io::{Cursor, Write as _};
+
+use release::{Likeness, ReleaseError, Table, WorkbookError};
+use zip::write::{SimpleFileOptions, ZipWriter};
+
+const BOOKS: [&[u8]; 3] = [
+    include_bytes!("workbooks/party.xlsx"),
+    include_bytes!("workbooks/party.xls"),
+    include_bytes!("workbooks/party.ods"),
+];
+
+fn read(bytes: &[u8], sheet: Option<&str>, known: &[&str]) -> Result<Table, ReleaseError> {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(&file, bytes).unwrap();
+    Table::read_any(file.path(), sheet, |cell| {
+        known.contains(&cell).then_some(Likeness::Exact)
+    })
+}
+
+fn refusal(bytes: &[u8], sheet: Option<&str>) -> WorkbookError {
+    let error = read(bytes, sheet, &["Precinct"]).unwrap_err();
+    let source = std::error::Error::source(&error).unwrap();
+    source.downcast_ref::<WorkbookError>().unwrap().clone()
+}
+
+fn rows(table: &Table) -> Vec<String> {
+    let rows = table.rows().map(|row| {
+        let cells = (0..table.header().len()).map(|place| row.unwrapped(row.cell(place)));
+        format!("{}: {}", row.line(), cells.collect::<Vec<_>>().join(","))
+    });
+    rows.collect()
+}
+
+fn archive(name: &str, content: &[u8]) -> Vec<u8> {
+    let mut archive = ZipWriter::new(Cursor::new(Vec::new()));
+    archive
+        .start_file(
+            name,
+            SimpleFileOptions::default().compression_level(Some(1)),
+        )
+        .unwrap();
+    archive.write_all(content).unwrap();
+    archive.finish().unwrap().into_inner()
+}
+
+#[test]
+fn read_any_finds_the_sheet_and_keeps_its_row_numbers() {
+    for book in BOOKS {
+        let table = read(book, None, &["County", "Precinct"]).unwrap();
+        assert_eq!(
+            rows(&table),
+            ["4: ,Alder,Peña Blanca,1204,20:10:00", "5: ,Alder,101,7,"]
+        );
+        let warning = table.warnings().next().unwrap();
+        assert!(
+            warning.ends_with("`Precincts`, and not `Notes`, `Damaged`, `Candidates`"),
+            "{warning}"
+        );
+    }
+}
+
+#[test]
+fn read_any_keeps_dates_and_errors_recognisable() {
+    for book in BOOKS {
+        let table = read(book, Some("damaged"), &["Precinct"]).unwrap();
+        assert_eq!(rows(&table), ["2: 2026-03-02", "3: #N/A"]);
+    }
+}
+
+#[test]
+fn read_any_refuses_equal_sheets_a_missing_one_and_half_a_file() {
+    for book in BOOKS {
+        let both = "`Precincts`, `Damaged`".to_owned();
+        assert_eq!(refusal(book, None), WorkbookError::SeveralSheets(both));
+        assert!(matches!(
+            refusal(book, Some("Polk")),
+            WorkbookError::NoSuchSheet(_)
+        ));
+        assert_eq!(
+            refusal(&book[..book.len() / 2], None),
+            WorkbookError::Damaged
+        );
+    }
+}
+
+#[test]
+fn read_any_refuses_what_unpacks_to_too_much() {
+    let repeated = |rows: u32, text: &str| {
+        let content = format!(
+            "<table:table-row table:number-rows-repeated='{rows}'>\
+             <table:table-cell table:number-columns-repeated='100' office:value-type='string'>{text}"
+        );
+        archive("content.xml", content.as_bytes())
+    };
+    for book in [
+        archive("xl/sharedStrings.xml", &vec![0; 129 << 20]),
+        repeated(60_000, "x"),
+        repeated(1000, &"x".repeat(2000)),
+        repeated(1000, "<text:s text:c='2000'/>"),
+    ] {
+        assert!(matches!(
+            refusal(&book, None),
+            WorkbookError::TooLarge { .. }
+        ));
+    }
+}
