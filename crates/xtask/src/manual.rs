@@ -9,7 +9,7 @@ use anyhow::{Context, ensure};
 
 /// Most words on a page, without blocks of code and generated parts. A page that needs more answers
 /// two questions.
-const LONGEST: [(&str, usize); 26] = [
+const LONGEST: [(&str, usize); 27] = [
     ("docs/api.md", 900),
     ("docs/architecture.md", 1_300),
     ("docs/chairs.md", 500),
@@ -19,6 +19,7 @@ const LONGEST: [(&str, usize); 26] = [
     ("docs/election.md", 1_300),
     ("docs/headquarters.md", 600),
     ("docs/install.md", 700),
+    ("docs/lists.md", 500),
     ("docs/metrics.md", 1_000),
     ("docs/monitoring.md", 350),
     ("docs/node.md", 700),
