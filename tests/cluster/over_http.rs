@@ -65,6 +65,7 @@ async fn a_receipt_is_found_by_hash_and_by_spoken_code() {
     let expected = serde_json::json!({
         "unit": unit.as_str(), "index": held.index().get(), "leaf_hash": hash.to_hex(), "seq": 1,
         "standing": "received", "figures_leaf": held.index().get(), "beside": [],
+        "secretary_entries": [],
     });
     assert_eq!(stands.json(), expected);
     stands.kept("application/json", "no-cache");
