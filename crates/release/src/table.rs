@@ -129,7 +129,7 @@ impl Table {
             line: 1,
             cells: vec![String::new(); rows.iter().map(|row| row.cells.len()).max().unwrap_or(0)],
         });
-        rows.retain(|row| row.cells != header.cells);
+        rows.retain(|row| row.cells != header.cells && !row.is_placeholder());
         let width = rows
             .iter()
             .map(Record::width)

@@ -26,8 +26,8 @@ use crate::cli::shared::{
 LIST is a workbook or a CSV file with a row for each person; a precinct may have several. The list
 for `tally election import` will do, if it has the telephone numbers.
 
-Its columns may have any names: the command guesses their meaning, shows the guess, and
-asks. --column corrects it. Use one of these words for WHAT:
+Its columns may have any names: the command guesses their meaning, shows the guess, and asks.
+--column corrects it. Use one of these words for WHAT:
 
   name      the precinct's name
   id        its id, as on its cards

@@ -146,6 +146,8 @@ impl ColumnKind {
 
     /// How well a header fits: the smaller, the better. `None` if it does not.
     pub(super) fn fit(self, header: &[String]) -> Option<usize> {
+        // One stray cell can give a sheet thousands of columns without a name.
+        header.first()?;
         let [open, closed] = self.names();
         let listed = |names: &'static str| names.split(", ").map(|name| name.split_whitespace());
         // Databases write `PRECINCTNAME`.

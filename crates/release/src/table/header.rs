@@ -48,8 +48,12 @@ impl Header {
     fn at(index: usize, records: &[Record], judge: Judge<'_>) -> Option<Self> {
         let record = records.get(index)?;
         // A printed report repeats its whole header on each page; data repeat single values.
+        let others: Vec<&Record> = records
+            .iter()
+            .filter(|other| other.cells != record.cells)
+            .collect();
         let is_repeated = |&(column, cell): &(usize, &str)| {
-            let mut others = records.iter().filter(|other| other.cells != record.cells);
+            let mut others = others.iter();
             others.any(|other| other.cells.get(column).is_some_and(|it| it == cell))
         };
         let exact = || {
@@ -58,16 +62,17 @@ impl Header {
                 .filter(|(_, cell)| judge(cell) == Some(Likeness::Exact))
         };
         let names = record.values().count();
-        let has_number = record.values().any(|(_, cell)| is_number(cell));
+        let has_data = record
+            .values()
+            .any(|value| is_number(value.1) || is_repeated(&value));
         let is_header = match exact().filter(|value| !is_repeated(value)).count() {
             0 => {
                 let mut above = records.iter().take(index);
-                !has_number
-                    && !record.values().any(|value| is_repeated(&value))
+                !has_data
                     && above.all(|title| title.values().count() < names)
                     && heads(record, records.get(index.saturating_add(1))?, judge)
             }
-            1 => !has_number,
+            1 => !has_data,
             _ => true,
         };
         is_header.then(|| Self {
@@ -81,7 +86,9 @@ impl Header {
 /// Whether a row is more than a title, and has a known word above a cell that has none.
 fn heads(record: &Record, next: &Record, judge: Judge<'_>) -> bool {
     let is_title = record.values().count() == 1 && next.values().count() > 1;
-    let mut pairs = record.cells.iter().zip(&next.cells);
+    let mut pairs = record
+        .values()
+        .filter_map(|(column, name)| Some((name, next.cells.get(column)?)));
     !is_title && pairs.any(|(name, value)| judge(name).is_some() && judge(value).is_none())
 }
 

@@ -22,6 +22,15 @@ impl Record {
             .map_or(0, |(column, _)| column.saturating_add(1))
     }
 
+    /// Whether it has only the names that Excel gives to the columns of a new table: `Column1`, `Column2`.
+    pub(super) fn is_placeholder(&self) -> bool {
+        self.values().all(|(_, cell)| {
+            let cell = cell.to_lowercase();
+            cell.strip_prefix("column")
+                .is_some_and(|number| number.parse::<u16>().is_ok())
+        })
+    }
+
     /// Whether it is no part of the table. A line such as `sep=;` only tells Excel the separator.
     pub(super) fn is_blank(&self) -> bool {
         self.values().all(|(_, cell)| cell.starts_with("sep="))

@@ -16,8 +16,13 @@ fn read(files: &[(&str, &str)], office: Option<&str>) -> Result<(String, String)
     for (name, text) in files {
         std::fs::write(folder.path().join(name), text).unwrap();
     }
-    let count = NightCount::of_file(folder.path(), &folder.path().join(files[0].0), office)?;
-    let sheets = count.states[0].sheets.iter().map(|(unit, sheet)| {
+    let count = NightCount::of_file(
+        folder.path(),
+        &folder.path().join(files.first().unwrap().0),
+        office,
+    )?;
+    let state = count.states.first().unwrap();
+    let sheets = state.sheets.iter().map(|(unit, sheet)| {
         let numbers = count
             .rules
             .cells()
@@ -26,7 +31,7 @@ fn read(files: &[(&str, &str)], office: Option<&str>) -> Result<(String, String)
     });
     Ok((
         sheets.collect::<Vec<_>>().join(" "),
-        count.states[0].warnings.join("\n"),
+        state.warnings.join("\n"),
     ))
 }
 

@@ -87,6 +87,19 @@ fn read_any_refuses_equal_sheets_a_missing_one_and_half_a_file() {
 }
 
 #[test]
+fn read_any_judges_no_empty_cell_of_a_wide_row() {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(&file, format!("a{0}b\nc{0}d\n", ",".repeat(16_000))).unwrap();
+    let judged = std::cell::Cell::new(0);
+    let judge = |_: &str| {
+        judged.set(judged.get() + 1);
+        None
+    };
+    Table::read_any(file.path(), None, judge).unwrap();
+    assert!(judged.get() < 100, "{judged:?}");
+}
+
+#[test]
 fn read_any_refuses_what_unpacks_to_too_much() {
     let repeated = |rows: u32, text: &str| {
         let content = format!(
