@@ -347,6 +347,37 @@ fn the_next_version_says_what_it_changes_and_the_old_authority_signs_it() {
     assert_eq!(stage.open(fingerprint).versions().len(), 2);
 }
 
+#[test]
+fn sign_shows_the_names_and_next_refuses_to_change_them() {
+    let stage = Stage::new();
+    stage.found();
+    let signed = stage.tally(
+        "election sign one/manifest.txt --key authority-2.key --passphrase-file passphrase --yes --out read.note",
+    );
+    let says = signed[0]["says"].to_string();
+    for shown in [
+        "Iowa Democratic caucuses 2020",
+        "telephone   none",
+        "Joe Biden (biden)",
+    ] {
+        assert!(says.contains(shown), "{says}");
+    }
+    for (file, remedy) in [
+        ("roster.txt", "`tally roster` adds"),
+        ("rules.txt", "adds a candidate"),
+    ] {
+        let text = stage.text(file);
+        let named = text.lines().nth(1).unwrap();
+        stage.write(file, &text.replacen(named, &format!("{named} East"), 1));
+        let said = stage.refused("election next --plan election.toml --bundle bundle --out two");
+        assert!(
+            said.contains(remedy) && said.contains("tally election amend"),
+            "{said}"
+        );
+        assert!(!stage.path("two").exists());
+    }
+}
+
 /// The live election has no secrets in common with its rehearsal, and the rehearsal's names are refused.
 #[test]
 fn a_rehearsal_becomes_the_night_with_nothing_secret_of_it() {

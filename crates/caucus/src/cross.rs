@@ -183,6 +183,14 @@ impl Finding {
         (!counted.is_empty()).then(|| Self::new(code, counted, figures.join(", ")))
     }
 
+    /// The sheet has no row for a group that was added to the rules.
+    pub fn missing_group(rules: &Rules, group: &GroupId) -> Self {
+        let columns = rules.form().columns().iter();
+        let cells = columns.map(|column| Cell::of(column.id, group)).collect();
+        let figures = String::from("not in the report, counted as 0");
+        Self::new(FindingCode::MissingGroup, cells, figures)
+    }
+
     /// A rival's figures differ from the head's. See [`differences`].
     pub fn rival_differs(differences: Vec<Difference>) -> Self {
         Self::differs(FindingCode::RivalDiffers, "the rival", differences)

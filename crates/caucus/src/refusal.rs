@@ -236,13 +236,13 @@ refusals! {
     Answered, Unfit, "answered",
         "the dispute was answered before",
         "look at the answer; a new claim is a new dispute";
-    /// An amendment does not fit the roster in force.
+    /// An amendment does not fit the roster or the rules in force.
     BadAmendment {
         /// What does not fit.
         what: String,
     }, Unfit, "bad_amendment",
-        "the roster cannot be changed like this: {what}",
-        "compare the amendment with the roster in force";
+        "the election cannot be changed like this: {what}",
+        "compare the amendment with the roster and the candidates in force";
 }
 
 #[cfg(test)]

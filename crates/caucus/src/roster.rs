@@ -192,6 +192,20 @@ impl Roster {
         }
     }
 
+    /// Returns the name before.
+    pub(crate) fn rename_county(&mut self, id: &CountyId, name: &str) -> Result<String, String> {
+        let county = self.counties.get_mut(id);
+        let county = county.ok_or_else(|| alloc::format!("there is no county `{id}`"))?;
+        Ok(core::mem::replace(&mut county.name, name.into()))
+    }
+
+    /// Returns the name before.
+    pub(crate) fn rename_unit(&mut self, id: &UnitId, name: &str) -> Result<String, String> {
+        let unit = self.units.get_mut(id);
+        let unit = unit.ok_or_else(|| alloc::format!("there is no precinct `{id}`"))?;
+        Ok(core::mem::replace(&mut unit.name, name.into()))
+    }
+
     /// The units, ascending by id.
     pub fn units(&self) -> impl Iterator<Item = &Unit> {
         self.units.values()

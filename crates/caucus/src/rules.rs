@@ -41,6 +41,7 @@
 //! files of this project use. Files without a form have the form of Iowa 2020.
 
 mod award;
+mod edit;
 mod parse;
 
 use alloc::string::String;

@@ -107,6 +107,43 @@ impl<N> Worksheet<N> {
         of_column.get(..to).unwrap_or_default()
     }
 
+    /// The groups of the rules for which it has no cell. The sheet must have no other groups than theirs.
+    pub fn missing_groups<'r>(&self, rules: &'r Rules) -> Vec<&'r GroupId> {
+        let first = rules.form().columns().first();
+        // Nearly every sheet has all rows, and this runs for each report.
+        if first.is_some_and(|column| self.column(column.id).len() == rules.groups().len()) {
+            return Vec::new();
+        }
+        let listed = || {
+            self.cells
+                .iter()
+                .filter_map(|(cell, _)| cell.group.as_ref())
+        };
+        let groups = rules.groups().iter().map(|group| &group.id);
+        groups
+            .filter(|id| listed().all(|other| other != *id))
+            .collect()
+    }
+
+    /// The same sheet with an empty row for each missing group.
+    #[must_use]
+    pub fn completed(self, rules: &Rules) -> Self
+    where
+        N: Default,
+    {
+        let missing = self.missing_groups(rules);
+        if missing.is_empty() {
+            return self;
+        }
+        let is_missing = |cell: &Cell| cell.group.as_ref().is_some_and(|id| missing.contains(&id));
+        self.with(
+            rules
+                .cells()
+                .filter(is_missing)
+                .map(|cell| (cell, N::default())),
+        )
+    }
+
     /// Whether it has exactly the cells of the form.
     pub fn lists_cells_of(&self, rules: &Rules) -> bool {
         let form = rules.form();

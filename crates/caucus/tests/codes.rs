@@ -357,6 +357,10 @@ fn cases(code: FindingCode) -> [Vec<Finding>; 2] {
             one((!cells.is_empty()).then(|| Finding::attest_differs(cells)))
         }),
         // The ledger decides when these findings are raised. Only their texts are tested here.
+        FindingCode::MissingGroup => [
+            vec![Finding::missing_group(rules, &group("yang"))],
+            found(4, 40, SOUND),
+        ],
         FindingCode::KeyDoubted => [vec![Finding::key_doubted("e/P-1/a")], found(4, 40, SOUND)],
         FindingCode::Asked => [vec![Finding::asked("is row 3 a 7?")], found(4, 40, SOUND)],
         FindingCode::HeldByReview => [

@@ -57,7 +57,7 @@ pub(super) fn check_bytes(units: usize, bytes: usize) -> Result<(), Error> {
 }
 
 /// Refuses a contest in which some sheet could not be sent.
-pub(super) fn check_size(rules: &Rules) -> Result<(), Error> {
+pub fn check_size(rules: &Rules) -> Result<(), Error> {
     let columns = rules.form().columns().len();
     let (bytes, lines) = longest_note(rules, columns);
     if is_short((bytes, lines)) {

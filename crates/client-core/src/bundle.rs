@@ -3,7 +3,7 @@
 //! The files of a bundle name each other by hash, so file names and order do not matter when a folder is
 //! read. `write_folder` names manifests `manifest-<version>.note`; if two have the same number, the
 //! second name also has a code. The other files are named for their role in version 1. Files that a later
-//! version adds have its number in the name.
+//! version adds have its number in the name. The receipt of an amendment is `amend-<leaf>.receipt`.
 //!
 //! `receipt::Election::open` verifies the whole chain against the pinned fingerprint.
 
@@ -70,6 +70,7 @@ pub fn write_folder(bundle: &Bundle, folder: &Path) -> io::Result<()> {
         let name = names
             .get(hash)
             .cloned()
+            .or_else(|| Some(amendment_name(Bundle::amendment_in(bytes)?.index())))
             .unwrap_or_else(|| format!("{}.txt", hash.to_hex()));
         std::fs::write(folder.join(name), bytes)?;
     }
@@ -97,6 +98,11 @@ pub fn file_name(place: &str, version: u64) -> String {
         1 => format!("{place}.txt"),
         later => format!("{place}-{later}.txt"),
     }
+}
+
+/// The name for the receipt of the amendment at this leaf.
+pub fn amendment_name(leaf: LeafIndex) -> String {
+    format!("amend-{leaf}.receipt")
 }
 
 /// The files that a manifest names, each with the name of its role.

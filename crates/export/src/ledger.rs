@@ -136,6 +136,7 @@ fn gated(change: &LeafChange, roster: &Roster, leaf: LeafIndex) -> Vec<LoggedCha
         | LeafKind::Enrol
         | LeafKind::Revoke
         | LeafKind::Roster
+        | LeafKind::Amend
         | LeafKind::Close
         | LeafKind::Totals => return Vec::new(),
     };

@@ -15,7 +15,8 @@ use crate::rows::{self, CountKind, Release};
 use crate::stop::Stop;
 use crate::tables::{Fault, Tables};
 use crate::{
-    attest, close, count_again, dispute, keys, manifest, publish, review, roster, side, submit,
+    amend, attest, close, count_again, dispute, keys, manifest, publish, review, roster, side,
+    submit,
 };
 
 /// Applies a command to the state in `tables`.
@@ -100,6 +101,7 @@ pub(crate) fn act<T: Tables>(
         Leaf::Publish(gate) => publish::set(draft, authentic, gate, Release::Released),
         Leaf::Hold(gate) => publish::set(draft, authentic, gate, Release::Withheld),
         Leaf::Roster(change) => roster::amend(draft, authentic, change),
+        Leaf::Amend(amend) => amend::record(draft, authentic, amend),
         // Intake refuses signed totals.
         Leaf::Totals(_) => Err(Refusal::WrongRole.into()),
     }

@@ -8,7 +8,7 @@
 //! Each reason for a review has a code and the last leaf that raised it. A review settles a code for one head, and
 //! only as far as the code was raised before that review.
 
-mod sums;
+pub(crate) mod sums;
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -17,6 +17,7 @@ use caucus::{FindingCode, Rules, Severity, Standing, Unit, UnitId, Worksheet};
 use merkle::{Hash, LeafIndex};
 use receipt::Leaf;
 
+use crate::amend;
 use crate::count_hashes::{self, CountHashes};
 use crate::draft::Draft;
 use crate::rows::history::{UnitEvent, UnitState};
@@ -193,6 +194,9 @@ fn judged<T: Tables>(
             compared.raised.raise(finding.code, at);
         }
     }
+    if !amend::missed_groups(draft, unit, rules, worksheet)?.is_empty() {
+        compared.raised.raise(FindingCode::MissingGroup, at);
+    }
     for (_, partner) in partners {
         compared
             .raised
@@ -208,7 +212,7 @@ fn judged<T: Tables>(
         compared.raised.raise(FindingCode::HeldByReview, by);
     }
     compared.compare_rivals(draft)?;
-    compared.compare_attests(draft)?;
+    compared.compare_attests(draft, rules)?;
     let Comparison {
         mut raised,
         mut witnesses,
@@ -281,7 +285,11 @@ impl Comparison<'_> {
         Ok(())
     }
 
-    fn compare_attests<T: Tables>(&mut self, draft: &Draft<'_, T>) -> Result<(), Fault> {
+    fn compare_attests<T: Tables>(
+        &mut self,
+        draft: &Draft<'_, T>,
+        rules: &Rules,
+    ) -> Result<(), Fault> {
         for (signer, index) in rows::attests(draft, &self.unit.id)? {
             let content = rows::content(draft, index)?;
             let Leaf::Attest(attest) = &*content else {
@@ -293,7 +301,7 @@ impl Comparison<'_> {
             let figures = &attest.figures;
             if second_entry::differs_from(figures, self.worksheet) {
                 self.raised.raise(FindingCode::AttestDiffers, index);
-            } else if second_entry::states_enough(figures, self.unit) {
+            } else if second_entry::states_enough(figures, self.unit, rules) {
                 self.add_witness(draft, index, &[signer])?;
             }
         }

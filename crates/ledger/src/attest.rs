@@ -4,6 +4,7 @@
 use caucus::Refusal;
 use receipt::leaf::Attest;
 
+use crate::amend;
 use crate::assess;
 use crate::draft::Draft;
 use crate::intake::Authentic;
@@ -25,9 +26,7 @@ pub(crate) fn record<T: Tables>(
     if unit.is_none() {
         stray::check(draft, authentic, &attest.unit)?;
     }
-    if !attest.figures.worksheet.lists_cells_of(&rules) {
-        return Err(Refusal::WrongGroups.into());
-    }
+    amend::check_cells(draft, &rules, &attest.figures.worksheet)?;
     let Some(unit) = unit else {
         return stray::record(draft, authentic, &attest.unit);
     };

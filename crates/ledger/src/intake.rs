@@ -26,6 +26,7 @@ use receipt::leaf::{KeyReference, Leaf, Place, Scope};
 use crate::examined::{Examined, KnownKeys, ReadNote};
 use crate::outcome::{Effect, Outcome};
 use crate::rows::{self, Signer};
+use crate::rule_level::{RuleLevel, premature};
 use crate::signers;
 use crate::stop::Stop;
 use crate::tables::{Fault, Tables};
@@ -76,6 +77,12 @@ pub(crate) fn admit<T: Tables>(tables: &T, examined: Examined) -> Result<Admissi
             refusal,
             head: None,
         }));
+    }
+    if let Some(refusal) = premature(tables, read.note.bytes())?
+        && rows::rule_level(tables)? != RuleLevel::FIRST.get()
+    {
+        let head = None;
+        return Ok(Admission::Settled(Outcome::Refused { refusal, head }));
     }
     let unit = subject(&read.leaf).cloned();
     let head = || rows::head_of(tables, unit.as_ref());
@@ -146,6 +153,9 @@ fn authenticate<T: Tables>(tables: &T, read: ReadNote) -> Result<Authentic, Stop
 
 /// Steps 3 and 4 for an act without signers, which then gets an invented one. Only for previews.
 pub(crate) fn unsigned<T: Tables>(tables: &T, leaf: &Leaf) -> Result<Authentic, Stop> {
+    if let Some(refusal) = premature(tables, leaf.text().as_bytes())? {
+        return Err(refusal.into());
+    }
     check_election(tables, leaf)?;
     check_unit(tables, leaf)?;
     let line = SignatureLine {

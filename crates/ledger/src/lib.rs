@@ -36,6 +36,7 @@
 
 extern crate alloc;
 
+mod amend;
 mod apply;
 mod assess;
 mod attest;
@@ -94,16 +95,16 @@ pub use rows::history::{UnitEvent, UnitState};
 pub use rows::{
     CountKind, Counts, HeadOrigin, MAX_RIVALS, Release, RivalStanding, Signer, UnitChange,
 };
-pub use rule_level::{RuleChange, RuleLevel};
+pub use rule_level::{RuleChange, RuleLevel, premature};
 pub use side::{KEPT_A_KEY, raise_rule_level};
 pub use tables::{Fault, Origin, Table, Tables, Visit, read_rules};
 pub use totals::HeldUnits;
 pub use value::{Shared, Value};
 pub use view::{
-    AttestStanding, AttestView, Certification, CountAgainView, Coverage, DisputeView, Exception,
-    FindingState, GateView, HeadSource, LeafChange, ManifestVersion, Mark, Marks, Membership,
-    OpenUnit, ReleasedResults, RivalView, UnitFinding, UnitSummary, UnitView, View, VoucherView,
-    Worth,
+    AmendView, AttestStanding, AttestView, Certification, CountAgainView, Coverage, DisputeView,
+    Exception, FindingState, GateView, HeadSource, LeafChange, ManifestVersion, Mark, Marks,
+    Membership, OpenUnit, ReleasedResults, RivalView, UnitFinding, UnitSummary, UnitView, View,
+    VoucherView, Worth,
 };
 
 /// The earlier name of [`Signer`].

@@ -1,8 +1,8 @@
 //! Manifests. The first one creates the election; later versions change its nodes, people and vouchers.
 //!
 //! Only the differences between a later version and the one before it take effect. Changes that other leaves made in
-//! the meantime persist: a revoked key stays revoked even if a manifest still lists it. Rules and roster stay those of
-//! version 1 for the whole night, so that every sheet has the same rows. `roster` notes add and merge sites.
+//! the meantime persist: a revoked key stays revoked even if a manifest still lists it. Every version names the rules
+//! and the roster of version 1. Only `amend` and `roster` notes change them.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;

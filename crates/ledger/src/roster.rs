@@ -41,7 +41,7 @@ pub(crate) fn amend<T: Tables>(
     }
 }
 
-fn bad(what: impl Into<String>) -> Stop {
+pub(crate) fn bad(what: impl Into<String>) -> Stop {
     Refusal::BadAmendment { what: what.into() }.into()
 }
 

@@ -7,6 +7,9 @@
 //! The level is not in the tree, and auditors replay the leaves at level 0. So a change may refuse notes that were
 //! accepted before, but must not give a leaf another meaning.
 
+use caucus::Refusal;
+use receipt::leaf::Amend;
+
 use crate::rows;
 use crate::tables::{Fault, Tables};
 
@@ -69,6 +72,8 @@ pub enum RuleChange {
     ManyProposals,
     /// Headquarters gives an operator a call that lacks only her signature before all others.
     SignaturesFirst,
+    /// The authority corrects names and adds groups with leaves of the kind `amend`.
+    Amendments,
 }
 
 impl RuleChange {
@@ -87,7 +92,7 @@ impl RuleChange {
             | Self::SettledReadings
             | Self::Supervision
             | Self::Chairs => RuleLevel(1),
-            Self::ManyProposals | Self::SignaturesFirst => RuleLevel(2),
+            Self::ManyProposals | Self::SignaturesFirst | Self::Amendments => RuleLevel(2),
         }
     }
 
@@ -95,6 +100,18 @@ impl RuleChange {
     pub fn holds<T: Tables>(self, tables: &T) -> Result<bool, Fault> {
         Ok(rows::rule_level(tables)? >= self.level().get())
     }
+}
+
+/// The refusal of a note whose kind starts at a higher level. Earlier releases also refuse it as malformed.
+///
+/// At [`RuleLevel::FIRST`], [`apply()`](crate::apply()) accepts every kind, because auditors and recoveries replay
+/// leaves at that level. So a node must ask this before it proposes a new note.
+pub fn premature<T: Tables>(tables: &T, note: &[u8]) -> Result<Option<Refusal>, Fault> {
+    let is_early = Amend::begins(note) && !RuleChange::Amendments.holds(tables)?;
+    Ok(is_early.then(|| Refusal::Malformed {
+        line: 1,
+        what: "amendments need rule level 2; finish the upgrade of all nodes first".into(),
+    }))
 }
 
 #[cfg(test)]

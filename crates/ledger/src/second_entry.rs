@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use caucus::{Kind, Slot, Unit, Worksheet};
+use caucus::{Kind, Rules, Slot, Unit, Worksheet};
 use merkle::LeafIndex;
 use receipt::leaf::{AttestedFigures, KeyReference};
 
@@ -54,16 +54,18 @@ pub(crate) fn same_cells(one: &Worksheet, other: &Worksheet) -> bool {
     one.cells() == other.cells()
 }
 
-/// Whether an attested cell differs from the sheet's.
+/// Whether an attested cell differs from the sheet's. A cell of an added group that the sheet lacks is 0.
 pub(crate) fn differs_from(figures: &AttestedFigures, sheet: &Worksheet) -> bool {
     let mut cells = figures.worksheet.cells().iter();
-    cells.any(|(cell, stated)| stated.is_some_and(|stated| sheet.get(cell) != Some(&stated)))
+    cells
+        .any(|(cell, stated)| stated.is_some_and(|stated| *sheet.get(cell).unwrap_or(&0) != stated))
 }
 
 /// Whether an attestation states enough to verify a head: all votes and delegates, and for a satellite also the
 /// attendees, because its delegates depend on them.
-pub(crate) fn states_enough(figures: &AttestedFigures, unit: &Unit) -> bool {
+pub(crate) fn states_enough(figures: &AttestedFigures, unit: &Unit, rules: &Rules) -> bool {
     figures.is_complete()
+        && figures.worksheet.missing_groups(rules).is_empty()
         && match &unit.kind {
             Kind::Precinct { .. } => true,
             Kind::Satellite { .. } => figures.as_worksheet().is_some(),

@@ -127,7 +127,7 @@ const fn slot_of(place: &Place) -> Option<Slot> {
     }
 }
 
-/// How many people must sign. For a manifest the version in force sets the number, and the first manifest sets its own.
+/// How many people must sign. For the authority the version in force sets the number; the first manifest sets its own.
 /// A review of released figures needs two reviewers.
 fn least<T: Tables>(tables: &T, required: Signers, leaf: &Leaf) -> Result<u32, Fault> {
     if let Leaf::Review(review) = leaf
@@ -136,13 +136,12 @@ fn least<T: Tables>(tables: &T, required: Signers, leaf: &Leaf) -> Result<u32, F
     {
         return Ok(count(REVIEWERS_OF_RELEASED));
     }
-    let Leaf::Manifest(manifest) = leaf else {
+    if required != Signers::Authority {
         return Ok(count(required.least()));
-    };
-    let threshold = match rows::manifest_in_force(tables)? {
-        Some(in_force) => in_force.authority.threshold,
-        None => manifest.authority.threshold,
-    };
+    }
+    let in_force = rows::manifest_in_force(tables)?;
+    let deciding = in_force.as_ref().or_else(|| leaf.manifest());
+    let threshold = deciding.map_or(u64::MAX, |manifest| manifest.authority.threshold);
     Ok(u32::try_from(threshold).unwrap_or(u32::MAX))
 }
 

@@ -7,6 +7,7 @@ use caucus::{Refusal, Rules, Standing, Unit, UnitId};
 use merkle::{Hash, LeafHash};
 use receipt::leaf::{Channel, Leaf, Submission};
 
+use crate::amend;
 use crate::assess;
 use crate::draft::Draft;
 use crate::head::{Change, LookedAt};
@@ -56,9 +57,7 @@ pub(crate) fn record<T: Tables>(
         Some(Rank::First | Rank::Extends | Rank::Superseded) => {}
         None => stray::check(draft, authentic, &submission.unit)?,
     }
-    if !submission.figures.worksheet.lists_cells_of(&rules) {
-        return Err(Refusal::WrongGroups.into());
-    }
+    amend::check_cells(draft, &rules, &submission.figures.worksheet)?;
     if matches!(submission.channel, Some(Channel::Paper | Channel::Photo))
         && submission.figures.evidence.is_empty()
     {

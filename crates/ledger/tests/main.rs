@@ -1,6 +1,8 @@
 //! Tests of the state machine through the public interface.
 
 #[cfg(test)]
+mod amendments;
+#[cfg(test)]
 mod common;
 mod examined;
 mod extremes;

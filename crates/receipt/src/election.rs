@@ -4,7 +4,7 @@
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use caucus::{ElectionId, Roll, Roster, Rules, Slot, UnitId};
+use caucus::{AppliedEdit, Edit, ElectionId, Roll, Roster, Rules, Slot, UnitId};
 use merkle::{Hash, LeafIndex, TreeSize};
 use note::{Checkpoint, Origin, VerifierKey};
 
@@ -18,6 +18,7 @@ pub struct Election {
     genesis: Hash,
     /// Every version, ascending by number. INVARIANT: the first is version 1.
     versions: Vec<Version>,
+    edits: Vec<AppliedEdit>,
 }
 
 /// One version of the manifest, verified, with its files.
@@ -40,6 +41,7 @@ impl Election {
         Some(Self {
             genesis: first.hash,
             versions,
+            edits: Vec::new(),
         })
     }
 
@@ -49,6 +51,26 @@ impl Election {
         if let Some(version) = versions.find(|version| version.hash == *hash) {
             version.leaf = leaf;
         }
+    }
+
+    /// Applies a recorded edit to the latest version. An edit of a unit that registrars have added is only listed,
+    /// because a bundle does not have that unit.
+    pub(crate) fn edit(&mut self, edit: &Edit) {
+        let latest = self.latest().hash;
+        let mut versions = self.versions.iter_mut();
+        if let Some(Version { rules, roster, .. }) = versions.find(|it| it.hash == latest) {
+            let applied = edit.apply(Arc::make_mut(rules), Arc::make_mut(roster), &self.edits);
+            self.edits.push(applied.unwrap_or_else(|_| AppliedEdit {
+                edit: edit.clone(),
+                before: None,
+            }));
+        }
+    }
+
+    /// The authority's edits that the bundle proves, the oldest first. The rules and the roster of
+    /// [`Election::latest`] include them, and then differ from the files that its manifest names.
+    pub fn edits(&self) -> &[AppliedEdit] {
+        &self.edits
     }
 
     /// SHA-256 of the text of version 1. Every note of the election carries it.

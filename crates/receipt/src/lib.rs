@@ -21,7 +21,7 @@
 //!                                                ; at most 8,192 bytes and 512 lines; a manifest,
 //!                                                ; and totals, 49,152 bytes and 1,024 lines
 //! text        = manifest / activate / submission / attest / review / void / dispute / answer
-//!             / recanvass / recount / publish / hold / enrol / revoke / roster / close
+//!             / recanvass / recount / publish / hold / enrol / revoke / roster / close / amend
 //!
 //! header      = %s"election " token LF
 //!               %s"genesis " (hash / "-") LF     ; "-" only in version 1 of the manifest
@@ -65,6 +65,12 @@
 //!             / %s"close unit " token LF
 //!             / %s"merge " token SP token SP num LF               ; from, into, delegates
 //!             / %s"withdraw " token LF
+//!
+//! amend       = %s"precinct-tally/amend/v1" LF header 1*16edit reason   ; ascending by word and id
+//! edit        = %s"edit " (%s"add" / %s"county" / %s"group" / %s"unit") SP token SP escaped LF
+//!             / %s"edit " (%s"telephone" / %s"title") SP escaped LF     ; `add` adds a group
+//! escaped     = 1*(%x20-24 / %x26-7E / "%" 2HEXDIG)  ; a name or telephone number of the rule file, with
+//!                                                ; only `%` and bytes above 7F escaped, in upper case
 //!
 //! totals      = %s"precinct-tally/totals/v1" LF  ; the text itself is the leaf; it is not signed
 //!               %s"election " token LF %s"genesis " hash LF

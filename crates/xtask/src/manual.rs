@@ -9,7 +9,8 @@ use anyhow::{Context, ensure};
 
 /// Most words on a page, without blocks of code and generated parts. A page that needs more answers
 /// two questions.
-const LONGEST: [(&str, usize); 27] = [
+const LONGEST: [(&str, usize); 28] = [
+    ("docs/amendments.md", 400),
     ("docs/api.md", 900),
     ("docs/architecture.md", 1_300),
     ("docs/chairs.md", 500),

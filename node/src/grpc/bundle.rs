@@ -1,5 +1,5 @@
 //! The election's bundle on this node: every manifest version with the files that it names. Each later version has a
-//! receipt that proves that it is active.
+//! receipt that proves that it is active. The receipts of the authority's amendments are among the files.
 
 use std::collections::BTreeSet;
 
@@ -31,10 +31,16 @@ pub(super) fn of<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Bundle, F
     for hash in named {
         bundle.files.extend(view.file(&hash)?.map(Into::into));
     }
+    for amend in view.amendments()? {
+        let receipt = receipt_of(core, view, amend.leaf.index)?;
+        if !receipt.is_empty() {
+            bundle.files.push(receipt);
+        }
+    }
     Ok(bundle)
 }
 
-/// The receipt of a later version. Version 1 needs none, because every client has pinned it.
+/// The receipt of a leaf; empty until it is cosigned. Version 1 needs none, because every client has pinned it.
 fn receipt_of<T: Tables>(core: &Core, view: &View<'_, T>, leaf: LeafIndex) -> Result<Bytes, Fault> {
     if leaf.get() == 0 {
         return Ok(Bytes::new());

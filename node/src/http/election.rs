@@ -5,6 +5,7 @@ use std::sync::Arc;
 use axum::extract::{Path, State};
 use axum::http::StatusCode;
 use axum::response::Response;
+use ledger::AmendView;
 use merkle::Hash;
 use serde::Serialize;
 
@@ -20,21 +21,33 @@ pub(super) struct ManifestVersion {
     leaf: u64,
     /// SHA-256 of the manifest's text, in hex.
     hash: String,
+    /// The leaf hashes, in hex, of the authority's amendments while this version was in force.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    amendments: Option<Vec<String>>,
 }
 
 /// `GET /v1/manifests`
 pub(super) async fn manifests(State(core): State<Arc<Core>>) -> Result<Response, Problem> {
-    let versions = core
-        .read_as(ReadFor::Chair, |_, view| view.manifests())
+    let (versions, amendments) = core
+        .read_as(ReadFor::Chair, |_, view| {
+            Ok((view.manifests()?, view.amendments()?))
+        })
         .await?;
-    let versions: Vec<ManifestVersion> = versions
+    let mut versions: Vec<ManifestVersion> = versions
         .iter()
         .map(|version| ManifestVersion {
             version: version.version,
             leaf: version.index.get(),
             hash: version.text_hash.to_hex(),
+            amendments: None,
         })
         .collect();
+    for AmendView { leaf, .. } in amendments {
+        if let Some(version) = versions.iter_mut().rfind(|it| it.leaf < leaf.index.get()) {
+            let hash = leaf.hash.as_hash().to_hex();
+            version.amendments.get_or_insert_default().push(hash);
+        }
+    }
     Ok(answer::json(StatusCode::OK, &versions))
 }
 

@@ -112,6 +112,11 @@ pub(crate) fn record<'a>(
     Box::pin(async move {
         let turn = core.admission.turn(caller).await;
         open_for_notes(core)?;
+        let early = core.read_here(|_, tables| ledger::premature(tables, command.note_bytes()));
+        if let Some(refusal) = early.map_err(|fault| NotRecorded::Stopped(fault.to_string()))? {
+            let head = None;
+            return Ok(Outcome::Refused { refusal, head });
+        }
         let outcome = propose::carry(core, command, RuleLevel::FIRST).await?;
         drop(turn);
         if let Some(authentic) = propose::was_authentic(&outcome) {

@@ -161,7 +161,11 @@ impl Audit {
 const fn is_of_release(code: FindingCode) -> bool {
     !matches!(
         code,
-        FindingCode::Must | FindingCode::Should | FindingCode::AboveRoster | FindingCode::NoVotes
+        FindingCode::Must
+            | FindingCode::Should
+            | FindingCode::AboveRoster
+            | FindingCode::NoVotes
+            | FindingCode::MissingGroup
     )
 }
 

@@ -12,6 +12,7 @@ use client_core::shell;
 use note::b64;
 use receipt::Fingerprint;
 
+use super::fixed_files;
 use super::manifest::read_version;
 use super::plan::{self, Grammar};
 use crate::cli::shared::{
@@ -24,6 +25,7 @@ use crate::cli::shared::{
 Edit the plan and the files it names; this command writes version n + 1. Only differences from the
 text of the previous version take effect; changes that signed acts made during the night persist.
 The command lists the differences, and `tally election sign` shows them to everyone who signs.
+It refuses other rules or another roster: use `tally election amend` or `tally roster`.
 
 Example:
   tally election next --plan election.toml --bundle caucus-bundle --out version-2")]
@@ -102,7 +104,7 @@ impl NextVersion {
             roster: Roster::parse,
             rules: Rules::parse,
         };
-        let parts = plan::read(output, &self.plan, grammar)?;
+        let parts = fixed_files::checked_plan(plan::read(output, &self.plan, grammar)?, &opened)?;
         let before = Before {
             manifest: before.manifest(),
             hash: *before.hash(),

@@ -1,7 +1,9 @@
 //! `tally election`: creates elections, for development or with an offline authority, and fetches and shows their
 //! bundles.
 
+mod amend;
 mod drafts;
+mod fixed_files;
 mod guide;
 pub(crate) mod import;
 mod manifest;
@@ -27,11 +29,12 @@ use release::Places;
 use super::on_network;
 use super::shared::args::{self, remark_on};
 use super::shared::wrong_file::{self, ExpectedFileKind};
-use super::shared::{files, names, trust};
+use super::shared::{amended, files, names, trust};
 use crate::cli::shared::calendar::Calendar;
 use crate::cli::shared::time::{WrittenTime, hours_in_words};
 use crate::cli::shared::{
-    Advise, Exit, Facts, Failure, Network, OrFail, Outcome, Output, Progress, Trust,
+    Advise, Exit, Facts, Failure, Network, OrFail, Outcome, Output, Progress, Remote, SignedAct,
+    Trust,
 };
 
 /// Set up an election from a spreadsheet of precincts; sign, show and change it.
@@ -45,6 +48,7 @@ pub(crate) enum ElectionCommand {
     Assemble(signing::Assemble),
     Successors(drafts::Successors),
     Next(drafts::NextVersion),
+    Amend(Box<SignedAct<amend::AmendElection>>),
     Promote(promote::PromoteRehearsal),
     Guide(guide::Guide),
     Bundle(FetchBundle),
@@ -179,7 +183,7 @@ pub(crate) struct ShowElection {
     #[arg(long)]
     units: bool,
     #[command(flatten)]
-    trust: Trust,
+    remote: Remote,
 }
 
 impl ElectionCommand {
@@ -193,6 +197,7 @@ impl ElectionCommand {
             ElectionCommand::Assemble(assemble) => assemble.run(output),
             ElectionCommand::Successors(successors) => successors.run(output),
             ElectionCommand::Next(next) => next.run(output),
+            ElectionCommand::Amend(amend) => amend.run(output),
             ElectionCommand::Promote(promote) => promote.run(output),
             ElectionCommand::Guide(guide) => guide.run(output),
             ElectionCommand::Bundle(bundle) => on_network(bundle.run(output)),
@@ -395,8 +400,8 @@ impl ShowFingerprint {
 
 impl ShowElection {
     fn run(self, output: Output) -> Outcome {
-        let opened = trust::open_folder(&self.trust)?;
-        let election = &opened.election;
+        let election = amended::open(&self.remote)?;
+        let edits = election.edits().iter().map(ToString::to_string);
         let latest = election.latest();
         let groups = latest.rules().groups().iter();
         let versions = election.versions().iter().map(|version| {
@@ -423,6 +428,8 @@ impl ShowElection {
                 "groups",
                 groups.map(|group| group.id.as_str()).collect::<Vec<_>>(),
             )
+            .with("candidates", candidates(latest.rules()))
+            .with_any("amended", edits.collect::<Vec<_>>())
             .with("units", latest.roster().unit_count())
             .with_each("versions", versions.collect());
         if self.units {
@@ -431,6 +438,14 @@ impl ShowElection {
         }
         output.facts("tally.election-shown/v1", "", &facts)
     }
+}
+
+/// Each candidate's name and id, for proofreading.
+fn candidates(rules: &Rules) -> Vec<String> {
+    let groups = rules.groups().iter();
+    groups
+        .map(|group| format!("{} ({})", group.name, group.id))
+        .collect()
 }
 
 /// The facts of a manifest version, and what it changes from the previous one.

@@ -4,7 +4,7 @@ use caucus::{Unit, UnitId};
 use clap::Args;
 
 use crate::cli::on_network;
-use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, Remote, current_report, trust};
+use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, Remote, amended, current_report};
 
 /// Print an empty sheet for a unit, to fill in.
 #[derive(Debug, Args)]
@@ -26,8 +26,8 @@ pub(crate) struct Sheet {
 
 impl Sheet {
     pub(crate) fn run(self, output: Output) -> Outcome {
-        let opened = trust::open_folder(&self.remote.trust)?;
-        let version = opened.election.latest();
+        let election = amended::open(&self.remote)?;
+        let version = election.latest();
         let unit = match version.roster().unit(&self.unit) {
             Some(unit) => unit.clone(),
             None => on_network(self.added_unit())?,

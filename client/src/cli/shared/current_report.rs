@@ -184,5 +184,7 @@ pub(crate) fn changes(rules: &Rules, before: &Worksheet, after: &Worksheet) -> V
         format!("{what}: {head} -> {other}")
     });
     let ties = (before.ties != after.ties).then(|| "games of chance".to_owned());
-    changes.chain(ties).collect()
+    let added = before.missing_groups(rules).into_iter();
+    let added = added.map(|group| format!("{group}: the row was missing"));
+    added.chain(changes).chain(ties).collect()
 }

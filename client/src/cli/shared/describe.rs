@@ -2,6 +2,8 @@
 //!
 //! The description covers every line of the note. A line without a description must not be signed.
 
+mod amend;
+
 use caucus::{Cell, ColumnId, FindingCode, GroupId, Rules, Tie, TieKind, Unit, UnitId, Worksheet};
 use merkle::LeafHash;
 use receipt::leaf::{
@@ -193,6 +195,7 @@ impl Teller<'_> {
             Leaf::Enrol(enrol) => self.enrol(enrol),
             Leaf::Revoke(revoke) => revoked(revoke),
             Leaf::Roster(change) => vec![self.amendment(&change.amendment)],
+            Leaf::Amend(amend) => amend::says(amend, self.election),
             Leaf::Close(close) => match close.certified() {
                 Some(totals) => vec![
                     "Certify the results; reports from here on are marked as late".to_owned(),

@@ -1,6 +1,7 @@
 //! What commands share: arguments, output, failures, questions, keys and signed acts.
 
 pub(crate) mod act;
+pub(crate) mod amended;
 pub(crate) mod args;
 pub(crate) mod calendar;
 pub(crate) mod chosen_report;

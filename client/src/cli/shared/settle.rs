@@ -9,7 +9,7 @@ use receipt::leaf::Scope;
 use super::describe::{self, row};
 use super::effect::{self, Effect};
 use super::send::{self, SendResult};
-use super::{Exit, Failure, Outcome, Output, SigningSession, warn};
+use super::{Exit, Failure, Outcome, Output, SigningSession, amended, warn};
 
 /// How many acts are on their way at the same time.
 const AT_ONCE: usize = 8;
@@ -114,7 +114,7 @@ impl SigningSession {
         }
     }
 
-    /// Prints what a signer would not expect. Refuses a certification of outdated totals.
+    /// Prints what a signer would not expect. Refuses a certification of outdated totals, and an impossible amendment.
     fn warn_of(&self, leaf: &Leaf, effect: Option<&Effect<'_>>) -> Outcome<()> {
         let Some(effect) = effect else {
             let is_wide = |gate: &receipt::leaf::Gate| !matches!(gate.scope, Scope::Unit(_));
@@ -132,6 +132,14 @@ impl SigningSession {
                 "the results have changed since the totals in the log",
             ));
         }
+        if matches!(leaf, Leaf::Amend(_)) && !effect.answer.refusal.is_empty() {
+            return Err(Failure::new(
+                Exit::Refused,
+                "the nodes would refuse this, so nothing was signed",
+            )
+            .why(&effect.answer.refusal)
+            .now("`tally election amend --help` says what can be changed, and until when"));
+        }
         effect.warnings().iter().for_each(|warning| warn(warning));
         Ok(())
     }
@@ -140,6 +148,9 @@ impl SigningSession {
     async fn with_state(&self, mut sent: SendResult, leaf: &Leaf) -> SendResult {
         if sent.state != "receipted" {
             return sent;
+        }
+        if matches!(leaf, Leaf::Amend(_)) {
+            sent.words = format!("{}\n{}", sent.words, amended::update_bundle(self, &sent));
         }
         if let Some(answer) = &self.effect_of(leaf).await {
             let effect = Effect::alone(leaf, answer);

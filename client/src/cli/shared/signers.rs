@@ -77,7 +77,7 @@ pub(crate) fn check(
         }
         signers.push(name.to_owned());
     }
-    let needed = asked.least();
+    let needed = needed(election, leaf);
     if signers.len() > asked.most() {
         return Err(
             Failure::new(Exit::Usage, "too many signatures on this note").why(format!(
@@ -99,6 +99,15 @@ pub(crate) fn check(
         ));
     }
     Ok(NoteSigners { signers, needed })
+}
+
+/// How many people must sign a leaf.
+fn needed(election: &Election, leaf: &Leaf) -> usize {
+    if matches!(leaf, Leaf::Amend(_)) {
+        let threshold = election.latest().manifest().authority.threshold;
+        return usize::try_from(threshold).unwrap_or(usize::MAX);
+    }
+    leaf.signers().least()
 }
 
 fn allowed(asked: &Signers, unit: Option<&UnitId>, place: &Place, name: &str) -> Outcome<()> {

@@ -7,14 +7,18 @@
 
 use std::io;
 use std::path::PathBuf;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use client_core::answer::Trouble;
 use client_core::bundle;
-use merkle::{EntryBundle, Hash, LeafHash, TILE_WIDTH, Tile, TreeSize, leaf_hash, prove_inclusion};
+use merkle::{
+    EntryBundle, Hash, LeafHash, LeafIndex, TILE_WIDTH, Tile, TreeSize, leaf_hash, prove_inclusion,
+};
 use note::{Origin, SignedCheckpoint};
+use receipt::leaf::Amend;
 use receipt::{Bundle, Election, UnverifiedReceipt};
 
-use super::folder::{CHECKPOINT, FileError, Folder};
+use super::folder::{BUNDLE, CHECKPOINT, FileError, Folder};
 use super::hashes::Hashes;
 use super::source::Source;
 use super::verify::{VerifyError, judge};
@@ -23,6 +27,8 @@ use super::verify::{VerifyError, judge};
 #[derive(Debug)]
 pub struct Archive {
     folder: Folder,
+    /// How many leaves were searched for amendments. A monitor writes the bundle whenever the log grows.
+    searched: AtomicU64,
     tree: Hashes,
     checkpoint: Option<SignedCheckpoint>,
 }
@@ -117,6 +123,7 @@ impl Archive {
         }
         Ok(Self {
             folder,
+            searched: AtomicU64::new(0),
             tree,
             checkpoint,
         })
@@ -302,7 +309,7 @@ impl Archive {
         })
     }
 
-    /// Writes the bundle, with a receipt for every version in the tree, and the two files that describe
+    /// Writes the bundle, with a receipt for every version and amendment in the tree, and the two files that describe
     /// the folder for people.
     pub fn write_bundle(&self, bundle: &Bundle, election: &Election) -> Result<(), ArchiveError> {
         let Some(signed) = &self.checkpoint else {
@@ -318,17 +325,49 @@ impl Archive {
             if leaf.get() > 0 && self.is_shown(bundled.receipt.as_deref()) {
                 continue;
             }
-            let proof = prove_inclusion(&self.tree, leaf, self.tree.size())
-                .map_err(|error| ArchiveError::Bundle(error.to_string()))?;
             let note = bundled.note.bytes().to_vec();
-            let receipt = UnverifiedReceipt::build(note, leaf, proof, signed.clone());
-            bundled.receipt = Some(receipt.to_bytes());
+            bundled.receipt = Some(self.receipt(note, leaf, signed)?);
         }
+        packed
+            .files
+            .retain(|_, file| Bundle::amendment_in(file).is_none());
         bundle::write_folder(&packed, &self.folder.bundle())?;
+        self.write_amendments(signed)?;
         let about = super::about::About::of(election, signed.checkpoint());
         self.folder.write("README.txt", about.text().as_bytes())?;
         self.folder.write("index.html", about.page().as_bytes())?;
         Ok(())
+    }
+
+    /// Writes the receipts of amendments from the leaves. A source's bundle may have fewer or more than this tree.
+    fn write_amendments(&self, signed: &SignedCheckpoint) -> Result<(), ArchiveError> {
+        let (from, size) = (self.searched.load(Ordering::Relaxed), self.tree.size());
+        let files = EntryBundle::all_of(size).into_iter();
+        for file in files.filter(|file| file.leaves().end > from) {
+            // `verify` names a damaged file. It must not keep the archive from growing.
+            let entries = file
+                .leaves()
+                .zip(self.folder.entries(&file).unwrap_or_default());
+            for (index, entry) in entries.filter(|(_, entry)| Amend::begins(entry)) {
+                let leaf = LeafIndex::new(index);
+                let name = format!("{BUNDLE}/{}", bundle::amendment_name(leaf));
+                self.folder
+                    .write(&name, &self.receipt(entry, leaf, signed)?)?;
+            }
+        }
+        self.searched.store(size.get(), Ordering::Relaxed);
+        Ok(())
+    }
+
+    fn receipt(
+        &self,
+        entry: Vec<u8>,
+        leaf: LeafIndex,
+        signed: &SignedCheckpoint,
+    ) -> Result<Vec<u8>, ArchiveError> {
+        let proof = prove_inclusion(&self.tree, leaf, self.tree.size())
+            .map_err(|error| ArchiveError::Bundle(error.to_string()))?;
+        Ok(UnverifiedReceipt::build(entry, leaf, proof, signed.clone()).to_bytes())
     }
 }
 

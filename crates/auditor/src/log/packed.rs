@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use client_core::bundle;
 use merkle::{Hash, LeafIndex, sha256};
 use note::SignedNote;
-use receipt::leaf::UnknownKind;
+use receipt::leaf::{Amend, UnknownKind};
 use receipt::{Bundle, BundledManifest, Election, Fingerprint, Leaf, Manifest, UnverifiedReceipt};
 
 use super::folder::{BUNDLE, FileError, Folder};
@@ -127,8 +127,8 @@ fn first_of(manifests: &[(SignedNote, Manifest)]) -> Option<&SignedNote> {
     first.map(|(note, _)| note)
 }
 
-/// The receipts of the bundle. Each must be for a leaf of the tree: the manifest with the same name, or a leaf of a
-/// kind that a later release has added.
+/// The receipts of the bundle. Each must be for a leaf of the tree: the manifest with the same name, an amendment,
+/// or a leaf of a kind that a later release has added.
 fn receipts(
     files: &BTreeMap<String, Vec<u8>>,
     manifests: &[(SignedNote, Manifest)],
@@ -158,7 +158,8 @@ fn receipts(
             let election = &manifest.header.election;
             UnknownKind::of(receipt.entry(), election, &first.text_hash()).is_some()
         });
-        if !is_of_later_kind && files.get(&note).map(Vec::as_slice) != Some(receipt.entry()) {
+        let is_of_manifest = !is_of_later_kind && !Amend::begins(receipt.entry());
+        if is_of_manifest && files.get(&note).map(Vec::as_slice) != Some(receipt.entry()) {
             let what = format!("it is not leaf {} of the log", receipt.index());
             return Err(wrong(&note, what));
         }

@@ -6,7 +6,7 @@
 //! files of leaves are in memory at a time. What remains of a leaf is its hashes, its position and the
 //! record that its signer used its id: less than a KiB.
 
-use caucus::{Basis, ResultRow};
+use caucus::{AppliedEdit, Basis, ResultRow};
 use ledger::{Fault, Replay, ReplayError, View};
 use merkle::{EntryBundle, Hash, LeafHash, Tile, TreeSize, leaf_hash};
 use note::{SignedCheckpoint, UnixSeconds};
@@ -38,6 +38,8 @@ pub struct Verified {
     pub held: u64,
     /// The sums of the contest, as reported.
     pub statewide: Vec<ResultRow>,
+    /// The authority's changes of names and candidates, the oldest first.
+    pub edits: Vec<AppliedEdit>,
 }
 
 /// The level that a checkpoint's cosignatures reach.
@@ -171,6 +173,7 @@ fn verify_with<R>(
         manifest: endorsed.manifest,
         reported: counts.reported,
         held: counts.held,
+        edits: view.edits()?,
         statewide: results.map(|results| results.statewide).unwrap_or_default(),
     };
     Ok(read(verified, &state))

@@ -184,6 +184,9 @@ codes! {
     /// A figure differs in a later release.
     ChangedAfterPublication "I_changed_after_publication" Evidence
         "a published figure was changed afterwards; the reason should be on record";
+    /// The report has no row for a group that the authority has added.
+    MissingGroup "E_missing_group" Error
+        "a candidate was added and is missing from this report; please send a correction with that row";
 }
 
 impl FindingCode {

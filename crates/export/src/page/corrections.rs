@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
-use caucus::{GroupId, Kind, Roster, Rules, UnitId, Worksheet};
+use caucus::{Difference, GroupId, Kind, Roster, Rules, UnitId, Worksheet};
 use ledger::{Fault, Head, Release, Tables, UnitChange, UnitEvent, View};
 use merkle::LeafIndex;
 use serde::Serialize;
 
+use super::edits::{self, ListedEdit};
 use crate::feed::ChangeKind;
 
 /// The number of changes that are kept. A night has fewer, so the list of corrections is complete.
@@ -23,7 +24,7 @@ struct FigureChange {
     kind: ChangeKind,
     is_recount: bool,
     unit: UnitId,
-    cells: Vec<ChangedCell>,
+    cells: Vec<Difference>,
 }
 
 /// The newest changes.
@@ -40,6 +41,8 @@ pub struct Corrections {
     total: usize,
     /// The newest change first.
     pub changes: Vec<Change>,
+    /// All changes of names and candidates, the newest first.
+    edits: Vec<ListedEdit>,
 }
 
 /// A change of a unit that already had figures.
@@ -118,6 +121,7 @@ impl CorrectionLog {
             tree_size: view.tree_size()?.get(),
             total: self.0.len().min(CHANGES),
             changes: changes.collect::<Result<_, _>>()?,
+            edits: edits::read(view)?,
         })
     }
 }
@@ -145,12 +149,31 @@ impl FigureChange {
             kind: self.kind.as_str(),
             recount: self.is_recount,
             reason: reason.map(|reason| reason.as_str().to_owned()),
-            cells: if is_released {
-                self.cells.clone()
-            } else {
-                Vec::new()
+            cells: match view.shared_rules()? {
+                Some(rules) if is_released => self
+                    .cells
+                    .iter()
+                    .map(|it| ChangedCell::of(&rules, it))
+                    .collect(),
+                Some(_) | None => Vec::new(),
             },
         })
+    }
+}
+
+impl ChangedCell {
+    fn of(rules: &Rules, difference: &Difference) -> Self {
+        let group = difference
+            .cell
+            .group
+            .as_ref()
+            .and_then(|id| rules.group(id));
+        Self {
+            column: difference.cell.column.to_string(),
+            group: group.map(|group| group.name.clone()).unwrap_or_default(),
+            before: difference.head,
+            after: difference.other,
+        }
     }
 }
 
@@ -159,7 +182,7 @@ fn cells_between<T: Tables>(
     view: &View<'_, T>,
     before: &Head,
     after: &Head,
-) -> Result<Option<Vec<ChangedCell>>, Fault> {
+) -> Result<Option<Vec<Difference>>, Fault> {
     let sheets = (view.figures_of(before)?, view.figures_of(after)?);
     Ok(match (view.shared_rules()?, sheets) {
         (Some(rules), (Some(before), Some(after))) if before != after => {
@@ -193,7 +216,7 @@ fn is_told(kind: ChangeKind) -> bool {
 }
 
 /// The cells in which two sheets differ, in the order of the paper sheet.
-fn cells(rules: &Rules, before: &Worksheet, after: &Worksheet) -> Vec<ChangedCell> {
+fn cells(rules: &Rules, before: &Worksheet, after: &Worksheet) -> Vec<Difference> {
     let mut differences = caucus::differences(rules, before, after);
     let groups = rules.groups();
     let row = |id: &Option<GroupId>| {
@@ -203,14 +226,5 @@ fn cells(rules: &Rules, before: &Worksheet, after: &Worksheet) -> Vec<ChangedCel
     };
     // The differences are sorted by column, so they are sorted by group here.
     differences.sort_by_key(|difference| row(&difference.cell.group));
-    let cells = differences.into_iter().map(|difference| {
-        let group = row(&difference.cell.group).and_then(|row| groups.get(row));
-        ChangedCell {
-            column: difference.cell.column.to_string(),
-            group: group.map(|group| group.name.clone()).unwrap_or_default(),
-            before: difference.head,
-            after: difference.other,
-        }
-    });
-    cells.collect()
+    differences
 }

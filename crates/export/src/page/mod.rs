@@ -7,11 +7,12 @@
 //! Counties      the same for each county and each pool of satellites
 //! Precincts     the name and state of every unit, for lists and the search
 //! Precinct      one unit with its sheet, its findings and the signed notes behind it
-//! Corrections   changes of recorded figures, the newest first
+//! Corrections   changes of recorded figures and of names, the newest first
 //! ```
 
 mod colours;
 mod corrections;
+mod edits;
 mod precinct;
 mod sets;
 mod totals;

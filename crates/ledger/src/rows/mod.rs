@@ -119,6 +119,9 @@ pub(crate) const GENESIS: NamedRow<Hash> = NamedRow::new(Table::Meta, "genesis")
 pub(crate) const FRONTIER: NamedRow<Frontier> = NamedRow::new(Table::Meta, "frontier");
 /// The rule file in force.
 pub(crate) const RULES: NamedRow<Hash> = NamedRow::new(Table::Meta, "rules");
+/// The authority's amendments: each leaf with the texts that its edits have replaced.
+pub(crate) const AMENDMENTS: NamedRow<Vec<(LeafIndex, Vec<Option<String>>)>> =
+    NamedRow::new(Table::Meta, "amendments");
 /// The common denominator of the worth of all counties' delegates.
 pub(crate) const SCALE: NamedRow<Scale> = NamedRow::new(Table::Meta, "scale");
 /// The manifest version in force.

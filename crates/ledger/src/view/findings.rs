@@ -15,6 +15,7 @@ use receipt::leaf::KeyReference;
 
 use super::View;
 use super::membership::Membership;
+use crate::amend;
 use crate::count_hashes::{self, CountHashes};
 use crate::rows::{self, Area, HeadOrigin, HeadRow, Revocation, RivalStanding, SheetRow};
 use crate::second_entry;
@@ -109,6 +110,9 @@ impl<T: Tables> View<'_, T> {
         for (group, _) in rows::WITHDRAWN.all(self.tables)? {
             found.extend(Finding::withdrawn_group(&rules, &group, worksheet));
         }
+        for group in amend::missed_groups(self.tables, unit, &rules, worksheet)? {
+            found.push(Finding::missing_group(&rules, group));
+        }
         self.add_records_beside(unit, &rules, (head.figures, worksheet), &mut found)?;
         for key in self.doubted_keys(unit, sheet, head)? {
             found.push(Finding::key_doubted(key.name.as_str()));
@@ -167,7 +171,7 @@ impl<T: Tables> View<'_, T> {
                 RivalStanding::Agrees if index == source => {}
                 RivalStanding::Agrees => found.push(Finding::reported_twice(index.get())),
                 RivalStanding::Differs => {
-                    let figures = rows::worksheet_of(self.tables, index)?;
+                    let figures = rows::worksheet_of(self.tables, index)?.completed(rules);
                     let differences = caucus::differences(rules, head, &figures);
                     found.push(Finding::rival_differs(differences));
                 }

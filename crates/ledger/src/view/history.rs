@@ -54,13 +54,13 @@ impl<T: Tables> View<'_, T> {
         let Head { index, hash, .. } = *head;
         let leaf = rows::content_of(self.tables, &LeafRef { index, hash })?;
         let Leaf::Review(review) = &*leaf else {
-            return Ok(leaf.worksheet());
+            return leaf.worksheet().map(|it| self.completed(it)).transpose();
         };
         let Decision::Take(taken) = review.decision else {
             return Ok(None);
         };
         let taken = rows::LEAF_HASHES.get(self.tables, &taken)?;
-        let taken = taken.map(|index| rows::worksheet_of(self.tables, index));
+        let taken = taken.map(|index| self.completed(rows::worksheet_of(self.tables, index)?));
         taken.transpose()
     }
 

@@ -1,5 +1,6 @@
 //! Typed reads of the state. A view borrows the tables; it changes and caches nothing.
 
+mod amendments;
 mod certification;
 mod exceptions;
 mod findings;
@@ -24,6 +25,7 @@ use note::{SignatureLine, VerifierKey, b64};
 use receipt::leaf::{KeyReference, Place, Role};
 use receipt::{Manifest, ShortCode, VoucherCode};
 
+pub use amendments::AmendView;
 pub use certification::Certification;
 pub use exceptions::Exception;
 pub use findings::{FindingState, UnitFinding};

@@ -246,7 +246,7 @@ impl<T: Tables> View<'_, T> {
             rivals: self.rivals(&unit.id)?,
             attests: self.attests(&unit, worksheet.as_ref())?,
             release: release::release_of(tables, &unit)?,
-            worksheet,
+            worksheet: worksheet.map(|it| self.completed(it)).transpose()?,
             held_for: sheet.held_for,
             witnesses: sheet.witnesses,
             accepted: sheet.accepted,
@@ -296,6 +296,9 @@ impl<T: Tables> View<'_, T> {
 
     fn attests(&self, unit: &Unit, head: Option<&Worksheet>) -> Result<Vec<AttestView>, Fault> {
         let mut views = Vec::new();
+        let Some(rules) = self.shared_rules()? else {
+            return Ok(views);
+        };
         for (signer, leaf) in rows::attests(self.tables, &unit.id)? {
             let content = rows::content(self.tables, leaf)?;
             let Leaf::Attest(attest) = &*content else {
@@ -305,7 +308,9 @@ impl<T: Tables> View<'_, T> {
             let standing = match head {
                 None => AttestStanding::Waits,
                 Some(head) if second_entry::differs_from(figures, head) => AttestStanding::Differs,
-                Some(_) if second_entry::states_enough(figures, unit) => AttestStanding::Agrees,
+                Some(_) if second_entry::states_enough(figures, unit, &rules) => {
+                    AttestStanding::Agrees
+                }
                 Some(_) => AttestStanding::Incomplete,
             };
             views.push(AttestView {

@@ -5,6 +5,7 @@
 //! if its receipt proves it. Without a receipt it waits, like the successors that were signed before the
 //! night.
 
+mod amendments;
 mod chain;
 mod error;
 mod files;
@@ -18,7 +19,7 @@ use note::SignedNote;
 
 use crate::election::Election;
 use crate::fingerprint::Fingerprint;
-use crate::leaf::LeafKind;
+use crate::leaf::{Amend, LeafKind};
 use crate::proof::UnverifiedReceipt;
 
 pub use error::BundleError;
@@ -28,7 +29,7 @@ pub use error::BundleError;
 pub struct Bundle {
     /// The versions, in any order.
     pub manifests: Vec<BundledManifest>,
-    /// Files by the SHA-256 of their bytes.
+    /// Files by the SHA-256 of their bytes: those that the manifests name, and the receipts of amendments.
     pub files: BTreeMap<Hash, Vec<u8>>,
 }
 
@@ -61,7 +62,9 @@ impl Bundle {
                     leaf: None,
                     receipt: None,
                 });
-            } else if let Ok(receipt) = UnverifiedReceipt::parse(&file) {
+            } else if let Ok(receipt) = UnverifiedReceipt::parse(&file)
+                && !Amend::begins(receipt.entry())
+            {
                 receipts.insert(sha256(receipt.entry()), (receipt.index(), file));
             } else {
                 bundle.files.insert(sha256(&file), file);
@@ -86,6 +89,7 @@ impl Election {
         let versions = versions.collect::<Result<Vec<_>, BundleError>>()?;
         let mut election = Self::of_chain(versions).ok_or(BundleError::NoManifest)?;
         places::settle(&mut election, bundle)?;
+        amendments::apply(&mut election, bundle);
         Ok(election)
     }
 }

@@ -3,6 +3,7 @@
 //! This module reads and writes a leaf's text. Each content has exactly one text. `signers` has the rules for
 //! signatures; the ledger applies leaves.
 
+mod amend;
 mod figures;
 mod gate;
 mod header;
@@ -24,6 +25,7 @@ use caucus::{Cell, ColumnId, ElectionId, Kind, MAX_DELEGATES, UnitId, Worksheet}
 use merkle::Hash;
 use note::{Limits, NoteError, SignedNote};
 
+pub use amend::Amend;
 pub use figures::{
     AttestedFigures, Channel, Count, Evidence, Figures, MAX_EVIDENCE, MediaType, Round,
 };
@@ -88,6 +90,8 @@ words! {
         Close = "close",
         /// Derived totals, which are not signed.
         Totals = "totals",
+        /// Corrects names, the title or the telephone number, or adds a group.
+        Amend = "amend",
     }
 }
 
@@ -150,6 +154,8 @@ pub enum Leaf {
     Close(Close),
     /// Derived totals, which are not signed.
     Totals(DerivedTotals),
+    /// Corrects names, the title or the telephone number, or adds a group.
+    Amend(Amend),
 }
 
 impl Leaf {
@@ -225,6 +231,7 @@ impl Leaf {
             Self::Enrol(leaf) => Some(&leaf.reason),
             Self::Revoke(leaf) => Some(&leaf.reason),
             Self::Roster(leaf) => Some(&leaf.reason),
+            Self::Amend(leaf) => Some(&leaf.reason),
             Self::Close(leaf) => Some(&leaf.reason),
             Self::Manifest(_) | Self::Submission(_) | Self::Attest(_) | Self::Totals(_) => None,
         }
@@ -281,6 +288,7 @@ impl Leaf {
             | Self::Enrol(_)
             | Self::Revoke(_)
             | Self::Roster(_)
+            | Self::Amend(_)
             | Self::Close(_)
             | Self::Totals(_) => &[],
         }
@@ -288,7 +296,8 @@ impl Leaf {
 
     /// Whether the first release can read this leaf: its cells are those of Iowa 2020, no tie was settled
     /// with cards, and a precinct that it adds elects delegates. Nodes of the first release refuse any other
-    /// leaf as malformed. In an election with Iowa 2020 sheets, nodes of every release do.
+    /// leaf as malformed. In an election with Iowa 2020 sheets, nodes of every release do. Later kinds
+    /// of leaves pass here, because the rule level decides about them.
     pub fn is_of_iowa_2020(&self) -> bool {
         match self {
             Self::Submission(leaf) => leaf.figures.are_of_iowa_2020(),
@@ -321,6 +330,7 @@ impl Leaf {
             | Self::Enrol(_)
             | Self::Revoke(_)
             | Self::Roster(_)
+            | Self::Amend(_)
             | Self::Close(_)
             | Self::Totals(_) => true,
         }
@@ -343,6 +353,7 @@ impl Leaf {
             | Self::Enrol(_)
             | Self::Revoke(_)
             | Self::Roster(_)
+            | Self::Amend(_)
             | Self::Close(_)
             | Self::Totals(_) => None,
         }
@@ -417,6 +428,7 @@ signed_leaves! {
     Revoke = Revoke;
     Roster = RosterChange;
     Close = Close;
+    Amend = Amend;
 }
 
 fn read_header(kind: LeafKind, lines: &mut Lines<'_>) -> Result<Header, Malformed> {

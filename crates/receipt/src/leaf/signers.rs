@@ -10,7 +10,7 @@ use super::{Leaf, Place, Role};
 /// The signatures that a leaf must have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Signers {
-    /// `t` keys of the authority of the previous manifest. For version 1, of its own authority.
+    /// `t` keys of the authority in force. For a manifest that is the previous version's, and for version 1 its own.
     Authority,
     /// Exactly one of the unit's chair keys, `a` or `b`.
     Chair,
@@ -72,7 +72,7 @@ impl Leaf {
     pub fn signers(&self) -> Signers {
         let of = |role, count| Signers::Of { role, count };
         match self {
-            Self::Manifest(_) => Signers::Authority,
+            Self::Manifest(_) | Self::Amend(_) => Signers::Authority,
             Self::Activate(_) => of(Role::Admin, 2),
             Self::Submission(report) => match report.channel {
                 None => Signers::Chair,

@@ -2,6 +2,8 @@
 //! valid for exactly one report in one log.
 
 #[cfg(test)]
+mod amendments;
+#[cfg(test)]
 mod authors;
 #[cfg(test)]
 mod compact;

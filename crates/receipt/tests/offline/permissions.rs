@@ -23,6 +23,7 @@ fn act(leaf: &Leaf) -> &'static str {
         Leaf::Roster(_) => "change the roster",
         Leaf::Activate(_) => "activate a version of the manifest, such as one that replaces a node",
         Leaf::Manifest(_) => "sign a manifest",
+        Leaf::Amend(_) => "correct a name, add a candidate",
         Leaf::Dispute(_) => "dispute",
         Leaf::Recanvass(_) => "recanvass",
         Leaf::Recount(_) => "recount",

@@ -2,13 +2,16 @@
 
 use std::sync::LazyLock;
 
-use caucus::{Cell, Chance, ColumnId, CountyId, Delegates, Slot, Tie, TieKind, Unit, Worksheet};
+use caucus::{
+    Cell, Chance, ColumnId, CountyId, Delegates, Edit, EditSubject, Slot, Tie, TieKind, Unit,
+    Worksheet,
+};
 use merkle::{LeafHash, LeafIndex, sha256};
 use receipt::leaf::{
-    Activate, Amendment, Answer, Answered, Attest, AttestedFigures, Channel, ClaimedCell, Close,
-    CountAgain, Decision, DerivedTotals, Dispute, Earlier, Enrol, Evidence, Figures, FindingName,
-    Gate, KeyReference, Leaf, MediaType, Place, Review, Revoke, Role, RosterChange, Scope, SdeText,
-    StatedReason, Submission, TotalsRow, Void,
+    Activate, Amend, Amendment, Answer, Answered, Attest, AttestedFigures, Channel, ClaimedCell,
+    Close, CountAgain, Decision, DerivedTotals, Dispute, Earlier, Enrol, Evidence, Figures,
+    FindingName, Gate, KeyReference, Leaf, MediaType, Place, Review, Revoke, Role, RosterChange,
+    Scope, SdeText, StatedReason, Submission, TotalsRow, Void,
 };
 use receipt::{Header, VoucherCode};
 
@@ -232,6 +235,14 @@ fn administration() -> Vec<Leaf> {
         Leaf::Hold(gate(Scope::Unit(unit("P-2")))),
         Leaf::Close(Close {
             header: own(),
+            reason: reason(),
+        }),
+        Leaf::Amend(Amend {
+            header: own(),
+            edits: vec![
+                Edit::new(EditSubject::Title, "A 100% straw poll").unwrap(),
+                Edit::new(EditSubject::Unit(unit("P-2")), "Peñasco").unwrap(),
+            ],
             reason: reason(),
         }),
     ]

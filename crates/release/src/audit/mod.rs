@@ -125,6 +125,7 @@ impl Population {
             | FindingCode::HeldByReview
             | FindingCode::LateReport
             | FindingCode::ReportedTwice
+            | FindingCode::MissingGroup
             | FindingCode::WithdrawnGroup
             | FindingCode::SilentWhileNeighboursReport => Self::Units,
         }

@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use caucus::{Rules, Telephone};
 use clap::Args;
 use client_core::disk::folder_of;
 use note::{SignerKey, VerifierKey, b64};
@@ -10,8 +11,8 @@ use receipt::{ElectionKind, Fingerprint, Manifest};
 
 use super::version_files::VersionFiles;
 use super::{check_signed, joined, names};
-use crate::cli::authority::facts_of;
 use crate::cli::authority::manifest::{ReadManifest, manifest_of, read_manifest};
+use crate::cli::authority::{candidates, facts_of, fixed_files};
 use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, Passphrases, files};
 
 /// Show a manifest and add one signature of the authority.
@@ -72,9 +73,14 @@ impl SignManifest {
         let before = around.before(&manifest)?;
         let by = before.as_ref().unwrap_or(&manifest);
         around.check_files(&manifest)?;
+        fixed_files::check(by, manifest.rules, manifest.roster.hash)?;
         check_signed(by, &read)?;
         check_key(by, key.verifier(), &read)?;
-        let says = says(&manifest, before.as_ref(), &read.text);
+        let mut says = says(&manifest, before.as_ref(), &read.text);
+        // Later versions cannot change these, and an amendment may have outdated the file.
+        if before.is_none() {
+            says.extend(around.rules(&manifest).iter().flat_map(to_proofread));
+        }
         output.say(&says.join("\n"));
         if !self.yes && !output.ask("Sign this?")? {
             return Err(
@@ -158,4 +164,18 @@ fn says(manifest: &Manifest, before: Option<&Manifest>, text: &str) -> Vec<Strin
         .with("fingerprint", fingerprint);
     let rehearsal = (manifest.kind == ElectionKind::Rehearsal).then(|| "REHEARSAL".to_owned());
     rehearsal.into_iter().chain(facts.lines()).collect()
+}
+
+/// The texts that chairs and the public will read.
+fn to_proofread(rules: &Rules) -> Vec<String> {
+    let facts = Facts::default()
+        .with("title", rules.title())
+        .with(
+            "telephone",
+            rules.telephone().map_or("none", Telephone::as_str),
+        )
+        .with("candidates", candidates(rules));
+    let lines = facts.lines().into_iter().map(|line| format!("  {line}"));
+    let heading = "Proofread what chairs and the public will read:".to_owned();
+    std::iter::once(heading).chain(lines).collect()
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
+use caucus::Rules;
 use client_core::bundle;
 use client_core::disk::folder_of;
 use merkle::Hash;
@@ -73,6 +74,12 @@ impl VersionFiles {
             .now("copy the manifest together with its files, unchanged")
     }
 
+    /// The rules that a manifest names. They exist if [`Self::check_files`] has passed.
+    pub(super) fn rules(&self, manifest: &Manifest) -> Option<Rules> {
+        let file = self.bundle.files.get(&manifest.rules)?;
+        Rules::parse(std::str::from_utf8(file).ok()?).ok()
+    }
+
     /// Adds a version, and removes any partly signed copy of it.
     pub(super) fn add(&mut self, note: &SignedNote) -> Outcome<()> {
         let hash = note.text_hash();
@@ -109,7 +116,9 @@ impl VersionFiles {
             .filter_map(|bundled| Leaf::parse(&bundled.note).ok()?.manifest().cloned())
             .flat_map(|manifest| manifest.named_files())
             .collect();
-        self.bundle.files.retain(|hash, _| named.contains(hash));
+        self.bundle
+            .files
+            .retain(|hash, file| named.contains(hash) || Bundle::amendment_in(file).is_some());
         Ok(self.bundle)
     }
 }

@@ -1,0 +1,240 @@
+//! `tally election amend`: corrects names, the title or the telephone number, or adds a candidate.
+
+use caucus::{Edit, EditSubject, Group, GroupId, Roster, Rules, Telephone, UnitId};
+use clap::{ArgGroup, Args};
+use receipt::leaf::Amend;
+use receipt::{Election, Leaf};
+
+use crate::cli::shared::{
+    Act, Exit, Failure, OrFail, Outcome, ReasonFlag, SigningSession, args, names,
+};
+
+/// Correct a name, the title or the telephone number, or add a candidate.
+#[derive(Debug, Args)]
+#[command(group(ArgGroup::new("edits").required(true).multiple(true)))]
+#[command(after_help = "\
+As many keys of the authority sign as for the manifest. The cluster must be running. Cards,
+fingerprint and signed successors stay valid, and the results page lists every change.
+
+Names can be corrected at any time. OLD is an id or the current name. No candidate can get a name
+that another has or had. A candidate can be added only while no precinct has a report; the canary
+and voided reports do not count. `tally roster` adds precincts and withdraws candidates.
+
+Examples:
+  tally election amend --rename-candidate 'Ana Pena=Ana Peña' --reason misspelt --key A1.key --key A2.key
+  tally election amend --add-candidate 'Bo Best' --reason 'filed late' --key A1.key --sign-only add.note
+  tally sign add.note --key A2.key")]
+pub(crate) struct AmendElection {
+    /// Correct a candidate's name. Repeat it for each.
+    #[arg(long, value_name = "OLD=NEW", value_parser = renaming, group = "edits")]
+    rename_candidate: Vec<Renaming>,
+    /// Correct a precinct's name. Repeat it for each.
+    #[arg(long, value_name = "OLD=NEW", value_parser = renaming, group = "edits")]
+    rename_precinct: Vec<Renaming>,
+    /// Correct a county's name. Repeat it for each.
+    #[arg(long, value_name = "OLD=NEW", value_parser = renaming, group = "edits")]
+    rename_county: Vec<Renaming>,
+    /// Add a candidate. The id is made from the name, unless you give ID=NAME. Repeat it for each.
+    #[arg(long, value_name = "NAME", group = "edits")]
+    add_candidate: Vec<String>,
+    /// The election's new title.
+    #[arg(long, value_name = "TEXT", group = "edits")]
+    title: Option<String>,
+    /// The new telephone number of headquarters.
+    #[arg(long, value_name = "NUMBER", value_parser = args::telephone, group = "edits")]
+    telephone: Option<Telephone>,
+    #[command(flatten)]
+    why: ReasonFlag,
+}
+
+#[derive(Debug, Clone)]
+struct Renaming {
+    old: String,
+    new: String,
+}
+
+impl Act for AmendElection {
+    async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
+        let mut edits = self.edits(session.rules(), session.election.latest().roster())?;
+        for Renaming { old, new } in &self.rename_precinct {
+            edits.push(edit(EditSubject::Unit(precinct(session, old).await?), new)?);
+        }
+        edits.sort_by(|one, other| one.subject().cmp(other.subject()));
+        check_list(&edits)?;
+        check_effect(&edits, &session.election)?;
+        Ok(Leaf::Amend(Amend {
+            header: session.header(),
+            edits,
+            reason: self.why.reason,
+        }))
+    }
+}
+
+impl AmendElection {
+    /// The edits for which the bundle has all ids.
+    fn edits(&self, rules: &Rules, roster: &Roster) -> Outcome<Vec<Edit>> {
+        let mut edits = Vec::new();
+        for Renaming { old, new } in &self.rename_candidate {
+            let known = rules.groups().iter().map(|it| (&it.id, &it.name));
+            edits.push(edit(
+                EditSubject::Group(find("candidate", old, known)?),
+                new,
+            )?);
+        }
+        for Renaming { old, new } in &self.rename_county {
+            let known = roster.counties().map(|it| (&it.id, &it.name));
+            edits.push(edit(EditSubject::County(find("county", old, known)?), new)?);
+        }
+        let mut groups = rules.groups().to_vec();
+        for written in &self.add_candidate {
+            let group = new_group(written, &groups)?;
+            edits.push(edit(EditSubject::NewGroup(group.id.clone()), &group.name)?);
+            groups.push(group);
+        }
+        if let Some(title) = &self.title {
+            edits.push(edit(EditSubject::Title, title)?);
+        }
+        if let Some(number) = &self.telephone {
+            edits.extend(Edit::new(EditSubject::Telephone, number.as_str()));
+        }
+        Ok(edits)
+    }
+}
+
+/// An edit with a name as a person has typed it.
+fn edit(subject: EditSubject, typed: &str) -> Outcome<Edit> {
+    let name = text::name(typed);
+    let unusable = Failure::new(Exit::Usage, format!("{subject} cannot be `{name}`"));
+    let fault = if matches!(subject, EditSubject::Unit(_) | EditSubject::Title) {
+        names::printed(&name)
+    } else {
+        names::fault(&name)
+    };
+    match fault {
+        Some(fault) => Err(unusable.why(fault)),
+        None => Edit::new(subject, &name)
+            .ok_or_else(|| unusable.now("write 1 to 120 visible characters")),
+    }
+}
+
+/// Finds an id by itself, or by its name in any case and with or without accents.
+fn find<'k, I: Clone + ToString + 'k>(
+    what: &str,
+    written: &str,
+    known: impl Iterator<Item = (&'k I, &'k String)>,
+) -> Outcome<I> {
+    let (wanted, mut named) = (text::words(written), Vec::new());
+    for (id, name) in known {
+        if id.to_string() == written {
+            return Ok(id.clone());
+        }
+        if text::words(name) == wanted {
+            named.push(id.clone());
+        }
+    }
+    match named.as_slice() {
+        [only] => Ok(only.clone()),
+        [] => Err(
+            Failure::new(Exit::Usage, format!("there is no {what} `{written}`"))
+                .now("`tally election show --units` lists the ids"),
+        ),
+        several => {
+            let ids: Vec<String> = several.iter().map(I::to_string).collect();
+            Err(Failure::new(
+                Exit::Usage,
+                format!("more than one {what} is called `{written}`"),
+            )
+            .now(format!("give one of these ids: {}", ids.join(", "))))
+        }
+    }
+}
+
+/// Finds a precinct. Only the nodes know those that registrars have added.
+async fn precinct(session: &SigningSession, written: &str) -> Outcome<UnitId> {
+    let units = session.election.latest().roster().units();
+    let found = find("precinct", written, units.map(|it| (&it.id, &it.name)));
+    match UnitId::parse(written) {
+        Ok(id) if found.is_err() && session.unit(&id).await.is_some() => Ok(id),
+        Ok(_) | Err(_) => found,
+    }
+}
+
+/// A candidate with the given id, or with the one that an import would make.
+fn new_group(written: &str, others: &[Group]) -> Outcome<Group> {
+    let (id, name) = match written.split_once('=') {
+        Some((id, name)) => (GroupId::parse(id.trim()).ok(), name),
+        None => (free_id(written, others), written),
+    };
+    let name = name.to_owned();
+    id.map(|id| Group { id, name }).ok_or_else(|| {
+        Failure::new(Exit::Usage, format!("no id can be made for `{written}`"))
+            .now("give ID=NAME, with an id of at most 32 letters from a to z, digits and hyphens")
+    })
+}
+
+/// The last name, or the whole name if that id is taken. Pages know the row of write-ins by its id.
+fn free_id(name: &str, others: &[Group]) -> Option<GroupId> {
+    let id = ceremony::import::groups(&[name.to_owned()]).ok()?.pop()?.id;
+    let whole = GroupId::parse(&text::words(name).join("-")).ok();
+    if others.iter().any(|other| other.id == id)
+        || whole.as_ref().is_some_and(GroupId::is_write_ins)
+    {
+        return whole;
+    }
+    Some(id)
+}
+
+/// Checks that sorted edits fit into one leaf.
+fn check_list(edits: &[Edit]) -> Outcome<()> {
+    if edits.len() > Amend::MAX_EDITS {
+        let what = format!("an amendment has at most {} changes", Amend::MAX_EDITS);
+        return Err(Failure::new(Exit::Usage, what).now("make the others with a second command"));
+    }
+    let mut pairs = edits.iter().zip(edits.iter().skip(1));
+    match pairs.find(|(one, next)| one.subject() == next.subject()) {
+        Some((twice, _)) => Err(Failure::new(
+            Exit::Usage,
+            format!("{} is given twice", twice.subject()),
+        )
+        .now("give it once")),
+        None => Ok(()),
+    }
+}
+
+/// Refuses edits that the bundle shows to be impossible. Unlike the nodes, it ignores accents when it compares names.
+fn check_effect(edits: &[Edit], election: &Election) -> Outcome<()> {
+    let impossible = |why: String| {
+        Failure::new(Exit::Usage, "this change is not possible")
+            .why(why)
+            .now("`tally election show` lists the candidates and all earlier changes")
+    };
+    let latest = election.latest();
+    let (mut rules, mut roster) = (latest.rules().clone(), latest.roster().clone());
+    let mut earlier = election.edits().to_vec();
+    for edit in edits {
+        if let Some(owner) = edit.other_owner(&rules, &earlier, text::words) {
+            let name = edit.text();
+            return Err(impossible(format!(
+                "`{name}` is or was the name of candidate `{owner}`"
+            )));
+        }
+        if !matches!(edit.subject(), EditSubject::Unit(id) if roster.unit(id).is_none()) {
+            earlier.push(
+                edit.apply(&mut rules, &mut roster, &earlier)
+                    .map_err(impossible)?,
+            );
+        }
+    }
+    ceremony::size::check_size(&rules)
+        .or_fail(Exit::Usage, "a report has no room for more candidates")
+}
+
+fn renaming(text: &str) -> Result<Renaming, &'static str> {
+    let (old, new) = text
+        .split_once('=')
+        .ok_or("give the id or the current name, `=`, and the new name")?;
+    Ok(Renaming {
+        old: old.trim().to_owned(),
+        new: new.to_owned(),
+    })
+}

@@ -1,0 +1,63 @@
+//! Keeps a later version of the manifest from naming other rules or another roster. The nodes would refuse it.
+
+use caucus::{Roster, Rules};
+use ceremony::Parts;
+use merkle::Hash;
+use receipt::Manifest;
+
+use crate::cli::shared::trust::VerifiedElection;
+use crate::cli::shared::{Exit, Failure, Outcome};
+
+/// Refuses other hashes of the rules or the roster than the version before has, and names the commands for a change.
+pub(super) fn check(before: &Manifest, rules: Hash, roster: Hash) -> Outcome<()> {
+    let (file, remedies) = if before.rules != rules {
+        (
+            "rules",
+            [
+                "`tally election amend` corrects names, the title and the telephone number, and adds a candidate",
+                "`tally roster withdraw` withdraws a candidate",
+            ],
+        )
+    } else if before.roster.hash != roster {
+        (
+            "roster",
+            [
+                "`tally roster` adds, closes and merges precincts",
+                "`tally election amend` corrects the names of precincts and counties",
+            ],
+        )
+    } else {
+        return Ok(());
+    };
+    Err(Failure::new(
+        Exit::Usage,
+        format!("a later version cannot change the {file}"),
+    )
+    .why_each(remedies)
+    .why(format!(
+        "any other change of the {file} needs a new election, with new cards"
+    ))
+    .now(format!(
+        "copy `{file}.txt` from the bundle over the edited file, then use one of these commands"
+    )))
+}
+
+/// As [`check`], for a plan. If its files differ only by the recorded amendments, the signed ones take their place.
+pub(super) fn checked_plan(mut parts: Parts, opened: &VerifiedElection) -> Outcome<Parts> {
+    let latest = opened.election.latest();
+    let text = |hash: &Hash| std::str::from_utf8(opened.bundle.files.get(hash)?).ok();
+    if parts.rules == *latest.rules()
+        && let Some(Ok(signed)) = text(&latest.manifest().rules).map(Rules::parse)
+    {
+        parts.rules = signed;
+    }
+    if parts.roster == *latest.roster()
+        && let Some(Ok(signed)) = text(&latest.manifest().roster.hash).map(Roster::parse)
+    {
+        parts.roster = signed;
+    }
+    let [rules, roster] = [parts.rules.to_string(), parts.roster.to_string()]
+        .map(|file| merkle::sha256(file.as_bytes()));
+    check(latest.manifest(), rules, roster)?;
+    Ok(parts)
+}

@@ -1,0 +1,179 @@
+//! What the authority may change after it has signed an election: names, the title, the telephone number, and one more
+//! group. Ids, the form and the arithmetic never change.
+//!
+//! The ledger decides when a group may still be added.
+
+use alloc::format;
+use alloc::string::{String, ToString};
+use core::fmt;
+
+use crate::id::{CountyId, GroupId, UnitId};
+use crate::lines::parse_name;
+use crate::roster::Roster;
+use crate::rules::Rules;
+use crate::telephone::Telephone;
+
+/// A new text for one subject.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Edit {
+    subject: EditSubject,
+    // INVARIANT: a telephone number if that is the subject, otherwise a name.
+    text: String,
+}
+
+/// What an edit changes.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub enum EditSubject {
+    /// A group that the rules do not have yet.
+    NewGroup(GroupId),
+    /// A county's name.
+    County(CountyId),
+    /// A group's name.
+    Group(GroupId),
+    /// Headquarters' telephone number.
+    Telephone,
+    /// The election's title.
+    Title,
+    /// A unit's name.
+    Unit(UnitId),
+}
+
+/// An edit with the text that it has replaced. It is displayed as a sentence for people.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct AppliedEdit {
+    /// The edit.
+    pub edit: Edit,
+    /// `None` for a new group, and for the first telephone number.
+    pub before: Option<String>,
+}
+
+impl Edit {
+    /// `None` if the text is not a name, or for the telephone not a number.
+    pub fn new(subject: EditSubject, text: &str) -> Option<Self> {
+        let text = if subject == EditSubject::Telephone {
+            Telephone::parse(text)?.to_string()
+        } else {
+            parse_name(text)?
+        };
+        Some(Self { subject, text })
+    }
+
+    /// What it changes.
+    pub const fn subject(&self) -> &EditSubject {
+        &self.subject
+    }
+
+    /// The new text.
+    pub fn text(&self) -> &str {
+        &self.text
+    }
+
+    /// Changes the rules or the roster. `earlier` are all edits before this one. After an error nothing has changed.
+    pub fn apply(
+        &self,
+        rules: &mut Rules,
+        roster: &mut Roster,
+        earlier: &[AppliedEdit],
+    ) -> Result<AppliedEdit, String> {
+        let text = self.text();
+        if let Some(owner) = self.other_owner(rules, earlier, letters) {
+            return Err(format!(
+                "`{text}` is or was the name of candidate `{owner}`"
+            ));
+        }
+        let before = match &self.subject {
+            EditSubject::NewGroup(id) => rules.add_group(id, text).map(|()| None)?,
+            EditSubject::County(id) => Some(roster.rename_county(id, text)?),
+            EditSubject::Group(id) => Some(rules.rename_group(id, text)?),
+            EditSubject::Telephone => rules.replace_telephone(Telephone::parse(text)),
+            EditSubject::Title => Some(rules.replace_title(text)),
+            EditSubject::Unit(id) => Some(roster.rename_unit(id, text)?),
+        };
+        if before.as_deref() == Some(text) {
+            return Err(format!("{} is `{text}` already", self.subject));
+        }
+        let edit = self.clone();
+        Ok(AppliedEdit { edit, before })
+    }
+
+    /// Another group that has or had the name which this edit gives to a group. Names are the same if `fold` makes them
+    /// equal. Former names count, because three edits could otherwise exchange the votes of two candidates.
+    pub fn other_owner<'a, K: PartialEq>(
+        &self,
+        rules: &'a Rules,
+        earlier: &'a [AppliedEdit],
+        fold: impl Fn(&str) -> K,
+    ) -> Option<&'a GroupId> {
+        let (own, wanted) = (self.subject.group()?, fold(&self.text));
+        let current = rules.groups().iter().map(|group| (&group.id, &group.name));
+        let former = earlier
+            .iter()
+            .filter_map(|applied| applied.edit.subject.group().zip(applied.before.as_ref()));
+        let mut names = current.chain(former);
+        names.find_map(|(id, name)| (id != own && fold(name) == wanted).then_some(id))
+    }
+}
+
+/// A name without spaces, punctuation, joiners and the case of ASCII letters. All nodes must agree on it, so it uses no
+/// table of Unicode.
+fn letters(name: &str) -> String {
+    let is_letter = |sign: &char| {
+        sign.is_ascii_alphanumeric() || !matches!(sign, '\0'..='\u{7f}' | '\u{2000}'..='\u{206f}')
+    };
+    let letters = name.chars().filter(is_letter);
+    letters.map(|sign| sign.to_ascii_lowercase()).collect()
+}
+
+impl EditSubject {
+    /// Its word in leaves and in JSON. The words ascend as the subjects do.
+    pub const fn word(&self) -> &'static str {
+        match self {
+            Self::NewGroup(_) => "add",
+            Self::County(_) => "county",
+            Self::Group(_) => "group",
+            Self::Telephone => "telephone",
+            Self::Title => "title",
+            Self::Unit(_) => "unit",
+        }
+    }
+
+    /// The id of the group, county or unit.
+    pub fn id(&self) -> Option<&str> {
+        match self {
+            Self::NewGroup(id) | Self::Group(id) => Some(id.as_str()),
+            Self::County(id) => Some(id.as_str()),
+            Self::Unit(id) => Some(id.as_str()),
+            Self::Telephone | Self::Title => None,
+        }
+    }
+
+    const fn group(&self) -> Option<&GroupId> {
+        match self {
+            Self::NewGroup(id) | Self::Group(id) => Some(id),
+            Self::County(_) | Self::Telephone | Self::Title | Self::Unit(_) => None,
+        }
+    }
+}
+
+impl fmt::Display for EditSubject {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::NewGroup(id) => write!(f, "new candidate {id}"),
+            Self::County(id) => write!(f, "county {id}"),
+            Self::Group(id) => write!(f, "candidate {id}"),
+            Self::Telephone => f.write_str("the telephone number"),
+            Self::Title => f.write_str("the title"),
+            Self::Unit(id) => write!(f, "precinct {id}"),
+        }
+    }
+}
+
+impl fmt::Display for AppliedEdit {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Edit { subject, text } = &self.edit;
+        match &self.before {
+            Some(before) => write!(f, "{subject}: `{before}` becomes `{text}`"),
+            None => write!(f, "{subject}: `{text}`"),
+        }
+    }
+}

@@ -1,0 +1,162 @@
+//! The authority's amendments: corrected names at any time, and added groups while no precinct has a report.
+//!
+//! An amendment replaces the rule file in force. Manifests keep naming the first one, so versions that were signed
+//! earlier still apply. A report that lacks an added group is recorded, counts 0 for it, and comes under review.
+
+use alloc::format;
+use alloc::string::ToString;
+use alloc::vec::Vec;
+
+use caucus::{Edit, EditSubject, GroupId, Kind, Refusal, Roster, Rules, Unit, Worksheet};
+use receipt::leaf::Amend;
+
+use crate::assess::sums::{self, CountedHead};
+use crate::codec::Bytes;
+use crate::draft::Draft;
+use crate::intake::Authentic;
+use crate::outcome::Outcome;
+use crate::roster::bad;
+use crate::rows;
+use crate::stop::Stop;
+use crate::tables::{Fault, Tables};
+use crate::view::View;
+
+/// Applies all edits of an amendment.
+pub(crate) fn record<T: Tables>(
+    draft: &mut Draft<'_, T>,
+    authentic: &Authentic,
+    amend: &Amend,
+) -> Result<Outcome, Stop> {
+    let mut amendments = rows::AMENDMENTS.get(draft)?.unwrap_or_default();
+    if amendments.len() >= Amend::MAX_LEAVES {
+        return Err(bad(format!(
+            "an election has at most {} amendments",
+            Amend::MAX_LEAVES
+        )));
+    }
+    let view = View::new(&*draft);
+    let old_rules = view.rules()?.ok_or(Refusal::NoManifest)?;
+    let mut roster = view.roster()?.ok_or(Refusal::NoManifest)?;
+    let (mut rules, mut edits) = (old_rules.clone(), view.edits()?);
+    let mut replaced = Vec::new();
+    for edit in &amend.edits {
+        let applied = edit.apply(&mut rules, &mut roster, &edits).map_err(bad)?;
+        replaced.push(applied.before.clone());
+        edits.push(applied);
+    }
+    if rules.groups().len() != old_rules.groups().len() {
+        widen_sums(draft, &roster, &old_rules, &rules)?;
+    }
+
+    let leaf = draft.append_note(authentic)?;
+    let file = rules.to_string().into_bytes();
+    let hash = merkle::sha256(&file);
+    draft.put(rows::FILES, &hash, Bytes(file));
+    draft.set(rows::RULES, hash);
+    for edit in &amend.edits {
+        write_place(draft, &roster, edit);
+    }
+    amendments.push((leaf.index, replaced));
+    draft.set(rows::AMENDMENTS, amendments);
+    draft.seal_leaf(leaf.index)?;
+    Ok(draft.applied(authentic, leaf)?)
+}
+
+/// Writes the row of the county or unit that an edit has renamed.
+fn write_place<T: Tables>(draft: &mut Draft<'_, T>, roster: &Roster, edit: &Edit) {
+    if let EditSubject::County(id) = edit.subject()
+        && let Some(county) = roster.county(id)
+    {
+        draft.put(rows::COUNTIES, id, county.clone());
+    }
+    if let EditSubject::Unit(id) = edit.subject()
+        && let Some(unit) = roster.unit(id)
+    {
+        draft.put(rows::UNITS, id, unit.clone());
+    }
+}
+
+/// Makes room for added groups in the sums, which have their rows by position. Refuses unless the night is open and
+/// only canaries have a current report.
+fn widen_sums<T: Tables>(
+    draft: &mut Draft<'_, T>,
+    roster: &Roster,
+    old_rules: &Rules,
+    rules: &Rules,
+) -> Result<(), Stop> {
+    let too_late = |why: &str| bad(format!("{why}, so no candidate can be added"));
+    if rows::CLOSED.get(draft)?.is_some() {
+        return Err(too_late("the night is closed"));
+    }
+    let mut canaries = Vec::new();
+    for (id, sheet) in rows::SHEETS.all(draft)? {
+        if let Some((head, unit)) = sheet.head.as_ref().zip(roster.unit(&id)) {
+            let worksheet = rows::figures_of(draft, head)?;
+            if !is_of_canary(draft, unit, &worksheet)? {
+                return Err(too_late(&format!("precinct `{id}` has reported")));
+            }
+            canaries.push((unit, worksheet, sheet.standing()));
+        }
+    }
+    let heads = canaries
+        .iter()
+        .map(|(unit, worksheet, standing)| CountedHead {
+            unit,
+            worksheet,
+            standing: *standing,
+        });
+    for head in heads.clone() {
+        sums::move_unit(draft, old_rules, Some(head), None)?;
+    }
+    for head in heads {
+        sums::move_unit(draft, rules, None, Some(head))?;
+    }
+    Ok(())
+}
+
+/// Whether a report is what `tally canary` sends: zeros, in a county that is worth nothing.
+fn is_of_canary<T: Tables>(tables: &T, unit: &Unit, worksheet: &Worksheet) -> Result<bool, Fault> {
+    let Kind::Precinct { county, .. } = &unit.kind else {
+        return Ok(false);
+    };
+    let county = rows::COUNTIES.get(tables, county)?;
+    let is_worthless = county.is_some_and(|county| county.ratio().0 == 0);
+    Ok(is_worthless && (unit.id.is_canary() || worksheet.is_zero()))
+}
+
+/// Refuses a sheet unless it has exactly the cells of the rules. Only whole rows of added groups may be missing.
+pub(crate) fn check_cells<T: Tables, N: Clone + Default>(
+    tables: &T,
+    rules: &Rules,
+    worksheet: &Worksheet<N>,
+) -> Result<(), Stop> {
+    if worksheet.lists_cells_of(rules) {
+        return Ok(());
+    }
+    let edits = View::new(tables).edits()?;
+    let was_added = |id: &GroupId| {
+        let added = EditSubject::NewGroup(id.clone());
+        edits.iter().any(|applied| *applied.edit.subject() == added)
+    };
+    if worksheet.missing_groups(rules).into_iter().all(was_added)
+        && worksheet.clone().completed(rules).lists_cells_of(rules)
+    {
+        return Ok(());
+    }
+    Err(Refusal::WrongGroups.into())
+}
+
+/// The added groups that a report lacks and that reviewers must ask for. A canary keeps the rules with which it was
+/// started, and needs no review.
+pub(crate) fn missed_groups<'r, T: Tables>(
+    tables: &T,
+    unit: &Unit,
+    rules: &'r Rules,
+    worksheet: &Worksheet,
+) -> Result<Vec<&'r GroupId>, Fault> {
+    let missing = worksheet.missing_groups(rules);
+    if missing.is_empty() || is_of_canary(tables, unit, worksheet)? {
+        return Ok(Vec::new());
+    }
+    Ok(missing)
+}

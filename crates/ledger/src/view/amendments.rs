@@ -1,0 +1,66 @@
+//! The authority's amendments, for the public list of changes.
+
+use alloc::vec::Vec;
+
+use caucus::{AppliedEdit, Worksheet};
+use note::UnixSeconds;
+use receipt::Leaf;
+use receipt::leaf::StatedReason;
+
+use super::View;
+use crate::outcome::LeafRef;
+use crate::rows;
+use crate::tables::{Fault, Table, Tables};
+
+/// A recorded amendment.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct AmendView {
+    /// Its leaf.
+    pub leaf: LeafRef,
+    /// The time of signing, as the signers state it.
+    pub claimed: UnixSeconds,
+    /// What it has changed.
+    pub edits: Vec<AppliedEdit>,
+    /// Why.
+    pub reason: StatedReason,
+}
+
+impl<T: Tables> View<'_, T> {
+    /// The authority's amendments, the oldest first.
+    pub fn amendments(&self) -> Result<Vec<AmendView>, Fault> {
+        let mut amendments = Vec::new();
+        for (index, replaced) in rows::AMENDMENTS.get(self.tables)?.unwrap_or_default() {
+            let leaf = rows::leaf_ref(self.tables, index)?;
+            let Leaf::Amend(amend) = &*rows::content_of(self.tables, &leaf)? else {
+                return Err(Fault::Corrupt {
+                    table: Table::Meta,
+                    what: "a listed leaf is not an amendment",
+                });
+            };
+            let edits = amend.edits.iter().cloned().zip(replaced);
+            amendments.push(AmendView {
+                leaf,
+                claimed: amend.header.time,
+                edits: edits
+                    .map(|(edit, before)| AppliedEdit { edit, before })
+                    .collect(),
+                reason: amend.reason.clone(),
+            });
+        }
+        Ok(amendments)
+    }
+
+    /// The edits of all amendments, the oldest first.
+    pub fn edits(&self) -> Result<Vec<AppliedEdit>, Fault> {
+        let amendments = self.amendments()?.into_iter();
+        Ok(amendments.flat_map(|amend| amend.edits).collect())
+    }
+
+    /// A sheet as it counts: with 0 for the added groups that it lacks.
+    pub(super) fn completed(&self, worksheet: Worksheet) -> Result<Worksheet, Fault> {
+        Ok(match self.shared_rules()? {
+            Some(rules) => worksheet.completed(&rules),
+            None => worksheet,
+        })
+    }
+}

@@ -1,0 +1,222 @@
+//! The authority's amendments. `Night` replays the leaves and checks all sums after every command.
+
+use caucus::{Cell, FindingCode, GroupId, Standing, UnitId};
+use ledger::{Memory, Outcome, Preview, RuleLevel, UnitView, View, as_if_signed, premature};
+use receipt::leaf::{Attest, Channel, Leaf, Submission};
+
+use crate::common::Night;
+use crate::common::election::{Election, command, note_id};
+
+const ROSTER: &str = "\
+precinct-tally/roster/v1
+county C1 51 7 4 Adair
+county canary 1 0 - Test line
+unit P-1 precinct C1 4 Adair 1
+unit canary precinct canary 1 Test line
+";
+
+/// Her id sorts before all others, so every row of the sums moves.
+const ADD: &str = "edit add ames Ann Ames";
+
+struct Stage {
+    election: Election,
+    night: Night,
+}
+
+impl Stage {
+    fn at(level: RuleLevel) -> Self {
+        let election = Election::with_roster("amended", ROSTER);
+        let mut night = Night::of(&election);
+        night.judge_by(level);
+        Self { election, night }
+    }
+
+    fn view(&self) -> View<'_, Memory> {
+        View::new(&self.night.state)
+    }
+
+    fn unit(&self, id: &str) -> UnitView {
+        self.view()
+            .unit(&UnitId::parse(id).unwrap())
+            .unwrap()
+            .unwrap()
+    }
+
+    fn leaf(&self, kind: &str, lines: &str) -> Leaf {
+        let header = self.election.header(lines);
+        Leaf::parse_text(&format!(
+            "precinct-tally/{kind}/v1\n{header}{lines}\nreason test\n"
+        ))
+        .unwrap()
+    }
+
+    /// The name of the effect, or the code of the refusal.
+    fn send(&mut self, leaf: &Leaf, signers: &[&str]) -> &'static str {
+        match self
+            .night
+            .apply(&command(&self.election.sign(leaf, signers)))
+        {
+            Outcome::Refused { refusal, .. } => refusal.code(),
+            recorded @ Outcome::Recorded { .. } => recorded.name(),
+        }
+    }
+
+    fn amend(&mut self, edits: &str) -> &'static str {
+        self.send(&self.leaf("amend", edits), &["A1", "A3"])
+    }
+
+    /// The next report of a unit, with the groups of the manifest.
+    fn draft(&self, unit: &str, counts: &[u64]) -> Submission {
+        let head = self.unit(unit).head;
+        let seq = head.map_or(1, |head| head.seq + 1);
+        Submission {
+            seq,
+            supersedes: head.map(|head| head.hash),
+            ..self
+                .election
+                .submission(&format!("{unit} {seq}"), unit, counts)
+        }
+    }
+
+    fn report(&mut self, report: Submission) -> &'static str {
+        let chair = format!("{}/a", report.unit);
+        self.send(&report.into(), &[&chair])
+    }
+}
+
+#[test]
+fn amend_needs_the_threshold_of_the_authority() {
+    let mut stage = Stage::at(RuleLevel::NEWEST);
+    let leaf = stage.leaf("amend", "edit title Other");
+    assert_eq!(stage.send(&leaf, &["A1"]), "too_few_signers");
+    assert_eq!(
+        stage.send(&leaf, &["registrar1", "registrar2"]),
+        "wrong_role"
+    );
+    assert_eq!(stage.send(&leaf, &["A2", "A3"]), "applied");
+    assert_eq!(stage.view().rules().unwrap().unwrap().title(), "Other");
+}
+
+#[test]
+fn amend_starts_at_its_rule_level_and_is_replayed_at_the_first() {
+    for (level, is_early, outcome) in [
+        (0, true, "applied"),
+        (1, true, "malformed"),
+        (2, false, "applied"),
+    ] {
+        let mut stage = Stage::at(RuleLevel::new(level));
+        let (leaf, state) = (stage.leaf("amend", ADD), &stage.night.state);
+        assert_eq!(
+            premature(state, leaf.text().as_bytes()).unwrap().is_some(),
+            is_early
+        );
+        assert_eq!(
+            matches!(as_if_signed(state, &leaf), Ok(Preview::Refused(_))),
+            is_early
+        );
+        assert_eq!(stage.amend(ADD), outcome, "{level}");
+    }
+}
+
+#[test]
+fn amend_gives_no_candidate_the_name_of_another() {
+    let mut stage = Stage::at(RuleLevel::NEWEST);
+    for (edits, outcome) in [
+        ("edit group yang Joe Biden", "bad_amendment"),
+        ("edit add joe JOE  BIDEN.", "bad_amendment"),
+        ("edit add biden Jill Biden", "bad_amendment"),
+        ("edit group biden Joe Biden", "bad_amendment"),
+        ("edit group nobody Somebody", "bad_amendment"),
+        ("edit title Other\nedit unit P-9 Nowhere", "bad_amendment"),
+        (
+            "edit group biden Joseph Biden\nedit group yang Joe Biden",
+            "bad_amendment",
+        ),
+        ("edit group biden Joseph Biden", "applied"),
+        ("edit group yang Joe Biden", "bad_amendment"),
+        ("edit group biden Joe Biden", "applied"),
+    ] {
+        assert_eq!(stage.amend(edits), outcome, "{edits}");
+    }
+    assert_eq!(stage.view().edits().unwrap().len(), 2);
+}
+
+#[test]
+fn amend_adds_a_candidate_only_while_no_precinct_has_a_report() {
+    let mut stage = Stage::at(RuleLevel::NEWEST);
+    assert_eq!(stage.report(stage.draft("canary", &[3])), "recorded");
+    assert_eq!(stage.amend(ADD), "applied");
+    assert_eq!(stage.report(stage.draft("canary", &[])), "corrected");
+    assert_eq!(stage.unit("canary").standing, Standing::Received);
+
+    assert_eq!(stage.report(stage.draft("P-1", &[16, 24])), "recorded");
+    assert_eq!(stage.amend("edit add best Bo Best"), "bad_amendment");
+    assert_eq!(
+        stage.amend("edit county C1 Adams\nedit unit P-1 Pe%C3%B1a"),
+        "applied"
+    );
+    assert_eq!(stage.unit("P-1").unit.name, "Peña");
+
+    let head = note::b64::encode_hash(stage.unit("P-1").head.unwrap().hash.as_hash());
+    let void = stage.leaf("void", &format!("unit P-1\nof {head}"));
+    assert_eq!(stage.send(&void, &["registrar1", "registrar2"]), "applied");
+    assert_eq!(stage.amend("edit add best Bo Best"), "applied");
+}
+
+#[test]
+fn report_without_an_added_candidate_is_under_review_until_it_is_corrected() {
+    let mut stage = Stage::at(RuleLevel::NEWEST);
+    assert_eq!(stage.amend(ADD), "applied");
+    let short = stage.draft("P-1", &[16, 24]);
+    let second = Leaf::Attest(Box::new(Attest {
+        header: short.header.clone(),
+        unit: short.unit.clone(),
+        channel: Channel::Room,
+        figures: short.figures.attested(),
+    }));
+    assert_eq!(stage.report(short), "recorded");
+    assert_eq!(stage.send(&second, &["P-1/s"]), "applied");
+    assert_eq!(stage.unit("P-1").held_for, [FindingCode::MissingGroup]);
+
+    let mut whole = stage.draft("P-1", &[]);
+    whole.figures.worksheet = stage.unit("P-1").worksheet.unwrap();
+    assert_eq!(stage.report(whole), "corrected");
+    // The second entry lacks the row too, so it verifies nothing.
+    assert_eq!(stage.unit("P-1").standing, Standing::Received);
+}
+
+#[test]
+fn report_without_a_candidate_of_the_manifest_is_refused() {
+    let mut stage = Stage::at(RuleLevel::NEWEST);
+    assert_eq!(stage.amend(ADD), "applied");
+    let mut report = stage.draft("P-1", &[16, 24]);
+    let yang = GroupId::parse("yang").ok();
+    let cells = report.figures.worksheet.cells().iter();
+    let cells = cells
+        .filter(|(Cell { group, .. }, _)| *group != yang)
+        .cloned();
+    report.figures.worksheet = caucus::Worksheet::new(cells, Vec::new());
+    assert_eq!(stage.report(report), "wrong_groups");
+}
+
+#[test]
+fn successor_that_was_signed_before_an_amendment_applies_and_keeps_it() {
+    let mut stage = Stage::at(RuleLevel::NEWEST);
+    let mut successor = stage.election.manifest.clone();
+    successor.version = 2;
+    successor.effect = receipt::Effect::OnceActivated;
+    successor.previous = Some(stage.election.genesis());
+    successor.header.genesis = successor.previous;
+    successor.header.id = note_id("successor");
+    assert_eq!(stage.amend(ADD), "applied");
+
+    let hash = note::b64::encode_hash(&merkle::sha256(successor.text().as_bytes()));
+    let activate = stage.leaf("activate", &format!("manifest {hash}"));
+    assert_eq!(stage.send(&activate, &["admin1", "admin2"]), "applied");
+    let signed = stage.election.manifest_command(&successor, &["A1", "A2"]);
+    assert_eq!(stage.night.apply(&signed).name(), "applied");
+    assert_eq!(
+        stage.view().rules().unwrap().unwrap().groups()[0].name,
+        "Ann Ames"
+    );
+}

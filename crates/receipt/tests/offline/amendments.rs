@@ -1,0 +1,72 @@
+//! Tests the grammar of amendments, and which of their receipts change a bundle's names.
+
+use merkle::{TreeSize, sha256};
+use note::Origin;
+use receipt::leaf::{Leaf, Role};
+use receipt::{Bundle, Election, Fingerprint, Recovered};
+
+use crate::fixture::{
+    Log, ORIGIN, bundle, genesis, manifest, next, node_line, person, sign, signed, with_policies,
+};
+use crate::samples::own;
+
+fn text(edits: &str) -> String {
+    format!("precinct-tally/amend/v1\n{}{edits}reason misspelt\n", own())
+}
+
+/// The name of P-1 in a bundle with the receipts of two amendments, which these people signed and these nodes cosigned.
+fn name_after(mut bundle: Bundle, role: Role, people: u8, nodes: &[&str]) -> String {
+    let keys: Vec<_> = (1..=people).map(|number| person(role, number)).collect();
+    let mut log = Log::with(sign(&text("edit unit P-1 Chapel\n"), &keys).bytes(), 2);
+    log.push(sign(&text("edit unit P-1 Pe%C3%B1a\n"), &keys).bytes());
+    let receipts = [2, 1].map(|index| {
+        log.receipt(index, signed(&log.checkpoint(ORIGIN), nodes))
+            .to_bytes()
+    });
+    bundle.files.extend(Bundle::from_files(receipts).files);
+    let election = Election::open(&bundle, Fingerprint::of(genesis())).unwrap();
+    let first = election.latest().roster().units().next();
+    first.unwrap().name.clone()
+}
+
+#[test]
+fn open_applies_only_amendments_that_the_authority_signed_and_the_nodes_recorded() {
+    for (role, people, nodes, expected) in [
+        (Role::Authority, 2, &["n1", "n2"][..], "Peña"),
+        (Role::Authority, 1, &["n1", "n2"], "First church"),
+        (Role::Authority, 2, &["n1"], "First church"),
+        (Role::Registrar, 2, &["n1", "n2"], "First church"),
+    ] {
+        let name = name_after(bundle(&[(&manifest(), None)]), role, people, nodes);
+        assert_eq!(name, expected, "{people} {role} {nodes:?}");
+    }
+}
+
+#[test]
+fn open_leaves_out_an_amendment_that_a_recovery_lost() {
+    let (first, origin) = (manifest(), format!("{ORIGIN}/r2"));
+    let mut second = next(&first);
+    second.origin = Origin::parse(&origin).unwrap();
+    second.nodes = vec![node_line(&origin, 11, "r11")];
+    second.spares.clear();
+    second.recovered = Some(Recovered {
+        origin: first.origin.clone(),
+        size: TreeSize::new(2),
+        root: sha256(b"root"),
+    });
+    let bundle = bundle(&[(&first, None), (&with_policies(second), None)]);
+    assert_eq!(
+        name_after(bundle, Role::Authority, 2, &["n1", "n2"]),
+        "Chapel"
+    );
+}
+
+/// The second verifier reads the same cases.
+#[test]
+fn parse_text_accepts_one_form_of_each_edit() {
+    for case in include_str!("edits.txt").lines() {
+        let (verdict, edits) = case.split_once(':').unwrap();
+        let read = Leaf::parse_text(&text(&edits.replace('|', "\n")));
+        assert_eq!(read.is_ok(), verdict == "valid", "{case}");
+    }
+}
