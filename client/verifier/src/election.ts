@@ -4,6 +4,7 @@
  */
 import { base64, equal, fromHash, fromUtf8, sha256, utf8 } from "./bytes.js";
 import { Fingerprint, fingerprintOf, pins } from "./code.js";
+import { Edit } from "./edits.js";
 import { BadFile, Roll, Unit, misfit, parseRoll, parseRoster } from "./files.js";
 import { isManifestText, parseEntry } from "./leaf.js";
 import { Manifest, NodeLine, finalQuorum, logKeys, receiptQuorum } from "./manifest.js";
@@ -32,7 +33,8 @@ export interface Version {
   rules: Rules | null;
 }
 
-export interface Election { id: string; genesis: Uint8Array; genesisText: string; versions: Version[] }
+/** `edits` are the authority's changes that the bundle proves, the oldest first. */
+export interface Election { id: string; genesis: Uint8Array; genesisText: string; versions: Version[]; edits: Edit[] }
 
 type Link = Pick<Version, "manifest" | "note" | "hash" | "leaf">;
 
@@ -68,9 +70,26 @@ export function openBundle(files: readonly Uint8Array[], pinned: Fingerprint | n
     genesis: fromHash(first.hash) ?? new Uint8Array(),
     genesisText: first.hash,
     versions: links.map((link) => (extent === "whole" ? withFiles(link, byHash, parsed) : withoutFiles(link))),
+    edits: [],
   };
   settle(election, receipts);
+  amend(election, receipts);
   return election;
+}
+
+/** Applies the amendments that the authority has signed and that no recovery has lost. No verdict depends on them. */
+function amend(election: Election, receipts: Receipt[]): void {
+  const proven = new Map<bigint, Edit[]>();
+  for (const receipt of receipts.filter(({ entry }) => entry !== null && !isManifestText(entry))) {
+    const { verdict, checks, leaf } = verify(receipt, election);
+    const holds = verdict.kind === "recorded" && verdict.lost === null && checks.every(({ result }) => result === "passed");
+    if (holds && leaf?.type === "amend") proven.set(receipt.index, leaf.edits);
+  }
+  election.edits = [...proven].sort(([one], [other]) => Number(one - other)).flatMap(([, edits]) => edits);
+  for (const { kind, id, text } of election.edits) {
+    const unit = kind === "unit" ? latest(election).roster.get(id) : undefined;
+    if (unit !== undefined) unit.name = text;
+  }
 }
 
 function attempt<T>(act: () => T): T | null {

@@ -4,6 +4,7 @@
  */
 import { decimal, fromUtf8, sha256, utf8, base64 } from "./bytes.js";
 import { isPrintedCode } from "./code.js";
+import { Edit, readEdits } from "./edits.js";
 import { Figures, readCells, readFigures } from "./figures.js";
 import { readUnit } from "./files.js";
 import { Lines, dash, fields, hashText, number, oneOf, positive, token } from "./lines.js";
@@ -22,6 +23,8 @@ export interface Leaf {
   report: { seq: bigint; supersedes: string } | null;
   /** In a report, a second entry or a recount. An unreadable cell of a second entry counts as zero. */
   figures: Figures | null;
+  /** Empty unless the leaf is an amendment. */
+  edits: Edit[];
 }
 
 /** The required signers: a number of people with a role, the unit's chair, an operator or the secretary, or none. */
@@ -80,7 +83,7 @@ function readLeaf(text: string): Leaf {
   const election = lines.value("election", token);
   const genesis = lines.value("genesis", dash(hashText)) || null;
   const leaf: Leaf = {
-    type, election, genesis, text, unit: null, signers: { who: "nobody" }, manifest: null, report: null, figures: null,
+    type, election, genesis, text, unit: null, signers: { who: "nobody" }, manifest: null, report: null, figures: null, edits: [],
   };
   if (type === "totals") {
     if (genesis === null) throw new Malformed(3, "totals have a genesis");
@@ -235,8 +238,14 @@ const roster: Reader = (lines, leaf) => {
   leaf.signers = by("registrar", 2);
 };
 
+const amend: Reader = (lines, leaf) => {
+  leaf.edits = readEdits(lines);
+  reason(lines);
+  leaf.signers = by("authority", 1);
+};
+
 const ACTS: Record<string, Reader | undefined> = Object.assign(Object.create(null), {
-  submission, attest, review, dispute, answer, close, activate, enrol, revoke, roster,
+  submission, attest, review, dispute, answer, close, activate, enrol, revoke, roster, amend,
   void: voided, recanvass: countAgain, recount: countAgain, publish: gate, hold: gate,
 });
 

@@ -1,10 +1,11 @@
 /**
  * Fetches the election bundle from a node over HTTP: the list of manifest versions, their notes, the receipts that
- * prove the leaves of later versions, and the files that they name. The data is trusted no more than files from any
- * other source.
+ * prove the leaves of later versions and of amendments, and the files that they name. The data is trusted no more than
+ * files from any other source.
  */
 import { BadBundle, Extent } from "./election.js";
 import { fromHash, fromUtf8, hex } from "./bytes.js";
+import { MAX_AMENDMENTS } from "./edits.js";
 import { parseEntry } from "./leaf.js";
 import { leafHash } from "./merkle.js";
 
@@ -22,7 +23,8 @@ export async function bundleFrom(base: string, get: Get, extent: Extent = "whole
     return bytes;
   };
   const notes: Uint8Array[] = [];
-  for (const version of versions(await read("/v1/manifests"))) notes.push(await read(`/v1/manifests/${version}`));
+  const listed = versions(await read("/v1/manifests"));
+  for (const { version } of listed) notes.push(await read(`/v1/manifests/${version}`));
   const receipts: Uint8Array[] = [];
   const named = new Set<string>();
   for (const note of notes) {
@@ -33,10 +35,13 @@ export async function bundleFrom(base: string, get: Get, extent: Extent = "whole
     if (manifest.version > 1n) receipts.push(await read(`/v1/receipts/${hex(leafHash(note))}`));
   }
   const files = await Promise.all([...named].map((hash) => read(`/v1/files/${hex(fromHash(hash) ?? new Uint8Array())}`)));
-  return [...notes, ...receipts, ...files];
+  // An amendment that has no receipt yet must not keep anybody from verifying a report.
+  const amendments = extent === "whole" ? listed.flatMap((one) => one.amendments).slice(0, MAX_AMENDMENTS) : [];
+  const amended = await Promise.all(amendments.map((hash) => read(`/v1/receipts/${hash}`).then((file) => [file], () => [])));
+  return [...notes, ...receipts, ...files, ...amended.flat()];
 }
 
-function versions(list: Uint8Array): number[] {
+function versions(list: Uint8Array): { version: number; amendments: string[] }[] {
   let parsed: unknown;
   try {
     parsed = JSON.parse(fromUtf8(list) ?? "");
@@ -44,8 +49,9 @@ function versions(list: Uint8Array): number[] {
     parsed = null;
   }
   if (!Array.isArray(parsed) || parsed.length > MOST_VERSIONS) throw new BadBundle("the node's list of manifests is none");
-  return parsed.map((one: { version?: unknown } | null) => {
+  return parsed.map((one: { version?: unknown; amendments?: unknown } | null) => {
     if (typeof one?.version !== "number") throw new BadBundle("the node's list of manifests is none");
-    return one.version;
+    const hashes = Array.isArray(one.amendments) ? one.amendments.map(String) : [];
+    return { version: one.version, amendments: hashes.filter((hash) => /^[0-9a-f]{64}$/.test(hash)) };
   });
 }

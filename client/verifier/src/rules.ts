@@ -56,7 +56,7 @@ export function parseRules(text: string): Rules {
 }
 
 /** A telephone number: 3 to 15 digits, with the usual separators. */
-const telephone = (text: string): string | null => {
+export const telephone = (text: string): string | null => {
   const digits = text.replace(/\D/g, "").length;
   return digits >= 3 && digits <= 15 && text.length <= 32 && /^(?! )[\d +()./-]*\d$/.test(text) ? text : null;
 };

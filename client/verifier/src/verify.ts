@@ -293,7 +293,7 @@ function examineAuthor(receipt: Receipt, election: Election, { check, leaf, note
   if (stranger !== null) {
     return { check: skipped(name, say.unknownKey(stranger, version.manifest.version)), unknown: `key \`${stranger}\`` };
   }
-  if (leaf.type === "manifest" && BigInt(people.length) < version.manifest.threshold) return refuse("wrong_count", null);
+  if (rule.who === "role" && rule.role === "authority" && BigInt(people.length) < version.manifest.threshold) return refuse("wrong_count", null);
   return { check: passed(name, say.signedBy(people)), unknown: null };
 }
 
