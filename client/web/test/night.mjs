@@ -18,10 +18,10 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { until } from "./wait.mjs";
 
-const PROGRAMS = process.env.TALLY_BIN ?? fileURLToPath(new URL("../../../target/debug", import.meta.url));
+export const PROGRAMS = process.env.TALLY_BIN ?? fileURLToPath(new URL("../../../target/debug", import.meta.url));
 
 /** An idle cluster spends most of its work on heartbeats, and a busy machine misses short ones. */
-const SLOWER_RAFT = "\n[raft]\nheartbeat_ms = 150\nelection_min_ms = 300\nelection_max_ms = 400\n";
+export const SLOWER_RAFT = "\n[raft]\nheartbeat_ms = 150\nelection_min_ms = 300\nelection_max_ms = 400\n";
 
 /** The folder with the election's keys and nodes. `kept` is the demo's description of its cluster. */
 export const electionFolder = (kept) => /^\. '?(.+)\/tally\.env'?$/.exec(kept.commands[0])[1];
@@ -32,10 +32,10 @@ const nodeFolders = (kept) => kept.pages.map((_, index) => join(electionFolder(k
  * Keeps the system from assigning a port to another program while its node is stopped. An open connection does that,
  * and the node can still listen on the port.
  */
-async function reservePort(port) {
+export async function reservePort(port) {
   const server = createServer().listen(port, "127.0.0.1");
   await once(server, "listening");
-  const client = connect(port, "127.0.0.1").unref();
+  const client = connect(server.address().port, "127.0.0.1").unref();
   const [accepted] = await once(server, "connection");
   server.close();
   return [client, accepted.unref()];

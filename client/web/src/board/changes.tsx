@@ -2,6 +2,7 @@
 import { day, minute, words } from "../words/index.ts";
 import { addressOfUnit, CORRECTIONS } from "./addresses.ts";
 import { ALL_CORRECTIONS, type Change, type Corrections, pathOf, type Totals, useKnown } from "./documents.ts";
+import { AllEdits, Edits } from "./edits.tsx";
 import { momentOf } from "./headline.ts";
 import { count } from "./numbers.ts";
 
@@ -19,6 +20,7 @@ export function NewestChanges({ totals }: { totals: Totals }) {
       {found.total === 0 && <p class="notes">{words.noChanges}</p>}
       <List totals={totals} changes={found.changes.slice(0, NEWEST)} cells={CELLS} />
       {found.total > NEWEST && <a href={CORRECTIONS}>{words.allChanges(count(found.total))}</a>}
+      <Edits edits={found.edits} />
     </section>
   );
 }
@@ -35,6 +37,7 @@ export function AllChanges({ totals }: { totals: Totals }) {
         <List totals={totals} changes={found.changes} cells={Number.POSITIVE_INFINITY} />
       )}
       {found?.changes.length === 0 && <p>{words.noChanges}</p>}
+      <AllEdits totals={totals} />
     </>
   );
 }

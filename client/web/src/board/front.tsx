@@ -4,6 +4,7 @@ import { words } from "../words/index.ts";
 import { NewestChanges } from "./changes.tsx";
 import { CountyTable } from "./counties.tsx";
 import { ARCHIVED_AT, type Counties, type Totals, useKnown } from "./documents.ts";
+import { AllEdits } from "./edits.tsx";
 import { headline, status, waitingHeadline } from "./headline.ts";
 import { byName } from "./lists.tsx";
 import { MapOfCounties } from "./map.tsx";
@@ -55,6 +56,7 @@ export function Waiting({ totals }: { totals: Totals }) {
           </li>
         ))}
       </ul>
+      <AllEdits totals={totals} />
     </div>
   );
 }

@@ -105,7 +105,10 @@ function Numbers({ figures, rules }: { figures: Figures; rules: Rules }) {
   const of = (column: string, group: string): number => numbers.get(`${column} ${group}`) ?? 0;
   const { room, columns } = rules.form;
   const nameOf = ({ id, name }: Column): string => (name === "" ? (say.columns[id] ?? id) : name);
-  const rows = rules.groups.filter(({ id }) => columns.some((column) => of(column.id, id) > 0));
+  // A stored election may lack a candidate who was added later. That row has its id as its name.
+  const unnamed = new Set(figures.cells.map(({ group }) => group).filter((group) => group !== "-" && !rules.groups.some(({ id }) => id === group)));
+  const groups = [...rules.groups, ...[...unnamed].map((id) => ({ id, name: id }))];
+  const rows = groups.filter(({ id }) => columns.some((column) => of(column.id, id) > 0));
   return (
     <>
       {room.map(({ id, name }) => <p key={id} class="room"><span>{name === "" ? say.people : name}</span> <strong>{count(of(id, "-"))}</strong></p>)}
@@ -113,7 +116,7 @@ function Numbers({ figures, rules }: { figures: Figures; rules: Rules }) {
         <thead><tr><th scope="col">{say.group}</th>{columns.map((column) => <th key={column.id} scope="col">{nameOf(column)}</th>)}</tr></thead>
         <tbody>{rows.map(({ id, name }) => <tr key={id}><th scope="row" translate={false}>{name}</th>{columns.map((column) => <td key={column.id} data-column={nameOf(column)}>{count(of(column.id, id))}</td>)}</tr>)}</tbody>
       </table>
-      {rows.length < rules.groups.length && <p class="soft">{say.othersZero}</p>}
+      {rows.length < groups.length && <p class="soft">{say.othersZero}</p>}
     </>
   );
 }

@@ -3,6 +3,7 @@
  * the page works without a network after the first visit. Files are named by their hashes, which the verifier checks.
  */
 import { base64, fromUtf8, sha256 } from "../../../verifier/src/bytes.ts";
+import type { Edit } from "../../../verifier/src/edits.ts";
 import { type Election, latest, openBundle } from "../../../verifier/src/election.ts";
 import { bundleFrom } from "../../../verifier/src/node.ts";
 import { askAnyNode } from "../anywhere.ts";
@@ -60,10 +61,18 @@ async function open(): Promise<Opened> {
   const election = openBundle(files, null);
   const { manifest, roster } = latest(election);
   const text = files.find((file) => base64(sha256(file)) === manifest.rules) ?? new Uint8Array();
+  const rules = election.edits.reduce(edited, parseRules(fromUtf8(text) ?? ""));
   return {
     election,
-    rules: parseRules(fromUtf8(text) ?? ""),
+    rules,
     names: new Map([...roster.values()].map(({ id, name }) => [id, name])),
-    place: { rehearsal: manifest.kind === "rehearsal", title: parseRules(fromUtf8(text) ?? "").title },
+    place: { rehearsal: manifest.kind === "rehearsal", title: rules.title },
   };
+}
+
+/** The rules after one edit of the authority. */
+function edited(rules: Rules, { kind, id, text }: Edit): Rules {
+  if (kind === "title" || kind === "telephone") return { ...rules, [kind]: text };
+  if (kind === "add") return { ...rules, groups: [...rules.groups, { id, name: text }].sort((one, other) => (one.id < other.id ? -1 : 1)) };
+  return { ...rules, groups: rules.groups.map((group) => (kind === "group" && group.id === id ? { id, name: text } : group)) };
 }

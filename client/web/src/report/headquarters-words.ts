@@ -22,6 +22,9 @@ export const en = {
   fromThisPhone: "Your report from this phone",
   needsReviewers:
     "Headquarters has checked your precinct's report. What you send now replaces it only if reviewers agree.",
+  addedSinceBegun: (names: string) => `New on the list of candidates: ${names}. Enter their numbers, or 0.`,
+  addedSinceSigned: (names: string) =>
+    `New on the list of candidates: ${names}. Your report lacks their numbers. Send a correction, even if they are 0.`,
   certified: "Results have been certified before. A change may need a new certification, so tell headquarters too.",
   startCorrection: "Change some of the recorded figures",
   changes: (time: string) => `Differences from the figures recorded at ${time}`,
@@ -75,6 +78,9 @@ export const es: typeof en = {
   fromThisPhone: "Su reporte desde este teléfono",
   needsReviewers:
     "La sede ya revisó el reporte de su precinto. Lo que envíe ahora solo lo reemplaza si los revisores están de acuerdo.",
+  addedSinceBegun: (names) => `Se añadió a la lista de candidatos: ${names}. Escriba sus números, o 0.`,
+  addedSinceSigned: (names) =>
+    `Se añadió a la lista de candidatos: ${names}. Faltan sus números en el reporte. Envíe una corrección, aunque sean 0.`,
   certified:
     "Ya se certificaron resultados antes. Un cambio puede requerir otra certificación, así que avise también a la sede.",
   startCorrection: "Cambiar algunas de las cifras registradas",

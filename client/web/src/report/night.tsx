@@ -7,6 +7,7 @@ import { parseRules } from "../caucus/rules.ts";
 import { Says } from "../frame.tsx";
 import { useRenewal } from "../renewal.ts";
 import { words } from "../words/report/index.ts";
+import { AddedSinceBegun, AddedSinceSigned } from "./added.tsx";
 import { addressOf, go, useAddress } from "./address.ts";
 import { isSecretary } from "./card.ts";
 import { Changes, StartCorrection } from "./correction.tsx";
@@ -67,6 +68,8 @@ function Chair(card: OpenedCard) {
     <>
       <PlaceLine name={unit.name} isKept={isKept && areKept} isOnline={isOnline} />
       {isPartnerWaiting && <Says what="again">{own.secretaryWaits}</Says>}
+      {step !== null && <AddedSinceBegun place={held.name} room={room} />}
+      {step === null && newest !== undefined && <AddedSinceSigned report={newest} rules={rules} />}
       {isCallOpen && <Says what="again">{own.callUnfinished}</Says>}
       <FromHeadquarters line={line} corrected={corrected} />
     </>

@@ -8,6 +8,7 @@ import { parseRules } from "../caucus/rules.ts";
 import { Says } from "../frame.tsx";
 import { useRenewal } from "../renewal.ts";
 import { words } from "../words/report/index.ts";
+import { AddedSinceBegun, AddedSinceSigned } from "./added.tsx";
 import { addressOf, go, useAddress } from "./address.ts";
 import { PractiseFirst, SendEarly } from "./early.tsx";
 import { say as shared } from "./headquarters-words.ts";
@@ -70,6 +71,7 @@ export function Secretary(card: OpenedCard) {
     <>
       <p class="role">{say.title}</p>
       {isPartnerWaiting && <Says what="again">{say.chairWaits}</Says>}
+      {step !== null && <AddedSinceBegun place={held.name} room={room} />}
       {step !== null && (
         <Questions
           room={room}
@@ -86,6 +88,7 @@ export function Secretary(card: OpenedCard) {
       {step === null && newest !== undefined && (
         <>
           {place}
+          <AddedSinceSigned report={newest} rules={rules} />
           <EntryOutcome entry={newest} isKept={areKept} room={room} />
           <AnotherCard card={card} />
         </>

@@ -104,6 +104,16 @@ export const en = {
   moreFound: (more: string) => `${more} more. Type more of the name.`,
   noSuchPlace: "No county or precinct has that name.",
 
+  edits: "Changes to the election",
+  edit: {
+    add: "Candidate added",
+    group: "Candidate’s name",
+    county: "County’s name",
+    unit: "Precinct’s name",
+    title: "Title",
+    telephone: "Telephone number",
+  } as Record<string, string>,
+  formerly: "before:",
   noChanges: "No figure has been corrected.",
   allChanges: (changes: string) => `All ${changes} corrections`,
   changedCell: (cell: string, is: string, was: string) => `${cell}: ${is}, not ${was}.`,

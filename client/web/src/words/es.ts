@@ -106,6 +106,16 @@ export const es: Words = {
   moreFound: (more) => `${more} más. Escriba más del nombre.`,
   noSuchPlace: "Ningún condado o precinto tiene ese nombre.",
 
+  edits: "Cambios en la elección",
+  edit: {
+    add: "Candidato añadido",
+    group: "Nombre de candidato",
+    county: "Nombre de condado",
+    unit: "Nombre de precinto",
+    title: "Título",
+    telephone: "Número de teléfono",
+  },
+  formerly: "antes:",
   noChanges: "No se ha corregido ninguna cifra.",
   allChanges: (changes) => `Las ${changes} correcciones`,
   changedCell: (cell, is, was) => `${cell}: ${is}, no ${was}.`,

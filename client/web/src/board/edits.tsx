@@ -1,0 +1,32 @@
+/** What the authority has changed since it signed the election: names, the title, the telephone number, candidates. */
+import { day, minute, words } from "../words/index.ts";
+import { type Corrections, pathOf, type Totals, useKnown } from "./documents.ts";
+
+export function AllEdits({ totals }: { totals: Totals }) {
+  return <Edits edits={useKnown<Corrections>(pathOf("corrections"), totals)?.edits} />;
+}
+
+/** Nodes of an earlier release send no `edits`. */
+export function Edits({ edits = [] }: { edits: Corrections["edits"] | undefined }) {
+  if (edits.length === 0) return null;
+  return (
+    <>
+      <h2>{words.edits}</h2>
+      <ul class="changes">
+        {edits.map(({ leaf, time, kind, id, before, after, reason }) => (
+          <li key={`${leaf} ${kind} ${id}`}>
+            <small>{`${minute(new Date(1000 * time))}, ${day(new Date(1000 * time))}`}</small>
+            {words.edit[kind] ?? kind}: <b translate={false}>{after}</b>
+            {before !== null && (
+              <>
+                {` (${words.formerly} `}
+                <span translate={false}>{before}</span>)
+              </>
+            )}
+            . <q>{reason}</q>
+          </li>
+        ))}
+      </ul>
+    </>
+  );
+}

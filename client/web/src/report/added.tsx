@@ -1,0 +1,34 @@
+/** Names the candidates that the authority added after a sheet was begun. Their empty fields would be sent as 0. */
+import { useEffect } from "preact/hooks";
+import { type Group, nameOf, type Rules } from "../caucus/rules.ts";
+import { Says } from "../frame.tsx";
+import { say } from "./headquarters-words.ts";
+import { nameInNote } from "./note.ts";
+import { stateOf } from "./outcome.tsx";
+import type { Room } from "./steps.tsx";
+import { keep, kept, type Report } from "./storage.ts";
+
+/** Warns of added candidates for whom nothing is typed. `place` tells one sheet on this phone from another. */
+export function AddedSinceBegun({ place, room: { rules, draft } }: { place: string; room: Room }) {
+  const [name, ids] = [`tally.candidates.${place}`, rules.groups.map(({ id }) => id)];
+  const isBegun = Object.keys(draft.cells).length > 0;
+  useEffect(() => {
+    if (!isBegun) keep(name, ids);
+  }, [name, isBegun, ids.join()]);
+  const known = (isBegun ? kept<string[]>(name) : null) ?? ids;
+  const isTyped = (group: string): boolean =>
+    rules.form.columns.some(({ id }) => (draft.cells[nameOf({ column: id, group })] ?? "") !== "");
+  const added = rules.groups.filter(({ id }) => !known.includes(id) && !isTyped(id));
+  return added.length === 0 ? null : <Says what="again">{say.addedSinceBegun(namesOf(added))}</Says>;
+}
+
+/** Warns of candidates that a signed report lacks, unless others have settled the figures since. */
+export function AddedSinceSigned({ report, rules }: { report: Report; rules: Rules }) {
+  if (["verified", "replaced", "declined"].includes(stateOf(report))) return null;
+  const { note } = report;
+  const column = rules.form.columns[0]?.id ?? "";
+  const added = rules.groups.filter(({ id }) => !note.includes(`\n${nameInNote(rules, { column, group: id })} `));
+  return added.length === 0 ? null : <Says what="again">{say.addedSinceSigned(namesOf(added))}</Says>;
+}
+
+const namesOf = (groups: Group[]): string => groups.map(({ name }) => name).join(", ");

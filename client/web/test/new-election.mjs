@@ -1,0 +1,81 @@
+// An election without any report, for tests that cannot start from the end of the demo's night.
+import assert from "node:assert/strict";
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { PROGRAMS, reservePort, SLOWER_RAFT } from "./night.mjs";
+import { until } from "./wait.mjs";
+
+/** Its files are in the folder `night` of a temporary folder, in which all commands run. */
+export class NewElection {
+  folder = mkdtempSync(join(tmpdir(), "tally-election-"));
+  env = {};
+  nodes = [];
+  reserved = [];
+
+  async start(rules, roster) {
+    writeFileSync(this.path("rules.txt"), rules);
+    writeFileSync(this.path("roster.txt"), roster);
+    await this.startNodes("election new --development night --rules rules.txt --roster roster.txt", "night");
+    this.tally("cluster init --key night/keys/admin/admin-1.key");
+  }
+
+  /** Runs a command that writes three nodes and a bundle into `folder`. These nodes replace the running ones. */
+  async startNodes(command, folder) {
+    await this.stop();
+    const three = (make) => Promise.all([make(), make(), make()]);
+    const addresses = await three(() => three(() => this.address()));
+    this.tally(`${command} ${addresses.map((own) => `--node ${own}`).join(" ")}`);
+    this.nodes = readdirSync(this.path(`${folder}/nodes`)).map((id) => {
+      const config = this.path(`${folder}/nodes/${id}/node.toml`);
+      appendFileSync(config, SLOWER_RAFT);
+      const child = spawn(join(PROGRAMS, "tally-node"), ["--config", config], { stdio: "ignore" });
+      return { child, ended: once(child, "exit") };
+    });
+    for (const [, , operations] of addresses) {
+      await until("a node listens", () => fetch(`http://${operations}/readyz`).catch(() => false));
+    }
+    this.pages = `https://${addresses[0][0]}`;
+    this.env = {
+      TALLY_NODES: addresses.map(([api]) => api).join(),
+      TALLY_BUNDLE: `${folder}/bundle`,
+      TALLY_FINGERPRINT: this.text("night/fingerprint.txt").split("\n")[0],
+      TALLY_CA: "night/ca.crt",
+      TALLY_OUTBOX: "outbox",
+    };
+  }
+
+  async address() {
+    const sockets = await reservePort(0);
+    this.reserved.push(sockets);
+    return `127.0.0.1:${sockets[1].localPort}`;
+  }
+
+  path(name) {
+    return join(this.folder, name);
+  }
+
+  text(name) {
+    return readFileSync(this.path(name), "utf8");
+  }
+
+  /** Runs `tally` with these words of a shell, checks its exit code, and returns all its output. */
+  tally(words, exit = 0) {
+    const options = { cwd: this.folder, env: this.env, encoding: "utf8" };
+    const { status, stdout, stderr } = spawnSync("/bin/sh", ["-c", `"$0" ${words}`, join(PROGRAMS, "tally")], options);
+    assert.equal(status, exit, `${words}\n${stderr}${stdout}`);
+    return stderr + stdout;
+  }
+
+  async stop() {
+    for (const { child } of this.nodes) child.kill("SIGKILL");
+    await Promise.all(this.nodes.map(({ ended }) => ended));
+  }
+
+  async remove() {
+    await this.stop();
+    rmSync(this.folder, { recursive: true });
+  }
+}
