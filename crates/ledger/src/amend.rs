@@ -1,15 +1,16 @@
 //! The authority's amendments: corrected names at any time, and added groups while no precinct has a report.
 //!
 //! An amendment replaces the rule file in force. Manifests keep naming the first one, so versions that were signed
-//! earlier still apply. A report that lacks an added group is recorded, counts 0 for it, and comes under review.
+//! earlier still apply.
 
 use alloc::format;
 use alloc::string::ToString;
 use alloc::vec::Vec;
 
-use caucus::{Edit, EditSubject, GroupId, Kind, Refusal, Roster, Rules, Unit, Worksheet};
+use caucus::{Edit, EditSubject, Refusal, Roster, Rules};
 use receipt::leaf::Amend;
 
+use crate::added_groups::is_of_canary;
 use crate::assess::sums::{self, CountedHead};
 use crate::codec::Bytes;
 use crate::draft::Draft;
@@ -18,7 +19,7 @@ use crate::outcome::Outcome;
 use crate::roster::bad;
 use crate::rows;
 use crate::stop::Stop;
-use crate::tables::{Fault, Tables};
+use crate::tables::Tables;
 use crate::view::View;
 
 /// Applies all edits of an amendment.
@@ -112,51 +113,4 @@ fn widen_sums<T: Tables>(
         sums::move_unit(draft, rules, None, Some(head))?;
     }
     Ok(())
-}
-
-/// Whether a report is what `tally canary` sends: zeros, in a county that is worth nothing.
-fn is_of_canary<T: Tables>(tables: &T, unit: &Unit, worksheet: &Worksheet) -> Result<bool, Fault> {
-    let Kind::Precinct { county, .. } = &unit.kind else {
-        return Ok(false);
-    };
-    let county = rows::COUNTIES.get(tables, county)?;
-    let is_worthless = county.is_some_and(|county| county.ratio().0 == 0);
-    Ok(is_worthless && (unit.id.is_canary() || worksheet.is_zero()))
-}
-
-/// Refuses a sheet unless it has exactly the cells of the rules. Only whole rows of added groups may be missing.
-pub(crate) fn check_cells<T: Tables, N: Clone + Default>(
-    tables: &T,
-    rules: &Rules,
-    worksheet: &Worksheet<N>,
-) -> Result<(), Stop> {
-    if worksheet.lists_cells_of(rules) {
-        return Ok(());
-    }
-    let edits = View::new(tables).edits()?;
-    let was_added = |id: &GroupId| {
-        let added = EditSubject::NewGroup(id.clone());
-        edits.iter().any(|applied| *applied.edit.subject() == added)
-    };
-    if worksheet.missing_groups(rules).into_iter().all(was_added)
-        && worksheet.clone().completed(rules).lists_cells_of(rules)
-    {
-        return Ok(());
-    }
-    Err(Refusal::WrongGroups.into())
-}
-
-/// The added groups that a report lacks and that reviewers must ask for. A canary keeps the rules with which it was
-/// started, and needs no review.
-pub(crate) fn missed_groups<'r, T: Tables>(
-    tables: &T,
-    unit: &Unit,
-    rules: &'r Rules,
-    worksheet: &Worksheet,
-) -> Result<Vec<&'r GroupId>, Fault> {
-    let missing = worksheet.missing_groups(rules);
-    if missing.is_empty() || is_of_canary(tables, unit, worksheet)? {
-        return Ok(Vec::new());
-    }
-    Ok(missing)
 }

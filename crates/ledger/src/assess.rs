@@ -17,7 +17,7 @@ use caucus::{FindingCode, Rules, Severity, Standing, Unit, UnitId, Worksheet};
 use merkle::{Hash, LeafIndex};
 use receipt::Leaf;
 
-use crate::amend;
+use crate::added_groups;
 use crate::count_hashes::{self, CountHashes};
 use crate::draft::Draft;
 use crate::rows::history::{UnitEvent, UnitState};
@@ -194,7 +194,7 @@ fn judged<T: Tables>(
             compared.raised.raise(finding.code, at);
         }
     }
-    if !amend::missed_groups(draft, unit, rules, worksheet)?.is_empty() {
+    if !added_groups::missed_groups(draft, unit, rules, worksheet)?.is_empty() {
         compared.raised.raise(FindingCode::MissingGroup, at);
     }
     for (_, partner) in partners {

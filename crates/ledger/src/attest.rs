@@ -4,7 +4,7 @@
 use caucus::Refusal;
 use receipt::leaf::Attest;
 
-use crate::amend;
+use crate::added_groups;
 use crate::assess;
 use crate::draft::Draft;
 use crate::intake::Authentic;
@@ -26,7 +26,7 @@ pub(crate) fn record<T: Tables>(
     if unit.is_none() {
         stray::check(draft, authentic, &attest.unit)?;
     }
-    amend::check_cells(draft, &rules, &attest.figures.worksheet)?;
+    added_groups::check_cells(draft, &rules, &attest.figures.worksheet)?;
     let Some(unit) = unit else {
         return stray::record(draft, authentic, &attest.unit);
     };

@@ -36,6 +36,7 @@
 
 extern crate alloc;
 
+mod added_groups;
 mod amend;
 mod apply;
 mod assess;

@@ -7,7 +7,7 @@ use caucus::{Refusal, Rules, Standing, Unit, UnitId};
 use merkle::{Hash, LeafHash};
 use receipt::leaf::{Channel, Leaf, Submission};
 
-use crate::amend;
+use crate::added_groups;
 use crate::assess;
 use crate::draft::Draft;
 use crate::head::{Change, LookedAt};
@@ -57,7 +57,7 @@ pub(crate) fn record<T: Tables>(
         Some(Rank::First | Rank::Extends | Rank::Superseded) => {}
         None => stray::check(draft, authentic, &submission.unit)?,
     }
-    amend::check_cells(draft, &rules, &submission.figures.worksheet)?;
+    added_groups::check_cells(draft, &rules, &submission.figures.worksheet)?;
     if matches!(submission.channel, Some(Channel::Paper | Channel::Photo))
         && submission.figures.evidence.is_empty()
     {

@@ -15,7 +15,7 @@ use receipt::leaf::KeyReference;
 
 use super::View;
 use super::membership::Membership;
-use crate::amend;
+use crate::added_groups;
 use crate::count_hashes::{self, CountHashes};
 use crate::rows::{self, Area, HeadOrigin, HeadRow, Revocation, RivalStanding, SheetRow};
 use crate::second_entry;
@@ -110,7 +110,7 @@ impl<T: Tables> View<'_, T> {
         for (group, _) in rows::WITHDRAWN.all(self.tables)? {
             found.extend(Finding::withdrawn_group(&rules, &group, worksheet));
         }
-        for group in amend::missed_groups(self.tables, unit, &rules, worksheet)? {
+        for group in added_groups::missed_groups(self.tables, unit, &rules, worksheet)? {
             found.push(Finding::missing_group(&rules, group));
         }
         self.add_records_beside(unit, &rules, (head.figures, worksheet), &mut found)?;

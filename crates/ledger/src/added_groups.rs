@@ -1,0 +1,64 @@
+//! Sheets whose signers did not know of a group that the authority has added. Such a report is recorded, counts 0 for
+//! the group, and comes under review.
+
+use alloc::vec::Vec;
+
+use caucus::{EditSubject, GroupId, Kind, Refusal, Rules, Unit, Worksheet};
+use receipt::Leaf;
+
+use crate::rows;
+use crate::stop::Stop;
+use crate::tables::{Fault, Tables};
+
+/// Whether a report is what `tally canary` sends: zeros, in a county that is worth nothing.
+pub(crate) fn is_of_canary<T: Tables>(
+    tables: &T,
+    unit: &Unit,
+    worksheet: &Worksheet,
+) -> Result<bool, Fault> {
+    let Kind::Precinct { county, .. } = &unit.kind else {
+        return Ok(false);
+    };
+    let county = rows::COUNTIES.get(tables, county)?;
+    let is_worthless = county.is_some_and(|county| county.ratio().0 == 0);
+    Ok(is_worthless && (unit.id.is_canary() || worksheet.is_zero()))
+}
+
+/// Refuses a sheet unless it has exactly the cells of the rules. Only whole rows of added groups may be missing.
+pub(crate) fn check_cells<T: Tables, N: Clone + Default>(
+    tables: &T,
+    rules: &Rules,
+    worksheet: &Worksheet<N>,
+) -> Result<(), Stop> {
+    if worksheet.lists_cells_of(rules) {
+        return Ok(());
+    }
+    let mut subjects = Vec::new();
+    for (index, _) in rows::AMENDMENTS.get(tables)?.unwrap_or_default() {
+        if let Leaf::Amend(amend) = &*rows::content(tables, index)? {
+            subjects.extend(amend.edits.iter().map(|edit| edit.subject().clone()));
+        }
+    }
+    let was_added = |id: &GroupId| subjects.contains(&EditSubject::NewGroup(id.clone()));
+    if worksheet.missing_groups(rules).into_iter().all(was_added)
+        && worksheet.clone().completed(rules).lists_cells_of(rules)
+    {
+        return Ok(());
+    }
+    Err(Refusal::WrongGroups.into())
+}
+
+/// The added groups that a report lacks and that reviewers must ask for. A canary keeps the rules with which it was
+/// started, and needs no review.
+pub(crate) fn missed_groups<'r, T: Tables>(
+    tables: &T,
+    unit: &Unit,
+    rules: &'r Rules,
+    worksheet: &Worksheet,
+) -> Result<Vec<&'r GroupId>, Fault> {
+    let missing = worksheet.missing_groups(rules);
+    if missing.is_empty() || is_of_canary(tables, unit, worksheet)? {
+        return Ok(Vec::new());
+    }
+    Ok(missing)
+}
