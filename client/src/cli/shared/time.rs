@@ -81,6 +81,11 @@ impl FromStr for WrittenTime {
             return Ok(WrittenTime(Form::Exact(UnixSeconds::new(seconds))));
         }
         let (clock, zone) = split_zone(text);
+        let offset = zone.as_ref().and_then(|zone| zone.to_fixed_offset().ok());
+        // No zone is that far behind UTC, so this is a span such as `19:00-21:00`.
+        if offset.is_some_and(|offset| offset < jiff::tz::offset(-12)) {
+            return Err(FORMS.to_owned());
+        }
         let civil = date_and_time(clock).map(|time| Form::Civil(time, zone));
         // The rarer forms of RFC 3339 and RFC 9557, such as fractions of a second.
         let exact = || text.parse().ok().and_then(unix_seconds).map(Form::Exact);
@@ -101,6 +106,8 @@ fn split_zone(text: &str) -> (&str, Option<TimeZone>) {
     let name = text.rsplit_once(' ').filter(|(_, name)| name.contains('/'));
     let sign = text.rfind(['+', '-']);
     let offset = sign.and_then(|sign| text.split_at_checked(sign));
+    // `7pm-10` is a span of hours.
+    let offset = offset.filter(|(_, offset)| offset.len() > "-10".len());
     let found = name.into_iter().chain(offset).find_map(|(clock, zone)| {
         let zone = DateTimeParser::new().parse_time_zone(zone).ok()?;
         Some((clock.trim_end_matches("UTC"), Some(zone)))
@@ -209,6 +216,8 @@ mod tests {
             ("2028-01-31 19:00 AM", FORMS),
             ("1/31/28 7pm", FORMS),
             ("2028-01-12", FORMS),
+            ("2028-01-31 7pm-10", FORMS),
+            ("2028-01-31 19:00-21:00", FORMS),
             ("7pm", FORMS),
             ("", FORMS),
         ] {
