@@ -17,6 +17,9 @@ async fn later_cards_are_complete_and_work() {
     replacement_has_name_and_address(&night).await;
     cards_follow_a_plain_addition_once(&night).await;
     refused_addition_enrols_no_key(&night).await;
+    telephone_code_works_once(&night).await;
+    night.done("backup save --out log.tar").await;
+    night.done("backup verify log.tar").await;
     let unknown = night
         .run("key cards election/chairs --unit 1 --unit 99 --out none.pdf")
         .await;
@@ -69,7 +72,7 @@ async fn cards_follow_a_plain_addition_once(night: &Night) {
         .done(&format!("{ADD} 6 --print-cards 6.pdf registrar-1"))
         .await;
     night
-        .done("sign 6.1.note 6.2.note 6.3.note registrar-2 --yes")
+        .done("sign 6.1.note 6.2.note 6.3.note 6.4.note registrar-2 --yes")
         .await;
     let again = night
         .run(&format!("{ADD} 6 --print-cards again.pdf registrars"))
@@ -90,6 +93,26 @@ async fn refused_addition_enrols_no_key(night: &Night) {
     assert_eq!(refused.code, 4, "{refused:?}");
     assert!(before.is_array());
     assert_eq!(night.done("trace 5").await.json["trail"], before);
+}
+
+async fn telephone_code_works_once(night: &Night) {
+    let code = groups(&sheets(night, "6.pdf")[3])[0].replace(' ', "");
+    let call = format!("submit sheet.json --channel phone --voucher {code} operators --yes");
+    write_sheet(night, "6", 8);
+    night.done(&call).await;
+    write_sheet(night, "6", 9);
+    let again = night
+        .run(&call.replace("submit", "correct"))
+        .await
+        .json
+        .to_string();
+    assert!(again.contains("voucher_used"), "{again}");
+    let more = night
+        .run("sign twin.5.note registrar-2 --yes")
+        .await
+        .json
+        .to_string();
+    assert!(more.contains("has telephone codes already"), "{more}");
 }
 
 fn write_sheet(night: &Night, unit: &str, votes: u32) {
@@ -156,7 +179,11 @@ fn type_card(night: &Night, sheet: &str, place: &str, file: &str) {
     command
         .current_dir(night.folder.path())
         .stdin(Stdio::piped());
-    let mut typing = command.spawn().unwrap();
+    let mut typing = command
+        .arg("--quiet")
+        .stdout(Stdio::null())
+        .spawn()
+        .unwrap();
     writeln!(typing.stdin.take().unwrap(), "{}", groups(sheet).join(" ")).unwrap();
     assert!(typing.wait().unwrap().success(), "{sheet}");
 }

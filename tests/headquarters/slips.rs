@@ -92,7 +92,7 @@ impl Night {
         let mut command = program::for_election_of(&self.cluster).unwrap();
         let key =
             |role: &str, number: &str| format!("--key=election/keys/{role}/{role}-{number}.key");
-        let is_role = |role: &str| ["admin", "publisher", "registrar"].contains(&role);
+        let is_role = |role: &str| ["admin", "operator", "publisher", "registrar"].contains(&role);
         for word in words.split(' ') {
             match (word.strip_suffix('s'), word.split_once('-')) {
                 (Some(role), _) if is_role(role) => command.args([key(role, "1"), key(role, "2")]),

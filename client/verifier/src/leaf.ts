@@ -213,6 +213,13 @@ const enrol: Reader = (lines, leaf) => {
   leaf.signers = by("registrar", 2);
 };
 
+const vouchers: Reader = (lines, leaf) => {
+  lines.value("unit", token);
+  if (lines.list("voucher", hashText, (hash) => hash, 16).length === 0) throw lines.fault("expected `voucher …`");
+  reason(lines);
+  leaf.signers = by("registrar", 2);
+};
+
 const revoke: Reader = (lines, leaf) => {
   lines.value("key", keyReference);
   lines.value("earlier", oneOf("doubt", "stand"));
@@ -245,7 +252,7 @@ const amend: Reader = (lines, leaf) => {
 };
 
 const ACTS: Record<string, Reader | undefined> = Object.assign(Object.create(null), {
-  submission, attest, review, dispute, answer, close, activate, enrol, revoke, roster, amend,
+  submission, attest, review, dispute, answer, close, activate, enrol, revoke, roster, amend, vouchers,
   void: voided, recanvass: countAgain, recount: countAgain, publish: gate, hold: gate,
 });
 

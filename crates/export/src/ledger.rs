@@ -135,6 +135,7 @@ fn gated(change: &LeafChange, roster: &Roster, leaf: LeafIndex) -> Vec<LoggedCha
         | LeafKind::Recount
         | LeafKind::Enrol
         | LeafKind::Revoke
+        | LeafKind::Vouchers
         | LeafKind::Roster
         | LeafKind::Amend
         | LeafKind::Close

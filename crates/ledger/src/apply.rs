@@ -100,6 +100,7 @@ pub(crate) fn act<T: Tables>(
         Leaf::Recount(count) => count_again::record(draft, authentic, count, CountKind::Recount),
         Leaf::Publish(gate) => publish::set(draft, authentic, gate, Release::Released),
         Leaf::Hold(gate) => publish::set(draft, authentic, gate, Release::Withheld),
+        Leaf::Vouchers(vouchers) => roster::add_vouchers(draft, authentic, vouchers),
         Leaf::Roster(change) => roster::amend(draft, authentic, change),
         Leaf::Amend(amend) => amend::record(draft, authentic, amend),
         // Intake refuses signed totals.

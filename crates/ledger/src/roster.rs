@@ -8,14 +8,14 @@ use alloc::string::String;
 
 use caucus::{CountyId, Delegates, GroupId, Kind, MAX_DELEGATES, Refusal, Rules, Unit, UnitId};
 use merkle::LeafIndex;
-use receipt::leaf::{Amendment, RosterChange};
+use receipt::leaf::{Amendment, RosterChange, Vouchers};
 
 use crate::assess;
 use crate::draft::Draft;
 use crate::intake::Authentic;
 use crate::outcome::Outcome;
 use crate::rows::history::UnitEvent;
-use crate::rows::{self, Area, GoneRow};
+use crate::rows::{self, Area, GoneRow, VoucherRow};
 use crate::stop::Stop;
 use crate::tables::{Fault, Table, Tables};
 
@@ -39,6 +39,24 @@ pub(crate) fn amend<T: Tables>(
         }
         Amendment::Withdraw(group) => withdraw(draft, authentic, &rules, group),
     }
+}
+
+/// Gives a unit its first vouchers. A second list is refused, so a used voucher never becomes valid again.
+pub(crate) fn add_vouchers<T: Tables>(
+    draft: &mut Draft<'_, T>,
+    authentic: &Authentic,
+    vouchers: &Vouchers,
+) -> Result<Outcome, Stop> {
+    let unit = in_force(draft, &vouchers.unit)?.id;
+    if !rows::VOUCHERS.of(draft, &unit)?.is_empty() {
+        return Err(bad(format!("unit `{unit}` has telephone codes already")));
+    }
+    let leaf = draft.append_note(authentic)?;
+    for hash in &vouchers.hashes {
+        draft.put(rows::VOUCHERS, &(unit.clone(), *hash), VoucherRow::Unused);
+    }
+    draft.seal_leaf(leaf.index)?;
+    Ok(draft.applied(authentic, leaf)?)
 }
 
 pub(crate) fn bad(what: impl Into<String>) -> Stop {

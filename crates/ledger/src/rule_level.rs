@@ -8,7 +8,7 @@
 //! accepted before, but must not give a leaf another meaning.
 
 use caucus::Refusal;
-use receipt::leaf::Amend;
+use receipt::leaf::{Amend, Vouchers};
 
 use crate::rows;
 use crate::tables::{Fault, Tables};
@@ -74,6 +74,8 @@ pub enum RuleChange {
     SignaturesFirst,
     /// The authority corrects names and adds groups with leaves of the kind `amend`.
     Amendments,
+    /// Registrars give an added unit telephone codes with a leaf of the kind `vouchers`.
+    AddedVouchers,
 }
 
 impl RuleChange {
@@ -92,7 +94,10 @@ impl RuleChange {
             | Self::SettledReadings
             | Self::Supervision
             | Self::Chairs => RuleLevel(1),
-            Self::ManyProposals | Self::SignaturesFirst | Self::Amendments => RuleLevel(2),
+            Self::ManyProposals
+            | Self::SignaturesFirst
+            | Self::Amendments
+            | Self::AddedVouchers => RuleLevel(2),
         }
     }
 
@@ -107,10 +112,11 @@ impl RuleChange {
 /// At [`RuleLevel::FIRST`], [`apply()`](crate::apply()) accepts every kind, because auditors and recoveries replay
 /// leaves at that level. So a node must ask this before it proposes a new note.
 pub fn premature<T: Tables>(tables: &T, note: &[u8]) -> Result<Option<Refusal>, Fault> {
-    let is_early = Amend::begins(note) && !RuleChange::Amendments.holds(tables)?;
+    let is_early = Amend::begins(note) && !RuleChange::Amendments.holds(tables)?
+        || Vouchers::begins(note) && !RuleChange::AddedVouchers.holds(tables)?;
     Ok(is_early.then(|| Refusal::Malformed {
         line: 1,
-        what: "amendments need rule level 2; finish the upgrade of all nodes first".into(),
+        what: "this act needs rule level 2; finish the upgrade of all nodes first".into(),
     }))
 }
 
@@ -118,6 +124,16 @@ pub fn premature<T: Tables>(tables: &T, note: &[u8]) -> Result<Option<Refusal>, 
 mod tests {
     use super::*;
     use crate::{Memory, View, raise_rule_level};
+
+    #[test]
+    fn premature_refuses_vouchers_below_their_level() {
+        let mut state = Memory::new();
+        for (level, is_early) in [(1, true), (2, false)] {
+            state.absorb(raise_rule_level(&state, RuleLevel::new(level)).unwrap());
+            let refusal = premature(&state, b"precinct-tally/vouchers/v1\n").unwrap();
+            assert_eq!(refusal.is_some(), is_early);
+        }
+    }
 
     #[test]
     fn a_change_holds_from_its_level_on_and_a_level_never_goes_down() {

@@ -60,6 +60,8 @@
 //!               %s"vkey " vkey LF [%s"replaces " name SP keyid LF] reason
 //! revoke      = %s"precinct-tally/revoke/v1" LF header
 //!               %s"key " name SP keyid LF %s"earlier " (%s"doubt" / %s"stand") LF reason
+//! vouchers    = %s"precinct-tally/vouchers/v1" LF header unit
+//!               1*16(%s"voucher " hash LF) reason                 ; ascending
 //! roster      = %s"precinct-tally/roster/v1" LF header amendment reason
 //! amendment   = %s"add " unit-line LF            ; a unit's line of the roster file
 //!             / %s"close unit " token LF

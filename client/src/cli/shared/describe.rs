@@ -180,12 +180,10 @@ impl Teller<'_> {
             }
             Leaf::Recanvass(again) => self.again("Recanvass", again),
             Leaf::Recount(again) => self.again("Recount", again),
-            Leaf::Publish(gate) => {
-                let scope = scope(self.election, &gate.scope);
-                vec![format!(
-                    "Show the results of {scope} on the result pages and feeds"
-                )]
-            }
+            Leaf::Publish(gate) => vec![format!(
+                "Show the results of {} on the result pages and feeds",
+                scope(self.election, &gate.scope)
+            )],
             Leaf::Hold(gate) => {
                 let scope = scope(self.election, &gate.scope);
                 vec![format!(
@@ -193,6 +191,7 @@ impl Teller<'_> {
                 )]
             }
             Leaf::Enrol(enrol) => self.enrol(enrol),
+            Leaf::Vouchers(it) => vec![format!("Give {} telephone codes", self.unit(&it.unit))],
             Leaf::Revoke(revoke) => revoked(revoke),
             Leaf::Roster(change) => vec![self.amendment(&change.amendment)],
             Leaf::Amend(amend) => amend::says(amend, self.election),

@@ -67,7 +67,7 @@ pub(crate) const RIVALS: TypedTable<(OtherRecords, LeafIndex), RivalRow> =
 pub(crate) const AWAITED: TypedTable<(UnitId, LeafHash), ()> = TypedTable::new(Table::Awaited);
 pub(crate) const ATTESTS: TypedTable<(UnitId, KeyReference), AttestRow> =
     TypedTable::new(Table::Attest);
-/// The vouchers of the roll, by their hashes.
+/// The vouchers of the roll and of added units, by their hashes.
 pub(crate) const VOUCHERS: TypedTable<(UnitId, Hash), VoucherRow> = TypedTable::new(Table::Voucher);
 /// By version.
 pub(crate) const MANIFESTS: TypedTable<u64, ManifestRow> = TypedTable::new(Table::Manifest);

@@ -16,6 +16,7 @@ mod roster;
 mod signers;
 mod totals;
 mod unknown;
+mod vouchers;
 
 use alloc::boxed::Box;
 use alloc::string::{String, ToString};
@@ -39,6 +40,7 @@ pub use roster::{Amendment, RosterChange};
 pub use signers::Signers;
 pub use totals::{DerivedTotals, SdeText, TotalsRow};
 pub use unknown::UnknownKind;
+pub use vouchers::Vouchers;
 
 use crate::lines::{Lines, Malformed, line_at};
 use crate::words::words;
@@ -90,6 +92,8 @@ words! {
         Close = "close",
         /// Derived totals, which are not signed.
         Totals = "totals",
+        /// The telephone codes of an added unit.
+        Vouchers = "vouchers",
         /// Corrects names, the title or the telephone number, or adds a group.
         Amend = "amend",
     }
@@ -148,6 +152,8 @@ pub enum Leaf {
     Enrol(Enrol),
     /// Revokes a key.
     Revoke(Revoke),
+    /// The telephone codes of an added unit.
+    Vouchers(Vouchers),
     /// An amendment of the roster.
     Roster(RosterChange),
     /// Closes the night.
@@ -229,6 +235,7 @@ impl Leaf {
             Self::Recanvass(leaf) | Self::Recount(leaf) => Some(&leaf.reason),
             Self::Publish(leaf) | Self::Hold(leaf) => Some(&leaf.reason),
             Self::Enrol(leaf) => Some(&leaf.reason),
+            Self::Vouchers(leaf) => Some(&leaf.reason),
             Self::Revoke(leaf) => Some(&leaf.reason),
             Self::Roster(leaf) => Some(&leaf.reason),
             Self::Amend(leaf) => Some(&leaf.reason),
@@ -287,6 +294,7 @@ impl Leaf {
             | Self::Hold(_)
             | Self::Enrol(_)
             | Self::Revoke(_)
+            | Self::Vouchers(_)
             | Self::Roster(_)
             | Self::Amend(_)
             | Self::Close(_)
@@ -329,6 +337,7 @@ impl Leaf {
             | Self::Hold(_)
             | Self::Enrol(_)
             | Self::Revoke(_)
+            | Self::Vouchers(_)
             | Self::Roster(_)
             | Self::Amend(_)
             | Self::Close(_)
@@ -352,6 +361,7 @@ impl Leaf {
             | Self::Hold(_)
             | Self::Enrol(_)
             | Self::Revoke(_)
+            | Self::Vouchers(_)
             | Self::Roster(_)
             | Self::Amend(_)
             | Self::Close(_)
@@ -426,6 +436,7 @@ signed_leaves! {
     Hold = Gate;
     Enrol = Enrol;
     Revoke = Revoke;
+    Vouchers = Vouchers;
     Roster = RosterChange;
     Close = Close;
     Amend = Amend;

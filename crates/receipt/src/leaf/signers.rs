@@ -83,9 +83,11 @@ impl Leaf {
             Self::Dispute(_) => of(Role::Observer, 1),
             Self::Recanvass(_) | Self::Recount(_) => of(Role::Reviewer, 2),
             Self::Publish(_) | Self::Hold(_) | Self::Close(_) => of(Role::Publisher, 2),
-            Self::Void(_) | Self::Enrol(_) | Self::Revoke(_) | Self::Roster(_) => {
-                of(Role::Registrar, 2)
-            }
+            Self::Void(_)
+            | Self::Enrol(_)
+            | Self::Revoke(_)
+            | Self::Vouchers(_)
+            | Self::Roster(_) => of(Role::Registrar, 2),
             Self::Totals(_) => Signers::Nobody,
         }
     }

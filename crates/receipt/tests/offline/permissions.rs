@@ -19,6 +19,7 @@ fn act(leaf: &Leaf) -> &'static str {
         Leaf::Publish(_) => "publish results",
         Leaf::Close(_) => "close the night, certify the results",
         Leaf::Enrol(_) => "enrol a key",
+        Leaf::Vouchers(_) => "give an added precinct telephone codes",
         Leaf::Revoke(_) => "revoke a key",
         Leaf::Roster(_) => "change the roster",
         Leaf::Activate(_) => "activate a version of the manifest, such as one that replaces a node",

@@ -11,7 +11,7 @@ use receipt::leaf::{
     Activate, Amend, Amendment, Answer, Answered, Attest, AttestedFigures, Channel, ClaimedCell,
     Close, CountAgain, Decision, DerivedTotals, Dispute, Earlier, Enrol, Evidence, Figures,
     FindingName, Gate, KeyReference, Leaf, MediaType, Place, Review, Revoke, Role, RosterChange,
-    Scope, SdeText, StatedReason, Submission, TotalsRow, Void,
+    Scope, SdeText, StatedReason, Submission, TotalsRow, Void, Vouchers,
 };
 use receipt::{Header, VoucherCode};
 
@@ -271,6 +271,12 @@ fn keys() -> Vec<Leaf> {
             &person(Role::Operator, 9),
             None,
         ),
+        Leaf::Vouchers(Vouchers {
+            header: own(),
+            unit: unit("P-1"),
+            hashes: [sha256(b"one code"), sha256(b"another code")].into(),
+            reason: reason(),
+        }),
         Leaf::Revoke(Revoke {
             header: own(),
             key: key_reference(),

@@ -11,8 +11,8 @@ use client_core::random::{Random as _, SystemRandom};
 use client_core::shell;
 use note::{SignedNote, SignerKey};
 use pdf::Card;
-use receipt::Leaf;
-use receipt::leaf::{Amendment, Enrol, Place, RosterChange, StatedReason};
+use receipt::leaf::{Amendment, Enrol, Place, RosterChange, StatedReason, Vouchers};
+use receipt::{Leaf, VoucherCode};
 
 use super::cards::CardLayout;
 use super::{holder, paper};
@@ -28,6 +28,15 @@ pub(crate) struct AddedUnitCards {
     /// Also make the unit's cards, and print them to this PDF; it must not exist.
     #[arg(long, value_name = "FILE")]
     pub(crate) print_cards: Option<PathBuf>,
+    /// The number of telephone codes. With 0, earlier releases can still verify the log.
+    #[arg(
+        long,
+        value_name = "NUMBER",
+        default_value_t = 3,
+        requires = "print_cards"
+    )]
+    #[arg(value_parser = clap::value_parser!(u8).range(..=i64::from(Vouchers::MAX)))]
+    vouchers: u8,
     #[command(flatten)]
     layout: CardLayout,
 }
@@ -107,8 +116,24 @@ impl AddedUnitCards {
             let card = paper::card(election, &place, slot, &key, self.layout.pages.as_deref());
             secrets.push((Leaf::Enrol(enrol), card));
         }
+        let codes: Vec<VoucherCode> = (0..self.vouchers).map(|_| telephone_code()).collect();
+        if !codes.is_empty() {
+            let leaf = Leaf::Vouchers(Vouchers {
+                header: session.header(),
+                unit: unit.id.clone(),
+                hashes: codes.iter().map(|code| code.hash(&unit.id)).collect(),
+                reason: reason.clone(),
+            });
+            secrets.push((leaf, paper::vouchers(election, &place, codes.iter())));
+        }
         Ok(secrets)
     }
+}
+
+fn telephone_code() -> VoucherCode {
+    let mut bytes = [0; 10];
+    SystemRandom.fill(&mut bytes);
+    VoucherCode::from_bytes(bytes)
 }
 
 /// The act that adds the unit; none if it was added without cards. Refuses a second set of cards.
