@@ -332,7 +332,7 @@ fn the_next_version_says_what_it_changes_and_the_old_authority_signs_it() {
     let same = stage.refused("election next --plan election.toml --bundle bundle --out two");
     assert!(same.contains("changes nothing"), "{same}");
     let plan = stage.text("election.toml");
-    stage.write("election.toml", &plan.replace("T01:00:00", "T02:00:00"));
+    stage.write("election.toml", &plan.replace("1:00 AM", "2:00 AM"));
     let made = stage.tally("election next --plan election.toml --bundle bundle --out two");
     let changes = made[0]["differences"].as_array().unwrap();
     assert_eq!(changes.len(), 1, "{changes:?}");
