@@ -131,18 +131,8 @@ pub(crate) async fn open_for_sending(
             Ok((opened, Some(connections), true))
         }
         Err(error) => match (kept, error) {
-            (Some(opened), FetchError::NoAnswer(error)) if awaits_init(&error) => {
-                warn(&format!("{NOT_STARTED}; {START}"));
-                Ok((opened, Some(connections), false))
-            }
             (Some(opened), error) => {
-                let why = match error {
-                    FetchError::NoAnswer(_) => "no node sent the bundle",
-                    FetchError::Malformed | FetchError::Untrusted(_) => {
-                        "no node has the bundle of this election"
-                    }
-                };
-                output.say(&format!("{why}; using the saved one"));
+                say_why_saved(output, &error);
                 Ok((opened, Some(connections), false))
             }
             (None, FetchError::NoAnswer(error)) => {
@@ -159,6 +149,19 @@ pub(crate) async fn open_for_sending(
                 ))
             }
         },
+    }
+}
+
+/// Says why the saved bundle is used.
+fn say_why_saved(output: Output, error: &FetchError) {
+    match error {
+        FetchError::NoAnswer(error) if awaits_init(error) => {
+            warn(&format!("{NOT_STARTED}; {START}"));
+        }
+        FetchError::NoAnswer(_) => output.say("no node sent the bundle; using the saved one"),
+        FetchError::Malformed | FetchError::Untrusted(_) => {
+            output.say("no node has the bundle of this election; using the saved one");
+        }
     }
 }
 
