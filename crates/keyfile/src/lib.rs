@@ -28,7 +28,7 @@ use note::{Algorithm, CosignerKey, KeyError, SecretKeyError, SignerKey, Verifier
 pub use card::{BadCard, CardForm, TypedCard, card_seed, read_typed, typed};
 pub use disk::{read, write_new, write_over};
 pub use passphrase::{CREDENTIAL, Passphrase, credential_file};
-pub use sealed::Salting;
+pub use sealed::{Salting, is_sealed_pem, open_pem, seal_pem};
 pub use secret_file::{ExposedSecret, SecretFile};
 
 /// The beginning of a plain secret key.

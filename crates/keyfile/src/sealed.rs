@@ -45,7 +45,44 @@ pub(crate) fn seal(
         parameters: None,
     };
     let seed = pkcs8::der::asn1::OctetStringRef::new(&seed).map_err(unfit)?;
-    let info = PrivateKeyInfoRef::new(algorithm, seed);
+    let pem = encrypt(
+        &PrivateKeyInfoRef::new(algorithm, seed),
+        passphrase,
+        salting,
+    )?;
+    Ok(format!("{}\n{pem}", key.verifier()))
+}
+
+/// Encrypts the key of a TLS certificate, which is PKCS#8 in PEM.
+pub fn seal_pem(pem: &str, passphrase: &Passphrase, salting: &Salting) -> Result<String, Error> {
+    let (_, document) =
+        SecretDocument::from_pem(pem).map_err(|_| Error::Damaged("it is not PEM"))?;
+    let info = PrivateKeyInfoRef::from_der(document.as_bytes())
+        .map_err(|_| Error::Damaged("it is not PKCS#8"))?;
+    encrypt(&info, passphrase, salting)
+}
+
+/// Whether a text is what [`seal_pem`] returns.
+pub fn is_sealed_pem(text: &str) -> bool {
+    text.starts_with(&format!("-----BEGIN {LABEL}-----"))
+}
+
+/// Reverses [`seal_pem`]. An error calls the key `name`.
+pub fn open_pem(name: &str, pem: &str, passphrase: &Passphrase) -> Result<String, Error> {
+    to_pem(&decrypt(name, pem, passphrase)?, "PRIVATE KEY")
+}
+
+fn to_pem(document: &SecretDocument, label: &'static str) -> Result<String, Error> {
+    let pem = document.to_pem(label, LineEnding::LF);
+    pem.map(|pem| pem.to_string())
+        .map_err(|_| Error::Damaged("it cannot be encoded"))
+}
+
+fn encrypt(
+    info: &PrivateKeyInfoRef<'_>,
+    passphrase: &Passphrase,
+    salting: &Salting,
+) -> Result<String, Error> {
     let cost = scrypt::Params::new(
         LOG_N,
         scrypt::Params::RECOMMENDED_R,
@@ -57,16 +94,10 @@ pub(crate) fn seal(
     let document = info
         .encrypt_with_params(parameters, passphrase.as_bytes())
         .map_err(|_| Error::Damaged("it cannot be encrypted"))?;
-    let pem = document.to_pem(LABEL, LineEnding::LF).map_err(unfit)?;
-    Ok(format!("{}\n{}", key.verifier(), pem.as_str()))
+    to_pem(&document, LABEL)
 }
 
-pub(crate) fn open(
-    verifier: &VerifierKey,
-    pem: &str,
-    passphrase: &Passphrase,
-) -> Result<SecretKey, Error> {
-    let name = || verifier.name().to_string();
+fn decrypt(name: &str, pem: &str, passphrase: &Passphrase) -> Result<SecretDocument, Error> {
     let (label, document) =
         SecretDocument::from_pem(pem).map_err(|_| Error::Damaged("it is not PEM"))?;
     if label != LABEL {
@@ -75,11 +106,23 @@ pub(crate) fn open(
     let info = EncryptedPrivateKeyInfoRef::from_der(document.as_bytes())
         .map_err(|_| Error::Damaged("it is not PKCS#8"))?;
     // The cipher's padding detects nearly every wrong passphrase. The structure inside detects the rest.
-    let opened = info
-        .decrypt(passphrase.as_bytes())
-        .map_err(|_| Error::WrongPassphrase { name: name() })?;
+    info.decrypt(passphrase.as_bytes())
+        .ok()
+        .filter(|opened| PrivateKeyInfoRef::from_der(opened.as_bytes()).is_ok())
+        .ok_or_else(|| Error::WrongPassphrase {
+            name: name.to_owned(),
+        })
+}
+
+pub(crate) fn open(
+    verifier: &VerifierKey,
+    pem: &str,
+    passphrase: &Passphrase,
+) -> Result<SecretKey, Error> {
+    let name = verifier.name().to_string();
+    let opened = decrypt(&name, pem, passphrase)?;
     let inner = PrivateKeyInfoRef::from_der(opened.as_bytes())
-        .map_err(|_| Error::WrongPassphrase { name: name() })?;
+        .map_err(|_| Error::Damaged("it is not PKCS#8"))?;
     if inner.algorithm.oid != ED25519 {
         return Err(Error::Damaged("it is not an Ed25519 key"));
     }
@@ -93,7 +136,7 @@ pub(crate) fn open(
     if key.verifier().public_bytes() == verifier.public_bytes() {
         Ok(key)
     } else {
-        Err(Error::OtherKey { name: name() })
+        Err(Error::OtherKey { name })
     }
 }
 

@@ -9,7 +9,7 @@ use client_core::clock::{Clock as _, SystemClock};
 use client_core::disk::write_secret;
 use serde_json::json;
 
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, secrets};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, Passphrases, files};
 
 /// Make and show certificates for the nodes.
 #[derive(Debug, Subcommand)]
@@ -56,6 +56,8 @@ pub(crate) struct Issue {
     /// Another name or address that clients use, besides localhost. Repeat it for each.
     #[arg(long = "host", value_name = "HOST")]
     hosts: Vec<String>,
+    #[command(flatten)]
+    passphrases: Passphrases,
 }
 
 /// Show the names and the period for which a certificate is valid.
@@ -87,7 +89,7 @@ impl Issue {
     fn run(self, output: Output) -> Outcome {
         let pair = Pair {
             certificate: files::read_text(&self.ca.join("ca.crt"))?,
-            key: secrets::read_text(&self.ca.join("ca.key"))?,
+            key: self.passphrases.pem(output, &self.ca.join("ca.key"))?,
         };
         let authority = Authority::open(pair)?;
         let node = NodeName {

@@ -1,6 +1,6 @@
 //! `tally node`: makes a node's keys and sets up its folder, on its own machine.
 
-mod install;
+pub(crate) mod install;
 mod material;
 mod renew;
 mod service;

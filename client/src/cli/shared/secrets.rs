@@ -10,7 +10,7 @@ use keyfile::{ExposedSecret, KeyFile, Passphrase, Salting, SecretFile, SecretKey
 use note::SignerKey;
 
 use super::output::{self};
-use super::{Exit, Failure, OrFail, Outcome, Output};
+use super::{Advise, Exit, Failure, OrFail, Outcome, Output};
 
 /// The passphrases of encrypted keys.
 #[derive(Debug, Clone, Default, Args)]
@@ -65,10 +65,19 @@ impl Passphrases {
                 .now("give --passphrase-file FILE, or run the command at a terminal"));
         }
         dialoguer::Password::new()
-            .with_prompt("passphrase of the node's keys")
+            .with_prompt("passphrase of the machines' keys")
             .interact()
             .map(|typed| format!("{typed}\n"))
             .map_err(Failure::from)
+    }
+
+    /// Opens the plain or encrypted key of a certificate.
+    pub(crate) fn pem(&self, output: Output, path: &Path) -> Outcome<String> {
+        let text = read_text(path)?;
+        if !keyfile::is_sealed_pem(&text) {
+            return Ok(text);
+        }
+        open_pem(path, &text, &self.text(output, std::iter::empty())?)
     }
 
     /// Opens a person's key.
@@ -113,6 +122,7 @@ impl Passphrases {
                 let typed = dialoguer::Password::new()
                     .with_prompt("passphrase")
                     .with_confirmation("once more", "the passphrases differ")
+                    .validate_with(|typed: &String| Passphrase::parse(typed).map(drop))
                     .interact()?;
                 Passphrase::parse(&typed).or_fail(Exit::Usage, "this passphrase cannot be used")
             }
@@ -126,12 +136,29 @@ impl Passphrases {
 
 /// Encrypts a key with a passphrase and a new salt; returns the text of its file.
 pub(crate) fn seal(key: &SecretKey, passphrase: &Passphrase) -> Outcome<String> {
-    let salting = Salting {
+    key.to_sealed(passphrase, &salting())
+        .or_fail(Exit::Failed, "cannot encrypt the key")
+}
+
+/// As [`seal`], for the key of a certificate.
+pub(crate) fn seal_pem(pem: &str, passphrase: &Passphrase) -> Outcome<String> {
+    keyfile::seal_pem(pem, passphrase, &salting()).or_fail(Exit::Failed, "cannot encrypt the key")
+}
+
+/// Decrypts the key of a certificate, which was read from `path`.
+pub(crate) fn open_pem(path: &Path, sealed: &str, typed: &str) -> Outcome<String> {
+    let name = path.display().to_string();
+    Passphrase::parse(typed)
+        .and_then(|passphrase| keyfile::open_pem(&name, sealed, &passphrase))
+        .or_fail(Exit::Usage, "the key of a certificate was not opened")
+        .now("give the passphrase that was chosen for the machines in `tally election setup`")
+}
+
+fn salting() -> Salting {
+    Salting {
         salt: SystemRandom.id(),
         iv: SystemRandom.id(),
-    };
-    key.to_sealed(passphrase, &salting)
-        .or_fail(Exit::Failed, "cannot encrypt the key")
+    }
 }
 
 /// Reads a key file without decrypting it.

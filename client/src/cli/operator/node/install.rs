@@ -70,8 +70,10 @@ impl Install {
         let election = &opened.election;
         let manifest = election.latest().manifest();
         let now = SystemClock::start().unix();
-        let material = Material::find(&self.from, &self.id, election, &self.host, now)?;
-        let passphrase = material.passphrase(output, &self.passphrases)?;
+        let mut material = Material::find(&self.from, &self.id)?;
+        let typed = material.decrypt(output, &self.passphrases)?;
+        material.check(&self.id, election, &self.host, now)?;
+        let passphrase = material.passphrase(output, &self.passphrases, typed)?;
         for WitnessAddress { id, .. } in &self.witnesses {
             if !manifest.witnesses.iter().any(|line| line.id == *id) {
                 let what = format!("the manifest has no witness `{id}`");
@@ -112,7 +114,7 @@ impl Install {
 }
 
 /// Parses a name or an address without a port.
-fn host(text: &str) -> Result<String, String> {
+pub(crate) fn host(text: &str) -> Result<String, String> {
     rustls_pki_types::ServerName::try_from(text)
         .map(|_| text.to_owned())
         .map_err(|_| "write a name such as n1.example, or an address, without a port".to_owned())

@@ -26,7 +26,7 @@ const FILES: [(&str, &str); 7] = [
     ("ca.crt", "`tally cert init` writes it, once for all nodes"),
 ];
 
-/// A node's files, checked against its line in the manifest, its host and each other.
+/// A node's keys and certificates.
 #[derive(Debug)]
 pub(super) struct Material {
     files: Vec<NodeFiles>,
@@ -63,14 +63,8 @@ impl Problems {
 }
 
 impl Material {
-    /// Reads the files from the folders and checks them; the failure lists all problems.
-    pub(super) fn find(
-        folders: &[PathBuf],
-        id: &NodeId,
-        election: &Election,
-        host: &str,
-        now: UnixSeconds,
-    ) -> Outcome<Self> {
+    /// Reads the files from the folders; the failure lists all that are missing.
+    pub(super) fn find(folders: &[PathBuf], id: &NodeId) -> Outcome<Self> {
         let mut problems = Problems::default();
         let mut found = Self {
             files: Vec::new(),
@@ -97,11 +91,46 @@ impl Material {
             );
             problems.end(id)?;
         }
-        found.check_keys(id, election, &mut problems)?;
-        found.check_certificates(id, election, host, now, &mut problems);
-        problems.end(id)?;
-        found.warn_of_ends(election);
         Ok(found)
+    }
+
+    /// Decrypts the keys of the certificates, which a node reads only in plain form. Returns the passphrase, if one
+    /// was needed.
+    pub(super) fn decrypt(
+        &mut self,
+        output: Output,
+        passphrases: &Passphrases,
+    ) -> Outcome<Option<String>> {
+        if !self
+            .files
+            .iter()
+            .any(|file| keyfile::is_sealed_pem(&file.text))
+        {
+            return Ok(None);
+        }
+        let typed = self.ask_passphrase(output, passphrases)?;
+        for file in &mut self.files {
+            if keyfile::is_sealed_pem(&file.text) {
+                file.text = secrets::open_pem(&file.path, &file.text, &typed)?;
+            }
+        }
+        Ok(Some(typed))
+    }
+
+    /// Checks the files against the manifest, the host and each other; the failure lists all problems.
+    pub(super) fn check(
+        &self,
+        id: &NodeId,
+        election: &Election,
+        host: &str,
+        now: UnixSeconds,
+    ) -> Outcome<()> {
+        let mut problems = Problems::default();
+        self.check_keys(id, election, &mut problems)?;
+        self.check_certificates(id, election, host, now, &mut problems);
+        problems.end(id)?;
+        self.warn_of_ends(election);
+        Ok(())
     }
 
     pub(super) fn into_files(self) -> Vec<NewFile> {
@@ -116,14 +145,14 @@ impl Material {
         &self,
         output: Output,
         passphrases: &Passphrases,
+        typed: Option<String>,
     ) -> Outcome<Option<String>> {
         let keys = [self.key("log.key")?, self.key("cosigner.key")?];
         let sealed: Vec<_> = keys.into_iter().filter(KeyFile::is_sealed).collect();
         if sealed.is_empty() {
             return Ok(None);
         }
-        let beside = self.folders.iter().map(|folder| folder.join("passphrase"));
-        let text = passphrases.text(output, beside.filter(|path| path.exists()))?;
+        let text = typed.map_or_else(|| self.ask_passphrase(output, passphrases), Ok)?;
         for key in sealed {
             let opened = Passphrase::parse(&text).and_then(|it| key.open(Some(&it)));
             opened
@@ -133,6 +162,11 @@ impl Material {
                 )?;
         }
         Ok(Some(text))
+    }
+
+    fn ask_passphrase(&self, output: Output, passphrases: &Passphrases) -> Outcome<String> {
+        let beside = self.folders.iter().map(|folder| folder.join("passphrase"));
+        passphrases.text(output, beside.filter(|path| path.exists()))
     }
 
     fn file(&self, name: &str) -> Option<&NodeFiles> {
