@@ -7,6 +7,7 @@ mod auditor;
 mod authority;
 mod chair;
 mod completions;
+mod guided;
 mod headquarters;
 mod help;
 mod operator;
@@ -76,6 +77,7 @@ Exit codes:
 
 #[derive(Debug, Subcommand)]
 enum TallyCommand {
+    Rehearse(Box<guided::Rehearse>),
     #[command(subcommand)]
     Election(authority::ElectionCommand),
     #[command(subcommand)]
@@ -151,6 +153,7 @@ pub fn run(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
     let output = Output {
         json: cli.json,
         quiet: cli.quiet,
+        is_step: false,
     };
     match dispatch(cli.verb, output) {
         Ok(exit) => exit.into(),
@@ -180,7 +183,11 @@ fn usage(error: &clap::Error, json: bool) -> ExitCode {
             .next()
             .unwrap_or_default()
             .trim_start_matches("error: ");
-        let output = Output { json, quiet: true };
+        let output = Output {
+            json,
+            quiet: true,
+            is_step: false,
+        };
         output.failure(&Failure::new(Exit::Usage, what).now("see `tally --help`"));
         Exit::Usage.into()
     } else if error.use_stderr() {
@@ -194,6 +201,7 @@ fn usage(error: &clap::Error, json: bool) -> ExitCode {
 
 fn dispatch(verb: TallyCommand, output: Output) -> Outcome {
     match verb {
+        TallyCommand::Rehearse(verb) => verb.run(output),
         TallyCommand::Election(verb) => verb.run(output),
         TallyCommand::Cert(verb) => verb.run(output),
         TallyCommand::Cluster(verb) => on_network(verb.run(output)),

@@ -7,4 +7,6 @@ mod installed;
 #[cfg(test)]
 mod pasted;
 #[cfg(test)]
+mod setup;
+#[cfg(test)]
 mod steps;

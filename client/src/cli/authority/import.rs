@@ -62,7 +62,7 @@ pub(crate) struct ImportPrecincts {
 }
 
 // How a list of precincts becomes an election. A doc comment here would replace the command's own in `--help`.
-#[derive(Debug, Default, PartialEq, Eq, Args)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
 pub(crate) struct ListOptions {
     /// What the precincts report. The command asks if it is missing.
     #[arg(long, value_name = "KIND", value_parser = questions::night_parser())]
@@ -107,6 +107,22 @@ impl ImportPrecincts {
 }
 
 impl ListOptions {
+    /// These options, with invented answers where they give none.
+    pub(crate) fn or_sample(&self) -> Self {
+        let mut options = self.clone();
+        options.yes = true;
+        options.night.get_or_insert(Night::Vote);
+        if options.candidates.is_empty() && options.candidates_file.is_none() {
+            options.candidates = ["Ana Ruiz", "Jo Park", "Sam Okafor"]
+                .map(str::to_owned)
+                .into();
+        }
+        options.telephone = options
+            .telephone
+            .or_else(|| Telephone::parse("515-555-0100"));
+        options
+    }
+
     /// Whether no option but `--yes` was given.
     pub(crate) fn is_empty(&self) -> bool {
         let only_yes = Self {

@@ -3,7 +3,7 @@
 mod list;
 mod numbers;
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::Args;
 use client_core::random::SystemRandom;
@@ -189,10 +189,7 @@ impl StaffCards {
             Card::new(*number, person.name.clone(), person.role, &mut SystemRandom)
         };
         let cards: Vec<Card> = numbered.iter().map(card).collect();
-        let sheet = |card| sheet(election, card, self.pages.as_deref());
-        let sheets: Vec<Sheet> = cards.iter().map(sheet).collect();
-        let pdf = pdf::cards(self.paper.into(), &sheets)
-            .or_fail(Exit::Failed, "cannot draw the cards")?;
+        let pdf = draw(election, &cards, self.pages.as_deref(), self.paper)?;
         files::write_private(&self.out, &pdf)?;
         Ok(cards)
     }
@@ -282,7 +279,7 @@ const UNPROVEN: &str = "these cards are unproven: a single node could act for th
 
 /// The nodes' time, if they check the proofs of card holders. One node that reports it is enough. If it is wrong, the
 /// others refuse the list, so a single node cannot cause weaker cards.
-async fn proofs_since(desks: &Desks) -> Option<u64> {
+pub(crate) async fn proofs_since(desks: &Desks) -> Option<u64> {
     let shown = desks.each().await;
     if !shown.iter().any(|desk| desk.proofs) {
         return None;
@@ -290,6 +287,33 @@ async fn proofs_since(desks: &Desks) -> Option<u64> {
     let mut times: Vec<u64> = shown.iter().filter_map(|desk| desk.time).collect();
     times.sort_unstable();
     times.get(times.len() / 2).copied()
+}
+
+/// New cards for the people in a list, numbered from 1.
+pub(crate) fn first_cards(list: &Path) -> Outcome<Vec<Card>> {
+    let people = (1..).zip(list::people(list)?);
+    let cards = people
+        .map(|(number, person)| Card::new(number, person.name, person.role, &mut SystemRandom));
+    Ok(cards.collect())
+}
+
+/// The PDF with a sheet for each card.
+pub(crate) fn draw(
+    election: &Election,
+    cards: &[Card],
+    pages: Option<&str>,
+    paper: Sheets,
+) -> Outcome<Vec<u8>> {
+    let sheets: Vec<Sheet> = cards
+        .iter()
+        .map(|card| sheet(election, card, pages))
+        .collect();
+    pdf::cards(paper.into(), &sheets).or_fail(Exit::Failed, "cannot draw the cards")
+}
+
+/// The address that signs a card's holder in.
+pub(crate) fn sign_in_link(pages: &str, card: &Card) -> String {
+    format!("{}/desk#card={}", pages.trim_end_matches('/'), card.code)
 }
 
 fn sheet(election: &Election, card: &Card, pages: Option<&str>) -> Sheet {
@@ -303,7 +327,7 @@ fn sheet(election: &Election, card: &Card, pages: Option<&str>) -> Sheet {
          pierde la tarjeta, avise de inmediato a un supervisor.",
     ];
     let scan = match pages {
-        Some(pages) => format!("{}/desk#card={code}", pages.trim_end_matches('/')),
+        Some(pages) => sign_in_link(pages, card),
         None => code.clone(),
     };
     let mut facts = vec![

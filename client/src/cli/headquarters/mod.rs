@@ -2,7 +2,7 @@
 
 mod admit;
 pub(crate) mod attest;
-mod cards;
+pub(crate) mod cards;
 pub(crate) mod certify;
 mod chairs;
 pub(crate) mod close;
@@ -71,7 +71,7 @@ impl HeadquartersCommand {
 }
 
 /// The clients for headquarters on each node. Call this inside the runtime that drives the connections.
-fn desks(network: &Network) -> Outcome<Desks> {
+pub(crate) fn desks(network: &Network) -> Outcome<Desks> {
     // Fails with the same messages as other commands if a flag is missing.
     network.connect()?;
     let ca = network.ca.as_deref().map(files::read).transpose()?;
@@ -79,7 +79,7 @@ fn desks(network: &Network) -> Outcome<Desks> {
         .or_fail(Exit::Usage, "cannot set up the connections")
 }
 
-fn not_done(what: &str, error: &NotDone) -> Failure {
+pub(crate) fn not_done(what: &str, error: &NotDone) -> Failure {
     let exit = match error {
         NotDone::Refused { .. } => Exit::Refused,
         NotDone::Unavailable(_) => Exit::NoAnswer,

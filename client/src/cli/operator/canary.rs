@@ -28,7 +28,7 @@ use crate::cli::shared::{
 #[command(after_help = "\
 The key belongs to the chair of a unit that exists only for this purpose: a precinct in its own
 county, which sends no delegates anywhere, and holds no caucus. Its sheet is all zeros and
-changes no sum. `docs/election.md` has the two lines for the roster.
+changes no sum. `docs/ceremony.md` has the two lines for the roster.
 
 The command continues after errors and ends with Ctrl-C. With --json each report is one line.
 
@@ -199,7 +199,7 @@ fn counts_nothing(unit: &Unit, roster: &Roster) -> Outcome<()> {
     Err(
         Failure::new(Exit::Usage, format!("people may meet at `{}`", unit.id))
             .why("the canary needs a precinct whose county sends no delegates to the state convention")
-            .now("`docs/election.md` has the two lines for the roster"),
+            .now("`docs/ceremony.md` has the two lines for the roster"),
     )
 }
 

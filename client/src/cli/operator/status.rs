@@ -175,7 +175,7 @@ fn node(address: &NodeAddress, says: &NodeStatus) -> Value {
 }
 
 /// Everything that is wrong with the cluster, one sentence each.
-fn problems(view: &View) -> Vec<String> {
+pub(crate) fn problems(view: &View) -> Vec<String> {
     let mut problems = Vec::new();
     let leaderless = health::leaderless(view);
     problems.extend(leaderless.clone());

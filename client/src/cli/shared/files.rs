@@ -50,6 +50,11 @@ pub(crate) fn read_lines<T>(
     }))
 }
 
+/// The SHA-256 of a file in hexadecimal digits.
+pub(crate) fn hash(path: &Path) -> Outcome<String> {
+    Ok(merkle::sha256(&read(path)?).to_hex())
+}
+
 /// Reads a public key.
 pub(crate) fn read_verifier(file: &Path) -> Outcome<VerifierKey> {
     VerifierKey::parse(read_text(file)?.trim())

@@ -18,6 +18,8 @@ pub(crate) struct Output {
     pub(crate) json: bool,
     /// Print no messages.
     pub(crate) quiet: bool,
+    /// Print no result, because the command is a step of another one.
+    pub(crate) is_step: bool,
 }
 
 /// A JSON object with the name of its schema.
@@ -36,6 +38,9 @@ impl Output {
         value: &T,
         words: impl FnOnce() -> String,
     ) -> Outcome {
+        if self.is_step {
+            return Ok(Exit::Done);
+        }
         if !self.json {
             return print(&printable::text(&words()));
         }

@@ -22,7 +22,7 @@ impl Defaults {
     }
 }
 
-#[derive(Debug, Default, PartialEq, Eq, Args)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub(super) struct BallotOptions {
     /// The title on pages, cards and guides. The command asks if it is missing.

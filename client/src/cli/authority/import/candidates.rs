@@ -79,6 +79,7 @@ mod tests {
             let output = Output {
                 json: true,
                 quiet: true,
+                is_step: false,
             };
             let names = names(output, &[], Some(&file)).unwrap();
             assert_eq!(names, ["Ana Ruiz", "O’Malley, Jo"], "{text}");

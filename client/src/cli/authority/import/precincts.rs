@@ -16,7 +16,7 @@ use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, names, war
 /// How many precincts or lines a message names.
 const NAMED: usize = 8;
 
-#[derive(Debug, Default, PartialEq, Eq, Args)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
 pub(super) struct PrecinctOptions {
     /// The column with the value WHAT.
     #[arg(long = "column", value_name = "WHAT=HEADER", value_parser = Choice::parse)]

@@ -76,7 +76,8 @@ impl CardLayout {
 }
 
 /// The paper sizes.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, serde::Serialize, serde::Deserialize)]
+#[serde(rename_all = "lowercase")]
 pub(crate) enum Sheets {
     /// 210 by 297 mm.
     A4,

@@ -1,0 +1,81 @@
+//! The changes that people made to a rehearsal's election while it ran. They outlive a reset, and pass on to the live
+//! election. They are read from the rehearsal's outbox, so its nodes need not run.
+
+use caucus::{EditSubject, Roster, Rules, Unit};
+use receipt::leaf::{Amendment, RosterChange};
+use receipt::{Leaf, UnverifiedReceipt};
+
+use super::folder::Folder;
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, trust};
+
+/// The amendments, added precincts and new cards in the order of the log, each with its name in the outbox.
+pub(super) fn recorded(folder: &Folder) -> Outcome<Vec<(String, Leaf)>> {
+    let mut changes = Vec::new();
+    for file in folder.list("outbox") {
+        let Some(name) = file.strip_suffix(".receipt") else {
+            continue;
+        };
+        let path = folder.path("outbox").join(&file);
+        let receipt = UnverifiedReceipt::parse(&files::read(&path)?).or_unreadable(&path)?;
+        let (leaf, _) = Leaf::parse_entry(receipt.entry()).or_unreadable(&path)?;
+        if matches!(leaf, Leaf::Amend(_) | Leaf::Enrol(_) | Leaf::Vouchers(_))
+            || added_unit(&leaf).is_some()
+        {
+            changes.push((receipt.index(), name.to_owned(), leaf));
+        }
+    }
+    changes.sort_by_key(|(index, ..)| *index);
+    Ok(changes
+        .into_iter()
+        .map(|(_, name, leaf)| (name, leaf))
+        .collect())
+}
+
+/// A rehearsal's roster and rules with its amendments and added precincts.
+pub(super) fn roster_and_rules(output: Output, folder: &Folder) -> Outcome<(Roster, Rules)> {
+    let election = trust::open_at(&folder.path("bundle"), None)?.election;
+    let (roster, rules) = (election.latest().roster(), election.latest().rules());
+    let changes = recorded(folder)?;
+    let added = added_units(changes.iter().map(|(_, leaf)| leaf));
+    for unit in &added {
+        output.say(&format!(
+            "the precinct {} ({}) was added in the rehearsal, and is kept",
+            unit.name, unit.id
+        ));
+    }
+    let roster = Roster::new(
+        roster.counties().cloned(),
+        roster.units().chain(&added).cloned(),
+    );
+    let roster = roster.map_err(|why| {
+        Failure::new(Exit::Usage, "the rehearsal's roster cannot be used").why(why)
+    })?;
+    Ok((roster, rules.clone()))
+}
+
+/// The added precincts with their last names. The bundle does not have them.
+fn added_units<'l>(leaves: impl Iterator<Item = &'l Leaf>) -> Vec<Unit> {
+    let mut units: Vec<Unit> = Vec::new();
+    for leaf in leaves {
+        units.extend(added_unit(leaf).cloned());
+        let Leaf::Amend(amend) = leaf else { continue };
+        for unit in &mut units {
+            let subject = EditSubject::Unit(unit.id.clone());
+            if let Some(edit) = amend.edits.iter().find(|edit| *edit.subject() == subject) {
+                edit.text().clone_into(&mut unit.name);
+            }
+        }
+    }
+    units
+}
+
+const fn added_unit(leaf: &Leaf) -> Option<&Unit> {
+    if let Leaf::Roster(RosterChange {
+        amendment: Amendment::Add(unit),
+        ..
+    }) = leaf
+    {
+        return Some(unit);
+    }
+    None
+}

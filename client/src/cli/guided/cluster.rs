@@ -1,0 +1,99 @@
+//! The nodes of the election in a guided command's folder.
+
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+
+use admin::members::View;
+use client_core::shell;
+use receipt::Fingerprint;
+
+use super::folder::Folder;
+use super::step::Step;
+use crate::cli::on_network;
+use crate::cli::operator::status;
+use crate::cli::shared::{Exit, Network, OrFail, Outcome, Output};
+
+/// How long nodes that have just started may take to become healthy.
+const SETTLING: Duration = Duration::from_secs(30);
+const PAUSE: Duration = Duration::from_millis(100);
+
+/// What a command needs to reach the nodes and to verify their answers.
+#[derive(Debug, Clone)]
+pub(super) struct Cluster {
+    /// Has `bundle` and `outbox`.
+    pub(super) folder: Folder,
+    /// Each as `host:port`.
+    pub(super) nodes: Vec<String>,
+    pub(super) ca: PathBuf,
+    pub(super) fingerprint: Fingerprint,
+}
+
+impl Cluster {
+    /// Begins a step that talks to the nodes.
+    pub(super) fn step(&self, command: &'static str) -> Step {
+        self.pinned_step(command)
+            .option("--bundle", self.folder.path("bundle"))
+    }
+
+    /// Brings the saved bundle up to date.
+    pub(super) fn fetch_bundle(&self, output: Output) -> Outcome<()> {
+        self.pinned_step("election bundle")
+            .operand(self.folder.path("bundle"))
+            .run(output)
+    }
+
+    fn pinned_step(&self, command: &'static str) -> Step {
+        Step::new(command)
+            .option("--nodes", self.nodes.join(","))
+            .option("--ca", &self.ca)
+            .option("--fingerprint", self.fingerprint.to_string())
+    }
+
+    pub(super) fn network(&self) -> Outcome<Network> {
+        let nodes: Result<_, _> = self.nodes.iter().map(|node| node.parse()).collect();
+        Ok(Network {
+            nodes: nodes.or_fail(Exit::Usage, "a node's address cannot be used")?,
+            ca: Some(self.ca.clone()),
+        })
+    }
+
+    /// Asks the nodes for their status until it is as expected, or until they have had time to settle.
+    pub(super) fn view_when(&self, is_expected: impl Fn(&View) -> bool) -> Outcome<View> {
+        on_network(async {
+            let connections = self.network()?.connect()?;
+            let started = Instant::now();
+            loop {
+                let view = View::of(&connections).await;
+                if is_expected(&view) || started.elapsed() > SETTLING {
+                    return Ok(view);
+                }
+                tokio::time::sleep(PAUSE).await;
+            }
+        })
+    }
+
+    /// Waits for the nodes to become healthy, and returns the problems that remain.
+    pub(super) fn settle(&self) -> Outcome<Vec<String>> {
+        let view = self.view_when(|view| status::problems(view).is_empty())?;
+        Ok(status::problems(&view))
+    }
+
+    /// Writes `tally.env`, with which a shell uses this cluster from any folder.
+    pub(super) fn write_environment(&self, pages: &str) -> Outcome<()> {
+        let absolute = |path: &Path| {
+            std::path::absolute(path)
+                .map(shell::path)
+                .or_unreadable(path)
+        };
+        let variables = [
+            ("NODES", shell::word(&self.nodes.join(","))),
+            ("CA", absolute(&self.ca)?),
+            ("BUNDLE", absolute(&self.folder.path("bundle"))?),
+            ("FINGERPRINT", shell::word(&self.fingerprint.to_string())),
+            ("OUTBOX", absolute(&self.folder.path("outbox"))?),
+            ("PAGES", shell::word(pages)),
+        ];
+        let lines = variables.map(|(name, value)| format!("export TALLY_{name}={value}\n"));
+        self.folder.write("tally.env", lines.concat())
+    }
+}

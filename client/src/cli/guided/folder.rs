@@ -1,0 +1,182 @@
+//! The folder in which a guided command keeps its files between two runs.
+
+use std::fs::{self, File, TryLockError};
+use std::io::{ErrorKind, Write as _};
+use std::os::unix::fs::DirBuilderExt as _;
+use std::path::{Path, PathBuf};
+
+use client_core::disk::{Directory, Disk as _, folder_of};
+use client_core::shell;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, files};
+
+/// Has a file for each finished step, with the hash of the step's inputs.
+const DONE: &str = ".done";
+
+/// A folder, and the record of the steps that were finished in it.
+#[derive(Debug, Clone)]
+pub(super) struct Folder(PathBuf);
+
+impl Folder {
+    pub(super) fn at(path: impl Into<PathBuf>) -> Self {
+        Self(path.into())
+    }
+
+    pub(super) fn root(&self) -> &Path {
+        &self.0
+    }
+
+    pub(super) fn path(&self, name: &str) -> PathBuf {
+        self.0.join(name)
+    }
+
+    /// A file's path as a word of a command.
+    pub(super) fn quoted(&self, name: &str) -> String {
+        shell::path(self.path(name))
+    }
+
+    pub(super) fn has(&self, name: &str) -> bool {
+        self.path(name).exists()
+    }
+
+    /// Creates the folder for its owner alone, unless it exists.
+    pub(super) fn create(&self) -> Outcome<()> {
+        let created = fs::DirBuilder::new()
+            .recursive(true)
+            .mode(0o700)
+            .create(&self.0);
+        created.or_unwritable(&self.0)
+    }
+
+    /// Keeps a second command out until the result is dropped.
+    pub(super) fn lock(&self) -> Outcome<File> {
+        let folder = File::open(&self.0).or_unreadable(&self.0)?;
+        if matches!(folder.try_lock(), Err(TryLockError::WouldBlock)) {
+            let what = format!("`tally` is running in `{}` already", self.0.display());
+            return Err(
+                Failure::new(Exit::Usage, what).now("stop it with Ctrl-C in its terminal first")
+            );
+        }
+        // Some shared and removable disks have no locks.
+        Ok(folder)
+    }
+
+    pub(super) fn read(&self, name: &str) -> Outcome<String> {
+        files::read_text(&self.path(name))
+    }
+
+    pub(super) fn read_toml<T: DeserializeOwned>(&self, name: &str) -> Outcome<T> {
+        toml::from_str(&self.read(name)?).or_unreadable(&self.path(name))
+    }
+
+    /// Writes or replaces a whole file, which only its owner can read.
+    pub(super) fn write(&self, name: &str, bytes: impl AsRef<[u8]>) -> Outcome<()> {
+        let path = self.path(name);
+        let parent = folder_of(&path);
+        let replace = || {
+            let disk = Directory::open(parent)?;
+            let mut file = tempfile::NamedTempFile::new_in(parent)?;
+            file.write_all(bytes.as_ref())?;
+            file.as_file().sync_all()?;
+            file.persist(&path)?;
+            disk.sync_directory()
+        };
+        replace().or_unwritable(&path)
+    }
+
+    pub(super) fn write_toml(&self, name: &str, value: &impl Serialize) -> Outcome<()> {
+        self.write(
+            name,
+            toml::to_string(value).or_unwritable(&self.path(name))?,
+        )
+    }
+
+    /// Removes a file or a folder, if it exists.
+    pub(super) fn remove(&self, name: &str) -> Outcome<()> {
+        let path = self.path(name);
+        let removed = if path.is_dir() {
+            fs::remove_dir_all(&path)
+        } else {
+            fs::remove_file(&path)
+        };
+        match removed {
+            Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
+            removed => removed.or_unwritable(&path),
+        }
+    }
+
+    /// The names in an inner folder, sorted. There are none if it does not exist.
+    pub(super) fn list(&self, name: &str) -> Vec<String> {
+        let entries = fs::read_dir(self.path(name))
+            .into_iter()
+            .flatten()
+            .flatten();
+        let mut names: Vec<String> = entries
+            .filter_map(|entry| entry.file_name().into_string().ok())
+            .collect();
+        names.sort();
+        names
+    }
+
+    /// Copies an inner file or folder to the same name in another folder.
+    pub(super) fn copy(&self, name: &str, to: &Folder) -> Outcome<()> {
+        if !self.path(name).is_dir() {
+            return to.write(name, files::read(&self.path(name))?);
+        }
+        self.list(name)
+            .iter()
+            .try_for_each(|inner| self.copy(&format!("{name}/{inner}"), to))
+    }
+
+    /// Does the work, unless it was finished before with the same inputs. The work may find the remains of an
+    /// interrupted run.
+    pub(super) fn once(
+        &self,
+        step: &str,
+        inputs: &str,
+        work: impl FnOnce() -> Outcome<()>,
+    ) -> Outcome<()> {
+        let record = format!("{DONE}/{step}");
+        let hash = merkle::sha256(inputs.as_bytes()).to_hex();
+        if self.read(&record).is_ok_and(|before| before == hash) {
+            return Ok(());
+        }
+        self.undo(step)?;
+        work()?;
+        self.write(&record, hash)
+    }
+
+    pub(super) fn is_done(&self, step: &str) -> bool {
+        self.has(&format!("{DONE}/{step}"))
+    }
+
+    /// Lets [`Folder::once`] do a step again.
+    pub(super) fn undo(&self, step: &str) -> Outcome<()> {
+        self.remove(&format!("{DONE}/{step}"))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn once_repeats_work_after_a_failure_or_with_other_inputs() {
+        let temporary = tempfile::tempdir().unwrap();
+        let folder = Folder::at(temporary.path());
+        let mut ran = Vec::new();
+        for (run, inputs) in ["a", "a", "fails", "a", "b", "b"].into_iter().enumerate() {
+            let _ = folder.once("step", inputs, || {
+                ran.push(run);
+                if inputs == "fails" {
+                    Err(Failure::new(Exit::Failed, "stopped"))
+                } else {
+                    Ok(())
+                }
+            });
+        }
+        assert_eq!(ran, [0, 2, 3, 4]);
+    }
+}

@@ -1,0 +1,121 @@
+//! Makes the folder of a new rehearsal.
+
+use std::path::Path;
+
+use client_core::shell;
+use jiff::tz::TimeZone;
+
+use super::ports::Ports;
+use super::rehearsal::{Rehearsal, SETTINGS, Settings};
+use super::{Rehearse, staff};
+use crate::cli::authority::import::{Defaults, ImportResult};
+use crate::cli::guided::folder::Folder;
+use crate::cli::guided::step::Step;
+use crate::cli::headquarters::key::Sheets;
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
+
+/// Files are made in this inner folder first, so that an interrupted run leaves nothing else behind.
+const UNFINISHED: &str = ".unfinished";
+
+impl Rehearse {
+    pub(super) fn create(&self, output: Output, folder: &Folder) -> Outcome<()> {
+        folder.remove(UNFINISHED)?;
+        let room = files::Room::at(folder.root())
+            .map_err(|failure| failure.now("give a new folder with --out DIR"))?;
+        let ports = self.base_port.map_or_else(Ports::first_free, Ports::from);
+        ports.expect_free()?;
+        let imported = self.import(output)?;
+        output.say("making the keys");
+        self.fill(output, folder, &imported, ports)
+            .inspect_err(|_| room.clear())
+    }
+
+    fn fill(
+        &self,
+        output: Output,
+        folder: &Folder,
+        imported: &ImportResult,
+        ports: Ports,
+    ) -> Outcome<()> {
+        folder.create()?;
+        let inputs = Folder::at(folder.path(UNFINISHED));
+        imported.write(inputs.root())?;
+        let opens = self
+            .opens
+            .as_ref()
+            .map(|time| time.resolve(&TimeZone::system()))
+            .transpose()?;
+        Step::new("election new --election rehearsal")
+            .option("--development", inputs.path("made"))
+            .option("--roster", inputs.path("roster.txt"))
+            .option("--rules", inputs.path("rules.txt"))
+            .options("--opens", opens.map(|opens| opens.get().to_string()))
+            .run(output)?;
+        let settings = Settings {
+            list_hash: self.list_file().map(files::hash).transpose()?,
+            ports,
+            paper: Sheets::Letter,
+            kept_acts: Vec::new(),
+            cards: staff::new_cards(&inputs.path("staff.csv"))?,
+        };
+        for name in inputs.list("made") {
+            std::fs::rename(inputs.path("made").join(&name), folder.path(&name))
+                .or_unwritable(folder.root())?;
+        }
+        folder.write_toml(SETTINGS, &settings)?;
+        folder.remove(UNFINISHED)
+    }
+
+    /// Fails if the command line asks for another election than the one in the folder.
+    pub(super) fn expect_same_election(
+        &self,
+        output: Output,
+        rehearsal: &Rehearsal,
+    ) -> Outcome<()> {
+        let first = rehearsal.election.first();
+        let list_hash = self.list_file().map(files::hash).transpose()?;
+        let is_same_list = list_hash.is_none() || list_hash == rehearsal.saved.list_hash;
+        let is_same = (is_same_list && self.list.is_empty()) || {
+            let imported = self.import(output)?;
+            imported.roster.to_string() == rehearsal.folder.read("roster.txt")?
+                && imported.rules.to_string() == rehearsal.folder.read("rules.txt")?
+        };
+        let opens = self
+            .opens
+            .as_ref()
+            .map(|time| time.resolve(&TimeZone::system()))
+            .transpose()?;
+        if is_same && opens.is_none_or(|opens| opens == first.manifest().opens) {
+            return Ok(());
+        }
+        let folder = shell::path(rehearsal.folder.root());
+        let what =
+            format!("the folder {folder} has a rehearsal with another list or other options");
+        Err(Failure::new(Exit::Usage, what).now(format!(
+            "for a new rehearsal with new cards, give the list and --out NEW-FOLDER\n\
+             to continue `{}`, run `{}`; `tally election amend` and `tally roster` change it",
+            first.rules().title(),
+            rehearsal.command()
+        )))
+    }
+
+    fn list_file(&self) -> Option<&Path> {
+        self.source.as_deref().filter(|source| !source.is_dir())
+    }
+
+    fn import(&self, output: Output) -> Outcome<ImportResult> {
+        if let Some(list) = self.list_file() {
+            return self.list.read(list, Defaults::Recommended, output);
+        }
+        let folder = tempfile::tempdir().or_fail(Exit::Failed, "cannot write the sample")?;
+        let list = folder.path().join("sample.csv");
+        files::write_new(&list, include_bytes!("sample.csv"))?;
+        let quiet = Output {
+            quiet: true,
+            ..output
+        };
+        self.list
+            .or_sample()
+            .read(&list, Defaults::Recommended, quiet)
+    }
+}

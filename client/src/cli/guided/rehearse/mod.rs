@@ -1,0 +1,169 @@
+//! `tally rehearse`: makes a rehearsal from a list of precincts, and runs it on this computer.
+
+mod create;
+mod front;
+mod nodes;
+mod ports;
+mod rehearsal;
+mod reset;
+mod staff;
+mod welcome;
+
+use std::net::Ipv4Addr;
+use std::path::PathBuf;
+
+use clap::Args;
+use tokio::signal::unix::{SignalKind, signal};
+
+use self::front::Front;
+use self::nodes::Nodes;
+use self::ports::Ports;
+use self::rehearsal::Rehearsal;
+use super::folder::Folder;
+use crate::cli::authority::import::ListOptions;
+use crate::cli::headquarters::key::Sheets;
+use crate::cli::on_network;
+use crate::cli::shared::time::WrittenTime;
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, warn};
+
+/// Start here: run a rehearsal on this computer, from your list of precincts or a sample.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+The command makes an election in which nothing counts, starts three nodes, writes cards and guides
+as PDF, and prints the addresses of the pages. It runs until you press Ctrl-C. Run it on its folder
+to continue. The list is read as by `tally election import`; its --help explains the columns.
+
+All keys lie unencrypted in the folder. For a night that counts, use `tally election setup`.
+
+Examples:
+  tally rehearse
+  tally rehearse precincts.xlsx
+  tally rehearse precincts.xlsx --night vote --candidate 'Ana Ruiz' --candidate 'Jo Park' --yes
+  tally rehearse rehearsal --lan
+  tally rehearse rehearsal --reset")]
+pub(crate) struct Rehearse {
+    /// A list of precincts, or the folder of an earlier rehearsal [default: an invented sample].
+    #[arg(value_name = "LIST|DIR")]
+    source: Option<PathBuf>,
+    /// The folder of the rehearsal.
+    #[arg(long, value_name = "DIR", default_value = "rehearsal")]
+    out: PathBuf,
+    /// Delete all reports and decisions first. Printed cards stay valid.
+    #[arg(long)]
+    reset: bool,
+    /// Let phones on the same network take part, without a certificate.
+    #[arg(long)]
+    lan: bool,
+    /// As --lan, with this computer's address in the phones' network.
+    #[arg(long, value_name = "ADDRESS")]
+    lan_address: Option<Ipv4Addr>,
+    /// The first of 25 ports. The pages are three higher [default: 7100, or the next free hundred].
+    #[arg(long, value_name = "PORT", value_parser = clap::value_parser!(u16).range(1024..=65_000))]
+    base_port: Option<u16>,
+    /// When a new rehearsal begins, such as `2028-01-24 7:00 PM` [default: now].
+    #[arg(long, value_name = "TIME")]
+    opens: Option<WrittenTime>,
+    /// The paper size [default: letter].
+    #[arg(long, value_enum)]
+    paper: Option<Sheets>,
+    #[command(flatten, next_help_heading = "The list")]
+    list: ListOptions,
+}
+
+impl Rehearse {
+    pub(crate) fn run(self, output: Output) -> Outcome {
+        let named = self.source.as_ref().filter(|source| source.is_dir());
+        let folder = Folder::at(named.unwrap_or(&self.out));
+        rehearsal::refuse_live(&folder)?;
+        let program = nodes::find_program()?;
+        let lan = match self.lan_address {
+            None if self.lan => Some(front::lan_address()?),
+            given => given,
+        };
+        let is_new = named.is_none() && !Rehearsal::is_in(&folder);
+        if is_new {
+            self.create(output, &folder)?;
+        }
+        let _lock = folder.lock()?;
+        let mut rehearsal = Rehearsal::open(folder)?;
+        if !is_new {
+            self.expect_same_election(output, &rehearsal)?;
+        }
+        self.prepare(output, &mut rehearsal)?;
+        on_network(async {
+            let stopped = stop_signal()?;
+            let front = Front::open(rehearsal.saved.ports, lan).await?;
+            let mut nodes = Nodes::start(&program, &rehearsal)?;
+            let outcome = tokio::select! {
+                // Ctrl-C reaches the nodes too. Their end is then no fault.
+                biased;
+                () = stopped => Ok(Exit::Done),
+                failure = nodes.watch() => Err(failure),
+                failure = serve(output, &rehearsal, front) => failure,
+            };
+            nodes.stop().await;
+            if outcome.is_ok() {
+                output.say(&format!(
+                    "the nodes have stopped; continue with `{}`",
+                    rehearsal.command()
+                ));
+            }
+            outcome
+        })
+    }
+
+    /// Applies the options that may differ from the last run.
+    fn prepare(&self, output: Output, rehearsal: &mut Rehearsal) -> Outcome<()> {
+        let ports = self.base_port.map_or(rehearsal.saved.ports, Ports::from);
+        if ports != rehearsal.saved.ports && rehearsal.has_started() && !self.reset {
+            return Err(Failure::new(
+                Exit::Usage,
+                "nodes that have a log cannot move to other ports",
+            )
+            .now("leave --base-port out, or add --reset"));
+        }
+        nodes::expect_none_running(&rehearsal.folder)?;
+        ports.expect_free()?;
+        if self.reset || !rehearsal.has_started() {
+            reset::empty_log(output, rehearsal)?;
+        }
+        rehearsal.saved.ports = ports;
+        rehearsal.saved.paper = self.paper.unwrap_or(rehearsal.saved.paper);
+        rehearsal.save()
+    }
+}
+
+/// Opens the rehearsal, and then forwards connections to its pages. Returns only on failure.
+async fn serve(output: Output, rehearsal: &Rehearsal, front: Front) -> Outcome {
+    let (sender, receiver) = tokio::sync::oneshot::channel();
+    let (copy, pages) = (rehearsal.clone(), front.address_on_cards());
+    // Steps block, so they get a thread, which a signal does not wait for.
+    std::thread::Builder::new()
+        .stack_size(STEP_STACK_BYTES)
+        .spawn(move || sender.send(copy.begin(output, &pages)))
+        .or_fail(Exit::Failed, "cannot start")?;
+    for problem in receiver.await.or_fail(Exit::Failed, "cannot start")?? {
+        warn(&problem);
+    }
+    welcome::show(output, rehearsal, &front)?;
+    front.forward().await;
+    Ok(Exit::Done)
+}
+
+/// As much as a command has on the main thread.
+const STEP_STACK_BYTES: usize = 8 << 20;
+
+/// Listens for Ctrl-C, SIGTERM and the end of the terminal from now on.
+fn stop_signal() -> Outcome<impl Future<Output = ()>> {
+    let listen = |kind| signal(kind).or_fail(Exit::Failed, "cannot listen for signals");
+    let mut interrupt = listen(SignalKind::interrupt())?;
+    let mut terminate = listen(SignalKind::terminate())?;
+    let mut hangup = listen(SignalKind::hangup())?;
+    Ok(async move {
+        tokio::select! {
+            _ = interrupt.recv() => {}
+            _ = terminate.recv() => {}
+            _ = hangup.recv() => {}
+        }
+    })
+}

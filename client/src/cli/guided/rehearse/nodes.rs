@@ -1,0 +1,200 @@
+//! The node processes of a rehearsal.
+
+use std::fs::File;
+use std::path::{Path, PathBuf};
+use std::process::Stdio;
+use std::time::Duration;
+
+use ceremony::NodePlan;
+use client_core::clock::timestamp;
+use futures::future::{join_all, select_all};
+use jiff::tz::TimeZone;
+use rustix::process::{Pid, Signal, kill_process};
+use tokio::process::{Child, Command};
+
+use super::ports::pages_of;
+use super::rehearsal::Rehearsal;
+use crate::cli::guided::folder::Folder;
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, warn};
+
+const PROGRAM: &str = "tally-node";
+
+/// How long a node may take to stop before it is killed. That loses no acknowledged report.
+const STOPPING: Duration = Duration::from_secs(3);
+
+/// Three nodes and a browser share a laptop's processor, so a slow leader gets more time than by default.
+const TIMERS: &str = "[raft]\nheartbeat_ms = 160\nelection_min_ms = 500\nelection_max_ms = 700\n";
+
+/// Finds `tally-node` beside this program, or else on the search path.
+pub(super) fn find_program() -> Outcome<PathBuf> {
+    let beside = std::env::current_exe().map(|own| own.with_file_name(PROGRAM));
+    let search_path = std::env::var_os("PATH").unwrap_or_default();
+    let elsewhere = std::env::split_paths(&search_path).map(|folder| folder.join(PROGRAM));
+    beside
+        .into_iter()
+        .chain(elsewhere)
+        .find(|path| path.is_file())
+        .ok_or_else(|| {
+            Failure::new(
+                Exit::Usage,
+                format!("the program `{PROGRAM}` is not installed"),
+            )
+            .now(
+                "install the Debian package: apt-get install ./tally_*.deb\n\
+             or build it from Tally's repository: cargo install --locked --git URL node",
+            )
+        })
+}
+
+/// Fails if nodes have outlived a rehearsal that was killed. Each node holds a lock on its log file.
+pub(super) fn expect_none_running(folder: &Folder) -> Outcome<()> {
+    let running = folder.list("nodes").into_iter().filter_map(|id| {
+        let log = File::open(folder.path(&format!("nodes/{id}/log"))).ok()?;
+        let is_locked = matches!(log.try_lock(), Err(std::fs::TryLockError::WouldBlock));
+        folder
+            .read(&format!("nodes/{id}/pid"))
+            .ok()
+            .filter(|_| is_locked)
+    });
+    let running: Vec<String> = running.collect();
+    if running.is_empty() {
+        return Ok(());
+    }
+    Err(
+        Failure::new(Exit::Usage, "nodes of this rehearsal still run").now(format!(
+            "stop them with `kill {}`, and run the command again",
+            running.join(" ")
+        )),
+    )
+}
+
+/// The running nodes. Dropping them kills them.
+#[derive(Debug)]
+pub(super) struct Nodes {
+    running: Vec<Node>,
+    /// The command that starts them again.
+    command: String,
+}
+
+#[derive(Debug)]
+struct Node {
+    id: String,
+    folder: Folder,
+    process: Child,
+}
+
+impl Nodes {
+    pub(super) fn start(program: &Path, rehearsal: &Rehearsal) -> Outcome<Self> {
+        let plans = rehearsal.saved.ports.nodes();
+        let running = plans
+            .iter()
+            .map(|plan| Node::start(program, rehearsal, plan));
+        Ok(Self {
+            running: running.collect::<Outcome<_>>()?,
+            command: rehearsal.command(),
+        })
+    }
+
+    /// Reports each node that ends, and returns when none is left.
+    pub(super) async fn watch(&mut self) -> Failure {
+        while !self.running.is_empty() {
+            let waits = self
+                .running
+                .iter_mut()
+                .map(|node| Box::pin(node.process.wait()));
+            let (status, place, _) = select_all(waits).await;
+            let node = self.running.remove(place);
+            let effect = if self.running.len() > 1 {
+                "reporting continues"
+            } else {
+                "no report is recorded"
+            };
+            warn(&format!(
+                "{} has stopped, and {effect}. To bring it back, press Ctrl-C and run `{}`",
+                node.id, self.command
+            ));
+            if status.is_ok_and(|status| status.code().is_some_and(|code| code != 0)) {
+                let log = node.folder.read("log").unwrap_or_default();
+                let cause = log.lines().last().unwrap_or_default();
+                warn(&format!(
+                    "{cause}\nIf its data are lost or damaged, add --reset"
+                ));
+            }
+        }
+        Failure::new(Exit::Failed, "all nodes have stopped")
+    }
+
+    pub(super) async fn stop(mut self) {
+        join_all(self.running.iter_mut().map(Node::stop)).await;
+    }
+}
+
+impl Node {
+    fn start(program: &Path, rehearsal: &Rehearsal, plan: &NodePlan) -> Outcome<Self> {
+        let folder = Folder::at(rehearsal.folder.path(&format!("nodes/{}", plan.id)));
+        // A user's changes to the file last until the ports change.
+        folder.once("settings", &plan.api.to_string(), || {
+            folder.write("node.toml", settings(rehearsal, plan))
+        })?;
+        let path = folder.path("log");
+        let log = File::create(&path).or_unwritable(&path)?;
+        // The node inherits the lock with the file.
+        let _ = log.try_lock();
+        let process = Command::new(program)
+            .arg("--config")
+            .arg(folder.path("node.toml"))
+            .stdin(Stdio::null())
+            .stdout(log.try_clone().or_unwritable(&path)?)
+            .stderr(log)
+            .kill_on_drop(true)
+            .spawn()
+            .or_fail(
+                Exit::Failed,
+                format!("cannot start `{}`", program.display()),
+            )?;
+        if let Some(pid) = process.id() {
+            folder.write("pid", pid.to_string())?;
+        }
+        Ok(Self {
+            id: plan.id.to_string(),
+            folder,
+            process,
+        })
+    }
+
+    async fn stop(&mut self) {
+        let pid = self
+            .process
+            .id()
+            .and_then(|id| Pid::from_raw(id.try_into().ok()?));
+        if let Some(pid) = pid {
+            let _ = kill_process(pid, Signal::TERM);
+        }
+        if tokio::time::timeout(STOPPING, self.process.wait())
+            .await
+            .is_err()
+        {
+            let _ = self.process.kill().await;
+        }
+    }
+}
+
+impl Drop for Node {
+    /// Another process may get the number.
+    fn drop(&mut self) {
+        let _ = self.folder.remove("pid");
+    }
+}
+
+/// The text of `node.toml`. The rehearsal takes place in this computer's time zone.
+fn settings(rehearsal: &Rehearsal, plan: &NodePlan) -> String {
+    let zone = TimeZone::system();
+    let opens = timestamp(rehearsal.election.first().manifest().opens);
+    format!(
+        "{}\n[pages]\nlisten = \"{}\"\n\n[publisher]\nday = \"{}\"\ntime_zone = \"{}\"\n\n{TIMERS}",
+        ceremony::node_config(plan, rehearsal.election.genesis(), &[]),
+        pages_of(plan),
+        zone.to_datetime(opens).date(),
+        zone.iana_name().unwrap_or("UTC"),
+    )
+}

@@ -1,0 +1,54 @@
+//! The ports of a rehearsal.
+
+use std::net::{Ipv4Addr, SocketAddr, TcpListener};
+
+use ceremony::NodePlan;
+use serde::{Deserialize, Serialize};
+
+use crate::cli::shared::{Exit, Failure, Outcome};
+
+const NODES: u16 = 3;
+const USUAL: u16 = 7100;
+
+/// The first port. Each node has the three ports of [`NodePlan::on_loopback`], and one for its pages.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, derive_more::From)]
+pub(super) struct Ports(u16);
+
+impl Ports {
+    pub(super) fn first_free() -> Self {
+        let mut hundreds = (USUAL..8000).step_by(100).map(Self);
+        hundreds
+            .find(|ports| ports.taken().is_none())
+            .unwrap_or(Self(USUAL))
+    }
+
+    pub(super) fn nodes(self) -> Vec<NodePlan> {
+        NodePlan::on_loopback(NODES, self.0).unwrap_or_default()
+    }
+
+    /// The address that browsers open. It leads to any node that runs.
+    pub(super) fn front(self) -> SocketAddr {
+        (Ipv4Addr::LOCALHOST, self.0.saturating_add(3)).into()
+    }
+
+    pub(super) fn expect_free(self) -> Outcome<()> {
+        self.taken().map_or(Ok(()), |address| {
+            Err(
+                Failure::new(Exit::Usage, format!("port {} is in use", address.port()))
+                    .now("stop the other rehearsal or program, or give another --base-port"),
+            )
+        })
+    }
+
+    fn taken(self) -> Option<SocketAddr> {
+        let nodes = self.nodes().into_iter();
+        let all = nodes.flat_map(|node| [node.api, node.peers, node.operations, pages_of(&node)]);
+        all.chain([self.front()])
+            .find(|address| TcpListener::bind(address).is_err())
+    }
+}
+
+/// Where a node serves its pages without TLS.
+pub(super) fn pages_of(node: &NodePlan) -> SocketAddr {
+    (node.api.ip(), node.api.port().saturating_add(4)).into()
+}

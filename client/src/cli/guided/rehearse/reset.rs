@@ -1,0 +1,60 @@
+//! Empties the log of a rehearsal, and keeps every printed card valid.
+
+use client_core::disk::files_ending;
+
+use super::rehearsal::{Rehearsal, START};
+use super::staff;
+use crate::cli::guided::changes;
+use crate::cli::shared::{Exit, OrFail, Outcome, Output, warn};
+
+/// Deletes the nodes' data. Of the outbox only the acts on which printed cards depend remain, without their receipts.
+pub(super) fn empty_log(output: Output, rehearsal: &mut Rehearsal) -> Outcome<()> {
+    if rehearsal.has_started() {
+        let acts = changes::recorded(&rehearsal.folder)?.into_iter();
+        rehearsal.saved.kept_acts = acts.map(|(name, _)| name).collect();
+        rehearsal.save()?;
+        output.say("deleting all reports and decisions; people at headquarters choose a new PIN");
+    }
+    let (folder, saved) = (&rehearsal.folder, &rehearsal.saved);
+    folder.undo(START)?;
+    for file in folder.list("outbox") {
+        let name = file.strip_suffix(".note");
+        if !saved
+            .kept_acts
+            .iter()
+            .any(|kept| Some(kept.as_str()) == name)
+        {
+            folder.remove(&format!("outbox/{file}"))?;
+        }
+    }
+    for file in files_ending(&folder.path("bundle"), "receipt").or_unreadable(folder.root())? {
+        std::fs::remove_file(&file).or_unwritable(&file)?;
+    }
+    for node in saved.ports.nodes() {
+        folder.remove(&format!("nodes/{}/data", node.id))?;
+    }
+    folder.remove(staff::OUTBOX)
+}
+
+/// Sends the acts that [`empty_log`] has kept to the new log.
+pub(super) fn send_kept_acts(output: Output, rehearsal: &Rehearsal) -> Outcome<()> {
+    if rehearsal.saved.kept_acts.is_empty() {
+        return Ok(());
+    }
+    output.say("keeping amendments, added precincts and replacement cards");
+    for name in &rehearsal.saved.kept_acts {
+        let step = rehearsal.cluster().step("outbox send --yes").operand(name);
+        match step
+            .option("--outbox", rehearsal.folder.path("outbox"))
+            .run(output)
+        {
+            Err(failure) if failure.exit == Exit::Refused => {
+                warn(&format!(
+                    "the nodes refused `{name}`; `tally outbox list` says why"
+                ));
+            }
+            sent => sent?,
+        }
+    }
+    rehearsal.cluster().fetch_bundle(output)
+}

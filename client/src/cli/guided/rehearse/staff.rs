@@ -1,0 +1,81 @@
+//! The cards of a rehearsal's headquarters. Their codes are kept, so that the same cards work after a reset.
+
+use std::path::Path;
+
+use desk_client::{Card, notes_with_keys};
+use headquarters::{PersonNumber, Role};
+use receipt::VoucherCode;
+use serde::{Deserialize, Serialize};
+
+use super::rehearsal::Rehearsal;
+use crate::cli::headquarters::cards::{first_cards, proofs_since};
+use crate::cli::headquarters::{desks, not_done};
+use crate::cli::on_network;
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, Passphrases};
+
+/// The acts that admit the cards stay out of the user's outbox.
+pub(super) const OUTBOX: &str = "nodes/outbox";
+
+/// A card in `rehearsal.toml`.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(super) struct SavedCard {
+    number: PersonNumber,
+    name: String,
+    role: Role,
+    code: String,
+}
+
+pub(super) fn new_cards(list: &Path) -> Outcome<Vec<SavedCard>> {
+    let saved = first_cards(list)?.into_iter().map(|card| SavedCard {
+        number: card.number,
+        name: card.name,
+        role: card.role,
+        code: card.code.to_string(),
+    });
+    Ok(saved.collect())
+}
+
+pub(super) fn cards(rehearsal: &Rehearsal) -> Outcome<Vec<Card>> {
+    let card = |saved: &SavedCard| {
+        Ok(Card {
+            number: saved.number,
+            name: saved.name.clone(),
+            role: saved.role,
+            code: VoucherCode::parse(&saved.code)
+                .or_fail(Exit::Usage, "a code in `rehearsal.toml` is damaged")?,
+        })
+    };
+    rehearsal.saved.cards.iter().map(card).collect()
+}
+
+/// Lets the cards' holders sign in and sign.
+pub(super) fn activate(output: Output, rehearsal: &Rehearsal) -> Outcome<()> {
+    let cluster = rehearsal.cluster();
+    let key = |number: u8| {
+        rehearsal
+            .folder
+            .path(&format!("keys/registrar/registrar-{number}.key"))
+    };
+    let registrar = Passphrases::default().signer(output, &key(1))?;
+    on_network(async {
+        let failed = "headquarters' cards do not work";
+        let desks = desks(&cluster.network()?)?;
+        let time = proofs_since(&desks).await.ok_or_else(|| {
+            Failure::new(Exit::NoAnswer, failed)
+                .now("check that `tally` and `tally-node` have the same --version, and run the command again")
+        })?;
+        let lists = notes_with_keys(&rehearsal.election, &cards(rehearsal)?, time, &registrar);
+        for list in lists.or_fail(Exit::Failed, failed)? {
+            desks
+                .ask(None, &list)
+                .await
+                .map_err(|error| not_done(failed, &error))?;
+        }
+        Ok(())
+    })?;
+    cluster
+        .step("headquarters admit --yes")
+        .options("--key", [key(1), key(2)])
+        .option("--outbox", rehearsal.folder.path(OUTBOX))
+        .run(output)
+}

@@ -1,0 +1,110 @@
+//! What a rehearsal prints when it is ready: its addresses, and what to try first.
+
+use client_core::{chair, shell};
+use headquarters::Role;
+use serde::Serialize;
+
+use super::front::Front;
+use super::rehearsal::Rehearsal;
+use super::staff;
+use crate::cli::headquarters::cards::sign_in_link;
+use crate::cli::shared::{Exit, Failure, Outcome, Output, Passphrases};
+
+/// The addresses of a rehearsal. Those of people open a page with their card.
+#[derive(Debug, Serialize)]
+struct Welcome {
+    folder: String,
+    fingerprint: String,
+    pages: String,
+    unit: String,
+    precinct: String,
+    chair: String,
+    secretary: String,
+    headquarters: Vec<DeskLink>,
+}
+
+#[derive(Debug, Serialize)]
+struct DeskLink {
+    name: String,
+    link: String,
+}
+
+pub(super) fn show(output: Output, rehearsal: &Rehearsal, front: &Front) -> Outcome {
+    let pages = front.address_on_cards();
+    let fingerprint = rehearsal.cluster().fingerprint;
+    let mut units = rehearsal.election.latest().roster().units();
+    let unit = units.find(|unit| !unit.id.is_canary());
+    let unit = unit.ok_or_else(|| Failure::new(Exit::Usage, "the rehearsal has no precinct"))?;
+    let link = |ending: &str| {
+        let file = rehearsal
+            .folder
+            .path(&format!("chairs/{}.{ending}", unit.id));
+        let key = Passphrases::default().signer(output, &file);
+        key.map(|key| chair::page_of(&pages, &key, fingerprint))
+    };
+    let welcome = Welcome {
+        folder: rehearsal.folder.root().display().to_string(),
+        fingerprint: fingerprint.to_string(),
+        unit: unit.id.to_string(),
+        precinct: unit.name.clone(),
+        chair: link("key")?,
+        secretary: link("s.key")?,
+        headquarters: desk_links(rehearsal, &pages)?,
+        pages,
+    };
+    output.result("tally.rehearsal/v1", &welcome, || {
+        welcome.text(rehearsal, front)
+    })
+}
+
+/// Two people of each role are enough for every act.
+fn desk_links(rehearsal: &Rehearsal, pages: &str) -> Outcome<Vec<DeskLink>> {
+    let cards = staff::cards(rehearsal)?;
+    let roles = [
+        Role::Publisher,
+        Role::Operator,
+        Role::Reviewer,
+        Role::Supervisor,
+    ]
+    .into_iter();
+    let shown = roles.flat_map(|role| cards.iter().filter(move |card| card.role == role).take(2));
+    let links = shown.map(|card| DeskLink {
+        name: card.name.clone(),
+        link: sign_in_link(pages, card),
+    });
+    Ok(links.collect())
+}
+
+impl Welcome {
+    fn text(&self, rehearsal: &Rehearsal, front: &Front) -> String {
+        let desks = self
+            .headquarters
+            .iter()
+            .map(|desk| format!("   {:<13} {}", desk.name, desk.link));
+        let phones = if front.serves_phones() {
+            "scan a card on this network. There is no certificate, so offline reload and\n            \
+             security keys do not work, and others on the network can read what is sent"
+        } else {
+            "cannot reach these addresses; run it again with --lan before you print cards"
+        };
+        let folder = shell::path(rehearsal.folder.root().components().as_path());
+        let afterwards = if rehearsal.saved.list_hash.is_some() {
+            format!("The night   tally election setup {folder}")
+        } else {
+            "Your list   tally rehearse precincts.xlsx --out NEW-FOLDER".to_owned()
+        };
+        format!(
+            include_str!("welcome.txt"),
+            title = rehearsal.election.latest().rules().title(),
+            precinct = self.precinct,
+            unit = self.unit,
+            chair = self.chair,
+            secretary = self.secretary,
+            desks = desks.collect::<Vec<_>>().join("\n"),
+            pages = self.pages,
+            phones = phones,
+            folder = folder,
+            afterwards = afterwards,
+        )
+    }
+}

@@ -1,0 +1,161 @@
+//! What was decided about a live election besides its roster and rules. It is kept in `setup.toml`.
+
+use std::collections::BTreeSet;
+use std::str::FromStr;
+
+use receipt::leaf::Role;
+use serde::{Deserialize, Serialize};
+
+use crate::cli::headquarters::key::Sheets;
+use crate::cli::shared::names;
+
+pub(in crate::cli::guided) const ANSWERS: &str = "setup.toml";
+
+/// The roles that a manifest must fill.
+const ROLES: [Role; 6] = [
+    Role::Authority,
+    Role::Admin,
+    Role::Registrar,
+    Role::Publisher,
+    Role::Reviewer,
+    Role::Operator,
+];
+
+/// So many people sign the manifest, and most other acts.
+pub(super) const SIGNERS: usize = 2;
+
+/// The owner of the passphrase of all nodes' keys and certificates.
+pub(super) const MACHINES: &str = "machines";
+
+/// The decisions.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Answers {
+    pub(super) election: String,
+    pub(super) origin: String,
+    pub(super) time_zone: String,
+    /// With its distance from UTC, like `closes`.
+    pub(super) opens: String,
+    pub(super) closes: String,
+    pub(super) pages: String,
+    pub(super) paper: Sheets,
+    pub(super) machines: Vec<String>,
+    pub(super) spare: Option<String>,
+    pub(super) holders: Vec<Holder>,
+}
+
+/// A person with one key for each of some roles: `Ana Ruiz` has all, `Ana Ruiz=authority,admin` has two.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(try_from = "String", into = "String")]
+pub(super) struct Holder {
+    pub(super) name: String,
+    /// Names the person's folder and keys.
+    pub(super) id: String,
+    pub(super) roles: Vec<Role>,
+}
+
+impl FromStr for Holder {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let role = |word: &str| {
+            let known = ROLES.map(Role::as_str).join(", ");
+            Role::parse(word.trim())
+                .ok_or_else(|| format!("`{word}` is not one of {known}, observer"))
+        };
+        let (name, roles) = match text.split_once('=') {
+            Some((name, roles)) => (name, roles.split(',').map(role).collect::<Result<_, _>>()?),
+            None => (text, BTreeSet::from(ROLES)),
+        };
+        if let Some(fault) = names::fault(name.trim()) {
+            return Err(fault);
+        }
+        let id = text::words(name).join("-");
+        if !(1..=40).contains(&id.len()) || !id.is_ascii() || id == MACHINES {
+            return Err(
+                "write a person's name in at most 40 Latin letters; it names a folder".to_owned(),
+            );
+        }
+        Ok(Self {
+            name: name.trim().to_owned(),
+            id,
+            roles: roles.into_iter().collect(),
+        })
+    }
+}
+
+impl TryFrom<String> for Holder {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Self, String> {
+        text.parse()
+    }
+}
+
+impl From<Holder> for String {
+    fn from(holder: Holder) -> Self {
+        let roles: Vec<&str> = holder.roles.iter().map(|role| role.as_str()).collect();
+        format!("{}={}", holder.name, roles.join(","))
+    }
+}
+
+/// Checks that different people can sign every act.
+pub(super) fn check_holders(holders: &[Holder]) -> Result<(), String> {
+    if let Some(id) = repeated(holders.iter().map(|holder| &holder.id)) {
+        return Err(format!(
+            "two key holders are called `{id}`; write names that differ"
+        ));
+    }
+    let is_short =
+        |role: &&Role| holders.iter().filter(|it| it.roles.contains(role)).count() < SIGNERS;
+    ROLES.iter().find(is_short).map_or(Ok(()), |role| {
+        Err(format!(
+            "two people must have the role {role}; name three, so that one may be ill"
+        ))
+    })
+}
+
+pub(super) fn check_machines(hosts: &[String]) -> Result<(), String> {
+    match (hosts.len(), repeated(hosts.iter())) {
+        (_, Some(host)) => Err(format!(
+            "`{host}` is named twice; each node needs its own machine"
+        )),
+        (3 | 5, None) => Ok(()),
+        (count, None) => Err(format!("a cluster has three or five machines, not {count}")),
+    }
+}
+
+fn repeated<'n>(mut names: impl Iterator<Item = &'n String>) -> Option<&'n String> {
+    let mut seen = BTreeSet::new();
+    names.find(|name| !seen.insert(name.to_lowercase()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn check(texts: &[&str]) -> Result<(), String> {
+        let holders: Result<Vec<Holder>, _> = texts.iter().map(|text| text.parse()).collect();
+        check_holders(&holders?)
+    }
+
+    #[test]
+    fn holder_id_is_safe_as_a_folder_name() {
+        assert_eq!(
+            "../Ana Núñez; $x".parse::<Holder>().unwrap().id,
+            "ana-nunez-x"
+        );
+    }
+
+    #[test]
+    fn check_holders_needs_two_different_people_for_each_role() {
+        assert_eq!(check(&["Ana", "Ben", "Cleo=observer"]), Ok(()));
+        for (texts, cause) in [
+            (["Ana", "ANA"], "called `ana`"),
+            (["Ana", "Ben=authority,admin"], "role registrar"),
+            (["Ana", "Ben=chair"], "`chair` is not one of"),
+        ] {
+            assert!(check(&texts).unwrap_err().contains(cause), "{texts:?}");
+        }
+    }
+}

@@ -1,0 +1,350 @@
+//! The key holders' folders. A holder makes her keys on this computer, or on her own and hands in their public lines.
+
+use std::path::PathBuf;
+
+use client_core::random::{Random as _, SystemRandom};
+use keyfile::SecretKey;
+use note::{KeyName, SignerKey, VerifierKey};
+use receipt::leaf::Role;
+use serde::{Deserialize, Serialize};
+
+use super::answers::Holder;
+use super::next::{ELSEWHERE, HERE_OR_THEIR_OWN, Next, Stage};
+use super::{Run, Setup, manifest};
+use crate::cli::guided::folder::Folder;
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, secrets};
+
+/// The file that marks a holder's folder.
+pub(super) const LABEL: &str = "holder.toml";
+
+#[derive(Debug, Serialize, Deserialize)]
+struct Label {
+    election: String,
+    holder: Holder,
+}
+
+/// A holder's key on this computer.
+pub(super) struct PresentKey {
+    pub(super) file: PathBuf,
+    /// Empty if the holder types the passphrase.
+    pub(super) passphrase_files: Vec<PathBuf>,
+}
+
+impl Run<'_> {
+    /// Writes `people.txt`, or says whose keys are missing.
+    pub(super) fn collect_keys(&self) -> Outcome<Option<Next>> {
+        self.take_public_keys()?;
+        if self.without_keys().next().is_some() {
+            Stage::HolderKeys.announce(self.output);
+        }
+        for holder in self.without_keys() {
+            let (own, label) = (self.folder_of(holder), self.label(holder));
+            own.write_toml(LABEL, &label)?;
+            own.write(
+                "README.txt",
+                format!(
+                    include_str!("holder.txt"),
+                    name = holder.name,
+                    id = holder.id,
+                    election = label.election
+                ),
+            )?;
+            if self.is_here(holder, "to choose a passphrase")? {
+                for (role, key) in label.make_keys(self.options, self.output, &own)? {
+                    self.folder
+                        .write(&public_file(holder, role), format!("{key}\n"))?;
+                }
+            }
+        }
+        let absent: Vec<&Holder> = self.without_keys().collect();
+        if !absent.is_empty() {
+            return Ok(Some(self.wait_for_keys(&absent)));
+        }
+        let lines = self
+            .places()
+            .map(|(holder, role)| Ok(format!("key {role} {}\n", self.public_key(holder, role)?)));
+        self.folder
+            .write("people.txt", lines.collect::<Outcome<String>>()?)?;
+        Ok(None)
+    }
+
+    fn wait_for_keys(&self, absent: &[&Holder]) -> Next {
+        let mut instructions = vec![
+            "Run this again when they are here:".to_owned(),
+            format!("  {}", self.command()),
+        ];
+        for Holder { name, id, .. } in absent {
+            instructions.extend([
+                format!(
+                    "Or send {name} the folder {}. On that computer:",
+                    self.folder.quoted(&format!("holders/{id}"))
+                ),
+                format!("  tally election setup {id}"),
+            ]);
+        }
+        instructions.extend(self.hand_in_instructions());
+        Next {
+            state: vec![format!(
+                "{} of {} key holders have no keys yet.",
+                absent.len(),
+                self.answers.holders.len()
+            )],
+            stage: Stage::HolderKeys,
+            who: names(absent, " and "),
+            place: HERE_OR_THEIR_OWN.to_owned(),
+            instructions,
+        }
+    }
+
+    pub(super) fn come_here_instructions(&self) -> [String; 2] {
+        let advice = "Run this again when they are here. Add --keys DIR for a holder's folder on a memory stick:";
+        [advice.to_owned(), format!("  {}", self.command())]
+    }
+
+    pub(super) fn hand_in_instructions(&self) -> [String; 2] {
+        [
+            "Then, here, with each file that comes back:".to_owned(),
+            format!("  {} --hand-in FILE", self.command()),
+        ]
+    }
+
+    /// Takes the public lines of `--hand-in`. Signatures are taken when the manifest is drafted.
+    fn take_public_keys(&self) -> Outcome<()> {
+        for file in &self.options.hand_in {
+            let text = files::read_text(file)?;
+            if manifest::has_signatures(&text) {
+                continue;
+            }
+            let keys: Vec<_> = text
+                .split_whitespace()
+                .filter_map(|word| VerifierKey::parse(word).ok())
+                .collect();
+            if keys.is_empty() {
+                let what = format!("`{}` has no public key and no signature", file.display());
+                return Err(Failure::new(Exit::Usage, what)
+                    .now("hand in the file that the holder's command named"));
+            }
+            keys.iter().try_for_each(|key| self.take_public_key(key))?;
+        }
+        Ok(())
+    }
+
+    fn take_public_key(&self, key: &VerifierKey) -> Outcome<()> {
+        let name = key.name().as_str();
+        let place = self
+            .places()
+            .find(|(holder, role)| self.label(holder).key_name(*role) == name);
+        let (holder, role) = place.ok_or_else(|| {
+            Failure::new(
+                Exit::Usage,
+                format!("`{name}` is not the key of a holder of this election"),
+            )
+            .why(format!(
+                "their keys are named {}/hq/HOLDER-ROLE",
+                self.answers.election
+            ))
+        })?;
+        let file = public_file(holder, role);
+        if self
+            .public_key(holder, role)
+            .is_ok_and(|known| known != *key)
+        {
+            return Err(Failure::new(
+                Exit::Usage,
+                format!("{} has other keys already", holder.name),
+            )
+            .now(format!(
+                "if the holder confirms the new ones, delete {} and hand the file in again",
+                self.folder.quoted(&format!("public/{}", holder.id))
+            )));
+        }
+        self.output.say(&format!(
+            "{}: {role} key {}; compare this id by telephone",
+            holder.name,
+            key.id()
+        ));
+        self.folder.write(&file, format!("{key}\n"))
+    }
+
+    /// The holder's key, if it is on this computer and the holder is here to open it.
+    pub(super) fn present_key(
+        &self,
+        holder: &Holder,
+        role: Role,
+        purpose: &str,
+    ) -> Outcome<Option<PresentKey>> {
+        let public = self.public_key(holder, role)?;
+        let folders = self
+            .options
+            .keys
+            .iter()
+            .map(Folder::at)
+            .chain([self.folder_of(holder)]);
+        let mut files = folders.map(|folder| folder.path(&key_file(role)));
+        match files.find(|file| keyfile::read(file).is_ok_and(|key| *key.verifier() == public)) {
+            Some(file) if self.is_here(holder, purpose)? => {
+                let passphrase_files = self.options.passphrase_of(&holder.id).files;
+                Ok(Some(PresentKey {
+                    file,
+                    passphrase_files,
+                }))
+            }
+            Some(_) | None => Ok(None),
+        }
+    }
+
+    fn is_here(&self, holder: &Holder, purpose: &str) -> Outcome<bool> {
+        let has_file = !self.options.passphrase_of(&holder.id).files.is_empty();
+        Ok(has_file
+            || self
+                .output
+                .ask(&format!("Is {} here {purpose}?", holder.name))?)
+    }
+
+    pub(super) fn holders_of(&self, role: Role) -> Vec<&Holder> {
+        self.answers
+            .holders
+            .iter()
+            .filter(|holder| holder.roles.contains(&role))
+            .collect()
+    }
+
+    pub(super) fn public_key(&self, holder: &Holder, role: Role) -> Outcome<VerifierKey> {
+        files::read_verifier(&self.folder.path(&public_file(holder, role)))
+    }
+
+    fn folder_of(&self, holder: &Holder) -> Folder {
+        Folder::at(self.folder.path(&format!("holders/{}", holder.id)))
+    }
+
+    fn places(&self) -> impl Iterator<Item = (&Holder, Role)> {
+        let holders = self.answers.holders.iter();
+        holders.flat_map(|holder| holder.roles.iter().map(move |role| (holder, *role)))
+    }
+
+    fn without_keys(&self) -> impl Iterator<Item = &Holder> {
+        let holders = self.answers.holders.iter();
+        holders.filter(|holder| {
+            holder
+                .roles
+                .iter()
+                .any(|role| !self.folder.has(&public_file(holder, *role)))
+        })
+    }
+
+    fn label(&self, holder: &Holder) -> Label {
+        Label {
+            election: self.answers.election.clone(),
+            holder: holder.clone(),
+        }
+    }
+}
+
+/// Does a holder's part on her own computer: makes her keys, or signs if the folder has a manifest.
+pub(super) fn work_elsewhere(options: &Setup, output: Output, own: &Folder) -> Outcome<Next> {
+    let label: Label = own.read_toml(LABEL)?;
+    let Holder { name, id, .. } = &label.holder;
+    let (stage, file, text, state) = if own.has(manifest::CEREMONY) {
+        let key = PresentKey {
+            file: own.path(&key_file(Role::Authority)),
+            passphrase_files: options.expect_passphrase(output, id)?.files,
+        };
+        manifest::sign(options, output, own, &label.holder, key)?;
+        let signatures = manifest::signatures(own, &label.holder)?;
+        (
+            Stage::Signatures,
+            format!("signatures-{id}.txt"),
+            signatures,
+            vec![format!("{name} has signed.")],
+        )
+    } else {
+        let keys = label.make_keys(options, output, own)?;
+        let lines: Vec<String> = keys
+            .iter()
+            .map(|(role, key)| format!("key {role} {key}\n"))
+            .collect();
+        let ids = keys
+            .iter()
+            .map(|(role, key)| format!("{name}: {role} key {}", key.id()));
+        (
+            Stage::HolderKeys,
+            format!("public-{id}.txt"),
+            lines.concat(),
+            ids.collect(),
+        )
+    };
+    own.write(&file, text)?;
+    Ok(Next {
+        state,
+        stage,
+        who: "the person who sent you this folder".to_owned(),
+        place: ELSEWHERE.to_owned(),
+        instructions: vec![
+            format!(
+                "Send back {}, which has no secret. Keep the rest. That person runs:",
+                own.quoted(&file)
+            ),
+            format!("  tally election setup FOLDER --hand-in {file}"),
+        ],
+    })
+}
+
+impl Label {
+    /// As `tally key new --person HOLDER-ROLE` names it.
+    fn key_name(&self, role: Role) -> String {
+        format!("{}/hq/{}-{role}", self.election, self.holder.id)
+    }
+
+    /// Makes the keys that the folder lacks, and returns the public halves of all.
+    fn make_keys(
+        &self,
+        options: &Setup,
+        output: Output,
+        own: &Folder,
+    ) -> Outcome<Vec<(Role, VerifierKey)>> {
+        let Holder { name, id, roles } = &self.holder;
+        let missing: Vec<&Role> = roles
+            .iter()
+            .filter(|role| !own.has(&key_file(**role)))
+            .collect();
+        if !missing.is_empty() {
+            output.say(&format!(
+                "{name} chooses a passphrase of 8 or more characters. Nobody can recover it."
+            ));
+            let passphrase = options.new_passphrase(output, id)?;
+            let sealed = missing.into_iter().map(|role| {
+                let name = KeyName::parse(&self.key_name(*role))
+                    .or_fail(Exit::Usage, "the key cannot be named")?;
+                let key = SecretKey::Signer(SignerKey::from_seed(name, SystemRandom.card_seed()));
+                Ok((key_file(*role), secrets::seal(&key, &passphrase)?))
+            });
+            // Encrypting is slow. An interruption between two keys could leave them with different passphrases.
+            for (file, text) in sealed.collect::<Outcome<Vec<_>>>()? {
+                secrets::write_new(&own.path(&file), &text)?;
+            }
+        }
+        let public = |role: &Role| {
+            Ok((
+                *role,
+                secrets::read(&own.path(&key_file(*role)))?
+                    .verifier()
+                    .clone(),
+            ))
+        };
+        roles.iter().map(public).collect()
+    }
+}
+
+pub(super) fn names(holders: &[&Holder], separator: &str) -> String {
+    let names: Vec<&str> = holders.iter().map(|holder| holder.name.as_str()).collect();
+    names.join(separator)
+}
+
+fn key_file(role: Role) -> String {
+    format!("{role}.key")
+}
+
+/// Public keys are kept apart, because holders take their folders with them.
+fn public_file(holder: &Holder, role: Role) -> String {
+    format!("public/{}/{role}.pub", holder.id)
+}

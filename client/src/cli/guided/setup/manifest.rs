@@ -1,0 +1,309 @@
+//! Drafts the manifest and the versions in which the spare replaces a node, and collects their signatures.
+
+use note::{Limits, SignedNote};
+use receipt::leaf::Role;
+
+use super::answers::{Answers, Holder, SIGNERS};
+use super::holders::{PresentKey, names};
+use super::next::{HERE_OR_THEIR_OWN, Next, Stage};
+use super::{Run, Setup, source};
+use crate::cli::guided::folder::Folder;
+use crate::cli::guided::step::Step;
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, warn};
+
+pub(super) const CEREMONY: &str = "ceremony";
+
+/// A signature line of a note begins so.
+const SIGNATURE_MARK: &str = "\u{2014} ";
+
+/// Once this is true, nothing that the manifest depends on is made again.
+pub(super) fn is_signed(folder: &Folder) -> bool {
+    // A copy of the folder may lack the hidden record of steps.
+    folder.has("bundle") || folder.is_done("print")
+}
+
+impl Run<'_> {
+    /// Makes the chairs' keys and the unsigned versions, again if one of their inputs has changed.
+    pub(super) fn draft(&self) -> Outcome<()> {
+        let folder = &self.folder;
+        folder.write("election.toml", plan(&self.answers))?;
+        folder.once("chairs", &folder.read("roster.txt")?, || {
+            self.output.say("making the chairs' keys");
+            folder.remove("sealed")?;
+            Step::new("election chairs")
+                .option("--election", &self.answers.election)
+                .option("--roster", folder.path("roster.txt"))
+                .option("--out", folder.path("sealed"))
+                .run(self.output)
+        })?;
+        let inputs = [
+            "election.toml",
+            "roster.txt",
+            "rules.txt",
+            "sealed/roll.txt",
+            "people.txt",
+            "machines.txt",
+        ];
+        let inputs: Outcome<String> = inputs.iter().map(|name| folder.read(name)).collect();
+        folder.once("draft", &inputs?, || {
+            if folder.has(CEREMONY) {
+                warn("the election has changed; signatures of the earlier text do not count");
+            }
+            folder.remove(CEREMONY)?;
+            Step::new("election new")
+                .option("--plan", folder.path("election.toml"))
+                .option("--out", folder.path(CEREMONY))
+                .run(self.output)?;
+            if self.answers.spare.is_none() {
+                return Ok(());
+            }
+            Step::new("election successors --deep 1")
+                .operand(folder.path(CEREMONY))
+                .run(self.output)
+        })
+    }
+
+    /// Writes the bundle, or says whose signatures are missing.
+    pub(super) fn collect_signatures(&self) -> Outcome<Option<Next>> {
+        Stage::Signatures.announce(self.output);
+        self.take_signatures()?;
+        let authority = self.holders_of(Role::Authority).into_iter();
+        let (mut signers, others): (Vec<_>, Vec<_>) =
+            authority.partition(|it| unsigned(&self.folder, it).is_empty());
+        let mut absent = Vec::new();
+        for holder in others {
+            if signers.len() >= SIGNERS {
+                break;
+            }
+            if let Some(key) = self.present_key(holder, Role::Authority, "to proofread and sign")? {
+                self.output
+                    .say(&source::summary(&self.answers).lines().join("\n"));
+                sign(self.options, self.output, &self.folder, holder, key)
+                    .map_err(|it| self.with_correction(it))?;
+                signers.push(holder);
+            } else {
+                absent.push(holder);
+            }
+        }
+        if signers.len() < SIGNERS {
+            return Ok(Some(self.wait_for_signatures(signers.len(), &absent)));
+        }
+        self.assemble(&signers).map(|()| None)
+    }
+
+    fn with_correction(&self, failure: Failure) -> Failure {
+        if failure.exit != Exit::Interrupted {
+            return failure;
+        }
+        if !self.output.can_ask() {
+            return failure.why("without a terminal, signing needs --yes");
+        }
+        failure.why(format!(
+            "if a name, the title or the telephone number is wrong, correct it in {}; give other answers again as options",
+            self.folder.quoted("rules.txt")
+        ))
+    }
+
+    fn assemble(&self, signers: &[&Holder]) -> Outcome<()> {
+        const UNFINISHED: &str = "bundle.unfinished";
+        let folder = &self.folder;
+        folder.remove(UNFINISHED)?;
+        let mut step =
+            Step::new("election assemble").option("--out-bundle", folder.path(UNFINISHED));
+        for version in versions(folder) {
+            folder.remove(&format!("{version}/manifest.note"))?;
+            step = step.operands(
+                signers
+                    .iter()
+                    .map(|holder| folder.path(&note_file(&version, holder))),
+            );
+        }
+        step.run(self.output)?;
+        std::fs::rename(folder.path(UNFINISHED), folder.path("bundle")).or_unwritable(folder.root())
+    }
+
+    fn wait_for_signatures(&self, signed: usize, absent: &[&Holder]) -> Next {
+        let mut instructions = self.come_here_instructions().to_vec();
+        instructions.push(format!(
+            "Or send them the folder {}, which has no secret. They put it into their own folder and run:",
+            self.folder.quoted(CEREMONY)
+        ));
+        instructions.extend(
+            absent
+                .iter()
+                .map(|holder| format!("  tally election setup {}", holder.id)),
+        );
+        instructions.extend(self.hand_in_instructions());
+        Next {
+            state: vec![format!(
+                "The election has {signed} of {SIGNERS} signatures."
+            )],
+            stage: Stage::Signatures,
+            who: format!(
+                "{} of {}",
+                SIGNERS.saturating_sub(signed),
+                names(absent, ", ")
+            ),
+            place: HERE_OR_THEIR_OWN.to_owned(),
+            instructions,
+        }
+    }
+
+    /// Takes the signature lines of `--hand-in`.
+    fn take_signatures(&self) -> Outcome<()> {
+        for file in &self.options.hand_in {
+            for line in signature_lines(&files::read_text(file)?) {
+                if !self.take_signature(line)? {
+                    let what = format!(
+                        "`{}` has a signature of another text or key",
+                        file.display()
+                    );
+                    let ceremony = self.folder.quoted(CEREMONY);
+                    return Err(Failure::new(Exit::Invalid, what)
+                        .now(format!("send the holder {ceremony} as it is now")));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Stores a signature with the version that it signs. Returns whether there is one.
+    fn take_signature(&self, line: &str) -> Outcome<bool> {
+        for version in versions(&self.folder) {
+            let text = self.folder.read(&format!("{version}/manifest.txt"))?;
+            let Some(note) = signed_note(&text, line) else {
+                continue;
+            };
+            for holder in self.holders_of(Role::Authority) {
+                let key = self.public_key(holder, Role::Authority)?;
+                if note
+                    .signatures()
+                    .iter()
+                    .all(|line| key.claims(line) && key.verifies(&text, line))
+                {
+                    return self
+                        .folder
+                        .write(&note_file(&version, holder), note.bytes())
+                        .map(|()| true);
+                }
+            }
+        }
+        Ok(false)
+    }
+}
+
+fn signed_note(text: &str, line: &str) -> Option<SignedNote> {
+    SignedNote::parse_within(format!("{text}\n{line}\n").as_bytes(), Limits::MANIFEST).ok()
+}
+
+/// Shows a holder the versions that she has not signed yet, and signs them.
+pub(super) fn sign(
+    options: &Setup,
+    output: Output,
+    folder: &Folder,
+    holder: &Holder,
+    key: PresentKey,
+) -> Outcome<()> {
+    let versions = unsigned(folder, holder);
+    if versions.is_empty() {
+        return Ok(());
+    }
+    if versions.len() > 1 {
+        output.say(&format!(
+            "{} texts follow. In each text of version 2 the spare replaces one lost machine.",
+            versions.len()
+        ));
+    }
+    for version in &versions {
+        folder.remove(&note_file(version, holder))?;
+    }
+    Step::new(if options.list.yes {
+        "election sign --yes"
+    } else {
+        "election sign"
+    })
+    .operands(
+        versions
+            .iter()
+            .map(|version| folder.path(version).join("manifest.txt")),
+    )
+    .option("--bundle", folder.path(CEREMONY))
+    .option("--key", key.file)
+    .options("--passphrase-file", key.passphrase_files)
+    .run_aloud(output)
+}
+
+/// A holder's signature line of each version.
+pub(super) fn signatures(folder: &Folder, holder: &Holder) -> Outcome<String> {
+    let notes: Outcome<String> = versions(folder)
+        .iter()
+        .map(|it| folder.read(&note_file(it, holder)))
+        .collect();
+    Ok(signature_lines(&notes?)
+        .flat_map(|line| [line, "\n"])
+        .collect())
+}
+
+pub(super) fn has_signatures(text: &str) -> bool {
+    signature_lines(text).next().is_some()
+}
+
+fn signature_lines(text: &str) -> impl Iterator<Item = &str> {
+    text.lines()
+        .map(str::trim)
+        .filter(|line| line.starts_with(SIGNATURE_MARK))
+}
+
+/// The folder of each version.
+fn versions(folder: &Folder) -> Vec<String> {
+    let successors = format!("{CEREMONY}/successors");
+    let later = folder
+        .list(&successors)
+        .into_iter()
+        .map(|name| format!("{successors}/{name}"));
+    let later = later.filter(|version| folder.path(version).is_dir());
+    std::iter::once(CEREMONY.to_owned()).chain(later).collect()
+}
+
+/// The versions whose present text the holder has not signed.
+fn unsigned(folder: &Folder, holder: &Holder) -> Vec<String> {
+    let is_signed = |version: &str| -> Outcome<bool> {
+        let text = folder.read(&format!("{version}/manifest.txt"))?;
+        Ok(folder.read(&note_file(version, holder))?.starts_with(&text))
+    };
+    versions(folder)
+        .into_iter()
+        .filter(|version| is_signed(version) != Ok(true))
+        .collect()
+}
+
+/// Where `tally election sign` writes a signature.
+fn note_file(version: &str, holder: &Holder) -> String {
+    format!("{version}/manifest.{}-authority.note", holder.id)
+}
+
+/// The plan, as `tally election new` and `next` read it.
+fn plan(answers: &Answers) -> String {
+    let Answers {
+        election,
+        origin,
+        opens,
+        closes,
+        ..
+    } = answers;
+    format!(
+        r#"# Until the manifest is signed, `tally election setup` writes this file from setup.toml.
+election = "{election}"
+origin = "{origin}"
+kind = "live"
+opens = "{opens}"
+closes = "{closes}"
+threshold = {SIGNERS}
+roster = "roster.txt"
+rules = "rules.txt"
+roll = "sealed/roll.txt"
+people = "people.txt"
+machines = "machines.txt"
+"#
+    )
+}

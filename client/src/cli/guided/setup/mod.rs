@@ -1,0 +1,191 @@
+//! `tally election setup`: leads through the steps of a live election.
+//!
+//! ```text
+//! list ─► answers ─► holders' keys ─► machines' keys ─► manifest ─► signatures ─► cards ─► machines ─► start
+//! ```
+//!
+//! The files in the folder are the whole state. Each run does what it can, and ends by naming the next step.
+
+mod answers;
+mod holders;
+mod machines;
+mod manifest;
+mod next;
+mod questions;
+mod source;
+mod start;
+
+use std::path::PathBuf;
+
+use clap::Args;
+use client_core::shell;
+use keyfile::Passphrase;
+
+pub(super) use self::answers::ANSWERS;
+use self::answers::Answers;
+use self::next::{Next, Stage};
+use self::questions::AnswerOptions;
+use super::folder::Folder;
+use super::print;
+use crate::cli::authority::import::ListOptions;
+use crate::cli::shared::{Exit, Failure, Outcome, Output, Passphrases};
+
+/// Prepare the night that counts, step by step: keys, signatures, cards, machines.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+The command asks for everything that no option gives. It does what it can, then says which step is
+next, who does it, and on which machine. Stop it at any time, and run it on its folder to continue.
+Until the manifest is signed, a list or an option that you give again replaces the earlier answer.
+
+It writes one folder for each key holder and each machine. Run the same command on such a folder
+to do that person's or machine's part. Keys are encrypted with their holders' passphrases.
+
+Examples:
+  tally election setup precincts.xlsx
+  tally election setup rehearsal
+  tally election setup live
+  tally election setup live --hand-in /media/stick/public-cleo-marsh.txt
+  tally election setup n1          # on the machine n1, as root")]
+pub(crate) struct Setup {
+    /// A list of precincts, the folder of a rehearsal, or a folder that this command wrote.
+    #[arg(value_name = "LIST|DIR")]
+    source: PathBuf,
+    /// The folder of the election.
+    #[arg(long, value_name = "DIR", default_value = "live")]
+    out: PathBuf,
+    /// The public keys or signatures of a holder who works on another computer. Repeat it for each file.
+    #[arg(long, value_name = "FILE")]
+    hand_in: Vec<PathBuf>,
+    /// A holder's folder that was moved, for example to a memory stick. Repeat it for each.
+    #[arg(long, value_name = "DIR")]
+    keys: Vec<PathBuf>,
+    /// For scripts: a folder with each passphrase in a file, named as the holder's folder or `machines`.
+    #[arg(long, value_name = "DIR")]
+    passphrases: Option<PathBuf>,
+    #[command(flatten, next_help_heading = "The night")]
+    answers: AnswerOptions,
+    #[command(flatten, next_help_heading = "The list")]
+    list: ListOptions,
+}
+
+impl Setup {
+    pub(crate) fn run(self, output: Output) -> Outcome {
+        let given = Folder::at(&self.source);
+        if given.has(holders::LABEL) {
+            return holders::work_elsewhere(&self, output, &given)?.show(output);
+        }
+        if given.has(machines::LABEL) {
+            return machines::install(&self, output, &given)?.show(output);
+        }
+        let folder = if given.has(ANSWERS) {
+            given
+        } else {
+            Folder::at(&self.out)
+        };
+        let _lock = folder.has(ANSWERS).then(|| folder.lock()).transpose()?;
+        let answers = self.decide(output, &folder)?;
+        let run = Run {
+            options: &self,
+            output,
+            folder,
+            answers,
+        };
+        run.advance()
+            .map_err(|failure| run.with_way_on(failure))?
+            .show(output)
+    }
+
+    /// The passphrase of a holder or of the machines: its file if there is one, else it is typed.
+    fn passphrase_of(&self, owner: &str) -> Passphrases {
+        let files = self.passphrases.iter().map(|folder| folder.join(owner));
+        Passphrases {
+            files: files.filter(|file| file.exists()).collect(),
+        }
+    }
+
+    fn new_passphrase(&self, output: Output, owner: &str) -> Outcome<Passphrase> {
+        self.expect_passphrase(output, owner)?
+            .new_passphrase(output)
+    }
+
+    /// As [`Setup::passphrase_of`], but fails if there is no file and no terminal.
+    fn expect_passphrase(&self, output: Output, owner: &str) -> Outcome<Passphrases> {
+        let source = self.passphrase_of(owner);
+        if source.files.is_empty() && !output.can_ask() {
+            return Err(Failure::new(
+                Exit::Usage,
+                format!("the passphrase of `{owner}` is needed"),
+            )
+            .now(format!(
+                "run the command at a terminal, or give --passphrases DIR with the file DIR/{owner}"
+            )));
+        }
+        Ok(source)
+    }
+}
+
+/// One run of the command in the election's folder.
+struct Run<'s> {
+    options: &'s Setup,
+    output: Output,
+    folder: Folder,
+    answers: Answers,
+}
+
+impl Run<'_> {
+    fn advance(&self) -> Outcome<Next> {
+        if !manifest::is_signed(&self.folder) {
+            if let Some(next) = self.collect_keys()? {
+                return Ok(next);
+            }
+            self.make_machine_keys()?;
+            self.draft()?;
+            if let Some(next) = self.collect_signatures()? {
+                return Ok(next);
+            }
+        }
+        self.folder.once("print", "", || {
+            Stage::Cards.announce(self.output);
+            let Answers { pages, paper, .. } = &self.answers;
+            print::cards_and_guides(self.output, &self.folder, CHAIRS_KEYS, pages, *paper)?;
+            self.keep_canary_key()
+        })?;
+        self.folder.remove(CHAIRS_KEYS)?;
+        self.start()
+    }
+
+    fn keep_canary_key(&self) -> Outcome<()> {
+        let keys = Folder::at(self.folder.path(CHAIRS_KEYS));
+        if keys.has("canary.key") {
+            keys.copy("canary.key", &self.folder)?;
+        }
+        Ok(())
+    }
+
+    /// The command that continues.
+    fn command(&self) -> String {
+        format!("tally election setup {}", shell::path(self.folder.root()))
+    }
+
+    fn with_way_on(&self, failure: Failure) -> Failure {
+        let way_on = format!(
+            "finished steps are kept; continue with `{}`",
+            self.command()
+        );
+        // The advice of an interrupted step is about the step's own command.
+        let advice = failure
+            .now
+            .clone()
+            .filter(|_| failure.exit != Exit::Interrupted);
+        failure.now(
+            advice
+                .into_iter()
+                .chain([way_on])
+                .collect::<Vec<_>>()
+                .join("\n"),
+        )
+    }
+}
+
+/// The chairs' keys are on the disk only until their cards are drawn.
+const CHAIRS_KEYS: &str = "sealed/chairs";

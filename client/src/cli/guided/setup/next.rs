@@ -1,0 +1,64 @@
+//! The step with which a run ends: what is next, who does it, and where.
+
+use serde::Serialize;
+
+use crate::cli::shared::{Exit, Facts, Outcome, Output};
+
+/// The steps, in their order.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, derive_more::Display)]
+#[serde(rename_all = "kebab-case")]
+pub(super) enum Stage {
+    #[display("step 1 of 6: the key holders make their keys")]
+    HolderKeys,
+    #[display("step 2 of 6: the administrator makes the machines' keys")]
+    MachineKeys,
+    #[display("step 3 of 6: two key holders proofread and sign the election")]
+    Signatures,
+    #[display("step 4 of 6: the chairs' cards")]
+    Cards,
+    #[display("step 5 of 6: install the machines")]
+    Machines,
+    #[display("step 6 of 6: start the cluster and make headquarters' cards")]
+    Start,
+    #[display("before the night")]
+    Done,
+}
+
+impl Stage {
+    pub(super) fn announce(self, output: Output) {
+        output.say(&format!("\n== {self}"));
+    }
+}
+
+pub(super) const HERE: &str = "this computer";
+pub(super) const HERE_OR_THEIR_OWN: &str = "this computer, or their own";
+pub(super) const ELSEWHERE: &str = "the computer with the election's folder";
+
+/// The next step.
+#[derive(Debug, Serialize)]
+pub(super) struct Next {
+    /// What is true now.
+    pub(super) state: Vec<String>,
+    #[serde(rename = "next")]
+    pub(super) stage: Stage,
+    pub(super) who: String,
+    #[serde(rename = "where")]
+    pub(super) place: String,
+    /// Sentences, and commands that are indented.
+    pub(super) instructions: Vec<String>,
+}
+
+impl Next {
+    pub(super) fn show(&self, output: Output) -> Outcome<Exit> {
+        output.result("tally.election-setup/v1", self, || {
+            let facts = Facts::default()
+                .with("Next", self.stage.to_string())
+                .with("Who", &self.who)
+                .with("Where", &self.place);
+            let parts = [&self.state, &facts.lines(), &self.instructions];
+            parts
+                .map(|lines| format!("\n{}\n", lines.join("\n")))
+                .concat()
+        })
+    }
+}

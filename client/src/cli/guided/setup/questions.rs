@@ -1,0 +1,276 @@
+//! Gets each answer from its option, from the last run, or from the person at the terminal.
+
+use caucus::ElectionId;
+use clap::Args;
+use client_core::clock::{Clock as _, SystemClock, timestamp};
+use dialoguer::Input;
+use jiff::tz::TimeZone;
+use note::UnixSeconds;
+
+use super::answers::{Answers, Holder, check_holders, check_machines};
+use crate::cli::authority::origin;
+use crate::cli::headquarters::key::Sheets;
+use crate::cli::operator::node::install::host;
+use crate::cli::shared::calendar::zone;
+use crate::cli::shared::time::{WrittenTime, in_words};
+use crate::cli::shared::{Exit, Failure, Outcome, Output};
+
+const USUAL_NIGHT_SECONDS: u64 = 6 * 60 * 60;
+
+#[derive(Debug, Args)]
+pub(super) struct AnswerOptions {
+    /// A short name for the election, such as straw-poll-2028.
+    #[arg(long, value_name = "NAME")]
+    election: Option<String>,
+    /// The time zone of the caucuses, such as America/Chicago.
+    #[arg(long, value_name = "ZONE")]
+    time_zone: Option<String>,
+    /// When the caucuses begin, such as `2028-01-31 7:00 PM`.
+    #[arg(long, value_name = "TIME")]
+    opens: Option<String>,
+    /// When they end [default: six hours later].
+    #[arg(long, value_name = "TIME")]
+    closes: Option<String>,
+    /// The address of the pages on the cards, such as `https://report.example.org`.
+    #[arg(long, value_name = "URL")]
+    pages: Option<String>,
+    /// The host names of three or five machines, separated by commas.
+    #[arg(long, value_name = "HOSTS")]
+    machines: Option<String>,
+    /// The host name of a machine that replaces a lost one. It need not exist yet.
+    #[arg(long, value_name = "HOST")]
+    spare: Option<String>,
+    /// A person who holds keys; name three. `NAME=authority,admin` gives only these roles, of authority, admin,
+    /// registrar, publisher, reviewer, operator and observer [default: all but observer].
+    #[arg(long = "holder", value_name = "NAME")]
+    holders: Vec<Holder>,
+    /// The paper size [default: letter].
+    #[arg(long, value_enum)]
+    paper: Option<Sheets>,
+}
+
+impl AnswerOptions {
+    /// Without a terminal, names all missing options at once.
+    pub(super) fn expect_complete(&self, output: Output) -> Outcome<()> {
+        let needed = [
+            (self.election.is_none(), "--election straw-poll-2028"),
+            (self.time_zone.is_none(), "--time-zone America/Chicago"),
+            (self.opens.is_none(), "--opens '2028-01-31 7:00 PM'"),
+            (self.pages.is_none(), "--pages https://report.example.org"),
+            (
+                self.machines.is_none(),
+                "--machines n1.example.org,n2.example.org,n3.example.org",
+            ),
+            (
+                self.holders.is_empty(),
+                "--holder NAME --holder NAME --holder NAME",
+            ),
+        ];
+        let missing: Vec<&str> = needed
+            .iter()
+            .filter_map(|(is_missing, example)| is_missing.then_some(*example))
+            .collect();
+        if missing.is_empty() || output.can_ask() {
+            return Ok(());
+        }
+        Err(
+            Failure::new(Exit::Usage, "answers are missing; nothing was written").now(format!(
+                "run the command at a terminal, or give options like these:\n{}",
+                missing.join("\n")
+            )),
+        )
+    }
+
+    pub(super) fn answers(&self, output: Output, before: Option<&Answers>) -> Outcome<Answers> {
+        let known = |given: &Option<String>, earlier: fn(&Answers) -> String| {
+            given.clone().or_else(|| before.map(earlier))
+        };
+        let question = "Short name of the election, such as straw-poll-2028";
+        let election = answer(
+            known(&self.election, |it| it.election.clone()),
+            question,
+            election_name,
+        )?;
+        let question = "Time zone of the caucuses, such as America/Chicago";
+        let zone = answer(
+            known(&self.time_zone, |it| it.time_zone.clone()),
+            question,
+            zone,
+        )?;
+        let [opens, closes] = self.hours(&zone, before)?;
+        let question = "Address of the pages on the cards, such as report.example.org";
+        let pages = answer(
+            known(&self.pages, |it| it.pages.clone()),
+            question,
+            secure_address,
+        )?;
+        let question = "Host names of the three or five machines, separated by commas";
+        let machines = answer(
+            known(&self.machines, |it| it.machines.join(",")),
+            question,
+            hosts,
+        )?;
+        let spare = known(&self.spare, |it| it.spare.clone().unwrap_or_default());
+        let spare =
+            spare.or_else(|| (!output.can_ask() || self.machines.is_some()).then(String::new));
+        let question =
+            "Host name for a spare machine, which need not exist yet (leave empty for none)";
+        let spare = answer(spare, question, |text| spare_host(text, &machines))?;
+        Ok(Answers {
+            origin: log_name(&pages, &election),
+            election,
+            time_zone: zone.iana_name().unwrap_or("UTC").to_owned(),
+            opens,
+            closes,
+            pages,
+            paper: self
+                .paper
+                .or_else(|| before.map(|it| it.paper))
+                .unwrap_or(Sheets::Letter),
+            machines,
+            spare,
+            holders: self.holders(before)?,
+        })
+    }
+
+    /// The beginning and the end, each with its distance from UTC.
+    fn hours(&self, zone: &TimeZone, before: Option<&Answers>) -> Outcome<[String; 2]> {
+        let now = SystemClock::start().unix();
+        let given = self
+            .opens
+            .clone()
+            .or_else(|| before.map(|it| it.opens.clone()));
+        let opens = answer(
+            given,
+            "When the caucuses begin, such as 2028-01-31 7:00 PM",
+            |text| {
+                let opens = moment(text, zone)?;
+                if before.is_none() && usual_end(opens) < now {
+                    return Err(format!("{} has passed", in_words(opens, zone)));
+                }
+                Ok(opens)
+            },
+        )?;
+        let unmoved = before.filter(|it| moment(&it.opens, zone) == Ok(opens));
+        let given = self
+            .closes
+            .as_ref()
+            .or_else(|| unmoved.map(|it| &it.closes));
+        let closes = given
+            .map_or_else(|| Ok(usual_end(opens)), |text| moment(text, zone))
+            .map_err(unusable)?;
+        if closes <= opens {
+            return Err(unusable("--closes is not after --opens".to_owned()));
+        }
+        let text = |moment| {
+            timestamp(moment)
+                .to_zoned(zone.clone())
+                .strftime("%FT%T%:z")
+                .to_string()
+        };
+        Ok([opens, closes].map(text))
+    }
+
+    fn holders(&self, before: Option<&Answers>) -> Outcome<Vec<Holder>> {
+        let given = Some(&self.holders).filter(|holders| !holders.is_empty());
+        if let Some(holders) = given.or_else(|| before.map(|it| &it.holders)) {
+            return check_holders(holders)
+                .map(|()| holders.clone())
+                .map_err(unusable);
+        }
+        answer(
+            None,
+            "Three people who hold the keys, separated by commas (any two can act)",
+            |text| {
+                let holders = text
+                    .split(',')
+                    .map(str::parse)
+                    .collect::<Result<Vec<_>, _>>()?;
+                check_holders(&holders).map(|()| holders)
+            },
+        )
+    }
+}
+
+/// Parses the known text. Without one, asks until the answer can be parsed.
+fn answer<T>(
+    known: Option<String>,
+    question: &str,
+    parse: impl Fn(&str) -> Result<T, String>,
+) -> Outcome<T> {
+    let text = match known {
+        Some(text) => text,
+        None => Input::<String>::new()
+            .with_prompt(question)
+            .allow_empty(true)
+            .validate_with(|typed: &String| parse(typed.trim()).map(drop))
+            .interact_text()?,
+    };
+    parse(text.trim()).map_err(|why| unusable(format!("`{text}`: {why}")))
+}
+
+fn unusable(why: String) -> Failure {
+    Failure::new(Exit::Usage, "an answer cannot be used; nothing was changed").why(why)
+}
+
+pub(super) fn moment(text: &str, zone: &TimeZone) -> Result<UnixSeconds, String> {
+    text.parse::<WrittenTime>()?
+        .resolve(zone)
+        .map_err(|failure| failure.what)
+}
+
+fn usual_end(opens: UnixSeconds) -> UnixSeconds {
+    UnixSeconds::new(opens.get().saturating_add(USUAL_NIGHT_SECONDS))
+}
+
+fn election_name(text: &str) -> Result<String, String> {
+    let name = text::words(text).join("-");
+    if name == "rehearsal" {
+        return Err("this election will count, so give it another name".to_owned());
+    }
+    let parsed = ElectionId::parse(&name).map(|_| name);
+    parsed.map_err(|_| "write 1 to 32 Latin letters, digits and hyphens".to_owned())
+}
+
+fn secure_address(text: &str) -> Result<String, String> {
+    let whole = if text.contains("://") {
+        text.to_owned()
+    } else {
+        format!("https://{text}")
+    };
+    let address = reqwest::Url::parse(&whole)
+        .ok()
+        .filter(|it| it.scheme() == "https" && it.path() == "/");
+    let address = address
+        .ok_or("write an address with https and no path, such as https://report.example.org")?;
+    Ok(address.origin().ascii_serialization())
+}
+
+/// The host in the address of the pages.
+pub(super) fn host_of(pages: &str) -> Option<String> {
+    let address = reqwest::Url::parse(pages).ok()?;
+    Some(address.host_str()?.trim_matches(['[', ']']).to_owned())
+}
+
+/// A log's name should be unique, so it begins with the party's host name if that fits.
+fn log_name(pages: &str, election: &str) -> String {
+    let own = host_of(pages).map(|host| format!("{host}/{election}"));
+    own.filter(|name| origin(name).is_ok())
+        .unwrap_or_else(|| format!("tally/{election}"))
+}
+
+fn hosts(text: &str) -> Result<Vec<String>, String> {
+    let words = text.split([',', ' ']).filter(|word| !word.is_empty());
+    let hosts = words.map(host).collect::<Result<Vec<_>, _>>()?;
+    check_machines(&hosts).map(|()| hosts)
+}
+
+fn spare_host(text: &str, machines: &[String]) -> Result<Option<String>, String> {
+    if machines
+        .iter()
+        .any(|machine| machine.eq_ignore_ascii_case(text))
+    {
+        return Err("the spare needs its own machine".to_owned());
+    }
+    (!text.is_empty()).then(|| host(text)).transpose()
+}

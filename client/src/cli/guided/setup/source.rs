@@ -1,0 +1,163 @@
+//! Writes roster, rules and answers into the election's folder, or replaces them while nothing is signed.
+
+use caucus::{Roster, Rules};
+
+use super::answers::{ANSWERS, Answers};
+use super::questions::moment;
+use super::{Setup, manifest};
+use crate::cli::authority::import::Defaults;
+use crate::cli::guided::changes;
+use crate::cli::guided::folder::Folder;
+use crate::cli::shared::calendar::zone;
+use crate::cli::shared::time::hours_in_words;
+use crate::cli::shared::{Advise, Exit, Facts, Failure, Outcome, Output, files, warn, wrong_file};
+
+/// The hash of the list that was read last. The same list is not read again, so its questions are not repeated.
+const LIST_HASH: &str = ".list";
+
+const LATER_CHANGES: &str = "once the cluster runs, `tally election amend` changes names, title and telephone number and adds \
+                             a candidate, and `tally roster` changes precincts; the cards stay valid";
+
+impl Setup {
+    pub(super) fn decide(&self, output: Output, folder: &Folder) -> Outcome<Answers> {
+        let before: Option<Answers> = folder
+            .has(ANSWERS)
+            .then(|| folder.read_toml(ANSWERS))
+            .transpose()?;
+        if before.is_none() {
+            files::Room::at(folder.root()).now("give a new folder with --out DIR")?;
+        }
+        let read = self.read_source(output, folder)?;
+        if before.is_none() {
+            self.answers.expect_complete(output)?;
+        }
+        let answers = self.answers.answers(output, before.as_ref())?;
+        if manifest::is_signed(folder) {
+            let signed = roster_and_rules(&Folder::at(folder.path("ceremony")))?;
+            if before.as_ref() != Some(&answers) || read.is_some_and(|read| read != signed) {
+                return Err(signed_already(folder));
+            }
+            if roster_and_rules(folder)? != signed {
+                warn(&format!(
+                    "changes to roster.txt and rules.txt have no effect after signing; {LATER_CHANGES}"
+                ));
+            }
+            return Ok(answers);
+        }
+        if before
+            .as_ref()
+            .is_some_and(|before| before.election != answers.election)
+        {
+            return Err(Failure::new(
+                Exit::Usage,
+                "the election's name is part of every key and cannot change",
+            )
+            .now("begin again with --out NEW-FOLDER"));
+        }
+        folder.create()?;
+        if let Some((roster, rules)) = read {
+            self.write_source(folder, &roster, &rules)?;
+        }
+        if before.as_ref() != Some(&answers) {
+            folder.write_toml(ANSWERS, &answers)?;
+            output.say(&summary(&answers).lines().join("\n"));
+        }
+        Ok(answers)
+    }
+
+    /// The roster and rules that the command line names; nothing if they are those in the folder.
+    fn read_source(&self, output: Output, folder: &Folder) -> Outcome<Option<(Roster, Rules)>> {
+        if !self.source.is_dir() {
+            let hash = files::hash(&self.source)?;
+            if self.list.is_empty() && folder.read(LIST_HASH) == Ok(hash) {
+                return Ok(None);
+            }
+            let imported = self
+                .list
+                .read(&self.source, Defaults::Recommended, output)?;
+            return Ok(Some((imported.roster, imported.rules)));
+        }
+        if !self.list.is_empty() {
+            if manifest::is_signed(folder) {
+                return Err(signed_already(folder));
+            }
+            return Err(Failure::new(
+                Exit::Usage,
+                "options such as --candidate and --title need the list of precincts",
+            )
+            .now(format!(
+                "give the list in place of the folder, or edit {} before it is signed",
+                folder.quoted("rules.txt")
+            )));
+        }
+        let source = Folder::at(&self.source);
+        if source.has(ANSWERS) {
+            return Ok(None);
+        }
+        let read = if source.has("bundle") {
+            changes::roster_and_rules(output, &source)
+        } else {
+            roster_and_rules(&source)
+        };
+        read.map(Some)
+            .now("give a list of precincts, or the folder of a rehearsal")
+    }
+
+    /// A source that says the same as last time does not undo corrections that were made in the folder since.
+    fn write_source(&self, folder: &Folder, roster: &Roster, rules: &Rules) -> Outcome<()> {
+        for (name, text) in [
+            ("roster.txt", roster.to_string()),
+            ("rules.txt", rules.to_string()),
+        ] {
+            folder.once(name, &text, || folder.write(name, &text))?;
+        }
+        if !folder.has("staff.csv") {
+            folder.write("staff.csv", ceremony::import::staff(roster.unit_count()))?;
+        }
+        if self.source.is_dir() {
+            folder.remove(LIST_HASH)
+        } else {
+            folder.write(LIST_HASH, files::hash(&self.source)?)
+        }
+    }
+}
+
+fn roster_and_rules(folder: &Folder) -> Outcome<(Roster, Rules)> {
+    Ok((
+        wrong_file::roster(&folder.path("roster.txt"))?,
+        wrong_file::rules(&folder.path("rules.txt"))?,
+    ))
+}
+
+fn signed_already(folder: &Folder) -> Failure {
+    let what = format!(
+        "the election in `{}` is signed with other answers; nothing was changed",
+        folder.root().display()
+    );
+    Failure::new(Exit::Usage, what).now(format!(
+        "{LATER_CHANGES}\nfor a new election with new cards, give --out NEW-FOLDER"
+    ))
+}
+
+/// The answers as they were understood.
+pub(super) fn summary(answers: &Answers) -> Facts {
+    let hours = zone(&answers.time_zone).and_then(|zone| {
+        Ok(hours_in_words(
+            moment(&answers.opens, &zone)?,
+            moment(&answers.closes, &zone)?,
+            &zone,
+        ))
+    });
+    let holders: Vec<&str> = answers
+        .holders
+        .iter()
+        .map(|holder| holder.name.as_str())
+        .collect();
+    Facts::default()
+        .with("election", &answers.election)
+        .with("hours", hours.ok())
+        .with("pages", &answers.pages)
+        .with("machines", &answers.machines)
+        .with("spare", &answers.spare)
+        .with("key_holders", holders.join(", "))
+}

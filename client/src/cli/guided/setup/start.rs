@@ -1,0 +1,209 @@
+//! The steps after the signatures: waits for the machines, starts the cluster, and makes headquarters' cards.
+
+use admin::members::View;
+use receipt::Fingerprint;
+use receipt::leaf::Role;
+
+use super::Run;
+use super::answers::SIGNERS;
+use super::holders::{PresentKey, names};
+use super::machines::address;
+use super::next::{HERE, Next, Stage};
+use crate::cli::guided::cluster::Cluster;
+use crate::cli::guided::print::{CHAIRS_CARDS, HEADQUARTERS_CARDS, paper_name};
+use crate::cli::guided::step::Step;
+use crate::cli::shared::{Exit, Failure, Outcome, trust};
+
+/// The signed lists of headquarters' cards. They exist once the cards work.
+const LISTS: &str = "print/cards-headquarters.lists";
+
+impl Run<'_> {
+    pub(super) fn start(&self) -> Outcome<Next> {
+        let election = trust::open_at(&self.folder.path("bundle"), None)?.election;
+        let cluster = Cluster {
+            folder: self.folder.clone(),
+            nodes: self
+                .answers
+                .machines
+                .iter()
+                .map(|host| address(host))
+                .collect(),
+            ca: self.folder.path("ca/ca.crt"),
+            fingerprint: Fingerprint::of(*election.genesis()),
+        };
+        // From then on nodes and certificates may be replaced, and `tally.env` belongs to the administrator.
+        if self.folder.is_done("headquarters") {
+            return Ok(self.before_the_night(
+                &cluster,
+                "Setup is finished. `tally status` shows the cluster.",
+            ));
+        }
+        cluster.write_environment(&self.answers.pages)?;
+        if !self.folder.is_done("pack") {
+            self.folder
+                .once("pack", "", || self.pack_machines(cluster.fingerprint))?;
+            return Ok(self.wait_for_machines(&cluster, None));
+        }
+        let view = cluster.view_when(|_| true)?;
+        if view.seen().count() < view.nodes.len() {
+            return Ok(self.wait_for_machines(&cluster, Some(&view)));
+        }
+        self.start_nodes(&cluster, &view)
+    }
+
+    fn start_nodes(&self, cluster: &Cluster, view: &View) -> Outcome<Next> {
+        Stage::Start.announce(self.output);
+        if view.seen().any(|node| node.says.tree_size == 0) {
+            let Some(step) = self.signed(
+                cluster.step("cluster init"),
+                Role::Admin,
+                1,
+                "to start the cluster",
+            )?
+            else {
+                return Ok(self.wait_for_holders("All machines answer.", Role::Admin, 1));
+            };
+            step.run(self.output)?;
+        }
+        let problems = cluster.settle()?;
+        if !problems.is_empty() {
+            let advice = format!(
+                "`. {} && tally doctor` says how to fix it",
+                self.folder.quoted("tally.env")
+            );
+            return Err(Failure::new(Exit::Unhealthy, "the cluster is not healthy")
+                .why_each(problems)
+                .now(advice));
+        }
+        let healthy = format!(
+            "The cluster of {} machines is healthy.",
+            cluster.nodes.len()
+        );
+        let step = cluster
+            .step("headquarters cards --yes")
+            .operand(self.folder.path("staff.csv"))
+            .option("--pages", &self.answers.pages)
+            .option("--paper", paper_name(self.answers.paper))
+            .option("--outbox", self.folder.path("outbox"))
+            .option("--out", self.folder.path(HEADQUARTERS_CARDS));
+        let Some(step) = self.signed(
+            step,
+            Role::Registrar,
+            SIGNERS,
+            "to sign a card for each line of staff.csv",
+        )?
+        else {
+            return Ok(self.wait_for_holders(&healthy, Role::Registrar, SIGNERS));
+        };
+        self.folder.once("headquarters", "", || {
+            self.folder.remove(HEADQUARTERS_CARDS)?;
+            step.run_aloud(self.output)
+        })?;
+        Ok(self.before_the_night(cluster, &healthy))
+    }
+
+    /// Gives a step the keys of `count` holders of a role; nothing if too few are here.
+    fn signed(
+        &self,
+        mut step: Step,
+        role: Role,
+        mut count: usize,
+        purpose: &str,
+    ) -> Outcome<Option<Step>> {
+        for holder in self.holders_of(role) {
+            if let Some(PresentKey {
+                file,
+                passphrase_files,
+            }) = self.present_key(holder, role, purpose)?
+            {
+                step = step
+                    .option("--key", file)
+                    .options("--passphrase-file", passphrase_files);
+                count = count.saturating_sub(1);
+            }
+            if count == 0 {
+                return Ok(Some(step));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Without a view, no machine has its folder yet.
+    fn wait_for_machines(&self, cluster: &Cluster, view: Option<&View>) -> Next {
+        let mut state = vec![format!(
+            "The election is signed. Its fingerprint is {}.",
+            cluster.fingerprint
+        )];
+        let mut instructions = vec![
+            "Put the Debian package into the current folder. Ports 7100 and 7101 must be open."
+                .to_owned(),
+        ];
+        let mut hosts = Vec::new();
+        for (place, machine) in self.machines().take(cluster.nodes.len()).enumerate() {
+            match view.and_then(|view| view.nodes.get(place)) {
+                Some((_, Ok(_))) => continue,
+                Some((address, Err(trouble))) => {
+                    state.push(format!("{address} does not respond: {trouble}"))
+                }
+                None => {}
+            }
+            instructions.extend(self.install_commands(&machine));
+            hosts.push(machine.host);
+        }
+        instructions.extend([
+            format!(
+                "For names on headquarters' cards, edit {} first. Then, with two key holders:",
+                self.folder.quoted("staff.csv")
+            ),
+            format!("  {}", self.command()),
+        ]);
+        state.extend(self.unprinted());
+        Next {
+            state,
+            stage: Stage::Machines,
+            who: "the administrator, with the machines' passphrase".to_owned(),
+            place: format!("{}, from {HERE}", hosts.join(", ")),
+            instructions,
+        }
+    }
+
+    fn wait_for_holders(&self, state: &str, role: Role, count: usize) -> Next {
+        Next {
+            state: vec![state.to_owned()],
+            stage: Stage::Start,
+            who: format!("{count} of {}", names(&self.holders_of(role), ", ")),
+            place: HERE.to_owned(),
+            instructions: self.come_here_instructions().into(),
+        }
+    }
+
+    /// A sentence for each file with secret cards that is still on the disk.
+    fn unprinted(&self) -> impl Iterator<Item = String> {
+        let files = [CHAIRS_CARDS, HEADQUARTERS_CARDS]
+            .into_iter()
+            .filter(|file| self.folder.has(file));
+        files.map(|file| format!("{} is secret, and the only copy of its cards. Print it, check the pages, then delete it.", self.folder.quoted(file)))
+    }
+
+    fn before_the_night(&self, cluster: &Cluster, state: &str) -> Next {
+        let text = format!(
+            include_str!("before_the_night.txt"),
+            pages = self.answers.pages,
+            page = self.answers.pages.trim_start_matches("https://"),
+            fingerprint = cluster.fingerprint,
+            environment = self.folder.quoted("tally.env"),
+            holders = self.folder.quoted("holders"),
+            print = self.folder.quoted("print"),
+            lists = self.folder.quoted(LISTS),
+        );
+        Next {
+            state: std::iter::once(state.to_owned())
+                .chain(self.unprinted())
+                .collect(),
+            stage: Stage::Done,
+            who: "the administrator and the party".to_owned(),
+            place: HERE.to_owned(),
+            instructions: text.lines().map(str::to_owned).collect(),
+        }
+    }
+}

@@ -1,0 +1,89 @@
+//! Runs a command of `tally` as a step of another one, in the same process.
+
+use std::ffi::{OsStr, OsString};
+
+use clap::{Command, CommandFactory as _, FromArgMatches as _};
+
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output};
+use crate::cli::{Cli, dispatch};
+
+/// A command line. It reads no `TALLY_` variable, because the shell may be set up for another election.
+#[derive(Debug)]
+#[must_use]
+pub(super) struct Step {
+    command: &'static str,
+    options: Vec<OsString>,
+    operands: Vec<OsString>,
+}
+
+impl Step {
+    /// Begins with fixed words, such as `key cards`.
+    pub(super) fn new(command: &'static str) -> Self {
+        Self {
+            command,
+            options: Vec::new(),
+            operands: Vec::new(),
+        }
+    }
+
+    pub(super) fn operand(self, value: impl AsRef<OsStr>) -> Self {
+        self.operands([value])
+    }
+
+    pub(super) fn operands(mut self, values: impl IntoIterator<Item: AsRef<OsStr>>) -> Self {
+        self.operands
+            .extend(values.into_iter().map(|value| value.as_ref().to_owned()));
+        self
+    }
+
+    pub(super) fn option(mut self, name: &str, value: impl AsRef<OsStr>) -> Self {
+        self.options
+            .push([OsStr::new(name), value.as_ref()].join(OsStr::new("=")));
+        self
+    }
+
+    /// Adds the option once for each value.
+    pub(super) fn options(self, name: &str, values: impl IntoIterator<Item: AsRef<OsStr>>) -> Self {
+        values
+            .into_iter()
+            .fold(self, |step, value| step.option(name, value))
+    }
+
+    /// Runs it. The user sees only its questions and warnings.
+    pub(super) fn run(self, output: Output) -> Outcome<()> {
+        self.run_aloud(Output {
+            quiet: true,
+            ..output
+        })
+    }
+
+    /// Runs it, and shows its messages too.
+    pub(super) fn run_aloud(self, output: Output) -> Outcome<()> {
+        let failed = format!("`tally {}` has failed", self.command);
+        let fixed = std::iter::once("tally").chain(self.command.split(' '));
+        let words = fixed.map(OsString::from).chain(self.options);
+        let words = words.chain(["--".into()]).chain(self.operands);
+        let cli = without_variables(Cli::command())
+            .try_get_matches_from(words)
+            .and_then(|matches| Cli::from_arg_matches(&matches))
+            .or_fail(Exit::Usage, &failed)?;
+        let exit = dispatch(
+            cli.verb,
+            Output {
+                is_step: true,
+                ..output
+            },
+        )?;
+        if exit == Exit::Done {
+            Ok(())
+        } else {
+            Err(Failure::new(exit, failed))
+        }
+    }
+}
+
+fn without_variables(command: Command) -> Command {
+    command
+        .mut_args(|argument| argument.env(None))
+        .mut_subcommands(without_variables)
+}

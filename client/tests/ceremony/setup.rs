@@ -1,0 +1,154 @@
+//! `tally election setup` up to the machines' folders. `tests/machines/straw_poll.rs` goes on from there.
+
+use std::fs;
+use std::process::Command;
+
+use serde_json::Value;
+
+use super::steps::Stage;
+
+const FIRST: &str = "election setup list.csv --night vote --candidate Ash --candidate Elmm --election poll \
+    --time-zone America/Chicago --opens 2099-01-31T19:00 --pages report.example \
+    --machines 127.0.9.1,127.0.9.2,127.0.9.3 --spare 127.0.9.4 --holder Ana --holder Ben --passphrases here --yes";
+const AGAIN: &str = "election setup live --passphrases here --yes";
+const AT_HOME: &str = "election setup ben --passphrases home --yes";
+
+/// A list of precincts, and these files with passphrases.
+fn stage(passphrases: &[&str]) -> Stage {
+    let stage = Stage::new();
+    stage.write("list.csv", "County,Precinct\nAlder,North\nAlder,South\n");
+    for folder in ["here", "home", "root/etc/tally"] {
+        fs::create_dir_all(stage.path(folder)).unwrap();
+    }
+    for file in passphrases {
+        stage.write(file, &format!("the words of {file}\n"));
+    }
+    stage
+}
+
+fn next(stage: &Stage, line: &str) -> Value {
+    let [only] = stage.tally(line).try_into().unwrap();
+    only
+}
+
+fn shell(stage: &Stage, script: &str) -> String {
+    let output = Command::new("sh")
+        .args(["-ec", script])
+        .current_dir(stage.path(""))
+        .output()
+        .unwrap();
+    assert!(output.status.success(), "{script}: {output:?}");
+    String::from_utf8(output.stdout).unwrap()
+}
+
+#[test]
+fn setup_encrypts_keys_and_changes_nothing_after_signing() {
+    let stage = stage(&["here/ana", "here/ben"]);
+    assert!(stage.refused(FIRST).contains("passphrase of `machines`"));
+    let key = stage.text("live/holders/ana/admin.key");
+    stage.write("here/machines", "the words of the machines\n");
+    assert_eq!(next(&stage, FIRST)["next"], "machines");
+    assert_eq!(stage.text("live/holders/ana/admin.key"), key);
+    let plain = shell(
+        &stage,
+        "grep -rlE 'PRIVATE.KEY[+]|BEGIN PRIVATE KEY' live --exclude '*.pdf'",
+    );
+    assert_eq!(plain, "live/canary.key\n");
+    let shown = next(&stage, "election show --bundle live/bundle");
+    assert_eq!(shown["kind"], "live");
+    assert_eq!(shown["versions"][0]["opens"], "2099-02-01T01:00:00Z");
+
+    let install = "node install n1 --host 127.0.9.1 --from live/machines/n1 --bundle live/machines/n1/bundle --root root";
+    let issue = "cert issue n5 --ca live/ca --election poll --id n5 --ordinal 5";
+    for command in [install, issue] {
+        assert!(
+            stage
+                .refused(&format!("{command} --passphrase-file here/ana"))
+                .contains("wrong passphrase")
+        );
+        stage.tally(&format!("{command} --passphrase-file here/machines"));
+    }
+    assert!(
+        stage
+            .text("root/etc/tally/n1/peer.key")
+            .starts_with("-----BEGIN PRIVATE KEY")
+    );
+
+    let files = || shell(&stage, "find live -type f | sort | xargs sha256sum");
+    let before = files();
+    for changed in [
+        FIRST.replace("Elmm", "Elm"),
+        format!("{AGAIN} --pages other.example"),
+    ] {
+        assert!(stage.refused(&changed).contains("tally election amend"));
+    }
+    assert!(
+        stage
+            .refused("rehearse live --reset")
+            .contains("live election")
+    );
+    assert_eq!(files(), before);
+}
+
+#[test]
+fn setup_takes_keys_and_signatures_from_another_computer() {
+    let stage = stage(&["here/ana", "here/machines", "home/ben"]);
+    let waiting = next(&stage, FIRST);
+    assert_eq!([&waiting["next"], &waiting["who"]], ["holder-keys", "Ben"]);
+    shell(&stage, "mv live/holders/ben ben");
+    stage.tally(AT_HOME);
+    let waiting = next(&stage, &format!("{AGAIN} --hand-in ben/public-ben.txt"));
+    assert_eq!(
+        [&waiting["next"], &waiting["who"]],
+        ["signatures", "1 of Ben"]
+    );
+    let sign_at_home = || {
+        shell(&stage, "cp -r live/ceremony ben");
+        stage.tally(AT_HOME);
+    };
+    sign_at_home();
+
+    stage.write(
+        "live/rules.txt",
+        &stage.text("live/rules.txt").replace("Elmm", "Elm"),
+    );
+    let hand_in = format!("{AGAIN} --hand-in ben/signatures-ben.txt");
+    assert!(stage.refused(&hand_in).contains("another text"));
+    sign_at_home();
+    assert_eq!(next(&stage, &hand_in)["next"], "machines");
+    assert!(stage.text("live/bundle/rules.txt").contains(" Elm\n"));
+}
+
+#[test]
+fn setup_refuses_unusable_answers_before_it_writes() {
+    let stage = stage(&[]);
+    for (right, wrong, cause) in [
+        (",127.0.9.3", "", "three or five"),
+        ("--holder Ben", "", "two people"),
+        ("2099", "2020", "has passed"),
+        ("report.example", "http://report.example", "https"),
+        ("--election poll", "", "--election"),
+    ] {
+        assert!(
+            stage.refused(&FIRST.replace(right, wrong)).contains(cause),
+            "{cause}"
+        );
+        assert!(!stage.path("live").exists());
+    }
+}
+
+#[test]
+fn rehearse_says_how_to_install_a_missing_node() {
+    let folder = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).unwrap();
+    let alone = folder.path().join("tally");
+    fs::hard_link(env!("CARGO_BIN_EXE_tally"), &alone).unwrap();
+    let output = Command::new(alone)
+        .arg("rehearse")
+        .current_dir(&folder)
+        .env_clear()
+        .output()
+        .unwrap();
+    assert_eq!(output.status.code(), Some(2));
+    assert!(String::from_utf8_lossy(&output.stderr).contains("cargo install"));
+    assert!(!folder.path().join("rehearsal").exists());
+}
