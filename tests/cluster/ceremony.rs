@@ -1,4 +1,4 @@
-//! Carries out the manual of an election: `docs/election.md`, then recovery and operations. The test writes the files
+//! Carries out the manual of an election: `docs/ceremony.md`, then recovery and operations. The test writes the files
 //! of these pages, runs their commands in order, and starts and kills nodes where they say so. Only the addresses and
 //! passphrases are replaced. At the end every disk is lost, and the backup can be verified with any version of the
 //! bundle.
@@ -31,7 +31,7 @@ const TYPED: [(&str, &str); 5] = [
 
 /// The pages on the election, on a lost node, and on expiring certificates and backups.
 const PAGES: [&str; 3] = [
-    include_str!("../../docs/election.md"),
+    include_str!("../../docs/ceremony.md"),
     include_str!("../../docs/recovery.md"),
     include_str!("../../docs/operations.md"),
 ];

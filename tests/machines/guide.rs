@@ -35,12 +35,17 @@ scp root@n3.$domain:/var/lib/tally-backups/*.tar night.tar
 ";
 
 /// Runs commands in the persistent shell of a machine.
-fn run(machine: &Machine, script: &str) -> String {
+pub(crate) fn run(machine: &Machine, script: &str) -> String {
     machine.run(&format!("{RESUME}{script}{SUSPEND}"))
 }
 
 /// Runs the blocks of a page for this machine below the headings that `is_wanted` accepts. Returns their number.
-fn follow(machine: &Machine, place: &str, page: &str, is_wanted: fn(&str) -> bool) -> usize {
+pub(crate) fn follow(
+    machine: &Machine,
+    place: &str,
+    page: &str,
+    is_wanted: fn(&str) -> bool,
+) -> usize {
     let blocks = manual::blocks(page).into_iter();
     let blocks = blocks.filter(|block| block.info == format!("sh {place}"));
     let wanted: Vec<_> = blocks.filter(|block| is_wanted(block.section)).collect();

@@ -14,6 +14,8 @@ mod package;
 #[cfg(test)]
 mod services;
 #[cfg(test)]
+mod straw_poll;
+#[cfg(test)]
 mod unit;
 
 /// The project's root folder.

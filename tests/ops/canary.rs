@@ -12,7 +12,7 @@ use tests::program::for_election_of;
 
 const SEED: u64 = 11;
 
-/// The roster with the two lines that `docs/election.md` adds.
+/// The roster with the two lines that `docs/ceremony.md` adds.
 fn with_canary(roster: &Roster) -> Roster {
     let county = County::parse_line("county canary 1 0 - Test line").unwrap();
     let unit = Unit::parse_line("unit canary precinct canary 1 Test line, where nobody comes");

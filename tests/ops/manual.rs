@@ -10,7 +10,6 @@ use std::process::Command;
 use serde_json::Value;
 use tests::cluster::beside_this_program;
 use tests::manual::{Step, steps};
-use tests::ports;
 use xtask::manual::compare_part;
 
 /// The help text of a command.
@@ -203,53 +202,6 @@ fn settings_are_listed() {
             .all(|name| rows.contains(&format!("`{name}`")))
     );
     compare_part("docs/configuration.md", "settings", &rows).unwrap();
-}
-
-/// Runs the page for new users in one shell. Only the ports and the answer to a prompt are replaced.
-#[test]
-fn the_quick_start_leads_to_a_receipt() {
-    let folder = tempfile::tempdir().unwrap();
-    let ports = ports::free(9).unwrap();
-    let nodes = ports.chunks(3).map(|ports| {
-        let ports: Vec<String> = ports.iter().map(ToString::to_string).collect();
-        format!(" --node {}", ports.join(","))
-    });
-    let nodes: String = nodes.collect();
-    let typed = steps(include_str!("../../docs/quickstart.md")).into_iter();
-    let typed = typed.filter_map(|step| match step {
-        Step::Command(typed) => Some(typed),
-        Step::File { .. } => None,
-    });
-    let mut script = String::from("set -m\ntrap 'kill $(jobs -p)' EXIT\n");
-    for typed in typed {
-        let typed = typed
-            .replace(
-                "--development night",
-                &format!("--development night{nodes}"),
-            )
-            .replace("tally submit", "tally submit --yes")
-            .replace("tally publish", "tally publish --yes");
-        script.extend([typed.as_str(), "\n"]);
-    }
-    let programs = beside_this_program("tally").unwrap();
-    let programs = programs.parent().unwrap().display().to_string();
-    let output = Command::new("timeout")
-        .args(["60", "bash", "-ec", &script])
-        .current_dir(folder.path())
-        .env(
-            "PATH",
-            format!("{programs}:{}", std::env::var("PATH").unwrap()),
-        )
-        .output()
-        .unwrap();
-    let [said, complained] =
-        [output.stdout, output.stderr].map(|text| String::from_utf8(text).unwrap());
-    assert!(output.status.success(), "{script}\n{said}{complained}");
-    assert_eq!(
-        said.matches("Received").count() + complained.matches("Received").count(),
-        2,
-        "{said}{complained}"
-    );
 }
 
 /// The script of `docs/verifying.md` must accept the same receipts as `tally receipt verify`.

@@ -33,6 +33,21 @@ pub fn free(count: usize) -> anyhow::Result<Vec<SocketAddr>> {
     (0..count).map(|_| reserved.next_free()).collect()
 }
 
+/// Reserves 32 free ports in a row for this process, and returns the first.
+pub fn row() -> anyhow::Result<u16> {
+    let mut reserved = RESERVED.lock().unwrap_or_else(PoisonError::into_inner);
+    loop {
+        reserved.reserve_block()?;
+        let block = std::mem::take(&mut reserved.unused);
+        if block
+            .clone()
+            .all(|port| TcpListener::bind(loopback(port)).is_ok())
+        {
+            return Ok(block.start);
+        }
+    }
+}
+
 impl Reserved {
     fn next_free(&mut self) -> anyhow::Result<SocketAddr> {
         loop {

@@ -9,10 +9,11 @@ use anyhow::{Context, ensure};
 
 /// Most words on a page, without blocks of code and generated parts. A page that needs more answers
 /// two questions.
-const LONGEST: [(&str, usize); 28] = [
+const LONGEST: [(&str, usize); 29] = [
     ("docs/amendments.md", 400),
     ("docs/api.md", 900),
     ("docs/architecture.md", 1_300),
+    ("docs/ceremony.md", 1_250),
     ("docs/chairs.md", 500),
     ("docs/concepts.md", 800),
     ("docs/configuration.md", 900),

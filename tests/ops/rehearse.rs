@@ -1,0 +1,176 @@
+//! `tally rehearse` with real nodes, and the quick start that describes it.
+
+use std::io::{BufRead as _, BufReader};
+use std::net::TcpStream;
+use std::process::{Child, Command, Stdio};
+
+use rustix::process::{Pid, Signal, kill_process};
+use serde_json::Value;
+use tests::cluster::beside_this_program;
+use tests::manual::{Step, steps};
+use tests::ports;
+
+/// A user's folder and ports.
+struct Laptop {
+    folder: tempfile::TempDir,
+    port: u16,
+}
+
+/// A running `tally rehearse`. Dropping it sends SIGTERM.
+struct Rehearsal {
+    process: Child,
+    welcome: Value,
+}
+
+impl Laptop {
+    fn new() -> Self {
+        let folder = tempfile::Builder::new().prefix("Ann's night ").tempdir();
+        Self {
+            folder: folder.unwrap(),
+            port: ports::row().unwrap(),
+        }
+    }
+
+    fn shell(&self, script: &str) -> Command {
+        let tally = beside_this_program("tally").unwrap();
+        let path = format!("{}:/usr/bin:/bin", tally.parent().unwrap().display());
+        let mut shell = Command::new("bash");
+        shell
+            .args(["-ec", script])
+            .current_dir(&self.folder)
+            .stdin(Stdio::null());
+        shell.env_clear().env("PATH", path);
+        shell
+    }
+
+    /// Runs commands that must end with this code, and returns all that they print.
+    fn run(&self, code: i32, script: &str) -> String {
+        let output = self
+            .shell(&format!("exec 2>&1\n{script}"))
+            .output()
+            .unwrap();
+        let said = String::from_utf8(output.stdout).unwrap();
+        assert_eq!(output.status.code(), Some(code), "{script}\n{said}");
+        said
+    }
+
+    fn rehearse(&self, words: &str) -> Rehearsal {
+        let mut command = self.shell(&format!(
+            "exec tally --json rehearse --base-port {} {words}",
+            self.port
+        ));
+        // The shell is set up for another election.
+        command
+            .env("TALLY_FINGERPRINT", "other")
+            .env("TALLY_KEY", "other.key");
+        let mut process = command.stdout(Stdio::piped()).spawn().unwrap();
+        let line = BufReader::new(process.stdout.take().unwrap())
+            .lines()
+            .next();
+        let welcome = serde_json::from_str(&line.unwrap().unwrap()).unwrap();
+        let rehearsal = Rehearsal { process, welcome };
+        assert_eq!(
+            rehearsal.welcome["schema"], "tally.rehearsal/v1",
+            "{}",
+            rehearsal.welcome
+        );
+        rehearsal
+    }
+}
+
+impl Rehearsal {
+    async fn get(&self, path: &str) -> String {
+        let address = format!("{}{path}", self.welcome["pages"].as_str().unwrap());
+        let client = reqwest::Client::builder().no_proxy().build().unwrap();
+        let answer = client.get(address).send().await.unwrap();
+        answer.error_for_status().unwrap().text().await.unwrap()
+    }
+}
+
+impl Drop for Rehearsal {
+    fn drop(&mut self) {
+        let _ = kill_process(Pid::from_child(&self.process), Signal::TERM);
+        let status = self.process.wait().unwrap();
+        assert!(status.success() || std::thread::panicking(), "{status}");
+    }
+}
+
+#[tokio::test]
+async fn quick_start_leads_to_receipts_and_continues_after_a_stop() {
+    let laptop = Laptop::new();
+    let rehearsal = laptop.rehearse("");
+    let typed = steps(include_str!("../../docs/quickstart.md")).into_iter();
+    let typed = typed.filter_map(|step| match step {
+        Step::Command(typed) => Some(typed.replace(" --key", " --yes --key") + "\n"),
+        Step::File { .. } => None,
+    });
+    let said = laptop.run(0, &typed.collect::<String>());
+    assert_eq!(said.matches("Received").count(), 2, "{said}");
+    laptop.run(
+        0,
+        "timeout 30 sh -c 'while test -e rehearsal/nodes/n1/pid; do sleep 0.1; done'",
+    );
+    assert!(
+        rehearsal
+            .get("/v1/units/alder-library/sheet")
+            .await
+            .contains("Library")
+    );
+    assert!(
+        laptop
+            .run(2, "tally rehearse --reset")
+            .contains("is running")
+    );
+    drop(rehearsal);
+    for offset in [0, 3, 10, 20] {
+        assert!(TcpStream::connect(("127.0.0.1", laptop.port + offset)).is_err());
+    }
+
+    assert!(
+        laptop
+            .run(2, "tally rehearse --candidate Ash --candidate Elm")
+            .contains("other options")
+    );
+    let rehearsal = laptop.rehearse("rehearsal --lan-address 127.0.0.2");
+    assert!(
+        rehearsal
+            .get("/v1/units/alder-millbrook")
+            .await
+            .contains("submission")
+    );
+    let address = format!("http://127.0.0.2:{}", laptop.port + 3);
+    laptop.run(
+        0,
+        &format!("for pdf in rehearsal/print/*; do pdftotext $pdf - | grep -F {address}; done"),
+    );
+}
+
+#[tokio::test]
+async fn reset_empties_the_log_and_keeps_cards_and_amendments() {
+    let laptop = Laptop::new();
+    let run = |script: &str| laptop.run(0, &format!("cd rehearsal; . ./tally.env\n{script}"));
+    let report = "tally sheet mill | tally submit - --key mill.key --yes";
+    let first = laptop.rehearse("");
+    run("keys=$(echo --yes --key=keys/registrar/registrar-{1,2}.key)
+        tally roster add mill --name Mill --county Alder --print-cards mill.pdf --reason split $keys
+        tally key replace --unit mill --out mill.key --reason lost $keys
+        tally election amend --add-candidate 'Bo Best' --reason late --yes --key=keys/authority/A{1,2}.key");
+    run(report);
+    let welcome = first.welcome.clone();
+    drop(first);
+
+    let second = laptop.rehearse("--reset");
+    assert_eq!(second.welcome, welcome);
+    assert!(!second.get("/v1/units/mill").await.contains("submission"));
+    let said = run(report);
+    assert!(said.contains("Received") && said.contains("Best"), "{said}");
+    run("tally receipt verify outbox/*.receipt; tally log verify");
+
+    let live = run("tally election setup . --election poll --time-zone UTC --opens '2099-01-31 7pm' \\
+        --pages report.example --machines 127.0.9.1,127.0.9.2,127.0.9.3 --holder Ana --holder Ben > /dev/null 2>&1
+        cat live/roster.txt live/rules.txt");
+    assert!(
+        live.contains("unit mill ") && live.contains("Bo Best"),
+        "{live}"
+    );
+}
