@@ -28,8 +28,7 @@ would be the same, nothing is written. The command prints a list of everything t
 out again.
 
 All secret keys are made on this machine and written unencrypted, as with --development. Never use
-it for a night that counts. For that, each person makes their own key in the ceremony of
-docs/election.md (`tally election new --plan`).
+it for a night that counts. For that, run `tally election setup` on the rehearsal's folder.
 
 Example:
   tally election promote rehearsal --election caucus-2028-ia --origin tally.example/caucus-2028-ia \\
@@ -107,8 +106,7 @@ impl PromoteRehearsal {
         self.calendar.write(&written, made.plan.opens)?;
         warn(&format!(
             "every secret key of this live election is in `{}`, unencrypted; anybody with a copy can sign as any \
-             chair, publisher or node. For a night that counts, hold the ceremony in docs/election.md instead \
-             (`tally election new --plan`)",
+             chair, publisher or node. For a night that counts, run `tally election setup` instead",
             self.out.display()
         ));
         let facts = Facts::default()
