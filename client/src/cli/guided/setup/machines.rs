@@ -220,7 +220,8 @@ pub(super) fn install(options: &Setup, output: Output, own: &Folder) -> Outcome<
             "If a machine is lost, two key holders run this in that folder, after `. ./tally.env`:"
                 .to_owned(),
             format!(
-                "  tally cluster replace LOST-ID --by {id} --at {address} --reason REASON --key ADMIN.key --key ADMIN.key"
+                "  tally cluster replace LOST-ID --by {id} --at {address} --successors ceremony/successors \
+                 --reason REASON --key ADMIN.key --key ADMIN.key"
             ),
         ]
     } else {
