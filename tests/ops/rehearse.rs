@@ -162,8 +162,8 @@ async fn reset_empties_the_log_and_keeps_cards_and_amendments() {
     let second = laptop.rehearse("--reset");
     assert_eq!(second.welcome, welcome);
     assert!(!second.get("/v1/units/mill").await.contains("submission"));
-    let said = run(report);
-    assert!(said.contains("Received") && said.contains("Best"), "{said}");
+    assert!(second.get("/v1/units/mill/sheet").await.contains("Bo Best"));
+    assert!(run(report).contains("Received"));
     run("tally receipt verify outbox/*.receipt; tally log verify");
 
     let live = run("tally election setup . --election poll --time-zone UTC --opens '2099-01-31 7pm' \\
