@@ -79,7 +79,7 @@ Exit codes:
 enum TallyCommand {
     Rehearse(Box<guided::Rehearse>),
     #[command(subcommand)]
-    Election(authority::ElectionCommand),
+    Election(guided::SetupOrStep),
     #[command(subcommand)]
     Cert(operator::cert::CertCommand),
     #[command(subcommand)]

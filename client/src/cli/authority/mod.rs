@@ -37,10 +37,8 @@ use crate::cli::shared::{
     Trust,
 };
 
-/// Set up an election from a spreadsheet of precincts; sign, show and change it.
 #[derive(Debug, Subcommand)]
 pub(crate) enum ElectionCommand {
-    Setup(Box<super::guided::Setup>),
     Import(import::ImportPrecincts),
     New(Box<NewElection>),
     Plan(plan::Plan),
@@ -190,7 +188,6 @@ pub(crate) struct ShowElection {
 impl ElectionCommand {
     pub(crate) fn run(self, output: Output) -> Outcome {
         match self {
-            ElectionCommand::Setup(setup) => setup.run(output),
             ElectionCommand::Import(import) => import.run(output),
             ElectionCommand::New(new) => new.run(output),
             ElectionCommand::Plan(plan) => plan.run(),

@@ -1,5 +1,6 @@
 //! `tally rehearse`: makes a rehearsal from a list of precincts, and runs it on this computer.
 
+mod begin;
 mod create;
 mod front;
 mod nodes;

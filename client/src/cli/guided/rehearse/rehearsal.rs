@@ -3,18 +3,16 @@
 use std::sync::Arc;
 
 use client_core::shell;
+use headquarters::{PersonNumber, Role};
 use receipt::{Election, ElectionKind, Fingerprint};
 use serde::{Deserialize, Serialize};
 
 use super::ports::Ports;
-use super::reset;
-use super::staff::{self, SavedCard};
 use crate::cli::guided::cluster::Cluster;
 use crate::cli::guided::folder::Folder;
-use crate::cli::guided::{print, setup};
-use crate::cli::headquarters::cards;
+use crate::cli::guided::setup;
 use crate::cli::headquarters::key::Sheets;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, trust};
+use crate::cli::shared::{Exit, Failure, Outcome, trust};
 
 pub(super) const SETTINGS: &str = "rehearsal.toml";
 
@@ -39,6 +37,15 @@ pub(super) struct Settings {
     /// The entries of the outbox that an empty log gets again, in order.
     pub(super) kept_acts: Vec<String>,
     pub(super) cards: Vec<SavedCard>,
+}
+
+/// A card in `rehearsal.toml`.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(super) struct SavedCard {
+    pub(super) number: PersonNumber,
+    pub(super) name: String,
+    pub(super) role: Role,
+    pub(super) code: String,
 }
 
 impl Rehearsal {
@@ -83,40 +90,6 @@ impl Rehearsal {
             ca: self.folder.path("ca.crt"),
             fingerprint: Fingerprint::of(*self.election.genesis()),
         }
-    }
-
-    /// Does what is left once the nodes were started. Returns the cluster's problems.
-    pub(super) fn begin(&self, output: Output, pages: &str) -> Outcome<Vec<String>> {
-        let cluster = self.cluster();
-        cluster.write_environment(pages)?;
-        output.say("waiting for the nodes");
-        self.folder.once(START, "", || {
-            cluster.view_when(|view| view.seen().count() == view.nodes.len())?;
-            let key = self.folder.path("keys/admin/admin-1.key");
-            cluster
-                .step("cluster init")
-                .option("--key", key)
-                .run(output)?;
-            cluster.settle()?;
-            staff::activate(output, self)?;
-            reset::send_kept_acts(output, self)
-        })?;
-        self.print(output, pages)?;
-        cluster.settle()
-    }
-
-    fn print(&self, output: Output, pages: &str) -> Outcome<()> {
-        let (folder, paper) = (&self.folder, self.saved.paper);
-        if !folder.has(print::CHAIRS_CARDS) || !folder.has(print::HEADQUARTERS_CARDS) {
-            folder.undo("print")?;
-        }
-        // Each amendment adds a file to the bundle.
-        let inputs = format!("{pages} {paper:?} {:?}", folder.list("bundle"));
-        folder.once("print", &inputs, || {
-            print::cards_and_guides(output, folder, "chairs", pages, paper)?;
-            let pdf = cards::draw(&self.election, &staff::cards(self)?, Some(pages), paper)?;
-            folder.write(print::HEADQUARTERS_CARDS, pdf)
-        })
     }
 }
 

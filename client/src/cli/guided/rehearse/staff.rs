@@ -3,11 +3,9 @@
 use std::path::Path;
 
 use desk_client::{Card, notes_with_keys};
-use headquarters::{PersonNumber, Role};
 use receipt::VoucherCode;
-use serde::{Deserialize, Serialize};
 
-use super::rehearsal::Rehearsal;
+use super::rehearsal::{Rehearsal, SavedCard};
 use crate::cli::headquarters::cards::{first_cards, proofs_since};
 use crate::cli::headquarters::{desks, not_done};
 use crate::cli::on_network;
@@ -15,15 +13,6 @@ use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, Passphrases};
 
 /// The acts that admit the cards stay out of the user's outbox.
 pub(super) const OUTBOX: &str = "nodes/outbox";
-
-/// A card in `rehearsal.toml`.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-pub(super) struct SavedCard {
-    number: PersonNumber,
-    name: String,
-    role: Role,
-    code: String,
-}
 
 pub(super) fn new_cards(list: &Path) -> Outcome<Vec<SavedCard>> {
     let saved = first_cards(list)?.into_iter().map(|card| SavedCard {

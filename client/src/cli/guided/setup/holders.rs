@@ -9,8 +9,8 @@ use receipt::leaf::Role;
 use serde::{Deserialize, Serialize};
 
 use super::answers::Holder;
-use super::next::{ELSEWHERE, HERE_OR_THEIR_OWN, Next, Stage};
-use super::{Run, Setup, manifest};
+use super::next::{HERE_OR_THEIR_OWN, Next, Stage};
+use super::{Run, Setup};
 use crate::cli::guided::folder::Folder;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, secrets};
 
@@ -18,9 +18,9 @@ use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, secrets}
 pub(super) const LABEL: &str = "holder.toml";
 
 #[derive(Debug, Serialize, Deserialize)]
-struct Label {
+pub(super) struct Label {
     election: String,
-    holder: Holder,
+    pub(super) holder: Holder,
 }
 
 /// A holder's key on this computer.
@@ -112,7 +112,7 @@ impl Run<'_> {
     fn take_public_keys(&self) -> Outcome<()> {
         for file in &self.options.hand_in {
             let text = files::read_text(file)?;
-            if manifest::has_signatures(&text) {
+            if signature_lines(&text).next().is_some() {
                 continue;
             }
             let keys: Vec<_> = text
@@ -240,55 +240,6 @@ impl Run<'_> {
     }
 }
 
-/// Does a holder's part on her own computer: makes her keys, or signs if the folder has a manifest.
-pub(super) fn work_elsewhere(options: &Setup, output: Output, own: &Folder) -> Outcome<Next> {
-    let label: Label = own.read_toml(LABEL)?;
-    let Holder { name, id, .. } = &label.holder;
-    let (stage, file, text, state) = if own.has(manifest::CEREMONY) {
-        let key = PresentKey {
-            file: own.path(&key_file(Role::Authority)),
-            passphrase_files: options.expect_passphrase(output, id)?.files,
-        };
-        manifest::sign(options, output, own, &label.holder, key)?;
-        let signatures = manifest::signatures(own, &label.holder)?;
-        (
-            Stage::Signatures,
-            format!("signatures-{id}.txt"),
-            signatures,
-            vec![format!("{name} has signed.")],
-        )
-    } else {
-        let keys = label.make_keys(options, output, own)?;
-        let lines: Vec<String> = keys
-            .iter()
-            .map(|(role, key)| format!("key {role} {key}\n"))
-            .collect();
-        let ids = keys
-            .iter()
-            .map(|(role, key)| format!("{name}: {role} key {}", key.id()));
-        (
-            Stage::HolderKeys,
-            format!("public-{id}.txt"),
-            lines.concat(),
-            ids.collect(),
-        )
-    };
-    own.write(&file, text)?;
-    Ok(Next {
-        state,
-        stage,
-        who: "the person who sent you this folder".to_owned(),
-        place: ELSEWHERE.to_owned(),
-        instructions: vec![
-            format!(
-                "Send back {}, which has no secret. Keep the rest. That person runs:",
-                own.quoted(&file)
-            ),
-            format!("  tally election setup FOLDER --hand-in {file}"),
-        ],
-    })
-}
-
 impl Label {
     /// As `tally key new --person HOLDER-ROLE` names it.
     fn key_name(&self, role: Role) -> String {
@@ -296,7 +247,7 @@ impl Label {
     }
 
     /// Makes the keys that the folder lacks, and returns the public halves of all.
-    fn make_keys(
+    pub(super) fn make_keys(
         &self,
         options: &Setup,
         output: Output,
@@ -340,7 +291,14 @@ pub(super) fn names(holders: &[&Holder], separator: &str) -> String {
     names.join(separator)
 }
 
-fn key_file(role: Role) -> String {
+/// The lines of a note or of a handed-in file that are signatures.
+pub(super) fn signature_lines(text: &str) -> impl Iterator<Item = &str> {
+    text.lines()
+        .map(str::trim)
+        .filter(|line| line.starts_with("\u{2014} "))
+}
+
+pub(super) fn key_file(role: Role) -> String {
     format!("{role}.key")
 }
 

@@ -4,17 +4,14 @@ use note::{Limits, SignedNote};
 use receipt::leaf::Role;
 
 use super::answers::{Answers, Holder, SIGNERS};
-use super::holders::{PresentKey, names};
+use super::holders::{PresentKey, names, signature_lines};
 use super::next::{HERE_OR_THEIR_OWN, Next, Stage};
-use super::{Run, Setup, source};
+use super::{Run, Setup, questions};
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, warn};
 
 pub(super) const CEREMONY: &str = "ceremony";
-
-/// A signature line of a note begins so.
-const SIGNATURE_MARK: &str = "\u{2014} ";
 
 /// Once this is true, nothing that the manifest depends on is made again.
 pub(super) fn is_signed(folder: &Folder) -> bool {
@@ -77,7 +74,7 @@ impl Run<'_> {
             }
             if let Some(key) = self.present_key(holder, Role::Authority, "to proofread and sign")? {
                 self.output
-                    .say(&source::summary(&self.answers).lines().join("\n"));
+                    .say(&questions::summary(&self.answers).lines().join("\n"));
                 sign(self.options, self.output, &self.folder, holder, key)
                     .map_err(|it| self.with_correction(it))?;
                 signers.push(holder);
@@ -242,16 +239,6 @@ pub(super) fn signatures(folder: &Folder, holder: &Holder) -> Outcome<String> {
     Ok(signature_lines(&notes?)
         .flat_map(|line| [line, "\n"])
         .collect())
-}
-
-pub(super) fn has_signatures(text: &str) -> bool {
-    signature_lines(text).next().is_some()
-}
-
-fn signature_lines(text: &str) -> impl Iterator<Item = &str> {
-    text.lines()
-        .map(str::trim)
-        .filter(|line| line.starts_with(SIGNATURE_MARK))
 }
 
 /// The folder of each version.

@@ -7,6 +7,7 @@
 //! The files in the folder are the whole state. Each run does what it can, and ends by naming the next step.
 
 mod answers;
+mod elsewhere;
 mod holders;
 mod machines;
 mod manifest;
@@ -72,7 +73,7 @@ impl Setup {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let given = Folder::at(&self.source);
         if given.has(holders::LABEL) {
-            return holders::work_elsewhere(&self, output, &given)?.show(output);
+            return elsewhere::work(&self, output, &given)?.show(output);
         }
         if given.has(machines::LABEL) {
             return machines::install(&self, output, &given)?.show(output);

@@ -12,8 +12,8 @@ use crate::cli::authority::origin;
 use crate::cli::headquarters::key::Sheets;
 use crate::cli::operator::node::install::host;
 use crate::cli::shared::calendar::zone;
-use crate::cli::shared::time::{WrittenTime, in_words};
-use crate::cli::shared::{Exit, Failure, Outcome, Output};
+use crate::cli::shared::time::{WrittenTime, hours_in_words, in_words};
+use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output};
 
 const USUAL_NIGHT_SECONDS: u64 = 6 * 60 * 60;
 
@@ -192,6 +192,29 @@ impl AnswerOptions {
     }
 }
 
+/// The answers as they were understood.
+pub(super) fn summary(answers: &Answers) -> Facts {
+    let hours = zone(&answers.time_zone).and_then(|zone| {
+        Ok(hours_in_words(
+            moment(&answers.opens, &zone)?,
+            moment(&answers.closes, &zone)?,
+            &zone,
+        ))
+    });
+    let holders: Vec<&str> = answers
+        .holders
+        .iter()
+        .map(|holder| holder.name.as_str())
+        .collect();
+    Facts::default()
+        .with("election", &answers.election)
+        .with("hours", hours.ok())
+        .with("pages", &answers.pages)
+        .with("machines", &answers.machines)
+        .with("spare", &answers.spare)
+        .with("key_holders", holders.join(", "))
+}
+
 /// Parses the known text. Without one, asks until the answer can be parsed.
 fn answer<T>(
     known: Option<String>,
@@ -213,7 +236,7 @@ fn unusable(why: String) -> Failure {
     Failure::new(Exit::Usage, "an answer cannot be used; nothing was changed").why(why)
 }
 
-pub(super) fn moment(text: &str, zone: &TimeZone) -> Result<UnixSeconds, String> {
+fn moment(text: &str, zone: &TimeZone) -> Result<UnixSeconds, String> {
     text.parse::<WrittenTime>()?
         .resolve(zone)
         .map_err(|failure| failure.what)

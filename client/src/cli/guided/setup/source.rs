@@ -3,14 +3,12 @@
 use caucus::{Roster, Rules};
 
 use super::answers::{ANSWERS, Answers};
-use super::questions::moment;
+use super::questions::summary;
 use super::{Setup, manifest};
 use crate::cli::authority::import::Defaults;
 use crate::cli::guided::changes;
 use crate::cli::guided::folder::Folder;
-use crate::cli::shared::calendar::zone;
-use crate::cli::shared::time::hours_in_words;
-use crate::cli::shared::{Advise, Exit, Facts, Failure, Outcome, Output, files, warn, wrong_file};
+use crate::cli::shared::{Advise, Exit, Failure, Outcome, Output, files, warn, wrong_file};
 
 /// The hash of the list that was read last. The same list is not read again, so its questions are not repeated.
 const LIST_HASH: &str = ".list";
@@ -137,27 +135,4 @@ fn signed_already(folder: &Folder) -> Failure {
     Failure::new(Exit::Usage, what).now(format!(
         "{LATER_CHANGES}\nfor a new election with new cards, give --out NEW-FOLDER"
     ))
-}
-
-/// The answers as they were understood.
-pub(super) fn summary(answers: &Answers) -> Facts {
-    let hours = zone(&answers.time_zone).and_then(|zone| {
-        Ok(hours_in_words(
-            moment(&answers.opens, &zone)?,
-            moment(&answers.closes, &zone)?,
-            &zone,
-        ))
-    });
-    let holders: Vec<&str> = answers
-        .holders
-        .iter()
-        .map(|holder| holder.name.as_str())
-        .collect();
-    Facts::default()
-        .with("election", &answers.election)
-        .with("hours", hours.ok())
-        .with("pages", &answers.pages)
-        .with("machines", &answers.machines)
-        .with("spare", &answers.spare)
-        .with("key_holders", holders.join(", "))
 }

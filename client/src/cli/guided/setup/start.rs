@@ -143,7 +143,7 @@ impl Run<'_> {
             match view.and_then(|view| view.nodes.get(place)) {
                 Some((_, Ok(_))) => continue,
                 Some((address, Err(trouble))) => {
-                    state.push(format!("{address} does not respond: {trouble}"))
+                    state.push(format!("{address} does not respond: {trouble}"));
                 }
                 None => {}
             }

@@ -1,0 +1,43 @@
+//! Makes a rehearsal whose nodes run ready for people: its log, its cards and its PDFs.
+
+use super::rehearsal::{Rehearsal, START};
+use super::{reset, staff};
+use crate::cli::guided::print;
+use crate::cli::headquarters::cards;
+use crate::cli::shared::{Outcome, Output};
+
+impl Rehearsal {
+    /// Does what is left once the nodes were started. Returns the cluster's problems.
+    pub(super) fn begin(&self, output: Output, pages: &str) -> Outcome<Vec<String>> {
+        let cluster = self.cluster();
+        cluster.write_environment(pages)?;
+        output.say("waiting for the nodes");
+        self.folder.once(START, "", || {
+            cluster.view_when(|view| view.seen().count() == view.nodes.len())?;
+            let key = self.folder.path("keys/admin/admin-1.key");
+            cluster
+                .step("cluster init")
+                .option("--key", key)
+                .run(output)?;
+            cluster.settle()?;
+            staff::activate(output, self)?;
+            reset::send_kept_acts(output, self)
+        })?;
+        self.print(output, pages)?;
+        cluster.settle()
+    }
+
+    fn print(&self, output: Output, pages: &str) -> Outcome<()> {
+        let (folder, paper) = (&self.folder, self.saved.paper);
+        if !folder.has(print::CHAIRS_CARDS) || !folder.has(print::HEADQUARTERS_CARDS) {
+            folder.undo("print")?;
+        }
+        // Each amendment adds a file to the bundle.
+        let inputs = format!("{pages} {paper:?} {:?}", folder.list("bundle"));
+        folder.once("print", &inputs, || {
+            print::cards_and_guides(output, folder, "chairs", pages, paper)?;
+            let pdf = cards::draw(&self.election, &staff::cards(self)?, Some(pages), paper)?;
+            folder.write(print::HEADQUARTERS_CARDS, pdf)
+        })
+    }
+}
