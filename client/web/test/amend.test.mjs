@@ -23,6 +23,7 @@ county adair - - - Adiar
 county canary - 0 - Test line
 unit P-1 precinct adair - Nort
 unit P-2 precinct adair - South
+unit P-3 precinct adair - West
 unit canary precinct canary - Test line
 `;
 
@@ -78,6 +79,17 @@ async function reportWithoutRow(page) {
   await page.getByText("Zoë Ames. Your report lacks").waitFor();
   await page.getByText(say.states.review[0]).waitFor();
   await picture(page, "amend-missed");
+}
+
+async function voidReportWithoutRow(page) {
+  await send(page);
+  await page.unrouteAll();
+  tally(`void P-3 --reason trial ${both("registrar")}`);
+  await page.reload();
+  await page.getByText(say.states.none[0]).waitFor();
+  await page.getByRole("table").getByText("Zoë Ames").waitFor();
+  assert.equal(await page.getByText("Your report lacks").count(), 0);
+  await picture(page, "amend-voided");
 }
 
 async function reportWithRow(page) {
@@ -141,8 +153,10 @@ async function archiveAndRecover() {
 
 test("an amendment reaches chairs, results, verifiers and a recovered log", async () => {
   const [stale, current] = await Promise.all([chairOf("P-1", ["5", "7"]), chairOf("P-2", ["3", "4"])]);
-  await stale.route("**/sheet", (route) => route.abort());
+  const voided = await chairOf("P-3", ["1", "2"]);
+  for (const page of [stale, voided]) await page.route("**/sheet", (route) => route.abort());
   await amendBeforeReports();
+  await voidReportWithoutRow(voided);
   await reportWithoutRow(stale);
   await correctNames(await reportWithRow(current));
   verifyOffline();

@@ -22,9 +22,9 @@ export function AddedSinceBegun({ place, room: { rules, draft } }: { place: stri
   return added.length === 0 ? null : <Says what="again">{say.addedSinceBegun(namesOf(added))}</Says>;
 }
 
-/** Warns of candidates that a signed report lacks, unless others have settled the figures since. */
+/** Warns of candidates that a signed report lacks, unless others have settled or voided it since. */
 export function AddedSinceSigned({ report, rules }: { report: Report; rules: Rules }) {
-  if (["verified", "replaced", "declined"].includes(stateOf(report))) return null;
+  if (["verified", "replaced", "declined", "none"].includes(stateOf(report))) return null;
   const { note } = report;
   const column = rules.form.columns[0]?.id ?? "";
   const added = rules.groups.filter(({ id }) => !note.includes(`\n${nameInNote(rules, { column, group: id })} `));
