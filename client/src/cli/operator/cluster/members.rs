@@ -280,8 +280,10 @@ impl ReplaceMember {
         let voters = voters_now(&open).await;
         output.result("tally.node-replaced/v1", &replaced, || {
             format!(
-                "{by} has replaced {out}; manifest version {version} is in force\n  {voters}\n  next  ask \
-                 everybody to fetch the bundle again: `tally election bundle DIR`"
+                "{by} has replaced {out}; manifest version {version} is in force\n  {voters}\n  next  stop \
+                 {out} if it still runs, and put {by}'s address in its place:\n        \
+                 in TALLY_NODES in tally.env, the firewall, monitoring, and the name that phones open\n        \
+                 ask everybody to fetch the bundle again: `tally election bundle DIR`"
             )
         })
     }
