@@ -132,7 +132,8 @@ fn leader(view: &View) -> Check {
             health::leaderless(view).into_iter().collect(),
         ),
         if health::awaits_init(view) {
-            "run `tally cluster init --key FILE` with an administrator's key"
+            "if `tally election setup` made this election, run it on its folder again; otherwise run \
+             `tally cluster init --key FILE` with an administrator's key"
         } else {
             "start nodes until a majority runs, and check the network between their peer addresses"
         },
