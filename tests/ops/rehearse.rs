@@ -160,7 +160,10 @@ async fn reset_empties_the_log_and_keeps_cards_and_amendments() {
     drop(first);
 
     let second = laptop.rehearse("--reset");
-    assert_eq!(second.welcome, welcome);
+    for link in ["chair", "secretary", "headquarters"] {
+        assert_eq!(second.welcome[link], welcome[link]);
+    }
+    assert_eq!(second.welcome["later_cards"], serde_json::json!(["mill"]));
     assert!(!second.get("/v1/units/mill").await.contains("submission"));
     assert!(second.get("/v1/units/mill/sheet").await.contains("Bo Best"));
     assert!(run(report).contains("Received"));

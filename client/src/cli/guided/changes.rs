@@ -1,8 +1,10 @@
 //! The changes that people made to a rehearsal's election while it ran. They outlive a reset, and pass on to the live
 //! election. They are read from the rehearsal's outbox, so its nodes need not run.
 
-use caucus::{EditSubject, Roster, Rules, Unit};
-use receipt::leaf::{Amendment, RosterChange};
+use std::collections::BTreeSet;
+
+use caucus::{EditSubject, Roster, Rules, Unit, UnitId};
+use receipt::leaf::{Amendment, Place, RosterChange};
 use receipt::{Leaf, UnverifiedReceipt};
 
 use super::folder::Folder;
@@ -29,6 +31,19 @@ pub(super) fn recorded(folder: &Folder) -> Outcome<Vec<(String, Leaf)>> {
         .into_iter()
         .map(|(_, name, leaf)| (name, leaf))
         .collect())
+}
+
+/// The precincts that have got cards since the rehearsal was made.
+pub(super) fn units_with_later_cards(folder: &Folder) -> Outcome<BTreeSet<UnitId>> {
+    let mut units = BTreeSet::new();
+    for (_, leaf) in recorded(folder)? {
+        if let Leaf::Enrol(enrol) = leaf
+            && let Place::Slot { unit, .. } = enrol.place
+        {
+            units.insert(unit);
+        }
+    }
+    Ok(units)
 }
 
 /// A rehearsal's roster and rules with its amendments and added precincts.

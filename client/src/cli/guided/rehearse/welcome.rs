@@ -7,6 +7,7 @@ use serde::Serialize;
 use super::front::Front;
 use super::rehearsal::Rehearsal;
 use super::staff;
+use crate::cli::guided::changes;
 use crate::cli::headquarters::cards::sign_in_link;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, Passphrases};
 
@@ -21,6 +22,8 @@ struct Welcome {
     chair: String,
     secretary: String,
     headquarters: Vec<DeskLink>,
+    /// The precincts with cards that are not in the folder `print`.
+    later_cards: Vec<String>,
 }
 
 #[derive(Debug, Serialize)]
@@ -32,8 +35,9 @@ struct DeskLink {
 pub(super) fn show(output: Output, rehearsal: &Rehearsal, front: &Front) -> Outcome {
     let pages = front.address_on_cards();
     let fingerprint = rehearsal.cluster().fingerprint;
-    let mut units = rehearsal.election.latest().roster().units();
-    let unit = units.find(|unit| !unit.id.is_canary());
+    let later = changes::units_with_later_cards(&rehearsal.folder)?;
+    let units = rehearsal.election.latest().roster().units();
+    let unit = units.min_by_key(|unit| (unit.id.is_canary(), later.contains(&unit.id)));
     let unit = unit.ok_or_else(|| Failure::new(Exit::Usage, "the rehearsal has no precinct"))?;
     let link = |ending: &str| {
         let file = rehearsal
@@ -50,6 +54,7 @@ pub(super) fn show(output: Output, rehearsal: &Rehearsal, front: &Front) -> Outc
         chair: link("key")?,
         secretary: link("s.key")?,
         headquarters: desk_links(rehearsal, &pages)?,
+        later_cards: later.iter().map(ToString::to_string).collect(),
         pages,
     };
     output.result("tally.rehearsal/v1", &welcome, || {
@@ -76,6 +81,17 @@ fn desk_links(rehearsal: &Rehearsal, pages: &str) -> Outcome<Vec<DeskLink>> {
 }
 
 impl Welcome {
+    fn later_cards_warning(&self) -> String {
+        if self.later_cards.is_empty() {
+            return String::new();
+        }
+        format!(
+            "\n            It lacks the cards made later for {}. Keep those on paper: a card that they\n            \
+             replaced no longer works. `tally key replace` prints another.",
+            self.later_cards.join(", ")
+        )
+    }
+
     fn text(&self, rehearsal: &Rehearsal, front: &Front) -> String {
         let desks = self
             .headquarters
@@ -103,6 +119,7 @@ impl Welcome {
             desks = desks.collect::<Vec<_>>().join("\n"),
             pages = self.pages,
             phones = phones,
+            later_cards = self.later_cards_warning(),
             folder = folder,
             afterwards = afterwards,
         )
