@@ -133,7 +133,7 @@ function verifyOffline() {
     const election = verifier.openBundle(files(bundle), null);
     assert.equal(election.edits.length, edits);
     const verdictOf = (file) => verifier.verify(verifier.parseReceipt(file), election).verdict.kind;
-    assert.deepEqual(files("outbox", ".receipt").map(verdictOf), new Array(5).fill("recorded"));
+    assert.deepEqual(files("outbox", ".receipt").map(verdictOf), new Array(6).fill("recorded"));
   }
 }
 
