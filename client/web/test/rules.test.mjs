@@ -6,7 +6,7 @@ import { load } from "./load.mjs";
 
 // Modules with texts read these values when they are loaded.
 globalThis.navigator ??= { language: "en" };
-globalThis.location ??= new URL("http://127.0.0.1/");
+globalThis.location ??= new URL("https://127.0.0.1/");
 globalThis.document ??= { documentElement: {}, querySelector: () => null };
 const { parseRules, award, ofAward, findings, sheetFrom, stepsOf, cellsOf, text, worked, english } = await load(`
   export * from "./caucus/rules.ts"; export * from "./caucus/award.ts"; export { text } from "./report/note.ts"; export { stepsOf } from "./report/steps.tsx"; export * from "./caucus/findings.ts"; export * from "./caucus/worked.ts"; export * from "./words/worked.ts";`);

@@ -80,7 +80,8 @@ test("the code of a card opens with whatever a reader made of it", () => {
     assert.deepEqual([card?.seed, card && unitOf(card)], [SEED, "P-0001"], text);
   }
   assert.equal(readScanned("https://example.org"), null);
-  assert.equal(unitOf({ name: "caucus-2028-ia/P-0001/s" }), null);
+  assert.equal(unitOf({ name: "caucus-2028-ia/P-0001/s" }), "P-0001");
+  assert.equal(unitOf({ name: "caucus-2028-ia/registrar/ana" }), null);
 });
 
 test("letters, words and both are the same code", () => {
