@@ -89,7 +89,11 @@ async function voidReportWithoutRow(page) {
   await page.getByText(say.states.none[0]).waitFor();
   await page.getByRole("table").getByText("Zoë Ames").waitFor();
   assert.equal(await page.getByText("Your report lacks").count(), 0);
+  assert.equal(await page.getByRole("heading", { name: say.photograph }).count(), 0);
   await picture(page, "amend-voided");
+  await page.getByRole("button", { name: say.corrected }).click();
+  await page.getByRole("link", { name: say.change }).first().waitFor();
+  assert.equal(await page.getByText(say.correction).count(), 0);
 }
 
 async function reportWithRow(page) {

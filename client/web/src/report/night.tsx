@@ -18,7 +18,7 @@ import { useLine } from "./line.ts";
 import { sign } from "./note.ts";
 import { AnotherCard, IsThisYours, type OpenedCard, OtherElection, PlaceLine, WeakerKey, practiceOf, useReadiness } from "./opened-card.tsx";
 import { headFor } from "./order.ts";
-import { Outcome } from "./outcome.tsx";
+import { Outcome, stateOf } from "./outcome.tsx";
 import { useReports, useSheet } from "./phone.ts";
 import { Questions, stepAt, useAwarding } from "./questions.tsx";
 import { Secretary } from "./secretary.tsx";
@@ -51,6 +51,8 @@ function Chair(card: OpenedCard) {
   const isEarly = Date.now() < opensAt;
   const [newest] = reports;
   const head = headFor(reports, unit.head);
+  const isVoided = newest !== undefined && stateOf(newest) === "none";
+  const isReplacing = head !== null && !isVoided;
   const send = async (): Promise<void> => {
     if (headFor(await latest(), unit.head)?.leaf_hash !== head?.leaf_hash) return setOvertaken(true);
     const content = { election: unit.election, genesis: unit.genesis, unit: unit.unit, rules, sheet: sheetOf(room), head: (await headBeside(newest)) ?? head };
@@ -80,8 +82,8 @@ function Chair(card: OpenedCard) {
     const warning = unit.settled || unit.certified ? <Says what="again">{unit.settled ? own.needsReviewers : own.certified}</Says> : isEarly && <SendEarly unit={unit} />;
     return (
       <>
-        <Questions room={room} address={address} step={step} awarding={awarding} header={header} isCorrection={head !== null && !unit.settled} isSigning={isSigning} isOvertaken={isOvertaken}
-          warning={<>{head !== null && <Changes unit={unit} room={room} />}{warning}</>}
+        <Questions room={room} address={address} step={step} awarding={awarding} header={header} isCorrection={isReplacing && !unit.settled} isSigning={isSigning} isOvertaken={isOvertaken}
+          warning={<>{isReplacing && <Changes unit={unit} room={room} />}{warning}</>}
           send={() => {
             setSigning(true);
             void send().finally(() => setSigning(false));

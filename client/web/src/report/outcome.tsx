@@ -48,7 +48,7 @@ export function Outcome({ report, isKept, isCallOpen, held, place, room: { rules
       {!isPremature && <p><Calling text={next} telephone={rules.telephone} /></p>}
       {odd.length > 0 && <><p>{say.mayCall}</p><Found rules={rules} says={odd} hasNames /></>}
       <Unrecorded sent={sent} isKept={isKept} telephone={rules.telephone} />
-      {receipt !== null && (state !== "verified" || kept<boolean>(PHOTOGRAPHS) === true) && <Photograph held={held} place={{ election: place.election, genesis: place.genesis, unit }} />}
+      {receipt !== null && state !== "none" && (state !== "verified" || kept<boolean>(PHOTOGRAPHS) === true) && <Photograph held={held} place={{ election: place.election, genesis: place.genesis, unit }} />}
       <OwnFigures report={report} room={{ rules, size }}>
         <p><button class="second" type="button" onClick={correct}>{say.corrected}</button></p>
       </OwnFigures>
