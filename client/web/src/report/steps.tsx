@@ -237,7 +237,7 @@ export function Figures({ rules, sheet, isOpen = false }: { rules: Rules; sheet:
         <table>
           <thead>
             <tr>
-              <th>{words.group}</th>
+              <th>{rules.award === null ? words.candidate : words.group}</th>
               {form.columns.map((column, at) => <th key={column.id}>{isNumbered ? at + 1 : <>{titleOf(column)}{isOpen && <br />}{change(`column-${column.id}`)}</>}</th>)}
             </tr>
           </thead>

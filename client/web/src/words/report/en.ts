@@ -21,6 +21,7 @@ export const en = {
   heads: { first: "First align\u00adment", final: "Final align\u00adment", delegates: "Dele\u00adgates" },
   sheet: "The sheet",
   group: "Group",
+  candidate: "Candidate",
   againstChance: "The delegates contradict the coin toss or draw in this report.",
   workedAward: "How the delegates follow from the count",
 

@@ -21,6 +21,7 @@ export const es: Words = {
   heads: { first: "Primera alinea\u00adción", final: "Alinea\u00adción final", delegates: "Dele\u00adgados" },
   sheet: "La hoja",
   group: "Grupo",
+  candidate: "Candidato",
   againstChance: "Los delegados contradicen el sorteo que consta en este reporte.",
   workedAward: "Cómo se calculan los delegados",
 
