@@ -11,6 +11,7 @@ import { MapOfCounties } from "./map.tsx";
 import { count } from "./numbers.ts";
 import { ProgressBar } from "./progress.tsx";
 import { type Choice, Race } from "./race.tsx";
+import { WRITE_INS } from "./ranking.ts";
 import { Holds } from "./state.tsx";
 
 export function Front({ totals, counties, choice }: { totals: Totals; counties: Counties | null; choice: Choice }) {
@@ -38,6 +39,7 @@ export function Front({ totals, counties, choice }: { totals: Totals; counties: 
 
 /** The front page while nothing is published. */
 export function Waiting({ totals }: { totals: Totals }) {
+  const candidates = totals.groups.filter(({ id }) => id !== WRITE_INS);
   return (
     <div class="waiting">
       <h1 class="lead">{waitingHeadline(totals, new Date())}</h1>
@@ -49,7 +51,7 @@ export function Waiting({ totals }: { totals: Totals }) {
       </div>
       <h2>{words.candidates}</h2>
       <ul class="places">
-        {[...totals.groups].sort(byName).map(({ id, name, withdrawn }) => (
+        {candidates.sort(byName).map(({ id, name, withdrawn }) => (
           <li key={id}>
             <span translate={false}>{name}</span>
             {withdrawn && <small class="tag">{words.withdrawn}</small>}

@@ -4,7 +4,7 @@ import type { Area, Group, Progress, Totals } from "./documents.ts";
 import { count, oneDecimal } from "./numbers.ts";
 
 /** This group collects many names, so it is last in every list and never leads. */
-const WRITE_INS = "write-ins";
+export const WRITE_INS = "write-ins";
 
 export interface DataSet {
   id: string;
