@@ -85,16 +85,17 @@ fn widen_sums<T: Tables>(
     old_rules: &Rules,
     rules: &Rules,
 ) -> Result<(), Stop> {
-    let too_late = |why: &str| bad(format!("{why}, so no candidate can be added"));
     if rows::CLOSED.get(draft)?.is_some() {
-        return Err(too_late("the night is closed"));
+        return Err(bad("the night is closed, so no candidate can be added"));
     }
     let mut canaries = Vec::new();
     for (id, sheet) in rows::SHEETS.all(draft)? {
         if let Some((head, unit)) = sheet.head.as_ref().zip(roster.unit(&id)) {
             let worksheet = rows::figures_of(draft, head)?;
             if !is_of_canary(draft, unit, &worksheet)? {
-                return Err(too_late(&format!("precinct `{id}` has reported")));
+                return Err(bad(format!(
+                    "precinct `{id}` has reported, so no candidate can be added; if that was a trial, void it first with `tally void`"
+                )));
             }
             canaries.push((unit, worksheet, sheet.standing()));
         }
