@@ -3,6 +3,7 @@
 use admin::members::View;
 use client_core::clock::timestamp;
 use client_core::connection::Connections;
+use jiff::tz::TimeZone;
 use note::UnixSeconds;
 use proto::v1;
 use receipt::ElectionKind;
@@ -22,6 +23,8 @@ pub(super) async fn check(session: &SigningSession) -> Outcome<()> {
     warn(&format!(
         "the election opens at {}. This is not practice: a report that you send now counts as the precinct's result",
         timestamp(opens)
+            .to_zoned(TimeZone::system())
+            .strftime("%Y-%m-%d %H:%M %Z")
     ));
     let options = &session.options;
     if options.yes || options.dry_run || session.output.ask("Send a real report now?")? {
