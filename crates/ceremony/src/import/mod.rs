@@ -38,7 +38,7 @@ pub use ids::unusable_code;
 pub use list::{List, list};
 pub use night::{Ballot, Night};
 pub use precinct::Precinct;
-pub use roster::{roster, with_canary};
+pub use roster::{WHOLE, roster, with_canary};
 pub use staff::staff;
 pub use sums::SumLine;
 

@@ -13,8 +13,8 @@ use super::kept_ids::kept_ids;
 use super::night::Night;
 use super::precinct::Precinct;
 
-/// The county for a list without counties.
-const WHOLE: (&str, &str) = ("all", "All precincts");
+/// The id and name of the county for a list without counties.
+pub const WHOLE: (&str, &str) = ("all", "All precincts");
 
 /// The roster of these precincts for this kind of night. Precincts of an `earlier` roster keep their ids.
 pub fn roster(

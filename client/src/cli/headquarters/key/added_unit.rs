@@ -101,7 +101,8 @@ impl AddedUnitCards {
         unit: &Unit,
         reason: &StatedReason,
     ) -> Outcome<Vec<(Leaf, Card)>> {
-        let (election, place) = (&session.election, paper::place(unit));
+        let election = &session.election;
+        let place = paper::place(election.latest().roster(), unit);
         let mut secrets = Vec::new();
         for slot in SLOTS {
             let name = super::key_name(&format!("{}/{}/{slot}", election.id(), unit.id))?;

@@ -164,7 +164,8 @@ impl KeyCards {
     }
 
     fn cards_of(&self, output: Output, election: &Election, unit: &Unit) -> Outcome<Vec<Card>> {
-        let (place, pages) = (paper::place(unit), self.layout.pages.as_deref());
+        let place = paper::place(election.latest().roster(), unit);
+        let pages = self.layout.pages.as_deref();
         let file = |ending| self.folder.join(format!("{}.{ending}", unit.id));
         let mut cards = Vec::new();
         for (slot, ending) in [(Slot::A, "key"), (Slot::B, "b.key"), (Slot::S, "s.key")] {

@@ -1,7 +1,8 @@
 //! The texts of the sealed cards in English and Spanish: one sheet for each key, and one for the vouchers. The crate
 //! `pdf` draws them.
 
-use caucus::{Slot, Unit};
+use caucus::{Kind, Roster, Slot, Unit};
+use ceremony::import::WHOLE;
 use client_core::chair;
 use note::SignerKey;
 use pdf::{Card, Notice, NoticeKind};
@@ -16,9 +17,17 @@ pub(crate) fn banner(election: &Election) -> String {
     }
 }
 
-/// How cards name a unit.
-pub(super) fn place(unit: &Unit) -> String {
-    format!("{} ({})", unit.name, unit.id)
+/// How cards name a unit. Precincts of different counties often share a name.
+pub(super) fn place(roster: &Roster, unit: &Unit) -> String {
+    let county = match &unit.kind {
+        Kind::Precinct { county, .. } => roster.county(county),
+        Kind::Satellite { .. } => None,
+    };
+    let is_useful = |name: &str| !unit.name.contains(name) && pdf::unprintable(name).is_empty();
+    match county.filter(|county| county.id.as_str() != WHOLE.0 && is_useful(&county.name)) {
+        Some(county) => format!("{}, {} ({})", unit.name, county.name, unit.id),
+        None => format!("{} ({})", unit.name, unit.id),
+    }
 }
 
 /// The card of one key. `pages` is the address of the pages.
@@ -201,5 +210,21 @@ mod tests {
             "{printed}"
         );
         assert_eq!(VoucherCode::parse(&printed), Ok(code));
+    }
+
+    #[test]
+    fn place_adds_the_county_where_it_helps() {
+        for (id, county, name, expected) in [
+            ("polk", "Polk", "Ward 1", "Ward 1, Polk (P-1)"),
+            ("polk", "Polk", "Polk 2", "Polk 2 (P-1)"),
+            ("tokyo", "東京", "Ward 1", "Ward 1 (P-1)"),
+            (WHOLE.0, WHOLE.1, "Ward 1", "Ward 1 (P-1)"),
+        ] {
+            let text = format!(
+                "precinct-tally/roster/v1\ncounty {id} - - - {county}\nunit P-1 precinct {id} - {name}\n"
+            );
+            let roster = Roster::parse(&text).unwrap();
+            assert_eq!(place(&roster, roster.units().next().unwrap()), expected);
+        }
     }
 }

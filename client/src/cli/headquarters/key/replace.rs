@@ -202,7 +202,7 @@ impl NewKeyFiles {
         let card = match place {
             Place::Slot { unit, slot } => {
                 let name = match session.unit(unit).await {
-                    Some(known) => paper::place(&known),
+                    Some(known) => paper::place(election.latest().roster(), &known),
                     None => unit.to_string(),
                 };
                 self.layout.check_address(election);
