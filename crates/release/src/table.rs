@@ -125,11 +125,14 @@ impl Table {
     ) -> Result<Self, ReleaseError> {
         let found = Header::find(&above, sought.judge);
         let mut rows = above.split_off(found.map_or(0, |header| header.index.saturating_add(1)));
-        let header = above.pop().unwrap_or_else(|| Record {
-            line: 1,
-            cells: vec![String::new(); rows.iter().map(|row| row.cells.len()).max().unwrap_or(0)],
+        let header = above.pop().unwrap_or_else(|| {
+            let width = rows.iter().map(|row| row.cells.len()).max().unwrap_or(0);
+            Record::new(1, vec![String::new(); width])
         });
         rows.retain(|row| row.cells != header.cells && !row.is_placeholder());
+        for row in &mut rows {
+            row.unmerge(&header);
+        }
         let width = rows
             .iter()
             .map(Record::width)
@@ -222,7 +225,7 @@ impl Table {
 
     /// The rows in their order.
     pub fn rows(&self) -> impl Iterator<Item = Row<'_>> {
-        self.rows.iter().map(|Record { line, cells }| Row {
+        self.rows.iter().map(|Record { line, cells, .. }| Row {
             table: self,
             line: *line,
             cells,

@@ -6,9 +6,31 @@ pub(super) struct Record {
     /// Its first line in an editor, or its row in a spreadsheet, from 1.
     pub(super) line: u64,
     pub(super) cells: Vec<String>,
+    /// The texts of merged cells that reach down into this row, with their columns.
+    pub(super) merged: Vec<(usize, String)>,
 }
 
 impl Record {
+    pub(super) const fn new(line: u64, cells: Vec<String>) -> Self {
+        let merged = Vec::new();
+        Self {
+            line,
+            cells,
+            merged,
+        }
+    }
+
+    /// Writes the merged texts into their cells. A name of the header that covers two rows is not a value.
+    pub(super) fn unmerge(&mut self, header: &Self) {
+        for (column, text) in self.merged.drain(..) {
+            if header.cells.get(column) != Some(&text)
+                && let Some(cell) = self.cells.get_mut(column)
+            {
+                *cell = text;
+            }
+        }
+    }
+
     /// The cells that have a value, with their columns.
     pub(super) fn values(&self) -> impl Iterator<Item = (usize, &str)> {
         let cells = self.cells.iter().map(String::as_str).enumerate();
@@ -58,7 +80,7 @@ pub(super) fn records(
         let empty = rest.take_while(|byte| **byte == b'\n').count();
         let line = line.saturating_add(u64::try_from(empty).unwrap_or(u64::MAX));
         let cells = record.iter().map(cell).collect();
-        Ok(Record { line, cells })
+        Ok(Record::new(line, cells))
     })
 }
 

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::io::Cursor;
 
-use calamine::{Data, ExcelDateTime, Reader as _, SheetType, SheetVisible, Sheets};
+use calamine::{Data, Dimensions, ExcelDateTime, Reader as _, SheetType, SheetVisible, Sheets};
 
 use super::record::{Record, cell};
 use super::unpacked_size::{self, Budget};
@@ -66,9 +66,52 @@ fn records(
     let record = |(row, mut cells): (u32, Vec<String>)| {
         widen(&mut cells, width, budget)?;
         let line = u64::from(row).saturating_add(1);
-        Ok(Record { line, cells })
+        Ok((row, Record::new(line, cells)))
     };
-    rows.into_iter().map(record).collect()
+    let records = rows.into_iter().map(record);
+    let mut records = records.collect::<Result<_, WorkbookError>>()?;
+    for range in merged_ranges(workbook, sheet)? {
+        extend_down(&mut records, range, budget)?;
+    }
+    Ok(records.into_values().collect())
+}
+
+/// The library does not list those of an .ods file.
+fn merged_ranges(
+    workbook: &mut Workbook<'_>,
+    sheet: &str,
+) -> Result<Vec<Dimensions>, WorkbookError> {
+    match workbook {
+        Sheets::Xlsx(workbook) => workbook
+            .merge_cells_by_sheet_name(sheet)
+            .map_err(WorkbookError::damaged),
+        Sheets::Xls(workbook) => workbook
+            .merge_cells_by_sheet_name(sheet)
+            .map_err(WorkbookError::damaged),
+        Sheets::Ods(_) | Sheets::Xlsb(_) => Ok(Vec::new()),
+    }
+}
+
+/// Gives the name in a merged cell to all rows beside it. A number stays in the first, so that it is counted once.
+fn extend_down(
+    records: &mut BTreeMap<u32, Record>,
+    range: Dimensions,
+    budget: &mut Budget,
+) -> Result<(), WorkbookError> {
+    let ((top, column), (bottom, _)) = (range.start, range.end);
+    let column = usize::try_from(column).map_err(WorkbookError::damaged)?;
+    let text = records.get(&top).and_then(|row| row.cells.get(column));
+    let Some(name) = text
+        .filter(|text| text.contains(char::is_alphabetic))
+        .cloned()
+    else {
+        return Ok(());
+    };
+    for (_, record) in records.range_mut(top..=bottom.max(top)).skip(1) {
+        budget.spend(1, name.len())?;
+        record.merged.push((column, name.clone()));
+    }
+    Ok(())
 }
 
 fn widen(cells: &mut Vec<String>, width: usize, budget: &mut Budget) -> Result<(), WorkbookError> {

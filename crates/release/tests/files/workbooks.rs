@@ -63,6 +63,22 @@ fn read_any_finds_the_sheet_and_keeps_its_row_numbers() {
 }
 
 #[test]
+fn read_any_repeats_merged_names_but_no_numbers_or_headings() {
+    // Merged: the headings A1:A2 and B1:B2, the county A3:A5, and the number C3:C4.
+    let book = include_bytes!("workbooks/merged.xlsx");
+    let table = read(book, None, &["County", "Precinct"]).unwrap();
+    assert_eq!(
+        rows(&table),
+        [
+            "2: ,,in May",
+            "3: Alder,Mill,40",
+            "4: Alder,Library,",
+            "6: ,School,9"
+        ]
+    );
+}
+
+#[test]
 fn read_any_keeps_dates_and_errors_recognisable() {
     for book in BOOKS {
         let table = read(book, Some("damaged"), &["Precinct"]).unwrap();
