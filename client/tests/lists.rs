@@ -188,6 +188,12 @@ group write-ins Write-in
 #[test]
 #[cfg(target_os = "linux")]
 fn import_dialogue_waits_for_enter_and_recommends_a_whole_sheet() {
+    check_dialogue("y");
+    check_dialogue("");
+}
+
+#[cfg(target_os = "linux")]
+fn check_dialogue(confirmation: &str) {
     let folder = Folder::new();
     fs::write(folder.0.path().join("list"), "Precinct\nNorth\n").unwrap();
     let command = "\"$PROGRAM\" election import list --night vote --telephone 555-0100";
@@ -202,7 +208,7 @@ fn import_dialogue_waits_for_enter_and_recommends_a_whole_sheet() {
     let mut keys = terminal.stdin.take().unwrap();
     let mut screen = BufReader::new(terminal.stdout.take().unwrap());
     screen.skip_until(b'?').unwrap();
-    keys.write_all(b"y\rYoung\rAsh\r\rOur poll\r").unwrap();
+    write!(keys, "{confirmation}\rYoung\rAsh\r\rOur poll\r").unwrap();
     let shown = std::io::read_to_string(screen).unwrap();
     assert!(terminal.wait().unwrap().success(), "{shown}");
     let sheet = "`Our poll` has: Ballots cast; Blank or rejected ballots; Young; Ash; Write-ins";

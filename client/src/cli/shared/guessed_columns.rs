@@ -95,7 +95,7 @@ impl GuessedColumns {
     /// Continues only if a person confirms the columns.
     pub(crate) fn confirm(&self, output: Output) -> Outcome<()> {
         if output.can_ask() {
-            if output.ask("Are these the right columns?")? {
+            if output.ask_with_default("Are these the right columns?", true)? {
                 return Ok(());
             }
             return Err(Failure::new(Exit::Interrupted, "nothing was written").now(

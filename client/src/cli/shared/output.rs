@@ -87,12 +87,17 @@ impl Output {
 
     /// Asks a yes-or-no question. Without a terminal the answer is no.
     pub(crate) fn ask(self, question: &str) -> Outcome<bool> {
+        self.ask_with_default(question, false)
+    }
+
+    /// Like [`Self::ask`], but Enter alone answers `default`.
+    pub(crate) fn ask_with_default(self, question: &str, default: bool) -> Outcome<bool> {
         if !self.can_ask() {
             return Ok(false);
         }
         let answer = dialoguer::Confirm::new()
             .with_prompt(printable::text(question))
-            .default(false)
+            .default(default)
             // Otherwise the Enter after `y` would answer the next question.
             .wait_for_newline(true)
             .interact_opt()?;
