@@ -24,7 +24,7 @@ fn english(places: &Places) -> Sheet {
             steps(
                 "Before the evening",
                 [
-                    "Open the page and practise: nothing is sent.",
+                    "Open the page and practise: no number is sent.",
                     "Scan your card once while you have a network. The page says when it is ready without one.",
                 ],
             ),
@@ -80,7 +80,7 @@ fn spanish(places: &Places) -> Sheet {
             steps(
                 "Antes de la noche",
                 [
-                    "Abra la página y practique: no se envía nada.",
+                    "Abra la página y practique: no se envían números.",
                     "Escanee su tarjeta una vez con conexión. La página avisa cuando funciona sin red.",
                 ],
             ),

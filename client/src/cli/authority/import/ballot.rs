@@ -25,7 +25,7 @@ impl Defaults {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub(super) struct BallotOptions {
-    /// The title on pages, cards and guides. The command asks if it is missing.
+    /// The title on pages and guides. The command asks if it is missing.
     #[arg(long, value_name = "TEXT", value_parser = questions::parse_title)]
     title: Option<String>,
     /// The order of the candidates on sheets and phones.

@@ -71,7 +71,7 @@ pub(super) fn title(output: Output, usual: &str) -> Outcome<String> {
         return Ok(usual.to_owned());
     }
     let title = Input::<String>::new()
-        .with_prompt("Title on pages, cards and guides")
+        .with_prompt("Title on pages and guides")
         .default(usual.to_owned())
         .validate_with(|typed: &String| parse_title(typed).map(drop))
         .interact_text()
