@@ -63,7 +63,9 @@ impl Results {
             unreleased: self.unreleased,
         };
         let snapshot = Snapshot::from(fetch(&connections, request).await?);
-        output.result("tally.results/v1", &snapshot, || snapshot.words(self.areas))
+        output.result("tally.results/v1", &snapshot, || {
+            Snapshot::from(without_canary(snapshot.wire.clone())).words(self.areas)
+        })
     }
 }
 
@@ -81,6 +83,25 @@ pub(crate) async fn fetch(
         })
         .await
         .map_err(|error| trust::no_answer("fetch the results", &error))
+}
+
+/// Takes the test line out of the counts that people read, as the pages do. Programs get the nodes' counts.
+pub(crate) fn without_canary(mut results: v1::ResultsSnapshot) -> v1::ResultsSnapshot {
+    let is_canary = |county: &mut v1::AreaResult| {
+        county.id == "canary" && county.units_total == 1 && !county.groups.iter().any(has_figures)
+    };
+    for canary in results.counties.extract_if(.., is_canary) {
+        for (count, part) in [
+            (&mut results.units_total, canary.units_total),
+            (&mut results.units_reported, canary.units_reported),
+            (&mut results.units_verified, canary.units_verified),
+            (&mut results.units_held, canary.units_held),
+            (&mut results.units_released, canary.units_released),
+        ] {
+            *count = count.saturating_sub(part);
+        }
+    }
+    results
 }
 
 impl From<v1::ResultsSnapshot> for Snapshot {

@@ -161,6 +161,7 @@ async fn show(
             "the results have changed since the last totals in the log",
         ));
     }
+    let results = results::without_canary(results);
     let missing = results.units_total.saturating_sub(results.units_reported);
     if missing > 0 || results.units_held > 0 {
         warn(&format!(
