@@ -20,7 +20,7 @@ use super::{desks, not_done, restore};
 use crate::cli::on_network;
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, OutboxFolder, Outcome, Output, Passphrases, Patience, Remote,
-    SendOptions, files, trust, warn,
+    SendOptions, files, table, trust, warn,
 };
 
 /// Print the cards with which people sign in at headquarters without a phone.
@@ -65,7 +65,7 @@ pub(crate) struct StaffCards {
     /// Let numbers pass to other people. The cards of their holders end.
     #[arg(long)]
     replace: bool,
-    /// Replace the cards of people who are listed again without their numbers, without asking.
+    /// Don't ask. This also replaces the cards of people who are listed again without their numbers.
     #[arg(long, short)]
     yes: bool,
     /// The address of the pages, such as `https://report.example`. The code on a card then opens headquarters' page.
@@ -96,6 +96,7 @@ impl StaffCards {
             let known = card_holders(&desks, &election, registrar).await?;
             let numbered = numbers::assign(people, self.first, &known)?;
             self.confirm(output, &numbered)?;
+            self.confirm_roles(output, &numbered)?;
             let cards = self.print(&election, &numbered)?;
             let time = proofs_since(&desks).await;
             let lists = match time {
@@ -181,6 +182,29 @@ impl StaffCards {
             "take them out of the list; or give --yes to replace their cards; \
              give a namesake an unused number in the column `number`",
         ))
+    }
+
+    /// Shows a person at a terminal who gets which role, and asks.
+    fn confirm_roles(&self, output: Output, numbered: &[NumberedPerson]) -> Outcome<()> {
+        if self.yes || !output.can_ask() {
+            return Ok(());
+        }
+        let rows = numbered
+            .iter()
+            .map(|NumberedPerson { person, number, .. }| {
+                let role = format!("{:?}", person.role).to_lowercase();
+                [number.to_string(), person.name.clone(), role]
+            });
+        let people = table(["card", "name", "role"], rows);
+        Output {
+            quiet: false,
+            ..output
+        }
+        .say(&people);
+        if output.ask("Sign these cards?")? {
+            return Ok(());
+        }
+        Err(Failure::new(Exit::Interrupted, "no card was made"))
     }
 
     /// Makes the cards and writes their PDF.
