@@ -5,7 +5,7 @@ use clap::Args;
 use receipt::Leaf;
 
 use crate::cli::shared::chosen_report::ChosenReport;
-use crate::cli::shared::{Act, Outcome, ReasonFlag, SigningSession};
+use crate::cli::shared::{Act, Outcome, ReasonFlag, SigningSession, warn};
 
 /// Void a unit's current report that was sent for the wrong precinct; two registrars sign.
 #[derive(Debug, Args)]
@@ -28,7 +28,15 @@ pub(crate) struct Void {
 impl Act for Void {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         session.check_unit(&self.unit);
-        let (of, _) = self.of.find(session, &self.unit).await?;
+        let (of, current) = self.of.find(session, &self.unit).await?;
+        let beside = current.iter().flat_map(|report| &report.beside);
+        for entry in beside.filter(|record| record.standing == "attests") {
+            warn(&format!(
+                "the second entry in leaf {} stays; a new report that differs from it goes under review \
+                 until its signer corrects it or reviewers decide",
+                entry.leaf_index
+            ));
+        }
         Ok(Leaf::Void(receipt::leaf::Void {
             header: session.header(),
             unit: self.unit,
