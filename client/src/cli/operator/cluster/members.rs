@@ -269,7 +269,8 @@ impl ReplaceMember {
             }
             output.say(&describe_step(step, &replacement.out, &replacement.by));
         });
-        replacing.await?;
+        let ended = replacing.await;
+        ended.map_err(|error| unfinished(error, &replacement, version))?;
         let Replacement { out, by, .. } = replacement;
         let replaced = json!({
             "out": out,
@@ -287,6 +288,20 @@ impl ReplaceMember {
             )
         })
     }
+}
+
+/// The failure of a replacement. `version` is the manifest version that it has put in force, or 0.
+fn unfinished(error: Error, Replacement { out, by, .. }: &Replacement, version: u64) -> Failure {
+    if version == 0 {
+        return error.into();
+    }
+    let what = format!("{by} has taken the place of {out} in the manifest, but is not ready");
+    Failure::new(advice(&error).0, what)
+        .because(&error)
+        .now(format!(
+            "check that the other nodes' firewalls let {by} in; put its address into TALLY_NODES, \
+         read `tally doctor`, and run this command again"
+        ))
 }
 
 fn describe_step(step: ReplaceStep, out: &str, by: &str) -> String {
