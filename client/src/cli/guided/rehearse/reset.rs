@@ -14,6 +14,7 @@ pub(super) fn empty_log(output: Output, rehearsal: &mut Rehearsal) -> Outcome<()
         rehearsal.saved.kept_acts = acts.map(|(name, _)| name).collect();
         rehearsal.save()?;
         output.say("deleting all reports and decisions; people at headquarters choose a new PIN");
+        output.say("cards from `tally headquarters cards` work again after `tally headquarters restore --lists FILE`");
     }
     let (folder, saved) = (&rehearsal.folder, &rehearsal.saved);
     folder.undo(START)?;
