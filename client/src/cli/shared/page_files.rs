@@ -3,6 +3,8 @@
 use note::b64;
 pub(crate) use pages::PageFiles;
 
+use super::warn;
+
 /// The content security policy of the pages. Nodes that serve pages send the same one.
 const POLICY: &str = include_str!("../../../web/pages/policy.txt");
 
@@ -18,4 +20,13 @@ pub(crate) fn policy(nodes: &[String]) -> String {
     let secret = b64::encode_hash(&merkle::sha256(SECRET.as_bytes()));
     let policy = POLICY.trim().replace("{{nodes}}", &nodes);
     policy.replace("{{secret}}", &secret)
+}
+
+/// Warns if this program has no pages. The node that was built with it then has none either.
+pub(crate) fn warn_if_missing() {
+    if PageFiles::get("report.html").is_none() {
+        warn(
+            "this build has no pages, so no card will open; install the package of `ops/package`, or run `ops/pages` in its checkout",
+        );
+    }
 }

@@ -25,7 +25,7 @@ use crate::cli::authority::import::ListOptions;
 use crate::cli::headquarters::key::Sheets;
 use crate::cli::on_network;
 use crate::cli::shared::time::WrittenTime;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, warn};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, page_files, warn};
 
 /// Start here: run a rehearsal on this computer, from your list of precincts or a sample.
 #[derive(Debug, Args)]
@@ -146,6 +146,7 @@ async fn serve(output: Output, rehearsal: &Rehearsal, front: Front) -> Outcome {
     for problem in receiver.await.or_fail(Exit::Failed, "cannot start")?? {
         warn(&problem);
     }
+    page_files::warn_if_missing();
     welcome::show(output, rehearsal, &front)?;
     front.forward().await;
     Ok(Exit::Done)

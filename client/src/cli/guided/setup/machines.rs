@@ -21,7 +21,7 @@ use super::{Run, Setup};
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
 use crate::cli::operator::package_settings::Etc;
-use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, secrets};
+use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, page_files, secrets};
 
 /// The file that marks a machine's folder.
 pub(super) const LABEL: &str = "machine.toml";
@@ -195,6 +195,7 @@ pub(super) fn install(options: &Setup, output: Output, own: &Folder) -> Outcome<
         fingerprint,
     } = own.read_toml(LABEL)?;
     output.say(&format!("this folder is for the machine {host}"));
+    page_files::warn_if_missing();
     let installed = Folder::at(Etc::below(Path::new("/"))?.path(&id));
     if installed.read("cosigner.key") != Ok(own.read("cosigner.key")?) {
         Step::new("node install")
