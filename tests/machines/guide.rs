@@ -8,7 +8,7 @@ use tests::manual;
 use crate::machine::{Host, Machine, wait_until};
 use crate::package;
 
-const INSTALL: &str = include_str!("../../docs/install.md");
+pub(crate) const INSTALL: &str = include_str!("../../docs/install.md");
 const MONITORING: &str = include_str!("../../docs/monitoring.md");
 const OPERATIONS: &str = include_str!("../../docs/operations.md");
 const RECOVERY: &str = include_str!("../../docs/recovery.md");

@@ -5,11 +5,13 @@ use std::time::Instant;
 use tests::figures::Figures;
 use tests::manual;
 
-use crate::guide::{follow, run};
+use crate::guide::{INSTALL, follow, run};
 use crate::machine::{Host, Machine};
 use crate::package;
 
 const PAGE: &str = include_str!("../../docs/election.md");
+
+const NO_PAGES: &str = "has no pages";
 
 /// Stands in for the people who type passphrases.
 const PASSPHRASES: &str = "(umask 077; mkdir typed; cd typed
@@ -27,6 +29,7 @@ fn rehearse(desk: &Machine, neighbour: &Machine) {
         "/tmp/precincts.csv",
         "County,Precinct\nAlder,Library\nBirchwood,Library\n",
     );
+    package::add_pages(desk);
     let welcome = desk.run(
         "ip route add default via 10.32.0.1
         systemd-run --unit rehearsal --uid nobody --working-directory /tmp --property StandardOutput=file:/root/said \\
@@ -42,6 +45,9 @@ fn rehearse(desk: &Machine, neighbour: &Machine) {
     let sheet =
         neighbour.run("curl --fail --silent http://10.32.0.15:7103/v1/units/alder-library/sheet");
     assert!(sheet.contains("Jo Park"), "{sheet}");
+    let page = neighbour.run("curl --fail --silent http://10.32.0.15:7103/report");
+    assert!(page.contains("/assets/"), "{page}");
+    assert!(!welcome.contains(NO_PAGES), "{welcome}");
     desk.run("systemctl stop rehearsal; mv /tmp/rehearsal .");
 }
 
@@ -97,8 +103,13 @@ fn setup_leads_from_a_rehearsal_to_a_cluster_in_twelve_commands() {
     for command in commands.iter().filter(|command| command.contains("n1")) {
         said = run(&desk, &without_prompts(&command.replace("n1", "n4")));
     }
+    let again = run(&n4, &without_prompts("tally election setup n4 2>&1"));
+    assert!(again.contains(NO_PAGES), "{again}");
     let page = without_prompts(PAGE);
     follow(&desk, "desk", &page, |section| section == "Mishaps");
+    follow(&desk, "desk", INSTALL, |section| {
+        ["1. ", "7. "].iter().any(|step| section.starts_with(step))
+    });
     host.destroy(n2);
     let replace = said
         .lines()
@@ -118,5 +129,7 @@ fn setup_leads_from_a_rehearsal_to_a_cluster_in_twelve_commands() {
     follow(&desk, "desk", &page, |section| {
         section.starts_with("The night")
     });
+    let results = run(&desk, "tally results");
+    assert!(results.contains("0 of 3 units reported"), "{results}");
     assert!(run(&desk, "cat results.csv").contains("Jo Parke"));
 }
