@@ -98,8 +98,14 @@ impl Judged {
     /// The result for people.
     pub(in crate::cli) fn describe(&self, trust: &Trust) -> String {
         let verified = &self.verified;
+        let mut units = self.election.latest().roster().units();
+        let canary = if units.any(|unit| unit.id.is_canary()) {
+            "; here the canary counts as a unit"
+        } else {
+            ""
+        };
         format!(
-            "{}\nroot {}\ncosigned by {}\n{} units reported, {} under review\n{}",
+            "{}\nroot {}\ncosigned by {}\n{} units reported, {} under review{canary}\n{}",
             self.sentences(trust).join("\n"),
             verified.root.to_hex(),
             self.signers().join(", "),
