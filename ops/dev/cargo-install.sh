@@ -36,6 +36,8 @@ git -C "$name" add --all --force
 git -C "$name" -c user.name=test -c user.email=test@tally.example -c commit.gpgsign=false commit --quiet --message test
 
 target=$cache/cargo-install
+# The cache may hold our crates from an earlier commit, which Cargo would reuse.
+cargo clean --manifest-path "$name/Cargo.toml" --workspace --locked --quiet --target-dir "$target"
 cargo install --locked --git "file://$work/$name" node client --debug --root installed --target-dir "$target"
 remove_sources
 rm -rf "$target"/debug/build/pages-*
