@@ -94,6 +94,21 @@ test("a live election takes no card outside a secure context", async () => {
   }
 });
 
+/**
+ * Starts the empty log. Meanwhile no status may show a leaf without naming the rehearsal: a page would take it for a
+ * live election, and stop watching for a reset.
+ */
+async function initialise() {
+  const follow = async (node) => {
+    let status;
+    do status = await (await fetch(`${node}/v1/status`)).json();
+    while (status.tree_size === 0);
+    assert.equal(status.rehearsal, true, JSON.stringify(status));
+  };
+  const readers = kept.pages.flatMap((node) => [follow(node), follow(node), follow(node)]);
+  await Promise.all([tally("cluster", "init", "--key", "keys/admin/admin-1.key"), ...readers]);
+}
+
 isolatedTest("after a reset, open and closed pages say so and start again", async () => {
   const [chair, secretary] = [await scan("a"), await scan("s")];
   for (const page of [chair, secretary]) {
@@ -107,7 +122,7 @@ isolatedTest("after a reset, open and closed pages say so and start again", asyn
     await until("the page knows the log", () => page.evaluate(() => localStorage.getItem("tally.run")));
 
   await cluster.stop();
-  await cluster.start(() => tally("cluster", "init", "--key", "keys/admin/admin-1.key"));
+  await cluster.start(initialise);
   // The secretary's phone was closed, and is now opened with another card.
   await secretary.goto(forwarded(linkOf("a")), { waitUntil: "commit" });
   for (const [name, page] of Object.entries({ chair, secretary, desk, results })) {

@@ -72,8 +72,10 @@ pub(super) async fn readyz(
 
 /// `GET /v1/status`
 pub(super) async fn status(State(core): State<Arc<Core>>) -> Result<Response, Problem> {
-    let active = core.active_manifest_now()?;
     let checks = readiness::newest(&core).await;
+    // The size is read before the manifest. Pages take a log with leaves and without `rehearsal` for a live election.
+    let tree_size = core.applied_size().get();
+    let active = core.active_manifest_now()?;
     let title = core.read_as(crate::ReadFor::Chair, |_, view| {
         Ok(view.shared_rules()?.map(|rules| rules.title().to_owned()))
     });
@@ -90,7 +92,7 @@ pub(super) async fn status(State(core): State<Arc<Core>>) -> Result<Response, Pr
         leads: core.leads(),
         has_leader: core.has_leader(),
         ready: readiness::passed(&checks),
-        tree_size: core.applied_size().get(),
+        tree_size,
         checkpoint_size: core.disk.checkpoints.newest_size().get(),
         time: core.clock.seconds().get(),
         nodes: core.api_addresses(),
