@@ -163,41 +163,13 @@ async fn precinct(session: &SigningSession, written: &str) -> Outcome<UnitId> {
 fn new_group(written: &str, others: &[Group]) -> Outcome<Group> {
     let (id, name) = match written.split_once('=') {
         Some((id, name)) => (GroupId::parse(id.trim()).ok(), name),
-        None => (free_id(written, others), written),
+        None => (ceremony::import::added_id(written, others), written),
     };
     let name = name.to_owned();
     id.map(|id| Group { id, name }).ok_or_else(|| {
         Failure::new(Exit::Usage, format!("no id can be made for `{written}`"))
             .now("give ID=NAME, with an id of at most 32 letters from a to z, digits and hyphens")
     })
-}
-
-/// The last name, or the whole name if that id is taken. Pages know the row of write-ins by its id.
-fn free_id(name: &str, others: &[Group]) -> Option<GroupId> {
-    let id = ceremony::import::groups(&[name.to_owned()]).ok()?.pop()?.id;
-    let whole = GroupId::parse(&text::words(name).join("-")).ok();
-    let (id, whole) = (placed(id, others), whole.map(|id| placed(id, others)));
-    if others.iter().any(|other| other.id == id)
-        || whole.as_ref().is_some_and(GroupId::is_write_ins)
-    {
-        return whole;
-    }
-    Some(id)
-}
-
-/// Sheets list groups by id. So an added candidate continues numbered ids, and comes before the write-ins.
-fn placed(id: GroupId, others: &[Group]) -> GroupId {
-    if id.is_write_ins() || matches!(id.as_str(), "other" | "uncommitted") {
-        return id;
-    }
-    let number = |group: &Group| group.id.as_str().split_once('-')?.0.parse::<u8>().ok();
-    let is_behind = others.iter().any(|it| it.id.is_write_ins() && it.id < id);
-    let text = match others.iter().filter_map(number).max() {
-        Some(last) => format!("{:02}-{id}", last.saturating_add(1)),
-        None if is_behind => format!("w-{id}"),
-        None => return id,
-    };
-    GroupId::parse(&text).unwrap_or(id)
 }
 
 /// Checks that sorted edits fit into one leaf.
@@ -253,28 +225,4 @@ fn renaming(text: &str) -> Result<Renaming, &'static str> {
         old: old.trim().to_owned(),
         new: new.to_owned(),
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn free_id_keeps_the_order_of_the_sheet() {
-        for (ids, name, expected) in [
-            ("01-ruiz 02-park write-ins", "Dee Wu", "03-wu"),
-            ("01-ruiz 02-park", "Write-ins", "write-ins"),
-            ("park write-ins", "Bo Best", "best"),
-            ("park write-ins", "Dee Wu", "w-wu"),
-            ("w-wu write-ins", "Al Wu", "al-wu"),
-            ("park", "Dee Wu", "wu"),
-        ] {
-            let group = |id: &str| Group {
-                id: GroupId::parse(id).unwrap(),
-                name: id.to_owned(),
-            };
-            let others: Vec<_> = ids.split(' ').map(group).collect();
-            assert_eq!(free_id(name, &others).unwrap().as_str(), expected);
-        }
-    }
 }

@@ -80,16 +80,47 @@ pub(super) fn keep_order(groups: &mut [Group]) -> Result<(), String> {
     if groups.is_sorted_by_key(|group| &group.id) {
         return Ok(());
     }
-    let is_person =
-        |group: &&mut Group| !matches!(group.id.as_str(), "other" | "uncommitted" | "write-ins");
-    for (number, group) in (1..).zip(groups.iter_mut().filter(is_person)) {
-        let id: String = format!("{number:02}-{}", group.id)
-            .chars()
-            .take(TOKEN_MAX)
-            .collect();
-        group.id = GroupId::parse(&id).map_err(|error| error.to_string())?;
+    let people = groups.iter_mut().filter(|group| is_person(&group.id));
+    for (number, group) in (1..).zip(people) {
+        group.id = with_prefix(&format!("{number:02}"), &group.id)?;
     }
     Ok(())
+}
+
+/// The id of a candidate who is added to `others`: the last name, or the whole name if that id is taken.
+pub fn added_id(name: &str, others: &[Group]) -> Option<GroupId> {
+    let in_order = |text: String| continue_order(GroupId::parse(&text).ok()?, others);
+    let (id, whole) = (in_order(last_name(name))?, in_order(short(&words(name))));
+    // Pages know the row of write-ins by its id.
+    if others.iter().any(|other| other.id == id)
+        || whole.as_ref().is_some_and(GroupId::is_write_ins)
+    {
+        return whole;
+    }
+    Some(id)
+}
+
+/// Makes an id continue the numbers of [`keep_order`], and come before the write-ins.
+fn continue_order(id: GroupId, others: &[Group]) -> Option<GroupId> {
+    if !is_person(&id) {
+        return Some(id);
+    }
+    let number = |group: &Group| group.id.as_str().split_once('-')?.0.parse::<u8>().ok();
+    let is_behind = others.iter().any(|it| it.id.is_write_ins() && it.id < id);
+    match others.iter().filter_map(number).max() {
+        Some(last) => with_prefix(&format!("{:02}", last.saturating_add(1)), &id).ok(),
+        None if is_behind => with_prefix("w", &id).ok(),
+        None => Some(id),
+    }
+}
+
+fn is_person(id: &GroupId) -> bool {
+    !id.is_write_ins() && !matches!(id.as_str(), "other" | "uncommitted")
+}
+
+fn with_prefix(prefix: &str, id: &GroupId) -> Result<GroupId, String> {
+    let text: String = format!("{prefix}-{id}").chars().take(TOKEN_MAX).collect();
+    GroupId::parse(&text).map_err(|error| error.to_string())
 }
 
 /// `castro` for `Julián Castro Jr.` and for `Castro, Julián`.
@@ -157,6 +188,25 @@ mod tests {
         ] {
             let why = ids(&names).unwrap_err();
             assert!(why.contains(words), "{why}");
+        }
+    }
+
+    #[test]
+    fn added_id_keeps_the_order_of_the_sheet() {
+        for (ids, name, expected) in [
+            ("01-ruiz 02-park write-ins", "Dee Wu", "03-wu"),
+            ("01-ruiz 02-park", "Write-ins", "write-ins"),
+            ("park write-ins", "Bo Best", "best"),
+            ("park write-ins", "Dee Wu", "w-wu"),
+            ("w-wu write-ins", "Al Wu", "al-wu"),
+            ("park", "Dee Wu", "wu"),
+        ] {
+            let group = |id: &str| Group {
+                id: GroupId::parse(id).unwrap(),
+                name: id.to_owned(),
+            };
+            let others: Vec<_> = ids.split(' ').map(group).collect();
+            assert_eq!(added_id(name, &others).unwrap().as_str(), expected);
         }
     }
 }

@@ -30,7 +30,7 @@ mod roster;
 mod staff;
 mod sums;
 
-pub use candidates::{groups, heading, is_write_ins};
+pub use candidates::{added_id, groups, heading, is_write_ins};
 pub use chairs::{Clock, chairs};
 pub use column_kind::ColumnKind;
 pub use columns::{Choice, Columns};
