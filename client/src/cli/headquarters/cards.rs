@@ -192,7 +192,7 @@ impl StaffCards {
         let rows = numbered
             .iter()
             .map(|NumberedPerson { person, number, .. }| {
-                let role = format!("{:?}", person.role).to_lowercase();
+                let role = list::role_name(person.role);
                 [number.to_string(), person.name.clone(), role]
             });
         let people = table(["card", "name", "role"], rows);

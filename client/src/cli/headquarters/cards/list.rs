@@ -20,6 +20,11 @@ pub(super) struct ListedPerson {
     pub(super) number: Option<u32>,
 }
 
+/// A role as the list writes it.
+pub(super) fn role_name(role: Role) -> String {
+    format!("{role:?}").to_lowercase()
+}
+
 impl ListedPerson {
     /// The failure if this person cannot get a card.
     pub(super) fn wrong(&self, why: &str) -> Failure {

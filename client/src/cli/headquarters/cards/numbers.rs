@@ -2,7 +2,7 @@
 
 use headquarters::{CardHolder, CardHolders};
 
-use super::list::{LAST_NUMBER, ListedPerson};
+use super::list::{LAST_NUMBER, ListedPerson, role_name};
 use crate::cli::shared::{Exit, Failure, Outcome};
 
 /// A person with the number of the new card.
@@ -24,7 +24,7 @@ impl NumberedPerson {
     /// Names the card that ends.
     pub(super) fn ending(&self) -> Option<String> {
         let CardHolder { name, role, .. } = self.ends.as_ref()?;
-        let role = format!("{role:?}").to_lowercase();
+        let role = role_name(*role);
         let card = format!("card {} of {name} ({role})", self.number);
         Some(if self.is_taken_over() {
             format!("{card}; the number goes to {}", self.person.name)
