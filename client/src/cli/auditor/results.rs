@@ -64,7 +64,7 @@ impl Results {
         };
         let snapshot = Snapshot::from(fetch(&connections, request).await?);
         output.result("tally.results/v1", &snapshot, || {
-            Snapshot::from(without_canary(snapshot.wire.clone())).words(self.areas)
+            snapshot.for_people().words(self.areas)
         })
     }
 }
@@ -147,6 +147,11 @@ pub(crate) const fn has_figures(row: &v1::GroupResult) -> bool {
 }
 
 impl Snapshot {
+    /// The same results without the canary.
+    pub(crate) fn for_people(&self) -> Snapshot {
+        Snapshot::from(without_canary(self.wire.clone()))
+    }
+
     pub(crate) fn words(&self, areas: bool) -> String {
         let mut parts = vec![format!(
             "{}\n{}",
