@@ -32,7 +32,7 @@ fn rehearse(desk: &Machine, neighbour: &Machine) {
     package::add_pages(desk);
     let welcome = desk.run(
         "ip route add default via 10.32.0.1
-        systemd-run --unit rehearsal --uid nobody --working-directory /tmp --property StandardOutput=file:/root/said \\
+        systemd-run --unit rehearsal --uid nobody --working-directory /tmp --property StandardOutput=file:$PWD/said \\
           tally rehearse precincts.csv --night vote --candidate 'Ana Ruiz' --candidate 'Jo Park' --yes --lan
         timeout 90 sh -c 'until grep -qs Ctrl-C said; do systemctl is-active -q rehearsal || exit; sleep 0.2; done'
         cat said",
@@ -56,7 +56,7 @@ fn without_prompts(text: &str) -> String {
     text.replace("setup rehearsal", &format!("setup rehearsal {ANSWERS}"))
         .replace(
             "election setup ",
-            "election setup --yes --passphrases /root/typed ",
+            "election setup --yes --passphrases ~/typed ",
         )
         .replace(" --key=", " --yes --key=")
 }
