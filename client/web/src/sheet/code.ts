@@ -1,0 +1,71 @@
+/**
+ * The text of the square code on a printed sheet: `TALLY1 <election> <grid> <unit>`. Crate `pdf` writes it. It has no
+ * secret and proves nothing.
+ */
+import { fromHash } from "../../../verifier/src/bytes.ts";
+import { codeOf, plain } from "../../../verifier/src/code.ts";
+
+export interface SheetCode {
+  /** The first symbols of the election's fingerprint. */
+  election: string;
+  /** Null on a blank spare. */
+  unit: string | null;
+  /** Counts from 1. */
+  page: number;
+  pages: number;
+  table: Table;
+}
+
+/** The table of candidates on one page. Lengths are points. */
+export interface Table {
+  /** The number of candidates when the sheet was printed, and the first byte of the hash of their ids. */
+  groups: number;
+  check: number;
+  /** The index of this page's first candidate, and the number of its candidates. */
+  first: number;
+  rows: number;
+  top: number;
+  rowHeight: number;
+  columnWidth: number;
+}
+
+/** Null for any other text. Hand scanners end a text with white space. */
+export function parseSheetCode(text: string): SheetCode | null {
+  const [, election, grid, unit = null] = /^TALLY1 ([0-9A-Z]{8}) (\d{21})(?: ([\w.-]{1,32}))?$/.exec(text.trim()) ?? [];
+  if (election === undefined || grid === undefined) return null;
+  const digits = [...grid];
+  const take = (length: number): number => Number(digits.splice(0, length).join(""));
+  return {
+    election,
+    unit,
+    page: take(2),
+    pages: take(2),
+    table: {
+      groups: take(2),
+      check: take(3),
+      first: take(2),
+      rows: take(2),
+      top: take(3),
+      rowHeight: take(2),
+      columnWidth: take(3),
+    },
+  };
+}
+
+/** `genesis` is the hash of the election's first manifest, in base64. */
+export function isOfElection({ election }: SheetCode, genesis: string): boolean {
+  const hash = fromHash(genesis);
+  return hash !== null && plain(codeOf(hash)).startsWith(election);
+}
+
+/** The election and the precinct for which a photograph was sent. A mail may name no precinct. */
+export interface Expected {
+  genesis: string;
+  unit: string | null;
+}
+
+/** Null if the sheet fits. A blank spare fits every precinct. */
+export function mismatchOf(code: SheetCode, { genesis, unit }: Expected): "election" | "precinct" | null {
+  if (!isOfElection(code, genesis)) return "election";
+  return code.unit === null || unit === null || code.unit === unit ? null : "precinct";
+}
