@@ -104,8 +104,8 @@ pub use value::{Shared, Value};
 pub use view::{
     AmendView, AttestStanding, AttestView, Certification, CountAgainView, Coverage, DisputeView,
     Exception, FindingState, GateView, HeadSource, LeafChange, ManifestVersion, Mark, Marks,
-    Membership, OpenUnit, ReleasedResults, RivalView, UnitFinding, UnitSummary, UnitView, View,
-    VoucherView, Worth,
+    Membership, OpenUnit, Paper, PaperState, ReleasedResults, RivalView, UnitFinding, UnitSummary,
+    UnitView, View, VoucherView, Worth,
 };
 
 /// The earlier name of [`Signer`].

@@ -6,6 +6,7 @@ mod exceptions;
 mod findings;
 mod history;
 mod membership;
+mod paper;
 mod released;
 mod summary;
 mod unit;
@@ -31,6 +32,7 @@ pub use exceptions::Exception;
 pub use findings::{FindingState, UnitFinding};
 pub use history::LeafChange;
 pub use membership::Membership;
+pub use paper::{Paper, PaperState};
 pub use released::{Coverage, GateView, ReleasedResults};
 pub use summary::UnitSummary;
 pub use unit::{

@@ -1,0 +1,191 @@
+//! How a unit's current figures relate to its signed paper sheet. The state is derived and stored nowhere, so logs of
+//! earlier releases have it too.
+//!
+//! A *paper record* is a second entry or a report with `channel paper`. A recanvass is none, because desks sign one for
+//! every correction. Voided and replaced reports do not count, nor do the records of stolen keys.
+
+use alloc::collections::BTreeMap;
+use alloc::vec::Vec;
+
+use caucus::{FindingCode, Rules, Unit, UnitId, Worksheet};
+use merkle::LeafIndex;
+use receipt::leaf::{Channel, KeyReference, Leaf, Scope};
+
+use super::View;
+use crate::rows::{self, SheetRow, Signer};
+use crate::second_entry;
+use crate::tables::{Fault, Tables};
+
+caucus::words! {
+    /// The state of a unit's paper. If several fit, the first applies.
+    pub PaperState {
+        /// A paper record differs from the current figures, and no reviewer has decided.
+        Differs "differs",
+        /// A paper record differs, and a reviewer has accepted the current figures.
+        Overruled "overruled",
+        /// A complete paper record equals the current figures.
+        Agrees "agrees",
+        /// There is a paper record and no current report.
+        OnlyPaper "only-paper",
+        /// A complete record from a photograph equals the current figures.
+        Photograph "photograph",
+        /// None of these.
+        Missing "missing",
+    }
+}
+
+impl PaperState {
+    /// Whether the figures were compared with paper, and nothing is left to decide about it.
+    pub const fn is_checked(self) -> bool {
+        match self {
+            Self::Agrees | Self::Overruled => true,
+            Self::Differs | Self::OnlyPaper | Self::Photograph | Self::Missing => false,
+        }
+    }
+}
+
+/// The state of a unit's paper, and the leaves behind it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Paper {
+    /// The state.
+    pub state: PaperState,
+    /// The newest record that gives this state. `None` if the paper is missing.
+    pub record: Option<LeafIndex>,
+    /// The review that accepted the current figures against that record.
+    pub overruled_by: Option<LeafIndex>,
+}
+
+/// How one record relates to the current figures.
+enum Comparison {
+    NoReport,
+    Equal,
+    /// Its cells are equal, but too few.
+    Incomplete,
+    /// With the finding that this raises.
+    Differs(FindingCode),
+}
+
+impl<T: Tables> View<'_, T> {
+    /// The state of a unit's paper.
+    pub fn paper(&self, unit: &Unit) -> Result<Paper, Fault> {
+        let mut paper = Paper {
+            state: PaperState::Missing,
+            record: None,
+            overruled_by: None,
+        };
+        let Some(rules) = self.shared_rules()? else {
+            return Ok(paper);
+        };
+        let sheet = rows::sheet(self.tables, &unit.id)?;
+        let head = sheet.head.as_ref();
+        let figures = head.map(|head| rows::figures_of(self.tables, head));
+        let figures = figures.transpose()?;
+        for index in self.trusted_records(unit, &sheet)?.into_iter().rev() {
+            let leaf = rows::content(self.tables, index)?;
+            let (state, overruled_by) = match compare(&leaf, figures.as_ref(), unit, &rules) {
+                Some((Channel::Paper, Comparison::Differs(code))) => {
+                    match self.accepted_after(&sheet, code, index)? {
+                        Some(review) => (PaperState::Overruled, Some(review)),
+                        None => (PaperState::Differs, None),
+                    }
+                }
+                Some((Channel::Paper, Comparison::Equal)) => (PaperState::Agrees, None),
+                Some((Channel::Paper, Comparison::NoReport)) => (PaperState::OnlyPaper, None),
+                Some((Channel::Photo, Comparison::Equal)) => (PaperState::Photograph, None),
+                Some(_) | None => continue,
+            };
+            if state < paper.state {
+                paper = Paper {
+                    state,
+                    record: Some(index),
+                    overruled_by,
+                };
+            }
+        }
+        Ok(paper)
+    }
+
+    /// The leaves of the current figures, the rivals and the second entries, ascending, without those of stolen keys.
+    fn trusted_records(&self, unit: &Unit, sheet: &SheetRow) -> Result<Vec<LeafIndex>, Fault> {
+        let keys = |signers: &[Signer]| second_entry::keys(signers).cloned().collect();
+        let mut signers = self.typed_sheets(&unit.id)?;
+        if let Some(head) = &sheet.head {
+            signers
+                .entry(head.figures)
+                .or_insert_with(|| keys(&head.signers));
+        }
+        for (index, rival) in rows::rivals(self.tables, &unit.id)? {
+            signers.insert(index, keys(&rival.signers));
+        }
+        let mut trusted = Vec::new();
+        for (index, signers) in signers {
+            if second_entry::doubted_by(self.tables, &signers)?.is_none() {
+                trusted.push(index);
+            }
+        }
+        Ok(trusted)
+    }
+
+    /// Each signer's newest second entry from paper and from a photograph. They come from the trail, because the rows
+    /// keep one entry for each signer, and a photograph that she types later must not hide her paper.
+    fn typed_sheets(&self, unit: &UnitId) -> Result<BTreeMap<LeafIndex, Vec<KeyReference>>, Fault> {
+        let mut newest = BTreeMap::new();
+        for (index, ()) in rows::TRAILS.of(self.tables, &Scope::Unit(unit.clone()))? {
+            if let Leaf::Attest(attest) = &*rows::content(self.tables, index)?
+                && attest.unit == *unit
+                && matches!(attest.channel, Channel::Paper | Channel::Photo)
+            {
+                let signers = second_entry::signers_of_leaf(self.tables, index)?;
+                newest.insert((attest.channel.as_str(), signers), index);
+            }
+        }
+        let entries = newest.into_iter();
+        Ok(entries.map(|((_, keys), index)| (index, keys)).collect())
+    }
+
+    /// The review that settled `code` after `record` arrived, unless a stolen key signed it.
+    fn accepted_after(
+        &self,
+        sheet: &SheetRow,
+        code: FindingCode,
+        record: LeafIndex,
+    ) -> Result<Option<LeafIndex>, Fault> {
+        let Some(review) = sheet.settled_by(code).filter(|review| *review > record) else {
+            return Ok(None);
+        };
+        let signers = second_entry::signers_of_leaf(self.tables, review)?;
+        let doubted = second_entry::doubted_by(self.tables, &signers)?;
+        Ok(doubted.is_none().then_some(review))
+    }
+}
+
+/// The channel of a record, and how it relates to the current figures. `None` for a leaf without a channel.
+fn compare(
+    leaf: &Leaf,
+    current: Option<&Worksheet>,
+    unit: &Unit,
+    rules: &Rules,
+) -> Option<(Channel, Comparison)> {
+    if let Leaf::Submission(report) = leaf {
+        let comparison = match current {
+            None => Comparison::NoReport,
+            Some(current) if second_entry::same_cells(&report.figures.worksheet, current) => {
+                Comparison::Equal
+            }
+            Some(_) => Comparison::Differs(FindingCode::RivalDiffers),
+        };
+        return Some((report.channel?, comparison));
+    }
+    let Leaf::Attest(attest) = leaf else {
+        return None;
+    };
+    let comparison = match current {
+        None => Comparison::NoReport,
+        Some(current) if second_entry::differs_from(&attest.figures, current) => {
+            Comparison::Differs(FindingCode::AttestDiffers)
+        }
+        Some(_) if second_entry::states_enough(&attest.figures, unit, rules) => Comparison::Equal,
+        Some(_) => Comparison::Incomplete,
+    };
+    Some((attest.channel, comparison))
+}
