@@ -16,11 +16,13 @@
 //! (`nist/mod.rs`). [`check_nist`] checks files in that format from any publisher. [`feed`] has the rows of
 //! the incremental feed, `press.rs` a table for people, and [`page`] the documents of the results page. Each
 //! format is described at the top of its file. The same publication always gives the same bytes.
+//! [`canvass`] has the state of every unit's paper.
 //!
 //! The input is one [`Publication`], copied from the ledger's view (`ledger.rs`). This crate uses no clock,
 //! no files and no sockets.
 
 mod areas;
+pub mod canvass;
 mod cells;
 mod consistency;
 mod day;
@@ -49,7 +51,8 @@ pub use json::SCHEMA;
 pub use ledger::{Edition, change_kinds, logged};
 pub use night::{Night, NightUnit, Shown};
 pub use nist::{Problem, ProblemKind, check as check_nist};
-pub use press::PressFault;
+pub use number::with_commas;
+pub use press::{PressFault, as_name, as_text};
 pub use publication::{
     Certified, Figures, Head, Issuer, LogHead, Mark, Mode, NationalRow, Publication, Published,
     Report, ResultStatus, Set, UnitRow,

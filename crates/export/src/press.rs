@@ -256,7 +256,7 @@ fn edition(publication: &Publication) -> [String; 3] {
 }
 
 /// Keeps a spreadsheet from calculating a text.
-fn as_text(text: &str) -> String {
+pub fn as_text(text: &str) -> String {
     let mark = if text.starts_with(['=', '+', '-', '@']) {
         "'"
     } else {
@@ -266,7 +266,7 @@ fn as_text(text: &str) -> String {
 }
 
 /// Puts `noun` before a name that a spreadsheet would turn into a number, date or time, such as `01`, `1-2` or `May 3`.
-fn as_name(noun: &str, name: &str) -> String {
+pub fn as_name(noun: &str, name: &str) -> String {
     const CONVERTED: &str = "e a p am pm sept january february march april may june july august september october \
         november december";
     let is_converted = |word: &str| {

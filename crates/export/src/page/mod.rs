@@ -8,10 +8,12 @@
 //! Precincts     the name and state of every unit, for lists and the search
 //! Precinct      one unit with its sheet, its findings and the signed notes behind it
 //! Corrections   changes of recorded figures and of names, the newest first
+//! Disputes      all disputes with their answers, and all reviews
 //! ```
 
 mod colours;
 mod corrections;
+mod disputes;
 mod edits;
 mod precinct;
 mod sets;
@@ -19,8 +21,11 @@ mod totals;
 
 pub use colours::Colours;
 pub use corrections::{Change, CorrectionLog, Corrections};
-pub(crate) use precinct::area_name;
-pub use precinct::{Precinct, Precincts, Scan};
+pub use disputes::{
+    AboutUnit, DisputeLog, DisputedCell, Disputes, ListedDispute, ListedReview, SignedAct,
+};
+pub use precinct::{Precinct, Precincts, Scan, area_name};
+pub(crate) use sets::PLACES;
 pub use totals::{Counties, Totals};
 
 #[cfg(test)]
@@ -31,6 +36,7 @@ mod tests {
     fn openapi_file_describes_the_page() {
         let schemas = xtask::openapi::responses(|generator| {
             generator.subschema_for::<(Totals, Counties, Precincts, Precinct, Corrections)>();
+            generator.subschema_for::<Disputes>();
         });
         xtask::openapi::compare_schemas(schemas).unwrap();
     }

@@ -9,6 +9,7 @@ use serde::Serialize;
 
 use super::sets::PLACES;
 use super::totals::{is_published, summaries};
+use crate::canvass::overruled_because;
 
 /// The largest number of notes of one unit. If it has more, the newest are listed; the log has all.
 const MOST_NOTES: usize = 256;
@@ -54,6 +55,10 @@ pub struct Precinct {
     leaf_hash: Option<String>,
     /// Null unless it is published.
     sheet: Option<Sheet>,
+    /// The state of its paper, as in the canvass. Null if it has reported and is not published.
+    paper: Option<&'static str>,
+    /// Why a reviewer overruled the paper.
+    paper_reason: Option<String>,
     /// The public copies of its paper sheet. They are not in the log, so only nodes fill this in.
     pub scans: Vec<Scan>,
 }
@@ -151,6 +156,8 @@ impl Precinct {
             }
         };
         let unit = &recorded.unit;
+        let paper = view.paper(unit)?;
+        let is_shown = sheet.is_some() || recorded.head.is_none();
         Ok(Some(Self {
             tree_size: view.tree_size()?.get(),
             id: id.to_string(),
@@ -161,6 +168,8 @@ impl Precinct {
             withheld_because: reason.map(|reason| reason.to_string()),
             leaf_hash: recorded.head.map(|head| head.hash.to_hex()),
             sheet,
+            paper: is_shown.then_some(paper.state.as_str()),
+            paper_reason: overruled_because(view, &paper)?.filter(|_| is_shown),
             scans: Vec::new(),
         }))
     }
@@ -174,7 +183,7 @@ const fn state(standing: Standing, release: Release) -> &'static str {
 }
 
 /// The name of a unit's county or pool.
-pub(crate) fn area_name<'a>(roster: &'a Roster, rules: &'a Rules, unit: &Unit) -> &'a str {
+pub fn area_name<'a>(roster: &'a Roster, rules: &'a Rules, unit: &Unit) -> &'a str {
     let name = match &unit.kind {
         Kind::Precinct { county, .. } => roster.county(county).map(|county| &county.name),
         Kind::Satellite { pool } => rules.pool(pool).map(|pool| &pool.name),

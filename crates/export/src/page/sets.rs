@@ -4,7 +4,7 @@ use caucus::{ColumnId, ResultRow, Rules};
 use serde::Serialize;
 
 /// The decimals of state delegate equivalents, as in the party's published results.
-pub(super) const PLACES: u8 = 4;
+pub(crate) const PLACES: u8 = 4;
 
 /// One number for each group. The first set of an election ranks the groups.
 #[derive(Debug, Clone, Serialize)]

@@ -10,6 +10,7 @@ use serde::Serialize;
 
 use super::colours::Colours;
 use super::sets::{self, DataSet};
+use crate::canvass::PaperCounts;
 
 /// The first screen of the results page.
 #[derive(Debug, Clone, Serialize)]
@@ -25,6 +26,8 @@ pub struct Totals {
     /// When the first results are expected: `2020-02-03T20:30-06:00`.
     first_results: Option<String>,
     certified: Option<Certified>,
+    /// How many units were checked against paper; null while no unit has a paper record.
+    pub paper: Option<PaperCounts>,
     sets: Vec<DataSet>,
     /// The names of the columns by their ids, if the rule file defines its own form.
     columns: BTreeMap<String, String>,
@@ -125,7 +128,8 @@ struct Hold {
 }
 
 impl Totals {
-    /// The totals of the state that `view` shows. `None` before the first manifest.
+    /// The totals of the state that `view` shows. `None` before the first manifest. The caller adds `time_zone` and
+    /// `paper`.
     pub fn read<T: Tables>(view: &View<'_, T>, colours: &Colours) -> Result<Option<Self>, Fault> {
         let size = view.tree_size()?;
         let (Some(manifest), Some(roster), Some(rules), Some(released)) = (
@@ -150,6 +154,7 @@ impl Totals {
             rehearsal: manifest.kind == ElectionKind::Rehearsal,
             tree_size: size.get(),
             time_zone: None,
+            paper: None,
             first_results: rules.first_results().map(ToString::to_string),
             certified: view.certification()?.map(|it| Certified {
                 leaf: it.by.get(),

@@ -6,10 +6,13 @@
     reason = "a test fails by panicking, in its helpers too"
 )]
 
+mod canvass;
 mod changed;
 mod common;
+mod disputes;
 mod feed;
 mod formats;
 mod golden;
 mod nist;
 mod page;
+mod poll;

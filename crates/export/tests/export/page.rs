@@ -1,132 +1,15 @@
 //! The documents of the results page and the files, made from a ledger with a small straw poll.
 
-use std::collections::BTreeMap;
-
-use caucus::{Cell, ColumnId, CountyId, GroupId, Roster, Rules, UnitId, UnitState, Worksheet};
-use export::page::{Colours, Counties, Precinct, Precincts, Totals};
-use export::{Download, Edition, Format, Issuer, Moment, Publication};
-use ledger::{Command, Memory, Outcome, UnixMillis, View};
+use caucus::{CountyId, GroupId, UnitId, UnitState};
+use export::page::{Counties, Precinct, Precincts};
+use export::{Download, Format};
+use ledger::View;
 use receipt::Leaf;
-use receipt::leaf::{Amendment, Gate, Role, RosterChange, Scope, StatedReason};
+use receipt::leaf::{Amendment, Role, RosterChange, Scope, StatedReason};
 use serde_json::{Value, json};
-use testkit::{Fixture, Night, Person, Report};
+use testkit::Night;
 
-const RULES: &str = "\
-precinct-tally/rules/v1
-title Straw poll
-room ballots Ballots cast
-column votes Votes
-result votes
-must votes = ballots
-group ames Ann Ames
-group nunez José Núñez
-group write-ins Write-ins
-";
-
-const ROSTER: &str = "\
-precinct-tally/roster/v1
-county canary - 0 - Test line
-county dona - - - Doña Ana
-county polk - - - Polk
-unit canary precinct canary - Test line
-unit d1 precinct dona 5000 =Peñasco
-unit d2 precinct dona 5000 1-2
-unit p1 precinct polk 5000 Polk 1
-unit p2 precinct polk 5000 Polk 2
-";
-
-struct Poll {
-    fixture: Fixture,
-    state: Memory,
-}
-
-impl Poll {
-    /// Everything is published. Polk 2 has not reported, and the ballots of 1-2 cannot be right.
-    fn new() -> Self {
-        let night = Night {
-            rules: Rules::parse(RULES).unwrap(),
-            roster: Roster::parse(ROSTER).unwrap(),
-            reports: Vec::new(),
-            corrections: Vec::new(),
-            remarks: Vec::new(),
-            published: BTreeMap::new(),
-        };
-        let (fixture, state) = (Fixture::new(night, 3, 1), Memory::new());
-        let manifest = Command::manifest(
-            UnixMillis::new(1),
-            fixture.manifest.bytes(),
-            fixture.files.clone(),
-        );
-        let mut poll = Self { fixture, state };
-        poll.apply(&manifest);
-        poll.report("canary", 0, [0, 0, 0]);
-        poll.report("d1", 100, [10, 20, 70]);
-        poll.report("d2", 4000, [11, 19, 10]);
-        poll.report("p1", 12, [7, 5, 0]);
-        poll.decide(Leaf::Publish, Scope::All);
-        poll
-    }
-
-    fn apply(&mut self, command: &Command) {
-        let (outcome, changes) = ledger::apply(&self.state, command).unwrap();
-        assert!(!matches!(outcome, Outcome::Refused { .. }), "{outcome:?}");
-        self.state.absorb(changes);
-    }
-
-    fn report(&mut self, unit: &str, ballots: u64, votes: [u64; 3]) {
-        let column = |id| ColumnId::parse(id).unwrap();
-        let groups = self.fixture.night.rules.groups().iter();
-        let cells = groups
-            .map(|it| Cell::of(column("votes"), &it.id))
-            .zip(votes);
-        let cells = cells.chain([(Cell::total(column("ballots")), ballots)]);
-        let note = self.fixture.submission(&Report {
-            unit: UnitId::parse(unit).unwrap(),
-            worksheet: Worksheet::new(cells, Vec::new()),
-            arrival_ms: 0,
-            slip: None,
-        });
-        self.apply(&Command::note(UnixMillis::new(2), note.bytes()));
-    }
-
-    fn sign(&mut self, leaf: &Leaf, role: Role) {
-        let note = self
-            .fixture
-            .sign(leaf, &[Person::Of(role, 1), Person::Of(role, 2)]);
-        self.apply(&Command::note(UnixMillis::new(2), note.bytes()));
-    }
-
-    fn decide(&mut self, act: fn(Gate) -> Leaf, scope: Scope) {
-        let gate = Gate {
-            header: self.fixture.header(&scope.to_string()),
-            scope,
-            reason: StatedReason::parse("a box was opened").unwrap(),
-        };
-        self.sign(&act(gate), Role::Publisher);
-    }
-
-    fn totals(&self) -> Value {
-        let (view, mut colours) = (View::new(&self.state), Colours::default());
-        colours.read(&view).unwrap();
-        json!(Totals::read(&view, &colours).unwrap())
-    }
-
-    fn file(&self, download: Download) -> String {
-        let generated = Moment::from_unix(1_832_954_400).unwrap();
-        let edition = Edition {
-            issuer: Issuer {
-                name: "A party".to_owned(),
-                abbreviation: "AP".to_owned(),
-                state: "A state".to_owned(),
-            },
-            day: generated.day(),
-            generated,
-            build: "tally".to_owned(),
-        };
-        let publication = Publication::of(&View::new(&self.state), edition).unwrap();
-        String::from_utf8(download.checked(&publication.unwrap()).unwrap()).unwrap()
-    }
-}
+use crate::poll::Poll;
 
 #[test]
 fn totals_leave_out_the_canary_and_count_impossible_sheets() {

@@ -1,0 +1,215 @@
+//! The outlook in which every unit is open until it is checked against paper, and its sentences.
+
+use std::collections::BTreeMap;
+
+use caucus::{
+    Contest, Decision, Dispute, OpenKind, Outlook, Roster, Rules, Standing, UnitId, UnitState,
+};
+use ledger::{Fault, PaperState, Table};
+use serde::{Deserialize, Serialize};
+
+use super::UnitRecords;
+use super::counts::by_number;
+use crate::number::with_commas;
+use crate::page::PLACES;
+
+/// Who leads, and whether that can change.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct Lead {
+    /// Who leads and what could change it, in sentences.
+    pub outlook: String,
+    /// The name of the leader; several in a tie, and none without figures.
+    pub leaders: Vec<String>,
+    /// The distance to the second: votes, or state delegate equivalents with four decimals.
+    pub margin: Option<String>,
+    /// Whether the leader stays ahead, whatever the unchecked units and the other open questions bring.
+    pub decided: bool,
+    /// How many open units have no bound, because the number of people who may vote there is unknown.
+    pub unbounded: u64,
+}
+
+/// The outlook of a congressional district.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct DistrictOutlook {
+    /// Its id.
+    pub id: String,
+    /// Its outlook.
+    #[serde(flatten)]
+    pub lead: Lead,
+}
+
+/// Why a unit is open, in the order in which a sentence names the causes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Cause {
+    Missing,
+    Unchecked,
+    Unpublished,
+    Review,
+    Dispute,
+    Chance,
+}
+
+/// The units of one contest.
+type Units<'u> = BTreeMap<&'u UnitId, &'u UnitRecords>;
+
+/// The outlook of the whole election, and of each district.
+pub(super) fn of_contests(
+    rules: &Rules,
+    roster: &Roster,
+    units: &[UnitRecords],
+) -> Result<(Lead, Vec<DistrictOutlook>), Fault> {
+    let outlooks = caucus::outlook(rules, roster, units.iter().map(state));
+    let outlooks = outlooks.map_err(|_| Fault::Corrupt {
+        table: Table::CountyTotal,
+        what: "the sums are beyond 64 bits",
+    })?;
+    let (mut whole, mut districts) = (Lead::none("No candidate can lead."), Vec::new());
+    for outlook in &outlooks {
+        let mut own: Units<'_> = units.iter().map(|it| (&it.recorded.unit.id, it)).collect();
+        match &outlook.contest {
+            Contest::Statewide => whole = Lead::new(rules, outlook, &own),
+            Contest::District(id) => {
+                own.retain(|_, it| roster.district_of(rules, &it.recorded.unit) == Some(id));
+                districts.push(DistrictOutlook {
+                    id: id.to_string(),
+                    lead: Lead::new(rules, outlook, &own),
+                });
+            }
+        }
+    }
+    Ok((whole, districts))
+}
+
+/// An unchecked unit has the bound of a disputed one: its figures count, and all of them may change.
+fn state(unit: &UnitRecords) -> UnitState<'_> {
+    let recorded = &unit.recorded;
+    UnitState {
+        unit: &recorded.unit,
+        worksheet: recorded.worksheet.as_ref().filter(|_| unit.is_shown),
+        standing: if unit.is_shown {
+            recorded.standing
+        } else {
+            Standing::Silent
+        },
+        dispute: if recorded.marks.disputed.is_set() || !unit.paper.state.is_checked() {
+            Dispute::Open
+        } else {
+            Dispute::Settled
+        },
+    }
+}
+
+impl Lead {
+    fn new(rules: &Rules, outlook: &Outlook, units: &Units<'_>) -> Self {
+        let reported = || units.values().filter(|it| it.recorded.head.is_some());
+        if reported().next().is_none() {
+            return Self::none("No precinct has reported.");
+        }
+        if !reported().any(|unit| unit.is_shown) {
+            return Self::none("No figures are published.");
+        }
+        let mut leaders = outlook.tied();
+        if leaders.is_empty() {
+            leaders.push(&outlook.leader);
+        }
+        let leaders = leaders.into_iter().filter_map(|id| rules.group(id));
+        let leaders: Vec<String> = leaders.map(|group| group.name.clone()).collect();
+        let (places, measure) = match rules.award() {
+            Some(_) => (PLACES, " state delegate equivalents"),
+            None => (0, ""),
+        };
+        let margin = outlook.rivals.first().map(|it| it.margin.decimal(places));
+        let ahead = match (leaders.as_slice(), &margin) {
+            ([name], Some(margin)) => format!("{name} leads by {}{measure}.", with_commas(margin)),
+            ([name], None) => format!("{name} is the only candidate."),
+            (names, _) => format!("{} are tied.", listed(names)),
+        };
+        Self {
+            outlook: format!("{ahead} {}", verdict(outlook, units)),
+            leaders,
+            margin,
+            decided: outlook.decision == Decision::Decided,
+            unbounded: outlook.unbounded,
+        }
+    }
+
+    fn none(why: &str) -> Self {
+        Self {
+            outlook: why.to_owned(),
+            leaders: Vec::new(),
+            margin: None,
+            decided: false,
+            unbounded: 0,
+        }
+    }
+}
+
+/// Says what is open, and whether it could change who leads.
+fn verdict(outlook: &Outlook, units: &Units<'_>) -> String {
+    let causes = causes(outlook, units);
+    if causes.is_empty() {
+        return "No open question can change that.".to_owned();
+    }
+    let causes = listed(&causes);
+    match (outlook.decision, outlook.unbounded) {
+        (Decision::Decided, _) => format!("The {causes} cannot change who leads."),
+        (Decision::NotDecidableYet, 0) => format!("The {causes} could change who leads."),
+        (Decision::NotDecidableYet, count) => format!(
+            "The {causes} could change who leads. The number of voters is unknown for {} open {}, so there is no limit.",
+            with_commas(&count),
+            by_number(count, "precinct", "precincts"),
+        ),
+    }
+}
+
+fn causes(outlook: &Outlook, units: &Units<'_>) -> Vec<String> {
+    let mut counts: BTreeMap<Cause, u64> = BTreeMap::new();
+    for question in &outlook.questions {
+        if let Some(unit) = units.get(&question.unit) {
+            *counts.entry(Cause::of(unit, question.kind)).or_default() += 1;
+        }
+    }
+    // Missing precincts are unchecked too, so one word is enough for both.
+    if counts.contains_key(&Cause::Unchecked) {
+        let missing = counts.remove(&Cause::Missing).unwrap_or_default();
+        *counts.entry(Cause::Unchecked).or_default() += missing;
+    }
+    let words = counts.into_iter().map(|(cause, count)| cause.words(count));
+    words.map(str::to_owned).collect()
+}
+
+impl Cause {
+    fn of(unit: &UnitRecords, kind: OpenKind) -> Self {
+        match kind {
+            _ if !unit.is_shown && unit.recorded.head.is_some() => Self::Unpublished,
+            _ if unit.paper.state == PaperState::Missing => Self::Missing,
+            _ if !unit.paper.state.is_checked() => Self::Unchecked,
+            OpenKind::Silent => Self::Missing,
+            OpenKind::Held => Self::Review,
+            OpenKind::Disputed => Self::Dispute,
+            OpenKind::Chance => Self::Chance,
+        }
+    }
+
+    const fn words(self, count: u64) -> &'static str {
+        let (one, many) = match self {
+            Self::Missing => ("missing precinct", "missing precincts"),
+            Self::Unchecked => ("unchecked precinct", "unchecked precincts"),
+            Self::Unpublished => ("unpublished precinct", "unpublished precincts"),
+            Self::Review => ("open review", "open reviews"),
+            Self::Dispute => ("disputed precinct", "disputed precincts"),
+            Self::Chance => ("unrecorded game of chance", "unrecorded games of chance"),
+        };
+        by_number(count, one, many)
+    }
+}
+
+/// `a, b and c`.
+fn listed(words: &[String]) -> String {
+    match words.split_last() {
+        Some((last, others)) if !others.is_empty() => format!("{} and {last}", others.join(", ")),
+        Some(_) | None => words.concat(),
+    }
+}

@@ -1,0 +1,220 @@
+//! The canvass: which units were checked against their signed paper sheets, and whether the others could change who
+//! leads. The canary is left out.
+//!
+//! The state of a unit's paper is public, like its standing. Reasons and margins follow [`Shown`].
+
+mod counts;
+mod lead;
+mod states;
+
+use std::collections::BTreeMap;
+
+use caucus::{Roster, Rules, Unit};
+use ledger::{Fault, Paper, PaperState, Release, Tables, UnitView, View};
+use serde::{Deserialize, Serialize};
+
+pub use self::counts::PaperCounts;
+pub use self::lead::{DistrictOutlook, Lead};
+pub use self::states::PaperStates;
+use crate::Shown;
+use crate::page::area_name;
+use crate::press::{as_name, as_text};
+
+/// The state of every unit's paper.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct Canvass {
+    /// The number of leaves that it comes from.
+    pub tree_size: u64,
+    /// Whether the outlook and the reasons include units that are not published.
+    pub unreleased: bool,
+    /// Whether a paper record decides the state of any unit.
+    pub has_paper: bool,
+    /// The counts of the whole election.
+    pub counts: PaperCounts,
+    /// The counts in sentences.
+    pub summary: String,
+    /// The outlook of the whole election.
+    #[serde(flatten)]
+    pub lead: Lead,
+    /// The outlook of each congressional district.
+    pub districts: Vec<DistrictOutlook>,
+    /// The counties, followed by the pools of satellites.
+    pub counties: Vec<CanvassArea>,
+    /// Every unit, ascending by id.
+    pub units: Vec<CanvassUnit>,
+}
+
+/// A county, or a pool of satellites.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct CanvassArea {
+    /// Its id.
+    pub id: String,
+    /// Its name.
+    pub name: String,
+    /// The counts of its units.
+    pub counts: PaperCounts,
+}
+
+/// One unit of the canvass.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct CanvassUnit {
+    /// Its id.
+    pub unit: String,
+    /// Its name.
+    pub name: String,
+    /// The id of its county or pool.
+    pub area: String,
+    /// The name of its county or pool.
+    pub county: String,
+    /// The state of its paper.
+    #[serde(with = "state_word")]
+    #[cfg_attr(test, schemars(with = "String", extend("enum" = PaperState::ALL.map(PaperState::as_str))))]
+    pub paper: PaperState,
+    /// The leaf of the record that gives this state.
+    pub entry: Option<u64>,
+    /// Why a reviewer overruled the paper, if the unit's figures may be shown.
+    pub reason: Option<String>,
+}
+
+/// What is recorded about one unit.
+struct UnitRecords {
+    recorded: UnitView,
+    paper: Paper,
+    is_shown: bool,
+}
+
+impl Canvass {
+    /// The canvass of the state that `view` shows. `None` before the first manifest.
+    pub fn read<T: Tables>(view: &View<'_, T>, shown: Shown) -> Result<Option<Self>, Fault> {
+        let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
+            return Ok(None);
+        };
+        let mut units = Vec::with_capacity(roster.unit_count());
+        for unit in roster.units().filter(|unit| !unit.id.is_canary()) {
+            units.extend(UnitRecords::read(view, unit, shown)?);
+        }
+        let counts: PaperCounts = units.iter().map(|unit| unit.paper.state).collect();
+        let (lead, districts) = lead::of_contests(&rules, &roster, &units)?;
+        let listed = units.iter().map(|unit| unit.listed(view, &roster, &rules));
+        Ok(Some(Self {
+            tree_size: view.tree_size()?.get(),
+            unreleased: shown == Shown::Everything,
+            has_paper: counts.has_paper(),
+            counts,
+            summary: counts.summary(),
+            lead,
+            districts,
+            counties: areas(&roster, &rules, &units),
+            units: listed.collect::<Result<_, _>>()?,
+        }))
+    }
+
+    /// The units as a table for spreadsheets, with a byte order mark. Names and reasons stay text there.
+    pub fn to_csv(&self) -> std::io::Result<String> {
+        let mut table = crate::csv_table();
+        table.write_record(["county", "unit", "name", "paper", "entry", "reason"])?;
+        for unit in &self.units {
+            table.write_record([
+                as_name("County", &unit.county),
+                as_text(&unit.unit),
+                as_name("Precinct", &unit.name),
+                unit.paper.to_string(),
+                unit.entry.map(|it| it.to_string()).unwrap_or_default(),
+                as_text(unit.reason.as_deref().unwrap_or_default()),
+            ])?;
+        }
+        table.flush()?;
+        let text = String::from_utf8_lossy(table.get_ref());
+        Ok(format!("\u{feff}{text}"))
+    }
+}
+
+impl UnitRecords {
+    fn read<T: Tables>(
+        view: &View<'_, T>,
+        unit: &Unit,
+        shown: Shown,
+    ) -> Result<Option<Self>, Fault> {
+        let paper = view.paper(unit)?;
+        Ok(view.unit(&unit.id)?.map(|recorded| Self {
+            is_shown: shown == Shown::Everything || recorded.release == Release::Released,
+            recorded,
+            paper,
+        }))
+    }
+
+    fn listed<T: Tables>(
+        &self,
+        view: &View<'_, T>,
+        roster: &Roster,
+        rules: &Rules,
+    ) -> Result<CanvassUnit, Fault> {
+        let unit = &self.recorded.unit;
+        Ok(CanvassUnit {
+            unit: unit.id.to_string(),
+            name: unit.name.clone(),
+            area: unit.kind.area().to_owned(),
+            county: area_name(roster, rules, unit).to_owned(),
+            paper: self.paper.state,
+            entry: self.paper.record.map(merkle::LeafIndex::get),
+            reason: overruled_because(view, &self.paper)?.filter(|_| self.is_shown),
+        })
+    }
+}
+
+/// The reviewer's reason for overruling the paper. It may contain figures.
+pub(crate) fn overruled_because<T: Tables>(
+    view: &View<'_, T>,
+    paper: &Paper,
+) -> Result<Option<String>, Fault> {
+    let reason = paper.overruled_by.map(|review| view.reason_of(review));
+    Ok(reason.transpose()?.flatten().map(|it| it.to_string()))
+}
+
+fn areas(roster: &Roster, rules: &Rules, units: &[UnitRecords]) -> Vec<CanvassArea> {
+    let mut areas = BTreeMap::new();
+    for records in units {
+        let unit = &records.recorded.unit;
+        let area = areas.entry((unit.kind.as_str(), unit.kind.area()));
+        let area = area.or_insert_with(|| CanvassArea {
+            id: unit.kind.area().to_owned(),
+            name: area_name(roster, rules, unit).to_owned(),
+            counts: PaperCounts::default(),
+        });
+        area.counts.add(records.paper.state);
+    }
+    areas.into_values().collect()
+}
+
+/// A state in JSON. The ledger does not depend on serde.
+mod state_word {
+    use ledger::PaperState;
+    use serde::de::Error as _;
+    use serde::{Deserialize as _, Deserializer, Serializer};
+
+    pub(super) fn serialize<S: Serializer>(
+        state: &impl std::fmt::Display,
+        to: S,
+    ) -> Result<S::Ok, S::Error> {
+        to.collect_str(state)
+    }
+
+    pub(super) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<PaperState, D::Error> {
+        let word = String::deserialize(from)?;
+        PaperState::parse(&word).ok_or_else(|| D::Error::custom(format!("unknown state `{word}`")))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn openapi_file_describes_the_canvass() {
+        let schemas = xtask::openapi::responses(|generator| {
+            generator.subschema_for::<super::Canvass>();
+        });
+        xtask::openapi::compare_schemas(schemas).unwrap();
+    }
+}
