@@ -78,6 +78,8 @@ test("only published answers may be kept by a shared cache", async () => {
     "/feeds",
     "/v1/results",
     "/v1/outlook",
+    "/v1/canvass",
+    "/v1/page/disputes",
     "/v1/timeline",
     "/v1/exports/press",
     "/v1/feed",
@@ -89,6 +91,7 @@ test("only published answers may be kept by a shared cache", async () => {
     "/v1/results?unreleased=true",
     "/v1/outlook?unreleased=true",
     "/v1/outlook?question=held",
+    "/v1/canvass?unreleased=true",
     `/v1/units/${unit}`,
   ];
   for (const path of [

@@ -6,6 +6,7 @@ pub(crate) mod effect;
 pub(crate) mod issues;
 pub(crate) mod newest;
 pub(crate) mod outlook;
+pub(crate) mod papers;
 pub(crate) mod rows;
 pub(crate) mod snapshot;
 pub(crate) mod timeline;

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{Standing, UnitId};
-use export::page::{Change, CorrectionLog};
+use export::page::{Change, CorrectionLog, DisputeLog};
 use ledger::{Fault, Tables, UnitChange, View};
 use merkle::{LeafIndex, TreeSize};
 use note::{KeyName, SignedNote, UnixSeconds};
@@ -26,6 +26,7 @@ pub(crate) struct Timeline {
     /// Seconds between two moments, as a power of two.
     spacing: u32,
     corrections: CorrectionLog,
+    disputes: DisputeLog,
     sheets: BTreeMap<UnitId, SheetHistory>,
 }
 
@@ -95,6 +96,11 @@ impl Timeline {
         &self.corrections
     }
 
+    /// The disputes and reviews.
+    pub(crate) const fn disputes(&self) -> &DisputeLog {
+        &self.disputes
+    }
+
     /// The number of leaves that it covers.
     pub(crate) fn size(&self) -> TreeSize {
         self.size
@@ -125,6 +131,8 @@ impl Timeline {
                     sheet.since = moment.time;
                 }
                 self.corrections.add(view, (leaf, moment.time), &change)?;
+                self.disputes
+                    .add(view, (leaf, Some(moment.time)), &change)?;
             }
         }
         self.size = size;

@@ -57,6 +57,7 @@ fn of<T: Tables>(
         findings: recorded.findings.iter().map(finding).collect(),
         witnesses: recorded.witnesses.iter().map(|leaf| leaf.get()).collect(),
         beside: other_reports(view, &recorded)?,
+        paper: view.paper(of)?.state.to_string(),
         ..v1::UnitTrace::default()
     };
     if let Some(head) = recorded.head {

@@ -219,7 +219,7 @@ pub(crate) const OPERATIONS: Policy = Policy {
 pub(super) const UNKNOWN: Policy = PROBE;
 
 /// The methods of gRPC.
-const METHODS: [(&str, Policy); 25] = [
+const METHODS: [(&str, Policy); 26] = [
     ("/tally.v1.Submissions/Submit", NOTE),
     ("/tally.v1.Receipts/GetReceipt", REPORT),
     ("/tally.v1.Results/GetResults", RESULTS),
@@ -227,6 +227,7 @@ const METHODS: [(&str, Policy); 25] = [
     ("/tally.v1.Results/GetOutlook", RESULTS),
     ("/tally.v1.Exports/GetExport", RESULTS),
     ("/tally.v1.Exports/GetFeed", RESULTS),
+    ("/tally.v1.Canvass/GetCanvass", RESULTS),
     ("/tally.v1.Effects/GetEffect", RESULTS),
     ("/tally.v1.Trace/GetUnit", RESULTS),
     ("/tally.v1.Transparency/GetCheckpoint", READ),

@@ -2,6 +2,7 @@
 //! reflection services.
 
 mod bundle;
+mod canvass;
 pub(crate) mod cluster;
 mod effects;
 pub(crate) mod election;
@@ -18,6 +19,9 @@ pub(crate) mod transparency;
 
 use std::sync::Arc;
 
+use export::Shown;
+use proto::v1::CanvassDocument;
+use proto::v1::canvass_server::CanvassServer;
 use proto::v1::cluster_server::ClusterServer;
 use proto::v1::effects_server::EffectsServer;
 use proto::v1::election_server::ElectionServer;
@@ -35,6 +39,7 @@ use tonic_health::server::HealthReporter;
 
 use crate::Core;
 use crate::figures::issues::Issues;
+use crate::figures::newest::Newest;
 use crate::front::policy::LARGE;
 
 /// The shared data of the services. Each file of this folder implements one generated trait for it.
@@ -42,6 +47,7 @@ use crate::front::policy::LARGE;
 pub(crate) struct Service {
     core: Arc<Core>,
     issues: Arc<Issues>,
+    canvass: Newest<Shown, CanvassDocument>,
     /// Allows only one start of a cluster at a time.
     starting: Mutex<()>,
 }
@@ -59,6 +65,7 @@ pub(crate) fn routes(
     let service = Arc::new(Service {
         core: Arc::clone(core),
         issues: Arc::clone(issues),
+        canvass: Newest::default(),
         starting: Mutex::default(),
     });
     let service = || Arc::clone(&service);
@@ -69,6 +76,7 @@ pub(crate) fn routes(
         .add_service(ReceiptsServer::from_arc(service()))
         .add_service(results::ResultsService::new(Arc::clone(core)))
         .add_service(ExportsServer::from_arc(service()))
+        .add_service(CanvassServer::from_arc(service()))
         .add_service(EffectsServer::from_arc(service()))
         .add_service(TraceServer::from_arc(service()))
         .add_service(TransparencyServer::from_arc(service()))
@@ -92,6 +100,7 @@ pub(crate) async fn tell_health(reporter: &HealthReporter, ready: bool) {
         ReceiptsServer::<Service>::NAME,
         results::ResultsService::NAME,
         ExportsServer::<Service>::NAME,
+        CanvassServer::<Service>::NAME,
         EffectsServer::<Service>::NAME,
         TraceServer::<Service>::NAME,
         TransparencyServer::<Service>::NAME,

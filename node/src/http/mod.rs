@@ -24,7 +24,7 @@ use std::sync::Arc;
 
 use axum::Router;
 use axum::extract::{FromRef, Request};
-use axum::response::{IntoResponse, Response};
+use axum::response::{IntoResponse, Redirect, Response};
 use axum::routing::{MethodRouter, get};
 use tonic::Status;
 
@@ -33,6 +33,7 @@ use self::page::PageCache;
 use self::results::ResultsCache;
 use crate::Core;
 use crate::figures::issues::Issues;
+use crate::figures::papers::PaperCache;
 use crate::figures::timeline_reader::TimelineReader;
 use crate::front::policy::{PAGE, PROBE, Policies, Policy};
 use crate::front::problem::Problem;
@@ -52,6 +53,7 @@ pub(crate) struct Shared {
     cache: Arc<ResultsCache>,
     events: Arc<EventCache>,
     page: Arc<PageCache>,
+    papers: Arc<PaperCache>,
     timeline: Arc<TimelineReader>,
     waiting: Arc<Waiting>,
     challenges: Arc<Challenges>,
@@ -59,12 +61,14 @@ pub(crate) struct Shared {
 
 impl Shared {
     pub(crate) fn new(core: &Arc<Core>, issues: &Arc<Issues>) -> Self {
+        let papers = Arc::default();
         Self {
             core: Arc::clone(core),
             issues: Arc::clone(issues),
             cache: Arc::default(),
             events: Arc::default(),
-            page: Arc::default(),
+            page: Arc::new(PageCache::new(Arc::clone(&papers))),
+            papers,
             timeline: Arc::default(),
             waiting: Arc::default(),
             challenges: Arc::default(),
@@ -83,7 +87,7 @@ macro_rules! parts {
 }
 
 parts!(core: Core, issues: Issues, cache: ResultsCache, events: EventCache, page: PageCache,
-    timeline: TimelineReader, waiting: Waiting, challenges: Challenges);
+    papers: PaperCache, timeline: TimelineReader, waiting: Waiting, challenges: Challenges);
 
 /// The pages and health checks, which are not for programs.
 fn pages() -> Vec<(&'static str, Policy, MethodRouter<Shared>)> {
@@ -92,6 +96,7 @@ fn pages() -> Vec<(&'static str, Policy, MethodRouter<Shared>)> {
         ("/report", PAGE, get(pages::page)),
         ("/check", PAGE, get(pages::page)),
         ("/feeds", PAGE, get(pages::page)),
+        ("/disputes", PAGE, get(async || Redirect::to("/#disputes"))),
         ("/desk", PAGE, get(pages::desk)),
         ("/assets/{*path}", PAGE, get(pages::page)),
         ("/worker.js", PAGE, get(pages::page)),

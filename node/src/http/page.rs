@@ -6,12 +6,14 @@ use std::time::Duration;
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse as _, Response};
+use export::Shown;
 use export::page::{Colours, Counties, Precinct, Precincts, Scan, Totals};
 use ledger::{Fault, Tables, View};
 
 use super::packed::PackedJson;
 use crate::caching::Published;
 use crate::figures::newest::Newest;
+use crate::figures::papers::PaperCache;
 use crate::figures::timeline_reader::TimelineReader;
 use crate::front::answer;
 use crate::front::path::unit_id;
@@ -28,10 +30,11 @@ const FRESH: Duration = Duration::from_millis(500);
 const NEWEST_CORRECTIONS: usize = 4;
 
 /// The last documents.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub(super) struct PageCache {
     documents: Newest<Document, PackedJson>,
     colours: Mutex<Colours>,
+    papers: Arc<PaperCache>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -40,9 +43,18 @@ pub(super) enum Document {
     Counties,
     Precincts,
     Corrections,
+    Disputes,
 }
 
 impl PageCache {
+    pub(super) fn new(papers: Arc<PaperCache>) -> Self {
+        Self {
+            documents: Newest::default(),
+            colours: Mutex::default(),
+            papers,
+        }
+    }
+
     /// The totals of the state that `view` shows.
     pub(super) fn totals<T: Tables>(
         &self,
@@ -54,6 +66,7 @@ impl PageCache {
         let mut totals = Totals::read(view, &colours)?;
         if let Some(totals) = &mut totals {
             totals.time_zone = core.publisher.time_zone.clone().map(|zone| zone.0);
+            totals.paper = self.papers.read(view)?.counts();
         }
         Ok(totals)
     }
@@ -85,6 +98,14 @@ impl PageCache {
                 });
                 read.await
             }
+            Document::Disputes => {
+                let timeline = timeline.read(core).await?;
+                let read = PackedJson::read(core, move |_, view| {
+                    let list = timeline.disputes().list(view, Shown::Released)?;
+                    Ok((timeline.size().get(), list))
+                });
+                read.await
+            }
         }
     }
 }
@@ -102,7 +123,7 @@ type Parts = (
     HeaderMap,
 );
 
-/// `GET /v1/page/totals`, `counties`, `precincts` and `corrections`
+/// `GET /v1/page/totals`, `counties`, `precincts`, `corrections` and `disputes`
 pub(super) async fn document(
     document: Document,
     (State(core), State(cache), State(timeline), published, headers): Parts,

@@ -8,6 +8,7 @@ use axum::extract::{Query, State};
 use axum::http::HeaderMap;
 use axum::response::{IntoResponse, Response};
 use export::Shown;
+use export::canvass::Canvass;
 
 use super::packed::PackedJson;
 use crate::Core;
@@ -34,6 +35,7 @@ const HELD_UNITS: usize = 200;
 pub(super) struct ResultsCache {
     results: Newest<(Detail, Shown), PackedJson>,
     outlook: Newest<(Questions, Shown), PackedJson>,
+    canvass: Newest<Shown, PackedJson>,
     timeline: Newest<(), PackedJson>,
 }
 
@@ -95,6 +97,27 @@ pub(super) async fn outlook(
     let newest = cache
         .outlook
         .get((questions, shown), size, FRESH_ENOUGH, make);
+    let answer = newest.await?.answer(&headers);
+    Ok((marks.only_if(shown == Shown::Released), answer).into_response())
+}
+
+/// `GET /v1/canvass?unreleased=`
+pub(super) async fn canvass(
+    State(core): State<Arc<Core>>,
+    State(cache): State<Arc<ResultsCache>>,
+    Query(query): Query<BTreeMap<String, String>>,
+    marks: Published,
+    headers: HeaderMap,
+) -> Result<Response, Problem> {
+    let shown = shown(&query)?;
+    let make = async || {
+        let read = PackedJson::read(&core, move |_, view| {
+            Ok((view.tree_size()?.get(), Canvass::read(view, shown)?))
+        });
+        read.await
+    };
+    let size = core.applied_size().get();
+    let newest = cache.canvass.get(shown, size, FRESH_ENOUGH, make);
     let answer = newest.await?.answer(&headers);
     Ok((marks.only_if(shown == Shown::Released), answer).into_response())
 }

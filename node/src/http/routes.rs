@@ -99,6 +99,10 @@ fn results() -> Vec<Route> {
             )
             .query("unreleased", Flag, UNRELEASED)
             .json("Outlook"),
+        Route::get("/v1/canvass", PUBLIC_RESULTS, results::canvass)
+            .summary("The state of every unit's paper, and whether unchecked units could change who leads")
+            .query("unreleased", Flag, UNRELEASED)
+            .json("Canvass"),
         Route::get("/v1/timeline", PUBLIC_RESULTS, results::timeline)
             .summary(
                 "The course of the night: reported units by time, and changes of recorded figures",
@@ -144,6 +148,9 @@ fn results_page() -> Vec<Route> {
         document("/v1/page/corrections", Document::Corrections)
             .summary("For the results page: the newest corrections")
             .json("PageCorrections"),
+        document("/v1/page/disputes", Document::Disputes)
+            .summary("For the results page: all disputes with their answers, and all reviews")
+            .json("PageDisputes"),
         document("/v1/page/precincts", Document::Precincts)
             .summary("For the results page: every unit with its state")
             .json("PagePrecincts"),

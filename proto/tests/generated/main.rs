@@ -10,7 +10,7 @@ use std::path::Path;
 
 use prost::Message;
 
-const FILES: [&str; 13] = [
+const FILES: [&str; 14] = [
     "tally/v1/refusal.proto",
     "tally/v1/submission.proto",
     "tally/v1/receipt.proto",
@@ -18,6 +18,7 @@ const FILES: [&str; 13] = [
     "tally/v1/trace.proto",
     "tally/v1/effect.proto",
     "tally/v1/export.proto",
+    "tally/v1/canvass.proto",
     "tally/v1/transparency.proto",
     "tally/v1/election.proto",
     "tally/v1/status.proto",

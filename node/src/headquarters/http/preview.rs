@@ -16,6 +16,7 @@ use receipt::leaf::Scope;
 use serde::Serialize;
 
 use crate::consensus::barrier;
+use crate::figures::papers::PaperCache;
 use crate::figures::snapshot::published;
 use crate::figures::{Detail, effect, snapshot};
 use crate::front::answer;
@@ -38,12 +39,17 @@ pub(crate) async fn preview(
 /// `GET /v1/headquarters/page?act=&county=&unit=&named=`: the same as the results page would get it.
 pub(crate) async fn page(
     State(core): State<Arc<Core>>,
+    State(papers): State<Arc<PaperCache>>,
     Query(query): Query<BTreeMap<String, String>>,
 ) -> Result<Response, Problem> {
     let decision = Decision::of(&query)?;
     let reading = core.read_tables(ReadFor::Chair, move |_, tables| {
         let then = decision.applied_to(tables)?;
-        export::page::Totals::read(&View::new(&then), &Colours::default())
+        let mut totals = export::page::Totals::read(&View::new(&then), &Colours::default())?;
+        if let Some(totals) = &mut totals {
+            totals.paper = papers.read(&View::new(tables))?.counts();
+        }
+        Ok(totals)
     });
     Ok(answer::json(StatusCode::OK, &reading.await?))
 }

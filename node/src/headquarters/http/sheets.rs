@@ -15,6 +15,7 @@ use serde::Serialize;
 use super::signed_in::SignedIn;
 use crate::Core;
 use crate::ReadFor;
+use crate::figures::papers::PaperCache;
 use crate::figures::timeline_reader::TimelineReader;
 use crate::figures::unit::UnitRow;
 use crate::front::answer;
@@ -32,6 +33,9 @@ pub(crate) struct SheetRow {
     /// How operators received the report; `None` if the chair entered it.
     #[cfg_attr(test, schemars(extend("enum" = ["paper", "phone", "photo", "room", null])))]
     channel: Option<&'static str>,
+    /// The state of its paper, as in the canvass.
+    #[cfg_attr(test, schemars(extend("enum" = ledger::PaperState::ALL.map(ledger::PaperState::as_str))))]
+    paper: &'static str,
     /// The people at headquarters who have signed a note about it.
     people: Vec<String>,
     comments: usize,
@@ -41,6 +45,7 @@ pub(crate) struct SheetRow {
 pub(crate) async fn list(
     State(core): State<Arc<Core>>,
     State(timeline): State<Arc<TimelineReader>>,
+    State(papers): State<Arc<PaperCache>>,
     SignedIn(person): SignedIn,
 ) -> Result<Response, Problem> {
     person.ok_or(Refusal::NotYours)?;
@@ -52,6 +57,7 @@ pub(crate) async fn list(
         };
         let comments = work.comment_counts()?;
         let people = names(&work)?;
+        let papers = papers.read(&View::new(tables))?.clone();
         let precincts = roster.units().filter(|unit| !unit.id.is_canary());
         let rows = precincts.map(|unit| {
             let sheet = night.sheets().get(&unit.id);
@@ -67,6 +73,7 @@ pub(crate) async fn list(
                 unit: UnitRow::new(&roster, unit, standing),
                 since: sheet.map(|sheet| sheet.since).filter(|since| *since > 0),
                 channel: sheet.and_then(|sheet| sheet.channel).map(Channel::as_str),
+                paper: papers.of(&unit.id).as_str(),
                 people,
                 comments: comments.get(unit.id.as_str()).copied().unwrap_or_default(),
             }

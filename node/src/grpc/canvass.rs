@@ -1,0 +1,38 @@
+//! `Canvass`: the state of every unit's paper, computed once for all callers.
+
+use std::time::Duration;
+
+use export::Shown;
+use proto::v1::canvass_server::Canvass;
+use proto::v1::{CanvassDocument, GetCanvassRequest};
+use tonic::{Request, Response, Status};
+
+use super::Service;
+use super::results::confirm;
+
+#[tonic::async_trait]
+impl Canvass for Service {
+    async fn get_canvass(
+        &self,
+        request: Request<GetCanvassRequest>,
+    ) -> Result<Response<CanvassDocument>, Status> {
+        let GetCanvassRequest { local, unreleased } = request.into_inner();
+        confirm(&self.core, local).await?;
+        let shown = if unreleased {
+            Shown::Everything
+        } else {
+            Shown::Released
+        };
+        let make = async || {
+            let reading = self.core.read_for_caller(move |_, view| {
+                let canvass = export::canvass::Canvass::read(view, shown)?;
+                let json = serde_json::json!(canvass).to_string().into();
+                Ok((view.tree_size()?.get(), CanvassDocument { json }))
+            });
+            reading.await
+        };
+        let size = self.core.applied_size().get();
+        let newest = self.canvass.get(shown, size, Duration::ZERO, make).await?;
+        Ok(Response::new(CanvassDocument::clone(&newest)))
+    }
+}
