@@ -5,6 +5,7 @@ mod busy;
 #[cfg(test)]
 mod calls;
 #[cfg(test)]
+mod canvass;
 mod cards;
 #[cfg(test)]
 mod dovecot;

@@ -92,7 +92,9 @@ impl Night {
         let mut command = program::for_election_of(&self.cluster).unwrap();
         let key =
             |role: &str, number: &str| format!("--key=election/keys/{role}/{role}-{number}.key");
-        let is_role = |role: &str| ["admin", "operator", "publisher", "registrar"].contains(&role);
+        let is_role = |role: &str| {
+            ["admin", "operator", "publisher", "registrar", "reviewer"].contains(&role)
+        };
         for word in words.split(' ') {
             match (word.strip_suffix('s'), word.split_once('-')) {
                 (Some(role), _) if is_role(role) => command.args([key(role, "1"), key(role, "2")]),
@@ -176,6 +178,7 @@ async fn reports_and_publishers_acts_show_their_real_effect() {
     outbox_says_what_stays_public(&night).await;
     old_publication_undoes_no_hold(&night).await;
     tie_is_exported_and_certified(&night).await;
+    crate::canvass::paper_without_a_report_is_adopted(&night).await;
 }
 
 async fn holds_cover_published_names(night: &Night) {

@@ -1,6 +1,7 @@
 //! Commands of auditors and the press: results, exports and the log.
 
 pub(crate) mod audit;
+pub(crate) mod canvass;
 pub(crate) mod export;
 pub(crate) mod import;
 pub(crate) mod log;

@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use client_core::connection::Connections;
+use ledger::PaperState;
 use proto::v1;
 use receipt::{Election, Leaf};
 use serde::Serialize;
@@ -223,12 +224,15 @@ impl TracedUnit {
                 entry.effects.join(", ")
             )
         };
+        let paper = PaperState::parse(&wire.paper).filter(|it| *it != PaperState::Missing);
+        let paper = paper.map(|state| format!("Paper: {state}"));
         let parts = [
             Some(self.heading()),
             Some(self.figures()),
             section("The award, step by step", &wire.worked, String::clone),
             section("Findings", &wire.findings, finding),
             section("Other reports and records", &wire.beside, beside),
+            paper,
             section("Disputes", &wire.disputes, dispute),
             section("Counted again", &wire.counted_again, counted),
             section("Notes", &wire.trail, entry),

@@ -9,6 +9,7 @@ use proto::v1;
 use receipt::Leaf;
 use receipt::leaf::{CertifiedTotals, Close, DerivedTotals, TotalsRow};
 
+use crate::cli::auditor::canvass;
 use crate::cli::auditor::results::{self, Snapshot};
 use crate::cli::shared::args::LARGEST;
 use crate::cli::shared::settle::close_first;
@@ -26,6 +27,9 @@ results are certified.
 Close the night first: `tally close` writes the totals into the log. This command shows their
 figures, also to the second publisher. If the night is still open, certifying closes it for good,
 and the command asks first.
+
+If paper sheets were typed, the command also shows the last two lines of `tally canvass`. Missing
+paper does not stop it: your party's rules decide.
 
 Examples:
   tally certify --key publisher-1.key --key publisher-2.key
@@ -170,6 +174,12 @@ async fn show(
         ));
     }
     session.aloud().say(&Snapshot::from(results).words(false));
+    match canvass::fetch(connections, false).await {
+        Ok(canvass) if canvass.has_paper => session.aloud().say(&canvass::two_lines(&canvass)),
+        Ok(_) => {}
+        // Nodes of earlier releases have no canvass, and their results can still be certified.
+        Err(_) => warn("cannot show which precincts agree with paper; `tally canvass` says why"),
+    }
     Ok(())
 }
 

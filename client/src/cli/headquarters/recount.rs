@@ -1,15 +1,16 @@
 //! `tally recanvass` and `tally recount`: record later counts of a unit, beside its current figures.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
-use caucus::UnitId;
+use caucus::{Unit, UnitId, Worksheet};
 use clap::Args;
 use receipt::Leaf;
 use receipt::leaf::{Answered, CountAgain, Figures};
 
 use crate::cli::chair::sheet_file;
+use crate::cli::shared::leaf_name::{LeafName, leaf_name};
 use crate::cli::shared::{
-    Act, Outcome, ReasonFlag, SigningSession, current_report, evidence, remarks,
+    Act, Exit, Failure, Outcome, ReasonFlag, SigningSession, current_report, evidence, remarks,
 };
 
 /// Record the result of a recanvass of a unit's paper sheets; two reviewers sign.
@@ -18,12 +19,23 @@ use crate::cli::shared::{
 The figures are listed in their own column, beside the current ones. With --adopt they also become
 the unit's figures.
 
+With --from, the figures are those of an entry in the log, such as a paper sheet that an operator
+typed for a precinct without a report. `tally canvass` lists these entries.
+
 Examples:
   tally recanvass sheet.toml --reason 'sheet against the log, 18 Feb' \\
+      --key reviewer-1.key --key reviewer-2.key
+  tally recanvass --from 214 --adopt --reason 'the sheet came by mail' \\
       --key reviewer-1.key --key reviewer-2.key
   tally recanvass sheet.toml --adopt --reason 'transcription' --sign-only recanvass.note \\
       --key reviewer-1.key")]
 pub(crate) struct Recanvass {
+    /// The whole sheet as TOML or JSON; `-` reads standard input.
+    #[arg(required_unless_present = "from")]
+    sheet: Option<PathBuf>,
+    /// Use the figures of this entry instead of a sheet: its number, its hash, or its receipt.
+    #[arg(long, value_name = "ENTRY", value_parser = leaf_name, conflicts_with = "sheet")]
+    from: Option<LeafName>,
     #[command(flatten)]
     again: RecountFlags,
 }
@@ -38,6 +50,8 @@ Example:
   tally recount sheet.toml --adopt --reason 'cards counted on 27 Feb' --evidence cards.pdf \\
       --key reviewer-1.key --key reviewer-2.key")]
 pub(crate) struct Recount {
+    /// The whole sheet as TOML or JSON; `-` reads standard input.
+    sheet: PathBuf,
     #[command(flatten)]
     again: RecountFlags,
 }
@@ -45,8 +59,6 @@ pub(crate) struct Recount {
 /// The flags of both commands.
 #[derive(Debug, Args)]
 struct RecountFlags {
-    /// The whole sheet as TOML or JSON; `-` reads standard input.
-    sheet: PathBuf,
     /// Use these figures as the unit's figures.
     #[arg(long)]
     adopt: bool,
@@ -59,26 +71,61 @@ struct RecountFlags {
 
 impl Act for Recanvass {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
-        let counted = self.again.read(session).await?;
+        let (unit, worksheet) = match &self.from {
+            Some(entry) => read_entry(session, entry).await?,
+            None => read_sheet(session, &self.sheet.unwrap_or_default()).await?,
+        };
+        let counted = self.again.record(session, unit, worksheet).await?;
         Ok(Leaf::Recanvass(Box::new(counted)))
     }
 }
 
 impl Act for Recount {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
-        let counted = self.again.read(session).await?;
+        let (unit, worksheet) = read_sheet(session, &self.sheet).await?;
+        let counted = self.again.record(session, unit, worksheet).await?;
         Ok(Leaf::Recount(Box::new(counted)))
     }
 }
 
+async fn read_sheet(session: &SigningSession, file: &Path) -> Outcome<(Unit, Worksheet)> {
+    let raw = sheet_file::read(file)?;
+    let unit = sheet_file::unit_of_sheet(session, &raw.unit).await?;
+    let worksheet = raw.check(&unit, session.rules()).map_err(|problems| {
+        sheet_file::problems(&problems).now("correct these cells; nothing was sent")
+    })?;
+    Ok((unit, worksheet))
+}
+
+/// The unit and the figures of an entry that states every cell.
+async fn read_entry(session: &SigningSession, entry: &LeafName) -> Outcome<(Unit, Worksheet)> {
+    let leaf = entry.find(session).await?.leaf.ok_or_else(|| {
+        Failure::new(Exit::Usage, "that entry cannot be read")
+            .now("give --nodes host:port,… or name the entry by its receipt")
+    })?;
+    let worksheet = leaf.worksheet();
+    let Some(worksheet) = worksheet.filter(|it| it.lists_cells_of(session.rules())) else {
+        let why = if matches!(leaf, Leaf::Attest(_) | Leaf::Submission(_)) {
+            "a cell is unreadable or missing".to_owned()
+        } else {
+            format!("it is of kind {}", leaf.kind())
+        };
+        return Err(Failure::new(Exit::Usage, "that entry has no whole sheet")
+            .why(why)
+            .now("check the number with `tally canvass`, or give the sheet as a file"));
+    };
+    let unit = sheet_file::unit_to_ask(session, leaf.unit().cloned()).await?;
+    Ok((unit, worksheet))
+}
+
 impl RecountFlags {
-    async fn read(self, session: &SigningSession) -> Outcome<CountAgain> {
-        let raw = sheet_file::read(&self.sheet)?;
-        let unit = sheet_file::unit_of_sheet(session, &raw.unit).await?;
+    async fn record(
+        self,
+        session: &SigningSession,
+        unit: Unit,
+        worksheet: Worksheet,
+    ) -> Outcome<CountAgain> {
         let rules = session.rules();
-        let worksheet = raw.check(&unit, rules).map_err(|problems| {
-            sheet_file::problems(&problems).now("correct these cells; nothing was sent")
-        })?;
         beside_what_stands(session, &unit.id, &worksheet).await;
         for finding in caucus::findings(&unit, rules, &worksheet) {
             let remark = remarks::finding_line(&finding);
@@ -102,11 +149,7 @@ impl RecountFlags {
 }
 
 /// Shows the differences from the current figures if a node responds. The act does not need them.
-async fn beside_what_stands(
-    session: &SigningSession,
-    unit: &UnitId,
-    worksheet: &caucus::Worksheet,
-) {
+async fn beside_what_stands(session: &SigningSession, unit: &UnitId, worksheet: &Worksheet) {
     let Some(connections) = &session.connections else {
         return;
     };

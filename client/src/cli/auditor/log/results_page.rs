@@ -10,8 +10,9 @@ use std::io;
 use auditor::log::folder::Folder;
 use auditor::log::packed;
 use auditor::log::verify::{Verified, VerifyError, verify_and_read};
-use export::page::{Colours, CorrectionLog, Counties, Precinct, Precincts, Totals};
-use export::{Download, DownloadFault, Edition, Format, Issuer, Moment, Publication};
+use export::canvass::PaperStates;
+use export::page::{Colours, CorrectionLog, Counties, DisputeLog, Precinct, Precincts, Totals};
+use export::{Download, DownloadFault, Edition, Format, Issuer, Moment, Publication, Shown};
 use ledger::{Fault, Tables, View};
 use merkle::LeafIndex;
 use receipt::Fingerprint;
@@ -72,11 +73,19 @@ fn write_documents<T: Tables>(
 ) -> Result<(), NoPage> {
     let mut colours = Colours::default();
     colours.read(view)?;
-    write_json(folder, "totals", &Totals::read(view, &colours)?)?;
+    let mut papers = PaperStates::default();
+    papers.read(view)?;
+    let mut totals = Totals::read(view, &colours)?;
+    if let Some(totals) = &mut totals {
+        totals.paper = papers.counts();
+    }
+    write_json(folder, "totals", &totals)?;
     write_json(folder, "counties", &Counties::read(view)?)?;
     write_json(folder, "precincts", &Precincts::read(view)?)?;
     let corrections = corrections(view)?.newest(view, usize::MAX)?;
     write_json(folder, "corrections", &corrections)?;
+    let disputes = DisputeLog::read(view)?.list(view, Shown::Released)?;
+    write_json(folder, "disputes", &disputes)?;
     for unit in view.units()? {
         let name = format!("precinct/{}", unit.id);
         write_json(folder, &name, &Precinct::read(view, &unit.id)?)?;

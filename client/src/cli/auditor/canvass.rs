@@ -1,0 +1,154 @@
+//! `tally canvass`: lists which precincts were checked against their paper sheets.
+
+use clap::Args;
+use client_core::connection::Connections;
+use export::canvass::{Canvass, CanvassArea, CanvassUnit};
+use ledger::PaperState;
+use proto::v1;
+
+use crate::cli::shared::args::{LARGEST, Network};
+use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, print, table, trust};
+
+/// Show which precincts were checked against paper, and whether the rest matter.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Operators type the signed sheets at /desk, or with `tally attest --channel paper`. The command counts
+the precincts of each county by state, and lists those that do not agree. Like `tally outlook`, it
+includes figures that are not published.
+
+  agrees      the paper equals the current figures
+  overruled   the paper differs, and a reviewer has accepted the current figures
+  differs     the paper differs, and no reviewer has decided
+  only-paper  there is paper and no report
+  photograph  only a photograph of the sheet was compared
+  missing     none of these
+
+A precinct is checked if it is `agrees` or `overruled`. The last line says whether the unchecked
+precincts and the other open questions could change who leads.
+
+Examples:
+  tally canvass
+  tally canvass --state missing,photograph --csv > to-collect.csv
+  tally canvass --json | jq .counts")]
+pub(crate) struct ShowCanvass {
+    /// List the precincts in these states. By default: all states but `agrees`.
+    #[arg(long, value_name = "STATE", value_delimiter = ',', value_parser = state)]
+    state: Vec<PaperState>,
+    /// Print the list as CSV, for a spreadsheet.
+    #[arg(long)]
+    csv: bool,
+    /// Ask one node, without a majority that confirms that its results are the newest.
+    #[arg(long)]
+    local: bool,
+    #[command(flatten)]
+    network: Network,
+}
+
+/// What reviewers do about a state.
+const NEXT_STEPS: [(PaperState, &str); 2] = [
+    (
+        PaperState::Differs,
+        "If the paper that differs is right, run `tally review UNIT --take ENTRY`.",
+    ),
+    (
+        PaperState::OnlyPaper,
+        "To count paper that has no report, run `tally recanvass --from ENTRY --adopt`.",
+    ),
+];
+
+impl ShowCanvass {
+    pub(crate) async fn run(self, output: Output) -> Outcome {
+        if self.csv && output.json {
+            let failure = Failure::new(Exit::Usage, "--csv and --json are two formats");
+            return Err(failure.now("give one of them"));
+        }
+        let mut canvass = fetch(&self.network.connect()?, self.local).await?;
+        canvass.units.retain(|unit| match self.state.as_slice() {
+            [] => unit.paper != PaperState::Agrees,
+            states => states.contains(&unit.paper),
+        });
+        canvass.units.sort_by(|one, next| one.area.cmp(&next.area));
+        if self.csv {
+            output.say(&two_lines(&canvass));
+            return print(&canvass.to_csv().or_fail(Exit::Failed, "cannot write CSV")?);
+        }
+        output.result("tally.canvass/v1", &canvass, || words(&canvass))
+    }
+}
+
+/// Fetches the canvass of all recorded figures, published or not.
+pub(crate) async fn fetch(connections: &Connections, local: bool) -> Outcome<Canvass> {
+    let request = v1::GetCanvassRequest {
+        local,
+        unreleased: true,
+    };
+    let answer = connections.any_file(|channel| async move {
+        v1::canvass_client::CanvassClient::new(channel)
+            .max_decoding_message_size(LARGEST)
+            .get_canvass(request)
+            .await
+    });
+    let document = answer
+        .await
+        .map_err(|error| trust::no_answer("fetch the canvass", &error))?;
+    serde_json::from_slice(&document.json)
+        .or_fail(Exit::Invalid, "cannot read the canvass that a node sent")
+        .now("ask another node with --nodes, or update this program")
+}
+
+/// How many precincts agree with paper, and whether the others could change who leads.
+pub(crate) fn two_lines(canvass: &Canvass) -> String {
+    format!("{}\n{}", canvass.summary, canvass.lead.outlook)
+}
+
+fn words(canvass: &Canvass) -> String {
+    let mut parts = vec![counties_table(&canvass.counties)];
+    if !canvass.units.is_empty() {
+        parts.push(units_table(&canvass.units));
+    }
+    let is_listed = |state| canvass.units.iter().any(|unit| unit.paper == state);
+    let steps = NEXT_STEPS.into_iter().filter(|(it, _)| is_listed(*it));
+    parts.push(steps.map(|(_, step)| step).collect::<Vec<_>>().join("\n"));
+    parts.push(two_lines(canvass));
+    parts.retain(|part| !part.is_empty());
+    parts.join("\n\n")
+}
+
+fn counties_table(counties: &[CanvassArea]) -> String {
+    let row = |CanvassArea { name, counts, .. }: &CanvassArea| {
+        let numbers = [
+            counts.units,
+            counts.agrees,
+            counts.overruled,
+            counts.differs,
+            counts.only_paper,
+            counts.photograph,
+            counts.missing,
+        ];
+        let mut row = vec![name.clone()];
+        row.extend(numbers.map(|number| number.to_string()));
+        row
+    };
+    let header = "county precincts agrees overruled differs only-paper photograph missing";
+    table(header.split(' '), counties.iter().map(row))
+}
+
+fn units_table(units: &[CanvassUnit]) -> String {
+    let row = |unit: &CanvassUnit| {
+        [
+            unit.county.clone(),
+            unit.unit.clone(),
+            unit.name.clone(),
+            unit.paper.to_string(),
+            unit.entry.map(|it| it.to_string()).unwrap_or_default(),
+            unit.reason.clone().unwrap_or_default(),
+        ]
+    };
+    let header = ["county", "unit", "name", "paper", "entry", "reason"];
+    table(header, units.iter().map(row))
+}
+
+fn state(word: &str) -> Result<PaperState, String> {
+    let all = PaperState::ALL.map(PaperState::as_str).join(", ");
+    PaperState::parse(word).ok_or_else(|| format!("the states are {all}"))
+}

@@ -1,0 +1,67 @@
+//! A canvass with `tally`, on the night of `slips`: three published precincts, and a tie.
+
+use serde_json::{Value, json};
+use tests::program;
+use tokio::process::Command;
+
+use crate::slips::Night;
+
+/// Hilltop's report is voided, and its paper arrives.
+pub(crate) async fn paper_without_a_report_is_adopted(night: &Night) {
+    assert!(!before_certifying(night).await.contains("paper"));
+    night.done("void 4 --reason lost registrars --yes").await;
+    let adopt = |entry| format!("recanvass --from {entry} --adopt --reason mail reviewers --yes");
+    let unreadable = type_paper(night, json!("-")).await;
+    for (entry, why) in [(unreadable, "unreadable"), (json!(0), "manifest")] {
+        let refused = night.run(&adopt(entry)).await;
+        assert!(
+            refused.code == 2 && refused.json.to_string().contains(why),
+            "{refused:?}"
+        );
+    }
+    night.done(&adopt(type_paper(night, json!(31)).await)).await;
+    assert_eq!(night.done("trace 4").await.json["paper"], "agrees");
+
+    let lines = "1 of 3 precincts agrees with paper. 2 are missing.\n\
+        Ada leads by 2. The missing precincts could change who leads.\n";
+    let list = printed(night, "canvass").await;
+    assert!(list.ends_with(lines), "{list}");
+    assert!(
+        list.contains("Lakeside") && !list.contains("Hilltop"),
+        "{list}"
+    );
+    let table = printed(night, "canvass --state agrees --csv").await;
+    assert!(table.contains("\r\nBirch,4,Hilltop,agrees,"), "{table}");
+    night.done("close --reason canvass publishers --yes").await;
+    let shown = before_certifying(night).await;
+    assert!(shown.contains(lines), "{shown}");
+}
+
+/// Types Hilltop's sheet with this number for Ada, and returns the entry that the canvass lists.
+async fn type_paper(night: &Night, hall: Value) -> Value {
+    let sheet = json!({
+        "unit": "4", "registered": 200, "ballots": 66, "rejected": 4,
+        "groups": { "ada": { "early": 1, "hall": hall }, "ben": { "early": 1, "hall": 29 } },
+    });
+    night.write("paper.json", &sheet.to_string());
+    night
+        .done("attest paper.json --channel paper operator-1 --yes")
+        .await;
+    night.done("canvass --state only-paper").await.json["units"][0]["entry"].clone()
+}
+
+async fn before_certifying(night: &Night) -> String {
+    let words = "certify --dry-run --outbox outbox --key election/keys/publisher/publisher-1.key";
+    printed(night, words).await
+}
+
+/// The messages and the result of a command, as people see them.
+async fn printed(night: &Night, words: &str) -> String {
+    let mut command = Command::from(program::for_election_of(&night.cluster).unwrap());
+    command
+        .args(words.split(' '))
+        .current_dir(night.folder.path());
+    let output = command.output().await.unwrap();
+    assert!(output.status.success(), "{output:?}");
+    String::from_utf8([output.stderr, output.stdout].concat()).unwrap()
+}
