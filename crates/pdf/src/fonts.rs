@@ -69,7 +69,7 @@ impl Fonts {
 
     /// The characters of a text that no font has.
     pub(crate) fn missing(&self, text: &str) -> Vec<char> {
-        let mut missing: Vec<char> = if windows_1252(text).is_some() {
+        let mut missing: Vec<char> = if is_standard(text) {
             Vec::new()
         } else {
             let has = |character: &char| self.regular.glyph(*character).is_some();
@@ -95,7 +95,7 @@ impl Fonts {
 
     /// The width of a text relative to the height of its type, if it needs an embedded font.
     pub(crate) fn width(&self, text: &str) -> Option<f32> {
-        if windows_1252(text).is_some() {
+        if is_standard(text) {
             return None;
         }
         // The bold font is the wider one.
@@ -111,6 +111,11 @@ impl Fonts {
         let both = [&self.regular, &self.heavy].into_iter();
         both.filter(|font| !font.characters.is_empty())
     }
+}
+
+/// Whether the standard fonts have all letters of a text. Wrapping asks this for every word, so ASCII is not looked up.
+fn is_standard(text: &str) -> bool {
+    text.is_ascii() || windows_1252(&text.replace(|letter: char| letter.is_ascii(), "")).is_some()
 }
 
 /// One embedded font.

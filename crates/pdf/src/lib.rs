@@ -1,5 +1,6 @@
-//! Makes the printed sheets as PDF. Cards have a code to scan, the same secret to type, and instructions. Guides
-//! contain no secret. This crate uses no files, clocks or random numbers, so the same cards always give the same bytes.
+//! Makes the printed sheets as PDF. Cards have a code to scan, the same secret to type, and instructions. Guides and
+//! reporting sheets contain no secret. This crate uses no files, clocks or random numbers, so the same cards always give
+//! the same bytes.
 //!
 //! Names can have Latin, Greek, Cyrillic and Vietnamese letters (see `fonts`). A card with other letters is refused,
 //! and the error lists them. Nobody therefore gets a card with a misspelt name. Codes are drawn as filled squares.
@@ -8,6 +9,7 @@ mod fonts;
 mod guide;
 mod page;
 mod qr;
+mod sheet;
 
 use pdf_writer::{Name, Pdf, Rect, Ref};
 
@@ -15,6 +17,7 @@ use self::fonts::{EmbeddedFont, Fonts, OBJECTS, Type};
 use self::qr::TooLarge;
 
 pub use guide::{Guide, Section};
+pub use sheet::{PrintedSheets, ReportingSheet, banner, sheets};
 
 /// The size of the sheets.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

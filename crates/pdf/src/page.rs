@@ -195,7 +195,7 @@ impl<'f> Page<'f> {
 }
 
 /// Breaks a paragraph into lines. `width` is their greatest width relative to the height of the type.
-fn wrapped(fonts: &Fonts, paragraph: &str, width: f32) -> Vec<String> {
+pub(crate) fn wrapped(fonts: &Fonts, paragraph: &str, width: f32) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for word in paragraph.split_whitespace() {
         match lines.last_mut() {
@@ -213,7 +213,7 @@ const SPACE: f32 = 0.28;
 
 /// The greatest possible width of a text, bold or not, relative to the height of its type. Only PDF viewers have the
 /// exact widths of Helvetica, so these are the largest in each group of characters.
-fn type_width(fonts: &Fonts, text: &str) -> f32 {
+pub(crate) fn type_width(fonts: &Fonts, text: &str) -> f32 {
     if let Some(width) = fonts.width(text) {
         return width;
     }

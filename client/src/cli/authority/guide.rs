@@ -8,9 +8,9 @@ use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 use client_core::chair;
-use pdf::{Guide as Sheet, Section};
+use pdf::{Guide as Sheet, Section, banner};
 
-use crate::cli::headquarters::key::{Sheets, banner, web_address};
+use crate::cli::headquarters::key::{Sheets, web_address};
 use crate::cli::shared::{Exit, Facts, OrFail, Outcome, Output, Trust, files, trust};
 
 /// Print instructions for the night, for chairs or for volunteers at headquarters.

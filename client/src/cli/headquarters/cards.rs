@@ -15,7 +15,7 @@ use receipt::Election;
 
 use self::numbers::NumberedPerson;
 use super::admit::{self, Enrolment, Sending};
-use super::key::{Sheets, banner};
+use super::key::Sheets;
 use super::{desks, not_done, restore};
 use crate::cli::on_network;
 use crate::cli::shared::{
@@ -364,7 +364,7 @@ fn sheet(election: &Election, card: &Card, pages: Option<&str>) -> Sheet {
         facts.push(("page / página".to_owned(), page));
     }
     Sheet {
-        banner: banner(election),
+        banner: pdf::banner(election),
         title: "Card for headquarters / Tarjeta de la sede".to_owned(),
         notice: None,
         facts,

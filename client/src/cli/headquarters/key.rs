@@ -15,7 +15,6 @@ use keyfile::SecretKey;
 use note::{KeyName, SignerKey, VerifierKey};
 
 pub(crate) use self::cards::{Sheets, key_id, web_address};
-pub(crate) use self::paper::banner;
 use crate::cli::shared::{
     Exit, Facts, Failure, Outcome, Output, Passphrases, files, key_place, secrets,
 };

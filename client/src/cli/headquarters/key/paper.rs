@@ -5,17 +5,9 @@ use caucus::{Kind, Roster, Slot, Unit};
 use ceremony::import::WHOLE;
 use client_core::chair;
 use note::SignerKey;
-use pdf::{Card, Notice, NoticeKind};
+use pdf::{Card, Notice, NoticeKind, banner};
 use receipt::leaf::Role;
-use receipt::{Election, ElectionKind, Fingerprint};
-
-/// The first line of a rehearsal's cards.
-pub(crate) fn banner(election: &Election) -> String {
-    match election.kind() {
-        ElectionKind::Rehearsal => "REHEARSAL / ENSAYO".to_owned(),
-        ElectionKind::Live => String::new(),
-    }
-}
+use receipt::{Election, Fingerprint};
 
 /// How cards name a unit. Precincts of different counties often share a name.
 pub(super) fn place(roster: &Roster, unit: &Unit) -> String {

@@ -1,0 +1,137 @@
+//! Draws into given rectangles of a sheet. A text never leaves its rectangle: it is wrapped, then made smaller.
+
+use pdf_writer::{Content, Str};
+
+use super::layout::{Area, HEIGHT, WIDTH, count};
+use crate::Paper;
+use crate::fonts::{Fonts, Type};
+use crate::page::{type_width, wrapped};
+
+pub(super) const BLACK: f32 = 0.0;
+
+/// The shade of boxes and lines. It is lighter than ink, so that the edge of a box is not read as a 1.
+pub(super) const GREY: f32 = 0.5;
+
+/// The height of a line relative to its type.
+pub(super) const LEADING: f32 = 1.2;
+
+/// Longer words are broken. Every id is shorter.
+const LONGEST_WORD: usize = 36;
+
+pub(super) struct Canvas<'f> {
+    pub(super) fonts: &'f mut Fonts,
+    content: Content,
+}
+
+impl<'f> Canvas<'f> {
+    pub(super) fn new(paper: Paper, fonts: &'f mut Fonts) -> Self {
+        let (width, height) = paper.size();
+        let (left, top) = (
+            (width - f32::from(WIDTH)) / 2.0,
+            height.midpoint(HEIGHT.into()),
+        );
+        let mut content = Content::new();
+        content
+            .transform([1.0, 0.0, 0.0, 1.0, left, top])
+            .set_line_width(0.6);
+        Self { fonts, content }
+    }
+
+    pub(super) fn finish(self) -> Vec<u8> {
+        self.content.finish().into_vec()
+    }
+
+    pub(super) fn fill(&mut self, shade: f32, areas: impl IntoIterator<Item = Area>) {
+        self.content.set_fill_gray(shade);
+        self.trace(areas).fill_nonzero().set_fill_gray(BLACK);
+    }
+
+    /// Draws white boxes to write in.
+    pub(super) fn boxes(&mut self, areas: impl IntoIterator<Item = Area>) {
+        self.content.set_fill_gray(1.0).set_stroke_gray(GREY);
+        self.trace(areas)
+            .fill_nonzero_and_stroke()
+            .set_fill_gray(BLACK);
+    }
+
+    /// Draws the lower edge of an area.
+    pub(super) fn underline(&mut self, shade: f32, area: Area) {
+        let y = -area.y - area.height;
+        self.content
+            .set_stroke_gray(shade)
+            .move_to(area.x, y)
+            .line_to(area.x + area.width, y)
+            .stroke();
+    }
+
+    /// Writes a text at the left of an area, centred in its height. A line feed begins a new line.
+    pub(super) fn text(&mut self, kind: Type, largest: f32, area: Area, text: &str) {
+        let (size, lines) = fit(self.fonts, largest, area, text);
+        let mut top = area.y + (area.height - f32::from(count(&lines)) * size * LEADING) / 2.0;
+        for line in lines {
+            self.show(kind, size, area.x, top + 0.93 * size, &line);
+            top += size * LEADING;
+        }
+    }
+
+    /// Writes digits in blue in the middle of a box.
+    pub(super) fn ink(&mut self, area: Area, digits: &str) {
+        let width = 0.556 * f32::from(count(digits.as_bytes()));
+        let size = (0.85 * area.height).min(area.width / width);
+        let (x, y) = (
+            area.x + (area.width - width * size) / 2.0,
+            area.y + area.height / 2.0 + 0.35 * size,
+        );
+        self.content.set_fill_rgb(0.08, 0.16, 0.55);
+        self.show(Type::Plain, size, x, y, digits);
+        self.content.set_fill_gray(BLACK);
+    }
+
+    fn show(&mut self, kind: Type, size: f32, x: f32, baseline: f32, text: &str) {
+        let set = self.fonts.set(kind, text);
+        self.content
+            .begin_text()
+            .set_font(set.font, size)
+            .next_line(x, -baseline)
+            .show(Str(&set.bytes))
+            .end_text();
+    }
+
+    fn trace(&mut self, areas: impl IntoIterator<Item = Area>) -> &mut Content {
+        for area in areas {
+            self.content
+                .rect(area.x, -area.y - area.height, area.width, area.height);
+        }
+        &mut self.content
+    }
+}
+
+/// The largest type in which a text fits into an area, and its lines.
+pub(super) fn fit(fonts: &Fonts, mut size: f32, area: Area, text: &str) -> (f32, Vec<String>) {
+    loop {
+        let width = area.width / size;
+        let is_narrow = |line: &str| type_width(fonts, line) <= width;
+        let (mut lines, mut fits) = (Vec::new(), true);
+        for paragraph in text.lines() {
+            if is_narrow(paragraph) {
+                lines.push(paragraph.to_owned());
+            } else {
+                let broken = wrapped(fonts, &with_short_words(paragraph), width);
+                fits &= broken.iter().all(|line| is_narrow(line));
+                lines.extend(broken);
+            }
+        }
+        if size < 1.0 || fits && f32::from(count(&lines)) * size * LEADING <= area.height {
+            return (size, lines);
+        }
+        size -= 0.5;
+    }
+}
+
+fn with_short_words(text: &str) -> String {
+    let letters: Vec<char> = text.chars().collect();
+    let words = letters
+        .split(|letter| *letter == ' ')
+        .flat_map(|word| word.chunks(LONGEST_WORD));
+    words.map(String::from_iter).collect::<Vec<_>>().join(" ")
+}

@@ -1,0 +1,109 @@
+//! The corner marks and the code of a page. The code is a hint for sorting photographs, and proves nothing.
+//!
+//! ```abnf
+//! code     = %s"TALLY1 " election SP page pages groups check first rows top pitch width [SP unit]
+//! election = 8(DIGIT / ALPHA)  ; the beginning of the fingerprint
+//! page     = 2DIGIT            ; from 1
+//! pages    = 2DIGIT
+//! groups   = 2DIGIT            ; the candidates of the whole sheet
+//! check    = 3DIGIT            ; the first byte of SHA-256 of their ids, joined by spaces
+//! first    = 2DIGIT            ; this and the next four: see `Grid`
+//! rows     = 2DIGIT
+//! top      = 3DIGIT
+//! pitch    = 2DIGIT
+//! width    = 3DIGIT
+//! ```
+//!
+//! An added candidate moves the rows. `groups` and `check` tell a reader that a sheet was printed before. The text is
+//! short and mostly digits, which keeps the squares at 1.2 mm or more, for blurred photographs.
+
+use qrcode::bits::Bits;
+use qrcode::types::QrResult;
+use qrcode::{Color, EcLevel, QrCode, Version};
+use receipt::Fingerprint;
+
+use super::SheetPage;
+use super::canvas::{BLACK, Canvas};
+use super::layout::{Area, CODE, Grid, HEIGHT, MARK, WIDTH, count};
+use crate::qr::TooLarge;
+
+impl SheetPage<'_> {
+    pub(super) fn draw_code(&self, canvas: &mut Canvas<'_>) -> Result<(), TooLarge> {
+        let corners = [(0, 0), (WIDTH, 0), (0, HEIGHT), (WIDTH, HEIGHT)];
+        let mark = |(x, y)| {
+            Area::new(
+                f32::from(x) - MARK / 2.0,
+                f32::from(y) - MARK / 2.0,
+                MARK,
+                MARK,
+            )
+        };
+        canvas.fill(BLACK, corners.map(mark));
+        // Version 4 has room for the longest id of a unit.
+        let code = self.code(3).or_else(|_| self.code(4));
+        canvas.fill(BLACK, dark_runs(&code.map_err(|_| TooLarge)?));
+        Ok(())
+    }
+
+    fn code(&self, version: i16) -> QrResult<QrCode> {
+        let fingerprint = Fingerprint::of(*self.election.genesis())
+            .to_string()
+            .replace('-', "");
+        let mut bits = Bits::new(Version::Normal(version));
+        bits.push_alphanumeric_data(format!("TALLY1 {fingerprint:.8} ").as_bytes())?;
+        bits.push_numeric_data(self.grid_digits().as_bytes())?;
+        if let Some(unit) = self.sheet.unit {
+            bits.push_byte_data(format!(" {}", unit.id).as_bytes())?;
+        }
+        bits.push_terminator(EcLevel::M)?;
+        QrCode::with_bits(bits, EcLevel::M)
+    }
+
+    fn grid_digits(&self) -> String {
+        let ids: Vec<&str> = self
+            .rules
+            .groups()
+            .iter()
+            .map(|group| group.id.as_str())
+            .collect();
+        let (groups, [check, ..]) = (
+            ids.len(),
+            *merkle::sha256(ids.join(" ").as_bytes()).as_bytes(),
+        );
+        let Grid {
+            page,
+            pages,
+            first,
+            rows,
+            top,
+            pitch,
+            width,
+            ..
+        } = self.grid;
+        format!(
+            "{page:02}{pages:02}{groups:02}{check:03}{first:02}{rows:02}{top:03}{pitch:02}{width:03}"
+        )
+    }
+}
+
+/// The dark squares. Neighbours in a row are joined, which halves their part of the file.
+fn dark_runs(code: &QrCode) -> Vec<Area> {
+    let mut runs = Vec::new();
+    for (row, colors) in (0_u16..).zip(code.to_colors().chunks(code.width())) {
+        let square = CODE.width / f32::from(count(colors));
+        let mut x = CODE.x;
+        for run in colors.chunk_by(PartialEq::eq) {
+            let width = f32::from(count(run)) * square;
+            if run.contains(&Color::Dark) {
+                runs.push(Area::new(
+                    x,
+                    CODE.y + f32::from(row) * square,
+                    width,
+                    square,
+                ));
+            }
+            x += width;
+        }
+    }
+    runs
+}

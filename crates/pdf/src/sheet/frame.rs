@@ -1,0 +1,183 @@
+//! The parts of a sheet above and below its figures: the heading, the notes, the receipt's code and the signatures.
+
+use caucus::{AwardRules, Kind, Unit};
+
+use super::canvas::{Canvas, GREY, fit};
+use super::layout::{Area, BODY_BOTTOM, CHANCE, CODE, SIGNATURES, TALLEST_NOTES, WIDTH, count};
+use super::words::{self, printable};
+use super::{SheetPage, banner, roster_size};
+use crate::fonts::{Fonts, Type};
+
+/// The type size of instructions.
+const SMALL: f32 = 8.0;
+
+/// The distance from a mark's centre to anything beside it.
+const BESIDE_MARK: f32 = 22.0;
+
+/// The symbols in each group of a receipt's code.
+const RECEIPT: [u16; 5] = [4, 4, 4, 4, 2];
+
+/// The height that the notes take.
+pub(super) fn notes_height(fonts: &Fonts, notes: &[String]) -> u16 {
+    let (_, lines) = fit(fonts, SMALL, Area::strip(0, u16::MAX), &notes.join("\n"));
+    count(&lines)
+        .saturating_add(1)
+        .saturating_mul(10)
+        .min(TALLEST_NOTES)
+}
+
+impl SheetPage<'_> {
+    pub(super) fn draw_heading(&self, canvas: &mut Canvas<'_>) {
+        let (banner, grid) = (banner(self.election), self.grid);
+        let kind = format!(
+            "Reporting sheet / Hoja de resultados   ·   Page / Página {}/{}",
+            grid.page, grid.pages
+        );
+        let beside_mark = |y, height| heading_line(y, height).split_left(BESIDE_MARK).1;
+        if banner.is_empty() {
+            canvas.text(Type::Bold, 11.0, beside_mark(-9.0, 18.0), &kind);
+        } else {
+            canvas.text(Type::Bold, 15.0, beside_mark(-9.0, 18.5), &banner);
+            canvas.text(Type::Plain, 9.0, beside_mark(9.0, 12.0), &kind);
+        }
+        let title = printable(
+            canvas.fonts,
+            self.rules.title(),
+            self.election.id().as_str(),
+        );
+        canvas.text(Type::Plain, 12.0, heading_line(23.0, 19.0), &title);
+        if let Some(unit) = self.sheet.unit {
+            self.draw_unit(canvas, unit);
+        } else {
+            draw_field(
+                canvas,
+                heading_line(46.0, 19.0),
+                100.0,
+                "Precinct / Precinto",
+            );
+            draw_field(canvas, heading_line(68.0, 19.0), 100.0, "County / Condado");
+        }
+        if self.rules.award().is_some() {
+            let (line, label) = (
+                heading_line(89.0, 18.0),
+                "Delegates to elect / Delegados por elegir",
+            );
+            match roster_size(self.sheet.unit) {
+                Some(delegates) => {
+                    canvas.text(Type::Bold, 11.0, line, &format!("{label}: {delegates}"))
+                }
+                None => draw_field(canvas, line, 210.0, label),
+            }
+        }
+        canvas.text(
+            Type::Plain,
+            SMALL,
+            heading_line(110.0, 21.0),
+            words::HOW_TO_FILL,
+        );
+    }
+
+    fn draw_unit(&self, canvas: &mut Canvas<'_>, unit: &Unit) {
+        let name = printable(canvas.fonts, &unit.name, unit.id.as_str());
+        canvas.text(Type::Bold, 22.0, heading_line(42.0, 29.0), &name);
+        let area = match &unit.kind {
+            Kind::Precinct { .. } => self
+                .sheet
+                .county
+                .map(|county| ("County / Condado", &county.name)),
+            Kind::Satellite { pool } => self
+                .rules
+                .pool(pool)
+                .map(|pool| ("Satellite / Satélite", &pool.name)),
+        };
+        let area = area.map(|(label, name)| {
+            format!(
+                "{label}: {}   ·   ",
+                printable(canvas.fonts, name, unit.kind.area())
+            )
+        });
+        let place = format!("{}ID: {}", area.unwrap_or_default(), unit.id);
+        canvas.text(Type::Plain, 11.0, heading_line(71.0, 18.0), &place);
+    }
+
+    pub(super) fn draw_foot(&self, canvas: &mut Canvas<'_>) {
+        let last_line = Area::strip(BODY_BOTTOM + 6, 24);
+        if self.grid.is_last() {
+            let (notes, rest) = self
+                .grid
+                .rest()
+                .split_top(notes_height(canvas.fonts, &self.notes).into());
+            canvas.text(Type::Plain, SMALL, notes, &self.notes.join("\n"));
+            if let Some(award) = self.rules.award() {
+                draw_chance(
+                    canvas,
+                    rest.split_top(CHANCE.into()).0.inset(0.0, 2.0),
+                    award,
+                );
+            }
+            draw_receipt(canvas, last_line);
+        } else {
+            canvas.text(Type::Bold, 9.0, last_line, words::CONTINUES);
+        }
+        draw_signatures(canvas);
+    }
+}
+
+/// A line between the left edge and the white space around the code.
+fn heading_line(y: f32, height: f32) -> Area {
+    Area::new(0.0, y, CODE.x - 16.0, height)
+}
+
+/// A label, and a line to write on.
+fn draw_field(canvas: &mut Canvas<'_>, area: Area, label_width: f32, label: &str) {
+    let (left, line) = area.split_left(label_width);
+    let size = if label.contains('\n') { SMALL } else { 10.0 };
+    canvas.text(Type::Plain, size, left, label);
+    canvas.underline(GREY, line.inset(4.0, 0.0));
+}
+
+fn draw_chance(canvas: &mut Canvas<'_>, area: Area, award: &AwardRules) {
+    let (between, rest) = area.split_left(260.0);
+    draw_field(
+        canvas,
+        between,
+        105.0,
+        "Game of chance between\nSorteo entre",
+    );
+    let (chosen, games) = rest.split_left(160.0);
+    draw_field(canvas, chosen, 40.0, "It fell on\nLe tocó a");
+    for (place, chance) in games.columns(2).zip(award.chances()) {
+        let (tick, name) = place.split_left(16.0);
+        canvas.boxes([tick.inset(3.0, 7.0)]);
+        canvas.text(Type::Plain, SMALL, name, words::chance(*chance));
+    }
+}
+
+fn draw_receipt(canvas: &mut Canvas<'_>, area: Area) {
+    let (label, mut rest) = area.split_left(156.0);
+    canvas.text(
+        Type::Plain,
+        SMALL,
+        label,
+        "After you report: the receipt's code\nTras reportar: el código del recibo",
+    );
+    for symbols in RECEIPT {
+        let group;
+        (group, rest) = rest.split_left(8.0).1.split_left(18.0 * f32::from(symbols));
+        canvas.boxes(group.columns(symbols));
+    }
+}
+
+fn draw_signatures(canvas: &mut Canvas<'_>) {
+    let (officers, rest) = Area::new(0.0, SIGNATURES + 1.0, WIDTH.into(), 107.0).split_top(44.0);
+    let areas = officers.columns(2).chain([rest.inset(BESIDE_MARK, 4.0)]);
+    for (area, label) in areas.zip(words::SIGNERS) {
+        canvas.boxes([area]);
+        canvas.text(
+            Type::Plain,
+            7.5,
+            area.inset(4.0, 2.0).split_top(10.0).0,
+            label,
+        );
+    }
+}

@@ -1,0 +1,213 @@
+//! Where the parts of a sheet are, in points from the centre of the upper left corner mark, with `y` downwards. The
+//! drawing is the same on every size of paper.
+//!
+//! The pages that read photographs rely on the marks, [`CODE`], [`room_cell`] and [`Grid::cell`]. Row heights and page
+//! breaks may change, because each page's code states them.
+
+use caucus::Rules;
+
+/// The distances between the centres of the corner marks. They leave 10 mm at the edges of both A4 and Letter.
+pub(super) const WIDTH: u16 = 520;
+pub(super) const HEIGHT: u16 = 716;
+
+/// The side of a corner mark. 12 points around it stay white.
+pub(super) const MARK: f32 = 18.0;
+
+/// The dark part of the code. 16 points around it stay white.
+pub(super) const CODE: Area = Area::new(376.0, 0.0, 116.0, 116.0);
+
+/// Figures and notes lie between these lines.
+const BODY_TOP: u16 = 136;
+pub(super) const BODY_BOTTOM: u16 = 584;
+
+/// All names and signatures lie below this line, so that one rectangle covers them in a public copy.
+pub(super) const SIGNATURES: f32 = 620.0;
+
+pub(super) const ROOM_LABEL: u16 = 160;
+const ROOM_PITCH: u16 = 28;
+
+/// The height of the line for a game of chance.
+pub(super) const CHANCE: u16 = 28;
+
+/// The greatest height of the notes. It leaves room for a row, the spare row and the totals.
+pub(super) const TALLEST_NOTES: u16 = 250;
+
+/// Rows are 6 to 11 mm high. People cannot write in lower ones.
+const LOWEST_ROW: u16 = 18;
+const HIGHEST_ROW: u16 = 32;
+
+const WIDEST_COLUMN: u16 = 100;
+const NARROWEST_NAME: u16 = 130;
+
+/// The spare row and the totals.
+const CLOSING_ROWS: u16 = 2;
+
+/// A rectangle.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Area {
+    pub(super) x: f32,
+    pub(super) y: f32,
+    pub(super) width: f32,
+    pub(super) height: f32,
+}
+
+impl Area {
+    pub(super) const fn new(x: f32, y: f32, width: f32, height: f32) -> Self {
+        Self {
+            x,
+            y,
+            width,
+            height,
+        }
+    }
+
+    /// A strip as wide as the sheet.
+    pub(super) fn strip(y: u16, height: u16) -> Self {
+        Self::new(0.0, y.into(), WIDTH.into(), height.into())
+    }
+
+    pub(super) fn inset(self, x: f32, y: f32) -> Self {
+        Self::new(
+            self.x + x,
+            self.y + y,
+            self.width - 2.0 * x,
+            self.height - 2.0 * y,
+        )
+    }
+
+    /// The left part with this width, and the rest.
+    pub(super) fn split_left(self, width: f32) -> (Self, Self) {
+        let rest = Self::new(self.x + width, self.y, self.width - width, self.height);
+        (Self { width, ..self }, rest)
+    }
+
+    /// The upper part with this height, and the rest.
+    pub(super) fn split_top(self, height: f32) -> (Self, Self) {
+        let rest = Self::new(self.x, self.y + height, self.width, self.height - height);
+        (Self { height, ..self }, rest)
+    }
+
+    /// Equal parts from left to right.
+    pub(super) fn columns(self, parts: u16) -> impl DoubleEndedIterator<Item = Self> {
+        let width = self.width / f32::from(parts);
+        (0..parts).map(move |part| {
+            Self::new(self.x + f32::from(part) * width, self.y, width, self.height)
+        })
+    }
+}
+
+/// The table of candidates on one page.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Grid {
+    /// The page's number, from 1.
+    pub(super) page: u16,
+    pub(super) pages: u16,
+    /// The number of candidates on earlier pages.
+    pub(super) first: u16,
+    /// The number of candidates on this page.
+    pub(super) rows: u16,
+    /// The upper edge of the first row.
+    pub(super) top: u16,
+    /// The height of a row.
+    pub(super) pitch: u16,
+    /// The width of a column.
+    pub(super) width: u16,
+    columns: u16,
+}
+
+impl Grid {
+    pub(super) const fn is_last(self) -> bool {
+        self.page == self.pages
+    }
+
+    /// The row with the columns' names.
+    pub(super) fn header(self) -> Area {
+        let height = header_height(self.width);
+        Area::strip(self.top - height, height)
+    }
+
+    pub(super) fn row(self, row: u16) -> Area {
+        Area::strip(self.top + row * self.pitch, self.pitch)
+    }
+
+    /// The part of a row that has its name.
+    pub(super) fn name(self, row: Area) -> Area {
+        row.split_left(self.cell(row, 0).x).0
+    }
+
+    pub(super) fn cell(self, row: Area, column: u16) -> Area {
+        let x = WIDTH - (self.columns - column) * self.width;
+        Area::new(x.into(), row.y, self.width.into(), row.height)
+    }
+
+    /// The space under the totals of the last page.
+    pub(super) fn rest(self) -> Area {
+        let top = self.top + (self.rows + CLOSING_ROWS) * self.pitch;
+        Area::strip(top, BODY_BOTTOM.saturating_sub(top))
+    }
+}
+
+/// A figure of the whole room with its label. They are on the first page, two on a line.
+pub(super) fn room_cell(place: u16) -> Area {
+    let (x, y) = (WIDTH / 2 * (place % 2), BODY_TOP + ROOM_PITCH * (place / 2));
+    Area::new(x.into(), y.into(), (WIDTH / 2).into(), ROOM_PITCH.into())
+}
+
+/// Breaks the table into as few pages as possible, and then makes its rows as high as possible.
+pub(super) fn grids(rules: &Rules, notes_height: u16) -> Vec<Grid> {
+    let foot = notes_height + rules.award().map_or(0, |_| CHANCE);
+    let choices = (LOWEST_ROW..=HIGHEST_ROW)
+        .rev()
+        .map(|pitch| paginate(rules, foot, pitch));
+    choices.min_by_key(Vec::len).unwrap_or_default()
+}
+
+fn paginate(rules: &Rules, foot: u16, pitch: u16) -> Vec<Grid> {
+    let (groups, columns) = (count(rules.groups()), count(rules.form().columns()));
+    let width = WIDEST_COLUMN.min((WIDTH - NARROWEST_NAME) / columns.max(1));
+    let mut room = count(rules.form().room()).div_ceil(2) * ROOM_PITCH;
+    let (mut grids, mut first) = (Vec::new(), 0);
+    while first < groups {
+        let top = BODY_TOP + std::mem::take(&mut room) + 4 + header_height(width);
+        let (left, height) = (groups - first, BODY_BOTTOM - top);
+        let rows = if (left + CLOSING_ROWS) * pitch + foot <= height {
+            left
+        } else {
+            // The totals are never alone on a page.
+            (height / pitch).min(left - 1)
+        };
+        let page = count(&grids) + 1;
+        grids.push(Grid {
+            page,
+            pages: page,
+            first,
+            rows,
+            top,
+            pitch,
+            width,
+            columns,
+        });
+        first += rows;
+    }
+    let pages = count(&grids);
+    grids
+        .into_iter()
+        .map(|grid| Grid { pages, ..grid })
+        .collect()
+}
+
+// A later page always takes the last candidate, so `paginate` ends.
+const _: () = assert!(
+    BODY_TOP + 4 + header_height(0) + (1 + CLOSING_ROWS) * HIGHEST_ROW + TALLEST_NOTES + CHANCE
+        <= BODY_BOTTOM
+);
+
+/// The names of narrow columns need more lines.
+const fn header_height(column_width: u16) -> u16 {
+    if column_width < WIDEST_COLUMN { 42 } else { 28 }
+}
+
+/// The length of a list that the rules limit.
+pub(super) fn count<T>(items: &[T]) -> u16 {
+    u16::try_from(items.len()).unwrap_or(u16::MAX)
+}

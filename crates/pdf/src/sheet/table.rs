@@ -1,0 +1,167 @@
+//! The figures of a sheet, in the order of phones and desks: the room, then a column for each number of a candidate.
+
+use caucus::{ColumnId, GroupId};
+
+use super::canvas::{BLACK, Canvas};
+use super::layout::{self, Area, ROOM_LABEL, count};
+use super::{SheetPage, roster_size, words};
+use crate::fonts::Type;
+
+/// The shade of every second row, which leads the eye from a name to its boxes.
+const STRIPE: f32 = 0.93;
+
+/// A digit needs 4 mm. A cell without so much room for each digit is one box.
+const NARROWEST_BOX: f32 = 12.0;
+const WIDEST_BOX: f32 = 22.0;
+
+/// The space at the left and right in a cell.
+const PADDING: f32 = 4.0;
+
+impl SheetPage<'_> {
+    pub(super) fn draw_figures(&self, canvas: &mut Canvas<'_>) {
+        let grid = self.grid;
+        if grid.page == 1 {
+            self.draw_room(canvas);
+        }
+        self.draw_header(canvas);
+        let groups = self.rules.groups().iter().skip(grid.first.into());
+        for (place, group) in (0..grid.rows).zip(groups) {
+            let row = grid.row(place);
+            if place % 2 == 1 {
+                canvas.fill(STRIPE, [row]);
+            }
+            let name = words::printable(canvas.fonts, &group.name, group.id.as_str());
+            canvas.text(Type::Plain, 12.0, grid.name(row).inset(PADDING, 0.0), &name);
+            self.draw_cells(canvas, row, |column| self.figure(column, Some(&group.id)));
+        }
+        if grid.is_last() {
+            self.draw_closing_rows(canvas);
+        }
+    }
+
+    fn draw_room(&self, canvas: &mut Canvas<'_>) {
+        for (place, column) in (0..).zip(self.rules.form().room()) {
+            // The gap and the shade show which label belongs to which boxes.
+            let gap = f32::from(place % 2 * 14);
+            let (_, pair) = layout::room_cell(place).split_left(gap);
+            canvas.fill(STRIPE, [pair.inset(0.0, 1.0)]);
+            let (label, cell) = pair.split_left(f32::from(ROOM_LABEL) - gap);
+            let names = words::column_names(canvas.fonts, column);
+            draw_label(canvas, label, &names);
+            draw_number(
+                canvas,
+                cell,
+                self.digits(column.id),
+                self.figure(column.id, None),
+            );
+        }
+    }
+
+    fn draw_header(&self, canvas: &mut Canvas<'_>) {
+        let header = self.grid.header();
+        draw_label(canvas, self.grid.name(header), &["Candidate", "Candidato"]);
+        for (place, column) in (0..).zip(self.rules.form().columns()) {
+            let names = words::column_names(canvas.fonts, column);
+            draw_label(canvas, self.grid.cell(header, place), &names);
+        }
+        canvas.underline(BLACK, header);
+    }
+
+    /// A row for a candidate who is added after printing, and the totals.
+    fn draw_closing_rows(&self, canvas: &mut Canvas<'_>) {
+        let grid = self.grid;
+        let (spare, totals) = (grid.row(grid.rows), grid.row(grid.rows + 1));
+        let name = grid.name(spare).inset(PADDING, 0.0);
+        let (hint, _) = name.split_left(name.width / 2.0);
+        canvas.text(
+            Type::Plain,
+            6.5,
+            hint,
+            "If added by HQ:\nSi lo añade la sede:",
+        );
+        self.draw_cells(canvas, spare, |_| None);
+        canvas.underline(BLACK, spare);
+        let total = if grid.pages == 1 {
+            "Total"
+        } else {
+            "Total of all pages / de todas las páginas"
+        };
+        canvas.text(
+            Type::Bold,
+            12.0,
+            grid.name(totals).inset(PADDING, 0.0),
+            total,
+        );
+        self.draw_cells(canvas, totals, |column| {
+            let mut groups = self.rules.groups().iter();
+            groups.try_fold(0, |sum, group| {
+                self.figure(column, Some(&group.id))?.checked_add(sum)
+            })
+        });
+        canvas.underline(BLACK, totals);
+    }
+
+    fn draw_cells(
+        &self,
+        canvas: &mut Canvas<'_>,
+        row: Area,
+        figure: impl Fn(ColumnId) -> Option<u64>,
+    ) {
+        for (place, column) in (0..).zip(self.rules.form().columns()) {
+            draw_number(
+                canvas,
+                self.grid.cell(row, place),
+                self.digits(column.id),
+                figure(column.id),
+            );
+        }
+    }
+
+    fn figure(&self, column: ColumnId, group: Option<&GroupId>) -> Option<u64> {
+        self.sheet
+            .figures
+            .map(|figures| figures.number(column, group))
+    }
+
+    /// The number of boxes for a column's figures.
+    fn digits(&self, column: ColumnId) -> u16 {
+        let of_size = roster_size(self.sheet.unit).map(|size| count(size.to_string().as_bytes()));
+        let is_result = self.rules.form().result().columns().any(|id| id == column);
+        match self.rules.award() {
+            Some(_) if is_result => of_size.unwrap_or(3).max(2),
+            Some(_) => 4,
+            None => of_size.unwrap_or(5).max(4),
+        }
+    }
+}
+
+/// A name in bold, with its Spanish below it if that differs.
+fn draw_label(canvas: &mut Canvas<'_>, area: Area, [english, spanish]: &[impl AsRef<str>; 2]) {
+    let (area, english, spanish) = (area.inset(PADDING, 2.0), english.as_ref(), spanish.as_ref());
+    if english == spanish {
+        canvas.text(Type::Bold, 10.0, area, english);
+    } else {
+        let (upper, lower) = area.split_top(0.53 * area.height);
+        canvas.text(Type::Bold, 10.0, upper, english);
+        canvas.text(Type::Plain, 8.5, lower, spanish);
+    }
+}
+
+fn draw_number(canvas: &mut Canvas<'_>, cell: Area, digits: u16, figure: Option<u64>) {
+    let figure = figure.map(|figure| figure.to_string()).unwrap_or_default();
+    let digits = digits.max(count(figure.as_bytes()));
+    let inner = cell.inset(PADDING, if cell.height < 24.0 { 1.5 } else { 3.0 });
+    let width = (inner.width / f32::from(digits)).floor().min(WIDEST_BOX);
+    if width < NARROWEST_BOX {
+        canvas.boxes([inner]);
+        if !figure.is_empty() {
+            canvas.ink(inner, &figure);
+        }
+        return;
+    }
+    let (boxes, _) = inner.split_left(width * f32::from(digits));
+    canvas.boxes(boxes.columns(digits));
+    for (area, digit) in boxes.columns(digits).rev().zip(figure.chars().rev()) {
+        canvas.ink(area, &digit.to_string());
+    }
+}

@@ -1,0 +1,235 @@
+//! The sentences of a sheet and the names of its columns, in English and Spanish.
+
+use caucus::{
+    Chance, Check, Column, Delegates, Form, MAX_DELEGATES, People, Relation, Rounding, Rules, Sum,
+    Unit, ViabilityRule, Weight,
+};
+
+use super::roster_size;
+use crate::fonts::Fonts;
+
+pub(super) const HOW_TO_FILL: &str = "\
+    Write in ink, 0 for none. Sign, then take a photograph with all four black corners.\n\
+    Escriba con tinta, 0 si no hay. Firme y tome una foto con las cuatro esquinas negras.";
+
+pub(super) const CONTINUES: &str = "\
+    The list continues on the next page. Sign and photograph every page.\n\
+    La lista sigue en la próxima página. Firme y fotografíe cada página.";
+
+pub(super) const SIGNERS: [&str; 3] = [
+    "Chair: name and signature / Presidente: nombre y firma",
+    "Secretary: name and signature / Secretario: nombre y firma",
+    "Campaigns and observers: names and signatures / Campañas y observadores: nombres y firmas",
+];
+
+/// The columns of the built-in kinds of night. A party's own column has only the name in its rule file.
+const COLUMNS: [[&str; 2]; 19] = [
+    ["People present", "Personas presentes"],
+    ["First alignment", "Primera alineación"],
+    ["Final alignment", "Alineación final"],
+    ["Delegates", "Delegados"],
+    ["Ballots cast", "Boletas emitidas"],
+    ["Blank or rejected ballots", "Boletas en blanco o nulas"],
+    ["Votes", "Votos"],
+    ["Early votes", "Votos anticipados"],
+    ["Votes in the room", "Votos en la sala"],
+    ["Registered voters", "Votantes inscritos"],
+    ["Ballots in the box", "Boletas en la urna"],
+    ["Rejected ballots", "Boletas nulas"],
+    ["People who voted early", "Votantes anticipados"],
+    ["People in the room", "Personas en la sala"],
+    [
+        "First alignment, early votes",
+        "Primera alineación, votos anticipados",
+    ],
+    [
+        "First alignment, in the room",
+        "Primera alineación, en la sala",
+    ],
+    [
+        "Final alignment, early votes",
+        "Alineación final, votos anticipados",
+    ],
+    [
+        "Final alignment, in the room",
+        "Alineación final, en la sala",
+    ],
+    ["County delegates", "Delegados del condado"],
+];
+
+/// A name as the fonts can show it. If they lack letters, the id says who is meant.
+pub(super) fn printable(fonts: &Fonts, name: &str, id: &str) -> String {
+    let missing = fonts.missing(name);
+    if missing.is_empty() {
+        return name.to_owned();
+    }
+    format!("{} ({id})", name.replace(missing.as_slice(), "?"))
+}
+
+/// A column's name in English and Spanish.
+pub(super) fn column_names(fonts: &Fonts, column: &Column) -> [String; 2] {
+    let known = COLUMNS
+        .into_iter()
+        .find(|[english, _]| english.eq_ignore_ascii_case(&column.name));
+    let names = known.unwrap_or([column.name.as_str(); 2]);
+    names.map(|name| printable(fonts, name, column.id.as_str()))
+}
+
+pub(super) const fn chance(chance: Chance) -> &'static str {
+    match chance {
+        Chance::Coin => "coin\nmoneda",
+        Chance::Straws => "straws\npajitas",
+        Chance::Cards => "cards\ncartas",
+    }
+}
+
+/// The sentences under the table: the sums that must agree, and what a group needs for a delegate.
+pub(super) fn notes(fonts: &Fonts, rules: &Rules, unit: Option<&Unit>) -> Vec<String> {
+    let form = rules.form();
+    let musts = form
+        .checks()
+        .iter()
+        .filter(|check| check.weight == Weight::Must);
+    let mut notes: Vec<String> = musts.flat_map(|check| must(fonts, form, check)).collect();
+    if rules.award().is_none() {
+        return notes;
+    }
+    if let Some(delegates) = roster_size(unit).and_then(Delegates::new) {
+        notes.extend(threshold(rules, delegates));
+    } else {
+        notes.extend(unit.map(|_| satellite_delegates(rules)));
+        notes.extend(all_thresholds(rules));
+    }
+    notes
+}
+
+fn must(fonts: &Fonts, form: &Form, check: &Check) -> [String; 2] {
+    let is_of_groups = |id| form.columns().iter().any(|column| column.id == id);
+    let is_for_each = check
+        .left
+        .columns()
+        .chain(check.right.columns())
+        .all(is_of_groups);
+    let side = |sum: &Sum| {
+        let terms = sum
+            .columns()
+            .filter_map(|id| form.column(id))
+            .map(|column| {
+                let [english, spanish] = column_names(fonts, column);
+                if is_of_groups(column.id) && !is_for_each {
+                    (
+                        format!("the total of “{english}”"),
+                        format!("el total de «{spanish}»"),
+                    )
+                } else {
+                    (format!("“{english}”"), format!("«{spanish}»"))
+                }
+            });
+        let (english, spanish): (Vec<_>, Vec<_>) = terms.unzip();
+        (english.join(" + "), spanish.join(" + "))
+    };
+    let (left, right) = (side(&check.left), side(&check.right));
+    let start = if is_for_each {
+        ("Check in each row", "Compruebe en cada fila")
+    } else {
+        ("Check", "Compruebe")
+    };
+    let verb = match check.relation {
+        Relation::Equal => ("must equal", "debe coincidir con"),
+        Relation::AtMost => ("must not exceed", "no debe superar"),
+    };
+    [
+        format!("{}: {} {} {}.", start.0, left.0, verb.0, right.0),
+        format!("{}: {} {} {}.", start.1, left.1, verb.1, right.1),
+    ]
+}
+
+fn threshold(rules: &Rules, delegates: Delegates) -> [String; 2] {
+    let (english, spanish) = rounding(rules);
+    match share(rules.viability(delegates)) {
+        Some(share) => [
+            format!("To be viable, a group needs {share} of all participants, {english}."),
+            format!(
+                "Para ser viable, un grupo necesita {share} de todos los participantes, {spanish}."
+            ),
+        ],
+        None => [
+            "The whole room elects the delegate, and no groups are formed.".to_owned(),
+            "Toda la sala elige al delegado, y no se forman grupos.".to_owned(),
+        ],
+    }
+}
+
+/// The thresholds for a sheet whose delegates are not known when it is printed.
+fn all_thresholds(rules: &Rules) -> [String; 2] {
+    let (english, spanish) = rounding(rules);
+    let steps = steps(|delegates| Some(rules.viability(Delegates::new(delegates)?)));
+    let list = |whole_room: &str| {
+        let each = steps.iter().map(|(range, rule)| {
+            format!("{range}: {}", share(*rule).as_deref().unwrap_or(whole_room))
+        });
+        each.collect::<Vec<_>>().join(";  ")
+    };
+    [
+        format!(
+            "A viable group's share of all participants, {english}, by delegates to elect.  {}",
+            list("no groups")
+        ),
+        format!(
+            "Mínimo de un grupo viable, {spanish}, según los delegados.  {}",
+            list("sin grupos")
+        ),
+    ]
+}
+
+fn satellite_delegates(rules: &Rules) -> String {
+    let steps = steps(|people| Some(rules.satellite_delegates(People::new(people)?)));
+    let each: Vec<String> = steps
+        .iter()
+        .map(|(range, delegates)| format!("{range}: {delegates}"))
+        .collect();
+    format!(
+        "Delegates by people present / Delegados según los presentes.  {}",
+        each.join(";  ")
+    )
+}
+
+/// The ranges in which a rule has one value, such as `1`, `2–20` and `21+`. No sheet has boxes for more people or
+/// delegates than are tried.
+fn steps<T: PartialEq + Copy>(rule: impl Fn(u64) -> Option<T>) -> Vec<(String, T)> {
+    let mut starts: Vec<(u64, T)> = (1..=MAX_DELEGATES)
+        .filter_map(|from| Some((from, rule(from)?)))
+        .collect();
+    starts.dedup_by_key(|(_, value)| *value);
+    let ends = starts
+        .iter()
+        .skip(1)
+        .map(|(next, _)| Some(next - 1))
+        .chain([None]);
+    let ranges = starts
+        .iter()
+        .zip(ends)
+        .map(|(&(from, value), to)| match to {
+            Some(to) if to == from => (from.to_string(), value),
+            Some(to) => (format!("{from}–{to}"), value),
+            None => (format!("{from}+"), value),
+        });
+    ranges.collect()
+}
+
+fn share(rule: ViabilityRule) -> Option<String> {
+    match rule {
+        ViabilityRule::WholeRoom => None,
+        ViabilityRule::Share(share) if share.denominator() == 100 => {
+            Some(format!("{}%", share.numerator()))
+        }
+        ViabilityRule::Share(share) => Some(share.to_string()),
+    }
+}
+
+fn rounding(rules: &Rules) -> (&'static str, &'static str) {
+    match rules.rounding() {
+        Rounding::Up => ("rounded up", "redondeado hacia arriba"),
+        Rounding::Down => ("rounded down", "redondeado hacia abajo"),
+    }
+}
