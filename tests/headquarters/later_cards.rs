@@ -18,6 +18,7 @@ async fn later_cards_are_complete_and_work() {
     cards_follow_a_plain_addition_once(&night).await;
     refused_addition_enrols_no_key(&night).await;
     telephone_code_works_once(&night).await;
+    printed_sheets_follow_the_roster(&night).await;
     night.done("backup save --out log.tar").await;
     night.done("backup verify log.tar").await;
     let unknown = night
@@ -113,6 +114,29 @@ async fn telephone_code_works_once(night: &Night) {
         .json
         .to_string();
     assert!(more.contains("has telephone codes already"), "{more}");
+}
+
+async fn printed_sheets_follow_the_roster(night: &Night) {
+    for unit in 7..=9 {
+        night.done(&format!("{ADD} {unit} registrars")).await;
+    }
+    night.done("election sheets --unit 7 --out small.pdf").await;
+    for change in ["merge 8 7 --voters 100000", "close 9"] {
+        night
+            .done(&format!("roster {change} --reason snow registrars --yes"))
+            .await;
+    }
+    night.done("election sheets --out all.pdf").await;
+    let all = sheets(night, "all.pdf").concat();
+    let printed = [1, 7, 8, 9].map(|unit| all.contains(&format!("ID: {unit}\n")));
+    assert_eq!(printed, [true, true, false, false]);
+    // More voters need a further box for each figure.
+    night.done("election sheets --unit 7 --out large.pdf").await;
+    let boxes = |pdf| {
+        let pdf = std::fs::read(night.folder.path().join(pdf)).unwrap();
+        String::from_utf8_lossy(&pdf).matches(" re\n").count()
+    };
+    assert!(boxes("large.pdf") > boxes("small.pdf"));
 }
 
 fn write_sheet(night: &Night, unit: &str, votes: u32) {

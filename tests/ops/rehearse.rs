@@ -141,7 +141,7 @@ async fn quick_start_leads_to_receipts_and_continues_after_a_stop() {
     let address = format!("http://127.0.0.2:{}", laptop.port + 3);
     laptop.run(
         0,
-        &format!("for pdf in rehearsal/print/*; do pdftotext $pdf - | grep -F {address}; done"),
+        &format!("for pdf in rehearsal/print/cards* rehearsal/print/guide*; do pdftotext $pdf - | grep -F {address}; done"),
     );
 }
 
@@ -170,6 +170,11 @@ async fn reset_empties_the_log_and_keeps_cards_and_amendments() {
     assert!(second.get("/v1/units/mill/sheet").await.contains("Bo Best"));
     assert!(run(report).contains("Received"));
     run("tally receipt verify outbox/*.receipt; tally log verify");
+    let sheets = run("pdftotext print/sheets.pdf -");
+    assert!(
+        sheets.contains("ID: mill\n") && sheets.contains("Bo Best"),
+        "{sheets}"
+    );
 
     let live = run("tally election setup . --election poll --time-zone UTC --opens '2099-01-31 7pm' \\
         --pages report.example --machines 127.0.9.1,127.0.9.2,127.0.9.3 --holder Ana --holder Ben > /dev/null 2>&1

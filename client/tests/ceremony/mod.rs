@@ -9,4 +9,6 @@ mod pasted;
 #[cfg(test)]
 mod setup;
 #[cfg(test)]
+mod sheets;
+#[cfg(test)]
 mod steps;

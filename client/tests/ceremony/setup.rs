@@ -54,6 +54,8 @@ fn setup_encrypts_keys_and_changes_nothing_after_signing() {
         "grep -rlE 'PRIVATE.KEY[+]|BEGIN PRIVATE KEY' live --exclude '*.pdf'",
     );
     assert_eq!(plain, "live/canary.key\n");
+    let sheets = shell(&stage, "pdftotext live/print/sheets.pdf -");
+    assert!(sheets.contains("Reporting sheet") && !sheets.contains("REHEARSAL"));
     let shown = next(&stage, "election show --bundle live/bundle");
     assert_eq!(shown["kind"], "live");
     assert_eq!(shown["versions"][0]["opens"], "2099-02-01T01:00:00Z");

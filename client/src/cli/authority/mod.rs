@@ -9,6 +9,7 @@ pub(crate) mod import;
 mod manifest;
 pub(crate) mod plan;
 mod promote;
+mod sheets;
 mod signing;
 
 use std::net::SocketAddr;
@@ -50,6 +51,7 @@ pub(crate) enum ElectionCommand {
     Amend(Box<SignedAct<amend::AmendElection>>),
     Promote(promote::PromoteRehearsal),
     Guide(guide::Guide),
+    Sheets(sheets::PrintSheets),
     Bundle(FetchBundle),
     Fingerprint(ShowFingerprint),
     Show(ShowElection),
@@ -199,6 +201,7 @@ impl ElectionCommand {
             ElectionCommand::Amend(amend) => amend.run(output),
             ElectionCommand::Promote(promote) => promote.run(output),
             ElectionCommand::Guide(guide) => guide.run(output),
+            ElectionCommand::Sheets(sheets) => sheets.run(output),
             ElectionCommand::Bundle(bundle) => on_network(bundle.run(output)),
             ElectionCommand::Fingerprint(fingerprint) => fingerprint.run(output),
             ElectionCommand::Show(show) => show.run(output),

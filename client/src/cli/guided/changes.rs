@@ -3,11 +3,12 @@
 
 use std::collections::BTreeSet;
 
-use caucus::{EditSubject, Roster, Rules, Unit, UnitId};
-use receipt::leaf::{Amendment, Place, RosterChange};
+use caucus::{Roster, Rules, UnitId};
+use receipt::leaf::Place;
 use receipt::{Leaf, UnverifiedReceipt};
 
 use super::folder::Folder;
+use crate::cli::shared::roster_changes::{added_unit, added_units};
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, trust};
 
 /// The amendments, added precincts and new cards in the order of the log, each with its name in the outbox.
@@ -66,31 +67,4 @@ pub(super) fn roster_and_rules(output: Output, folder: &Folder) -> Outcome<(Rost
         Failure::new(Exit::Usage, "the rehearsal's roster cannot be used").why(why)
     })?;
     Ok((roster, rules.clone()))
-}
-
-/// The added precincts with their last names. The bundle does not have them.
-fn added_units<'l>(leaves: impl Iterator<Item = &'l Leaf>) -> Vec<Unit> {
-    let mut units: Vec<Unit> = Vec::new();
-    for leaf in leaves {
-        units.extend(added_unit(leaf).cloned());
-        let Leaf::Amend(amend) = leaf else { continue };
-        for unit in &mut units {
-            let subject = EditSubject::Unit(unit.id.clone());
-            if let Some(edit) = amend.edits.iter().find(|edit| *edit.subject() == subject) {
-                edit.text().clone_into(&mut unit.name);
-            }
-        }
-    }
-    units
-}
-
-const fn added_unit(leaf: &Leaf) -> Option<&Unit> {
-    if let Leaf::Roster(RosterChange {
-        amendment: Amendment::Add(unit),
-        ..
-    }) = leaf
-    {
-        return Some(unit);
-    }
-    None
 }

@@ -1,7 +1,8 @@
-//! The PDFs that need no running node: the chairs' cards and the guides.
+//! The PDFs for the precincts: the chairs' cards, the guides and the reporting sheets.
 
 use std::fs::File;
 
+use super::cluster::Cluster;
 use super::folder::Folder;
 use super::step::Step;
 use crate::cli::headquarters::key::Sheets;
@@ -9,8 +10,9 @@ use crate::cli::shared::{OrFail, Outcome, Output, files};
 
 pub(super) const CHAIRS_CARDS: &str = "print/cards-chairs.pdf";
 pub(super) const HEADQUARTERS_CARDS: &str = "print/cards-headquarters.pdf";
+pub(super) const SHEETS: &str = "print/sheets.pdf";
 
-/// Writes them into the inner folder `print`. The inner folder `keys` has the chairs' keys.
+/// Writes cards and guides into the inner folder `print`. The inner folder `keys` has the chairs' keys.
 pub(super) fn cards_and_guides(
     output: Output,
     folder: &Folder,
@@ -42,6 +44,31 @@ pub(super) fn cards_and_guides(
         File::open(&path)
             .and_then(|pdf| pdf.sync_all())
             .or_unwritable(&path)?;
+    }
+    Ok(())
+}
+
+/// Writes each precinct's reporting sheet, and a spare to copy. A running cluster adds its changes of the roster.
+pub(super) fn sheets(
+    output: Output,
+    folder: &Folder,
+    cluster: Option<&Cluster>,
+    paper: Sheets,
+) -> Outcome<()> {
+    const COMMAND: &str = "election sheets";
+    output.say("drawing the reporting sheets");
+    files::make_folder(&folder.path("print"))?;
+    let step = || match cluster {
+        Some(cluster) => cluster.step(COMMAND),
+        None => Step::new(COMMAND).option("--bundle", folder.path("bundle")),
+    };
+    for (blank, file) in [(None, SHEETS), (Some("1"), "print/sheet-spare.pdf")] {
+        folder.remove(file)?;
+        step()
+            .options("--blank", blank)
+            .option("--paper", paper_name(paper))
+            .option("--out", folder.path(file))
+            .run(output)?;
     }
     Ok(())
 }

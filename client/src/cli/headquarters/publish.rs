@@ -117,7 +117,11 @@ impl ScopeArgs {
 
 /// The county that a person has named; fails with the similar names.
 pub(super) fn county(session: &SigningSession, written: &str) -> Outcome<CountyId> {
-    let roster = session.election.latest().roster();
+    county_in(session.election.latest().roster(), written)
+}
+
+/// As [`county`], for a command that signs nothing.
+pub(crate) fn county_in(roster: &Roster, written: &str) -> Outcome<CountyId> {
     find_county(roster, written).ok_or_else(|| {
         let known: Vec<String> = roster.counties().map(called).collect();
         Failure::unknown("county", &written.to_owned(), known.iter())

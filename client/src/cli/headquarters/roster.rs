@@ -23,7 +23,7 @@ pub(crate) enum RosterCommand {
 /// Add a precinct or a satellite, and print its cards.
 #[derive(Debug, Args)]
 #[command(after_help = "\
-With --print-cards the command also makes and enrols the unit's secrets, and writes the same sheets
+With --print-cards the command also makes and enrols the unit's secrets, and writes the same pages
 as `tally key cards`. With one --key it writes numbered notes beside the PDF; the second registrar
 signs them with `tally sign`. If the unit was added without cards, repeat the command with this flag.
 

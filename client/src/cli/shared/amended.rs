@@ -3,9 +3,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use auditor::log::fetch;
 use auditor::log::folder::CHECKPOINT;
+use caucus::{EditSubject, UnitId};
 use client_core::bundle;
-use receipt::{Bundle, Election, Fingerprint};
+use client_core::connection::Connections;
+use receipt::leaf::Amendment;
+use receipt::{Bundle, Election, Fingerprint, Leaf};
 
 use super::send::SendResult;
 use super::{Outcome, Remote, SigningSession, trust, warn};
@@ -35,6 +39,48 @@ pub(crate) fn update_bundle(session: &SigningSession, sent: &SendResult) -> Stri
         }
         None => FETCH.to_owned(),
     }
+}
+
+/// What to do about the printed sheets, if an act has outdated them.
+pub(crate) fn advice_on_sheets(leaf: &Leaf) -> Option<String> {
+    const PRINT: &str = "`tally election sheets --out FILE` prints new ones.";
+    if let Leaf::Roster(change) = leaf {
+        return match &change.amendment {
+            Amendment::Add(unit) => Some(advice_on_sheet(&unit.id)),
+            Amendment::Merge { into, .. } => Some(advice_on_sheet(into)),
+            Amendment::Close(_) | Amendment::Withdraw(_) => None,
+        };
+    }
+    let Leaf::Amend(amend) = leaf else {
+        return None;
+    };
+    let mut subjects = amend.edits.iter().map(caucus::Edit::subject);
+    if subjects
+        .clone()
+        .any(|subject| matches!(subject, EditSubject::NewGroup(_)))
+    {
+        return Some(format!(
+            "Printed sheets lack a candidate now, and have one spare row. {PRINT}"
+        ));
+    }
+    let is_printed = subjects.any(|subject| *subject != EditSubject::Telephone);
+    is_printed.then(|| format!("Printed sheets still work, with the old names. {PRINT}"))
+}
+
+/// How to print the sheet of one unit.
+pub(crate) fn advice_on_sheet(unit: &UnitId) -> String {
+    format!("`tally election sheets --unit {unit} --out FILE` prints the unit's reporting sheet.")
+}
+
+/// The log's leaves from the first node that sends them. They are not verified.
+pub(crate) async fn leaves(connections: &Connections) -> Option<Vec<Leaf>> {
+    for (node, _) in connections.addresses().enumerate() {
+        if let Ok(entries) = fetch::fetch_log(connections, node).await {
+            let parsed = entries.iter().map(|entry| Leaf::parse_entry(entry));
+            return Some(parsed.flatten().map(|(leaf, _)| leaf).collect());
+        }
+    }
+    None
 }
 
 /// Opens the bundle of `--bundle`. If nodes were given and have more amendments, it uses their bundle.

@@ -24,6 +24,7 @@ pub(crate) mod progress;
 pub(crate) mod prompts;
 pub(crate) mod remarks;
 pub(crate) mod rival;
+pub(crate) mod roster_changes;
 pub(crate) mod secrets;
 pub(crate) mod send;
 pub(crate) mod settle;

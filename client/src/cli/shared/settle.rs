@@ -152,6 +152,9 @@ impl SigningSession {
         if matches!(leaf, Leaf::Amend(_)) {
             sent.words = format!("{}\n{}", sent.words, amended::update_bundle(self, &sent));
         }
+        if let Some(advice) = amended::advice_on_sheets(leaf) {
+            sent.words = format!("{}\n{advice}", sent.words);
+        }
         if let Some(answer) = &self.effect_of(leaf).await {
             let effect = Effect::alone(leaf, answer);
             sent.words = format!("{}\n{}", sent.words, effect.state().join("\n"));

@@ -24,7 +24,10 @@ impl Rehearsal {
             reset::send_kept_acts(output, self)
         })?;
         self.print(output, pages)?;
-        cluster.settle()
+        let problems = cluster.settle()?;
+        // Only the log knows whether the roster has changed, so every start draws the sheets.
+        print::sheets(output, &self.folder, Some(&cluster), self.saved.paper)?;
+        Ok(problems)
     }
 
     fn print(&self, output: Output, pages: &str) -> Outcome<()> {

@@ -152,7 +152,19 @@ impl Run<'_> {
             self.keep_canary_key()
         })?;
         self.folder.remove(CHAIRS_KEYS)?;
+        self.print_sheets()?;
         self.start()
+    }
+
+    /// Sheets have no secret, so they are drawn again if they are missing or the bundle has a further amendment.
+    fn print_sheets(&self) -> Outcome<()> {
+        let folder = &self.folder;
+        if !folder.has(print::SHEETS) {
+            folder.undo("sheets")?;
+        }
+        folder.once("sheets", &folder.list("bundle").join(" "), || {
+            print::sheets(self.output, folder, None, self.answers.paper)
+        })
     }
 
     fn keep_canary_key(&self) -> Outcome<()> {

@@ -17,7 +17,7 @@ use receipt::{Leaf, VoucherCode};
 use super::cards::CardLayout;
 use super::{holder, paper};
 use crate::cli::shared::send::SendResult;
-use crate::cli::shared::{Exit, Facts, Failure, Outcome, SigningSession, files};
+use crate::cli::shared::{Exit, Facts, Failure, Outcome, SigningSession, amended, files};
 
 const SCHEMA: &str = "tally.unit-added/v1";
 const SLOTS: [Slot; 3] = [Slot::A, Slot::B, Slot::S];
@@ -91,7 +91,7 @@ impl AddedUnitCards {
                 .output
                 .facts(SCHEMA, &headline, &facts.with("notes", note_files));
         }
-        send(session, &notes, &note_files, facts).await
+        send(session, unit, &notes, &note_files, facts).await
     }
 
     /// Makes the unit's secrets: for each sheet, the act that makes it valid.
@@ -196,15 +196,17 @@ async fn show(session: &SigningSession, leaves: &[Leaf]) -> Outcome<()> {
 /// Sends the notes until one gets no receipt, and reports the state.
 async fn send(
     session: &SigningSession,
+    unit: &Unit,
     notes: &[SignedNote],
     note_files: &[PathBuf],
     facts: Facts,
 ) -> Outcome {
     let mut sent = Vec::new();
     let mut exit = Exit::Done;
-    let mut headline =
-        "The unit is on the roster, and its cards work. Print them, then delete the file."
-            .to_owned();
+    let mut headline = format!(
+        "The unit is on the roster, and its cards work. Print them, then delete the file.\n{}",
+        amended::advice_on_sheet(&unit.id)
+    );
     for note in notes {
         let outcome = session.send(note).await?;
         exit = outcome.exit;

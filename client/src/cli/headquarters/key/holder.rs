@@ -2,14 +2,13 @@
 //! all changes since. The bundle does not have keys of the night. Without the log, a lost key of the night would stay
 //! valid, because its predecessor would be replaced.
 
-use auditor::log::fetch;
 use caucus::Slot;
 use client_core::connection::Connections;
 use receipt::leaf::{Earlier, KeyReference, Place, Role};
 use receipt::{Election, Leaf};
 
-use crate::cli::shared::Output;
 use crate::cli::shared::signers::reference;
+use crate::cli::shared::{Output, amended};
 
 /// The keys of a place by the bundle and these leaves, in the order in which they were added.
 pub(in crate::cli::headquarters) fn holders(
@@ -89,13 +88,10 @@ pub(in crate::cli::headquarters) async fn leaves(
     output: Output,
     connections: Option<&Connections>,
 ) -> Vec<Leaf> {
-    if let Some(connections) = connections {
-        for (node, _) in connections.addresses().enumerate() {
-            if let Ok(entries) = fetch::fetch_log(connections, node).await {
-                let parsed = entries.iter().map(|entry| Leaf::parse_entry(entry));
-                return parsed.flatten().map(|(leaf, _)| leaf).collect();
-            }
-        }
+    if let Some(connections) = connections
+        && let Some(leaves) = amended::leaves(connections).await
+    {
+        return leaves;
     }
     output.say("no node sent the log; using the keys in the bundle");
     Vec::new()

@@ -1,0 +1,169 @@
+//! `tally election sheets`: the paper on which precincts write and sign their figures. The crate `pdf` draws it.
+
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+
+use caucus::{CountyId, Kind, Roster, Rules, Unit, UnitId};
+use ceremony::import::WHOLE;
+use clap::Args;
+use pdf::ReportingSheet;
+use receipt::{Election, Leaf};
+
+use crate::cli::headquarters::key::Sheets;
+use crate::cli::headquarters::publish;
+use crate::cli::on_network;
+use crate::cli::shared::{
+    Exit, Facts, Failure, OrFail, Outcome, Output, Progress, Remote, amended, files,
+    roster_changes, warn,
+};
+
+/// Print the sheets on which precincts write and sign their figures.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Writes one PDF with a sheet for each precinct, in the order of the cards. Its figures are in the
+order of phones and desks. Sheets contain no secret: print as many as you need, on one side.
+
+The bundle is enough. With --nodes the sheets also follow precincts that were added, merged or
+closed since. Print again after a candidate was added; older sheets have one spare row for her.
+
+Examples:
+  tally election sheets --bundle caucus-bundle --out sheets.pdf
+  tally election sheets --county Polk --blank 10 --out polk.pdf
+  tally election sheets --blank 1 --out spare.pdf")]
+pub(crate) struct PrintSheets {
+    /// The PDF to write; it must not exist.
+    #[arg(long, value_name = "FILE")]
+    out: PathBuf,
+    /// Print the precincts of this county, by name or id. Repeat it for several.
+    #[arg(long, value_name = "COUNTY")]
+    county: Vec<String>,
+    /// Print this unit, by id. Repeat it for several.
+    #[arg(long, value_name = "UNIT")]
+    unit: Vec<UnitId>,
+    /// Print this many spares that name no precinct. Without --county or --unit, print only these.
+    #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u16).range(1..=1000))]
+    blank: Option<u16>,
+    /// The paper size.
+    #[arg(long, value_enum, default_value_t = Sheets::Letter)]
+    paper: Sheets,
+    #[command(flatten)]
+    remote: Remote,
+}
+
+impl PrintSheets {
+    pub(super) fn run(self, output: Output) -> Outcome {
+        files::expect_absent(&self.out, "delete it, or choose another file")?;
+        let election = amended::open(&self.remote)?;
+        let roster = election.latest().roster();
+        let units = roster_changes::meeting_units(roster, &self.leaves(&election)?);
+        let sheets = self.sheets(roster, &units)?;
+        warn_of_missing_letters(election.latest().rules(), &sheets);
+        let progress = Progress::start(output, "drawing", sheets.len(), "sheets");
+        let printed = pdf::sheets(self.paper.into(), &election, &sheets)
+            .or_fail(Exit::Failed, "cannot draw the sheets")?;
+        files::write_new(&self.out, &printed.pdf)?;
+        drop(progress);
+        let blank = self.blank.map_or(0, usize::from);
+        let facts = Facts::default()
+            .with("election", election.id().as_str())
+            .with("kind", election.kind().to_string())
+            .with("units", sheets.len() - blank)
+            .with("blank", blank)
+            .with("pages", printed.pages)
+            .with("file", &self.out);
+        output.facts("tally.printed-sheets/v1", "", &facts)
+    }
+
+    /// The election's log, if nodes were given. The shell may still name those of a rehearsal.
+    fn leaves(&self, election: &Election) -> Outcome<Vec<Leaf>> {
+        let network = &self.remote.network;
+        if network.nodes.is_empty() {
+            return Ok(Vec::new());
+        }
+        let leaves = on_network(async { Ok(amended::leaves(&network.connect()?).await) })?;
+        let mut leaves = leaves.unwrap_or_default();
+        leaves.retain(|leaf| leaf.is_of(election.id(), election.genesis()));
+        if leaves.is_empty() {
+            warn(
+                "no node sent this election's log; the sheets follow the saved bundle, which lacks changes by `tally roster`",
+            );
+        }
+        Ok(leaves)
+    }
+
+    /// The sheets that were asked for.
+    fn sheets<'s>(
+        &self,
+        roster: &'s Roster,
+        units: &'s [Unit],
+    ) -> Outcome<Vec<ReportingSheet<'s>>> {
+        let counties = self
+            .county
+            .iter()
+            .map(|written| publish::county_in(roster, written));
+        let counties = counties.collect::<Outcome<Vec<_>>>()?;
+        self.expect_known(units, &counties)?;
+        let is_all = counties.is_empty() && self.unit.is_empty() && self.blank.is_none();
+        let asked = units.iter().filter(|unit| {
+            is_all && !unit.id.is_canary()
+                || self.unit.contains(&unit.id)
+                || county_of(unit).is_some_and(|id| counties.contains(id))
+        });
+        let named = asked.map(|unit| ReportingSheet {
+            unit: Some(unit),
+            county: county_of(unit)
+                .filter(|id| id.as_str() != WHOLE.0)
+                .and_then(|id| roster.county(id)),
+            figures: None,
+        });
+        let spares =
+            std::iter::repeat_n(ReportingSheet::default(), self.blank.map_or(0, usize::from));
+        Ok(named.chain(spares).collect())
+    }
+
+    fn expect_known(&self, units: &[Unit], counties: &[CountyId]) -> Outcome<()> {
+        let unknown = self
+            .unit
+            .iter()
+            .filter(|id| units.iter().all(|unit| unit.id != **id));
+        let empty = counties
+            .iter()
+            .filter(|id| units.iter().all(|unit| county_of(unit) != Some(id)));
+        let causes: Vec<String> = unknown
+            .map(|id| format!("unit `{id}` is not on the roster, or was closed or merged"))
+            .chain(empty.map(|id| format!("no precinct of county `{id}` meets")))
+            .collect();
+        if causes.is_empty() {
+            return Ok(());
+        }
+        Err(Failure::new(Exit::Usage, "no sheet was printed").why_each(causes).now(
+            "`tally election show --units` lists the ids; for a precinct that was added later, give --nodes or use --blank 1",
+        ))
+    }
+}
+
+const fn county_of(unit: &Unit) -> Option<&CountyId> {
+    match &unit.kind {
+        Kind::Precinct { county, .. } => Some(county),
+        Kind::Satellite { .. } => None,
+    }
+}
+
+fn warn_of_missing_letters(rules: &Rules, sheets: &[ReportingSheet<'_>]) {
+    let columns = rules.form().room().iter().chain(rules.form().columns());
+    let mut names = BTreeSet::from([rules.title()]);
+    names.extend(columns.map(|column| column.name.as_str()));
+    names.extend(rules.groups().iter().map(|group| group.name.as_str()));
+    for sheet in sheets {
+        names.extend(sheet.unit.map(|unit| unit.name.as_str()));
+        names.extend(sheet.county.map(|county| county.name.as_str()));
+    }
+    names.retain(|name| !name.is_ascii() && !pdf::unprintable(name).is_empty());
+    if !names.is_empty() {
+        warn(&format!(
+            "the font lacks letters of `{}`, so the sheets show `?` and the id; write the names in by hand, or change \
+             them with `tally election amend`",
+            Vec::from_iter(names).join("`, `")
+        ));
+    }
+}

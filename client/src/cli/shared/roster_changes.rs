@@ -1,0 +1,61 @@
+//! The effect of `tally roster` on the units. Only the log has these acts; a bundle does not.
+
+use caucus::{EditSubject, Kind, Roster, Unit};
+use receipt::Leaf;
+use receipt::leaf::{Amendment, RosterChange};
+
+/// The units that meet after these leaves, with their sizes after mergers. Added units come last.
+pub(crate) fn meeting_units(roster: &Roster, leaves: &[Leaf]) -> Vec<Unit> {
+    let mut units: Vec<Unit> = roster
+        .units()
+        .cloned()
+        .chain(added_units(leaves.iter()))
+        .collect();
+    for leaf in leaves {
+        let Leaf::Roster(change) = leaf else { continue };
+        match &change.amendment {
+            Amendment::Close(closed) => units.retain(|unit| unit.id != *closed),
+            Amendment::Merge {
+                from,
+                into,
+                delegates,
+            } => {
+                units.retain(|unit| unit.id != *from);
+                if let Some(unit) = units.iter_mut().find(|unit| unit.id == *into)
+                    && let Kind::Precinct { size, .. } = &mut unit.kind
+                {
+                    *size = Some(delegates.get()).filter(|size| *size > 0);
+                }
+            }
+            Amendment::Add(_) | Amendment::Withdraw(_) => {}
+        }
+    }
+    units
+}
+
+/// The added precincts with their last names. The bundle does not have them.
+pub(crate) fn added_units<'l>(leaves: impl Iterator<Item = &'l Leaf>) -> Vec<Unit> {
+    let mut units: Vec<Unit> = Vec::new();
+    for leaf in leaves {
+        units.extend(added_unit(leaf).cloned());
+        let Leaf::Amend(amend) = leaf else { continue };
+        for unit in &mut units {
+            let subject = EditSubject::Unit(unit.id.clone());
+            if let Some(edit) = amend.edits.iter().find(|edit| *edit.subject() == subject) {
+                edit.text().clone_into(&mut unit.name);
+            }
+        }
+    }
+    units
+}
+
+pub(crate) const fn added_unit(leaf: &Leaf) -> Option<&Unit> {
+    if let Leaf::Roster(RosterChange {
+        amendment: Amendment::Add(unit),
+        ..
+    }) = leaf
+    {
+        return Some(unit);
+    }
+    None
+}

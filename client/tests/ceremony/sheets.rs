@@ -1,0 +1,311 @@
+//! Printed reporting sheets, as Poppler and an independent decoder of QR codes see them.
+
+use std::process::Command;
+
+use caucus::{Cell, Rules, Worksheet};
+use ceremony::import::{Ballot, Night};
+use receipt::{Election, Fingerprint};
+
+use super::steps::Stage;
+
+/// The centre of the upper left mark on Letter and on A4, in points.
+const LETTER: (pdf::Paper, f32, f32) = (pdf::Paper::Letter, 46.0, 38.0);
+const A4: (pdf::Paper, f32, f32) = (pdf::Paper::A4, 37.5, 63.0);
+
+/// Left, top, right and bottom, from the centre of the upper left mark.
+type Edges = [f32; 4];
+
+/// The code and the four marks, with the white around them.
+const KEPT_CLEAR: [Edges; 5] = [
+    [360.0, -16.0, 508.0, 132.0],
+    [-21.0, -21.0, 21.0, 21.0],
+    [499.0, -21.0, 541.0, 21.0],
+    [-21.0, 695.0, 21.0, 737.0],
+    [499.0, 695.0, 541.0, 737.0],
+];
+
+fn overlap(one: Edges, other: Edges) -> bool {
+    one[0] < other[2] && other[0] < one[2] && one[1] < other[3] && other[1] < one[3]
+}
+
+fn rules(night: Night, candidates: usize) -> Rules {
+    let names: Vec<String> = (0..candidates)
+        .map(|number| format!("Zoë Dvořák{number}"))
+        .collect();
+    night.rules(&names, &Ballot::default()).unwrap()
+}
+
+fn election(rules: &Rules, roster: &str) -> (Stage, Election) {
+    let stage = Stage::new();
+    stage.write("rules.txt", &rules.to_string());
+    stage.write(
+        "roster.txt",
+        &format!("precinct-tally/roster/v1\n{roster}\n"),
+    );
+    stage.tally("election new --development e --nodes 1 --rules rules.txt --roster roster.txt");
+    let pin = Fingerprint::parse(stage.text("e/fingerprint.txt").lines().next().unwrap()).unwrap();
+    let bundle = client_core::bundle::read_folder(&stage.path("e/bundle")).unwrap();
+    (stage, Election::open(&bundle, pin).unwrap())
+}
+
+fn poppler(stage: &Stage, line: &str) -> Vec<u8> {
+    let mut words = line.split(' ');
+    let output = Command::new(words.next().unwrap())
+        .args(words)
+        .current_dir(stage.path(""))
+        .output()
+        .unwrap();
+    assert!(output.status.success(), "{line}: {output:?}");
+    output.stdout
+}
+
+/// The words of the code in the upper right of a page, at 150 dpi.
+fn scan(stage: &Stage, page: usize) -> Vec<String> {
+    let picture = poppler(
+        stage,
+        &format!("pdftoppm -gray -r 150 -f {page} -l {page} -x 720 -W 500 -H 500 s.pdf"),
+    );
+    let pixels = picture.strip_prefix(b"P5\n500 500\n255\n").unwrap();
+    let mut image =
+        rqrr::PreparedImage::prepare_from_greyscale(500, 500, |x, y| pixels[y * 500 + x]);
+    let (_, text) = image.detect_grids()[0].decode().unwrap();
+    text.split(' ').map(str::to_owned).collect()
+}
+
+/// The words of a page from left to right. None leaves the sheet or touches another word, a mark or the code.
+fn words(stage: &Stage, page: usize, (left, top): (f32, f32)) -> Vec<(Edges, String)> {
+    let listed = poppler(
+        stage,
+        &format!("pdftotext -tsv -f {page} -l {page} s.pdf -"),
+    );
+    let mut words: Vec<(Edges, String)> = Vec::new();
+    for line in String::from_utf8(listed)
+        .unwrap()
+        .lines()
+        .filter(|line| line.starts_with("5\t"))
+    {
+        let fields: Vec<&str> = line.split('\t').collect();
+        let [x, y, width, height] = [6, 7, 8, 9].map(|place| fields[place].parse::<f32>().unwrap());
+        // The height of a font includes white above and below its letters.
+        let (x, y) = (x - left, y - top + 0.15 * height);
+        let edges = [x, y, x + width, y + 0.7 * height];
+        assert!(
+            x >= 0.0 && y >= -9.0 && edges[2] <= 520.0 && edges[3] <= 725.0,
+            "{line}"
+        );
+        let mut taken = words.iter().map(|word| word.0).chain(KEPT_CLEAR);
+        assert!(!taken.any(|other| overlap(edges, other)), "{line}");
+        words.push((edges, fields[11].to_owned()));
+    }
+    words.sort_by(|one, other| one.0[0].total_cmp(&other.0[0]));
+    words
+}
+
+/// The cells of a page, found from the digits of its code as a reader of photographs finds them.
+fn cells(rules: &Rules, mut digits: &str) -> Vec<(Cell, Edges)> {
+    let [page, _, groups, check, first, rows, top, pitch, width] =
+        [2, 2, 2, 3, 2, 2, 3, 2, 3].map(|length| {
+            let field;
+            (field, digits) = digits.split_at(length);
+            field.parse::<u16>().unwrap()
+        });
+    let ids: Vec<&str> = rules
+        .groups()
+        .iter()
+        .map(|group| group.id.as_str())
+        .collect();
+    assert_eq!(usize::from(groups), ids.len());
+    assert_eq!(
+        check,
+        u16::from(merkle::sha256(ids.join(" ").as_bytes()).as_bytes()[0])
+    );
+    let edges =
+        |x: u16, y: u16, width: u16, height: u16| [x, y, x + width, y + height].map(f32::from);
+    let mut cells = Vec::new();
+    for (place, column) in (0..).zip(rules.form().room()).filter(|_| page == 1) {
+        cells.push((
+            Cell::total(column.id),
+            edges(160 + 260 * (place % 2), 136 + 28 * (place / 2), 100, 28),
+        ));
+    }
+    for (row, group) in (0..rows).zip(&rules.groups()[first.into()..]) {
+        for (place, column) in (1..).zip(rules.form().columns().iter().rev()) {
+            cells.push((
+                Cell::of(column.id, &group.id),
+                edges(520 - place * width, top + row * pitch, width, pitch),
+            ));
+        }
+    }
+    cells
+}
+
+/// Prints a sheet with another figure in each cell, and reads all of them back. Returns the number of pages.
+fn check(rules: &Rules, id: &str, name: &str, (paper, left, top): (pdf::Paper, f32, f32)) -> usize {
+    let worth = rules.award().map_or("- -", |_| "6 2");
+    let (stage, election) = election(
+        rules,
+        &format!("county c {worth} - {name}\nunit {id} precinct c 6 {name}"),
+    );
+    let roster = election.latest().roster();
+    let figures = Worksheet::new(rules.cells().zip(1..), Vec::new());
+    let sheet = pdf::ReportingSheet {
+        unit: roster.units().next(),
+        county: roster.counties().next(),
+        figures: Some(&figures),
+    };
+    let printed = pdf::sheets(paper, &election, &[sheet]).unwrap();
+    std::fs::write(stage.path("s.pdf"), printed.pdf).unwrap();
+    let fingerprint = stage.text("e/fingerprint.txt").replace('-', "");
+    let mut read = Vec::new();
+    for page in 1..=printed.pages {
+        let (code, words) = (scan(&stage, page), words(&stage, page, (left, top)));
+        assert_eq!(
+            [&code[0], &code[1], &code[3]],
+            ["TALLY1", fingerprint.split_at(8).0, id]
+        );
+        assert!(code[2].starts_with(&format!("{page:02}{:02}", printed.pages)));
+        let text_in = |edges| -> String {
+            let inside = words.iter().filter(|word| overlap(word.0, edges));
+            inside.map(|word| word.1.as_str()).collect()
+        };
+        for (cell, edges) in cells(rules, &code[2]) {
+            if let Some(group) = &cell.group {
+                let (row, name) = (
+                    text_in([0.0, edges[1], edges[0], edges[3]]),
+                    &rules.group(group).unwrap().name,
+                );
+                assert!(
+                    name.split(' ').all(|word| row.contains(word)),
+                    "{name}: {row}"
+                );
+            }
+            read.push((cell, text_in(edges).parse::<u64>().unwrap()));
+        }
+    }
+    assert_eq!(read.len(), rules.cells().count());
+    assert_eq!(Worksheet::new(read, Vec::new()), figures);
+    printed.pages
+}
+
+#[test]
+fn sheet_of_each_night_is_one_page_whose_code_locates_every_cell() {
+    for (night, paper) in Night::ALL.into_iter().zip([LETTER, A4, LETTER, A4, LETTER]) {
+        assert_eq!(
+            check(&rules(night, 13), "P-0001", "Ames 1", paper),
+            1,
+            "{night:?}"
+        );
+    }
+}
+
+#[test]
+fn sheet_with_64_groups_continues_on_further_pages() {
+    assert_eq!(check(&rules(Night::Vote, 64), "P-0001", "Ames 1", A4), 4);
+}
+
+#[test]
+fn sheet_fits_the_largest_form_with_the_longest_names() {
+    let long = "Wm. Howard-Muñoz ".repeat(6);
+    let lines = |count, line: &dyn Fn(usize) -> String| (0..count).map(line).collect::<String>();
+    let text = format!(
+        "precinct-tally/rules/v1\ntitle {long}x\n{}{}result c0\n{}{}",
+        lines(16, &|n| format!("room r{n} {long}r{n}\n")),
+        lines(8, &|n| format!("column c{n} {long}c{n}\n")),
+        lines(16, &|n| format!("must c0 + c1 <= r{n}\n")),
+        lines(12, &|n| format!("group g{n:02} {long}g{n}\n")),
+    );
+    check(
+        &Rules::parse(&text).unwrap(),
+        &"a_1Z".repeat(8),
+        &"W".repeat(120),
+        LETTER,
+    );
+}
+
+/// Runs the command, and returns the text of each page.
+fn print(stage: &Stage, options: &str) -> Vec<String> {
+    let _ = std::fs::remove_file(stage.path("s.pdf"));
+    stage.tally(&format!(
+        "election sheets --bundle e/bundle --out s.pdf {options}"
+    ));
+    let text = String::from_utf8(poppler(stage, "pdftotext -raw s.pdf -")).unwrap();
+    text.split_terminator('\x0c').map(str::to_owned).collect()
+}
+
+#[test]
+fn sheets_prints_the_chosen_units_and_spares() {
+    let roster = "county p - - - Polk\ncounty s - - - Story\n\
+        unit a precinct p - A\nunit b precinct s - B\nunit c precinct s - C\nunit canary precinct p - Test";
+    let (stage, _) = election(&rules(Night::Vote, 2), roster);
+    for (options, expected) in [
+        ("", "abc"),
+        ("--county story --unit b", "bc"),
+        ("--unit a --blank 1", "a_"),
+        ("--blank 2", "__"),
+    ] {
+        let pages = 1..=print(&stage, options).len();
+        let units = pages.map(|page| {
+            scan(&stage, page)
+                .get(3)
+                .map_or("_", String::as_str)
+                .to_owned()
+        });
+        assert_eq!(units.collect::<String>(), expected, "{options}");
+    }
+    for (options, cause) in [
+        ("s.pdf", "exists"),
+        ("t.pdf --unit a --unit x", "`x` is not on the roster"),
+        ("t.pdf --county Pork", "no county `Pork`"),
+    ] {
+        let refusal = stage.refused(&format!(
+            "election sheets --bundle e/bundle --out {options}"
+        ));
+        assert!(
+            refusal.contains(cause) && !stage.path("t.pdf").exists(),
+            "{refusal}"
+        );
+    }
+}
+
+#[test]
+fn sheets_state_each_units_threshold() {
+    let rules =
+        rules(Night::Iowa2020, 2)
+            .to_string()
+            .replacen("group ", "pool far 3 - Abroad\ngroup ", 1);
+    let roster = "county p 9 2 - Polk\nunit a precinct p 1 A\nunit b precinct p 3 B\nunit c precinct p 5 C\nunit d satellite far D";
+    let pages = print(&election(&Rules::parse(&rules).unwrap(), roster).0, "");
+    for (page, words) in [
+        (0, "REHEARSAL"),
+        (0, "whole room"),
+        (1, "por elegir: 3"),
+        (1, "needs 1/6 of all participants, rounded up"),
+        (2, "needs 15%"),
+        (3, "81–100: 8; 101+: 9"),
+        (3, "3: 1/6; 4+: 15%"),
+    ] {
+        assert!(pages[page].contains(words), "{words}: {}", pages[page]);
+    }
+}
+
+#[test]
+fn sheets_state_musts_and_show_the_id_of_an_unprintable_name() {
+    let rules = rules(Night::EarlyVote, 2).to_string().replacen(
+        "group ",
+        "must early <= hall\nshould hall <= ballots\ngroup a 王 Li\ngroup ",
+        1,
+    );
+    let (stage, _) = election(
+        &Rules::parse(&rules).unwrap(),
+        "county p - - - 東京\nunit a precinct p - A",
+    );
+    let page = print(&stage, "").concat();
+    for words in [
+        "? Li (a)",
+        "Check: the total of “Early votes” + the total of “Votes in the room” must equal “Ballots cast”.",
+        "Compruebe en cada fila: «Votos anticipados» no debe superar «Votos en la sala».",
+    ] {
+        assert!(page.contains(words), "{words}: {page}");
+    }
+    assert_eq!(page.matches("Check").count(), 2);
+}
