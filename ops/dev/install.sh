@@ -4,8 +4,9 @@
 #   ops/dev/install.sh build   a C++ compiler and libclang (for RocksDB's bindings)
 #   ops/dev/install.sh pages   Node with npm, for the pages
 #   ops/dev/install.sh watch   Prometheus and Alertmanager
+#   ops/dev/install.sh paper   Poppler, for the demo's photographs of sheets
 #   ops/dev/install.sh package tools for building the Debian package
-#   ops/dev/install.sh test    all of these, Chromium, HAProxy, nginx, Dovecot, libheif, Poppler, systemd-analyze, ip
+#   ops/dev/install.sh test    all of these, Chromium, HAProxy, nginx, Dovecot, libheif, systemd-analyze, ip
 #                              (network namespaces), faketime, systemd-nspawn and mmdebstrap (Debian machines)
 #   ops/dev/install.sh ops     all of these, and tools for building the container image
 #   ops/dev/install.sh lint    Node with npm, Python with venv, git and ShellCheck, for the linters
@@ -57,6 +58,9 @@ if [ "$want" = test ] || [ "$want" = package ]; then
     command -v dpkg-shlibdeps >/dev/null || missing+=(dpkg-dev)
     command -v help2man >/dev/null || missing+=(help2man)
 fi
+if [ "$want" = test ] || [ "$want" = paper ]; then
+    command -v pdftoppm >/dev/null || missing+=(poppler-utils)
+fi
 if [ "$want" = test ]; then
     command -v systemd-analyze >/dev/null || missing+=(systemd)
     command -v systemd-nspawn >/dev/null || missing+=(systemd-container)
@@ -67,7 +71,6 @@ if [ "$want" = test ]; then
     command -v haproxy >/dev/null || missing+=(haproxy)
     command -v dovecot >/dev/null || missing+=(dovecot-imapd)
     command -v heif-convert >/dev/null || missing+=(libheif-examples)
-    command -v pdftoppm >/dev/null || missing+=(poppler-utils)
     command -v ip >/dev/null || missing+=(iproute2)
     command -v python3 >/dev/null || missing+=(python3)
     ls /usr/lib/*/faketime/libfaketimeMT.so.1 >/dev/null 2>&1 || missing+=(faketime)

@@ -31,7 +31,7 @@ async fn openapi_gives_a_working_client_and_no_response_contradicts_it() {
         caller: "Ana".into(),
     };
     place.chair_asks(cluster, &unit, call).await.unwrap();
-    let image = photograph("sheet", &stage.night.rules, &sheet, false).unwrap();
+    let image = photograph(&cluster.election, Some(&unit), &sheet, 0).unwrap();
     place
         .photograph(cluster, &unit, "image/jpeg", &image)
         .await

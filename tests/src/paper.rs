@@ -1,77 +1,120 @@
-//! Draws a paper sheet as a photograph: the figures of a report in a plain font, optionally sideways.
+//! Simulates a chair's photograph: the printed sheet with a report's figures, lying on a table. Poppler draws the PDF.
 
-use std::io::Cursor;
+use std::process::Command;
 
-use anyhow::Context;
-use caucus::{ColumnId, Rules, Worksheet};
-use font8x8::legacy::BASIC_LEGACY;
-use image::{GrayImage, ImageFormat, Luma};
+use anyhow::{Context, ensure};
+use caucus::{UnitId, Worksheet};
+use image::codecs::jpeg::JpegEncoder;
+use image::{ExtendedColorType, RgbImage};
+use pdf::{Paper, ReportingSheet};
+use receipt::Election;
 
-/// Width and height of a letter's dot in pixels.
-const DOT: u32 = 4;
-/// A letter is 8 dots wide and high, and a line 11 dots high.
-const LETTER: u32 = 8 * DOT;
-const LINE: u32 = 11 * DOT;
-const MARGIN: u32 = 60;
+const POPPLER: &str = "pdftoppm";
 
-/// Draws this sheet as a photograph.
-pub fn photograph(
-    title: &str,
-    rules: &Rules,
-    sheet: &Worksheet,
-    sideways: bool,
-) -> anyhow::Result<Vec<u8>> {
-    let mut lines = vec![title.to_owned()];
-    for column in rules.form().room() {
-        let number = sheet.number(column.id, None);
-        lines.push(format!("{} {number:>6}", column.name.to_uppercase()));
-    }
-    let columns = rules.form().columns().iter().map(|column| column.id);
-    let columns: Vec<ColumnId> = columns.collect();
-    let row = |name: &str, cell: &dyn Fn(ColumnId) -> String| {
-        let cells = columns.iter().map(|column| {
-            let width = column.as_str().len().max(7) + 1;
-            format!("{:>width$}", cell(*column))
-        });
-        format!("{name:<22}{}", cells.collect::<String>())
-    };
-    lines.push(row("", &|column| column.as_str().to_uppercase()));
-    for group in rules.groups() {
-        let number = |column| sheet.number(column, Some(&group.id)).to_string();
-        lines.push(row(&group.name, &number));
-    }
-    let longest = lines.iter().map(|line| line.chars().count()).max();
-    let width = u32::try_from(longest.unwrap_or_default())? * LETTER + 2 * MARGIN;
-    let height = u32::try_from(lines.len())? * LINE + 2 * MARGIN;
-    let mut image = GrayImage::from_pixel(width, height, Luma([235]));
-    for (row, line) in (0..).zip(&lines) {
-        for (column, letter) in (0..).zip(line.chars()) {
-            draw(
-                &mut image,
-                MARGIN + column * LETTER,
-                MARGIN + row * LINE,
-                letter,
-            );
-        }
-    }
-    if sideways {
-        image = image::imageops::rotate90(&image);
-    }
-    let mut bytes = Cursor::new(Vec::new());
-    image
-        .write_to(&mut bytes, ImageFormat::Jpeg)
-        .context("draw a sheet")?;
-    Ok(bytes.into_inner())
+/// The sides of a photograph in pixels. At 100 dpi a sheet has 850 by 1,100, and fits if it is tilted up to 15°.
+const SHORT: u16 = 1120;
+const LONG: u16 = 1300;
+
+const TABLE: [u8; 3] = [104, 82, 62];
+
+/// What the lamp leaves of red, green and blue, in 256ths.
+const LIGHT: [usize; 3] = [244, 238, 224];
+
+/// Whether this machine has the program that draws PDFs.
+pub fn can_photograph() -> bool {
+    Command::new(POPPLER).arg("-v").output().is_ok()
 }
 
-fn draw(image: &mut GrayImage, left: u32, top: u32, letter: char) {
-    let glyph = usize::try_from(u32::from(letter)).ok();
-    let Some(glyph) = glyph.and_then(|place| BASIC_LEGACY.get(place)) else {
-        return;
+/// A JPEG of the first page of a unit's sheet, turned clockwise by `degrees`. Without a unit, the sheet is a spare.
+pub fn photograph(
+    election: &Election,
+    unit: Option<&UnitId>,
+    figures: &Worksheet,
+    degrees: i16,
+) -> anyhow::Result<Vec<u8>> {
+    let roster = election.latest().roster();
+    let unit = unit
+        .map(|id| roster.unit(id).context("find the sheet's unit"))
+        .transpose()?;
+    let sheet = ReportingSheet {
+        unit,
+        county: unit.and_then(|unit| roster.county(&unit.kind.area().parse().ok()?)),
+        figures: Some(figures),
     };
-    for (y, row) in (0..8 * DOT).map(|y| (y, glyph.get(usize::try_from(y / DOT).unwrap_or(0)))) {
-        for x in (0..8 * DOT).filter(|x| row.is_some_and(|row| row >> (x / DOT) & 1 == 1)) {
-            image.put_pixel(left + x, top + y, Luma([20]));
+    let page = first_page(&pdf::sheets(Paper::Letter, election, &[sheet])?.pdf)?;
+    let (sin, cos) = f64::from(degrees).to_radians().sin_cos();
+    let (width, height) = if sin.abs() > cos.abs() {
+        (LONG, SHORT)
+    } else {
+        (SHORT, LONG)
+    };
+    let pixels = on_table(&page, (width, height), (sin, cos));
+    let mut jpeg = Vec::new();
+    JpegEncoder::new_with_quality(&mut jpeg, 80).encode(
+        &pixels,
+        width.into(),
+        height.into(),
+        ExtendedColorType::Rgb8,
+    )?;
+    Ok(jpeg)
+}
+
+fn first_page(pdf: &[u8]) -> anyhow::Result<RgbImage> {
+    let file = tempfile::NamedTempFile::new()?;
+    std::fs::write(&file, pdf)?;
+    let drawn = Command::new(POPPLER)
+        .args(["-r", "100", "-singlefile"])
+        .arg(file.path())
+        .output()
+        .context("run `pdftoppm` of the package poppler-utils")?;
+    ensure!(
+        drawn.status.success(),
+        "draw a sheet: {}",
+        String::from_utf8_lossy(&drawn.stderr)
+    );
+    let pixels = drawn.stdout.strip_prefix(b"P6\n850 1100\n255\n");
+    pixels
+        .and_then(|pixels| RgbImage::from_raw(850, 1100, pixels.to_vec()))
+        .context("read the picture of a sheet")
+}
+
+/// The pixels of a picture with the turned page in its middle.
+#[expect(
+    clippy::as_conversions,
+    clippy::cast_possible_truncation,
+    clippy::cast_sign_loss,
+    clippy::indexing_slicing,
+    reason = "each place is checked to lie on the page; calls would take seconds in this unoptimised crate"
+)]
+fn on_table(page: &RgbImage, (width, height): (u16, u16), (sin, cos): (f64, f64)) -> Vec<u8> {
+    let (right, bottom) = (f64::from(page.width() - 1), f64::from(page.height() - 1));
+    let (source, line) = (page.as_raw().as_slice(), 3 * page.width() as usize);
+    let mut pixels = TABLE.repeat(usize::from(width) * usize::from(height));
+    for (row, target) in (0..height).zip(pixels.chunks_mut(3 * usize::from(width))) {
+        let (across, down) = (
+            -f64::from(width / 2),
+            f64::from(row) - f64::from(height / 2),
+        );
+        let (mut x, mut y) = (
+            right / 2.0 + across * cos + down * sin,
+            bottom / 2.0 - across * sin + down * cos,
+        );
+        for pixel in target.as_chunks_mut::<3>().0 {
+            if x >= 0.0 && y >= 0.0 && x < right && y < bottom {
+                let corner = y as usize * line + x as usize * 3;
+                let (east, south) = ((x * 16.0) as usize % 16, (y * 16.0) as usize % 16);
+                let blend = |colour: usize| {
+                    let pair = |at: usize| {
+                        source[at] as usize * (16 - east) + source[at + 3] as usize * east
+                    };
+                    let mixed =
+                        pair(corner + colour) * (16 - south) + pair(corner + line + colour) * south;
+                    ((mixed * LIGHT[colour]) >> 16) as u8
+                };
+                *pixel = [blend(0), blend(1), blend(2)];
+            }
+            (x, y) = (x + cos, y - sin);
         }
     }
+    pixels
 }

@@ -10,7 +10,7 @@ use testkit::Night;
 
 use crate::cluster::{Cluster, beside_this_program};
 use crate::desks::Headquarters;
-use crate::paper::photograph;
+use crate::paper::{can_photograph, photograph};
 
 /// The people at headquarters.
 const PEOPLE: [(&str, Role); 8] = [
@@ -27,8 +27,8 @@ const PEOPLE: [(&str, Role); 8] = [
 /// Chairs who wait to be called.
 const CALLS: usize = 3;
 
-/// Chairs who have sent a photograph.
-const PHOTOGRAPHS: usize = 8;
+/// The angle of each photograph that a chair has sent, clockwise in degrees.
+const PHOTOGRAPHS: [i16; 8] = [94, -3, 263, 8, 184, 0, 78, -11];
 
 /// Addresses that sign people in. Each person chooses a PIN of four digits on the first use.
 #[derive(Debug, Serialize)]
@@ -64,27 +64,19 @@ pub(super) async fn furnish(
         (unit, ChairContact { name, phone })
     });
     place.list_chairs(cluster, listed).await?;
-    for (number, report) in night.reports.iter().take(CALLS + PHOTOGRAPHS).enumerate() {
-        if number < CALLS {
-            let call = Wish::Call {
-                phone: format!("515 555 01{number:02}"),
-                caller: format!("Chair of {}", night.unit(report).name),
-            };
-            place.chair_asks(cluster, &report.unit, call).await?;
-            continue;
-        }
-        let (title, sideways) = (&night.unit(report).name, number % 2 == 1);
-        let image = photograph(title, &night.rules, &report.worksheet, sideways)?;
-        place
-            .photograph(cluster, &report.unit, "image/jpeg", &image)
-            .await?;
+    for (number, report) in night.reports.iter().take(CALLS).enumerate() {
+        let call = Wish::Call {
+            phone: format!("515 555 01{number:02}"),
+            caller: format!("Chair of {}", night.unit(report).name),
+        };
+        place.chair_asks(cluster, &report.unit, call).await?;
     }
-    if let Some(report) = night.reports.get(CALLS + PHOTOGRAPHS) {
-        let image = photograph("our sheet", &night.rules, &report.worksheet, false)?;
-        let mailbox = place.sign_in(PEOPLE.len(), "mailbox").await?;
-        mailbox.act(Act::Mail(mail(&image))).await?;
-        place.desks.send_image(&image).await?;
-        mailbox.act(Act::SignOut).await?;
+    if can_photograph() {
+        send_photographs(&place, cluster, night).await?;
+    } else {
+        anstream::eprintln!(
+            "the desks get no photographs, because `pdftoppm` is missing; install Poppler"
+        );
     }
     let card = |number: usize| {
         let card = place.cards.get(number).context("a card is missing")?;
@@ -108,6 +100,34 @@ pub(super) async fn furnish(
             registrar(2)
         ),
     })
+}
+
+/// Lets chairs send photographs of their sheets. One more comes by mail, of a spare that names no precinct.
+async fn send_photographs(
+    place: &Headquarters,
+    cluster: &Cluster,
+    night: &Night,
+) -> anyhow::Result<()> {
+    let mut reports = night.reports.iter().skip(CALLS);
+    for (degrees, report) in PHOTOGRAPHS.into_iter().zip(&mut reports) {
+        let image = photograph(
+            &cluster.election,
+            Some(&report.unit),
+            &report.worksheet,
+            degrees,
+        )?;
+        place
+            .photograph(cluster, &report.unit, "image/jpeg", &image)
+            .await?;
+    }
+    if let Some(report) = reports.next() {
+        let image = photograph(&cluster.election, None, &report.worksheet, 5)?;
+        let mailbox = place.sign_in(PEOPLE.len(), "mailbox").await?;
+        mailbox.act(Act::Mail(mail(&image))).await?;
+        place.desks.send_image(&image).await?;
+        mailbox.act(Act::SignOut).await?;
+    }
+    Ok(())
 }
 
 /// A message whose sender has not named the precinct.
