@@ -10,6 +10,7 @@ import { addressOfArea } from "./addresses.ts";
 import { Award } from "./award.tsx";
 import { ARCHIVED_AT, type Precinct, type PrecinctSheet, pathOf, type Totals, useDocument } from "./documents.ts";
 import { count, oneDecimal } from "./numbers.ts";
+import { PaperOfPrecinct } from "./paper.tsx";
 
 export function PrecinctPage({ id, totals }: { id: string; totals: Totals }) {
   const precinct = useDocument<Precinct>(pathOf(`precinct/${encodeURIComponent(id)}`), totals);
@@ -42,6 +43,7 @@ export function PrecinctPage({ id, totals }: { id: string; totals: Totals }) {
             <b>{words.withheld(name, 1)}</b> {words.theirReason} <q>{reason}</q>
           </p>
         ))}
+      {sheet === null && <PaperOfPrecinct precinct={precinct} totals={totals} />}
       {sheet !== null && <Published precinct={precinct} sheet={sheet} totals={totals} />}
       {sheet !== null && ARCHIVED_AT === null && (
         <p>
@@ -73,7 +75,8 @@ function Published({ precinct, sheet, totals }: { precinct: Precinct; sheet: Pre
       </p>
       <Figures rules={rules} sheet={sheet} totals={totals} />
       {isAgainstChance(rules, figures) && <p class="again">! {words.againstChance}</p>}
-      <Checks rules={rules} sheet={sheet} />
+      <PaperOfPrecinct precinct={precinct} totals={totals} />
+      <Checks rules={rules} sheet={sheet} isPaperNamed={precinct.paper === "agrees"} />
       {rules.award !== null && alignments !== null && (
         <Award rules={rules.award} groups={rules.groups} sheet={alignments} />
       )}
@@ -155,7 +158,15 @@ function Figures({
 }
 
 /** The findings, the records that agree with the figures, and the disputes. */
-function Checks({ rules, sheet: { findings, agreeing, notes } }: { rules: Rules; sheet: PrecinctSheet }) {
+function Checks({
+  rules,
+  sheet: { findings, agreeing, notes },
+  isPaperNamed,
+}: {
+  rules: Rules;
+  sheet: PrecinctSheet;
+  isPaperNamed: boolean;
+}) {
   const noteAt = (leaf: number | null): PrecinctSheet["notes"][number] | undefined =>
     notes.find((note) => note.leaf === leaf);
   const lineOf = (text: string | undefined, word: string): string =>
@@ -178,6 +189,7 @@ function Checks({ rules, sheet: { findings, agreeing, notes } }: { rules: Rules;
     });
   const agree = agreeing
     .map(noteAt)
+    .filter((note) => !isPaperNamed || lineOf(note?.text, "channel") !== "paper")
     .map((note): [string, string] => [
       `✓ ${words.agrees[`${note?.kind} ${lineOf(note?.text, "channel")}`.trim()] ?? words.agreesElse}`,
       "done",

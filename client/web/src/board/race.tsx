@@ -4,6 +4,7 @@ import { words } from "../words/index.ts";
 import { METHOD, OPEN } from "./addresses.ts";
 import type { Area, Totals } from "./documents.ts";
 import { count, share } from "./numbers.ts";
+import { CheckedAgainstPaper } from "./paper.tsx";
 import { ProgressBar } from "./progress.tsx";
 import { colourOf, type DataSet, type Row, rank, setsOf } from "./ranking.ts";
 
@@ -30,6 +31,7 @@ export function Race({ totals, area, choice }: { totals: Totals; area: Area; cho
       </div>
       <ProgressBar progress={area.progress} />
       <div class="notes">
+        {isWhole && <CheckedAgainstPaper totals={totals} />}
         {national.length > 0 && (
           <p>
             <span class="wider">* {words.ofNational(count(totals.national))} </span>
