@@ -2,7 +2,7 @@
  * Computes an award by the election's rule file. Crate `caucus` does the same, and the same sheets test both
  * (`crates/caucus/tests/precincts`). Counts are whole numbers far below 2^53, and every division is exact.
  */
-import { type AwardRules, type Chance, type Rules, type Sheet, type Tie, type TieKind, ofGroup, total } from "./rules.ts";
+import { type AwardRules, type Chance, type Rules, type Sheet, type Tie, type TieKind, isOfIowa, ofGroup, total } from "./rules.ts";
 
 export interface Row { first: number; final: number; delegates: number }
 
@@ -160,6 +160,10 @@ function putRight(
   }
   return { kind: "settled", by: by(), steps };
 }
+
+/** Whether the whole room elects one delegate. Then no groups are formed, and people are counted only once. */
+export const isCountedOnce = ({ rules, size }: { rules: Rules; size: number | null }): boolean =>
+  isOfIowa(rules) && rules.award !== null && size !== null && threshold(rules.award, size, 1) === null;
 
 /** Applies the recorded games of chance in their order, and skips those that do not match the tie. */
 function settle(open: Award, recorded: readonly Tie[]): Award {

@@ -2,12 +2,13 @@
 import { OtherLanguage } from "../frame.tsx";
 import { words } from "../words/index.ts";
 import { say as chairs } from "./chairs/words.ts";
+import { say as paper } from "./paper/words.ts";
 import { together } from "./publish/act.ts";
 import type { Desk, Me, Queue } from "./session.ts";
 import { say } from "./words.ts";
 
 /** The view below the bar. */
-export type View = Queue | "room" | "sheets" | "chairs" | "publish";
+export type View = Queue | "room" | "sheets" | "chairs" | "paper" | "publish";
 
 /**
  * The age in seconds at which a queue's oldest item is late, and the bar warns everybody. The alert
@@ -19,10 +20,10 @@ export function viewsOf({ role }: Me): View[] {
   return role === "publisher"
     ? ["publish"]
     : role === "reviewer"
-      ? ["review", "sheets"]
+      ? ["review", "paper", "sheets"]
       : role === "supervisor"
-        ? ["room", "chairs", "calls", "photos", "review", "sheets"]
-        : ["calls", "photos", "chairs"];
+        ? ["room", "chairs", "calls", "photos", "review", "paper", "sheets"]
+        : ["calls", "photos", "chairs", "paper"];
 }
 
 /** For reviews the nodes measure how long nobody has worked on any, which is no item's age. */
@@ -49,6 +50,7 @@ export function Bar({
     ...say.queues,
     room: say.board,
     chairs: chairs.title,
+    paper: paper.tab,
     sheets: say.sheets.title,
     publish: say.publishing(together(desk.proposals).length),
   };

@@ -182,6 +182,7 @@ export const en = {
   recordSays: {
     submission: (figure: string) => `the chair's own says ${figure}`, "submission phone": (figure: string) => `the phone report says ${figure}`,
     "submission photo": (figure: string) => `the report from the photograph says ${figure}`, "attest photo": (figure: string) => `the photograph says ${figure}`,
+    "attest paper": (figure: string) => `the paper sheet says ${figure}`,
     "attest room": (figure: string) => `the secretary's record says ${figure}`, recanvass: (figure: string) => `the corrected figures say ${figure}`, recount: (figure: string) => `the recount says ${figure}`,
   } as Partial<Record<string, (figure: string) => string>>,
   otherSays: (figure: string) => `another record says ${figure}`,

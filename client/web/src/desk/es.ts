@@ -178,6 +178,7 @@ export const es: DeskWords = {
   recordSays: {
     submission: (figure) => `el reporte del presidente dice ${figure}`, "submission phone": (figure) => `el reporte por teléfono dice ${figure}`,
     "submission photo": (figure) => `el reporte de la foto dice ${figure}`, "attest photo": (figure) => `la foto dice ${figure}`,
+    "attest paper": (figure) => `la hoja de papel dice ${figure}`,
     "attest room": (figure) => `el registro del secretario dice ${figure}`, recanvass: (figure) => `las cifras corregidas dicen ${figure}`, recount: (figure) => `el recuento dice ${figure}`,
   },
   otherSays: (figure) => `otro registro dice ${figure}`,

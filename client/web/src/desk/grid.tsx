@@ -7,7 +7,7 @@ import type { Rules, Sheet } from "../caucus/rules.ts";
 import { readCount } from "../report/count.ts";
 import { nameInNote } from "../report/note.ts";
 import { count } from "../words/index.ts";
-import { type Cells, UNREAD, expectedOf, figuresOn, numberIn, titleOf } from "./figures.ts";
+import { type Cells, expectedOf, figuresOn, numberIn, titleOf, UNREAD } from "./figures.ts";
 import { say } from "./words.ts";
 
 /** If there are more groups, they are in two tables next to each other, so that all fit on a screen. */
@@ -18,6 +18,8 @@ interface Props {
   cells: Cells;
   /** Null while the figures can only be read. */
   change: ((cells: Cells) => void) | null;
+  /** The figures that can be typed, if not all. There are no sums then, because they would suggest a figure. */
+  only?: readonly string[] | undefined;
   /** The figures to look at again, and those that differ from the current report. */
   marked: readonly string[];
   changed?: readonly string[];
@@ -41,14 +43,16 @@ export function selectOnPress(event: MouseEvent & { currentTarget: HTMLInputElem
   selectAll(event);
 }
 
-export const focusFigure = (name: string): void => document.querySelector<HTMLInputElement>(`.grid [name="${name}"]`)?.focus();
+export const focusFigure = (name: string): void =>
+  document.querySelector<HTMLInputElement>(`.grid [name="${name}"]`)?.focus();
 
-export function Grid({ rules, cells, change, marked, changed = [], sheet, byRules, see, done }: Props) {
+export function Grid({ rules, cells, change, only, marked, changed = [], sheet, byRules, see, done }: Props) {
   const place = useRef<HTMLDivElement>(null);
   const figures = figuresOn(rules);
-  const order = figures.map(({ name }) => name);
+  const order = only ?? figures.map(({ name }) => name);
   const [at, setAt] = useState(order.find((name) => (cells[name] ?? "") === "") ?? order[0] ?? "");
-  const fieldOf = (name: string | undefined): HTMLInputElement | null => (name === undefined ? null : place.current?.querySelector(`[name="${name}"]`) ?? null);
+  const fieldOf = (name: string | undefined): HTMLInputElement | null =>
+    name === undefined ? null : (place.current?.querySelector(`[name="${name}"]`) ?? null);
   const isEditable = change !== null;
   useEffect(() => {
     if (isEditable) fieldOf(at)?.focus();
@@ -61,13 +65,20 @@ export function Grid({ rules, cells, change, marked, changed = [], sheet, byRule
   };
   const pressed = (event: KeyboardEvent, name: string): void => {
     const isTab = event.key === "Tab";
-    const steps = event.key === "Enter" || event.key === "ArrowDown" || (isTab && !event.shiftKey) ? 1 : event.key === "ArrowUp" || isTab ? -1 : 0;
+    const steps =
+      event.key === "Enter" || event.key === "ArrowDown" || (isTab && !event.shiftKey)
+        ? 1
+        : event.key === "ArrowUp" || isTab
+          ? -1
+          : 0;
     if (steps !== 0) {
       // After the last figure, Tab leaves the grid.
       if (!go(name, steps) && isTab) return;
       if (event.key === "Enter" && name === order.at(-1)) done?.();
-    } else if (event.key === UNREAD || event.key === "/") { change?.({ ...cells, [name]: UNREAD }); go(name, 1); }
-    else return;
+    } else if (event.key === UNREAD || event.key === "/") {
+      change?.({ ...cells, [name]: UNREAD });
+      go(name, 1);
+    } else return;
     event.preventDefault();
   };
   /** Distributes pasted figures over the following fields. */
@@ -76,53 +87,127 @@ export function Grid({ rules, cells, change, marked, changed = [], sheet, byRule
     if (copied.length < 2) return;
     event.preventDefault();
     const from = order.indexOf(name);
-    change?.({ ...cells, ...Object.fromEntries(copied.flatMap((figure, step) => { const into = order[from + step]; return into === undefined ? [] : [[into, figure]]; })) });
+    change?.({
+      ...cells,
+      ...Object.fromEntries(
+        copied.flatMap((figure, step) => {
+          const into = order[from + step];
+          return into === undefined ? [] : [[into, figure]];
+        }),
+      ),
+    });
   };
   const labels = new Map(figures.map(({ name, label }) => [name, label]));
   const field = (column: string, group: string | null) => {
     const name = nameInNote(rules, { column, group });
     const typed = cells[name] ?? "";
+    const isOpen = isEditable && order.includes(name);
     const isWrong = typed !== UNREAD && "wrong" in readCount(typed);
-    const look = isWrong ? "invalid" : typed === UNREAD || marked.includes(name) ? "marked" : typed === "0" ? "zero" : "";
+    const look = isWrong
+      ? "invalid"
+      : typed === UNREAD || marked.includes(name)
+        ? "marked"
+        : typed === "0"
+          ? "zero"
+          : "";
     return (
-      <input class={`count ${look} ${changed.includes(name) ? "changed" : ""}`} name={name} aria-label={labels.get(name) ?? name} inputmode="numeric" autocomplete="off" value={typed}
-        readOnly={!isEditable} tabIndex={isEditable ? 0 : -1} data-next={isEditable && name === at ? "" : undefined} aria-invalid={isWrong || marked.includes(name)}
-        onFocus={(event) => { selectAll(event); setAt(name); see?.(name); }} onMouseDown={selectOnPress}
+      <input
+        class={`count ${look} ${changed.includes(name) ? "changed" : ""}`}
+        name={name}
+        aria-label={labels.get(name) ?? name}
+        inputmode="numeric"
+        autocomplete="off"
+        value={typed}
+        readOnly={!isOpen}
+        tabIndex={isOpen ? 0 : -1}
+        data-next={isOpen && name === at ? "" : undefined}
+        aria-invalid={isWrong || marked.includes(name)}
+        onFocus={(event) => {
+          selectAll(event);
+          setAt(name);
+          see?.(name);
+        }}
+        onMouseDown={selectOnPress}
         onInput={({ currentTarget }) => change?.({ ...cells, [name]: currentTarget.value })}
-        onKeyDown={(event) => isEditable && pressed(event, name)} onPaste={(event) => pasted(event, name)} />
+        onKeyDown={(event) => isOpen && pressed(event, name)}
+        onPaste={(event) => isOpen && pasted(event, name)}
+      />
     );
   };
-  const { form: { room, columns }, groups } = rules;
+  const {
+    form: { room, columns },
+    groups,
+  } = rules;
   const half = groups.length > MOST_ROWS ? Math.ceil(groups.length / 2) : groups.length;
   const current = isEditable ? figures.find(({ name }) => name === at)?.cell.group : undefined;
   return (
     <div ref={place} class={half < groups.length ? "grid halves" : "grid"}>
-      {room.map(({ id, name }) => <p key={id} class="whole-room">{name === "" ? say.people : name}{field(id, null)}</p>)}
+      {room.map(({ id, name }) => (
+        <p key={id} class="whole-room">
+          {name === "" ? say.people : name}
+          {field(id, null)}
+        </p>
+      ))}
       <div class="tables">
-        {[groups.slice(0, half), groups.slice(half)].map((part) => part.length > 0 && (
-          <table key={part[0]?.id}>
-            <thead><tr><td />{columns.map((column) => <th key={column.id} scope="col">{titleOf(column)}</th>)}{byRules !== undefined && <th scope="col">{say.byRules}</th>}</tr></thead>
-            <tbody>
-              {part.map(({ id, name }) => (
-                <tr key={id} class={id === current ? "current" : ""}>
-                  <th scope="row">{name}</th>
-                  {columns.map((column) => <td key={column.id}>{field(column.id, id)}</td>)}
-                  {byRules !== undefined && <ByRules given={byRules.get(id) ?? "0"} typed={rules.form.result.reduce((all, column) => all + numberIn(cells, nameInNote(rules, { column, group: id })), 0)} />}
-                </tr>
-              ))}
-            </tbody>
-            {part.at(-1) === groups.at(-1) && (
-              <tfoot><tr><th scope="row">{say.sum}</th>{columns.map(({ id }) => <Sum key={id} rules={rules} cells={cells} sheet={sheet} column={id} />)}{byRules !== undefined && <td />}</tr></tfoot>
-            )}
-          </table>
-        ))}
+        {[groups.slice(0, half), groups.slice(half)].map(
+          (part) =>
+            part.length > 0 && (
+              <table key={part[0]?.id}>
+                <thead>
+                  <tr>
+                    <td />
+                    {columns.map((column) => (
+                      <th key={column.id} scope="col">
+                        {titleOf(column)}
+                      </th>
+                    ))}
+                    {byRules !== undefined && <th scope="col">{say.byRules}</th>}
+                  </tr>
+                </thead>
+                <tbody>
+                  {part.map(({ id, name }) => (
+                    <tr key={id} class={id === current ? "current" : ""}>
+                      <th scope="row">{name}</th>
+                      {columns.map((column) => (
+                        <td key={column.id}>{field(column.id, id)}</td>
+                      ))}
+                      {byRules !== undefined && (
+                        <ByRules
+                          given={byRules.get(id) ?? "0"}
+                          typed={rules.form.result.reduce(
+                            (all, column) => all + numberIn(cells, nameInNote(rules, { column, group: id })),
+                            0,
+                          )}
+                        />
+                      )}
+                    </tr>
+                  ))}
+                </tbody>
+                {part.at(-1) === groups.at(-1) && only === undefined && (
+                  <tfoot>
+                    <tr>
+                      <th scope="row">{say.sum}</th>
+                      {columns.map(({ id }) => (
+                        <Sum key={id} rules={rules} cells={cells} sheet={sheet} column={id} />
+                      ))}
+                      {byRules !== undefined && <td />}
+                    </tr>
+                  </tfoot>
+                )}
+              </table>
+            ),
+        )}
       </div>
     </div>
   );
 }
 
 const ByRules = ({ given, typed }: { given: string; typed: number }) =>
-  given.split(/\D+/).includes(String(typed)) || given === "" ? <td class="rules soft">{given}</td> : <td class="rules differs">! {given}</td>;
+  given.split(/\D+/).includes(String(typed)) || given === "" ? (
+    <td class="rules soft">{given}</td>
+  ) : (
+    <td class="rules differs">! {given}</td>
+  );
 
 /** The sum of a column beside the sum that it should have. */
 function Sum({ rules, cells, sheet, column }: Pick<Props, "rules" | "cells" | "sheet"> & { column: string }) {
@@ -130,5 +215,10 @@ function Sum({ rules, cells, sheet, column }: Pick<Props, "rules" | "cells" | "s
   const expected = expectedOf(rules, sheet, column);
   if (expected === null || expected + sum === 0) return <td>{count(sum)}</td>;
   if (sum === expected) return <td class="fits">✓ {count(sum)}</td>;
-  return <td class={sum > expected ? "differs" : "soft"}>{sum > expected && "! "}{say.sumOf(count(sum), count(expected))}</td>;
+  return (
+    <td class={sum > expected ? "differs" : "soft"}>
+      {sum > expected && "! "}
+      {say.sumOf(count(sum), count(expected))}
+    </td>
+  );
 }

@@ -19,6 +19,8 @@ import { Confirm, type Question } from "./confirm.tsx";
 import { Enter } from "./enter.tsx";
 import type { Does, CurrentItem, KeepDraft } from "./current-item.ts";
 import { type SigningKey, ownKey } from "./keys.ts";
+import { draftAt } from "./paper/draft.ts";
+import { Paper } from "./paper/paper.tsx";
 import { Photo } from "./photo.tsx";
 import { Problem } from "./problem.tsx";
 import { Publish } from "./publish/publish.tsx";
@@ -137,6 +139,7 @@ function App() {
     setOwn(null);
     if (desk === null || desk.me === null) return;
     const { me } = desk;
+    if (desk.item === null && draftAt(desk) !== null) choose("paper");
     let isHere = true;
     // Nodes of the previous release support no cards for people who were let in without one.
     const carded = me.has_card ? Promise.resolve() : takeCard(me).catch(() => undefined);
@@ -168,6 +171,7 @@ function App() {
   };
   const asked = isAsked(location.search) && viewsOf(me).includes("sheets") ? "sheets" : null;
   const view = chosen ?? item?.queue ?? asked ?? me.queue ?? viewsOf(me)[0] ?? "calls";
+  const isIdle = item === null && view !== "paper";
   return (
     <Frame place={place} kind={isLocked ? "calm" : "desk"}>
       {isLocked && enter}
@@ -181,18 +185,19 @@ function App() {
           <Problem text={refusal} />
           {(desk.mailbox_silent_seconds ?? 0) > UNREAD_SECONDS && <Says what="again">{say.mailboxUnread(desk.mailbox_silent_seconds ?? 0)}</Says>}
           {own !== null && counting === null && <Says what="again">{say.keyWaits} {say.keyId(own.vkey.split("+")[1] ?? "")}</Says>}
-          {code !== null && item === null && <div class="panel done" role="status"><p>{code.sentence}</p><span class="code">{code.code}</span></div>}
-          {outcome !== null && item === null && <Says what="done">{outcome}</Says>}
-          {closed !== null && item === null && <p class="undo wait" role="status">{closed.says} <button class="plain" type="button" onClick={() => void does({ reopen: { item: closed.item } })}>{say.reopen}</button></p>}
+          {code !== null && isIdle && <div class="panel done" role="status"><p>{code.sentence}</p><span class="code">{code.code}</span></div>}
+          {outcome !== null && isIdle && <Says what="done">{outcome}</Says>}
+          {closed !== null && isIdle && <p class="undo wait" role="status">{closed.says} <button class="plain" type="button" onClick={() => void does({ reopen: { item: closed.item } })}>{say.reopen}</button></p>}
         </div>
         {/* The current item keeps its state while another view is open. */}
         {current !== null && <div class="item" hidden={current.item.queue !== view}><ItemView key={current.item.id} current={current} /></div>}
         {view === "publish" ? <div class="view"><Publish desk={desk} own={counting} does={does} /></div>
           : view === "room" ? <Room desk={desk} does={does} confirm={setQuestion} show={(unit) => { open(unit); choose("sheets"); }} />
           : view === "chairs" ? <div class="view"><Chairs desk={desk} me={me} own={counting} does={does} /></div>
+          : view === "paper" ? <Paper key={me.number} desk={desk} own={counting} does={does} />
           : view === "sheets" ? <Sheets desk={desk} does={does} />
           : current?.item.queue !== view && <Waiting key={view} desk={desk} queue={view} does={does} />}
-        {item === null && hasKeys() && <div class="view idle"><SecurityKeys me={me} does={does} confirm={setQuestion} /></div>}
+        {isIdle && hasKeys() && <div class="view idle"><SecurityKeys me={me} does={does} confirm={setQuestion} /></div>}
       </div>
     </Frame>
   );

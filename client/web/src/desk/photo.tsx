@@ -25,7 +25,7 @@ import { warningIn } from "./warnings.ts";
 import { say } from "./words.ts";
 
 /** If more figures differ, they are not mistyped: the sheet belongs to another precinct. */
-const MOST_MISTYPED = 6;
+export const MOST_MISTYPED = 6;
 
 type Screen = (
   row: Row | null | undefined,

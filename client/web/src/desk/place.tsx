@@ -7,7 +7,10 @@ import { say } from "./words.ts";
 /** The number of results that are shown. People type more to find others. */
 const SHOWN = 8;
 
-export function FindPlace({ choose }: { choose: (unit: string) => void }) {
+/** A hand scanner types into the same field. Text that matches `types` goes to `take` and is not searched for. */
+interface Scanner { label: string; types: RegExp; take: (text: string) => void }
+
+export function FindPlace({ choose, scanner }: { choose: (unit: string) => void; scanner?: Scanner }) {
   const id = useId();
   const [typed, setTyped] = useState("");
   const [found, setFound] = useState<readonly UnitRow[] | null>(null);
@@ -17,18 +20,23 @@ export function FindPlace({ choose }: { choose: (unit: string) => void }) {
   };
   useEffect(() => {
     setFound(null);
-    if (typed.trim().length < 2) return;
+    if (typed.trim().length < 2 || scanner?.types.test(typed)) return;
     const asking = setTimeout(() => void find(typed).then(setFound, () => undefined), 150);
     return () => clearTimeout(asking);
   }, [typed]);
   /** Enter may be pressed before the results arrive. */
   const take = async (): Promise<void> => {
+    if (typed.trim() === "") return;
+    if (scanner?.types.test(typed)) {
+      setTyped("");
+      return scanner.take(typed);
+    }
     const [first] = found ?? (await find(typed).catch(() => []));
     if (first !== undefined) choose(first.unit);
   };
   return (
     <form onSubmit={(event) => { event.preventDefault(); void take(); }}>
-      <label for={id}>{say.precinct}</label>
+      <label for={id}>{scanner?.label ?? say.precinct}</label>
       <input id={id} autofocus data-next="" autocomplete="off" placeholder={say.findPrecinct} value={typed} onInput={({ currentTarget }) => setTyped(currentTarget.value)} />
       <ul class="plainly">
         {found?.slice(0, SHOWN).map(({ unit, name, county }) => <li key={unit}><button class="plain" type="button" onClick={() => choose(unit)}>{[name, county, found.some((other) => other.unit !== unit && other.name === name && other.county === county) && unit].filter(Boolean).join(" · ")}</button></li>)}

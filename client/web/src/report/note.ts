@@ -41,8 +41,8 @@ export const figureLines = (rules: Rules, sheet: Sheet): string[] => [
 
 type EntryContent = Omit<Content, "head" | "taken">;
 
-/** The text of a second entry: a secretary's in the room, or an operator's from a photograph. */
-export const entryText = (content: EntryContent, channel: "room" | "photo", evidence: readonly string[] = []): string =>
+/** The text of a second entry: a secretary's in the room, or an operator's from a photograph or the paper. */
+export const entryText = (content: EntryContent, channel: "room" | "photo" | "paper", evidence: readonly string[] = []): string =>
   ["precinct-tally/attest/v1", ...headerLines(content), `unit ${content.unit}`, `channel ${channel}`, ...figureLines(content.rules, content.sheet), ...evidence, ""].join("\n");
 
 /** The text of a report, without signatures. */

@@ -1,7 +1,7 @@
 /** The questions in the order of the evening: the room, each column, and the whole sheet for comparison. */
 import type { ComponentChildren } from "preact";
 import { useId } from "preact/hooks";
-import { isAgainstChance, threshold } from "../caucus/award.ts";
+import { isAgainstChance, isCountedOnce } from "../caucus/award.ts";
 import { type Finding, findings, isError } from "../caucus/findings.ts";
 import { type Column, type Rules, type Sheet, cellsOf, isOfIowa, nameOf, sheetFrom, total } from "../caucus/rules.ts";
 import { Says } from "../frame.tsx";
@@ -24,10 +24,6 @@ export type Step = { name: string; isAsked: boolean } & ({ asks: "room" | "check
 export interface Room { rules: Rules; size: number | null; draft: Draft; change: (edit: (draft: Draft) => Draft) => void }
 
 const say = words.report;
-
-/** Whether the whole room elects one delegate. Then no groups are formed, and people are counted only once. */
-export const isCountedOnce = ({ rules, size }: Pick<Room, "rules" | "size">): boolean =>
-  isOfIowa(rules) && rules.award !== null && size !== null && threshold(rules.award, size, 1) === null;
 
 /** All questions for an election. */
 export function stepsOf(room: Pick<Room, "rules" | "size">): Step[] {

@@ -5,7 +5,7 @@
 import type { SheetRow } from "../session.ts";
 import type { Sort } from "../sorted.tsx";
 
-const KEYS = ["search", "county", "state", "age", "channel", "person", "sheet", "by", "down"] as const;
+const KEYS = ["search", "county", "state", "age", "channel", "paper", "person", "sheet", "by", "down"] as const;
 /** Empty values filter nothing. `age` is in minutes; `sheet` is the open precinct. */
 export type Filter = Record<(typeof KEYS)[number], string>;
 
@@ -53,6 +53,7 @@ export function filtered(rows: readonly SheetRow[], filter: Filter, now: number)
       && (filter.state === "" || row.standing === filter.state)
       && (filter.age === "" || (row.since !== null && row.since <= before))
       && (filter.channel === "" || channelOf(row) === filter.channel)
+      && (filter.paper === "" || row.paper === undefined || row.paper === filter.paper)
       && (filter.person === "" || row.people.includes(filter.person));
   });
 }

@@ -11,6 +11,8 @@ import { type Does, useUnit } from "../current-item.ts";
 import { type Cells, sheetOf } from "../figures.ts";
 import { Grid } from "../grid.tsx";
 import { isOfOtherUnit } from "../notes.ts";
+import { paperIn } from "../paper/comparison.ts";
+import { say as paper } from "../paper/words.ts";
 import { recordsOf } from "../review/records.tsx";
 import { type Desk, type OpenItem, type SheetNotes, read } from "../session.ts";
 import { say } from "../words.ts";
@@ -29,6 +31,7 @@ export function Sheet({ unit: id, desk, does, close }: { unit: string; desk: Des
   if (unit === null || notes === null) return <section class="sheet"><p role="status">{problem ?? words.waitingForNode}</p></section>;
   const open = openFindingsOf(unit);
   const figures = recordsOf(unit).find(({ isCurrent }) => isCurrent)?.figures;
+  const isOnlyPaper = figures === undefined && paperIn(recordsOf(unit)) !== undefined;
   const isHeld = unit.result.standing === "held";
   const reviews = desk.me?.role === "reviewer" || desk.me?.role === "supervisor";
   const nameOf = (key: string): string => notes.people[key.split("/").at(-1) ?? ""] ?? (key.split("/")[1] === unit.result.unit ? say.roomsCard : key.split("/").slice(1).join(" "));
@@ -38,8 +41,9 @@ export function Sheet({ unit: id, desk, does, close }: { unit: string; desk: Des
       <p><strong>{words.standing[unit.result.standing] ?? unit.result.standing}</strong></p>
       {open.map((sentence) => <Says key={sentence} what="again">{sentence}</Says>)}
       {notes.items.map((item) => <p key={item.id}><Open item={item} desk={desk} people={notes.people} does={does} /></p>)}
-      {open.length === 0 && !isHeld && notes.items.length === 0 && <p>{say.sheets.nothingOpen}</p>}
-      {reviews && figures !== undefined && <ActButton does={does} act={{ review: { unit: id } }}>{desk.me?.role === "supervisor" ? say.referral.open : isHeld ? say.sheets.review : say.sheets.correct}</ActButton>}
+      {isOnlyPaper && <Says what="again">{paper.adoptHint}</Says>}
+      {open.length === 0 && !isHeld && !isOnlyPaper && notes.items.length === 0 && <p>{say.sheets.nothingOpen}</p>}
+      {reviews && (figures !== undefined || isOnlyPaper) && <ActButton does={does} act={{ review: { unit: id } }}>{desk.me?.role === "supervisor" ? say.referral.open : isHeld || isOnlyPaper ? say.sheets.review : say.sheets.correct}</ActButton>}
       {figures !== undefined && place !== null && <Figures place={place} cells={figures} />}
       <h3>{say.sheets.comments}</h3>
       {notes.comments.map(({ by, at, text }) => <p key={at}><strong>{by}</strong> <small>{time(new Date(at))}</small><br />{text}</p>)}

@@ -5,6 +5,7 @@ import { Says } from "../../frame.tsx";
 import { useRepeated } from "../../repeated.ts";
 import { count, words } from "../../words/index.ts";
 import type { Does } from "../current-item.ts";
+import { say as paper, stateName } from "../paper/words.ts";
 import { type Desk, type SheetRow, read } from "../session.ts";
 import { type Column, Sorted } from "../sorted.tsx";
 import { say } from "../words.ts";
@@ -16,7 +17,7 @@ const CHANNELS = ["web", "phone", "photo", "paper"] as const;
 /** Choices for how long a sheet has been in its current state, in minutes. */
 const AGES = ["15", "30", "60", "120"];
 /** The time between two requests for all sheets. It is long because the list contains every precinct. */
-const LOOKS_MS = 10_000;
+export const LOOKS_MS = 10_000;
 
 export function Sheets({ desk, does }: { desk: Desk; does: Does }) {
   const [filter, setFilter] = useState<Filter>(() => filterIn(location.search));
@@ -28,9 +29,11 @@ export function Sheets({ desk, does }: { desk: Desk; does: Does }) {
   useEffect(() => leave, []);
   const change = (part: Partial<Filter>): void => setFilter((before) => ({ ...before, ...part }));
   const shown = useMemo(() => filtered(rows ?? [], filter, Date.now()), [rows, filter]);
+  // Nodes of an earlier release send no state of the paper.
+  const hasPaper = rows?.[0]?.paper !== undefined;
   // The page gets new data every two seconds. A long list is only rendered again if its rows have changed.
   const table = useMemo(() => (
-    <Sorted label={say.sheets.title} columns={columns((unit) => change({ sheet: unit }))} rows={shown} keyOf={({ unit }) => unit} sort={sortOf(filter)}
+    <Sorted label={say.sheets.title} columns={columns((unit) => change({ sheet: unit }), hasPaper)} rows={shown} keyOf={({ unit }) => unit} sort={sortOf(filter)}
       change={({ by, isDown }) => change({ by: String(by), down: isDown ? "1" : "" })} isUrgent={({ unit }) => unit === filter.sheet} />
   ), [shown]);
   if (rows === null) return <div class="view"><h1 tabIndex={-1}>{say.sheets.title}</h1><p role="status">{silence ?? words.waitingForNode}</p></div>;
@@ -43,6 +46,7 @@ export function Sheets({ desk, does }: { desk: Desk; does: Does }) {
     ["channel", say.sheets.channel, CHANNELS.map((channel) => [channel, say.sheets.channels[channel]])],
     ["person", say.person, choices(({ people }) => people)],
   ];
+  if (hasPaper) selects.push(["paper", paper.tab, Object.entries(paper.states)]);
   return (
     <div class={filter.sheet === "" ? "sheets" : "sheets open"}>
       <section>
@@ -65,7 +69,9 @@ export function Sheets({ desk, does }: { desk: Desk; does: Does }) {
   );
 }
 
-function columns(open: (unit: string) => void): Column<SheetRow>[] {
+const PAPER: Column<SheetRow> = { head: paper.tab, value: (row) => Object.keys(paper.states).indexOf(row.paper), cell: (row) => stateName(row.paper) };
+
+function columns(open: (unit: string) => void, hasPaper: boolean): Column<SheetRow>[] {
   const since = ({ since: at }: SheetRow): number | null => (at === null ? null : Date.now() / 1000 - at);
   const channel = (row: SheetRow): string => { const by = channelOf(row); return by in say.sheets.channels ? say.sheets.channels[by as keyof typeof say.sheets.channels] : by; };
   return [
@@ -76,5 +82,6 @@ function columns(open: (unit: string) => void): Column<SheetRow>[] {
     { head: say.sheets.channel, value: channel, cell: channel },
     { head: say.person, value: ({ people }) => people[0] ?? null, cell: ({ people }) => people.join(", ") },
     { head: say.sheets.comments, value: ({ comments }) => comments, isNumber: true, cell: ({ comments }) => (comments === 0 ? "" : comments) },
+    ...(hasPaper ? [PAPER] : []),
   ];
 }

@@ -1,0 +1,34 @@
+/** The reviewers' pile of paper sheets. A sheet's code opens the review of its precinct. */
+import { useState } from "preact/hooks";
+import { useRepeated } from "../../repeated.ts";
+import { read, type SheetRow } from "../session.ts";
+import { LOOKS_MS } from "../sheets/sheets.tsx";
+import { FindSheet } from "./find.tsx";
+import type { PaperDesk } from "./paper.tsx";
+import { nameOf } from "./precinct.ts";
+import { say, stateName } from "./words.ts";
+
+export function Pile({ desk, does }: PaperDesk) {
+  const [rows, setRows] = useState<readonly SheetRow[]>([]);
+  useRepeated(() => void read<SheetRow[]>("/v1/headquarters/sheets").then(setRows, () => undefined), LOOKS_MS);
+  const waiting = rows.filter(({ paper }) => paper === "differs" || paper === "only-paper");
+  const review = (unit: string): void => void does({ review: { unit } });
+  return (
+    <div class="view idle">
+      <h1 tabIndex={-1}>{say.pile}</h1>
+      <p>{say.pileLede}</p>
+      <FindSheet genesis={desk.genesis} open={({ place }) => review(place.unit)} />
+      {waiting.length > 0 && <h2>{say.waiting}</h2>}
+      <ol class="places reviews">
+        {waiting.map((row) => (
+          <li key={row.unit}>
+            <button class="plain" type="button" onClick={() => review(row.unit)}>
+              {nameOf(row)}
+            </button>
+            <small>{stateName(row.paper)}</small>
+          </li>
+        ))}
+      </ol>
+    </div>
+  );
+}

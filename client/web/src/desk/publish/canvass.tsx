@@ -1,0 +1,24 @@
+/** How far the results were checked against paper. It prevents no certification: the party's rules decide. */
+import { useState } from "preact/hooks";
+import { get } from "../../api.ts";
+import { useRepeated } from "../../repeated.ts";
+import type { components } from "../../schema.d.ts";
+import { REFRESH_MS } from "../act-effect.ts";
+import { say } from "../paper/words.ts";
+
+export type Canvass = components["schemas"]["Canvass"];
+
+/** Withheld precincts are certified too, so the lines include them. */
+export function CanvassLines() {
+  const [canvass, setCanvass] = useState<Canvass | null>(null);
+  const look = (): void => void get<Canvass>("/v1/canvass?unreleased=true", "no-cache").then(setCanvass, () => null);
+  useRepeated(look, REFRESH_MS);
+  if (canvass === null) return <p role="status">{say.readingCanvass}</p>;
+  return (
+    <p class={canvass.counts.checked === canvass.counts.units ? "done" : "again"}>
+      <b>{say.summary(canvass)}</b>
+      <br />
+      {say.outlook(canvass)}
+    </p>
+  );
+}
