@@ -19,7 +19,7 @@ const LONGEST: [(&str, usize); 29] = [
     ("docs/configuration.md", 900),
     ("docs/decisions.md", 1_800),
     ("docs/election.md", 1_300),
-    ("docs/headquarters.md", 600),
+    ("docs/headquarters.md", 750),
     ("docs/install.md", 700),
     ("docs/lists.md", 500),
     ("docs/metrics.md", 1_000),

@@ -9,6 +9,8 @@ import { hasSignature } from "../current-item.ts";
 import type { Cells } from "../figures.ts";
 import { signed } from "../keys.ts";
 import { type Decision, evidence, plain, recanvassText, reviewText } from "../notes.ts";
+import { paperIn } from "../paper/comparison.ts";
+import { say as ofPaper } from "../paper/words.ts";
 import { inTab } from "../remembered.ts";
 import type { Act } from "../session.ts";
 import { SureButton } from "../sure.tsx";
@@ -39,13 +41,14 @@ function Findings({ unit }: { unit: Unit }) {
 function CloseReview({ current: { item, does }, unit, requests }: Reviewed) {
   if (unit.result.standing === "held" || hasSignature(item)) return null;
   const act: Act = { end: { item: item.id, ending: "settled" } };
+  const label = unit.head === null ? ofPaper.leaveOut : say.nothingToCorrect;
   return requests.length === 0 ? (
     <ActButton does={does} act={act}>
-      {say.nothingToCorrect}
+      {label}
     </ActButton>
   ) : (
     <SureButton question={say.referral.drops(requests.join(" "))} work={() => does(act)}>
-      {say.nothingToCorrect}
+      {label}
     </SureButton>
   );
 }
@@ -63,7 +66,7 @@ export function Supervise({ reviewed }: { reviewed: Reviewed }) {
       </div>
     </>
   );
-  return <>{screen(report, null, panel)}</>;
+  return <>{screen((unit.head === null ? paperIn(records) : undefined) ?? report, null, panel)}</>;
 }
 
 /** An unsigned correction, which outlasts a reload. `of` names the person, the item and the figures that it corrects. */
@@ -85,6 +88,10 @@ export function Decide({ reviewed }: { reviewed: Reviewed }) {
     tell,
     screen,
   } = reviewed;
+  // Without a report there is nothing to take or to hold. A correction then adopts the paper's figures.
+  const hasReport = unit.head !== null;
+  const paper = paperIn(records);
+  const start = hasReport ? report : (paper ?? report);
   const of = `${desk.me?.number} ${item.id} ${unit.figures_leaf}`;
   const kept = JSON.parse(inTab.read("review") ?? "null") as Draft | null;
   const draft = kept?.of === of ? kept : null;
@@ -102,11 +109,11 @@ export function Decide({ reviewed }: { reviewed: Reviewed }) {
   };
   const kind = decision === null ? "" : typeof decision === "string" ? decision : "take";
   const taken = typeof decision === "object" ? records.find(({ leaf }) => leaf === decision?.take) : undefined;
-  const shown = decision === "correct" ? { figures: corrected, note: report.note } : (taken ?? report);
+  const shown = decision === "correct" ? { figures: corrected, note: start.note } : (taken ?? start);
   const checks = checked(reviewed, kind, shown);
   const textWith = (why: string): string | null => {
     if (decision === "correct")
-      return checks.changes.length === 0
+      return checks.changes.length === 0 && hasReport
         ? null
         : recanvassText(
             place,
@@ -120,11 +127,11 @@ export function Decide({ reviewed }: { reviewed: Reviewed }) {
     return decision === null ? null : reviewText(unit, desk.genesis, decision, codes, why);
   };
   const preview = useMemo(() => textWith("preview"), [decision, corrected]);
-  const choose = (chosen: typeof decision): void => {
+  const choose = (chosen: typeof decision, why = ""): void => {
     tell(null);
     setDecision(chosen);
-    setCorrected(report.figures);
-    setReason(chosen === "ask" ? (differencesIn(rules, records)[0] ?? "") : "");
+    setCorrected(start.figures);
+    setReason(chosen === "ask" ? (differencesIn(rules, records)[0] ?? "") : why);
   };
   const needsTwo = decision === "correct" || unit.result.released;
   const sign = async (): Promise<void> => {
@@ -167,11 +174,14 @@ export function Decide({ reviewed }: { reviewed: Reviewed }) {
     decision === null ? (
       <>
         <Findings unit={unit} />
-        <Records rules={rules} records={records} take={(leaf) => choose({ take: leaf })} />
+        {!hasReport && <p>{paper === undefined ? ofPaper.nothingCounts : ofPaper.adoptHint}</p>}
+        <Records rules={rules} records={records} take={hasReport ? (leaf) => choose({ take: leaf }) : null} />
         <div class="row">
-          <button type="button" data-next="" onClick={() => choose("correct")}>
-            {say.correct}
-          </button>
+          {(hasReport || paper !== undefined) && (
+            <button type="button" data-next="" onClick={() => choose("correct")}>
+              {hasReport ? say.correct : ofPaper.adopt}
+            </button>
+          )}
           {open.length > 0 && (
             <button class="second" type="button" onClick={() => choose("accept")}>
               {say.accept}
@@ -180,9 +190,15 @@ export function Decide({ reviewed }: { reviewed: Reviewed }) {
           <button class="second" type="button" onClick={() => choose("ask")}>
             {say.ask}
           </button>
-          <button class="second" type="button" onClick={() => choose("hold")}>
-            {say.hold}
-          </button>
+          {hasReport && (
+            <button
+              class="second"
+              type="button"
+              onClick={() => choose("hold", reviewed.isUnsigned ? ofPaper.unsignedComment : "")}
+            >
+              {reviewed.isUnsigned ? ofPaper.holdUnsigned : say.hold}
+            </button>
+          )}
           <CloseReview {...reviewed} />
         </div>
       </>
@@ -199,7 +215,7 @@ export function Decide({ reviewed }: { reviewed: Reviewed }) {
     ) : (
       <>
         <h2>
-          {say.decisions[kind]} {taken !== undefined && say.records[taken.kind]}
+          {hasReport ? say.decisions[kind] : ofPaper.adopt} {taken !== undefined && say.records[taken.kind]}
         </h2>
         {preview === null && checks.refusal === null && <p>{say.correctHint}</p>}
         <Records rules={rules} records={records} take={null} />

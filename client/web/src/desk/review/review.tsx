@@ -10,6 +10,8 @@ import { type CurrentItem, useUnit } from "../current-item.ts";
 import { Ends, Remarks } from "../ends.tsx";
 import { changesOf, figuresOn } from "../figures.ts";
 import { Grid } from "../grid.tsx";
+import { paperIn } from "../paper/comparison.ts";
+import { say as ofPaper, saysUnsigned } from "../paper/words.ts";
 import { Pictures, useAlbumOf } from "../pictures.tsx";
 import { Problem } from "../problem.tsx";
 import { endRecorded, useRecorder } from "../recorder.ts";
@@ -62,6 +64,7 @@ export function Review({ current }: { current: CurrentItem }) {
 
   const [rules, records] = [parseRules(place.rules), recordsOf(unit)];
   const report = records.find((record) => record.isCurrent) ?? { figures: {}, note: "" };
+  const paper = paperIn(records);
   const note = item.matter.review?.note ?? null;
   const isCurrent = async (): Promise<boolean> => {
     const now = await look();
@@ -113,7 +116,15 @@ export function Review({ current }: { current: CurrentItem }) {
             </div>
           </div>
         }
-        task={change !== null ? say.tasks.correct : changed.length > 0 ? say.tasks.proposed : say.tasks.review}
+        task={
+          change !== null
+            ? say.tasks.correct
+            : unit.head === null && shown === paper
+              ? ofPaper.typedFigures
+              : changed.length > 0
+                ? say.tasks.proposed
+                : say.tasks.review
+        }
         sheet={
           <Grid
             rules={rules}
@@ -133,6 +144,7 @@ export function Review({ current }: { current: CurrentItem }) {
   const reviewed: Reviewed = {
     current,
     requests,
+    isUnsigned: (notes?.comments ?? []).some(({ at, text }) => saysUnsigned(text) && at > (paper?.at.getTime() ?? 0)),
     unit,
     place,
     rules,

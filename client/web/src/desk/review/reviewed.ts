@@ -17,6 +17,8 @@ export interface Reviewed {
   current: CurrentItem;
   /** The comments since the review began. Nothing reminds anybody of them once it has ended. */
   requests: readonly string[];
+  /** Whether the paper desk has found a signature missing, and no paper was typed since. */
+  isUnsigned: boolean;
   unit: Unit;
   place: SheetOfUnit;
   rules: Rules;

@@ -5,6 +5,7 @@ import { textIn } from "../act-effect.ts";
 import { isBasedOn } from "../basis.ts";
 import { alsoSigned } from "../keys.ts";
 import { figuresOf } from "../notes.ts";
+import { say as ofPaper } from "../paper/words.ts";
 import { Problem } from "../problem.tsx";
 import { say } from "../words.ts";
 import { Records } from "./records.tsx";
@@ -36,7 +37,8 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
     <>
       <p class="soft">{say.countersign}</p>
       <h2 tabIndex={-1} data-next="">
-        {say.decisions[decision] ?? decision} {taken !== undefined && say.records[taken.kind]}
+        {reviewed.unit.head === null && decision === "correct" ? ofPaper.adopt : (say.decisions[decision] ?? decision)}{" "}
+        {taken !== undefined && say.records[taken.kind]}
       </h2>
       <p>
         <q>{lineOf("reason")}</q>
