@@ -9,6 +9,7 @@ import { useRepeated } from "../../repeated.ts";
 import { words } from "../../words/index.ts";
 import { type Effect, effectOf, REFRESH_MS } from "../act-effect.ts";
 import { type Act, previewOf } from "./act.ts";
+import { CanvassLines } from "./canvass.tsx";
 import { Remarks } from "./effect.tsx";
 import { say } from "./words.ts";
 
@@ -73,6 +74,7 @@ function Official({ text }: { text: string }) {
     .sort((one, other) => (other.values[0] ?? 0) - (one.values[0] ?? 0));
   return (
     <section class="scroll" tabIndex={0} aria-label={say.official}>
+      {totals.paper != null && <CanvassLines />}
       <Impossible totals={totals} />
       <table class="changes">
         <thead>
