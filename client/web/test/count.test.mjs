@@ -2,8 +2,10 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { DESK, NARROW, hold, launch, open } from "./browser.mjs";
+import { records } from "./cards.mjs";
 import { next, say as atDesk, signIn, unitOf } from "./desks.mjs";
-import { cluster, isolatedTest, kept, test, unit } from "./fixture.mjs";
+import { NIGHTLY, cluster, isolatedTest, kept, test, unit } from "./fixture.mjs";
+import { affirm, figuresIn, openPaper, paper, typeSheet } from "./paper.mjs";
 import { assertShowsNumbers, code } from "./receipt.mjs";
 import { Thumb, check, en } from "./sheet.mjs";
 
@@ -133,4 +135,13 @@ isolatedTest("the receipt of a count is checked, and the answer has every number
   await page.getByText(check.election).click();
   assert.equal(await page.locator(".steps li").filter({ hasText: /^✓/ }).count(), 7);
   await hold(page, "count-receipt");
+});
+
+isolatedTest("the paper sheet of a count is typed and agrees", NIGHTLY, async () => {
+  const page = await signIn(browser, kept.headquarters.operators[0], "desk 1");
+  await openPaper(page);
+  await typeSheet(page, unit, figuresIn(await records()));
+  await affirm(page, paper.willAgree);
+  await page.getByText("recorded. The paper agrees").waitFor();
+  assert.equal((await records()).paper, "agrees");
 });
