@@ -10,6 +10,7 @@ mod guide;
 mod page;
 mod qr;
 mod sheet;
+pub mod statement;
 
 use pdf_writer::{Name, Pdf, Rect, Ref};
 

@@ -10,7 +10,7 @@ use crate::{Card, Notice, NoticeKind, Paper};
 pub(crate) const MARGIN: f32 = 50.0;
 
 /// The side of a code: 60 mm. A phone can read it at arm's length.
-const CODE: f32 = 170.0;
+pub(crate) const CODE: f32 = 170.0;
 
 /// The type size of the banner, if the paper is wide enough for it.
 const BANNER: f32 = 44.0;
@@ -179,8 +179,17 @@ impl<'f> Page<'f> {
         }
     }
 
+    /// Draws a thin horizontal line at the current height.
+    pub(crate) fn rule(&mut self, x: f32, width: f32) {
+        self.content
+            .set_line_width(0.25)
+            .move_to(x, self.y)
+            .line_to(x + width, self.y)
+            .stroke();
+    }
+
     /// Draws a code as filled squares, with its upper left corner at the margin.
-    fn code(&mut self, text: &str) -> Result<(), TooLarge> {
+    pub(crate) fn code(&mut self, text: &str) -> Result<(), TooLarge> {
         let (dark, side) = qr::dark(text)?;
         let square = CODE / f32::from(side);
         for (column, row) in dark {

@@ -1,0 +1,287 @@
+//! Breaks the blocks of a statement into lines and pages.
+
+use super::{Block, Column};
+use crate::Paper;
+use crate::fonts::{Fonts, Type};
+use crate::page::{CODE, MARGIN, type_width, wrapped};
+
+const TITLE: Style = Style::new(Type::Bold, 19.0);
+const HEADING: Style = Style::new(Type::Bold, 12.5);
+const TEXT: Style = Style::new(Type::Plain, 10.0);
+const HEADER: Style = Style::new(Type::Bold, 8.5);
+const CELL: Style = Style::new(Type::Plain, 8.5);
+
+/// Space between columns, and below a paragraph.
+const GAP: f32 = 6.0;
+
+/// Space between a row's last line and the rule below it.
+const PADDING: f32 = 4.0;
+
+/// Space that a heading needs below it: a sentence, a table's header and a row.
+const AFTER_HEADING: f32 = 100.0;
+
+/// A row that is higher may continue on the next page.
+const UNBROKEN_ROW: f32 = 250.0;
+
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Style {
+    pub(super) kind: Type,
+    pub(super) size: f32,
+}
+
+/// Something to draw at one height of a page.
+#[derive(Debug, Clone)]
+pub(super) enum Mark {
+    /// A text, and its distance from the left edge.
+    Text(Style, f32, String),
+    Rule {
+        x: f32,
+        width: f32,
+    },
+    Code(String),
+}
+
+/// The texts of one line.
+type Line = Vec<Mark>;
+
+pub(super) struct Layout {
+    fonts: Fonts,
+    width: f32,
+    top: f32,
+    y: f32,
+    page: Vec<(f32, Mark)>,
+    full_pages: Vec<Vec<(f32, Mark)>>,
+}
+
+impl Layout {
+    /// The marks of each page, with their distance from the lower edge.
+    pub(super) fn pages(paper: Paper, blocks: &[Block]) -> Vec<Vec<(f32, Mark)>> {
+        let (width, height) = paper.size();
+        let mut layout = Self {
+            fonts: Fonts::new(),
+            width: width - 2.0 * MARGIN,
+            top: height - MARGIN,
+            y: height - MARGIN,
+            page: Vec::new(),
+            full_pages: Vec::new(),
+        };
+        for (place, block) in blocks.iter().enumerate() {
+            match block {
+                Block::Title(text) => layout.paragraph(TITLE, MARGIN, text),
+                Block::Heading(text) => {
+                    layout.y -= GAP;
+                    // People must see what they sign.
+                    let is_signed = matches!(blocks.get(place + 2), Some(Block::Signatures { .. }));
+                    layout.make_room(AFTER_HEADING + if is_signed { CODE } else { 0.0 });
+                    layout.paragraph(HEADING, MARGIN, text);
+                }
+                Block::Paragraph(text) => layout.paragraph(TEXT, MARGIN, text),
+                Block::Table { columns, rows } => layout.table(columns, rows),
+                Block::Signatures { code, signers } => layout.signatures(code, signers),
+            }
+        }
+        layout.full_pages.push(layout.page);
+        layout.full_pages
+    }
+
+    /// Begins a new page if this one has too little space left, and returns whether it did.
+    fn make_room(&mut self, height: f32) -> bool {
+        let is_full = self.y - height < MARGIN;
+        if is_full {
+            self.full_pages.push(std::mem::take(&mut self.page));
+            self.y = self.top;
+        }
+        is_full
+    }
+
+    fn paragraph(&mut self, style: Style, x: f32, text: &str) {
+        for text in self.lines(style, MARGIN + self.width - x, text) {
+            self.make_room(style.height());
+            self.write(style, vec![Mark::Text(style, x, text)]);
+        }
+        self.y -= GAP;
+    }
+
+    fn table(&mut self, columns: &[Column], rows: &[Vec<String>]) {
+        let header = self.row(HEADER, columns, columns.iter().map(Column::heading));
+        for (place, row) in rows.iter().enumerate() {
+            let lines = self.row(CELL, columns, row.iter());
+            let height: f32 = lines.iter().chain(&header).map(|_| CELL.height()).sum();
+            if self.make_room(height.min(UNBROKEN_ROW) + 2.0 * PADDING) || place == 0 {
+                self.header(&header);
+            }
+            for line in lines {
+                if self.make_room(CELL.height() + PADDING) {
+                    self.header(&header);
+                }
+                self.write(CELL, line);
+            }
+            self.rule(MARGIN);
+        }
+        self.y -= GAP;
+    }
+
+    fn header(&mut self, lines: &[Line]) {
+        for line in lines {
+            self.write(HEADER, line.clone());
+        }
+        self.rule(MARGIN);
+    }
+
+    fn row<'c>(
+        &self,
+        style: Style,
+        columns: &[Column],
+        cells: impl Iterator<Item = &'c String>,
+    ) -> Vec<Line> {
+        let share = (self.width + GAP) / columns.iter().map(Column::shares).sum::<f32>();
+        let (mut lines, mut left) = (Vec::<Line>::new(), MARGIN);
+        for (column, cell) in columns.iter().zip(cells) {
+            let width = share * column.shares() - GAP;
+            let texts = self.lines(style, width, cell);
+            lines.resize(lines.len().max(texts.len()), Line::new());
+            for (line, text) in lines.iter_mut().zip(texts) {
+                let indent = match column {
+                    Column::Text(..) => 0.0,
+                    Column::Numbers(_) => width - style.size * self.exact_width(&text),
+                };
+                line.push(Mark::Text(style, left + indent, text));
+            }
+            left += width + GAP;
+        }
+        lines
+    }
+
+    /// The width of a text, exact for numbers, so that their digits stand below each other.
+    fn exact_width(&self, text: &str) -> f32 {
+        let widths = text.chars().map(|sign| match sign {
+            '0'..='9' => Some(0.556),
+            '.' | ',' => Some(0.278),
+            _ => None,
+        });
+        let width: Option<f32> = widths.sum();
+        width.unwrap_or_else(|| type_width(&self.fonts, text))
+    }
+
+    fn signatures(&mut self, code: &str, signers: &[String]) {
+        const QUIET_ZONE: f32 = 20.0;
+        const HANDWRITING: f32 = 55.0;
+        self.make_room(CODE + QUIET_ZONE);
+        self.y -= QUIET_ZONE - GAP;
+        self.page.push((self.y, Mark::Code(code.to_owned())));
+        let below = self.y - CODE - GAP;
+        let x = MARGIN + CODE + 2.0 * QUIET_ZONE;
+        for signer in signers {
+            self.make_room(HANDWRITING + PADDING + CELL.height());
+            self.y -= HANDWRITING;
+            self.rule(x);
+            self.paragraph(CELL, x, signer);
+        }
+        self.y = self.y.min(below);
+    }
+
+    fn write(&mut self, style: Style, line: Line) {
+        self.y -= style.height();
+        self.page
+            .extend(line.into_iter().map(|mark| (self.y, mark)));
+    }
+
+    fn rule(&mut self, x: f32) {
+        self.y -= PADDING;
+        let width = MARGIN + self.width - x;
+        self.page.push((self.y, Mark::Rule { x, width }));
+    }
+
+    /// Breaks a text between words, and inside words that are longer than a line.
+    fn lines(&self, style: Style, width: f32, text: &str) -> Vec<String> {
+        let width = width / style.size;
+        let paragraphs = text.lines().map(|line| self.printable(line));
+        let mut lines = Vec::new();
+        for mut line in paragraphs.flat_map(|text| wrapped(&self.fonts, &text, width)) {
+            while !line.is_empty() {
+                let mut rest = String::new();
+                while line.chars().nth(1).is_some()
+                    && type_width(&self.fonts, &line) > width
+                    && let Some(last) = line.pop()
+                {
+                    rest.insert(0, last);
+                }
+                lines.push(std::mem::replace(&mut line, rest));
+            }
+        }
+        lines
+    }
+
+    fn printable(&self, text: &str) -> String {
+        let missing = self.fonts.missing(text).into_iter();
+        missing.fold(text.to_owned(), |text, sign| {
+            text.replace(sign, &format!("[U+{:04X}]", u32::from(sign)))
+        })
+    }
+}
+
+impl Style {
+    const fn new(kind: Type, size: f32) -> Self {
+        Self { kind, size }
+    }
+
+    fn height(self) -> f32 {
+        self.size * 1.25
+    }
+}
+
+impl Column {
+    const fn heading(&self) -> &String {
+        match self {
+            Self::Text(heading, _) | Self::Numbers(heading) => heading,
+        }
+    }
+
+    fn shares(&self) -> f32 {
+        match self {
+            Self::Text(_, shares) => f32::from(*shares),
+            Self::Numbers(_) => 1.0,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The texts of each page. Each must be inside the margins.
+    fn texts(block: Block) -> Vec<Vec<String>> {
+        let fonts = Fonts::new();
+        let text = |(y, mark): (f32, Mark)| {
+            assert!(y >= MARGIN, "{mark:?}");
+            let Mark::Text(style, x, text) = mark else {
+                return None;
+            };
+            let right = x + style.size * type_width(&fonts, &text);
+            assert!(right <= Paper::A4.size().0 - MARGIN + 0.1, "{text}");
+            Some(text)
+        };
+        let pages = Layout::pages(Paper::A4, &[block]).into_iter();
+        pages
+            .map(|page| page.into_iter().filter_map(text).collect())
+            .collect()
+    }
+
+    #[test]
+    fn table_continues_row_higher_than_page_under_its_header() {
+        let long = format!("{}{}", "W".repeat(200), "\nW".repeat(150));
+        let pages = texts(Block::Table {
+            columns: vec![Column::Text("Reason".to_owned(), 1)],
+            rows: vec![vec![long], vec!["W".to_owned()]],
+        });
+        assert_eq!(pages.len(), 3);
+        assert!(pages.iter().all(|page| page[0] == "Reason"));
+        assert_eq!(pages.concat().concat().matches('W').count(), 351);
+    }
+
+    #[test]
+    fn paragraph_prints_number_of_missing_letter() {
+        let pages = texts(Block::Paragraph("Nguyễn 李".to_owned()));
+        assert_eq!(pages, [["Nguyễn [U+674E]"]]);
+    }
+}

@@ -1,0 +1,100 @@
+//! Statements: paragraphs and tables that run over as many pages as they need.
+
+mod layout;
+
+use self::layout::{Layout, Mark};
+use crate::fonts::{Fonts, Type};
+use crate::page::{MARGIN, Page};
+use crate::qr::TooLarge;
+use crate::{Error, Paper, Sheet};
+
+/// A document of several pages. Its texts were signed and cannot be changed, so no text is refused: a letter that no
+/// font has is printed as its Unicode number.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Statement {
+    /// Text at the top of every page, such as `DRAFT`.
+    pub banner: String,
+    /// A short text at the bottom of every page, after the page's number.
+    pub footer: String,
+    /// The content, in reading order.
+    pub blocks: Vec<Block>,
+}
+
+/// A part of a statement.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Block {
+    /// The document's title.
+    Title(String),
+    /// The heading of a section. It is never the last line of a page.
+    Heading(String),
+    /// A paragraph.
+    Paragraph(String),
+    /// A table. Its header is repeated on every page.
+    Table {
+        /// The columns, from the left.
+        columns: Vec<Column>,
+        /// A cell for each column. A cell may have several lines.
+        rows: Vec<Vec<String>>,
+    },
+    /// A code to scan, and beside it lines to sign on.
+    Signatures {
+        /// The content of the code.
+        code: String,
+        /// The name under each line.
+        signers: Vec<String>,
+    },
+}
+
+/// A column of a table, with its heading.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Column {
+    /// Text, and its width as a multiple of the width of a column of numbers.
+    Text(String, u8),
+    /// Numbers, aligned to the right.
+    Numbers(String),
+}
+
+impl Statement {
+    /// Returns the statement as a PDF.
+    pub fn to_pdf(&self, paper: Paper) -> Result<Vec<u8>, Error> {
+        let pages = Layout::pages(paper, &self.blocks);
+        let pages: Vec<NumberedPage<'_>> = (1..)
+            .zip(&pages)
+            .map(|(number, marks)| NumberedPage {
+                banner: &self.banner,
+                footer: format!("Page {number} of {}. {}", pages.len(), self.footer),
+                marks,
+            })
+            .collect();
+        crate::document(paper, &pages)
+    }
+}
+
+struct NumberedPage<'s> {
+    banner: &'s str,
+    footer: String,
+    marks: &'s [(f32, Mark)],
+}
+
+impl Sheet for NumberedPage<'_> {
+    fn texts(&self) -> Vec<&str> {
+        vec![self.banner, &self.footer]
+    }
+
+    fn draw(&self, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u8>, TooLarge> {
+        let mut page = Page::new(paper, fonts);
+        page.y += 4.0;
+        page.beside(Type::Bold, 18.0, MARGIN, self.banner);
+        for (y, mark) in self.marks {
+            page.y = *y;
+            match mark {
+                Mark::Text(style, x, text) => page.beside(style.kind, style.size, *x, text),
+                Mark::Rule { x, width } => page.rule(*x, *width),
+                Mark::Code(text) => page.code(text)?,
+            }
+        }
+        page.y = MARGIN - 18.0;
+        page.beside(Type::Plain, 8.0, MARGIN, &self.footer);
+        Ok(page.finish())
+    }
+}
