@@ -33,6 +33,13 @@ Examples:
   tally log verify --from night-log --fingerprint CODE
   tally log verify --fingerprint CODE")]
 pub(crate) struct VerifyLog {
+    #[command(flatten)]
+    source: LogSource,
+}
+
+/// Where a command reads the whole log.
+#[derive(Debug, Args)]
+pub(in crate::cli) struct LogSource {
     /// A folder or a web server with an archived log. Without it the nodes are asked.
     #[arg(long, value_name = "DIR|URL")]
     from: Option<String>,
@@ -42,26 +49,33 @@ pub(crate) struct VerifyLog {
 
 impl VerifyLog {
     pub(super) async fn run(self, output: Output) -> Outcome {
-        self.remote.trust.remark(output);
-        let web = |from: &str| from.starts_with("http://") || from.starts_with("https://");
-        let folder = self.from.as_deref().filter(|from| !web(from));
-        let judged = match folder {
-            Some(folder) => judge(Path::new(folder), &self.remote.trust)?,
-            None => self.of_network().await?,
-        };
-        let verdict = judged.verdict(&self.remote.trust);
-        output.result("tally.log-verified/v1", &verdict, || {
-            judged.describe(&self.remote.trust)
+        let judged = self.source.read(output, judge).await?;
+        let trust = &self.source.remote.trust;
+        output.result("tally.log-verified/v1", &judged.verdict(trust), || {
+            judged.describe(trust)
         })
     }
+}
 
-    async fn of_network(&self) -> Outcome<Judged> {
+impl LogSource {
+    /// Calls `read` with a folder that has the log. A log from the network is deleted afterwards.
+    pub(in crate::cli) async fn read<R>(
+        &self,
+        output: Output,
+        read: impl FnOnce(&Path, &Trust) -> Outcome<R>,
+    ) -> Outcome<R> {
+        let trust = &self.remote.trust;
+        trust.remark(output);
+        let web = |from: &str| from.starts_with("http://") || from.starts_with("https://");
+        if let Some(folder) = self.from.as_deref().filter(|from| !web(from)) {
+            return read(Path::new(folder), trust);
+        }
         let passing = place::temporary_folder()?;
-        let pin = place::pin(&self.remote.trust, passing.path())?;
+        let pin = place::pin(trust, passing.path())?;
         let addresses: Vec<String> = self.from.iter().cloned().collect();
         let sources = place::sources(&addresses, &self.remote.network)?;
         archive::fill(passing.path(), &sources, pin, InForce::ByReplay).await?;
-        judge(passing.path(), &self.remote.trust)
+        read(passing.path(), trust)
     }
 }
 
@@ -157,7 +171,7 @@ pub(in crate::cli) fn judge(path: &Path, trust: &Trust) -> Outcome<Judged> {
 
 /// The election of a log. The log's own bundle is used if it has one, because it has all manifest versions. Another
 /// given bundle then only says which election is expected.
-fn election_of(folder: &Folder, trust: &Trust) -> Outcome<(Bundle, Election)> {
+pub(in crate::cli) fn election_of(folder: &Folder, trust: &Trust) -> Outcome<(Bundle, Election)> {
     let opened = if folder.bundle().is_dir() || trust.bundle.is_none() {
         packed::open(folder, trust::pin(trust)?)
     } else {
@@ -169,7 +183,7 @@ fn election_of(folder: &Folder, trust: &Trust) -> Outcome<(Bundle, Election)> {
 }
 
 /// The failure for a log that is not valid or cannot be verified.
-fn refusal(path: &Path, error: &VerifyError) -> Failure {
+pub(in crate::cli) fn refusal(path: &Path, error: &VerifyError) -> Failure {
     let place: PathBuf = path.to_owned();
     let invalid = format!("the log in `{}` is not valid", place.display());
     let open = format!("the log in `{}` cannot be verified", place.display());
