@@ -21,4 +21,6 @@ mod replaced;
 #[cfg(test)]
 mod serve;
 #[cfg(test)]
+mod statement;
+#[cfg(test)]
 mod verify;

@@ -7,5 +7,6 @@ pub(crate) mod import;
 pub(crate) mod log;
 pub(crate) mod outlook;
 pub(crate) mod results;
+pub(crate) mod statement;
 pub(crate) mod trace;
 pub(crate) mod watch;

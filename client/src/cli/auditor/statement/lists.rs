@@ -1,0 +1,205 @@
+//! The precincts that a statement names: those without agreeing paper, with late changes, or with open disputes.
+
+use caucus::{Cell, Kind, Rules, Standing, Unit, Worksheet};
+use export::canvass::{Canvass, CanvassUnit};
+use export::page::DisputeLog;
+use export::{Night, Shown, with_commas};
+use jiff::tz::TimeZone;
+use ledger::{Fault, Head, Memory, PaperState, UnitChange, UnitEvent, View};
+use merkle::LeafIndex;
+use pdf::statement::{Block, Column};
+
+use crate::cli::shared::time::in_words;
+
+pub(super) fn without_agreeing_paper(canvass: &Canvass, night: &Night) -> Vec<Block> {
+    let units = canvass
+        .units
+        .iter()
+        .filter(|it| it.paper != PaperState::Agrees);
+    let rows = units.map(|unit| {
+        let recorded = night
+            .units
+            .iter()
+            .flatten()
+            .find(|it| it.row.unit.as_str() == unit.unit);
+        let counts = recorded.is_some_and(|it| it.row.standing != Standing::Silent);
+        vec![
+            precinct(&unit.county, &unit.name, &unit.unit),
+            paper(unit),
+            if counts { "yes" } else { "no" }.to_owned(),
+        ]
+    });
+    let columns = [("Precinct", 4), ("Paper", 3), ("Counted", 1)];
+    list("Precincts without agreeing paper", columns, rows.collect())
+}
+
+fn paper(unit: &CanvassUnit) -> String {
+    let meaning = match unit.paper {
+        PaperState::Agrees | PaperState::Missing => return unit.paper.to_string(),
+        PaperState::Differs => "reviewers have not decided",
+        PaperState::Overruled => unit
+            .reason
+            .as_deref()
+            .unwrap_or("reviewers kept the report"),
+        PaperState::OnlyPaper => "the precinct has no report",
+        PaperState::Photograph => "only a photograph was checked",
+    };
+    format!("{}: {meaning}", unit.paper)
+}
+
+pub(super) fn changes_after_close(
+    view: &View<'_, Memory>,
+    night: &Night,
+) -> Result<Vec<Block>, Fault> {
+    let Some(closed) = view.closed()? else {
+        return Ok(Vec::new());
+    };
+    let mut rows = Vec::new();
+    for leaf in (closed.get()..night.log.size.get()).map(LeafIndex::new) {
+        for change in view.unit_changes(leaf)? {
+            if change.before.head != change.after.head && !change.unit.is_canary() {
+                rows.extend(change_row(view, night, leaf, &change)?);
+            }
+        }
+    }
+    // The sort is stable, so a precinct's changes stay in their order.
+    rows.sort_by(|a, b| a.first().cmp(&b.first()));
+    let columns = [("Precinct", 3), ("Before and after", 4), ("Reason", 3)];
+    let mut blocks = list("Changes after the close", columns, rows);
+    if let Some(time) = view.changes(closed, 1)?.pop().and_then(|it| it.claimed) {
+        let time = in_words(time, &TimeZone::UTC);
+        let text = format!(
+            "The night was closed on {time}, by entry {closed} of the log. The results page lists earlier changes."
+        );
+        blocks.insert(1, Block::Paragraph(text));
+    }
+    Ok(blocks)
+}
+
+/// `None` if the figures stayed the same.
+fn change_row(
+    view: &View<'_, Memory>,
+    night: &Night,
+    leaf: LeafIndex,
+    change: &UnitChange,
+) -> Result<Option<Vec<String>>, Fault> {
+    let figures = |head: Option<Head>| head.map_or(Ok(None), |it| view.figures_of(&it));
+    let (before, after) = (figures(change.before.head)?, figures(change.after.head)?);
+    let Some(recorded) = view.unit(&change.unit)?.filter(|_| before != after) else {
+        return Ok(None);
+    };
+    let reason = view.reason_of(leaf)?;
+    let reason = reason
+        .map(|it| format!(": {}", it.as_str()))
+        .unwrap_or_default();
+    Ok(Some(vec![
+        name_of(night, &recorded.unit),
+        changed_cells(&night.rules, before.as_ref(), after.as_ref()),
+        format!("{}, entry {leaf}{reason}", cause(change)),
+    ]))
+}
+
+fn cause(change: &UnitChange) -> &'static str {
+    let causes = [
+        (UnitEvent::Voided, "Report voided"),
+        (UnitEvent::Recounted, "Recount"),
+        (UnitEvent::Recanvassed, "Recanvass"),
+        (UnitEvent::Taken, "Review"),
+        (UnitEvent::Corrected, "Corrected report"),
+        (UnitEvent::Reported, "Late report"),
+    ];
+    let cause = causes
+        .into_iter()
+        .find(|(event, _)| change.deeds.contains(event));
+    cause.map_or("Changed", |(_, words)| words)
+}
+
+/// A line for each number that differs. A precinct without a report has added 0 to the totals.
+fn changed_cells(rules: &Rules, before: Option<&Worksheet>, after: Option<&Worksheet>) -> String {
+    let line = |cell: Cell| {
+        let [before, after] =
+            [before, after].map(|sheet| sheet.and_then(|it| it.get(&cell)).unwrap_or(&0));
+        let group = cell.group.as_ref().and_then(|id| rules.group(id));
+        let name = cell_name(rules, cell.column.as_str(), group.map_or("", |it| &it.name));
+        (before != after).then(|| format!("{name}: {before} to {after}"))
+    };
+    let lines: Vec<String> = rules.cells().filter_map(line).collect();
+    match (lines.is_empty(), before.and(after)) {
+        (false, _) => lines.join("\n"),
+        (true, Some(_)) => "Only a game of chance changed.".to_owned(),
+        (true, None) => "All figures are 0.".to_owned(),
+    }
+}
+
+pub(super) fn open_disputes(view: &View<'_, Memory>, night: &Night) -> Result<Vec<Block>, Fault> {
+    let disputes = DisputeLog::read(view)?
+        .list(view, Shown::Everything)?
+        .disputes;
+    let open = disputes.iter().rev().filter(|it| it.answer.is_none());
+    let rows = open.map(|dispute| {
+        let (about, act) = (&dispute.about, &dispute.act);
+        let cells = dispute.cells.iter().map(|cell| {
+            let name = cell_name(&night.rules, &cell.column, &cell.group);
+            format!(
+                "{name}: {} claimed, {} counted",
+                cell.claimed,
+                cell.now.unwrap_or(0)
+            )
+        });
+        let reason = act.reason.as_deref().unwrap_or_default();
+        vec![
+            precinct(&about.county, &about.name, &about.unit),
+            cells.collect::<Vec<_>>().join("\n"),
+            format!("{}, entry {}: {reason}", act.by.join(", "), act.leaf),
+        ]
+    });
+    let columns = [("Precinct", 3), ("Claim", 4), ("Reason", 3)];
+    Ok(list("Open disputes", columns, rows.collect()))
+}
+
+/// `candidate` is empty for a number about the whole room.
+fn cell_name(rules: &Rules, column: &str, candidate: &str) -> String {
+    let form = rules.form();
+    let found = form
+        .room()
+        .iter()
+        .chain(form.columns())
+        .find(|it| it.id.as_str() == column);
+    let column = found.map_or(column, |it| &it.name);
+    match (candidate, form.columns()) {
+        ("", _) => column.to_owned(),
+        (_, [_]) => candidate.to_owned(),
+        _ => format!("{candidate}, {column}"),
+    }
+}
+
+fn name_of(night: &Night, unit: &Unit) -> String {
+    let county = match &unit.kind {
+        Kind::Precinct { county, .. } => night.roster.county(county),
+        Kind::Satellite { .. } => None,
+    };
+    precinct(
+        county.map_or("Satellite", |it| &it.name),
+        &unit.name,
+        unit.id.as_str(),
+    )
+}
+
+fn precinct(county: &str, name: &str, id: &str) -> String {
+    format!("{county}: {name} ({id})")
+}
+
+fn list(heading: &str, columns: [(&str, u8); 3], rows: Vec<Vec<String>>) -> Vec<Block> {
+    let count = if rows.is_empty() {
+        "none".to_owned()
+    } else {
+        with_commas(&rows.len())
+    };
+    let columns = columns
+        .map(|(name, shares)| Column::Text(name.to_owned(), shares))
+        .into();
+    vec![
+        Block::Heading(format!("{heading}: {count}")),
+        Block::Table { columns, rows },
+    ]
+}

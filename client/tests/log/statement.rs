@@ -1,0 +1,361 @@
+//! `tally statement` on generated logs. The tests read its PDF with `pdftotext`.
+
+use std::fmt::Write as _;
+use std::path::Path;
+use std::process::Command;
+
+use caucus::{Roster, Rules, UnitId, Worksheet};
+use ledger::{Memory, Replay, View};
+use merkle::{EntryBundle, LeafHash, LeafIndex, TreeSize};
+use note::SignedNote;
+use receipt::leaf::{
+    Attest, Channel, ClaimedCell, Close, Decision, Dispute, Figures, Review, Role, StatedReason,
+    Void,
+};
+use receipt::{Bundle, Header, Leaf, ShortCode};
+use tempfile::TempDir;
+use testkit::{Fixture, Night, Person};
+
+use super::made::{self, Writer};
+
+const RULES: &str = "precinct-tally/rules/v1\ntitle Iowa Republican caucuses, generated\ncolumn votes Votes\n\
+    result votes\ngroup paul Paul\ngroup romney Romney\ngroup santorum Santorum\n";
+
+/// The votes of Paul, Romney and Santorum.
+type Votes = [u64; 3];
+
+/// The precincts whose forms were lost in Iowa in 2012.
+const LOST: [(&str, &str); 8] = [
+    ("cerro-gordo", "Mason City Ward 2, Precinct 3"),
+    ("emmet", "Estherville Ward 2"),
+    ("franklin", "Geneva-Reeve"),
+    ("lee", "Fort Madison 4A"),
+    ("lee", "Fort Madison 4B"),
+    ("lee", "Franklin-Cedar-Marion"),
+    ("lee", "Washington-Green Bay-Denmark"),
+    ("pocahontas", "Center-South Roosevelt-North Lincoln"),
+];
+
+#[test]
+fn statement_of_iowa_2012_names_corrected_and_lost_precincts() {
+    // The party's totals of the night and of the certification. The precincts' figures are generated.
+    const NIGHT: Votes = [26_219, 30_015, 30_007];
+    const CERTIFIED: Votes = [26_036, 29_805, 29_839];
+    let share = |totals: Votes, parts: u64, part: u64| totals.map(|it| (it + part) / parts);
+    let (fixture, bundle) = election(1_774);
+    let mut log = Log::new(&fixture, &bundle);
+    // The eight lost precincts have all of the difference, except one vote too many in each of 131 others.
+    let lost = [0, 1, 2].map(|it| NIGHT[it] - CERTIFIED[it] - if it == 1 { 131 } else { 0 });
+    for unit in 0..8 {
+        log.report(unit, share(lost, 8, unit));
+    }
+    let paper = |unit: u64| share(CERTIFIED, 1_766, unit - 8);
+    for unit in 8..1_774 {
+        let [paul, romney, santorum] = paper(unit);
+        log.report(unit, [paul, romney + u64::from(unit < 139), santorum]);
+    }
+    log.close(reason("the night is over"));
+    let night = export::canvass::Canvass::read(&log.view(), export::Shown::Everything);
+    assert!(
+        night
+            .unwrap()
+            .unwrap()
+            .lead
+            .outlook
+            .starts_with("Romney leads by 8.")
+    );
+    for unit in 8..1_774 {
+        let entry = log.paper(unit, paper(unit));
+        if unit < 139 {
+            log.take(unit, entry);
+        }
+    }
+    (0..8).for_each(|unit| log.void(unit));
+    let code = log.certify();
+
+    let copy = log.copy(&[1, 2]);
+    assert_eq!(statement(&copy, "UTC").0, 0);
+    let text = text_of(&copy);
+    for expected in [
+        "1,766 of 1,774 precincts agree with paper. 8 are missing.",
+        "Santorum leads by 34. The missing precincts could change who leads.",
+        "Santorum 29,839 Romney 29,805 Paul 26,036",
+        "Precincts without agreeing paper: 8 ",
+        "Changes after the close: 139 ",
+        "Emmet: Estherville Ward 2 (P0001) missing no",
+        "(P0008) Romney: 17 to 16 Review, entry 1778: the paper is right",
+        &format!("Certification {code}"),
+    ] {
+        assert!(text.contains(expected), "{expected} in {text}");
+    }
+    let named = (0..1_774).filter(|unit| text.contains(&format!("({})", id(*unit))));
+    assert!(named.eq(0..139));
+    assert!(!text.contains("DRAFT"));
+}
+
+#[test]
+fn statement_depends_only_on_leaves_up_to_certification() {
+    let (fixture, bundle) = election(9);
+    let mut log = Log::new(&fixture, &bundle);
+    log.report(0, [1, 2, 3]);
+    log.dispute(0);
+    log.close(reason("the night is over"));
+    log.certify();
+    let first = log.copy(&[1, 2]);
+    assert_eq!(statement(&first, "America/Chicago").0, 0);
+    assert_eq!(statement(&first, "UTC").0, 0, "the same file again");
+    assert!(text_of(&first).contains("Paul: 7 claimed, 1 counted"));
+
+    log.paper(0, [1, 2, 3]);
+    let later = log.copy(&[2, 3]);
+    assert_eq!(statement(&later, "Asia/Tokyo").0, 0);
+    assert!(pdf_of(&later) == pdf_of(&first));
+
+    log.report(1, [4, 5, 6]);
+    let changed = log.copy(&[1, 3]);
+    let (exit, said) = statement(&changed, "UTC");
+    assert!(exit == 1 && said.contains("Totals have changed"), "{said}");
+    assert!(pdf_of(&changed) == pdf_of(&first));
+
+    log.certify();
+    let again = log.copy(&[1, 2]);
+    assert_eq!(statement(&again, "UTC").0, 0);
+    assert!(text_of(&again).contains("Paul: 0 to 4 Late report"));
+}
+
+#[test]
+fn statement_says_draft_on_every_page_unless_its_totals_are_certified() {
+    let (fixture, bundle) = election(90);
+    let mut log = Log::new(&fixture, &bundle);
+    log.close(reason("the night is over"));
+    let uncertified = log.copy(&[1, 2]);
+    // A report arrives while the publishers sign.
+    log.report(0, [1, 2, 3]);
+    log.close(log.view().newest_totals().unwrap().unwrap().reason());
+    for (copy, exit) in [(uncertified, 0), (log.copy(&[1, 2]), 1)] {
+        assert_eq!(statement(&copy, "UTC").0, exit);
+        let text = text_of(&copy);
+        let pages = text.matches("Page ").count();
+        assert!(pages > 1 && text.matches("REHEARSAL, DRAFT").count() == pages);
+        assert!(!text.contains("signature of"));
+    }
+}
+
+#[test]
+fn statement_refuses_changed_leaf_and_keeps_other_file() {
+    let (fixture, bundle) = election(9);
+    let mut log = Log::new(&fixture, &bundle);
+    log.report(0, [1, 2, 777]);
+    let copy = log.copy(&[1, 2]);
+    let out = copy.path().join("statement.pdf");
+    std::fs::write(&out, "an earlier statement").unwrap();
+    assert_eq!(statement(&copy, "UTC").0, 2);
+    assert_eq!(pdf_of(&copy), b"an earlier statement");
+    std::fs::remove_file(&out).unwrap();
+
+    let file = copy
+        .path()
+        .join(EntryBundle::all_of(TreeSize::new(2))[0].path());
+    let mut bytes = std::fs::read(&file).unwrap();
+    let place = bytes.windows(5).position(|it| it == b" 777\n").unwrap();
+    bytes[place + 1] = b'8';
+    std::fs::write(file, bytes).unwrap();
+    assert_eq!(statement(&copy, "UTC").0, 10);
+    assert!(!out.exists());
+}
+
+fn election(units: u64) -> (Fixture, Bundle) {
+    let mut roster = "precinct-tally/roster/v1\n".to_owned();
+    for name in [
+        "Cerro Gordo",
+        "Emmet",
+        "Franklin",
+        "Lee",
+        "Pocahontas",
+        "Polk",
+    ] {
+        let id = name.to_lowercase().replace(' ', "-");
+        writeln!(roster, "county {id} - - - {name}").unwrap();
+    }
+    let places = LOST.into_iter().chain(std::iter::repeat(("polk", "Ward")));
+    for (unit, (county, name)) in (0..units).zip(places) {
+        writeln!(roster, "unit {} precinct {county} - {name}", id(unit)).unwrap();
+    }
+    let night = Night {
+        rules: Rules::parse(RULES).unwrap(),
+        roster: Roster::parse(&roster).unwrap(),
+        reports: Vec::new(),
+        ..Night::small(1)
+    };
+    let fixture = Fixture::new(night, 3, 7);
+    let bundle = fixture.bundle();
+    (fixture, bundle)
+}
+
+fn id(unit: u64) -> UnitId {
+    UnitId::parse(&format!("P{unit:04}")).unwrap()
+}
+
+fn reason(text: &str) -> StatedReason {
+    StatedReason::parse(text).unwrap()
+}
+
+/// Runs the command in a copy of the log, and returns its exit code and its output.
+fn statement(copy: &TempDir, zone: &str) -> (i32, String) {
+    let mut tally = Command::new(env!("CARGO_BIN_EXE_tally"));
+    tally
+        .env_clear()
+        .env("TZ", zone)
+        .args(["statement", "--from", "."]);
+    run(tally, copy.path())
+}
+
+fn pdf_of(copy: &TempDir) -> Vec<u8> {
+    std::fs::read(copy.path().join("statement.pdf")).unwrap()
+}
+
+fn text_of(copy: &TempDir) -> String {
+    let mut reader = Command::new("pdftotext");
+    reader.args(["-raw", "statement.pdf", "-"]);
+    let (_, text) = run(reader, copy.path());
+    text.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+fn run(mut command: Command, folder: &Path) -> (i32, String) {
+    let output = command.current_dir(folder).output().unwrap();
+    let said = String::from_utf8([output.stdout, output.stderr].concat());
+    (output.status.code().unwrap(), said.unwrap())
+}
+
+/// A log that grows by the ledger's rules.
+struct Log<'f> {
+    fixture: &'f Fixture,
+    replay: Replay<'f, Memory>,
+}
+
+impl<'f> Log<'f> {
+    fn new(fixture: &'f Fixture, bundle: &'f Bundle) -> Self {
+        let replay = Replay::new(&bundle.files, Memory::new());
+        let mut log = Self { fixture, replay };
+        log.push(&fixture.manifest);
+        log
+    }
+
+    fn view(&self) -> View<'_, Memory> {
+        View::new(self.replay.state())
+    }
+
+    fn size(&self) -> u64 {
+        self.view().tree_size().unwrap().get()
+    }
+
+    fn push(&mut self, note: &SignedNote) -> LeafHash {
+        let next = LeafIndex::new(self.size() + 1);
+        self.replay.push(note.bytes()).unwrap();
+        if let Some(totals) = self.view().leaf(next).unwrap() {
+            self.replay.push(&totals).unwrap();
+        }
+        note.leaf_hash()
+    }
+
+    fn act(&mut self, role: Role, people: u8, leaf: impl FnOnce(Header) -> Leaf) -> LeafHash {
+        let leaf = leaf(self.fixture.header(&self.size().to_string()));
+        let signers: Vec<Person> = (1..=people).map(|it| Person::Of(role, it)).collect();
+        self.push(&self.fixture.sign(&leaf, &signers))
+    }
+
+    fn sheet(&self, votes: Votes) -> Worksheet {
+        Worksheet::new(self.fixture.night.rules.cells().zip(votes), Vec::new())
+    }
+
+    fn current(&self, unit: u64) -> (UnitId, LeafHash) {
+        (id(unit), self.view().head(&id(unit)).unwrap().unwrap().hash)
+    }
+
+    fn report(&mut self, unit: u64, votes: Votes) {
+        self.push(&self.fixture.report(&id(unit), self.sheet(votes), 1, None));
+    }
+
+    fn paper(&mut self, unit: u64, votes: Votes) -> LeafHash {
+        let figures = Figures {
+            worksheet: self.sheet(votes),
+            evidence: Vec::new(),
+        };
+        self.act(Role::Operator, 1, |header| {
+            Leaf::Attest(Box::new(Attest {
+                header,
+                unit: id(unit),
+                channel: Channel::Paper,
+                figures: figures.attested(),
+            }))
+        })
+    }
+
+    fn take(&mut self, unit: u64, entry: LeafHash) {
+        let (unit, of) = self.current(unit);
+        self.act(Role::Reviewer, 2, |header| {
+            Leaf::Review(Review {
+                header,
+                unit,
+                of,
+                decision: Decision::Take(entry),
+                findings: Vec::new(),
+                reason: reason("the paper is right"),
+            })
+        });
+    }
+
+    fn void(&mut self, unit: u64) {
+        let (unit, of) = self.current(unit);
+        self.act(Role::Registrar, 2, |header| {
+            Leaf::Void(Void {
+                header,
+                unit,
+                of,
+                reason: reason("the form was lost"),
+            })
+        });
+    }
+
+    fn dispute(&mut self, unit: u64) {
+        let (unit, of) = self.current(unit);
+        let cell = self.fixture.night.rules.cells().next().unwrap();
+        self.act(Role::Observer, 1, |header| {
+            Leaf::Dispute(Dispute {
+                header,
+                unit,
+                of,
+                cells: vec![ClaimedCell { cell, claimed: 7 }],
+                reason: reason("our captain counted more"),
+            })
+        });
+    }
+
+    fn close(&mut self, reason: StatedReason) -> LeafHash {
+        self.act(Role::Publisher, 2, |header| {
+            Leaf::Close(Close { header, reason })
+        })
+    }
+
+    fn certify(&mut self) -> ShortCode {
+        self.close(reason("the canvass is over"));
+        let totals = self.view().newest_totals().unwrap().unwrap();
+        ShortCode::of_leaf(&self.close(totals.reason()))
+    }
+
+    fn copy(&self, cosigners: &[u64]) -> TempDir {
+        let folder = tempfile::tempdir().unwrap();
+        let mut writer = Writer::into(folder.path());
+        for leaf in (0..self.size()).map(LeafIndex::new) {
+            writer.push(&self.view().leaf(leaf).unwrap().unwrap());
+        }
+        let fixture = self.fixture;
+        writer.finish_as(
+            fixture,
+            cosigners,
+            &fixture.bundle(),
+            &made::election(fixture),
+        );
+        folder
+    }
+}
