@@ -1,4 +1,4 @@
-/** Filters for pictures. Each returns a new picture. The centre of the first pixel is at (0.5, 0.5). */
+/** Filters for pictures. None changes its argument. The centre of the first pixel is at (0.5, 0.5). */
 import { type Box, type Homography, project } from "./homography.ts";
 
 /** Rows of pixels. A grey picture has one byte for each pixel; a canvas has four. */
@@ -20,6 +20,7 @@ export function greyOf({ width, height, data: rgba }: Pixels): Pixels {
 
 /** Replaces each square of `factor` × `factor` grey pixels with its mean. */
 export function shrunk(grey: Pixels, factor: number): Pixels {
+  if (factor === 1) return grey;
   const [width, height] = [Math.floor(grey.width / factor), Math.floor(grey.height / factor)];
   const data = new Uint8ClampedArray(width * height);
   for (let y = 0; y < height; y++) {
@@ -78,11 +79,13 @@ function extremes({ width, height, data }: Pixels, pick: (one: number, other: nu
 
 /** Subtracts from each grey pixel the blur that comes from `reach` pixels away. */
 export function sharpened({ width, height, data }: Pixels, reach: number, strength: number): Pixels {
-  const sharp = data.map((own, at) => {
+  const sharp = new Uint8ClampedArray(data.length);
+  for (let at = 0; at < data.length; at++) {
+    const own = data[at] ?? 0;
     const across = (data[at - reach] ?? own) + (data[at + reach] ?? own);
     const down = (data[at - reach * width] ?? own) + (data[at + reach * width] ?? own);
-    return own + strength * (own - (across + down) / 4);
-  });
+    sharp[at] = own + strength * (own - (across + down) / 4);
+  }
   return { width, height, data: sharp };
 }
 

@@ -31,6 +31,8 @@ export interface Reading {
 
 /** A photograph is too dark if nineteen in twenty pixels are darker than this. */
 const DARK = 70;
+/** The longer side, in pixels, at which a code without marks is searched. */
+const SEARCH_SIDE = 1_300;
 /** Limits the work on a picture with many spots. */
 const MOST_FRAMES = 12;
 /** The paper around the code that is decoded with it, in points. */
@@ -59,10 +61,10 @@ export function readPhotograph(grey: Pixels): Reading {
   return { sheets, flaws, hasRoomBeside: sheets.some((sheet) => hasRoomBeside(grey, sheet)) };
 }
 
-/** Whether the middle of a neighbouring sheet would be in the picture. */
+/** Whether a neighbouring sheet would reach four fifths into the picture. */
 function hasRoomBeside({ width, height }: Pixels, { projection }: FoundSheet): boolean {
   if (projection === null) return false;
-  const neighbours = [-1, 1].flatMap((side) => [
+  const neighbours = [-1.3, 1.3].flatMap((side) => [
     project(projection, FRAME.width / 2 + side * PAPER.width, FRAME.height / 2),
     project(projection, FRAME.width / 2, FRAME.height / 2 + side * PAPER.height),
   ]);
@@ -114,8 +116,9 @@ function codeAt(grey: Pixels, projection: Homography): SheetCode | null {
 
 function unframedSheets(grey: Pixels): FoundSheet[] {
   const side = Math.max(grey.width, grey.height);
-  const lit = evenlyLit(grey, side / 8);
-  const found = decode(lit) ?? decode(sharpened(lit, Math.ceil(side / 500), 1.5));
+  const factor = Math.max(1, Math.round(side / SEARCH_SIDE));
+  const lit = evenlyLit(shrunk(grey, factor), side / factor / 8);
+  const found = decode(lit) ?? decode(sharpened(lit, 4, 1.5));
   return found === null ? [] : [{ code: found.code, turns: turnsOf(found.corners), projection: null }];
 }
 
