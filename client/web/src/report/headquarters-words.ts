@@ -54,6 +54,17 @@ export const en = {
       : `The file has ${pages} pages. Can you read every number? Nothing is sent yet.`,
   page: (number: number) => `Page ${number} of your photograph`,
   sendPhotograph: "Yes, send it",
+  sendAnyway: "Send it anyway",
+  checkingPhotograph: "Checking the photograph …",
+  checkCorners: "Check that all four corners of your sheet are in the picture.",
+  sendEveryPage: (pages: number) => `Your sheet has ${pages} pages. Send a photograph of each.`,
+  photographWarning: {
+    dark: "The photograph is too dark. Take another one in better light.",
+    "cut off": "Part of the sheet is cut off or covered. Take another photograph that shows all four black squares.",
+    blurred: "The square code is blurred or covered. Hold the phone still and take another photograph.",
+    precinct: "This sheet was printed for another precinct. Check the name at its top.",
+    election: "This sheet was printed for another election or a rehearsal. Check that it is tonight's sheet.",
+  },
 };
 
 export const es: typeof en = {
@@ -110,6 +121,17 @@ export const es: typeof en = {
       : `El archivo tiene ${pages} páginas. ¿Se leen todos los números? Aún no se ha enviado nada.`,
   page: (number) => `Página ${number} de su foto`,
   sendPhotograph: "Sí, enviarla",
+  sendAnyway: "Enviarla de todos modos",
+  checkingPhotograph: "Comprobando la foto …",
+  checkCorners: "Compruebe que las cuatro esquinas de su hoja salen en la foto.",
+  sendEveryPage: (pages) => `Su hoja tiene ${pages} páginas. Envíe una foto de cada una.`,
+  photographWarning: {
+    dark: "La foto está demasiado oscura. Tome otra con más luz.",
+    "cut off": "Parte de la hoja está cortada o tapada. Tome otra foto en la que se vean los cuatro cuadrados negros.",
+    blurred: "El código cuadrado está borroso o tapado. Tome otra foto sin mover el teléfono.",
+    precinct: "Esta hoja se imprimió para otro precinto. Compruebe el nombre del encabezado.",
+    election: "Esta hoja se imprimió para otra elección o un ensayo. Compruebe que es la hoja de esta noche.",
+  },
 };
 
 export const say = language === "es" ? es : en;

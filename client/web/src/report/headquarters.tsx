@@ -13,6 +13,7 @@ import { say as own } from "./headquarters-words.ts";
 import type { Line } from "./line.ts";
 import { Asked } from "./messages.tsx";
 import { type Photograph as OnItsWay, type Unreadable, kindOf, pagesOf, send, unsent } from "./photograph.ts";
+import { Preview } from "./preview.tsx";
 import { type Held, keep, kept, photographed } from "./storage.ts";
 
 const say = words.report;
@@ -134,13 +135,7 @@ export function Photograph({ held, place }: { held: Held; place: Place }) {
     <>
       {isDone ? <Says what="done">{say.photographDone}</Says> : <p>{say.photographHint}</p>}
       {sent.kind === "reading" && <p role="status">…</p>}
-      {sent.kind === "chosen" && (
-        <>
-          {sent.pages.map((page, at) => <Page key={page.hash} page={page} name={own.page(at + 1)} />)}
-          <p role="status"><strong>{own.lookAtPhotograph(sent.pages.length)}</strong></p>
-          <button type="button" onClick={() => void go(sent.pages)}>{own.sendPhotograph}</button>
-        </>
-      )}
+      {sent.kind === "chosen" && <Preview pages={sent.pages} expected={place} send={() => void go(sent.pages)} />}
       {sent.kind === "sending" && <p role="status">{say.photographSending(sent.percent)} {sent.isKept ? say.photographGoesOn : say.noStorage}</p>}
       {sent.kind === "unreadable" && <Says what="wrong">{say.photographUnreadable[sent.file]}</Says>}
       {sent.kind === "refused" && <Says what="wrong">{sent.why}</Says>}
@@ -153,11 +148,4 @@ export function Photograph({ held, place }: { held: Held; place: Place }) {
       )}
     </>
   );
-}
-
-/** A page exactly as it will be sent. */
-function Page({ page, name }: { page: OnItsWay; name: string }) {
-  const [address] = useState(() => URL.createObjectURL(new Blob([page.bytes], { type: "image/jpeg" })));
-  useEffect(() => () => URL.revokeObjectURL(address), []);
-  return <img class="chosen" src={address} alt={name} />;
 }

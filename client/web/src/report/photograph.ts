@@ -6,6 +6,7 @@ import { base64, sha256 } from "../../../verifier/src/bytes.ts";
 import { Refused, ask, imageAt } from "../api.ts";
 import { isDrawable } from "../dimensions.ts";
 import type { components } from "../schema.d.ts";
+import { drawn } from "../sheet/image.ts";
 import { PHOTOGRAPHS, keep, photographs as waiting } from "./storage.ts";
 
 type Received = components["schemas"]["Received"];
@@ -13,8 +14,8 @@ type Received = components["schemas"]["Received"];
 /** A JPEG file. `hash` is its SHA-256 in base64. */
 export interface Photograph { hash: string; unit: string; bytes: Uint8Array<ArrayBuffer> }
 
-/** The longer side in pixels, and the JPEG quality. With these values the digits on a whole sheet are readable. */
-const [LONGER_SIDE, QUALITY] = [2_600, 0.82];
+/** The JPEG quality at which the digits on a whole sheet are readable. */
+const QUALITY = 0.82;
 /** Bytes in each request. If the network fails, at most this much is sent again. */
 const PART = 60_000;
 /** The time between two attempts. */
@@ -51,15 +52,7 @@ export async function pagesOf(file: Blob, unit: string): Promise<Photograph[]> {
 /** Converts a photograph: upright, no larger than readable digits need, and without the camera's metadata. */
 async function upright(picture: Uint8Array<ArrayBuffer>, unit: string): Promise<Photograph> {
   if (!isDrawable(picture)) throw new TypeError("the file is not a picture, or is too large to draw");
-  // Every browser rotates a displayed picture by its EXIF orientation, but few offer a function for it. So the picture
-  // is loaded as an image.
-  const image = new Image();
-  image.src = URL.createObjectURL(new Blob([picture]));
-  await image.decode().finally(() => URL.revokeObjectURL(image.src));
-  const scale = Math.min(1, LONGER_SIDE / Math.max(image.naturalWidth, image.naturalHeight));
-  const canvas = document.createElement("canvas");
-  [canvas.width, canvas.height] = [Math.round(image.naturalWidth * scale), Math.round(image.naturalHeight * scale)];
-  canvas.getContext("2d")?.drawImage(image, 0, 0, canvas.width, canvas.height);
+  const { canvas } = await drawn(new Blob([picture]));
   return { unit, ...(await packed(canvas)) };
 }
 
