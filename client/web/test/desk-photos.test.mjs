@@ -49,6 +49,8 @@ test("a reader needs at most 30 seconds for a photograph", async () => {
 
 test("a photograph is made legible for everybody and stays beside the row that is typed", async () => {
   const ana = await operatorAt(1);
+  const withoutCode = await ana.screenshot({ type: "jpeg" });
+  await ana.route("**/v1/images/*", (route) => route.fulfill({ body: withoutCode }));
   await next(ana, "photos");
   await ana.getByRole("img").waitFor();
   for (const tool of [say.turnLeft, say.turnRight, say.turnRight, say.brighter, say.contrast, say.zoom, say.zoom]) await button(ana, tool).click();
@@ -88,7 +90,7 @@ test("a photograph is made legible for everybody and stays beside the row that i
 test("a mistyped digit costs one figure, and two readers settle what differs", async () => {
   const [ana, jo] = await Promise.all([1, 2].map(operatorAt));
   await next(ana, "photos");
-  for (const tool of [say.turnLeft, say.turnRight, say.turnRight, say.zoom, say.zoom]) await button(ana, tool).click();
+  for (const tool of ["Original", say.turnLeft, say.turnRight, say.turnRight, say.zoom, say.zoom]) await button(ana, tool).click();
   await ana.locator(".zoom-triple img.turn-right").waitFor();
   const unit = await unitOf(ana);
   const figures = await figuresOf(unit);
@@ -105,6 +107,7 @@ test("a mistyped digit costs one figure, and two readers settle what differs", a
   await next(jo, "photos");
   assert.equal(await unitOf(jo), unit);
   await jo.locator(".grid").waitFor();
+  await button(jo, "Original").click();
   await jo.locator(".zoom-triple img.turn-right").waitFor();
   assert.deepEqual(await jo.locator(".grid input.count").evaluateAll((fields) => fields.filter(({ value }) => value !== "")), []);
   await read(other, figures);

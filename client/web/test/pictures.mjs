@@ -54,7 +54,7 @@ async function desk() {
   await page.getByRole("button", { name: new RegExp(`^${say.queues.photos}`) }).click();
   await page.getByRole("button", { name: say.nextOf.photos }).click();
   await gridIsReady(page);
-  await page.getByRole("button", { name: say.turnLeft, exact: true }).click();
+  await page.getByRole("img").waitFor();
   await page.locator(".grid input").first().click();
   const figures = [...(await figuresOf(await unitOf(page)))].filter(([name]) => !name.endsWith(say.delegates) && !name.endsWith(say.final));
   for (const [, figure] of figures.slice(0, 9)) await page.keyboard.type(`${figure}\n`);

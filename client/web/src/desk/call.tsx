@@ -357,7 +357,7 @@ function Sheet({ line, unit }: { line: Line; unit: OpenSheet }) {
           {mayRefer && <Referral current={current} place={unit} figures={typedChanges.map(inWords)} />}
           {unit.certified && <Says what="again">{say.afterCertification}</Says>}
           {entry.trouble}
-          {isSecond && item.matter.call !== undefined && !item.read && <SentPhotographs unit={unit.unit} />}
+          {isSecond && item.matter.call !== undefined && !item.read && <SentPhotographs place={unit} />}
           {line.details}
         </div>
       }

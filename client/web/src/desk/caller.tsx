@@ -5,7 +5,8 @@ import { Notes, type TypedNote } from "./call-notes.tsx";
 import { People } from "./chairs/contacts.tsx";
 import { stateOf } from "./chairs/state.ts";
 import { say as chairs } from "./chairs/words.ts";
-import { Pictures, useAlbum } from "./pictures.tsx";
+import { useAlbum } from "./album.ts";
+import { Pictures } from "./pictures.tsx";
 import { type Item, type ItemOfUnit, read } from "./session.ts";
 import { say } from "./words.ts";
 
@@ -27,9 +28,9 @@ function useHistory(unit: string): readonly ItemOfUnit[] {
 }
 
 /** The photographs that a chair has sent. The second person may read them instead of calling her. */
-export function SentPhotographs({ unit }: { unit: string }) {
-  const images = useHistory(unit).flatMap((item) => item.images);
-  const album = useAlbum(images);
+export function SentPhotographs({ place }: { place: { genesis: string; unit: string } }) {
+  const images = useHistory(place.unit).flatMap((item) => item.images);
+  const album = useAlbum(images, place);
   return images.length === 0 ? null : <details class="sent"><summary>{say.readPhotograph}</summary><Pictures album={album} /></details>;
 }
 

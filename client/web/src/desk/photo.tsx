@@ -4,6 +4,7 @@ import { useRef, useState } from "preact/hooks";
 import { Says } from "../frame.tsx";
 import { type Reported, useReported } from "../report/reported.ts";
 import { time } from "../words/index.ts";
+import { type Album, useAlbumOf } from "./album.ts";
 import { ActButton } from "./button.tsx";
 import { type CurrentItem, type OpenSheet, useElsewhere, useUnit } from "./current-item.ts";
 import { Differences } from "./differences.tsx";
@@ -15,8 +16,9 @@ import { focusFigure, Grid } from "./grid.tsx";
 import { signed } from "./keys.ts";
 import { Letter } from "./letter.tsx";
 import { evidence, figuresOf, recordText, reportText } from "./notes.ts";
-import { type Album, Pictures, useAlbumOf } from "./pictures.tsx";
+import { Pictures } from "./pictures.tsx";
 import { FindPlace } from "./place.tsx";
+import { useOtherPrecincts } from "./printed/codes.tsx";
 import { type Row, rowOf } from "./rows.ts";
 import type { Item } from "./session.ts";
 import { BeforeSigning, SignButton } from "./sign-button.tsx";
@@ -37,8 +39,10 @@ export function Photo({ current }: { current: CurrentItem }) {
   const { item, does } = current;
   const unit = useUnit(item);
   const reported = useReported(unit);
-  const album = useAlbumOf(item, does);
+  const album = useAlbumOf(current);
+  const proposed = useOtherPrecincts(album).filter(({ unit: id }) => !item.sheets.some((sheet) => sheet.unit === id));
   const { isElsewhere, change, choose } = useElsewhere(current);
+  useNext([isElsewhere]);
   const mail = item.matter.photo?.mail ?? null;
   const at = item.sheets.findIndex(({ id }) => id === item.id);
   const about = [
@@ -81,7 +85,7 @@ export function Photo({ current }: { current: CurrentItem }) {
           sheet: (
             <div class="talk">
               {hasOthers && <Says what="again">{say.otherSheets}</Says>}
-              <FindPlace choose={choose} />
+              <FindPlace choose={choose} proposed={proposed} />
             </div>
           ),
         })}

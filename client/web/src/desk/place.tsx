@@ -1,6 +1,8 @@
 /** Finds a precinct by number, name or county. */
 import { useEffect, useId, useState } from "preact/hooks";
 import { type UnitRow, get } from "../api.ts";
+import { type Precinct, labelOf } from "./printed/codes.tsx";
+import { say as printed } from "./printed/words.ts";
 import { bestFirst, wordsOf } from "./unit-search.ts";
 import { say } from "./words.ts";
 
@@ -10,7 +12,8 @@ const SHOWN = 8;
 /** A hand scanner types into the same field. Text that matches `types` goes to `take` and is not searched for. */
 interface Scanner { label: string; types: RegExp; take: (text: string) => void }
 
-export function FindPlace({ choose, scanner }: { choose: (unit: string) => void; scanner?: Scanner }) {
+/** `proposed` are the precincts that the codes on a photograph name. */
+export function FindPlace({ choose, scanner, proposed = [] }: { choose: (unit: string) => void; scanner?: Scanner; proposed?: readonly Precinct[] }) {
   const id = useId();
   const [typed, setTyped] = useState("");
   const [found, setFound] = useState<readonly UnitRow[] | null>(null);
@@ -24,20 +27,27 @@ export function FindPlace({ choose, scanner }: { choose: (unit: string) => void;
     const asking = setTimeout(() => void find(typed).then(setFound, () => undefined), 150);
     return () => clearTimeout(asking);
   }, [typed]);
+  const isEmpty = typed.trim() === "";
   /** Enter may be pressed before the results arrive. */
   const take = async (): Promise<void> => {
-    if (typed.trim() === "") return;
     if (scanner?.types.test(typed)) {
       setTyped("");
       return scanner.take(typed);
     }
-    const [first] = found ?? (await find(typed).catch(() => []));
+    const [first] = isEmpty ? proposed : (found ?? (await find(typed).catch(() => [])));
     if (first !== undefined) choose(first.unit);
   };
   return (
     <form onSubmit={(event) => { event.preventDefault(); void take(); }}>
       <label for={id}>{scanner?.label ?? say.precinct}</label>
       <input id={id} autofocus data-next="" autocomplete="off" placeholder={say.findPrecinct} value={typed} onInput={({ currentTarget }) => setTyped(currentTarget.value)} />
+      {isEmpty && proposed[0] !== undefined && (
+        <div class="proposed" role="status">
+          <p>{printed.proposed}</p>
+          <div class="row">{proposed.map((one, at) => <button key={one.unit} class={at === 0 ? "" : "second"} type="button" onClick={() => choose(one.unit)}>{labelOf(one)}</button>)}</div>
+          <small>{printed.takeProposed(proposed[0].name)}</small>
+        </div>
+      )}
       <ul class="plainly">
         {found?.slice(0, SHOWN).map(({ unit, name, county }) => <li key={unit}><button class="plain" type="button" onClick={() => choose(unit)}>{[name, county, found.some((other) => other.unit !== unit && other.name === name && other.county === county) && unit].filter(Boolean).join(" · ")}</button></li>)}
       </ul>

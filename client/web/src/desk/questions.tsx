@@ -7,7 +7,8 @@ import { figuresOn } from "./figures.ts";
 import type { CurrentItem } from "./current-item.ts";
 import { Dial } from "./dial.tsx";
 import { selectAll, selectOnPress } from "./grid.tsx";
-import { Pictures, useAlbum } from "./pictures.tsx";
+import { useAlbum } from "./album.ts";
+import { Pictures } from "./pictures.tsx";
 import { Problem } from "./problem.tsx";
 import { rowOf } from "./rows.ts";
 import type { Item } from "./session.ts";
@@ -21,7 +22,7 @@ export const askedIn = ({ remarks }: Item): Asked | undefined => remarks.find((r
 
 export function Question({ current: { item, does, told }, asked: { by, text, question }, unit, head }: { current: CurrentItem; asked: Asked; unit: SheetOfUnit; head: Pick<Parameters<typeof Station>[0], "place" | "about" | "actions"> }) {
   const { about: waiting, cells, images } = question;
-  const album = useAlbum(images);
+  const album = useAlbum(images, unit);
   const [answers, setAnswers] = useState<Record<string, string>>({});
   const [said, setSaid] = useState("");
   const [problem, setProblem] = useState<string | null>(null);

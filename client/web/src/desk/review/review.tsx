@@ -5,6 +5,7 @@ import { parseRules } from "../../caucus/rules.ts";
 import { useRepeated } from "../../repeated.ts";
 import { words } from "../../words/index.ts";
 import { REFRESH_MS } from "../act-effect.ts";
+import { useAlbumOf } from "../album.ts";
 import { basisOf } from "../basis.ts";
 import { type CurrentItem, useUnit } from "../current-item.ts";
 import { Ends, Remarks } from "../ends.tsx";
@@ -12,7 +13,7 @@ import { changesOf, figuresOn } from "../figures.ts";
 import { Grid } from "../grid.tsx";
 import { paperIn } from "../paper/comparison.ts";
 import { say as ofPaper, saysUnsigned } from "../paper/words.ts";
-import { Pictures, useAlbumOf } from "../pictures.tsx";
+import { Pictures } from "../pictures.tsx";
 import { Problem } from "../problem.tsx";
 import { endRecorded, useRecorder } from "../recorder.ts";
 import { rowOf } from "../rows.ts";
@@ -33,7 +34,7 @@ export function Review({ current }: { current: CurrentItem }) {
   const [problem, tell] = useState<string | null>(null);
   const isSettling = useRef(false);
   const [at, see] = useState<string | null>(null);
-  const album = useAlbumOf(item, does);
+  const album = useAlbumOf(current);
   const notes = useSheetNotes(item.unit ?? "");
   const recorder = useRecorder(desk.genesis, tell);
   const look = async (): Promise<Unit | null> => {

@@ -1,0 +1,53 @@
+/** What the codes on an item's photographs say. They are hints: only a person gives an item another precinct. */
+import { useEffect, useState } from "preact/hooks";
+import { get, type SheetOfUnit } from "../../api.ts";
+import { Says } from "../../frame.tsx";
+import { isOfElection, mismatchOf, type SheetCode } from "../../sheet/code.ts";
+import type { Album } from "../album.ts";
+import { say } from "./words.ts";
+
+export type Precinct = Pick<SheetOfUnit, "unit" | "name" | "county">;
+
+export const labelOf = ({ name, county }: Precinct): string => (county === "" ? name : `${name} · ${county}`);
+
+const codesIn = ({ photographs }: Album): SheetCode[] =>
+  photographs.flatMap(({ sheets }) => sheets.map(({ code }) => code));
+
+/** The precincts that the codes name, except the item's own. One that no node has named yet goes by its id. */
+export function useOtherPrecincts(album: Album): Precinct[] {
+  const { genesis, unit: own } = album.expected;
+  const named = codesIn(album).flatMap((code) => (isOfElection(code, genesis) ? (code.unit ?? []) : []));
+  const units = [...new Set(named)].filter((unit) => unit !== own);
+  const [known, setKnown] = useState<ReadonlyMap<string, Precinct>>(new Map());
+  useEffect(() => {
+    for (const unit of units.filter((one) => !known.has(one))) {
+      void get<SheetOfUnit>(`/v1/units/${encodeURIComponent(unit)}/sheet`).then(
+        (precinct) => setKnown((all) => new Map(all).set(unit, precinct)),
+        () => undefined,
+      );
+    }
+  }, [units.join()]);
+  return units.map((unit) => known.get(unit) ?? { unit, name: unit, county: "" });
+}
+
+/** `groups` is the number of candidates in the current rules, if they are known. */
+export function CodeWarnings({ album, groups }: { album: Album; groups: number | undefined }) {
+  const { expected } = album;
+  const codes = codesIn(album);
+  const others = useOtherPrecincts(album).map(labelOf).join("; ");
+  const own = codes.filter((code) => mismatchOf(code, expected) === null);
+  const warnings = [
+    codes.some((code) => !isOfElection(code, expected.genesis)) && say.otherElection,
+    expected.unit !== null && others !== "" && (own.length > 0 ? say.alsoShows : say.otherPrecinct)(others),
+    own.some(({ table }) => table.groups < (groups ?? 0)) && say.printedEarlier,
+  ].filter((warning) => warning !== false);
+  return (
+    <div class="codes" aria-live="polite">
+      {warnings.map((warning) => (
+        <Says key={warning} what="again">
+          {warning}
+        </Says>
+      ))}
+    </div>
+  );
+}

@@ -1,0 +1,151 @@
+// Photographs of the printed sheet, on the chair's phone and at the desk.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { join } from "node:path";
+import { after, before } from "node:test";
+import { hold, launch, open, picture, WORKER } from "./browser.mjs";
+import { CAREFUL, jpegOf, photograph, printed } from "./camera.mjs";
+import { chair } from "./chair-words.mjs";
+import { button, gridIsReady, leave, next, say, signIn, unitOf } from "./desks.mjs";
+import { kept, test, unit } from "./fixture.mjs";
+import { load } from "./load.mjs";
+import { electionFolder, PROGRAMS } from "./night.mjs";
+import { en, fill } from "./sheet.mjs";
+
+const { en: onPaper } = await load('export { en } from "./desk/printed/words.ts";');
+const LAPTOP = { width: 1366, height: 768 };
+let browser;
+
+before(async () => {
+  browser = await launch();
+});
+after(() => browser?.close());
+
+const tally = (words) =>
+  execFileSync(join(PROGRAMS, "tally"), words.split(" "), { cwd: electionFolder(kept), stdio: "pipe" });
+const units = async () => (await fetch(new URL("/v1/units", kept.board))).json();
+const shot = (page, paper, changes) => jpegOf(page, photograph(paper, { ...CAREFUL, side: 800, ...changes }));
+const operator = () => signIn(browser, kept.headquarters.operators[1], "desk 8", { size: LAPTOP });
+
+let prints = 0;
+
+function sheetOf(id, bundle = "bundle") {
+  const pdf = `sheet-${++prints}.pdf`;
+  tally(`election sheets --bundle ${bundle} --unit ${id} --out ${pdf}`);
+  return printed(join(electionFolder(kept), pdf));
+}
+
+/** The sheet of an election with the same precincts. */
+function rehearsedSheetOf(id) {
+  const folder = `rehearsed-${++prints}`;
+  tally(`election new --development ${folder} --roster bundle/roster.txt --rules bundle/rules.txt`);
+  return sheetOf(id, `${folder}/bundle`);
+}
+
+/** Gives the desk this file instead of each photograph. */
+const serve = (page, { buffer }) => page.route("**/v1/images/*", (route) => route.fulfill({ body: buffer }));
+
+/** Whether the marked cell is in sight and has blue ink in it. Runs in the page. */
+function showsWriting() {
+  const canvas = document.querySelector(".straight canvas");
+  const [region, paper, cell] = [".picture", ".straight", ".typed"].map((one) =>
+    document.querySelector(one).getBoundingClientRect(),
+  );
+  const box = [cell.x - paper.x, cell.y - paper.y, cell.width, cell.height];
+  const { data } = canvas.getContext("2d").getImageData(...box.map((length) => (length * canvas.width) / paper.width));
+  const isInSight = cell.top >= region.top && cell.bottom <= region.bottom && cell.right <= region.right;
+  return isInSight && data.some((red, at) => at % 4 === 0 && data[at + 2] > red + 30);
+}
+
+test("a sideways sheet is straightened, follows the typed cell, and keeps its original", async () => {
+  const page = await operator();
+  await next(page, "photos");
+  await gridIsReady(page);
+  await page.locator(".straight canvas").waitFor();
+  await page.waitForFunction(showsWriting);
+  assert.equal(await page.locator(".pictures p").count(), 0);
+  const before = await page.locator(".typed").getAttribute("style");
+  await page.locator(".grid input.count").last().focus();
+  await page.locator(`.typed:not([style="${before}"])`).waitFor();
+  await page.waitForFunction(showsWriting);
+  await picture(page, "desk-printed");
+  await button(page, say.zoom).click();
+  await page.waitForFunction(showsWriting);
+  await button(page, onPaper.original).click();
+  await page.locator("img.turn-none").waitFor();
+  assert.equal(await page.locator(".now, .typed").count(), 0);
+
+  // The same item, had its sheet been cut off, or left over from a rehearsal.
+  const own = await unitOf(page);
+  await serve(page, await shot(page, sheetOf(own), { turns: 1, right: -0.25 }));
+  await page.reload();
+  await page.locator("img.turn-left").waitFor();
+  await serve(page, await shot(page, rehearsedSheetOf(own)));
+  await page.reload();
+  await page.getByText(onPaper.otherElection).waitFor();
+  assert.equal(await page.locator(".typed").count(), 0);
+  await leave(page, say.settled);
+  await page.getByText(say.closed).waitFor();
+});
+
+test("a code proposes a mail's precinct, and is pointed out if a person overrules it", async () => {
+  const [page, sam] = await Promise.all([operator(), signIn(browser, kept.headquarters.supervisor, "desk 5")]);
+  const [coded, other] = await units();
+  const label = `${coded.name} · ${coded.county}`;
+  await serve(page, await shot(page, sheetOf(coded.unit), { turns: 2, light: 90 }));
+  await sam.locator("tr", { hasText: say.room.unknownPlace }).getByRole("button", { name: say.room.assign }).click();
+  await sam
+    .getByRole("group", { name: say.room.whoTakes(say.room.unknownPlace) })
+    .getByRole("button", { name: /Oscar/ })
+    .click();
+  await button(page, say.room.takeIt).click();
+  await button(page, label).waitFor();
+  await page.getByRole("img").waitFor();
+  await picture(page, "desk-proposed");
+  await page.getByLabel(say.precinct, { exact: true }).fill(other.name);
+  await page
+    .locator(".entry .plainly button", { hasText: `${other.name} ·` })
+    .first()
+    .click();
+  await page.getByText(onPaper.otherPrecinct(label)).waitFor();
+  assert.equal(await unitOf(page), other.unit);
+
+  await button(page, say.elsewhere).click();
+  await page.locator(".entry form input:focus").waitFor();
+  await hold(page, "desk-other-precinct");
+  await page.keyboard.press("Enter");
+  await page.locator(`h1[data-unit="${coded.unit}"]`).waitFor();
+  assert.equal(await page.locator(".pictures p").count(), 0);
+  await leave(page, say.settled);
+  await page.getByText(say.closed).waitFor();
+});
+
+test("a chair without a network is told what is wrong with her photograph, and can send it anyway", async () => {
+  const page = await open(browser, kept.chair, WORKER);
+  await page.getByText(chair.readyOffline).waitFor();
+  await page.getByRole("link", { name: en.report.yes, exact: true }).click();
+  await fill(page);
+  await button(page, en.report.send).click();
+  const file = page.getByLabel(en.report.gallery);
+  await file.waitFor({ state: "attached" });
+  await page.context().setOffline(true);
+  const [own, other] = [unit, (await units()).find((one) => one.unit !== unit).unit].map((id) => sheetOf(id));
+  const cases = [
+    [own, {}, []],
+    [other, { turns: 1 }, ["precinct"]],
+    [own, { light: 55, down: 0.25 }, ["dark", "cut off"]],
+  ];
+  let shown = "";
+  for (const [paper, changes, kinds] of cases) {
+    await file.setInputFiles(await shot(page, paper, changes));
+    shown = await page.locator(`img.chosen:not([src="${shown}"])`).getAttribute("src");
+    await page.getByText(chair.checkingPhotograph).waitFor({ state: "detached" });
+    const text = await page.locator("main").innerText();
+    const warned = Object.keys(chair.photographWarning).filter((kind) => text.includes(chair.photographWarning[kind]));
+    assert.deepEqual(warned, kinds);
+  }
+  await hold(page, "report-photograph-flawed");
+  await page.context().setOffline(false);
+  await button(page, chair.sendAnyway).click();
+  await page.getByText(en.report.photographDone).waitFor();
+});
