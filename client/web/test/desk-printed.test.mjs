@@ -3,11 +3,13 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { after, before } from "node:test";
+import { decodeQR } from "qr/decode.js";
+import { encode } from "uqr";
 import { hold, launch, open, picture, WORKER } from "./browser.mjs";
 import { CAREFUL, jpegOf, photograph, printed } from "./camera.mjs";
 import { chair } from "./chair-words.mjs";
 import { button, gridIsReady, leave, next, say, signIn, unitOf } from "./desks.mjs";
-import { kept, test, unit } from "./fixture.mjs";
+import { isolatedTest, kept, NIGHTLY, test, unit } from "./fixture.mjs";
 import { load } from "./load.mjs";
 import { electionFolder, PROGRAMS } from "./night.mjs";
 import { en, fill } from "./sheet.mjs";
@@ -31,7 +33,7 @@ let prints = 0;
 
 function sheetOf(id, bundle = "bundle") {
   const pdf = `sheet-${++prints}.pdf`;
-  tally(`election sheets --bundle ${bundle} --unit ${id} --out ${pdf}`);
+  tally(`election sheets --bundle ${bundle} --unit ${id} --paper letter --out ${pdf}`);
   return printed(join(electionFolder(kept), pdf));
 }
 
@@ -120,7 +122,8 @@ test("a code proposes a mail's precinct, and is pointed out if a person overrule
   await page.getByText(say.closed).waitFor();
 });
 
-test("a chair without a network is told what is wrong with her photograph, and can send it anyway", async () => {
+/** A chair who has her receipt, and the field for her photograph. */
+async function reportedChair() {
   const page = await open(browser, kept.chair, WORKER);
   await page.getByText(chair.readyOffline).waitFor();
   await page.getByRole("link", { name: en.report.yes, exact: true }).click();
@@ -128,6 +131,11 @@ test("a chair without a network is told what is wrong with her photograph, and c
   await button(page, en.report.send).click();
   const file = page.getByLabel(en.report.gallery);
   await file.waitFor({ state: "attached" });
+  return { page, file };
+}
+
+test("a chair without a network is told what is wrong with her photograph, and can send it anyway", async () => {
+  const { page, file } = await reportedChair();
   await page.context().setOffline(true);
   const [own, other] = [unit, (await units()).find((one) => one.unit !== unit).unit].map((id) => sheetOf(id));
   const cases = [
@@ -139,7 +147,6 @@ test("a chair without a network is told what is wrong with her photograph, and c
   for (const [paper, changes, kinds] of cases) {
     await file.setInputFiles(await shot(page, paper, changes));
     shown = await page.locator(`img.chosen:not([src="${shown}"])`).getAttribute("src");
-    await page.getByText(chair.checkingPhotograph).waitFor({ state: "detached" });
     const text = await page.locator("main").innerText();
     const warned = Object.keys(chair.photographWarning).filter((kind) => text.includes(chair.photographWarning[kind]));
     assert.deepEqual(warned, kinds);
@@ -148,4 +155,42 @@ test("a chair without a network is told what is wrong with her photograph, and c
   await page.context().setOffline(false);
   await button(page, chair.sendAnyway).click();
   await page.getByText(en.report.photographDone).waitFor();
+});
+
+/** The demo's sheet has one page. This gives it the code of one of two pages with six candidates each. */
+function asPage(paper, number) {
+  const grid = (_, groups) => ` 0${number}02${groups}0${6 * (number - 1)}06`;
+  const code = encode(decodeQR(paper, { format: "I420" }).replace(/ 0101(\d{5})\d{4}/, grid), { border: 0 });
+  const [left, top, side] = [422, 38, 116].map((points) => points * paper.scale);
+  const moduleAt = (pixels) => Math.floor((pixels * code.size) / side);
+  const data = paper.data.map((light, at) => {
+    const isDark = code.data[moduleAt(at / paper.width - top)]?.[moduleAt((at % paper.width) - left)];
+    return isDark === undefined ? light : 255 * !isDark;
+  });
+  return { ...paper, data };
+}
+
+isolatedTest("the pages of a long sheet arrive together, and the desk turns to the typed one", NIGHTLY, async () => {
+  const { page, file } = await reportedChair();
+  const [first, second] = [1, 2].map((number) => asPage(sheetOf(unit), number));
+  await file.setInputFiles(await shot(page, second));
+  await page.getByText(chair.addPage(1)).waitFor();
+  await file.setInputFiles(await shot(page, first, { light: 50 }));
+  await page.getByText(chair.photographWarning.dark).waitFor();
+  await file.setInputFiles(await shot(page, first));
+  await button(page, chair.sendPhotograph).click();
+  await page.getByText(en.report.photographDone).waitFor();
+
+  const desk = await operator();
+  for (await next(desk, "photos"); (await unitOf(desk)) !== unit; await next(desk, "photos")) {
+    await leave(desk, say.settled);
+    await desk.getByText(say.closed).waitFor();
+  }
+  const shows = (number) => desk.getByRole("img", { name: say.image(number, 2) }).waitFor();
+  await shows(2);
+  await desk.locator(".grid input.count").last().focus();
+  await shows(1);
+  await button(desk, say.image(1, 2)).click();
+  await shows(2);
+  assert.equal(await desk.locator(".typed").count(), 0);
 });

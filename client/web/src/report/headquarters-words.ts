@@ -51,13 +51,14 @@ export const en = {
   lookAtPhotograph: (pages: number) =>
     pages === 1
       ? "Can you read every number? Nothing is sent yet."
-      : `The file has ${pages} pages. Can you read every number? Nothing is sent yet.`,
+      : `There are ${pages} pages. Can you read every number? Nothing is sent yet.`,
   page: (number: number) => `Page ${number} of your photograph`,
   sendPhotograph: "Yes, send it",
   sendAnyway: "Send it anyway",
   checkingPhotograph: "Checking the photograph …",
   checkCorners: "Check that all four corners of your sheet are in the picture.",
-  sendEveryPage: (pages: number) => `Your sheet has ${pages} pages. Send a photograph of each.`,
+  addPage: (number: number) =>
+    `Page ${number} of your sheet is missing. Photograph it too: all pages are sent together.`,
   photographWarning: {
     dark: "The photograph is too dark. Take another one in better light.",
     "cut off": "Part of the sheet is cut off or covered. Take another photograph that shows all four black squares.",
@@ -118,13 +119,13 @@ export const es: typeof en = {
   lookAtPhotograph: (pages) =>
     pages === 1
       ? "¿Se leen todos los números? Aún no se ha enviado nada."
-      : `El archivo tiene ${pages} páginas. ¿Se leen todos los números? Aún no se ha enviado nada.`,
+      : `Hay ${pages} páginas. ¿Se leen todos los números? Aún no se ha enviado nada.`,
   page: (number) => `Página ${number} de su foto`,
   sendPhotograph: "Sí, enviarla",
   sendAnyway: "Enviarla de todos modos",
   checkingPhotograph: "Comprobando la foto …",
   checkCorners: "Compruebe que las cuatro esquinas de su hoja salen en la foto.",
-  sendEveryPage: (pages) => `Su hoja tiene ${pages} páginas. Envíe una foto de cada una.`,
+  addPage: (number) => `Falta la página ${number} de su hoja. Fotografíela también: todas se envían juntas.`,
   photographWarning: {
     dark: "La foto está demasiado oscura. Tome otra con más luz.",
     "cut off": "Parte de la hoja está cortada o tapada. Tome otra foto en la que se vean los cuatro cuadrados negros.",

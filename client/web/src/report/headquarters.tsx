@@ -13,7 +13,7 @@ import { say as own } from "./headquarters-words.ts";
 import type { Line } from "./line.ts";
 import { Asked } from "./messages.tsx";
 import { type Photograph as OnItsWay, type Unreadable, kindOf, pagesOf, send, unsent } from "./photograph.ts";
-import { Preview } from "./preview.tsx";
+import { type CheckedPage, Preview, checkPages } from "./preview.tsx";
 import { type Held, keep, kept, photographed } from "./storage.ts";
 
 const say = words.report;
@@ -105,7 +105,7 @@ function Question({ ask }: { ask: (question: string) => void }) {
   );
 }
 
-type Sent = { kind: "not yet" } | { kind: "reading" } | { kind: "chosen"; pages: OnItsWay[] } | { kind: "sending"; percent: number; isKept: boolean } | { kind: "done" } | { kind: "unreadable"; file: Unreadable } | { kind: "refused"; why: string };
+type Sent = { kind: "not yet" } | { kind: "reading" } | { kind: "chosen"; pages: CheckedPage[] } | { kind: "sending"; percent: number; isKept: boolean } | { kind: "done" } | { kind: "unreadable"; file: Unreadable } | { kind: "refused"; why: string };
 
 export function Photograph({ held, place }: { held: Held; place: Place }) {
   const [sent, setSent] = useState<Sent>({ kind: kept<boolean>(photographed(place)) === true ? "done" : "not yet" });
@@ -123,19 +123,21 @@ export function Photograph({ held, place }: { held: Held; place: Place }) {
   const take = async (file: File): Promise<void> => {
     setSent({ kind: "reading" });
     const pages = await pagesOf(file, place.unit).catch(() => []);
-    setSent(pages.length > 0 ? { kind: "chosen", pages } : { kind: "unreadable", file: kindOf(new Uint8Array(await file.arrayBuffer())) });
+    setSent(pages.length > 0 ? { kind: "chosen", pages: await checkPages(pages, sent.kind === "chosen" ? sent.pages : [], place) } : { kind: "unreadable", file: kindOf(new Uint8Array(await file.arrayBuffer())) });
   };
   const chosen = ({ currentTarget }: { currentTarget: HTMLInputElement }): void => {
     const [file] = currentTarget.files ?? [];
     if (file !== undefined) void take(file);
+    // Some cameras give every photograph the same name, and choosing the same file again is no change.
+    currentTarget.value = "";
   };
   useEffect(() => { void unsent(place.unit).then(async (pages) => { if (pages.length > 0) await go(pages); }, () => undefined); }, []);
   const isDone = sent.kind === "done";
   return (
     <>
       {isDone ? <Says what="done">{say.photographDone}</Says> : <p>{say.photographHint}</p>}
-      {sent.kind === "reading" && <p role="status">…</p>}
-      {sent.kind === "chosen" && <Preview pages={sent.pages} expected={place} send={() => void go(sent.pages)} />}
+      {sent.kind === "reading" && <p role="status">{own.checkingPhotograph}</p>}
+      {sent.kind === "chosen" && <Preview pages={sent.pages} send={(pages) => void go(pages)} />}
       {sent.kind === "sending" && <p role="status">{say.photographSending(sent.percent)} {sent.isKept ? say.photographGoesOn : say.noStorage}</p>}
       {sent.kind === "unreadable" && <Says what="wrong">{say.photographUnreadable[sent.file]}</Says>}
       {sent.kind === "refused" && <Says what="wrong">{sent.why}</Says>}

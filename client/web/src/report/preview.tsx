@@ -1,59 +1,75 @@
 /** Shows a chair her photograph before it is sent, and what is wrong with it. She can always send it. */
 import { useEffect, useState } from "preact/hooks";
 import { Says } from "../frame.tsx";
-import { type Expected, mismatchOf } from "../sheet/code.ts";
+import { type Expected, mismatchOf, missingPages, type SheetCode } from "../sheet/code.ts";
 import { readImage } from "../sheet/image.ts";
-import type { Reading } from "../sheet/read.ts";
 import { say } from "./headquarters-words.ts";
 import type { Photograph } from "./photograph.ts";
 
 const fileOf = ({ bytes }: Photograph): Blob => new Blob([bytes], { type: "image/jpeg" });
 
-interface Props {
-  pages: readonly Photograph[];
-  expected: Expected;
-  send: () => void;
+/** The longest wait for the reader, which may still have to come over a bad network. */
+const PATIENCE_MS = 15_000;
+
+export interface CheckedPage {
+  photograph: Photograph;
+  /** The codes of her own sheet. */
+  codes: SheetCode[];
+  warnings: string[];
 }
 
-export function Preview({ pages, expected, send }: Props) {
-  const readings = useReadings(pages);
-  const warnings = readings.map((reading) => (reading === null ? [] : warningsOf(reading, expected)));
-  const hasWarning = warnings.flat().length > 0;
-  const isChecked = readings.length === pages.length;
-  const sheets = readings.flatMap((reading) => reading?.sheets ?? []);
-  const printedPages = sheets[0]?.code.pages ?? 0;
+/**
+ * Checks new photographs. They replace the `earlier` ones, except for other pages of a long sheet: a reader at
+ * headquarters needs all pages in one item.
+ */
+export async function checkPages(
+  photographs: readonly Photograph[],
+  earlier: readonly CheckedPage[],
+  expected: Expected,
+): Promise<CheckedPage[]> {
+  const checked: CheckedPage[] = [];
+  // Phones have the memory for one page at a time.
+  for (const photograph of photographs) checked.push(await checkPage(photograph, expected));
+  const taken = checked.flatMap(({ codes }) => codes.map(({ page }) => page));
+  const others = earlier.filter(({ codes }) => codes.some(({ page, pages }) => pages > 1 && !taken.includes(page)));
+  return [...others, ...checked];
+}
+
+async function checkPage(photograph: Photograph, expected: Expected): Promise<CheckedPage> {
+  const late = new Promise<null>((done) => setTimeout(done, PATIENCE_MS, null));
+  const { sheets = [], flaws = [] } = (await Promise.race([readImage(fileOf(photograph)), late])) ?? {};
+  const codes = sheets.map(({ code }) => code);
+  const mismatches = new Set(codes.flatMap((code) => mismatchOf(code, expected) ?? []));
+  return {
+    photograph,
+    codes: codes.filter((code) => mismatchOf(code, expected) === null),
+    warnings: [...mismatches, ...flaws].map((kind) => say.photographWarning[kind]),
+  };
+}
+
+export function Preview({ pages, send }: { pages: readonly CheckedPage[]; send: (all: Photograph[]) => void }) {
+  const codes = pages.flatMap((page) => page.codes);
+  const [missing] = missingPages(codes);
+  const hasWarning = missing !== undefined || pages.some(({ warnings }) => warnings.length > 0);
   return (
     <>
-      {pages.map((page, at) => (
-        <Page key={page.hash} page={page} name={say.page(at + 1)} warnings={warnings[at] ?? []} />
+      {pages.map(({ photograph, warnings }, at) => (
+        <Page key={photograph.hash} page={photograph} name={say.page(at + 1)} warnings={warnings} />
       ))}
-      {!isChecked && <p>{say.checkingPhotograph}</p>}
-      {isChecked && !hasWarning && sheets.length === 0 && <p>{say.checkCorners}</p>}
-      {isChecked && printedPages > sheets.length && <p>{say.sendEveryPage(printedPages)}</p>}
+      {missing !== undefined && <Says what="again">{say.addPage(missing)}</Says>}
+      {!hasWarning && codes.length === 0 && <p>{say.checkCorners}</p>}
       <p role="status">
         <strong>{say.lookAtPhotograph(pages.length)}</strong>
       </p>
-      <button class={hasWarning ? "second" : ""} type="button" onClick={send}>
+      <button
+        class={hasWarning ? "second" : ""}
+        type="button"
+        onClick={() => send(pages.map(({ photograph }) => photograph))}
+      >
         {hasWarning ? say.sendAnyway : say.sendPhotograph}
       </button>
     </>
   );
-}
-
-/** The readings of the pages so far. Phones have the memory for one page at a time. */
-function useReadings(pages: readonly Photograph[]): (Reading | null)[] {
-  const [known, setKnown] = useState<ReadonlyMap<Photograph, Reading | null>>(new Map());
-  const next = pages.find((page) => !known.has(page));
-  useEffect(() => {
-    if (next === undefined) return;
-    void readImage(fileOf(next)).then((reading) => setKnown((all) => new Map(all).set(next, reading)));
-  }, [next]);
-  return pages.filter((page) => known.has(page)).map((page) => known.get(page) ?? null);
-}
-
-function warningsOf({ sheets, flaws }: Reading, expected: Expected): string[] {
-  const mismatches = new Set(sheets.flatMap(({ code }) => mismatchOf(code, expected) ?? []));
-  return [...mismatches, ...flaws].map((kind) => say.photographWarning[kind]);
 }
 
 /** A page exactly as it will be sent. */
@@ -61,7 +77,7 @@ function Page({ page, name, warnings }: { page: Photograph; name: string; warnin
   const [address] = useState(() => URL.createObjectURL(fileOf(page)));
   useEffect(() => () => URL.revokeObjectURL(address), []);
   return (
-    <div aria-live="polite">
+    <div role={warnings.length > 0 ? "alert" : undefined}>
       <img class="chosen" src={address} alt={name} />
       {warnings.map((warning) => (
         <Says key={warning} what="again">

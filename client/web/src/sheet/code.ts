@@ -69,3 +69,9 @@ export function mismatchOf(code: SheetCode, { genesis, unit }: Expected): "elect
   if (!isOfElection(code, genesis)) return "election";
   return code.unit === null || unit === null || code.unit === unit ? null : "precinct";
 }
+
+/** The numbers of a sheet's pages that none of these codes is on. */
+export function missingPages(codes: readonly SheetCode[]): number[] {
+  const all = Array.from({ length: codes[0]?.pages ?? 0 }, (_, at) => at + 1);
+  return all.filter((number) => !codes.some(({ page }) => page === number));
+}

@@ -2,7 +2,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { get, type SheetOfUnit } from "../../api.ts";
 import { Says } from "../../frame.tsx";
-import { isOfElection, mismatchOf, type SheetCode } from "../../sheet/code.ts";
+import { isOfElection, mismatchOf, missingPages, type SheetCode } from "../../sheet/code.ts";
 import type { Album } from "../album.ts";
 import { say } from "./words.ts";
 
@@ -36,9 +36,12 @@ export function CodeWarnings({ album, groups }: { album: Album; groups: number |
   const codes = codesIn(album);
   const others = useOtherPrecincts(album).map(labelOf).join("; ");
   const own = codes.filter((code) => mismatchOf(code, expected) === null);
+  // A photograph without a readable code may show any page.
+  const [missing] = album.photographs.every(({ sheets }) => sheets.length > 0) ? missingPages(own) : [];
   const warnings = [
     codes.some((code) => !isOfElection(code, expected.genesis)) && say.otherElection,
     expected.unit !== null && others !== "" && (own.length > 0 ? say.alsoShows : say.otherPrecinct)(others),
+    missing !== undefined && say.missingPage(missing),
     own.some(({ table }) => table.groups < (groups ?? 0)) && say.printedEarlier,
   ].filter((warning) => warning !== false);
   return (

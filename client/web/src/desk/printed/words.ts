@@ -11,6 +11,7 @@ export const en = {
     `The code on the paper names another precinct: ${names}. Read the top of the sheet to see whose figures these are.`,
   alsoShows: (names: string) => `Another precinct's sheet came with this one: ${names}.`,
   otherElection: "A sheet here was printed for another election or a rehearsal. Check that its figures are tonight's.",
+  missingPage: (number: number) => `Page ${number} of this sheet is not among these photographs.`,
   printedEarlier: "A candidate was added after this sheet was printed. Go by the names, not by the order of the rows.",
 };
 
@@ -24,6 +25,7 @@ export const es: typeof en = {
     `El código del papel indica otro precinto: ${names}. Lea el encabezado de la hoja para saber de quién son las cifras.`,
   alsoShows: (names) => `Con esta hoja llegó la de otro precinto: ${names}.`,
   otherElection: "Hay una hoja impresa para otra elección o un ensayo. Compruebe que sus cifras son las de esta noche.",
+  missingPage: (number) => `La página ${number} de esta hoja no está entre estas fotos.`,
   printedEarlier:
     "Se añadió un candidato después de imprimir esta hoja. Guíese por los nombres, no por el orden de las filas.",
 };
