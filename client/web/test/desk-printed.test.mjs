@@ -77,13 +77,16 @@ test("a sideways sheet is straightened, follows the typed cell, and keeps its or
   await page.locator("img.turn-none").waitFor();
   assert.equal(await page.locator(".now, .typed").count(), 0);
 
-  // The same item, had its sheet been cut off, or left over from a rehearsal.
-  const own = await unitOf(page);
-  await serve(page, await shot(page, sheetOf(own), { turns: 1, right: -0.25 }));
-  await page.reload();
+  const takeNext = async (paper, changes) => {
+    await leave(page, say.settled);
+    await page.getByText(say.closed).waitFor();
+    await serve(page, await shot(page, paper, changes));
+    await next(page, "photos");
+  };
+  // A sheet that is cut off is only turned.
+  await takeNext(sheetOf(unit), { turns: 1, right: -0.25 });
   await page.locator("img.turn-left").waitFor();
-  await serve(page, await shot(page, rehearsedSheetOf(own)));
-  await page.reload();
+  await takeNext(rehearsedSheetOf(unit));
   await page.getByText(onPaper.otherElection).waitFor();
   assert.equal(await page.locator(".typed").count(), 0);
   await leave(page, say.settled);
