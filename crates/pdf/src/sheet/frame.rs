@@ -64,7 +64,7 @@ impl SheetPage<'_> {
             );
             match roster_size(self.sheet.unit) {
                 Some(delegates) => {
-                    canvas.text(Type::Bold, 11.0, line, &format!("{label}: {delegates}"))
+                    canvas.text(Type::Bold, 11.0, line, &format!("{label}: {delegates}"));
                 }
                 None => draw_field(canvas, line, 210.0, label),
             }

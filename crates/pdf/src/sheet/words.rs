@@ -154,8 +154,8 @@ fn threshold(rules: &Rules, delegates: Delegates) -> [String; 2] {
             ),
         ],
         None => [
-            "The whole room elects the delegate, and no groups are formed.".to_owned(),
-            "Toda la sala elige al delegado, y no se forman grupos.".to_owned(),
+            "The whole room elects the delegate. If you count only once, write the same figures under both alignments.".to_owned(),
+            "Toda la sala elige al delegado. Si cuenta una sola vez, escriba los mismos números en ambas alineaciones.".to_owned(),
         ],
     }
 }
