@@ -24,7 +24,7 @@ fn english(places: &Places) -> Sheet {
             steps(
                 "Before the evening",
                 [
-                    "Bring the paper sheet with the title “Reporting sheet”. You and the secretary fill it in and sign it.",
+                    "Pack the paper “Reporting sheet”. You and the secretary sign it after the count.",
                     "Open the page and practise: no number is sent.",
                     "Scan your card once while you have a network. The page says when it is ready without one.",
                 ],
@@ -36,7 +36,7 @@ fn english(places: &Places) -> Sheet {
                     "Check that the page names your precinct.",
                     "Copy the numbers from the paper sheet. Compare them, then press “Sign and send”.",
                     "Wait for “Received”. Write the code from the page on the paper sheet.",
-                    "Photograph the paper sheet with the same page, with all four black corners. Keep it for headquarters.",
+                    "Photograph the paper sheet with the same page, with all four black corners. Keep the sheet for headquarters.",
                 ],
             ),
             answers_in_english(),
@@ -81,7 +81,7 @@ fn spanish(places: &Places) -> Sheet {
             steps(
                 "Antes de la noche",
                 [
-                    "Lleve la «Hoja de resultados» de papel. Usted y el secretario la llenan y la firman.",
+                    "Lleve la «Hoja de resultados» de papel. Usted y el secretario la firman después del conteo.",
                     "Abra la página y practique: no se envían números.",
                     "Escanee su tarjeta una vez con conexión. La página avisa cuando funciona sin red.",
                 ],
@@ -94,7 +94,7 @@ fn spanish(places: &Places) -> Sheet {
                     "Compruebe que la página muestra su precinto.",
                     "Copie los números de la hoja de papel. Compárelos y pulse «Firmar y enviar».",
                     "Espere hasta que diga «Recibido». Escriba en la hoja de papel el código que muestra la página.",
-                    "Tome una foto de la hoja con la misma página, con las cuatro esquinas negras. Guárdela para la sede.",
+                    "Tome una foto de la hoja con la misma página, con las cuatro esquinas negras. Guarde la hoja para la sede.",
                 ],
             ),
             answers_in_spanish(),
