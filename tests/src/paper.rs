@@ -1,28 +1,27 @@
-//! Simulates a chair's photograph: the printed sheet with a report's figures, lying on a table. Poppler draws the PDF.
+//! Simulates a chair's photograph: the printed sheet with a report's figures, lying on a table. Poppler does all work
+//! on pixels, which would take a second for each picture in this unoptimised crate.
 
 use std::process::Command;
 
 use anyhow::{Context, ensure};
 use caucus::{UnitId, Worksheet};
-use image::codecs::jpeg::JpegEncoder;
-use image::{ExtendedColorType, RgbImage};
 use pdf::{Paper, ReportingSheet};
+use pdf_writer::{Content, Name, Pdf, Rect, Ref};
 use receipt::Election;
 
-const POPPLER: &str = "pdftoppm";
+/// The pixels of a sheet at 100 dpi.
+const PAGE: (i16, i16) = (850, 1100);
 
-/// The sides of a photograph in pixels. At 100 dpi a sheet has 850 by 1,100, and fits if it is tilted up to 15°.
-const SHORT: u16 = 1120;
-const LONG: u16 = 1300;
+/// The sides of a photograph in pixels. A sheet fits if it is tilted up to 15°.
+const SHORT: f32 = 1120.0;
+const LONG: f32 = 1300.0;
 
-const TABLE: [u8; 3] = [104, 82, 62];
-
-/// What the lamp leaves of red, green and blue, in 256ths.
-const LIGHT: [usize; 3] = [244, 238, 224];
+/// The darkest and the lightest red, green and blue under a lamp.
+const LIGHT: [f32; 6] = [0.08, 0.95, 0.08, 0.93, 0.08, 0.87];
 
 /// Whether this machine has the program that draws PDFs.
 pub fn can_photograph() -> bool {
-    Command::new(POPPLER).arg("-v").output().is_ok()
+    Command::new("pdftoppm").arg("-v").output().is_ok()
 }
 
 /// A JPEG of the first page of a unit's sheet, turned clockwise by `degrees`. Without a unit, the sheet is a spare.
@@ -41,80 +40,74 @@ pub fn photograph(
         county: unit.and_then(|unit| roster.county(&unit.kind.area().parse().ok()?)),
         figures: Some(figures),
     };
-    let page = first_page(&pdf::sheets(Paper::Letter, election, &[sheet])?.pdf)?;
-    let (sin, cos) = f64::from(degrees).to_radians().sin_cos();
-    let (width, height) = if sin.abs() > cos.abs() {
-        (LONG, SHORT)
-    } else {
-        (SHORT, LONG)
-    };
-    let pixels = on_table(&page, (width, height), (sin, cos));
-    let mut jpeg = Vec::new();
-    JpegEncoder::new_with_quality(&mut jpeg, 80).encode(
-        &pixels,
-        width.into(),
-        height.into(),
-        ExtendedColorType::Rgb8,
-    )?;
-    Ok(jpeg)
+    let printed = pdf::sheets(Paper::Letter, election, &[sheet])?;
+    let page = poppler("pdftoppm", &["-r", "100", "-"], &printed.pdf)?;
+    let header = format!("P6\n{} {}\n255\n", PAGE.0, PAGE.1);
+    let pixels = page
+        .strip_prefix(header.as_bytes())
+        .context("read the picture of a sheet")?;
+    // Unlike `pdftoppm`, this program smooths a picture that it turns.
+    poppler(
+        "pdftocairo",
+        &["-jpeg", "-r", "72", "-", "-"],
+        &on_table(pixels, degrees),
+    )
 }
 
-fn first_page(pdf: &[u8]) -> anyhow::Result<RgbImage> {
+/// Draws the first page of a PDF.
+fn poppler(program: &str, arguments: &[&str], pdf: &[u8]) -> anyhow::Result<Vec<u8>> {
     let file = tempfile::NamedTempFile::new()?;
     std::fs::write(&file, pdf)?;
-    let drawn = Command::new(POPPLER)
-        .args(["-r", "100", "-singlefile"])
-        .arg(file.path())
+    let drawn = Command::new(program)
+        .arg("-singlefile")
+        .args(arguments)
+        .stdin(file.reopen()?)
         .output()
-        .context("run `pdftoppm` of the package poppler-utils")?;
+        .with_context(|| format!("run `{program}` of the package poppler-utils"))?;
     ensure!(
         drawn.status.success(),
         "draw a sheet: {}",
         String::from_utf8_lossy(&drawn.stderr)
     );
-    let pixels = drawn.stdout.strip_prefix(b"P6\n850 1100\n255\n");
-    pixels
-        .and_then(|pixels| RgbImage::from_raw(850, 1100, pixels.to_vec()))
-        .context("read the picture of a sheet")
+    Ok(drawn.stdout)
 }
 
-/// The pixels of a picture with the turned page in its middle.
-#[expect(
-    clippy::as_conversions,
-    clippy::cast_possible_truncation,
-    clippy::cast_sign_loss,
-    clippy::indexing_slicing,
-    reason = "each place is checked to lie on the page; calls would take seconds in this unoptimised crate"
-)]
-fn on_table(page: &RgbImage, (width, height): (u16, u16), (sin, cos): (f64, f64)) -> Vec<u8> {
-    let (right, bottom) = (f64::from(page.width() - 1), f64::from(page.height() - 1));
-    let (source, line) = (page.as_raw().as_slice(), 3 * page.width() as usize);
-    let mut pixels = TABLE.repeat(usize::from(width) * usize::from(height));
-    for (row, target) in (0..height).zip(pixels.chunks_mut(3 * usize::from(width))) {
-        let (across, down) = (
-            -f64::from(width / 2),
-            f64::from(row) - f64::from(height / 2),
-        );
-        let (mut x, mut y) = (
-            right / 2.0 + across * cos + down * sin,
-            bottom / 2.0 - across * sin + down * cos,
-        );
-        for pixel in target.as_chunks_mut::<3>().0 {
-            if x >= 0.0 && y >= 0.0 && x < right && y < bottom {
-                let corner = y as usize * line + x as usize * 3;
-                let (east, south) = ((x * 16.0) as usize % 16, (y * 16.0) as usize % 16);
-                let blend = |colour: usize| {
-                    let pair = |at: usize| {
-                        source[at] as usize * (16 - east) + source[at + 3] as usize * east
-                    };
-                    let mixed =
-                        pair(corner + colour) * (16 - south) + pair(corner + line + colour) * south;
-                    ((mixed * LIGHT[colour]) >> 16) as u8
-                };
-                *pixel = [blend(0), blend(1), blend(2)];
-            }
-            (x, y) = (x + cos, y - sin);
-        }
-    }
-    pixels
+/// A PDF of a brown table with the turned sheet in its middle. One point is one pixel.
+fn on_table(pixels: &[u8], degrees: i16) -> Vec<u8> {
+    let (sin, cos) = f32::from(degrees).to_radians().sin_cos();
+    let (width, height) = if sin.abs() > cos.abs() {
+        (LONG, SHORT)
+    } else {
+        (SHORT, LONG)
+    };
+    let (across, down, name) = (f32::from(PAGE.0), f32::from(PAGE.1), Name(b"Sheet"));
+    let mut scene = Content::new();
+    scene
+        .set_fill_rgb(0.41, 0.32, 0.24)
+        .rect(0.0, 0.0, width, height)
+        .fill_nonzero()
+        .transform([cos, -sin, sin, cos, width / 2.0, height / 2.0])
+        .transform([across, 0.0, 0.0, down, -across / 2.0, -down / 2.0])
+        .x_object(name);
+    let [catalog, pages, page, content, sheet] = [1, 2, 3, 4, 5].map(Ref::new);
+    let mut pdf = Pdf::new();
+    pdf.catalog(catalog).pages(pages);
+    pdf.pages(pages).kids([page]).count(1);
+    pdf.page(page)
+        .parent(pages)
+        .media_box(Rect::new(0.0, 0.0, width, height))
+        .contents(content)
+        .resources()
+        .x_objects()
+        .pair(name, sheet);
+    pdf.stream(content, &scene.finish());
+    pdf.image_xobject(sheet, pixels)
+        .width(PAGE.0.into())
+        .height(PAGE.1.into())
+        .bits_per_component(8)
+        .decode(LIGHT)
+        .interpolate(true)
+        .color_space()
+        .device_rgb();
+    pdf.finish()
 }
