@@ -1,10 +1,12 @@
 //! The program `tally`. [`cli`] has the commands, sorted by the person who runs them, and [`replay`] turns published
-//! results of earlier nights into signed notes for `tally import`.
+//! results of earlier nights into signed notes for `tally import`. [`compare`] checks a campaign's spreadsheet
+//! against the published results.
 //!
 //! Everything else is re-exported under its released path. New programs should depend on the crate that has it, which
 //! compiles less: `client-core` sends reports and verifies receipts. `docs/architecture.md` lists the others.
 
 pub mod cli;
+pub mod compare;
 pub mod replay;
 
 /// The desks of headquarters, and its mailbox.

@@ -1,6 +1,7 @@
 //! Tests of the library and the programs that need no running node.
 
 mod ceremony;
+mod compare;
 mod conversations;
 mod lists;
 mod log;

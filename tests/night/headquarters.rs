@@ -197,6 +197,7 @@ async fn a_night_at_headquarters() {
     let stage = Stage::open(6).await.unwrap();
     let laptop = publish_a_reviewed_night(&stage);
     the_outlook(&laptop);
+    crate::campaign::compare_and_dispute(&laptop);
     let (unit, _) = stage.unit(1).unwrap();
     the_recount(&laptop, stage.folder(), unit.as_str());
     let verified = laptop.json(&["log", "verify"], 0);

@@ -1,6 +1,7 @@
 //! Whole evenings from the chair's report to the press, with the commands that people use.
 
 #[cfg(test)]
+mod campaign;
 mod demo;
 #[cfg(test)]
 mod evening;

@@ -26,7 +26,7 @@ const GROUPS: [(&str, &str); 8] = [
     ),
     (
         "Afterwards",
-        "close canvass certify statement export log dispute answer recanvass recount",
+        "close canvass certify statement export log compare dispute answer recanvass recount",
     ),
     (
         "If something goes wrong",

@@ -5,6 +5,7 @@
 
 mod auditor;
 mod authority;
+mod campaign;
 mod chair;
 mod completions;
 mod guided;
@@ -125,6 +126,7 @@ enum TallyCommand {
     Attest(SignedAct<headquarters::attest::Attest>),
     Review(SignedAct<headquarters::review::Review>),
     Void(SignedAct<headquarters::void::Void>),
+    Compare(Box<campaign::Compare>),
     Dispute(SignedAct<headquarters::dispute::Dispute>),
     Answer(SignedAct<headquarters::dispute::AnswerDispute>),
     Recanvass(SignedAct<headquarters::recount::Recanvass>),
@@ -237,6 +239,7 @@ fn dispatch(verb: TallyCommand, output: Output) -> Outcome {
         TallyCommand::Attest(verb) => verb.run(output),
         TallyCommand::Review(verb) => verb.run(output),
         TallyCommand::Void(verb) => verb.run(output),
+        TallyCommand::Compare(verb) => on_network(verb.run(output)),
         TallyCommand::Dispute(verb) => verb.run(output),
         TallyCommand::Answer(verb) => verb.run(output),
         TallyCommand::Recanvass(verb) => verb.run(output),

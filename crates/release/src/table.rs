@@ -203,6 +203,28 @@ impl Table {
         self.header.iter().any(|name| !name.is_empty())
     }
 
+    /// Takes the first row as the second line of the header: `Ruiz` above `First` and `Final` gives the columns
+    /// `Ruiz First` and `Ruiz Final`.
+    #[must_use]
+    pub fn with_two_header_rows(mut self) -> Self {
+        if self.rows.is_empty() {
+            return self;
+        }
+        let mut above = String::new();
+        for (name, below) in self.header.iter_mut().zip(self.rows.remove(0).cells) {
+            if below.is_empty() {
+                above.clear();
+                continue;
+            }
+            if !name.is_empty() {
+                above.clone_from(name);
+            }
+            *name = one_line(&format!("{above} {below}"));
+        }
+        self.columns = self.header.iter().map(|name| normal(name)).collect();
+        self
+    }
+
     /// Sets the decimal mark from a column of decimal numbers. It is a comma if the column contains commas
     /// and no points. If the column contains both, the commas are errors.
     pub(crate) fn with_decimals_in(mut self, field: &str) -> Self {
@@ -328,6 +350,12 @@ impl<'a> Row<'a> {
     /// A count, as [`whole_digits`] reads it.
     pub(crate) fn count(self, field: &str) -> Result<u64, ReleaseError> {
         count(self.text(field), self.table.decimal_mark).map_err(|wrong| self.wrong(field, wrong))
+    }
+
+    /// The count in the column with this index, with the decimal mark that the file's separator implies.
+    pub fn count_at(self, column: usize) -> Result<u64, Wrong> {
+        let mark = self.implied_decimal_mark().unwrap_or_default();
+        count(self.cell(column), mark)
     }
 
     /// A decimal number with a point, even if the file uses commas.

@@ -149,6 +149,11 @@ impl CurrentReport {
         events.any(|event| any_of.contains(&event.as_str()))
     }
 
+    /// The newest signed notes about the unit.
+    pub(crate) fn notes(&self) -> impl Iterator<Item = &[u8]> {
+        self.trail.iter().map(|entry| &*entry.note)
+    }
+
     /// The current report in words, to read before a decision about it.
     pub(crate) fn words(&self, rules: &Rules) -> String {
         let mut lines = vec![format!(

@@ -14,19 +14,28 @@ pub(crate) fn read_list(
     (what, kinds): (&str, &[ColumnKind]),
     chosen: &[Choice],
 ) -> Outcome<Table> {
-    let table = Table::read_any(file, sheet, |cell| Columns::likeness(kinds, cell, chosen))
-        .map_err(|error| {
-            let failure = Failure::new(Exit::Usage, format!("the list of {what} cannot be read"))
-                .because(&error);
-            if let ReleaseError::Workbook {
-                source: WorkbookError::SeveralSheets(_),
-                ..
-            } = error
-            {
-                return failure.now("to read one of them, give --sheet NAME");
-            }
-            failure
-        })?;
+    let read = Table::read_any(file, sheet, |cell| Columns::likeness(kinds, cell, chosen));
+    checked_list(read, file, what)
+}
+
+/// Explains why a list of `what` could not be read, or warns of what was left out.
+pub(crate) fn checked_list(
+    read: Result<Table, ReleaseError>,
+    file: &Path,
+    what: &str,
+) -> Outcome<Table> {
+    let table = read.map_err(|error| {
+        let failure =
+            Failure::new(Exit::Usage, format!("the list of {what} cannot be read")).because(&error);
+        if let ReleaseError::Workbook {
+            source: WorkbookError::SeveralSheets(_),
+            ..
+        } = error
+        {
+            return failure.now("to read one of them, give --sheet NAME");
+        }
+        failure
+    })?;
     table.warnings().for_each(|warning| warn(&warning));
     if table.header().is_empty() {
         let failure = Failure::new(Exit::Usage, format!("`{}` is empty", file.display()));

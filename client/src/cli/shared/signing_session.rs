@@ -265,7 +265,7 @@ impl SigningSession {
     }
 
     /// As [`Self::send`], with another output for its progress.
-    pub(super) async fn send_saying(
+    pub(crate) async fn send_saying(
         &self,
         output: Output,
         note: &SignedNote,
@@ -336,7 +336,8 @@ fn facts_of(leaf: &Leaf) -> Facts {
         .with_any("unit", leaf.unit().map(ToString::to_string))
 }
 
-fn reason(text: &str) -> Result<StatedReason, String> {
+/// Parses the reason of an act.
+pub(crate) fn reason(text: &str) -> Result<StatedReason, String> {
     StatedReason::parse(text)
         .ok_or_else(|| "a reason is 1 to 200 printable characters on one line".to_owned())
 }

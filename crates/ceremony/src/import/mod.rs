@@ -29,6 +29,7 @@ mod profile;
 mod roster;
 mod staff;
 mod sums;
+mod unit_finder;
 
 pub use candidates::{added_id, groups, heading, is_write_ins};
 pub use chairs::{Clock, chairs};
@@ -41,6 +42,7 @@ pub use precinct::Precinct;
 pub use roster::{WHOLE, roster, with_canary};
 pub use staff::staff;
 pub use sums::SumLine;
+pub use unit_finder::{RowSubject, UnitFinder};
 
 /// A line of the list that cannot be used: the cause and the remedy.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]

@@ -1,0 +1,257 @@
+//! Turns the listed differences into disputes, one for each unit, and signs them after one question.
+//!
+//! A key repeats no claim that is still open, or that it has made about the same report. The log shows what was sent
+//! from any computer, and the outbox what has not arrived yet.
+
+use caucus::{Difference, UnitId};
+use client_core::connection::Connections;
+use futures::future::try_join_all;
+use merkle::leaf_hash;
+use note::SignedNote;
+use receipt::Leaf;
+use receipt::leaf::{ClaimedCell, Dispute, StatedReason};
+use serde_json::{Value, json};
+
+use super::SCHEMA;
+use super::listing::{Listing, counted};
+use crate::cli::shared::current_report::{self, CurrentReport};
+use crate::cli::shared::send::SendResult;
+use crate::cli::shared::{Exit, OrFail, Outcome, Output, SigningSession, describe};
+use crate::compare::DifferingUnit;
+
+/// How many calls are under way at the same time. A node takes eight acts of one source at once.
+const AT_ONCE: usize = 6;
+
+/// The disputes to sign, and the differences that get none.
+#[derive(Default)]
+struct Plan {
+    disputes: Vec<Leaf>,
+    /// How many cells the key has disputed in the log.
+    repeated: usize,
+    /// How many cells it has disputed in notes that have not arrived.
+    waiting: usize,
+    /// The units that were corrected or withheld since the comparison.
+    changed: Vec<String>,
+}
+
+/// Shows the disputes, asks, signs and sends them, and prints what became of each.
+pub(super) async fn raise(
+    session: &SigningSession,
+    connections: &Connections,
+    listing: &Listing<'_>,
+    reason: &StatedReason,
+) -> Outcome {
+    let plan = Plan::make(session, connections, listing.listed, reason).await?;
+    let signers = plan
+        .disputes
+        .first()
+        .map(|leaf| session.hands(leaf, &[]))
+        .transpose()?;
+    let says = plan
+        .disputes
+        .iter()
+        .map(|leaf| describe::says(leaf, &session.election).join("\n"));
+    let shown = [listing.words()]
+        .into_iter()
+        .chain(says)
+        .collect::<Vec<_>>()
+        .join("\n\n")
+        + "\n";
+    let prepared = counted(plan.disputes.len(), "dispute");
+    let (mut lines, sent) = match signers.map(|signers| signers.words()) {
+        None => (
+            vec![shown, "There is nothing new to dispute.".to_owned()],
+            Vec::new(),
+        ),
+        Some(signer) if session.options.dry_run => {
+            let planned =
+                format!("{signer} would sign {prepared}; nothing was signed and nothing was sent");
+            (vec![shown, planned], Vec::new())
+        }
+        Some(signer) => {
+            session.aloud().say(&shown);
+            session.aloud().say("A dispute is public and cannot be withdrawn. It changes no figure; a reviewer answers it.");
+            session.confirm(&format!("Sign and send {prepared} as {signer}?"))?;
+            let sent = send(session, &plan.disputes).await?;
+            (outcomes(session, &plan.disputes, &sent), sent)
+        }
+    };
+    lines.extend(plan.remarks());
+    let disputes = plan.disputes.iter().enumerate().map(|(index, leaf)| {
+        json!({ "unit": leaf.unit().map(UnitId::as_str), "text": leaf.text(), "sent": sent.get(index) })
+    });
+    let facts = listing
+        .facts()
+        .with("disputes", disputes.collect::<Value>())
+        .with("cells_disputed_before", plan.repeated)
+        .with("cells_in_outbox", plan.waiting)
+        .with("units_changed", &plan.changed);
+    session.output.result(SCHEMA, &facts, || lines.join("\n"))?;
+    let unfinished = [
+        Exit::NoAnswer.unless(plan.waiting == 0),
+        Exit::Failed.unless(plan.changed.is_empty()),
+    ];
+    let mut exits = sent.iter().map(|it| it.exit).chain(unfinished);
+    Ok(exits.find(|exit| *exit != Exit::Done).unwrap_or(Exit::Done))
+}
+
+impl Plan {
+    async fn make(
+        session: &SigningSession,
+        connections: &Connections,
+        listed: &[DifferingUnit<'_>],
+        reason: &StatedReason,
+    ) -> Outcome<Self> {
+        let entries = session
+            .outbox
+            .list()
+            .or_fail(Exit::Failed, "cannot read the outbox")?;
+        let unsent = entries.iter().filter(|entry| entry.state.is_open());
+        let unsent: Vec<Dispute> = unsent
+            .filter_map(|entry| own_dispute(session, &entry.note))
+            .collect();
+        let mut plan = Self::default();
+        for units in listed.chunks(AT_ONCE) {
+            let reports = units
+                .iter()
+                .map(|it| current_report::find(connections, &it.unit.id));
+            for (DifferingUnit { unit, cells, .. }, report) in
+                units.iter().zip(try_join_all(reports).await?)
+            {
+                let Some(report) = report.filter(|report| is_as_compared(report, cells)) else {
+                    plan.changed.push(unit.id.to_string());
+                    continue;
+                };
+                let claims = cells.iter().map(|it| ClaimedCell {
+                    cell: it.cell.clone(),
+                    claimed: it.other,
+                });
+                let dispute = Dispute {
+                    header: session.header(),
+                    unit: unit.id.clone(),
+                    of: report.hash,
+                    cells: claims.collect(),
+                    reason: reason.clone(),
+                };
+                plan.add(dispute, &recorded(session, &report), &unsent);
+            }
+        }
+        Ok(plan)
+    }
+
+    /// Adds a dispute without the claims that were made before.
+    fn add(&mut self, mut dispute: Dispute, recorded: &[Dispute], unsent: &[Dispute]) {
+        let Dispute { cells, of, .. } = &mut dispute;
+        let repeated = cells.extract_if(.., |claim| {
+            recorded.iter().any(|it| it.cells.contains(claim))
+        });
+        self.repeated = self.repeated.saturating_add(repeated.count());
+        let waiting = cells.extract_if(.., |claim| {
+            unsent
+                .iter()
+                .any(|it| it.of == *of && it.cells.contains(claim))
+        });
+        self.waiting = self.waiting.saturating_add(waiting.count());
+        cells.sort_by(|one, other| one.cell.cmp(&other.cell));
+        if !cells.is_empty() {
+            self.disputes.push(Leaf::Dispute(dispute));
+        }
+    }
+
+    fn remarks(&self) -> impl Iterator<Item = String> {
+        let figures = |number: usize| (number > 0).then(|| counted(number, "figure"));
+        let changed = Some(self.changed.join(", ")).filter(|units| !units.is_empty());
+        [
+            figures(self.repeated).map(|it| format!("Left out: {it} that this key has disputed already.")),
+            figures(self.waiting).map(|it| format!("Left out: {it} in disputes that wait in the outbox. Run `tally outbox send`.")),
+            changed.map(|it| format!("Left out, because their results have just changed: {it}. Run the command again.")),
+        ]
+        .into_iter()
+        .flatten()
+    }
+}
+
+fn is_as_compared(report: &CurrentReport, cells: &[Difference]) -> bool {
+    report.released
+        && cells
+            .iter()
+            .all(|it| report.worksheet.get(&it.cell) == Some(&it.head))
+}
+
+/// The key's disputes of a unit that are open, or about its current report.
+fn recorded(session: &SigningSession, report: &CurrentReport) -> Vec<Dispute> {
+    let is_answered = |note: &[u8]| {
+        let mut leaves = report.notes().map(Leaf::parse_entry);
+        leaves.any(
+            |leaf| matches!(leaf, Ok((Leaf::Answer(answer), _)) if answer.to == leaf_hash(note)),
+        )
+    };
+    let counts =
+        |note| own_dispute(session, note).filter(|it| it.of == report.hash || !is_answered(note));
+    report.notes().filter_map(counts).collect()
+}
+
+/// The dispute in a note, if the session's key has signed it. A key that replaces a lost one has the same name.
+fn own_dispute(session: &SigningSession, note: &[u8]) -> Option<Dispute> {
+    let note = SignedNote::parse(note).ok()?;
+    let name = session.keys.first()?.verifier().name();
+    let Leaf::Dispute(dispute) = Leaf::parse(&note).ok()? else {
+        return None;
+    };
+    note.signatures()
+        .iter()
+        .any(|line| line.name == *name)
+        .then_some(dispute)
+}
+
+/// Signs and sends the disputes in their order. It stops when a whole batch fails, because then the key or the cluster
+/// is at fault.
+async fn send(session: &SigningSession, disputes: &[Leaf]) -> Outcome<Vec<SendResult>> {
+    let quiet = Output {
+        quiet: true,
+        ..session.output
+    };
+    session
+        .output
+        .say(&format!("sending {}", counted(disputes.len(), "dispute")));
+    let mut sent = Vec::new();
+    for leaves in disputes.chunks(AT_ONCE) {
+        let sending = leaves.iter().map(|leaf| async {
+            session
+                .send_saying(quiet, &session.sign(leaf, Vec::new())?)
+                .await
+        });
+        let batch = try_join_all(sending).await?;
+        let has_failed = batch.iter().all(|it| it.exit != Exit::Done);
+        sent.extend(batch);
+        if has_failed {
+            break;
+        }
+    }
+    Ok(sent)
+}
+
+fn outcomes(session: &SigningSession, disputes: &[Leaf], sent: &[SendResult]) -> Vec<String> {
+    let units = disputes.iter().filter_map(Leaf::unit).zip(sent);
+    let mut lines: Vec<String> = units
+        .map(|(unit, sent)| {
+            format!(
+                "{}: {}",
+                describe::unit(&session.election, unit),
+                sent.words
+            )
+        })
+        .collect();
+    let recorded = sent.iter().filter(|it| it.exit == Exit::Done).count();
+    lines.push(format!(
+        "Recorded: {recorded} of {}. Answers appear on the results page, at /disputes.",
+        counted(disputes.len(), "dispute")
+    ));
+    if sent.len() < disputes.len() {
+        let unsigned = counted(disputes.len().saturating_sub(sent.len()), "dispute");
+        lines.push(format!(
+            "Not signed: {unsigned}. Fix the cause above, and run the command again."
+        ));
+    }
+    lines
+}

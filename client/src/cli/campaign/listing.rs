@@ -1,0 +1,287 @@
+//! A comparison as text and as JSON. The text shortens long lists of what was not compared; the JSON has all.
+
+use caucus::{Difference, GroupId, Rules, Sde, Unit};
+use export::page::area_name;
+use serde_json::{Value, json};
+
+use crate::cli::shared::{Facts, describe};
+use crate::compare::{
+    Comparison, DifferingUnit, Effect, Layout, Lead, LeftOut, PublishedSheets, Shift, cell_name,
+};
+
+/// How many causes or precincts the text names in one list, and how many lines for one cause.
+const MOST_NAMED: usize = 30;
+const MOST_LINES: usize = 5;
+
+/// Everything that the command shows.
+pub(super) struct Listing<'a> {
+    pub(super) published: &'a PublishedSheets,
+    pub(super) tree_size: u64,
+    pub(super) layout: &'a Layout<'a>,
+    pub(super) left_out: &'a [LeftOut],
+    pub(super) comparison: &'a Comparison<'a>,
+    /// The differing units that `--top` leaves.
+    pub(super) listed: &'a [DifferingUnit<'a>],
+}
+
+impl Listing<'_> {
+    pub(super) fn facts(&self) -> Facts {
+        let comparison = self.comparison;
+        let ids = |units: &[&Unit]| {
+            units
+                .iter()
+                .map(|unit| unit.id.to_string())
+                .collect::<Vec<_>>()
+        };
+        let lead = |lead: &Lead| {
+            let leaders: Vec<&str> = lead.leaders.iter().map(GroupId::as_str).collect();
+            json!({ "leaders": leaders, "margin": self.amount(&lead.margin) })
+        };
+        let differences: Vec<Value> = self.listed.iter().map(|it| self.unit_facts(it)).collect();
+        Facts::default()
+            .with("tree_size", self.tree_size)
+            .with("units_compared", comparison.units)
+            .with("cells_compared", comparison.cells)
+            .with("units_differing", comparison.differing.len())
+            .with("measure", self.measure())
+            .with("lead", lead(&comparison.lead))
+            .with("claimed_lead", lead(&comparison.claimed_lead))
+            .with("differences", differences)
+            .with("withheld", ids(&comparison.withheld))
+            .with("unreported", ids(&comparison.unreported))
+            .with("unread_columns", self.layout.unread_columns())
+            .with("left_out", self.left_out)
+    }
+
+    fn unit_facts(
+        &self,
+        DifferingUnit {
+            unit,
+            cells,
+            effect,
+        }: &DifferingUnit<'_>,
+    ) -> Value {
+        let cells = cells.iter().map(|Difference { cell, head, other }| {
+            let group = cell.group.as_ref().map(GroupId::as_str);
+            json!({ "group": group, "column": cell.column.as_str(), "published": head, "claimed": other })
+        });
+        let shifts = effect
+            .shifts
+            .iter()
+            .map(|(group, shift)| (group.as_str(), self.shift(shift)));
+        json!({
+            "unit": unit.id.as_str(),
+            "name": unit.name,
+            "county": area_name(&self.published.roster, self.rules(), unit),
+            "effect": self.amount(&effect.size),
+            "shifts": shifts.collect::<Value>(),
+            "undecided": effect.undecided,
+            "cells": cells.collect::<Value>(),
+        })
+    }
+
+    pub(super) fn words_with_next_step(&self) -> String {
+        if self.listed.is_empty() {
+            return self.words();
+        }
+        format!(
+            "{}\nTo dispute them, add `--dispute REASON --key FILE`. --top and --unit choose precincts.",
+            self.words()
+        )
+    }
+
+    /// The summary is last, where it stays on the screen.
+    pub(super) fn words(&self) -> String {
+        let units = self.listed.iter().map(|it| self.unit_lines(it));
+        let parts = units
+            .chain([self.omissions(), self.summary()])
+            .filter(|lines| !lines.is_empty());
+        parts
+            .map(|lines| lines.join("\n"))
+            .collect::<Vec<_>>()
+            .join("\n\n")
+    }
+
+    fn unit_lines(
+        &self,
+        DifferingUnit {
+            unit,
+            cells,
+            effect,
+        }: &DifferingUnit<'_>,
+    ) -> Vec<String> {
+        let area = area_name(&self.published.roster, self.rules(), unit);
+        let mut lines = vec![format!("{}, {area} ({})", unit.name, unit.id)];
+        lines.extend(cells.iter().map(|Difference { cell, head, other }| {
+            format!(
+                "  {}: published {head}, yours {other}",
+                cell_name(self.rules(), cell)
+            )
+        }));
+        lines.push(format!(
+            "  effect on {}: {}",
+            self.measure(),
+            self.effect(effect)
+        ));
+        lines
+    }
+
+    fn effect(&self, effect: &Effect) -> String {
+        let shifts = effect.shifts.iter().map(|(group, shift)| {
+            format!(
+                "{} {}",
+                describe::group(self.rules(), group),
+                self.shift(shift)
+            )
+        });
+        let undecided = (effect.undecided > 0).then(|| {
+            format!(
+                "{} left to chance or to the room",
+                counted(effect.undecided, "delegate")
+            )
+        });
+        let parts: Vec<String> = shifts.chain(undecided).collect();
+        if parts.is_empty() {
+            "none".to_owned()
+        } else {
+            parts.join(", ")
+        }
+    }
+
+    fn omissions(&self) -> Vec<String> {
+        let mut lines = Vec::new();
+        for (state, units) in [
+            ("reported, but not published", &self.comparison.withheld),
+            ("without a report", &self.comparison.unreported),
+        ] {
+            if !units.is_empty() {
+                let names = units
+                    .iter()
+                    .map(|unit| format!("{} ({})", unit.name, unit.id));
+                lines.push(format!(
+                    "{} {state}: {}",
+                    counted(units.len(), "precinct"),
+                    first(names, MOST_NAMED).join(", ")
+                ));
+            }
+        }
+        let columns = self.layout.unread_columns();
+        if !columns.is_empty() {
+            lines.push(format!(
+                "{} that no cell of the sheet fits: `{}`",
+                counted(columns.len(), "column"),
+                columns.join("`, `")
+            ));
+        }
+        lines.extend(left_out(self.left_out));
+        let heading = lines.first().map(|_| "Not compared:".to_owned());
+        heading
+            .into_iter()
+            .chain(lines.iter().map(|line| format!("  {line}")))
+            .collect()
+    }
+
+    fn summary(&self) -> Vec<String> {
+        let Comparison {
+            units,
+            cells,
+            differing,
+            lead,
+            claimed_lead,
+            ..
+        } = self.comparison;
+        if *units == 0 {
+            return vec!["Nothing was compared: none of your precincts is published.".to_owned()];
+        }
+        let figures = |cells: usize, units: usize| {
+            format!(
+                "{} in {}",
+                counted(cells, "figure"),
+                counted(units, "precinct")
+            )
+        };
+        let places = self.layout.place_columns().join("`, `");
+        let compared = format!(
+            "Compared: {}, found by `{places}`.",
+            figures(*cells, *units)
+        );
+        if differing.is_empty() {
+            return vec![compared, "None of them differs.".to_owned()];
+        }
+        let different = figures(
+            differing.iter().map(|it| it.cells.len()).sum(),
+            differing.len(),
+        );
+        let cut = (self.listed.len() < differing.len())
+            .then(|| format!("; --top lists {}", self.listed.len()));
+        vec![
+            compared,
+            format!("Different: {different}{}.", cut.unwrap_or_default()),
+            format!("Published {}: {}.", self.measure(), self.lead(lead)),
+            format!("With your figures: {}.", self.lead(claimed_lead)),
+        ]
+    }
+
+    fn lead(&self, lead: &Lead) -> String {
+        let names: Vec<String> = lead
+            .leaders
+            .iter()
+            .map(|id| describe::group(self.rules(), id))
+            .collect();
+        match names.as_slice() {
+            [] => "no candidate has any".to_owned(),
+            [leader] => format!("{leader} leads by {}", self.amount(&lead.margin)),
+            tied => format!("{} are tied", tied.join(" and ")),
+        }
+    }
+
+    fn shift(&self, shift: &Shift) -> String {
+        match shift {
+            Shift::Gain(more) => format!("+{}", self.amount(more)),
+            Shift::Loss(less) => format!("-{}", self.amount(less)),
+        }
+    }
+
+    fn amount(&self, amount: &Sde) -> String {
+        self.rules()
+            .award()
+            .map_or_else(|| amount.decimal(0), |_| amount.decimal(4))
+    }
+
+    fn measure(&self) -> &'static str {
+        self.rules()
+            .award()
+            .map_or("votes", |_| "delegate equivalents")
+    }
+
+    const fn rules(&self) -> &Rules {
+        &self.published.rules
+    }
+}
+
+/// One line for each cause.
+fn left_out(causes: &[LeftOut]) -> Vec<String> {
+    let causes = causes.iter().map(|LeftOut { lines, why }| {
+        let noun = if lines.len() == 1 { "line" } else { "lines" };
+        format!(
+            "{noun} {}: {why}",
+            first(lines.iter().map(u64::to_string), MOST_LINES).join(", ")
+        )
+    });
+    first(causes, MOST_NAMED)
+}
+
+fn first(all: impl ExactSizeIterator<Item = String>, most: usize) -> Vec<String> {
+    let more = all.len().saturating_sub(most);
+    all.take(most)
+        .chain((more > 0).then(|| format!("and {more} more (see --json)")))
+        .collect()
+}
+
+/// `1 precinct`, `2 precincts`.
+pub(super) fn counted(number: impl std::fmt::Display, noun: &str) -> String {
+    match number.to_string().as_str() {
+        "1" => format!("1 {noun}"),
+        number => format!("{number} {noun}s"),
+    }
+}

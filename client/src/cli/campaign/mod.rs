@@ -1,0 +1,260 @@
+//! `tally compare`: checks a campaign's spreadsheet against the published results, and disputes the differences.
+
+mod disputes;
+mod listing;
+
+use std::num::NonZeroUsize;
+use std::path::PathBuf;
+
+use caucus::{Roster, UnitId};
+use ceremony::import::Choice;
+use clap::Args;
+use client_core::connection::Connections;
+use proto::v1;
+use receipt::Election;
+use receipt::leaf::StatedReason;
+
+use super::shared::args::LARGEST;
+use super::shared::guessed_columns::checked_list;
+use super::shared::{
+    Advise, Exit, Failure, OrFail, OutboxFolder, Outcome, Output, Passphrases, Patience, Remote,
+    SendOptions, Signers, SigningSession, current_report, files, signing_session, trust,
+};
+use crate::compare::{
+    Choices, Comparison, Counts, Headings, Layout, PLACE_KINDS, PublishedSheets, template,
+};
+use listing::Listing;
+
+/// Compare a campaign's own figures with the published results.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+The file names precincts by id, or by county and name, and has headings such as `Biden final`. It
+may have only some precincts, candidates or columns. An empty cell is not compared; write 0 for
+zero. The precincts with the largest effect on the result come first. Comparing needs no key, and
+ends with 0 also if figures differ.
+
+Examples:
+  tally compare counts.csv --template                 # writes an empty table
+  tally compare counts.xlsx
+  tally compare counts.xlsx --top 10 --dispute 'our captains copied the signed sheets' \\
+      --key observer-1.key")]
+pub(crate) struct Compare {
+    /// The campaign's figures: a CSV file or a workbook.
+    file: PathBuf,
+    /// Write an empty table with all precincts to this new CSV file, and compare nothing.
+    #[arg(long, conflicts_with_all = ["dispute", "units", "top"])]
+    template: bool,
+    /// The sheet of a workbook.
+    #[arg(long, value_name = "NAME")]
+    sheet: Option<String>,
+    /// A column that names the precinct, if the guess is wrong. WHAT is id, county or name.
+    #[arg(long = "column", value_name = "WHAT=HEADER", value_parser = |text: &str| Choice::among(PLACE_KINDS, text))]
+    columns: Vec<Choice>,
+    /// What was counted under headings that have only a candidate's name, such as `final`.
+    #[arg(long, value_name = "COLUMN")]
+    figures: Option<String>,
+    /// Compare only this precinct. Repeat it for each id.
+    #[arg(long = "unit", value_name = "UNIT")]
+    units: Vec<UnitId>,
+    /// List and dispute only this many precincts with the largest effect.
+    #[arg(long, value_name = "NUMBER")]
+    top: Option<NonZeroUsize>,
+    /// Sign one dispute for each listed precinct, with this public reason. It shows them and asks first.
+    #[arg(long, value_name = "REASON", value_parser = signing_session::reason, requires = "key")]
+    dispute: Option<StatedReason>,
+    /// The observer's secret key, for --dispute.
+    #[arg(long, env = "TALLY_KEY", value_name = "FILE", hide_env_values = true)]
+    key: Option<PathBuf>,
+    /// Show the disputes, but sign and send nothing.
+    #[arg(long, requires = "dispute")]
+    dry_run: bool,
+    /// Sign and send without asking.
+    #[arg(long, short)]
+    yes: bool,
+    #[command(flatten)]
+    patience: Patience,
+    #[command(flatten)]
+    remote: Remote,
+    #[command(flatten)]
+    kept: OutboxFolder,
+    #[command(flatten)]
+    passphrases: Passphrases,
+}
+
+const SCHEMA: &str = "tally.compared/v1";
+
+impl Compare {
+    pub(crate) async fn run(mut self, output: Output) -> Outcome {
+        let session = self.open(output).await?;
+        if self.template {
+            return self.write_template(&session);
+        }
+        let connections = session.reached().ok_or_else(|| {
+            Failure::new(Exit::NoAnswer, "no node of this election responds")
+                .now("check --nodes and the fingerprint; `tally status` shows each node")
+        })?;
+        let (published, tree_size) = fetch(connections, &session.election).await?;
+        let headings = Headings::of(&published.rules);
+        let table = headings.open(&self.file, self.sheet.as_deref(), &self.columns);
+        let table = checked_list(table, &self.file, "figures")?;
+        let choices = Choices {
+            places: self.columns.clone(),
+            figures: self.figures.clone(),
+        };
+        let layout = Layout::of(&table, &headings, &published.rules, &choices)
+            .map_err(|why| self.unusable().why(why))?;
+        let counts = self.counts(&layout, &published.roster)?;
+        let comparison = Comparison::of(&counts, &published)
+            .or_fail(Exit::Usage, "the figures are too large to add up")
+            .now("look for a column of other numbers under a candidate's heading")?;
+        let top = self
+            .top
+            .and_then(|top| comparison.differing.get(..top.get()));
+        let listing = Listing {
+            published: &published,
+            tree_size,
+            layout: &layout,
+            left_out: &counts.left_out,
+            comparison: &comparison,
+            listed: top.unwrap_or(&comparison.differing),
+        };
+        match &self.dispute {
+            Some(reason) => disputes::raise(&session, connections, &listing, reason).await,
+            None => output.result(SCHEMA, &listing.facts(), || listing.words_with_next_step()),
+        }
+    }
+
+    /// Opens the election, and the key only if it will sign.
+    async fn open(&mut self, output: Output) -> Outcome<SigningSession> {
+        let Remote { network, trust } = &self.remote;
+        if trust.bundle.is_none() && trust.fingerprint.is_none() {
+            return Err(Failure::new(Exit::Usage, "no election to compare with")
+                .now("set TALLY_FINGERPRINT to the published code, or give --bundle DIR"));
+        }
+        if !self.template {
+            network.authority()?;
+        }
+        let options = SendOptions {
+            dry_run: self.dry_run,
+            sign_only: None,
+            yes: self.yes,
+            patience: self.patience,
+            remote: self.remote.clone(),
+            kept: self.kept.clone(),
+            passphrases: std::mem::take(&mut self.passphrases),
+        };
+        let keys = Vec::from_iter(self.key.take().filter(|_| self.dispute.is_some()));
+        let cards = Vec::new();
+        Signers {
+            keys,
+            cards,
+            options,
+        }
+        .open(output)
+        .await
+    }
+
+    fn write_template(&self, session: &SigningSession) -> Outcome {
+        if !self
+            .file
+            .extension()
+            .is_some_and(|it| it.eq_ignore_ascii_case("csv"))
+        {
+            return Err(Failure::new(Exit::Usage, "the template is a CSV file").now(
+                "give a name that ends in .csv; a spreadsheet can then save it as a workbook",
+            ));
+        }
+        files::expect_absent(
+            &self.file,
+            "give a new name, or leave out --template to compare this file",
+        )?;
+        let bytes = template(session.rules(), session.election.latest().roster())
+            .or_unwritable(&self.file)?;
+        files::write_new(&self.file, &bytes)?;
+        session.output.files(&[self.file.display().to_string()])
+    }
+
+    /// The figures of the units that `--unit` names. Fails if that leaves nothing to compare.
+    fn counts(&self, layout: &Layout<'_>, roster: &Roster) -> Outcome<Counts> {
+        let mut counts = Counts::read(layout, roster);
+        if counts.units.is_empty() && counts.left_out.is_empty() {
+            return Err(self
+                .unusable()
+                .why("all its cells for figures are empty")
+                .now("fill in the figures that you have, and save the file"));
+        }
+        if counts.units.is_empty() {
+            let causes = counts.left_out.iter().take(3);
+            let causes =
+                causes.filter_map(|it| Some(format!("line {}: {}", it.lines.first()?, it.why)));
+            return Err(self.unusable().why("no row can be used").why_each(causes).now(format!(
+                "precincts were looked up by `{}`; choose other columns with `--column id=HEADER` or `--column name=HEADER`",
+                layout.place_columns().join("`, `")
+            )));
+        }
+        if let Some(unit) = self
+            .units
+            .iter()
+            .find(|unit| !counts.units.contains_key(unit))
+        {
+            return Err(
+                Failure::new(Exit::Usage, format!("the file has no figures of `{unit}`"))
+                    .now("run the command without --unit; it shows each precinct's id in brackets"),
+            );
+        }
+        counts
+            .units
+            .retain(|unit, _| self.units.is_empty() || self.units.contains(unit));
+        Ok(counts)
+    }
+
+    fn unusable(&self) -> Failure {
+        Failure::new(
+            Exit::Usage,
+            format!("`{}` cannot be compared", self.file.display()),
+        )
+        .now("correct it, or fill in the table that `tally compare new.csv --template` writes")
+    }
+}
+
+/// Fetches the published sheets, and the size of the log that they are from.
+async fn fetch(connections: &Connections, election: &Election) -> Outcome<(PublishedSheets, u64)> {
+    let request = v1::GetResultsRequest {
+        units: true,
+        local: false,
+        unreleased: false,
+    };
+    // All units take a node as long as a file does.
+    let results = connections.any_file(|channel| async move {
+        let client = v1::results_client::ResultsClient::new(channel);
+        client
+            .max_decoding_message_size(LARGEST)
+            .get_results(request)
+            .await
+    });
+    let results = results
+        .await
+        .map_err(|error| trust::no_answer("fetch the results", &error))?;
+    let unfit = |why: String| {
+        Failure::new(Exit::Failed, "the node's results cannot be compared")
+            .why(why)
+            .now("check --nodes, and run the command again")
+    };
+    if results.election != election.id().as_str() {
+        return Err(unfit(format!(
+            "they are of the election `{}`",
+            results.election
+        )));
+    }
+    let (rules, roster) = (election.latest().rules(), election.latest().roster());
+    let mut added = Vec::new();
+    let ids = results
+        .units
+        .iter()
+        .filter_map(|row| UnitId::parse(&row.unit).ok());
+    for id in ids.filter(|id| roster.unit(id).is_none()) {
+        added.extend(current_report::unit(connections, &id).await);
+    }
+    let published = PublishedSheets::of(rules, roster, added, &results.units).map_err(unfit)?;
+    Ok((published, results.tree_size))
+}

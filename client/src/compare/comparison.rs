@@ -1,0 +1,125 @@
+//! Finds the cells that differ, and orders them by their effect.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use caucus::{Cell, Difference, TotalsError, Unit, Worksheet};
+
+use super::counts::Counts;
+use super::effect::{Effect, Lead};
+use super::published::PublishedSheets;
+
+/// A campaign's figures beside the published ones.
+#[derive(Debug)]
+pub struct Comparison<'a> {
+    /// How many units were compared.
+    pub units: usize,
+    /// How many cells were compared.
+    pub cells: usize,
+    /// The units that differ: the largest effect first, then the largest difference.
+    pub differing: Vec<DifferingUnit<'a>>,
+    /// The campaign's units that have reported and are not published.
+    pub withheld: Vec<&'a Unit>,
+    /// The campaign's units that have no current report.
+    pub unreported: Vec<&'a Unit>,
+    /// The lead in the published sheets.
+    pub lead: Lead,
+    /// The lead if all of the campaign's differing figures counted.
+    pub claimed_lead: Lead,
+}
+
+/// A unit in which the campaign has other figures.
+#[derive(Debug)]
+pub struct DifferingUnit<'a> {
+    /// The unit.
+    pub unit: &'a Unit,
+    /// `head` is published, `other` is the campaign's. Cells that rank the candidates come first, then larger differences.
+    pub cells: Vec<Difference>,
+    /// What these cells would change together.
+    pub effect: Effect,
+}
+
+impl<'a> Comparison<'a> {
+    /// Compares every stated cell of every published unit. Fails only if sums are too large.
+    pub fn of(counts: &Counts, published: &'a PublishedSheets) -> Result<Self, TotalsError> {
+        let (mut sizes, mut differing) = (Vec::new(), Vec::new());
+        let (mut withheld, mut unreported) = (Vec::new(), Vec::new());
+        let stated = published
+            .roster
+            .units()
+            .filter_map(|unit| Some((unit, counts.units.get(&unit.id)?)));
+        for (unit, cells) in stated {
+            match published.sheets.get(&unit.id) {
+                Some(sheet) => {
+                    sizes.push(cells.len());
+                    differing.extend(DifferingUnit::of(published, unit, sheet, cells)?);
+                }
+                None if published.withheld.contains(&unit.id) => withheld.push(unit),
+                None => unreported.push(unit),
+            }
+        }
+        differing.sort_by_cached_key(|it| {
+            Reverse((it.effect.size.clone(), it.cells.iter().map(distance).max()))
+        });
+        let claimed: BTreeMap<_, _> = differing
+            .iter()
+            .map(|it| (&it.unit.id, &it.effect.sheet))
+            .collect();
+        let sheets = published
+            .listed()
+            .map(|(unit, sheet)| (unit, claimed.get(&unit.id).copied().unwrap_or(sheet)));
+        Ok(Self {
+            units: sizes.len(),
+            cells: sizes.iter().sum(),
+            lead: Lead::of(published, published.listed())?,
+            claimed_lead: Lead::of(published, sheets)?,
+            differing,
+            withheld,
+            unreported,
+        })
+    }
+}
+
+impl<'a> DifferingUnit<'a> {
+    fn of(
+        published: &PublishedSheets,
+        unit: &'a Unit,
+        sheet: &Worksheet,
+        stated: &BTreeMap<Cell, u64>,
+    ) -> Result<Option<Self>, TotalsError> {
+        let differences = stated.iter().filter_map(|(cell, &other)| {
+            let head = *sheet.get(cell)?;
+            (head != other).then(|| Difference {
+                cell: cell.clone(),
+                head,
+                other,
+            })
+        });
+        let mut cells: Vec<Difference> = differences.collect();
+        if cells.is_empty() {
+            return Ok(None);
+        }
+        let ranks = |cell: &Cell| {
+            published
+                .rules
+                .form()
+                .result()
+                .columns()
+                .any(|it| it == cell.column)
+        };
+        cells.sort_by_key(|it| Reverse((ranks(&it.cell), distance(it))));
+        let claimed = sheet
+            .clone()
+            .with(cells.iter().map(|it| (it.cell.clone(), it.other)));
+        let effect = Effect::of(published, unit, sheet, claimed)?;
+        Ok(Some(Self {
+            unit,
+            cells,
+            effect,
+        }))
+    }
+}
+
+const fn distance(difference: &Difference) -> u64 {
+    difference.head.abs_diff(difference.other)
+}

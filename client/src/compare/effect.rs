@@ -1,0 +1,184 @@
+//! What a campaign's figures would do to the totals that rank the candidates: votes, or delegate equivalents.
+//!
+//! An effect belongs to a unit, not to a cell, because two cells can move a delegate that neither moves alone.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use caucus::{
+    Basis, Cell, GroupId, Kind, People, Rules, Scale, Sde, Standing, Totals, TotalsError, Unit,
+    Worksheet,
+};
+
+use super::published::PublishedSheets;
+
+/// The effect of one unit's differences.
+#[derive(Debug)]
+pub struct Effect {
+    /// The candidates whose totals change.
+    pub shifts: Vec<(GroupId, Shift)>,
+    /// The largest change of the margin between any two candidates.
+    pub size: Sde,
+    /// Delegates that the rules would leave to a game of chance or to the room. They count for no candidate.
+    pub undecided: u64,
+    /// The sheet that would count.
+    pub(super) sheet: Worksheet,
+}
+
+/// The change of one candidate's total.
+#[derive(Debug, PartialEq, Eq)]
+pub enum Shift {
+    /// It rises by this much.
+    Gain(Sde),
+    /// It falls by this much.
+    Loss(Sde),
+}
+
+/// Who is ahead.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Lead {
+    /// The candidates with the largest total: several in a tie, and none without any result.
+    pub leaders: Vec<GroupId>,
+    /// The distance between the first and the second.
+    pub margin: Sde,
+}
+
+type GroupTotals = BTreeMap<GroupId, Sde>;
+
+impl Effect {
+    /// The effect if `claimed` replaced the unit's published sheet `current`.
+    pub(super) fn of(
+        published: &PublishedSheets,
+        unit: &Unit,
+        current: &Worksheet,
+        claimed: Worksheet,
+    ) -> Result<Self, TotalsError> {
+        let (sheet, undecided) = with_award(&published.rules, unit, current, claimed);
+        let (before, after) = (
+            worth(published, unit, current)?,
+            worth(published, unit, &sheet)?,
+        );
+        let (mut shifts, mut gain, mut loss) = (Vec::new(), Sde::zero(), Sde::zero());
+        let pairs = before.into_iter().zip(after.into_values());
+        for ((group, before), after) in pairs.filter(|((_, before), after)| before != after) {
+            if let Some(more) = after.minus(&before) {
+                gain = gain.max(more.clone());
+                shifts.push((group, Shift::Gain(more)));
+            } else if let Some(less) = before.minus(&after) {
+                loss = loss.max(less.clone());
+                shifts.push((group, Shift::Loss(less)));
+            }
+        }
+        Ok(Self {
+            shifts,
+            size: gain.plus(&loss),
+            undecided,
+            sheet,
+        })
+    }
+}
+
+/// The claimed sheet with the delegates that would count, and the number of undecided ones. Delegates that the campaign
+/// claims count as claimed. Otherwise they follow the rules, but only if its figures change what the rules give: a
+/// chair's wrong award is no effect of the campaign's figures.
+fn with_award(
+    rules: &Rules,
+    unit: &Unit,
+    current: &Worksheet,
+    claimed: Worksheet,
+) -> (Worksheet, u64) {
+    let delegates = rules
+        .award()
+        .and_then(|_| rules.form().result().columns().next());
+    let Some(column) =
+        delegates.filter(|column| claimed.column(*column) == current.column(*column))
+    else {
+        return (claimed, 0);
+    };
+    let award = |sheet: &Worksheet| {
+        let award = caucus::recomputed(rules, unit, sheet);
+        let cells = rules
+            .groups()
+            .iter()
+            .map(|it| (Cell::of(column, &it.id), award.by.get(&it.id).get()));
+        (cells.collect::<Vec<_>>(), award.undecided.get())
+    };
+    match award(&claimed) {
+        same if same == award(current) => (claimed, 0),
+        (cells, undecided) => (claimed.with(cells), undecided),
+    }
+}
+
+/// The totals that depend on a unit's sheet. A satellite's attendance changes the worth of its whole pool.
+fn worth(
+    published: &PublishedSheets,
+    unit: &Unit,
+    sheet: &Worksheet,
+) -> Result<GroupTotals, TotalsError> {
+    let PublishedSheets { rules, roster, .. } = published;
+    match unit.kind {
+        Kind::Precinct { .. } => Ok(caucus::unit_sdes(
+            unit,
+            sheet,
+            &Totals::default(),
+            roster,
+            rules,
+        )),
+        Kind::Satellite { .. } => {
+            let others = published
+                .listed()
+                .filter(|(other, _)| other.kind == unit.kind && other.id != unit.id);
+            totals(published, others.chain([(unit, sheet)]))
+        }
+    }
+}
+
+fn totals<'s>(
+    published: &PublishedSheets,
+    sheets: impl Iterator<Item = (&'s Unit, &'s Worksheet)>,
+) -> Result<GroupTotals, TotalsError> {
+    let sheets = sheets.map(|(unit, sheet)| (unit, sheet, Standing::Received));
+    let PublishedSheets { rules, roster, .. } = published;
+    let mut totals = Totals::of(Basis::Reported, rules, roster, sheets)?;
+    for (id, pool) in &mut totals.pools {
+        let withheld = published.withheld_attendance.get(id).copied().unwrap_or(0);
+        pool.attendees = People::new(pool.attendees.get().saturating_add(withheld))
+            .ok_or(TotalsError::TooLarge)?;
+    }
+    let results = totals.results(
+        Basis::Reported,
+        roster.counties(),
+        rules,
+        &Scale::of(roster.counties()),
+    )?;
+    Ok(results
+        .statewide
+        .into_iter()
+        .filter_map(|row| Some((row.group?, row.sde)))
+        .collect())
+}
+
+impl Lead {
+    /// The lead in the sum of these sheets. Write-ins are many people, so they never lead.
+    pub(super) fn of<'s>(
+        published: &PublishedSheets,
+        sheets: impl Iterator<Item = (&'s Unit, &'s Worksheet)>,
+    ) -> Result<Self, TotalsError> {
+        let totals = totals(published, sheets)?.into_iter();
+        let mut ranked: Vec<_> = totals
+            .filter(|(group, total)| !group.is_write_ins() && *total > Sde::zero())
+            .collect();
+        ranked.sort_by_key(|(_, total)| Reverse(total.clone()));
+        let [first, second] = [0, 1].map(|place| {
+            ranked
+                .get(place)
+                .map(|(_, total)| total.clone())
+                .unwrap_or_default()
+        });
+        ranked.retain(|(_, total)| *total == first);
+        Ok(Self {
+            leaders: ranked.into_iter().map(|(group, _)| group).collect(),
+            margin: first.minus(&second).unwrap_or_default(),
+        })
+    }
+}

@@ -1,0 +1,213 @@
+//! Recognises the names that people give to candidates and columns: `Warren 1st`, `Final: Joe Biden`, `Attendance`.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use caucus::{Cell, Column, ColumnId, Group, GroupId, Rules};
+use ceremony::import::{Choice, Columns};
+use release::{Likeness, ReleaseError, Table};
+
+use super::layout::PLACE_KINDS;
+
+/// What a heading says about the cells below it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Heading {
+    /// They are figures of this cell of the sheet.
+    Cell(Cell),
+    /// They are figures of this candidate.
+    Group(GroupId),
+    /// They are figures of this column, for the row's candidate.
+    Column(ColumnId),
+    /// They are figures, and the row says of what.
+    Figure,
+    /// They name the row's candidate.
+    GroupNames,
+    /// They name the row's column.
+    ColumnNames,
+}
+
+/// The headings of one election. A name with two meanings, such as a shared last name, has none.
+#[derive(Debug, Default)]
+pub struct Headings(BTreeMap<String, Option<Heading>>);
+
+/// Other names of the columns of the built-in nights.
+const SYNONYMS: [(&str, &str); 8] = [
+    (
+        "attendees",
+        "attendance, total attendance, total attendees, turnout, asistentes",
+    ),
+    ("first", "round 1, alignment 1, primera"),
+    ("final", "second, 2nd, round 2, alignment 2, realignment"),
+    (
+        "delegates",
+        "del, dels, county delegates, delegates won, delegados",
+    ),
+    ("votes", "vote, votos"),
+    ("ballots", "total ballots, boletas, papeletas"),
+    ("registered", "inscritos"),
+    ("rejected", "nulos, votos nulos"),
+];
+
+/// The headings of tables with one row for each candidate or figure.
+const GENERAL: [(&str, Heading); 3] = [
+    (
+        "candidate, candidate name, group, preference group, choice, candidato",
+        Heading::GroupNames,
+    ),
+    ("set, column, round, alignment", Heading::ColumnNames),
+    ("figure, count, value, votes", Heading::Figure),
+];
+
+impl Headings {
+    /// The headings for these rules. Ids and whole names go before last names.
+    pub fn of(rules: &Rules) -> Self {
+        let mut headings = Self::default();
+        let form = rules.form();
+        headings.add(
+            rules
+                .cells()
+                .map(|cell| (key(&cell_name(rules, &cell)), Heading::Cell(cell))),
+        );
+        let room = form
+            .room()
+            .iter()
+            .map(|it| (it, Heading::Cell(Cell::total(it.id))));
+        let columns = form.columns().iter().map(|it| (it, Heading::Column(it.id)));
+        headings.add(room.chain(columns).flat_map(|(column, heading)| {
+            column_keys(column).map(move |key| (key, heading.clone()))
+        }));
+        let groups = || rules.groups().iter();
+        headings.add(groups().flat_map(|group| of_group(rules, group, &key(&group.name))));
+        headings.add(groups().flat_map(|group| of_group(rules, group, &key(group.id.as_str()))));
+        headings.add(GENERAL.into_iter().flat_map(|(names, heading)| {
+            names
+                .split(", ")
+                .map(move |name| (key(name), heading.clone()))
+        }));
+        headings.add(groups().flat_map(|group| {
+            short_keys(group)
+                .into_iter()
+                .flat_map(move |key| of_group(rules, group, &key))
+        }));
+        headings
+    }
+
+    /// Adds the names that have no meaning yet.
+    fn add(&mut self, names: impl Iterator<Item = (String, Heading)>) {
+        let mut added = BTreeMap::new();
+        for (key, heading) in names.filter(|(key, _)| !key.is_empty()) {
+            let known = added.entry(key).or_insert_with(|| Some(heading.clone()));
+            known.take_if(|known| *known != heading);
+        }
+        added.append(&mut self.0);
+        self.0 = added;
+    }
+
+    pub(super) fn find(&self, name: &str) -> Option<&Heading> {
+        self.0.get(&key(name))?.as_ref()
+    }
+
+    /// Reads a table of figures. Its header may have two rows: candidates above columns, or columns above candidates.
+    pub fn open(
+        &self,
+        file: &Path,
+        sheet: Option<&str>,
+        places: &[Choice],
+    ) -> Result<Table, ReleaseError> {
+        let table = Table::read_any(file, sheet, |cell| match self.find(cell) {
+            Some(_) => Some(Likeness::Exact),
+            None => Columns::likeness(PLACE_KINDS, cell, places),
+        })?;
+        if self.names_figures(&table) {
+            return Ok(table);
+        }
+        let upper_rows: [fn(&Heading) -> bool; 2] = [
+            |heading| matches!(heading, Heading::Group(_)),
+            |heading| matches!(heading, Heading::Column(_)),
+        ];
+        let joined = upper_rows.into_iter().filter_map(|is_upper| {
+            let judge = |cell: &str| {
+                self.find(cell)
+                    .is_some_and(is_upper)
+                    .then_some(Likeness::Exact)
+            };
+            Table::read_any(file, sheet, judge).ok()
+        });
+        let mut joined = joined.map(Table::with_two_header_rows);
+        Ok(joined.find(|it| self.names_figures(it)).unwrap_or(table))
+    }
+
+    /// Whether the header tells both the candidates and the columns apart.
+    fn names_figures(&self, table: &Table) -> bool {
+        table
+            .header()
+            .iter()
+            .filter_map(|name| self.find(name))
+            .any(|heading| {
+                matches!(
+                    heading,
+                    Heading::Cell(Cell { group: Some(_), .. })
+                        | Heading::GroupNames
+                        | Heading::ColumnNames
+                )
+            })
+    }
+}
+
+/// A cell's name for people, as in the file for the press: `Joe Biden, final alignment`.
+pub fn cell_name(rules: &Rules, cell: &Cell) -> String {
+    let group = cell.group.as_ref().and_then(|id| rules.group(id));
+    let column = rules.form().column(cell.column);
+    let names = [
+        group.map(|it| it.name.as_str()),
+        column.map(|it| it.name.as_str()),
+    ];
+    names.into_iter().flatten().collect::<Vec<_>>().join(", ")
+}
+
+/// One name of a candidate: alone, before each column and after it.
+fn of_group(rules: &Rules, group: &Group, name: &str) -> Vec<(String, Heading)> {
+    let mut names = vec![(name.to_owned(), Heading::Group(group.id.clone()))];
+    for column in rules.form().columns() {
+        let both =
+            column_keys(column).flat_map(|key| [format!("{name}{key}"), format!("{key}{name}")]);
+        names.extend(both.map(|key| (key, Heading::Cell(Cell::of(column.id, &group.id)))));
+    }
+    names
+}
+
+fn column_keys(column: &Column) -> impl Iterator<Item = String> {
+    let synonyms = SYNONYMS.iter().filter(|(id, _)| *id == column.id.as_str());
+    let synonyms = synonyms.flat_map(|(_, names)| names.split(", "));
+    [column.id.as_str(), &column.name]
+        .into_iter()
+        .map(key)
+        .chain(synonyms.map(key))
+}
+
+/// `Biden` and `Biden, Joe` for `Joe Biden`, and `ruiz` for the id `01-ruiz`. A number alone is no name.
+fn short_keys(group: &Group) -> Vec<String> {
+    let words = text::words(&group.name);
+    let halves = (1..words.len()).filter_map(|place| words.split_at_checked(place));
+    let names = halves.flat_map(|(first, last)| [last.concat(), [last, first].concat().concat()]);
+    let id = key(group.id.as_str().trim_start_matches(char::is_numeric));
+    names
+        .chain([id])
+        .chain(group.id.is_write_ins().then(|| key("write-in")))
+        .filter(|name| name.contains(char::is_alphabetic))
+        .collect()
+}
+
+/// A name without case, accents, punctuation and words that tell nothing apart. `Biden %` stays different from `Biden`.
+fn key(name: &str) -> String {
+    let words = text::words(&name.replace('%', " percent "));
+    let is_alone = words.len() == 1;
+    let has_number = words.iter().any(|word| word == "1" || word == "2");
+    let kept = words.iter().map(|word| match word.as_str() {
+        "1st" => "first",
+        "alignment" | "align" | "alineacion" | "round" if is_alone || has_number => "round",
+        "alignment" | "align" | "alineacion" | "round" | "withdrawn" => "",
+        word => word,
+    });
+    kept.collect()
+}

@@ -1,0 +1,216 @@
+//! Decides what each column of a campaign's table means.
+
+use caucus::{ColumnId, Rules};
+use ceremony::import::{Choice, ColumnKind, Columns};
+use release::{Row, Table};
+
+use super::headings::{Heading, Headings, cell_name};
+
+/// The kinds of columns that name a precinct.
+pub const PLACE_KINDS: &[ColumnKind] = &[ColumnKind::Id, ColumnKind::County, ColumnKind::Name];
+
+/// Tally's own tables: headings that only they have, and the columns that name a precinct.
+const EXPORTS: [([&str; 2], [&str; 3]); 3] = [
+    (["log_size", "place"], ["id=place", "county=", "name="]),
+    (["log_size", "unit"], ["id=unit", "county=", "name="]),
+    (
+        ["Level", "Precincts included"],
+        ["id=", "county=County", "name=Precinct"],
+    ),
+];
+
+/// What a person has said about the columns.
+#[derive(Debug, Default)]
+pub struct Choices {
+    /// The columns that name a precinct.
+    pub places: Vec<Choice>,
+    /// The sheet's column for figures that have only a candidate's name.
+    pub figures: Option<String>,
+}
+
+/// The meaning of a table's columns.
+#[derive(Debug)]
+pub struct Layout<'a> {
+    pub(super) table: &'a Table,
+    pub(super) headings: &'a Headings,
+    pub(super) places: Columns,
+    /// The columns with figures, each with its index.
+    pub(super) figures: Vec<(usize, &'a Heading)>,
+    pub(super) group_names: Option<usize>,
+    pub(super) column_names: Option<usize>,
+    /// The sheet's column if neither heading nor row names one.
+    pub(super) usual_column: Option<ColumnId>,
+    is_export: bool,
+}
+
+impl<'a> Layout<'a> {
+    /// Finds the columns. The error has the cause and the remedy.
+    pub fn of(
+        table: &'a Table,
+        headings: &'a Headings,
+        rules: &Rules,
+        choices: &Choices,
+    ) -> Result<Self, String> {
+        let has = |name: &&str| table.header().iter().any(|own| own == name);
+        let export = EXPORTS.iter().find(|(marks, _)| marks.iter().all(has));
+        let known = export.iter().flat_map(|(_, places)| places);
+        let known = known.filter_map(|choice| Choice::among(PLACE_KINDS, choice).ok());
+        let chosen: Vec<Choice> = known.chain(choices.places.iter().cloned()).collect();
+        let places = place_columns(table, headings, &chosen)?;
+        if places.place(places.key()).is_none() {
+            return Err("no column names the precincts; give `--column name=HEADER` or `--column id=HEADER`".to_owned());
+        }
+        let named = table.header().iter().enumerate();
+        let named = named.filter(|(index, _)| !places.uses(*index));
+        let named: Vec<_> = named
+            .filter_map(|(index, name)| Some((index, headings.find(name)?)))
+            .collect();
+        let index_of = |wanted: Heading| {
+            named
+                .iter()
+                .find(|(_, it)| **it == wanted)
+                .map(|(index, _)| *index)
+        };
+        let mut layout = Self {
+            table,
+            headings,
+            places,
+            figures: Vec::new(),
+            group_names: index_of(Heading::GroupNames),
+            column_names: index_of(Heading::ColumnNames),
+            usual_column: usual_column(headings, rules, choices)?,
+            is_export: export.is_some(),
+        };
+        layout.figures = named
+            .iter()
+            .copied()
+            .filter(|(_, it)| layout.completes(it))
+            .collect();
+        layout.check(rules, &named)?;
+        Ok(layout)
+    }
+
+    /// Whether rows supply what this heading lacks to name a cell.
+    fn completes(&self, heading: &Heading) -> bool {
+        let has_column = self.column_names.is_some() || self.usual_column.is_some();
+        match heading {
+            Heading::Cell(_) => true,
+            Heading::Group(_) => has_column,
+            Heading::Column(_) => self.group_names.is_some(),
+            Heading::Figure => has_column && self.group_names.is_some(),
+            Heading::GroupNames | Heading::ColumnNames => false,
+        }
+    }
+
+    fn check(&self, rules: &Rules, named: &[(usize, &Heading)]) -> Result<(), String> {
+        let lacks_column = |heading: &Heading| {
+            let has_group = matches!(
+                (heading, self.group_names),
+                (Heading::Group(_), _) | (Heading::Figure, Some(_))
+            );
+            has_group && !self.completes(heading)
+        };
+        let has_only_room = self
+            .figures
+            .iter()
+            .all(|(_, it)| matches!(it, Heading::Cell(cell) if cell.group.is_none()));
+        if has_only_room && let Some((index, _)) = named.iter().find(|(_, it)| lacks_column(it)) {
+            let label = self.label(*index);
+            return Err(format!(
+                "`{label}` does not say which column of the sheet it has; {}",
+                choose_figures(rules)
+            ));
+        }
+        match rules.cells().find(|cell| cell.group.is_some()) {
+            Some(cell) if self.figures.is_empty() => Err(format!(
+                "no heading names figures of this election; write headings such as `{}`",
+                cell_name(rules, &cell)
+            )),
+            Some(_) | None => Ok(()),
+        }
+    }
+
+    /// Whether a row of one of Tally's own tables has a sum, or a figure that is on no sheet.
+    pub(super) fn is_derived(&self, row: Row<'_>) -> bool {
+        self.is_export
+            && (!matches!(
+                row.text("level"),
+                "" | "precinct" | "Precinct" | "satellite"
+            ) || !matches!(row.text("basis"), "" | "reported")
+                || row.text("set") == ColumnId::SDE.as_str())
+    }
+
+    pub(super) fn label(&self, index: usize) -> String {
+        Columns::label(self.table, index)
+    }
+
+    /// The names of the columns by which precincts are found.
+    pub fn place_columns(&self) -> Vec<String> {
+        let indexes = PLACE_KINDS
+            .iter()
+            .flat_map(|kind| self.places.places(*kind));
+        indexes.map(|index| self.label(*index)).collect()
+    }
+
+    /// The names of the columns that have values and no known meaning.
+    pub fn unread_columns(&self) -> Vec<String> {
+        let is_read = |index: usize| {
+            self.places.uses(index)
+                || [self.group_names, self.column_names].contains(&Some(index))
+                || self.figures.iter().any(|(read, _)| *read == index)
+        };
+        let has_values = |index: usize| self.table.rows().any(|row| !row.cell(index).is_empty());
+        let unread =
+            (0..self.table.header().len()).filter(|index| !is_read(*index) && has_values(*index));
+        unread.map(|index| self.label(index)).collect()
+    }
+}
+
+/// Guesses the columns that name a precinct. A candidate's column is none of them, even if she is called `Ward` or `No`.
+fn place_columns(table: &Table, headings: &Headings, chosen: &[Choice]) -> Result<Columns, String> {
+    let guessed = Columns::among(PLACE_KINDS, table, chosen)?;
+    let has_figures = |index: &usize| {
+        table
+            .header()
+            .get(*index)
+            .is_some_and(|name| headings.find(name).is_some())
+    };
+    let wrong = PLACE_KINDS
+        .iter()
+        .filter(|kind| guessed.places(**kind).iter().any(has_figures));
+    let none: Vec<Choice> = wrong
+        .filter_map(|kind| Choice::among(PLACE_KINDS, &format!("{kind}=")).ok())
+        .collect();
+    if none.is_empty() {
+        return Ok(guessed);
+    }
+    Columns::among(PLACE_KINDS, table, &[&none, chosen].concat())
+}
+
+fn usual_column(
+    headings: &Headings,
+    rules: &Rules,
+    choices: &Choices,
+) -> Result<Option<ColumnId>, String> {
+    match (&choices.figures, rules.form().columns()) {
+        (Some(name), _) => match headings.find(name) {
+            Some(Heading::Column(id)) => Ok(Some(*id)),
+            _ => Err(format!(
+                "the sheet has no column `{name}`; {}",
+                choose_figures(rules)
+            )),
+        },
+        (None, [only]) => Ok(Some(only.id)),
+        (None, _) => Ok(None),
+    }
+}
+
+fn choose_figures(rules: &Rules) -> String {
+    let ids: Vec<&str> = rules
+        .form()
+        .columns()
+        .iter()
+        .map(|it| it.id.as_str())
+        .collect();
+    format!("give --figures with one of {}", ids.join(", "))
+}

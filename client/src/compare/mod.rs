@@ -1,0 +1,24 @@
+//! Compares a campaign's own figures with the published ones. This module uses no network and signs nothing.
+//!
+//! ```text
+//! file ─► Headings::open ─► Table ─► Layout ─► Counts ─┐
+//! a node's results ─► PublishedSheets ─────────────────┴─► Comparison, with an Effect for each unit
+//! ```
+//!
+//! An empty cell is no figure. Every other row, column or cell that is not compared is named.
+
+mod comparison;
+mod counts;
+mod effect;
+mod headings;
+mod layout;
+mod published;
+mod template;
+
+pub use comparison::{Comparison, DifferingUnit};
+pub use counts::{Counts, LeftOut};
+pub use effect::{Effect, Lead, Shift};
+pub use headings::{Headings, cell_name};
+pub use layout::{Choices, Layout, PLACE_KINDS};
+pub use published::PublishedSheets;
+pub use template::template;

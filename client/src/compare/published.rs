@@ -1,0 +1,110 @@
+//! The published sheets, taken from the results that any reader can fetch.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use caucus::{Cell, ColumnId, GroupId, Kind, Pool, PoolId, Roster, Rules, Unit, UnitId, Worksheet};
+use proto::v1::UnitResult;
+
+/// What a campaign's figures are compared with.
+#[derive(Debug)]
+pub struct PublishedSheets {
+    /// The rules in force.
+    pub rules: Rules,
+    /// The units, with those that were added or enlarged on the night.
+    pub roster: Roster,
+    /// The published figures. Results have no games of chance, so these sheets have none.
+    pub sheets: BTreeMap<UnitId, Worksheet>,
+    /// The units that have reported and are not published.
+    pub withheld: BTreeSet<UnitId>,
+    /// The people at the withheld sites of each pool. They lower the worth of its published sites.
+    pub(super) withheld_attendance: BTreeMap<PoolId, u64>,
+}
+
+impl PublishedSheets {
+    /// Reads the rows of a node's results. `added` has the units that the roster lacks. The error says what does not fit.
+    pub fn of(
+        rules: &Rules,
+        roster: &Roster,
+        added: Vec<Unit>,
+        rows: &[UnitResult],
+    ) -> Result<Self, String> {
+        let units = roster.units().cloned().chain(added);
+        let mut units: BTreeMap<String, Unit> =
+            units.map(|unit| (unit.id.to_string(), unit)).collect();
+        let (mut sheets, mut withheld) = (BTreeMap::new(), BTreeSet::new());
+        for row in rows {
+            let unfit = || format!("the results of `{}` do not fit the election", row.unit);
+            let unit = units.get_mut(&row.unit).ok_or_else(unfit)?;
+            if !row.released {
+                withheld.insert(unit.id.clone());
+                continue;
+            }
+            // A merge raises the number of delegates.
+            if let (Kind::Precinct { size, .. }, 1..) = (&mut unit.kind, row.elects) {
+                *size = Some(row.elects);
+            }
+            let cells = rules
+                .cells()
+                .map(|cell| figure(row, &cell).map(|figure| (cell, figure)));
+            let cells = cells.collect::<Option<Vec<_>>>().ok_or_else(unfit)?;
+            sheets.insert(unit.id.clone(), Worksheet::new(cells, Vec::new()));
+        }
+        let withheld_attendance = rules.pools().iter().filter_map(|pool| {
+            let kind = Kind::Satellite {
+                pool: pool.id.clone(),
+            };
+            let sites = rows
+                .iter()
+                .filter(|row| units.get(&row.unit).is_some_and(|unit| unit.kind == kind));
+            let all = sites.clone().find_map(|site| attendance(pool, site))?;
+            Some((
+                pool.id.clone(),
+                sites.fold(all, |rest, site| rest.saturating_sub(site.attendees)),
+            ))
+        });
+        Ok(Self {
+            withheld_attendance: withheld_attendance.collect(),
+            rules: rules.clone(),
+            roster: Roster::new(roster.counties().cloned(), units.into_values())?,
+            sheets,
+            withheld,
+        })
+    }
+
+    /// Each published unit with its sheet.
+    pub(super) fn listed(&self) -> impl Iterator<Item = (&Unit, &Worksheet)> {
+        self.sheets
+            .iter()
+            .filter_map(|(id, sheet)| Some((self.roster.unit(id)?, sheet)))
+    }
+}
+
+/// The attendance of a whole pool, from the published worth of one site's delegates. It reverses [`caucus::Sde::satellite`].
+fn attendance(pool: &Pool, site: &UnitResult) -> Option<u64> {
+    let row = site.groups.iter().find(|row| row.delegates > 0)?;
+    let (above, below) = row.sde_exact.split_once('/')?;
+    let factors = [pool.worth.get(), site.attendees, row.delegates];
+    let product = factors
+        .into_iter()
+        .try_fold(below.parse().ok()?, u64::checked_mul)?;
+    product.checked_div(site.elects.checked_mul(above.parse().ok()?)?)
+}
+
+/// The form of Iowa 2020 has fields of its own; every other form has its numbers by column.
+fn figure(unit: &UnitResult, cell: &Cell) -> Option<u64> {
+    if cell.column == ColumnId::ATTENDEES {
+        return Some(unit.attendees);
+    }
+    let group = cell.group.as_ref().map_or("", GroupId::as_str);
+    let row = unit.groups.iter().find(|row| row.group == group)?;
+    let fields = [
+        (ColumnId::FIRST, row.first_alignment),
+        (ColumnId::FINAL, row.final_alignment),
+        (ColumnId::DELEGATES, row.delegates),
+    ];
+    let field = fields.iter().find(|(column, _)| *column == cell.column);
+    row.numbers
+        .get(cell.column.as_str())
+        .or_else(|| field.map(|(_, figure)| figure))
+        .copied()
+}

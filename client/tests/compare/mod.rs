@@ -1,0 +1,87 @@
+//! A campaign's spreadsheet against published results, without a node.
+
+#![cfg(test)]
+
+mod effects;
+mod planted;
+mod tables;
+
+use caucus::{Roster, Rules, UnitId, Worksheet};
+use client::compare::{Choices, Counts, Headings, Layout, PublishedSheets};
+use proto::v1::{GroupResult, UnitResult};
+
+/// Reads a text as a campaign's file: its figures, and the columns that were not read.
+fn read(
+    rules: &Rules,
+    roster: &Roster,
+    text: &str,
+    figures: Option<&str>,
+) -> Result<(Counts, Vec<String>), String> {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(&file, text).unwrap();
+    let headings = Headings::of(rules);
+    let table = headings.open(file.path(), None, &[]).unwrap();
+    let choices = Choices {
+        figures: figures.map(str::to_owned),
+        ..Choices::default()
+    };
+    let layout = Layout::of(&table, &headings, rules, &choices)?;
+    Ok((Counts::read(&layout, roster), layout.unread_columns()))
+}
+
+fn counts(published: &PublishedSheets, text: &str) -> Counts {
+    let (counts, unread) = read(&published.rules, &published.roster, text, None).unwrap();
+    assert_eq!((&counts.left_out[..], &unread[..]), (&[][..], &[][..]));
+    counts
+}
+
+/// A published unit in a node's results.
+fn result(rules: &Rules, unit: &UnitId, sheet: &Worksheet) -> UnitResult {
+    let groups = rules.groups().iter().map(|group| Some(&group.id));
+    let rows = groups.chain([None]).map(|group| {
+        let cells = sheet
+            .cells()
+            .iter()
+            .filter(|(cell, _)| cell.group.as_ref() == group);
+        GroupResult {
+            group: group.map(ToString::to_string).unwrap_or_default(),
+            numbers: cells
+                .map(|(cell, figure)| (cell.column.to_string(), *figure))
+                .collect(),
+            ..GroupResult::default()
+        }
+    });
+    UnitResult {
+        unit: unit.to_string(),
+        released: true,
+        attendees: rules.attendees(sheet).get(),
+        groups: rows.collect(),
+        ..UnitResult::default()
+    }
+}
+
+/// A delegate is worth 1/10 in Adair and 1/2 in Polk.
+fn roster() -> Roster {
+    let pool = Rules::iowa_2020().pools()[0].id.clone();
+    Roster::parse(&format!(
+        "precinct-tally/roster/v1
+county C1 50 5 1 Adair
+county C2 100 50 1 Polk
+unit a1 precinct C1 4 Ward 1
+unit p1 precinct C2 4 Ward 1
+unit p2 precinct C2 4 1-2
+unit p3 precinct C2 4 =Peñasco
+unit s1 satellite {pool} Paris
+unit s2 satellite {pool} Tucson
+"
+    ))
+    .unwrap()
+}
+
+fn vote(groups: &str) -> Rules {
+    let form = "room ballots Ballots cast\ncolumn votes Votes\nresult votes";
+    Rules::parse(&format!(
+        "precinct-tally/rules/v1\ntitle Vote\n{form}\n{groups}\n"
+    ))
+    .unwrap()
+}

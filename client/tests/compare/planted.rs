@@ -1,0 +1,108 @@
+//! Seven campaigns have copied all 1,765 sheets of a night, with a slip in one figure of twenty.
+
+use std::collections::BTreeSet;
+
+use caucus::{Cell, UnitId};
+use client::compare::{Comparison, PublishedSheets, cell_name};
+use export::page::area_name;
+use testkit::{Contest, Night, Random, Scale};
+
+use super::{counts, result};
+
+/// Cells with the published figure and the campaign's.
+type Slips = BTreeSet<(UnitId, Cell, u64, u64)>;
+
+#[test]
+fn comparison_lists_exactly_the_planted_cells_in_iowa() {
+    check(Contest::Iowa2020, &[0, 1]);
+}
+
+#[test]
+fn comparison_lists_exactly_the_planted_cells_in_nevada() {
+    check(Contest::Nevada2020, &[2, 3]);
+}
+
+#[test]
+fn comparison_lists_exactly_the_planted_cells_in_a_vote() {
+    check(Contest::Count, &[4, 5, 6]);
+}
+
+fn check(contest: Contest, seeds: &[u64]) {
+    let night = Night::of(contest, 50, &Scale::iowa_2020());
+    let rows: Vec<_> = night
+        .reports
+        .iter()
+        .map(|it| result(&night.rules, &it.unit, &it.worksheet))
+        .collect();
+    let published = PublishedSheets::of(&night.rules, &night.roster, Vec::new(), &rows).unwrap();
+    for &seed in seeds {
+        let (file, planted) = copy_with_slips(&night, seed);
+        let comparison = Comparison::of(&counts(&published, &file), &published).unwrap();
+        let listed = comparison.differing.iter().flat_map(|unit| {
+            unit.cells
+                .iter()
+                .map(|it| (unit.unit.id.clone(), it.cell.clone(), it.head, it.other))
+        });
+        let listed: Slips = listed.collect();
+        assert_eq!(
+            listed.symmetric_difference(&planted).next(),
+            None,
+            "file {seed}"
+        );
+        assert_eq!(comparison.units, 1765);
+        assert!(planted.len() * 25 > comparison.cells);
+    }
+}
+
+/// Each file has its own order of columns. Every second one has names instead of ids.
+fn copy_with_slips(night: &Night, seed: u64) -> (String, Slips) {
+    let (mut random, mut slips) = (Random::new(seed), Slips::new());
+    let has_ids = seed.is_multiple_of(2);
+    let mut cells: Vec<Cell> = night.rules.cells().collect();
+    random.shuffle(&mut cells);
+    let mut table = csv::WriterBuilder::new()
+        .delimiter(if has_ids { b',' } else { b';' })
+        .from_writer(Vec::new());
+    let names = cells.iter().map(|cell| {
+        if has_ids {
+            cell.to_string()
+        } else {
+            cell_name(&night.rules, cell)
+        }
+    });
+    table
+        .write_record(
+            ["County", "Precinct"]
+                .map(str::to_owned)
+                .into_iter()
+                .chain(names),
+        )
+        .unwrap();
+    for report in &night.reports {
+        let unit = night.unit(report);
+        table
+            .write_field(area_name(&night.roster, &night.rules, unit))
+            .unwrap();
+        table
+            .write_field(if has_ids {
+                unit.id.as_str()
+            } else {
+                &unit.name
+            })
+            .unwrap();
+        let figures = cells.iter().map(|cell| {
+            let right = *report.worksheet.get(cell).unwrap();
+            if !random.chance(50) {
+                return right.to_string();
+            }
+            let wrong = right ^ random.between(1, 15);
+            slips.insert((unit.id.clone(), cell.clone(), right, wrong));
+            wrong.to_string()
+        });
+        table.write_record(figures).unwrap();
+    }
+    (
+        String::from_utf8(table.into_inner().unwrap()).unwrap(),
+        slips,
+    )
+}

@@ -1,0 +1,100 @@
+//! Finds the unit of each row in a table of figures, by the same names as in a list of chairs.
+
+use caucus::{Roster, UnitId};
+use release::{Row, Table};
+
+use super::columns::Columns;
+use super::places::Places;
+use super::precinct::Precinct;
+use super::precinct_reader::PrecinctReader;
+use super::sums;
+
+/// What a row is about.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum RowSubject {
+    /// A unit of the roster.
+    Unit(UnitId),
+    /// Its label says that it adds up other rows.
+    Sum,
+    /// No single unit fits: the cause and the remedy.
+    Unknown(String),
+}
+
+/// Finds the units of a table's rows.
+pub struct UnitFinder<'a> {
+    roster: &'a Roster,
+    places: Places<'a>,
+    reader: PrecinctReader<'a>,
+    /// A table with one row for each figure names the same unit many times in a row.
+    last: Option<(Precinct, RowSubject)>,
+}
+
+impl<'a> UnitFinder<'a> {
+    /// A finder for the rows of this table.
+    pub fn new(table: &Table, columns: &'a Columns, roster: &'a Roster) -> Self {
+        Self {
+            roster,
+            places: Places::of(roster),
+            reader: PrecinctReader::new(table, columns),
+            last: None,
+        }
+    }
+
+    /// What a row is about. If its id, name and county contradict each other, it is about no unit.
+    pub fn find(&mut self, row: Row<'_>) -> RowSubject {
+        let precinct = Precinct {
+            line: 0,
+            ..self.reader.read(row)
+        };
+        let subject = match self.last.take() {
+            Some((last, subject)) if last == precinct => subject,
+            Some(_) | None => self.look_up(row, &precinct),
+        };
+        self.last = Some((precinct, subject.clone()));
+        subject
+    }
+
+    fn look_up(&self, row: Row<'_>, precinct: &Precinct) -> RowSubject {
+        let found = self.places.find(precinct).or_else(|why| {
+            let others = [Some(without_noun(precinct)), self.with_county_id(precinct)];
+            others
+                .iter()
+                .flatten()
+                .find_map(|other| self.places.find(other).ok())
+                .ok_or(why)
+        });
+        match found {
+            Ok(unit) => RowSubject::Unit(unit),
+            Err(_) if !sums::split(std::slice::from_ref(precinct)).0.is_empty() => RowSubject::Sum,
+            Err(_) if precinct.name.is_empty() && precinct.code.is_empty() => RowSubject::Unknown(
+                "no precinct is named; write its name or id in every row".to_owned(),
+            ),
+            Err(why) => RowSubject::Unknown(self.reader.damage(row).unwrap_or(why)),
+        }
+    }
+
+    /// A roster that was made from published releases has the county's id before each code: `19057-BU1T`.
+    fn with_county_id(&self, precinct: &Precinct) -> Option<Precinct> {
+        let mut counties = self.roster.counties();
+        let county = counties.find(|county| county.name.eq_ignore_ascii_case(&precinct.county))?;
+        Some(Precinct {
+            code: format!("{}-{}", county.id, precinct.code.replace([' ', '/'], "-")),
+            ..precinct.clone()
+        })
+    }
+}
+
+impl std::fmt::Debug for UnitFinder<'_> {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        formatter.debug_struct("UnitFinder").finish_non_exhaustive()
+    }
+}
+
+/// Tally's own tables write `Precinct 1-2` for `1-2`, which a spreadsheet would turn into a date.
+fn without_noun(precinct: &Precinct) -> Precinct {
+    let name = precinct.name.strip_prefix("Precinct ");
+    Precinct {
+        name: name.unwrap_or(&precinct.name).to_owned(),
+        ..precinct.clone()
+    }
+}

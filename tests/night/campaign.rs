@@ -1,0 +1,63 @@
+//! A campaign compares its figures and disputes them, on the night of `headquarters.rs`.
+
+use caucus::ColumnId;
+use serde_json::{Value, json};
+
+use crate::laptop::{Laptop, keys};
+
+/// Units 0 to 3 are published, and unit 4 has not reported.
+pub(crate) fn compare_and_dispute(laptop: &Laptop<'_>) {
+    exports_do_not_differ(laptop);
+    let (unit, sheet) = laptop.stage.unit(2).unwrap();
+    let (silent, _) = laptop.stage.unit(4).unwrap();
+    let present = sheet.number(ColumnId::ATTENDEES, None);
+    let path = laptop.stage.folder().join("counts.csv");
+    let write = |first: &str| {
+        let rows = format!("ID,Attendance,Biden 1st\n{unit},9000,{first}\n{silent},5,\n");
+        std::fs::write(&path, rows).unwrap();
+    };
+    let compare = ["compare", path.to_str().unwrap()];
+    write("");
+    let compared = laptop.json(&compare, 0);
+    let cell =
+        json!({ "group": null, "column": "attendees", "published": present, "claimed": 9000 });
+    assert_eq!(compared["differences"][0]["cells"], json!([cell]));
+    assert_eq!(compared["unreported"], json!([silent.as_str()]));
+
+    let key = &keys(laptop.stage, "observer")[0];
+    let unasked = [&compare[..], &["--dispute", "our count", "--key", key]].concat();
+    laptop.json(&unasked, 130);
+    let dispute = [&unasked[..], &["--yes"]].concat();
+    laptop.json(&[&dispute[..], &["--dry-run"]].concat(), 0);
+    assert_eq!(
+        laptop.json(&dispute, 0)["disputes"][0]["sent"]["state"],
+        "receipted"
+    );
+    let other = Laptop {
+        stage: laptop.stage,
+        outbox: laptop.stage.folder().join("campaign"),
+    };
+    assert_eq!(other.json(&dispute, 0)["cells_disputed_before"], 1);
+    write("8000");
+    other.json(&dispute, 0);
+    let traced = laptop.json(&["trace", unit.as_str()], 0);
+    let claims: Value = traced["disputes"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(|it| it["claims"].clone())
+        .collect();
+    assert_eq!(claims, json!([["attendees 9000"], ["biden first 8000"]]));
+}
+
+fn exports_do_not_differ(laptop: &Laptop<'_>) {
+    let cells = 4 * laptop.stage.unit(0).unwrap().1.cells().len();
+    for format in ["csv", "csv-wide", "press"] {
+        let path = laptop.stage.folder().join(format!("compared-{format}.csv"));
+        let path = path.to_str().unwrap();
+        laptop.json(&["export", "--format", format, "--out", path], 0);
+        let compared = laptop.json(&["compare", path], 0);
+        assert_eq!(compared["cells_compared"], cells, "{format}: {compared}");
+        assert_eq!(compared["differences"], json!([]), "{format}");
+    }
+}
