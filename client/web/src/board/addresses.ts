@@ -3,4 +3,5 @@ export const addressOfArea = (id: string): string => `#county=${encodeURICompone
 export const addressOfUnit = (id: string): string => `#unit=${encodeURIComponent(id)}`;
 export const OPEN = "#open";
 export const CORRECTIONS = "#corrections";
+export const DISPUTES = "#disputes";
 export const METHOD = "#counted";

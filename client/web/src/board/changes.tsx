@@ -1,6 +1,7 @@
 /** The corrections. Each is a sentence with who made it, the figures before and after, and the reason. */
+import { disputeWords } from "../words/disputes.ts";
 import { day, minute, words } from "../words/index.ts";
-import { addressOfUnit, CORRECTIONS } from "./addresses.ts";
+import { addressOfUnit, CORRECTIONS, DISPUTES } from "./addresses.ts";
 import { ALL_CORRECTIONS, type Change, type Corrections, pathOf, type Totals, useKnown } from "./documents.ts";
 import { AllEdits, Edits } from "./edits.tsx";
 import { momentOf } from "./headline.ts";
@@ -16,6 +17,9 @@ export function NewestChanges({ totals }: { totals: Totals }) {
     <section class="log">
       <div class="heading">
         <h2>{words.changes}</h2>
+        <a class="quiet" href={DISPUTES}>
+          {disputeWords.title}
+        </a>
       </div>
       {found.total === 0 && <p class="notes">{words.noChanges}</p>}
       <List totals={totals} changes={found.changes.slice(0, NEWEST)} cells={CELLS} />

@@ -15,6 +15,7 @@ export type ListedUnit = Schemas["PageListed"];
 export type Precinct = Schemas["PagePrecinct"];
 export type PrecinctSheet = Schemas["PageSheet"];
 export type Corrections = Schemas["PageCorrections"];
+export type Disputes = Schemas["PageDisputes"];
 export type Change = Schemas["Change"];
 
 const archived = document.querySelector<HTMLMetaElement>('meta[name="tally-archive"]')?.content;

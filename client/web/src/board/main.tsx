@@ -3,10 +3,12 @@ import { type ComponentChildren, render } from "preact";
 import { useCallback, useEffect, useLayoutEffect, useState } from "preact/hooks";
 import { Frame } from "../frame.tsx";
 import { useRenewal } from "../renewal.ts";
+import { disputeWords } from "../words/disputes.ts";
 import { words } from "../words/index.ts";
-import { METHOD } from "./addresses.ts";
+import { DISPUTES, METHOD } from "./addresses.ts";
 import { AllChanges } from "./changes.tsx";
 import { CountyPage } from "./county.tsx";
+import { DisputesPage } from "./disputes.tsx";
 import { ARCHIVED_AT, type Counties, type Lag, Lags, PRESS_FILE, pathOf, type Totals, useKnown } from "./documents.ts";
 import { Front, Method, Waiting } from "./front.tsx";
 import { isCertified } from "./headline.ts";
@@ -78,6 +80,7 @@ function Part({ totals, state }: { totals: Totals; state: ComponentChildren }) {
   if (place.has("county") && counties === null) return inner("", <h1>{words.waitingForNode}</h1>);
   if (place.has("open")) return inner("column", <OpenUnits totals={totals} areas={areas} />);
   if (place.has("corrections")) return inner("column", <AllChanges totals={totals} />);
+  if (place.has("disputes")) return inner("column", <DisputesPage totals={totals} areas={areas} />);
   if (place.has("counted")) return inner("column", <Method totals={totals} />);
   return (
     <>
@@ -101,6 +104,7 @@ const Footer = ({ totals }: { totals: Totals }) => (
     </p>
     <p class="quiet">
       <a href={METHOD}>{words.howCounted}</a>
+      <a href={DISPUTES}>{disputeWords.title}</a>
       {ARCHIVED_AT === null ? (
         <>
           <a href="/check">{words.checkReceipt}</a>

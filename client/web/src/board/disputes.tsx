@@ -1,0 +1,185 @@
+/** All disputes with their answers, all decisions of headquarters, and the precincts that wait for one. */
+import type { ComponentChildren, JSX } from "preact";
+import { useState } from "preact/hooks";
+import { disputeWords } from "../words/disputes.ts";
+import { day, minute, words } from "../words/index.ts";
+import { addressOfUnit } from "./addresses.ts";
+import { type Area, type Disputes, type Precincts, pathOf, type Totals, useKnown } from "./documents.ts";
+import { byName, UnitList } from "./lists.tsx";
+import { count } from "./numbers.ts";
+import { searchFor } from "./search.ts";
+
+type Dispute = Disputes["disputes"][number];
+type Review = Disputes["reviews"][number];
+type SignedAct = NonNullable<Dispute["answer"]>;
+
+/** How many entries a list shows at first, so that a reader can reach the next list. */
+const FIRST = 20;
+
+export function DisputesPage({ totals, areas }: { totals: Totals; areas: readonly Area[] }): JSX.Element {
+  const [typed, setTyped] = useState("");
+  const found = useKnown<Disputes>(pathOf("disputes"), totals);
+  return (
+    <div class="disputes">
+      <h1>{disputeWords.title}</h1>
+      <p class="notes">{disputeWords.about}</p>
+      <label for="find">{disputeWords.find}</label>
+      <input
+        id="find"
+        type="search"
+        autocomplete="off"
+        value={typed}
+        onInput={({ currentTarget }) => setTyped(currentTarget.value)}
+      />
+      {found === null ? (
+        <p role="status">{words.waitingForNode}</p>
+      ) : (
+        <Lists found={found} typed={typed} totals={totals} />
+      )}
+      <UnderReview totals={totals} areas={areas} typed={typed} />
+    </div>
+  );
+}
+
+function Lists({ found, typed, totals }: { found: Disputes; typed: string; totals: Totals }): JSX.Element {
+  const disputes = searchFor(typed, found.disputes, (it) =>
+    [textOf(it), ...it.cells.map(({ group }) => group)].join(" "),
+  );
+  disputes.sort((one, other) => Number(other.state === "open") - Number(one.state === "open"));
+  const reviews = searchFor(typed, found.reviews, textOf);
+  const states = Object.entries(disputeWords.state).map(
+    ([id, name]) => `${name}: ${count(disputes.filter(({ state }) => state === id).length)}`,
+  );
+  const none = typed.trim() === "" ? disputeWords.none : disputeWords.noneFound;
+  return (
+    <>
+      <h2>{disputeWords.disputes(count(disputes.length))}</h2>
+      <p class="notes">{disputes.length === 0 ? none : states.join(" · ")}</p>
+      <ShortList entries={disputes.map((it) => <DisputeEntry key={it.leaf} dispute={it} totals={totals} />)} />
+      <h2>{disputeWords.decisions(count(reviews.length))}</h2>
+      {reviews.length === 0 && <p class="notes">{none}</p>}
+      <ShortList entries={reviews.map((it) => <ReviewEntry key={it.leaf} review={it} />)} />
+    </>
+  );
+}
+
+function UnderReview({
+  totals,
+  areas,
+  typed,
+}: {
+  totals: Totals;
+  areas: readonly Area[];
+  typed: string;
+}): JSX.Element | null {
+  const precincts = useKnown<Precincts>(pathOf("precincts"), totals);
+  if (precincts === null) return null;
+  const nameOf = (area: string): string => areas.find(({ id }) => id === area)?.name ?? "";
+  const all = precincts.units.filter(({ state }) => state === "held").sort(byName);
+  const units = searchFor(typed, all, ({ id, name, area }) => `${name} ${nameOf(area)} ${id}`);
+  return (
+    <>
+      <h2>{words.inReview(count(units.length))}</h2>
+      {units.some(({ impossible }) => impossible) && <p class="notes">† {words.explainImpossible}</p>}
+      <UnitList units={units} nameOf={nameOf} />
+    </>
+  );
+}
+
+function ShortList({ entries }: { entries: readonly JSX.Element[] }): JSX.Element {
+  const [isWhole, setWhole] = useState(false);
+  const isCut = !isWhole && entries.length > FIRST;
+  return (
+    <>
+      <ul class="changes">{isCut ? entries.slice(0, FIRST) : entries}</ul>
+      {isCut && (
+        <button class="plain" type="button" onClick={() => setWhole(true)}>
+          {disputeWords.showAll(count(entries.length))}
+        </button>
+      )}
+    </>
+  );
+}
+
+function DisputeEntry({ dispute, totals }: { dispute: Dispute; totals: Totals }): JSX.Element {
+  const { state, cells, answer } = dispute;
+  return (
+    <li>
+      <Entry act={dispute} tag={<span class={`tag ${state}`}>{disputeWords.state[state] ?? state}</span>}>
+        {cells.map(({ column, group, reported, claimed, now }) => {
+          const cell = [group, totals.columns[column] ?? words.column[column] ?? column].filter(Boolean).join(", ");
+          const sentences = [
+            disputeWords.claim(cell, count(reported), count(claimed)),
+            now !== null && now !== reported && disputeWords.now(count(now)),
+            now === reported && state === "upheld" && disputeWords.unchanged,
+          ];
+          return <p key={cell}>{sentences.filter(Boolean).join(" ")}</p>;
+        })}
+      </Entry>
+      {answer !== null && (
+        <div class="answer">
+          <b>{disputeWords.answer}</b>
+          <Signature act={answer} />
+        </div>
+      )}
+    </li>
+  );
+}
+
+function ReviewEntry({ review }: { review: Review }): JSX.Element {
+  const { decision, changed, open } = review;
+  const outcome = changed ? disputeWords.adopted : disputeWords.notAdopted;
+  const sentences = [
+    disputeWords.decision[decision] ?? decision,
+    ["recanvass", "recount"].includes(decision) && outcome,
+  ];
+  return (
+    <li>
+      <Entry act={review} tag={open && <span class="tag open">{disputeWords.inReview}</span>}>
+        <p>{sentences.filter(Boolean).join(" ")}</p>
+      </Entry>
+    </li>
+  );
+}
+
+function Entry({
+  act,
+  tag,
+  children,
+}: {
+  act: Dispute | Review;
+  tag: ComponentChildren;
+  children: ComponentChildren;
+}): JSX.Element {
+  return (
+    <>
+      <span translate={false}>
+        <a href={addressOfUnit(act.unit)}>{act.name}</a>
+        {act.county !== "" && `, ${act.county}`}
+      </span>{" "}
+      {tag}
+      {children}
+      {act.withheld && <p>{disputeWords.withheld}</p>}
+      <Signature act={act} />
+    </>
+  );
+}
+
+/** The signers' reason, their names, and the time. */
+function Signature({ act }: { act: SignedAct }): JSX.Element {
+  const at = new Date(1000 * act.time);
+  return (
+    <p>
+      {act.reason !== null && <q>{act.reason}</q>}
+      <small>
+        <span translate={false}>{signersOf(act)}</span>
+        <span>{` · ${minute(at)}, ${day(at)} · ${disputeWords.entry(act.leaf)}`}</span>
+      </small>
+    </p>
+  );
+}
+
+/** A key's name ends with its holder's. */
+const signersOf = ({ by }: SignedAct): string => by.map((name) => name.slice(name.lastIndexOf("/") + 1)).join(", ");
+
+const textOf = (act: Dispute | Review): string => `${act.name} ${act.county} ${signersOf(act)} ${act.unit}`;
