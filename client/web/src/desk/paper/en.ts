@@ -68,6 +68,7 @@ export const en = {
   waiting: "Typed sheets that wait for a decision",
   holdUnsigned: "Unsigned sheet: put under review",
   adopt: "Adopt the paper's figures",
+  notAsTyped: (change: string) => `This is not what the operator typed from the paper. ${change}.`,
   leaveOut: "Close without counting anything",
   adoptHint:
     "This precinct has no report, only its paper sheet. Compare each figure with the paper. They count once two reviewers have signed.",

@@ -68,6 +68,7 @@ export const es: typeof en = {
   waiting: "Hojas transcritas que esperan una decisión",
   holdUnsigned: "Hoja sin firma: poner en revisión",
   adopt: "Adoptar las cifras del papel",
+  notAsTyped: (change) => `Esto no es lo que el operador transcribió del papel. ${change}.`,
   leaveOut: "Cerrar sin contar nada",
   adoptHint:
     "Este precinto no tiene reporte, solo su hoja de papel. Coteje cada cifra con el papel. Cuentan cuando firmen dos revisores.",

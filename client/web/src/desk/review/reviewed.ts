@@ -7,6 +7,8 @@ import { openFindingsOf } from "../../findings.ts";
 import { words } from "../../words/index.ts";
 import type { CurrentItem } from "../current-item.ts";
 import { type Cells, changesOf, figuresOn, sheetOf, UNREAD, unfinished } from "../figures.ts";
+import { paperIn } from "../paper/comparison.ts";
+import { say as ofPaper } from "../paper/words.ts";
 import { say } from "../words.ts";
 import { brokenRules } from "./checks.ts";
 import type { SheetRecord } from "./records.tsx";
@@ -49,7 +51,10 @@ function doubtsOf(reviewed: Reviewed, decision: string, shown: Figures): string[
   const undone = figuresOn(rules)
     .filter(({ name }) => shown.outdated?.includes(name))
     .map(({ label }) => label);
+  const adopted = reviewed.unit.head === null ? paperIn(reviewed.records) : undefined;
+  const altered = adopted === undefined ? [] : changesOf(rules, adopted.figures, shown.figures);
   return [
+    ...altered.map(({ label, was, is }) => ofPaper.notAsTyped(say.changed(label, was, is))),
     shown.isDeclined === true && say.takesDeclined,
     undone.length > 0 && say.undoesChanges(undone.join("; ")),
     isAgainstChance(rules, sheetIn(reviewed, isCorrection ? { ...shown, note: report.note } : shown)) &&
