@@ -32,6 +32,7 @@ mod fault;
 pub mod feed;
 mod json;
 mod ledger;
+mod names;
 mod night;
 mod nist;
 mod number;
@@ -49,10 +50,11 @@ pub use download::{Download, DownloadFault};
 pub use fault::{Difference, ExportFault};
 pub use json::SCHEMA;
 pub use ledger::{Edition, change_kinds, logged};
+pub use names::{as_name, as_text};
 pub use night::{Night, NightUnit, Shown};
 pub use nist::{Problem, ProblemKind, check as check_nist};
 pub use number::with_commas;
-pub use press::{PressFault, as_name, as_text};
+pub use press::PressFault;
 pub use publication::{
     Certified, Figures, Head, Issuer, LogHead, Mark, Mode, NationalRow, Publication, Published,
     Report, ResultStatus, Set, UnitRow,

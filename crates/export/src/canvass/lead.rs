@@ -10,8 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::UnitRecords;
 use super::counts::by_number;
-use crate::number::with_commas;
-use crate::page::PLACES;
+use crate::number::{PLACES, with_commas};
 
 /// Who leads, and whether that can change.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -17,8 +17,7 @@ pub use self::counts::PaperCounts;
 pub use self::lead::{DistrictOutlook, Lead};
 pub use self::states::PaperStates;
 use crate::Shown;
-use crate::page::area_name;
-use crate::press::{as_name, as_text};
+use crate::names::{area_name, as_name, as_text};
 
 /// The state of every unit's paper.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

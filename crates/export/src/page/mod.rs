@@ -24,9 +24,10 @@ pub use corrections::{Change, CorrectionLog, Corrections};
 pub use disputes::{
     AboutUnit, DisputeLog, DisputedCell, Disputes, ListedDispute, ListedReview, SignedAct,
 };
-pub use precinct::{Precinct, Precincts, Scan, area_name};
-pub(crate) use sets::PLACES;
+pub use precinct::{Precinct, Precincts, Scan};
 pub use totals::{Counties, Totals};
+
+pub use crate::names::area_name;
 
 #[cfg(test)]
 mod tests {

@@ -2,14 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Kind, Roster, Rules, Standing, Unit, UnitId};
+use caucus::{Kind, Standing, UnitId};
 use ledger::{Fault, FindingState, Release, Tables, UnitView, View, Worth};
 use receipt::leaf::Scope;
 use serde::Serialize;
 
-use super::sets::PLACES;
 use super::totals::{is_published, summaries};
 use crate::canvass::overruled_because;
+use crate::names::area_name;
+use crate::number::PLACES;
 
 /// The largest number of notes of one unit. If it has more, the newest are listed; the log has all.
 const MOST_NOTES: usize = 256;
@@ -180,15 +181,6 @@ const fn state(standing: Standing, release: Release) -> &'static str {
         (Standing::Silent, _) | (_, Release::Released) => standing.as_str(),
         (_, Release::Withheld) => "unpublished",
     }
-}
-
-/// The name of a unit's county or pool.
-pub fn area_name<'a>(roster: &'a Roster, rules: &'a Rules, unit: &Unit) -> &'a str {
-    let name = match &unit.kind {
-        Kind::Precinct { county, .. } => roster.county(county).map(|county| &county.name),
-        Kind::Satellite { pool } => rules.pool(pool).map(|pool| &pool.name),
-    };
-    name.map_or("", String::as_str)
 }
 
 impl Sheet {

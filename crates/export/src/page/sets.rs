@@ -3,8 +3,7 @@
 use caucus::{ColumnId, ResultRow, Rules};
 use serde::Serialize;
 
-/// The decimals of state delegate equivalents, as in the party's published results.
-pub(crate) const PLACES: u8 = 4;
+use crate::number::PLACES;
 
 /// One number for each group. The first set of an election ranks the groups.
 #[derive(Debug, Clone, Serialize)]

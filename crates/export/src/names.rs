@@ -1,0 +1,64 @@
+//! Names for people to read, on pages and in spreadsheets.
+
+use caucus::{Kind, Roster, Rules, Unit};
+
+/// The name of a unit's county or pool.
+pub fn area_name<'a>(roster: &'a Roster, rules: &'a Rules, unit: &Unit) -> &'a str {
+    let name = match &unit.kind {
+        Kind::Precinct { county, .. } => roster.county(county).map(|county| &county.name),
+        Kind::Satellite { pool } => rules.pool(pool).map(|pool| &pool.name),
+    };
+    name.map_or("", String::as_str)
+}
+
+/// Keeps a spreadsheet from calculating a text.
+pub fn as_text(text: &str) -> String {
+    let mark = if text.starts_with(['=', '+', '-', '@']) {
+        "'"
+    } else {
+        ""
+    };
+    format!("{mark}{text}")
+}
+
+/// Puts `noun` before a name that a spreadsheet would turn into a number, date or time, such as `01`, `1-2` or `May 3`.
+pub fn as_name(noun: &str, name: &str) -> String {
+    const CONVERTED: &str = "e a p am pm sept january february march april may june july august september october \
+        november december";
+    let is_converted = |word: &str| {
+        let mut known = CONVERTED.split(' ');
+        known.any(|it| it == word || (word.len() == 3 && it.starts_with(word)))
+    };
+    let lower = name.to_lowercase();
+    let mut words = lower.split(|sign: char| !sign.is_alphabetic());
+    let has_digit = name.contains(|sign: char| sign.is_ascii_digit());
+    if has_digit && words.all(|word| word.is_empty() || is_converted(word)) {
+        format!("{noun} {name}")
+    } else {
+        as_text(name)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn as_name_keeps_names_text_in_a_spreadsheet() {
+        for (name, written) in [
+            ("Peñasco 4", "Peñasco 4"),
+            ("1st Ward", "1st Ward"),
+            ("Marion 2", "Marion 2"),
+            ("May", "May"),
+            ("=1+A1&B", "'=1+A1&B"),
+            ("@home", "'@home"),
+            ("01", "Precinct 01"),
+            ("1-2", "Precinct 1-2"),
+            ("1E5", "Precinct 1E5"),
+            ("May 3", "Precinct May 3"),
+            ("Dec-01", "Precinct Dec-01"),
+        ] {
+            assert_eq!(as_name("Precinct", name), written);
+        }
+    }
+}
