@@ -188,7 +188,7 @@ impl Compare {
             let causes =
                 causes.filter_map(|it| Some(format!("line {}: {}", it.lines.first()?, it.why)));
             return Err(self.unusable().why("no row can be used").why_each(causes).now(format!(
-                "precincts were looked up by `{}`; choose other columns with `--column id=HEADER` or `--column name=HEADER`",
+                "precincts were looked up by `{}`; choose a column with `--column id=HEADER`, or none with `--column name=`",
                 layout.place_columns().join("`, `")
             )));
         }
