@@ -110,6 +110,7 @@ test("a mistyped digit costs one figure, and two readers settle what differs", a
   await button(jo, "Original").click();
   await jo.locator(".zoom-triple img.turn-right").waitFor();
   assert.deepEqual(await jo.locator(".grid input.count").evaluateAll((fields) => fields.filter(({ value }) => value !== "")), []);
+  await jo.locator(".grid input.count").first().focus();
   await read(other, figures);
   await jo.getByText(say.lookAgain(say.people, String(people), String(people + 1))).waitFor();
   await hold(jo, "desk-readers-differ");

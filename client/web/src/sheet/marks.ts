@@ -12,6 +12,8 @@ export interface Mark extends Point {
 const SEARCH_SIDE = 900;
 /** No mark is wider than this share of the picture's longer side. */
 const WIDEST = 1 / 18;
+/** A sheet that is cut off is near, so its marks are wider than this share. Bold letters on other paper are not. */
+const NARROWEST_NEAR = 1 / 70;
 const LEAST_AREA = 16;
 const INK = 0.6 * WHITE;
 /** Enough for four sheets in one picture. Every four of them are tried. */
@@ -48,8 +50,9 @@ export function framesOf(marks: readonly Mark[]): Quad<Mark>[] {
 }
 
 /** Whether two of the largest marks are as far apart as those on one edge of a sheet. */
-export function hasEdge(marks: readonly Mark[]): boolean {
-  return subsets(marks.slice(0, 3), 2).some(([one, other]) => {
+export function hasEdge({ width, height }: Pixels, marks: readonly Mark[]): boolean {
+  const large = marks.filter(({ area }) => Math.sqrt(area) > NARROWEST_NEAR * Math.max(width, height));
+  return subsets(large.slice(0, 3), 2).some(([one, other]) => {
     if (one === undefined || other === undefined) return false;
     const areas = [FRAME.width, FRAME.height].map((edge) => ((distance(one, other) * MARK_SIDE) / edge) ** 2);
     return areas.some((area) => Math.max(ratio(area, one.area), ratio(area, other.area)) < AREA_TOLERANCE);

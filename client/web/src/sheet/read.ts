@@ -57,7 +57,7 @@ export function readPhotograph(grey: Pixels): Reading {
   const sheets = framed.length > 0 ? framed : unframedSheets(grey);
   const flaws: Flaw[] = quantile(shrunk(grey, 8), 0.95) < DARK ? ["dark"] : [];
   if (sheets.length === 0 && frames.length > 0) flaws.push("blurred");
-  else if (framed.length === 0 && (sheets.length > 0 || hasEdge(marks))) flaws.push("cut off");
+  else if (framed.length === 0 && (sheets.length > 0 || hasEdge(grey, marks))) flaws.push("cut off");
   return { sheets, flaws, hasRoomBeside: sheets.some((sheet) => hasRoomBeside(grey, sheet)) };
 }
 
