@@ -224,21 +224,24 @@ impl TracedUnit {
                 entry.effects.join(", ")
             )
         };
-        let paper = PaperState::parse(&wire.paper).filter(|it| *it != PaperState::Missing);
-        let paper = paper.map(|state| format!("Paper: {state}"));
         let parts = [
             Some(self.heading()),
             Some(self.figures()),
             section("The award, step by step", &wire.worked, String::clone),
             section("Findings", &wire.findings, finding),
             section("Other reports and records", &wire.beside, beside),
-            paper,
+            self.paper(),
             section("Disputes", &wire.disputes, dispute),
             section("Counted again", &wire.counted_again, counted),
             section("Notes", &wire.trail, entry),
             Some(self.receipt.words()),
         ];
         parts.into_iter().flatten().collect::<Vec<_>>().join("\n\n")
+    }
+
+    fn paper(&self) -> Option<String> {
+        let state = PaperState::parse(&self.wire.paper)?;
+        (state != PaperState::Missing).then(|| format!("Paper: {state}"))
     }
 
     fn heading(&self) -> String {
