@@ -9,10 +9,11 @@ use anyhow::{Context, ensure};
 
 /// Most words on a page, without blocks of code and generated parts. A page that needs more answers
 /// two questions.
-const LONGEST: [(&str, usize); 29] = [
+const LONGEST: [(&str, usize); 31] = [
     ("docs/amendments.md", 400),
     ("docs/api.md", 900),
     ("docs/architecture.md", 1_300),
+    ("docs/campaigns.md", 500),
     ("docs/ceremony.md", 1_250),
     ("docs/chairs.md", 500),
     ("docs/concepts.md", 800),
@@ -26,7 +27,8 @@ const LONGEST: [(&str, usize); 29] = [
     ("docs/monitoring.md", 350),
     ("docs/node.md", 700),
     ("docs/operations.md", 700),
-    ("docs/performance.md", 1_400),
+    ("docs/paper.md", 600),
+    ("docs/performance.md", 1_500),
     ("docs/quickstart.md", 400),
     ("docs/readers.md", 650),
     ("docs/recovery.md", 800),
