@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use caucus::{Cell, Column, ColumnId, Group, GroupId, Rules};
-use ceremony::import::{Choice, Columns};
+use ceremony::import::{Choice, ColumnKind, Columns};
 use release::{Likeness, ReleaseError, Table};
 
-use super::layout::PLACE_KINDS;
+/// The kinds of columns that name a precinct.
+pub const PLACE_KINDS: &[ColumnKind] = &[ColumnKind::Id, ColumnKind::County, ColumnKind::Name];
 
 /// What a heading says about the cells below it.
 #[derive(Debug, Clone, PartialEq, Eq)]

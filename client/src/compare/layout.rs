@@ -1,13 +1,10 @@
 //! Decides what each column of a campaign's table means.
 
 use caucus::{ColumnId, Rules};
-use ceremony::import::{Choice, ColumnKind, Columns};
+use ceremony::import::{Choice, Columns};
 use release::{Row, Table};
 
-use super::headings::{Heading, Headings, cell_name};
-
-/// The kinds of columns that name a precinct.
-pub const PLACE_KINDS: &[ColumnKind] = &[ColumnKind::Id, ColumnKind::County, ColumnKind::Name];
+use super::headings::{Heading, Headings, PLACE_KINDS, cell_name};
 
 /// Tally's own tables: headings that only they have, and the columns that name a precinct.
 const EXPORTS: [([&str; 2], [&str; 3]); 3] = [

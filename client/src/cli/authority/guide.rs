@@ -10,7 +10,8 @@ use clap::{Args, ValueEnum};
 use client_core::chair;
 use pdf::{Guide as Sheet, Section, banner};
 
-use crate::cli::headquarters::key::{Sheets, web_address};
+use crate::cli::headquarters::key::web_address;
+use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{Exit, Facts, OrFail, Outcome, Output, Trust, files, trust};
 
 /// Print instructions for the night, for chairs or for volunteers at headquarters.
@@ -34,8 +35,8 @@ pub(crate) struct Guide {
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
     /// The paper size.
-    #[arg(long, value_enum, default_value_t = Sheets::Letter)]
-    paper: Sheets,
+    #[arg(long, value_enum, default_value_t = PaperSize::Letter)]
+    paper: PaperSize,
     #[command(flatten)]
     trust: Trust,
 }

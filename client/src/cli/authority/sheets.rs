@@ -9,9 +9,9 @@ use clap::Args;
 use pdf::ReportingSheet;
 use receipt::{Election, Leaf};
 
-use crate::cli::headquarters::key::Sheets;
 use crate::cli::headquarters::publish;
 use crate::cli::on_network;
+use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, Outcome, Output, Progress, Remote, amended, files,
     roster_changes, warn,
@@ -44,8 +44,8 @@ pub(crate) struct PrintSheets {
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u16).range(1..=1000))]
     blank: Option<u16>,
     /// The paper size.
-    #[arg(long, value_enum, default_value_t = Sheets::Letter)]
-    paper: Sheets,
+    #[arg(long, value_enum, default_value_t = PaperSize::Letter)]
+    paper: PaperSize,
     #[command(flatten)]
     remote: Remote,
 }

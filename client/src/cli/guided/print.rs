@@ -5,7 +5,7 @@ use std::fs::File;
 use super::cluster::Cluster;
 use super::folder::Folder;
 use super::step::Step;
-use crate::cli::headquarters::key::Sheets;
+use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{OrFail, Outcome, Output, files};
 
 pub(super) const CHAIRS_CARDS: &str = "print/cards-chairs.pdf";
@@ -18,7 +18,7 @@ pub(super) fn cards_and_guides(
     folder: &Folder,
     keys: &str,
     pages: &str,
-    paper: Sheets,
+    paper: PaperSize,
 ) -> Outcome<()> {
     output.say("drawing the cards and guides");
     files::make_folder(&folder.path("print"))?;
@@ -53,7 +53,7 @@ pub(super) fn sheets(
     output: Output,
     folder: &Folder,
     cluster: Option<&Cluster>,
-    paper: Sheets,
+    paper: PaperSize,
 ) -> Outcome<()> {
     const COMMAND: &str = "election sheets";
     output.say("drawing the reporting sheets");
@@ -74,9 +74,9 @@ pub(super) fn sheets(
 }
 
 /// The value of `--paper`.
-pub(super) const fn paper_name(paper: Sheets) -> &'static str {
+pub(super) const fn paper_name(paper: PaperSize) -> &'static str {
     match paper {
-        Sheets::A4 => "a4",
-        Sheets::Letter => "letter",
+        PaperSize::A4 => "a4",
+        PaperSize::Letter => "letter",
     }
 }

@@ -15,9 +15,9 @@ use receipt::Election;
 
 use self::numbers::NumberedPerson;
 use super::admit::{self, Enrolment, Sending};
-use super::key::Sheets;
 use super::{desks, not_done, restore};
 use crate::cli::on_network;
+use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, OutboxFolder, Outcome, Output, Passphrases, Patience, Remote,
     SendOptions, files, table, trust, warn,
@@ -72,8 +72,8 @@ pub(crate) struct StaffCards {
     #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL")]
     pages: Option<String>,
     /// The paper size.
-    #[arg(long, value_enum, default_value_t = Sheets::Letter)]
-    paper: Sheets,
+    #[arg(long, value_enum, default_value_t = PaperSize::Letter)]
+    paper: PaperSize,
     #[command(flatten)]
     patience: Patience,
     #[command(flatten)]
@@ -326,7 +326,7 @@ pub(crate) fn draw(
     election: &Election,
     cards: &[Card],
     pages: Option<&str>,
-    paper: Sheets,
+    paper: PaperSize,
 ) -> Outcome<Vec<u8>> {
     let sheets: Vec<Sheet> = cards
         .iter()

@@ -20,6 +20,7 @@ pub(crate) mod leaf_name;
 pub(crate) mod names;
 pub(crate) mod output;
 pub(crate) mod page_files;
+pub(crate) mod paper_size;
 pub(crate) mod progress;
 pub(crate) mod prompts;
 pub(crate) mod remarks;

@@ -16,8 +16,8 @@ use serde_json::json;
 use self::document::Document;
 use super::log::read_leaves;
 use super::log::verify::{LogSource, election_of, refusal};
-use crate::cli::headquarters::key::Sheets;
 use crate::cli::shared::args::Trust;
+use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
 
 /// Print the certified result as a PDF that anybody can make again from the log.
@@ -39,7 +39,7 @@ pub(crate) struct Statement {
     out: PathBuf,
     /// The size of the paper.
     #[arg(long, value_enum, default_value = "letter")]
-    paper: Sheets,
+    paper: PaperSize,
     #[command(flatten)]
     source: LogSource,
 }

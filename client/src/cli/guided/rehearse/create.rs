@@ -11,7 +11,7 @@ use super::{Rehearse, staff};
 use crate::cli::authority::import::{Defaults, ImportResult};
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
-use crate::cli::headquarters::key::Sheets;
+use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
 
 /// Files are made in this inner folder first, so that an interrupted run leaves nothing else behind.
@@ -54,7 +54,7 @@ impl Rehearse {
         let settings = Settings {
             list_hash: self.list_file().map(files::hash).transpose()?,
             ports,
-            paper: Sheets::Letter,
+            paper: PaperSize::Letter,
             kept_acts: Vec::new(),
             cards: staff::new_cards(&inputs.path("staff.csv"))?,
         };

@@ -22,8 +22,8 @@ use self::ports::Ports;
 use self::rehearsal::Rehearsal;
 use super::folder::Folder;
 use crate::cli::authority::import::ListOptions;
-use crate::cli::headquarters::key::Sheets;
 use crate::cli::on_network;
+use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::time::WrittenTime;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, page_files, warn};
 
@@ -66,7 +66,7 @@ pub(crate) struct Rehearse {
     opens: Option<WrittenTime>,
     /// The paper size [default: letter].
     #[arg(long, value_enum)]
-    paper: Option<Sheets>,
+    paper: Option<PaperSize>,
     #[command(flatten, next_help_heading = "The list")]
     list: ListOptions,
 }

@@ -11,7 +11,7 @@ use super::ports::Ports;
 use crate::cli::guided::cluster::Cluster;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::setup;
-use crate::cli::headquarters::key::Sheets;
+use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{Exit, Failure, Outcome, trust};
 
 pub(super) const SETTINGS: &str = "rehearsal.toml";
@@ -33,7 +33,7 @@ pub(super) struct Settings {
     /// The hash of the list of precincts; the sample has none.
     pub(super) list_hash: Option<String>,
     pub(super) ports: Ports,
-    pub(super) paper: Sheets,
+    pub(super) paper: PaperSize,
     /// The entries of the outbox that an empty log gets again, in order.
     pub(super) kept_acts: Vec<String>,
     pub(super) cards: Vec<SavedCard>,

@@ -6,8 +6,8 @@ use std::str::FromStr;
 use receipt::leaf::Role;
 use serde::{Deserialize, Serialize};
 
-use crate::cli::headquarters::key::Sheets;
 use crate::cli::shared::names;
+use crate::cli::shared::paper_size::PaperSize;
 
 pub(in crate::cli::guided) const ANSWERS: &str = "setup.toml";
 
@@ -38,7 +38,7 @@ pub(super) struct Answers {
     pub(super) opens: String,
     pub(super) closes: String,
     pub(super) pages: String,
-    pub(super) paper: Sheets,
+    pub(super) paper: PaperSize,
     pub(super) machines: Vec<String>,
     pub(super) spare: Option<String>,
     pub(super) holders: Vec<Holder>,

@@ -9,9 +9,9 @@ use note::UnixSeconds;
 
 use super::answers::{Answers, Holder, check_holders, check_machines};
 use crate::cli::authority::origin;
-use crate::cli::headquarters::key::Sheets;
 use crate::cli::operator::node::install::host;
 use crate::cli::shared::calendar::zone;
+use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::time::{WrittenTime, hours_in_words, in_words};
 use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output};
 
@@ -46,7 +46,7 @@ pub(super) struct AnswerOptions {
     holders: Vec<Holder>,
     /// The paper size [default: letter].
     #[arg(long, value_enum)]
-    paper: Option<Sheets>,
+    paper: Option<PaperSize>,
 }
 
 impl AnswerOptions {
@@ -126,7 +126,7 @@ impl AnswerOptions {
             paper: self
                 .paper
                 .or_else(|| before.map(|it| it.paper))
-                .unwrap_or(Sheets::Letter),
+                .unwrap_or(PaperSize::Letter),
             machines,
             spare,
             holders: self.holders(before)?,

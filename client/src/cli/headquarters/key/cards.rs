@@ -4,13 +4,14 @@
 use std::path::{Path, PathBuf};
 
 use caucus::{Slot, Unit, UnitId};
-use clap::{Args, ValueEnum};
+use clap::Args;
 use keyfile::SecretKey;
 use note::{KeyId, KeyName, SignerKey, VerifierKey};
-use pdf::{Card, Paper};
+use pdf::Card;
 use receipt::{Election, ElectionKind};
 
 use super::paper;
+use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, Progress, Trust, files, key_card,
     trust, warn,
@@ -45,8 +46,8 @@ pub(crate) struct KeyCards {
 #[derive(Debug, Args)]
 pub(super) struct CardLayout {
     /// The paper size.
-    #[arg(long, value_enum, default_value_t = Sheets::Letter)]
-    paper: Sheets,
+    #[arg(long, value_enum, default_value_t = PaperSize::Letter)]
+    paper: PaperSize,
     /// The address of the pages, such as `https://report.example`. The code on a card then opens the chairs' page with
     /// the card's key.
     #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL", value_parser = web_address)]
@@ -72,25 +73,6 @@ impl CardLayout {
     /// The PDF of these cards.
     pub(super) fn draw(&self, cards: &[Card]) -> Outcome<Vec<u8>> {
         pdf::cards(self.paper.into(), cards).or_fail(Exit::Failed, "cannot draw the cards")
-    }
-}
-
-/// The paper sizes.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, serde::Serialize, serde::Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub(crate) enum Sheets {
-    /// 210 by 297 mm.
-    A4,
-    /// 8.5 by 11 inches.
-    Letter,
-}
-
-impl From<Sheets> for Paper {
-    fn from(sheets: Sheets) -> Paper {
-        match sheets {
-            Sheets::A4 => Paper::A4,
-            Sheets::Letter => Paper::Letter,
-        }
     }
 }
 
