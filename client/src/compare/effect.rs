@@ -21,6 +21,8 @@ pub struct Effect {
     pub size: Sde,
     /// Delegates that the rules would leave to a game of chance or to the room. They count for no candidate.
     pub undecided: u64,
+    /// The unit's delegates as published and as claimed, if these sums differ.
+    pub delegate_sums: Option<(u64, u64)>,
     /// The sheet that would count.
     pub(super) sheet: Worksheet,
 }
@@ -69,7 +71,13 @@ impl Effect {
                 shifts.push((group, Shift::Loss(less)));
             }
         }
+        let result = published.rules.form().result();
+        let sums = (
+            current.total(result),
+            sheet.total(result).saturating_add(undecided),
+        );
         Ok(Self {
+            delegate_sums: (published.rules.award().is_some() && sums.0 != sums.1).then_some(sums),
             shifts,
             size: gain.plus(&loss),
             undecided,
@@ -78,9 +86,9 @@ impl Effect {
     }
 }
 
-/// The claimed sheet with the delegates that would count, and the number of undecided ones. Delegates that the campaign
-/// claims count as claimed. Otherwise they follow the rules, but only if its figures change what the rules give: a
-/// chair's wrong award is no effect of the campaign's figures.
+/// The claimed sheet with the delegates that would count, and the number of undecided ones. A campaign often states only
+/// its own delegates: if the rules confirm them, the others follow the rules. If it states no other delegates, the rules
+/// apply only if its figures change what they give: a chair's wrong award is no effect of the campaign's figures.
 fn with_award(
     rules: &Rules,
     unit: &Unit,
@@ -90,9 +98,7 @@ fn with_award(
     let delegates = rules
         .award()
         .and_then(|_| rules.form().result().columns().next());
-    let Some(column) =
-        delegates.filter(|column| claimed.column(*column) == current.column(*column))
-    else {
+    let Some(column) = delegates else {
         return (claimed, 0);
     };
     let award = |sheet: &Worksheet| {
@@ -103,9 +109,21 @@ fn with_award(
             .map(|it| (Cell::of(column, &it.id), award.by.get(&it.id).get()));
         (cells.collect::<Vec<_>>(), award.undecided.get())
     };
-    match award(&claimed) {
-        same if same == award(current) => (claimed, 0),
-        (cells, undecided) => (claimed.with(cells), undecided),
+    let by_rules = award(&claimed);
+    let stated = claimed.column(column).iter();
+    let stated: Vec<_> = stated
+        .filter(|it| !current.column(column).contains(it))
+        .collect();
+    let follows_rules = if stated.is_empty() {
+        by_rules != award(current)
+    } else {
+        stated.iter().all(|it| by_rules.0.contains(it))
+            && claimed.total(rules.form().result()) != current.total(rules.form().result())
+    };
+    if follows_rules {
+        (claimed.with(by_rules.0), by_rules.1)
+    } else {
+        (claimed, 0)
     }
 }
 

@@ -60,6 +60,26 @@ fn comparison_orders_by_the_worth_of_moved_delegates() {
 }
 
 #[test]
+fn comparison_completes_or_questions_one_candidates_delegates() {
+    let (rules, roster) = (Rules::iowa_2020(), roster());
+    let rows = results(
+        &rules,
+        &roster,
+        &format!("{HEADER}p1,100,55,63,3,30,37,1\n"),
+    );
+    let published = PublishedSheets::of(&rules, &roster, Vec::new(), &rows).unwrap();
+    for (own, effect, sums) in [
+        ("p1,,,60,,,40,2\n", "p1: biden -0.50 yang +0.50", None),
+        ("p1,,,,,,,2\n", "p1: yang +0.50", Some((4, 5))),
+    ] {
+        let counts = counts(&published, &format!("{HEADER}{own}"));
+        let comparison = Comparison::of(&counts, &published).unwrap();
+        assert_eq!(effects(&comparison), [effect]);
+        assert_eq!(comparison.differing[0].effect.delegate_sums, sums);
+    }
+}
+
+#[test]
 fn comparison_orders_a_vote_by_margins_and_reports_a_tie() {
     let rules = vote("group no No\ngroup yes Yes");
     let units = ["a", "b", "c"]

@@ -53,15 +53,9 @@ impl Listing<'_> {
             .with("left_out", self.left_out)
     }
 
-    fn unit_facts(
-        &self,
-        DifferingUnit {
-            unit,
-            cells,
-            effect,
-        }: &DifferingUnit<'_>,
-    ) -> Value {
-        let cells = cells.iter().map(|Difference { cell, head, other }| {
+    fn unit_facts(&self, differing: &DifferingUnit<'_>) -> Value {
+        let (unit, effect) = (differing.unit, &differing.effect);
+        let cells = differing.cells.iter().map(|Difference { cell, head, other }| {
             let group = cell.group.as_ref().map(GroupId::as_str);
             json!({ "group": group, "column": cell.column.as_str(), "published": head, "claimed": other })
         });
@@ -75,6 +69,7 @@ impl Listing<'_> {
             "county": area_name(&self.published.roster, self.rules(), unit),
             "effect": self.amount(&effect.size),
             "shifts": shifts.collect::<Value>(),
+            "delegate_sums": effect.delegate_sums,
             "undecided": effect.undecided,
             "cells": cells.collect::<Value>(),
         })
@@ -102,27 +97,29 @@ impl Listing<'_> {
             .join("\n\n")
     }
 
-    fn unit_lines(
-        &self,
-        DifferingUnit {
-            unit,
-            cells,
-            effect,
-        }: &DifferingUnit<'_>,
-    ) -> Vec<String> {
+    fn unit_lines(&self, differing: &DifferingUnit<'_>) -> Vec<String> {
+        let (unit, effect) = (differing.unit, &differing.effect);
         let area = area_name(&self.published.roster, self.rules(), unit);
         let mut lines = vec![format!("{}, {area} ({})", unit.name, unit.id)];
-        lines.extend(cells.iter().map(|Difference { cell, head, other }| {
-            format!(
-                "  {}: published {head}, yours {other}",
-                cell_name(self.rules(), cell)
-            )
-        }));
+        lines.extend(
+            differing
+                .cells
+                .iter()
+                .map(|Difference { cell, head, other }| {
+                    format!(
+                        "  {}: published {head}, yours {other}",
+                        cell_name(self.rules(), cell)
+                    )
+                }),
+        );
         lines.push(format!(
             "  effect on {}: {}",
             self.measure(),
             self.effect(effect)
         ));
+        lines.extend(effect.delegate_sums.map(|(published, claimed)| {
+            format!("  check your row: with it the delegates add up to {claimed}, not {published}")
+        }));
         lines
     }
 
