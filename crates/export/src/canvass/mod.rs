@@ -9,8 +9,8 @@ mod states;
 
 use std::collections::BTreeMap;
 
-use caucus::{Roster, Rules, Unit};
-use ledger::{Fault, Paper, PaperState, Release, Tables, UnitView, View};
+use caucus::{FindingCode, Roster, Rules, Unit};
+use ledger::{Fault, Paper, PaperState, Release, Tables, UnitEvent, UnitView, View};
 use serde::{Deserialize, Serialize};
 
 pub use self::counts::PaperCounts;
@@ -74,7 +74,7 @@ pub struct CanvassUnit {
     pub paper: PaperState,
     /// The leaf of the record that gives this state.
     pub entry: Option<u64>,
-    /// Why a reviewer overruled the paper, if the unit's figures may be shown.
+    /// Why reviewers overruled the paper or keep the unit under review, if the unit's figures may be shown.
     pub reason: Option<String>,
 }
 
@@ -159,8 +159,24 @@ impl UnitRecords {
             county: area_name(roster, rules, unit).to_owned(),
             paper: self.paper.state,
             entry: self.paper.record.map(merkle::LeafIndex::get),
-            reason: overruled_because(view, &self.paper)?.filter(|_| self.is_shown),
+            reason: self.reason(view)?.filter(|_| self.is_shown),
         })
+    }
+
+    /// An unsigned sheet is `missing` like a lost one. Only the reviewers' reason tells them apart.
+    fn reason<T: Tables>(&self, view: &View<'_, T>) -> Result<Option<String>, Fault> {
+        let is_held = self.recorded.held_for.contains(&FindingCode::HeldByReview);
+        if !is_held || self.paper.overruled_by.is_some() {
+            return overruled_because(view, &self.paper);
+        }
+        let mut trail = view.trail(&self.recorded.unit.id)?.into_iter();
+        let hold = trail.rfind(|leaf| {
+            leaf.units
+                .iter()
+                .any(|it| it.deeds.contains(&UnitEvent::HeldByReview))
+        });
+        let reason = hold.map(|hold| view.reason_of(hold.leaf.index));
+        Ok(reason.transpose()?.flatten().map(|it| it.to_string()))
     }
 }
 

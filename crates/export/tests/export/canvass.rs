@@ -194,6 +194,19 @@ fn paper_counts_reports_that_operators_entered() {
 }
 
 #[test]
+fn canvass_gives_the_reason_of_a_hold_while_it_lasts() {
+    let mut poll = Poll::new();
+    let reasons = |poll: &Poll| {
+        let units = poll.canvass(Shown::Everything).units.into_iter();
+        units.filter_map(|it| it.reason).count()
+    };
+    poll.review("p1", Decision::Hold, &[]);
+    assert_eq!(reasons(&poll), 1);
+    poll.review("p1", Decision::Accept, &[FindingCode::HeldByReview]);
+    assert_eq!(reasons(&poll), 0);
+}
+
+#[test]
 fn canvass_has_no_margin_and_no_reason_of_withheld_units() {
     let mut poll = Poll::new();
     poll.type_votes("p1", (Channel::Paper, 1), OTHER);
