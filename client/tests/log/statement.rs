@@ -108,7 +108,11 @@ fn statement_depends_only_on_leaves_up_to_certification() {
 
     log.paper(0, [1, 2, 3]);
     let later = log.copy(&[2, 3]);
-    assert_eq!(statement(&later, "Asia/Tokyo").0, 0);
+    let (exit, said) = statement(&later, "Asia/Tokyo");
+    assert!(
+        exit == 0 && said.contains("Now: 1 of 9 precincts"),
+        "{said}"
+    );
     assert!(pdf_of(&later) == pdf_of(&first));
 
     log.report(1, [4, 5, 6]);

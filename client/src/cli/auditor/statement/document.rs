@@ -72,7 +72,7 @@ impl<'v> Document<'v> {
                 .flat_map(|it| totals::overall(night, it)),
         );
         blocks.extend(self.certification()?);
-        blocks.extend(lists::without_agreeing_paper(&self.canvass, night));
+        blocks.extend(lists::unsettled(&self.canvass, night));
         blocks.extend(lists::changes_after_close(view, night)?);
         blocks.extend(lists::open_disputes(view, night)?);
         blocks.extend(
@@ -107,7 +107,8 @@ impl<'v> Document<'v> {
                 "Election {election}, fingerprint {fingerprint}\n{}",
                 self.status()
             )),
-            Block::Paragraph(format!("{}\n{summary}\n{outlook}", self.coverage())),
+            Block::Paragraph(self.coverage()),
+            Block::Paragraph(format!("Signed paper sheets: {summary}\n{outlook}")),
         ]
     }
 
@@ -153,7 +154,7 @@ impl<'v> Document<'v> {
             Block::Heading(format!("Certification {code}")),
             Block::Paragraph(format!(
                 "The signatures that count are in entry {} of the log. To verify them, type or scan this code on the \
-                 election's page /check.",
+                 party's results site, at /check.",
                 signed.leaf.index
             )),
             Block::Signatures {

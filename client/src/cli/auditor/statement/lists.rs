@@ -1,5 +1,7 @@
 //! The precincts that a statement names: those without agreeing paper, with late changes, or with open disputes.
 
+use std::collections::BTreeMap;
+
 use caucus::{Cell, Kind, Rules, Standing, Unit, Worksheet};
 use export::canvass::{Canvass, CanvassUnit};
 use export::page::DisputeLog;
@@ -11,40 +13,53 @@ use pdf::statement::{Block, Column};
 
 use crate::cli::shared::time::in_words;
 
-pub(super) fn without_agreeing_paper(canvass: &Canvass, night: &Night) -> Vec<Block> {
-    let units = canvass
-        .units
-        .iter()
-        .filter(|it| it.paper != PaperState::Agrees);
-    let rows = units.map(|unit| {
-        let recorded = night
-            .units
-            .iter()
-            .flatten()
-            .find(|it| it.row.unit.as_str() == unit.unit);
-        let counts = recorded.is_some_and(|it| it.row.standing != Standing::Silent);
-        vec![
+/// The precincts without agreeing paper, and then the others that are under review.
+pub(super) fn unsettled(canvass: &Canvass, night: &Night) -> Vec<Block> {
+    let units = night.units.iter().flatten();
+    let standings: BTreeMap<&str, Standing> = units
+        .map(|it| (it.row.unit.as_str(), it.row.standing))
+        .collect();
+    let (mut without_paper, mut under_review) = (Vec::new(), Vec::new());
+    for unit in &canvass.units {
+        let standing = standings.get(unit.unit.as_str());
+        let counted = match standing {
+            None | Some(Standing::Silent) => "no",
+            Some(Standing::Held) => "yes, under review",
+            Some(Standing::Received | Standing::Verified) => "yes",
+        };
+        let row = vec![
             precinct(&unit.county, &unit.name, &unit.unit),
             paper(unit),
-            if counts { "yes" } else { "no" }.to_owned(),
-        ]
-    });
-    let columns = [("Precinct", 4), ("Paper", 3), ("Counted", 1)];
-    list("Precincts without agreeing paper", columns, rows.collect())
+            counted.to_owned(),
+        ];
+        if unit.paper != PaperState::Agrees {
+            without_paper.push(row);
+        } else if standing == Some(&Standing::Held) {
+            under_review.push(row);
+        }
+    }
+    let columns = [("Precinct", 5), ("Paper", 4), ("Counted", 2)];
+    let mut blocks = list("Precincts without agreeing paper", columns, without_paper);
+    if !under_review.is_empty() {
+        blocks.extend(list(
+            "Precincts with agreeing paper that are under review",
+            columns,
+            under_review,
+        ));
+    }
+    blocks
 }
 
 fn paper(unit: &CanvassUnit) -> String {
     let meaning = match unit.paper {
-        PaperState::Agrees | PaperState::Missing => return unit.paper.to_string(),
-        PaperState::Differs => "reviewers have not decided",
-        PaperState::Overruled => unit
-            .reason
-            .as_deref()
-            .unwrap_or("reviewers kept the report"),
-        PaperState::OnlyPaper => "the precinct has no report",
-        PaperState::Photograph => "only a photograph was checked",
+        PaperState::Agrees | PaperState::Missing => "",
+        PaperState::Differs => ": reviewers have not decided",
+        PaperState::Overruled => ": it differs, and the report was kept",
+        PaperState::OnlyPaper => ": the precinct has no report",
+        PaperState::Photograph => ": only a photograph was checked",
     };
-    format!("{}: {meaning}", unit.paper)
+    let reason = unit.reason.as_ref().map(|it| format!("\nReviewers: {it}"));
+    format!("{}{meaning}{}", unit.paper, reason.unwrap_or_default())
 }
 
 pub(super) fn changes_after_close(
@@ -100,10 +115,14 @@ fn change_row(
 }
 
 fn cause(change: &UnitChange) -> &'static str {
+    let recanvass = change
+        .before
+        .head
+        .map_or("Sheet adopted without a report", |_| "Recanvass");
     let causes = [
         (UnitEvent::Voided, "Report voided"),
         (UnitEvent::Recounted, "Recount"),
-        (UnitEvent::Recanvassed, "Recanvass"),
+        (UnitEvent::Recanvassed, recanvass),
         (UnitEvent::Taken, "Review"),
         (UnitEvent::Corrected, "Corrected report"),
         (UnitEvent::Reported, "Late report"),

@@ -9,6 +9,8 @@ use std::path::{Path, PathBuf};
 use auditor::log::folder::Folder;
 use auditor::log::verify::{State, verify_and_read};
 use clap::Args;
+use export::Shown;
+use export::canvass::Canvass;
 use ledger::{Certification, Fault, Memory, View};
 use merkle::{Hash, TreeSize};
 use serde_json::json;
@@ -17,6 +19,7 @@ use self::document::Document;
 use super::log::read_leaves;
 use super::log::verify::{LogSource, election_of, refusal};
 use crate::cli::shared::args::Trust;
+use crate::cli::shared::output::warn;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
 
@@ -76,13 +79,22 @@ impl Statement {
         });
         output.result("tally.statement/v1", &value, || {
             let since = if is_corrected {
-                "\nTotals have changed since the certification. Run `tally certify` again for a current statement."
+                "\nTotals have changed since the certification. For a current statement, close and certify again."
             } else {
                 ""
             };
             let status = document.status();
             format!("{status}\n{summary}\n{outlook}\nwrote `{file}`, SHA-256 {hash}{since}")
         })?;
+        if let Some(now) = extent
+            .canvass
+            .filter(|now| now.units != document.canvass.units || now.lead != document.canvass.lead)
+        {
+            warn(&format!(
+                "the statement lacks what was recorded after the certification. Now: {} {}",
+                now.summary, now.lead.outlook
+            ));
+        }
         Ok(Exit::Failed.unless(!is_corrected))
     }
 }
@@ -93,6 +105,8 @@ struct Extent {
     root: Option<Hash>,
     /// The latest certification, compared with the end of the log.
     certification: Option<Certification>,
+    /// The canvass at the end of the log.
+    canvass: Option<Canvass>,
 }
 
 impl Extent {
@@ -107,6 +121,7 @@ impl Extent {
             size,
             root: view.root_at(size)?,
             certification,
+            canvass: Canvass::read(view, Shown::Everything)?,
         })
     }
 }

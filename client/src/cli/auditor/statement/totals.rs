@@ -37,12 +37,14 @@ impl<'r> Figure<'r> {
         columns.chain(last).collect()
     }
 
-    const fn name(self) -> &'r str {
-        match self {
-            Self::Column(_, name) => name,
-            Self::Result => "Result",
-            Self::Equivalents => "State delegate equivalents",
-        }
+    fn name(self) -> String {
+        let mut letters = match self {
+            Self::Column(_, name) => name.chars(),
+            Self::Result => "result".chars(),
+            Self::Equivalents => "state delegate equivalents".chars(),
+        };
+        let first = letters.next().into_iter().flat_map(char::to_uppercase);
+        first.chain(letters).collect()
     }
 
     fn of(self, rules: &Rules, rows: &[ResultRow], group: &Group) -> String {
@@ -143,12 +145,12 @@ fn row_of<'r>(rows: &'r [ResultRow], group: &Group) -> Option<&'r ResultRow> {
         .find(|row| row.group.as_ref() == Some(&group.id))
 }
 
-fn table<'n>(
+fn table(
     first: &str,
-    numbers: impl Iterator<Item = &'n str>,
+    numbers: impl Iterator<Item = impl Into<String>>,
     rows: impl Iterator<Item = Vec<String>>,
 ) -> Block {
-    let numbers = numbers.map(|name| Column::Numbers(name.to_owned()));
+    let numbers = numbers.map(|name| Column::Numbers(name.into()));
     Block::Table {
         columns: once(Column::Text(first.to_owned(), 2))
             .chain(numbers)
