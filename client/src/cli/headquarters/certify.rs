@@ -173,6 +173,12 @@ async fn show(
             results.units_held
         ));
     }
+    if results.units_disputed > 0 {
+        warn(&format!(
+            "precincts with an unanswered dispute: {}",
+            results.units_disputed
+        ));
+    }
     session.aloud().say(&Snapshot::from(results).words(false));
     match canvass::fetch(connections, false).await {
         Ok(canvass) if canvass.has_paper => session.aloud().say(&canvass::two_lines(&canvass)),
