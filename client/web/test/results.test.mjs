@@ -33,6 +33,24 @@ async function picture(name, text) {
   return name;
 }
 
+/** The code on the statement shows the statement's keys and totals, unless a node sends another entry as the totals. */
+async function checkStatement() {
+  tally("statement", "--out", "statement.pdf");
+  const printed = execFileSync("pdftotext", ["-layout", join(folder, "statement.pdf"), "-"], { encoding: "utf8" }).replace(/ +/g, " ");
+  const [, code] = /Certification ([\w-]{22})/.exec(printed);
+  const page = await open(browser, board(`/check#code=${code}`), { size: DESK });
+  await page.getByRole("table").waitFor();
+  assert.match(await page.locator("main").innerText(), /This is a certification.*publisher-1.*publisher-2/s);
+  const rows = (await page.locator("tbody tr").allInnerTexts()).map((row) => row.replace(/\s+/g, " "));
+  assert.ok(rows.length > 1);
+  for (const row of rows) assert.ok(printed.includes(`${row}\n`), `${row} is not in ${printed.slice(0, 2000)}`);
+  await hold(page, "check-certification");
+  const body = await (await fetch(board(`/v1/receipts/${code}`))).text();
+  await page.route(/receipts\/[0-9a-f]{64}$/, (route) => route.fulfill({ body }));
+  await page.reload();
+  await page.getByText("The totals could not be verified").waitFor();
+}
+
 test("results are certified when two publishers have signed the totals", async () => {
   tally("close", "--reason", "all sites have reported", ...publishers, "--yes");
   for (const [name, options] of Object.entries({ "board-final": { size: PHONE }, "board-final-es": { size: DESK, language: "es-US", dark: true } })) {
@@ -42,6 +60,7 @@ test("results are certified when two publishers have signed the totals", async (
     await page.context().close();
   }
   tally("certify", ...publishers, "--yes");
+  await checkStatement();
   for (const [name, options] of Object.entries({ "board-certified": { size: PHONE }, "board-certified-es": { size: DESK, language: "es-US", dark: true } })) {
     const page = await open(browser, board(), options);
     await page.getByText(/^(Certified on|Resultados certificados el) .+ \d{4} \(.+\)\./).waitFor();

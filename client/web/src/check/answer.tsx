@@ -7,6 +7,7 @@ import { type Unit, get } from "../api.ts";
 import type { Column, Rules } from "../caucus/rules.ts";
 import { Says } from "../frame.tsx";
 import { count } from "../words/language.ts";
+import { Certified } from "./certification.tsx";
 import type { Told } from "./en.ts";
 import type { Checked, Judgement } from "./judge.ts";
 import { say } from "./words.ts";
@@ -40,7 +41,7 @@ export function Problem({ judgement, check }: { judgement: Exclude<Judgement, Ch
 }
 
 export function Answer({ judgement }: { judgement: Checked }) {
-  const { found, opened, leaf: hash } = judgement;
+  const { found, opened, leaf: hash, certification } = judgement;
   const { leaf, checks, ignored, verdict, code } = found;
   const unit = leaf?.unit ?? null;
   const name = unit === null ? null : (opened.names.get(unit) ?? unit);
@@ -56,6 +57,7 @@ export function Answer({ judgement }: { judgement: Checked }) {
   return (
     <>
       {isOutdated ? <Panel look="again" told={outdated(now)} /> : <Panel look={look} told={told} />}
+      {look === "done" && certification !== null && <Certified key={hash} {...certification} />}
       {figures !== null && <Numbers figures={figures} rules={opened.rules} />}
       {isGood && unit !== null && name !== null && <Now unit={unit} name={name} hash={hash} now={mayCount ? now : null} />}
       <details>
@@ -74,7 +76,8 @@ export function Answer({ judgement }: { judgement: Checked }) {
 }
 
 /** The verdict in the words of a reader who wants to know whether the numbers are genuine. */
-function answerOf({ found: { verdict, leaf, checks, code } }: Checked, name: string | null): [Look, Told] {
+function answerOf({ found: { verdict, leaf, checks, code }, certification }: Checked, name: string | null): [Look, Told] {
+  const hasUnknownSigner = checks.some(({ name: step, result }) => step === "author" && result !== "passed");
   switch (verdict.kind) {
     case "invalid": return ["wrong", say.invalid[verdict.reason]];
     case "not_yet_witnessed": return ["again", say.fewConfirmed(verdict.got, verdict.need)];
@@ -84,8 +87,9 @@ function answerOf({ found: { verdict, leaf, checks, code } }: Checked, name: str
     case "recorded_unread":
       if (verdict.lost !== null) return ["again", say.lost];
       if (leaf === null) return ["done", [say.genuine, say.unread(code), ""]];
+      if (certification !== null) return ["done", hasUnknownSigner ? [say.recorded, say.certification.is, say.admittedSigners] : [say.genuine, say.certification.is, ""]];
       if (name === null) return ["done", [say.genuine, say.entry(null), ""]];
-      if (checks.some(({ name: step, result }) => step === "author" && result !== "passed")) {
+      if (hasUnknownSigner) {
         // People at headquarters make their keys during the night, so the election's files never have them.
         return leaf.signers.who === "role" ? ["done", [say.recorded, sentenceOf(leaf.type, false, name), say.admittedSigners]] : ["again", [say.recorded, say.unknownSigner(name), ""]];
       }

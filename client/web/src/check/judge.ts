@@ -5,11 +5,12 @@ import { BadBundle, type Election } from "../../../verifier/src/election.ts";
 import { Malformed } from "../../../verifier/src/note.ts";
 import { type Receipt, parseQr, parseReceipt } from "../../../verifier/src/receipt.ts";
 import { type Verification, verify } from "../../../verifier/src/verify.ts";
+import { type Certification, certificationIn } from "./certified.ts";
 import { type Opened, Pending, fetched, openElection } from "./election.ts";
 import { type Given, type Slip, readGiven, slipIn } from "./given.ts";
 import { proof } from "./proof.ts";
 
-export interface Checked { kind: "checked"; found: Verification; opened: Opened; leaf: string; link: string | null }
+export interface Checked { kind: "checked"; found: Verification; opened: Opened; leaf: string; link: string | null; certification: Certification | null }
 
 export type Judgement =
   | Checked
@@ -79,7 +80,7 @@ async function check(read: (election: Election) => Receipt, opened: Opened, link
   // Nodes may have joined the election since its files were fetched.
   const isNewer = verdict.kind === "needs_newer_bundle" || (verdict.kind === "invalid" && verdict.reason === "wrong_log");
   const newer = isNewer ? await openElection(true).catch(() => null) : null;
-  const result = { kind: "checked", leaf: hex(receipt.leaf), link } as const;
+  const result = { kind: "checked", leaf: hex(receipt.leaf), link, certification: certificationIn(receipt, found.leaf) } as const;
   return newer === null ? { ...result, found, opened } : { ...result, found: verify(read(newer.election), newer.election, proof), opened: newer };
 }
 

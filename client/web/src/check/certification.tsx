@@ -1,0 +1,80 @@
+/** The signers of a certification and its totals, to be compared with the printed statement. */
+import type { JSX } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import type { Rules } from "../caucus/rules.ts";
+import { Says } from "../frame.tsx";
+import { type Certification, fourDecimals, type GroupTotals, grouped, totalsIn } from "./certified.ts";
+import { type Judgement, judgeText } from "./judge.ts";
+import { say } from "./words.ts";
+
+export function Certified({ keys, totals }: Certification): JSX.Element {
+  const [judgement, setJudgement] = useState<Judgement | null>(null);
+  useEffect(() => void judgeText(totals).then(setJudgement), [totals]);
+  return (
+    <>
+      <h2>{say.certification.keys}</h2>
+      <ul class="signers" translate={false}>
+        {keys.map((name) => (
+          <li key={name}>{name}</li>
+        ))}
+      </ul>
+      <h2>{say.certification.totals}</h2>
+      {judgement === null ? <p role="status">{say.checking}</p> : <VerifiedTotals judgement={judgement} />}
+      <p>
+        <a href="/">{say.certification.since}</a>
+      </p>
+    </>
+  );
+}
+
+function VerifiedTotals({ judgement }: { judgement: Judgement }): JSX.Element {
+  if (judgement.kind === "checked") {
+    const { verdict, leaf } = judgement.found;
+    if (verdict.kind === "recorded" && verdict.lost === null && leaf?.type === "totals")
+      return <Table rows={totalsIn(leaf)} rules={judgement.opened.rules} />;
+  }
+  return <Says what="again">{say.certification.unverified}</Says>;
+}
+
+function Table({ rows, rules }: { rows: readonly GroupTotals[]; rules: Rules }): JSX.Element {
+  const { form, award, groups } = rules;
+  const columns = form.columns
+    .map(({ id, name }, at) => ({
+      id,
+      name: name === "" ? (say.columns[id] ?? id) : name,
+      of: ({ sums }: GroupTotals): string => grouped(sums[at] ?? 0n),
+    }))
+    // Delegates of different counties differ in worth, so the statement does not add them up.
+    .filter(({ id }) => !award?.reads.delegates.includes(id));
+  if (award !== null) columns.push({ id: "", name: say.certification.equivalents, of: fourDecimals });
+  else if (form.result.length > 1)
+    columns.push({ id: "", name: say.certification.result, of: ({ above }) => grouped(above) });
+  return (
+    <table class="numbers many">
+      <thead>
+        <tr>
+          <th scope="col">{say.group}</th>
+          {columns.map(({ id, name }) => (
+            <th key={id} scope="col">
+              {name}
+            </th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {rows.map((row) => (
+          <tr key={row.group}>
+            <th scope="row" translate={false}>
+              {groups.find(({ id }) => id === row.group)?.name ?? row.group}
+            </th>
+            {columns.map(({ id, name, of }) => (
+              <td key={id} data-column={name}>
+                {of(row)}
+              </td>
+            ))}
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}

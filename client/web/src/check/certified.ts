@@ -1,0 +1,47 @@
+/** Reads a certification, and the totals that it names. */
+import { fromHash, hex } from "../../../verifier/src/bytes.ts";
+import { type Leaf, parseEntry } from "../../../verifier/src/leaf.ts";
+import type { Receipt } from "../../../verifier/src/receipt.ts";
+
+export interface Certification {
+  /** The names of the keys that signed it. */
+  keys: string[];
+  /** The hash of the totals leaf, in hexadecimal. */
+  totals: string;
+}
+
+export interface GroupTotals {
+  group: string;
+  /** One sum for each column of the form. */
+  sums: bigint[];
+  /** What ranks the groups, as a fraction: state delegate equivalents, or the result of a count. */
+  above: bigint;
+  below: bigint;
+}
+
+/** `leaf` is the entry as the verifier has read it. Null if it is no certification. */
+export function certificationIn({ entry }: Receipt, leaf: Leaf | null): Certification | null {
+  if (entry === null || leaf?.type !== "close") return null;
+  const hash = fromHash(/^reason certified totals \d+ (\S+)$/m.exec(leaf.text)?.[1] ?? "");
+  if (hash === null) return null;
+  return { keys: (parseEntry(entry).note?.signatures ?? []).map(({ name }) => name), totals: hex(hash) };
+}
+
+/** The groups of a totals leaf, the leader first. */
+export const totalsIn = ({ text }: Pick<Leaf, "text">): GroupTotals[] =>
+  [...text.matchAll(/^row (\S+) ([\d ]+) (\d+)\/(\d+)$/gm)]
+    .map(([, group = "", sums = "", above = "", below = ""]) => ({
+      group,
+      sums: sums.split(" ").map(BigInt),
+      above: BigInt(above),
+      below: BigInt(below),
+    }))
+    .sort((one, other) => Number(other.above * one.below - one.above * other.below));
+
+export const grouped = (number: bigint): string => number.toLocaleString("en-US");
+
+/** Four decimals with a half rounded up, as on the printed statement. */
+export function fourDecimals({ above, below }: GroupTotals): string {
+  const scaled = (20_000n * above + below) / (2n * below);
+  return `${grouped(scaled / 10_000n)}.${String(scaled % 10_000n).padStart(4, "0")}`;
+}
