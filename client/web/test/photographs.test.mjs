@@ -80,6 +80,8 @@ test("readPhotograph names what is wrong with a photograph", () => {
   const cases = [
     ["careful", {}, [], [upright]],
     ["dark", { light: 45 }, ["dark"], [upright]],
+    ["dark on a lighter table", { light: 35, table: 3 }, ["dark"], [upright]],
+    ["black on a lighter table", { light: 5, table: 20, ink: 1 }, ["dark"], []],
     ["black", { light: 0 }, ["dark"], []],
     ["sideways without its foot", { turns: 1, right: -0.25 }, ["cut off"], [{ turns: 3, isStraight: false }]],
     ["without its head", { down: -0.3 }, ["cut off"], []],

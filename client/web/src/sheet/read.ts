@@ -29,7 +29,7 @@ export interface Reading {
   hasRoomBeside: boolean;
 }
 
-/** A photograph is too dark if nineteen in twenty pixels are darker than this. */
+/** A sheet is too dark if nineteen in twenty of its pixels are darker than this. */
 const DARK = 70;
 /** The longer side, in pixels, at which a code without marks is searched. */
 const SEARCH_SIDE = 1_300;
@@ -55,10 +55,17 @@ export function readPhotograph(grey: Pixels): Reading {
   const frames = framesOf(marks).slice(0, MOST_FRAMES);
   const framed = framedSheets(grey, frames);
   const sheets = framed.length > 0 ? framed : unframedSheets(grey);
-  const flaws: Flaw[] = quantile(shrunk(grey, 8), 0.95) < DARK ? ["dark"] : [];
+  const flaws: Flaw[] = isDark(grey, sheets[0]) ? ["dark"] : [];
   if (sheets.length === 0 && frames.length > 0) flaws.push("blurred");
   else if (framed.length === 0 && (sheets.length > 0 || hasEdge(grey, marks))) flaws.push("cut off");
   return { sheets, flaws, hasRoomBeside: sheets.some((sheet) => hasRoomBeside(grey, sheet)) };
+}
+
+/** Judges the sheet, or without its marks the middle of the picture. The table may be lighter than the paper. */
+function isDark(grey: Pixels, sheet: FoundSheet | undefined): boolean {
+  const middle = { x: grey.width / 3, y: grey.height / 3, width: grey.width / 3, height: grey.height / 3 };
+  const projection = sheet?.projection ?? homographyOf(FRAME, cornersOf(middle));
+  return quantile(shrunk(straightened(grey, projection, FRAME, 0.5), 4), 0.95) < DARK;
 }
 
 /** Whether a neighbouring sheet would reach four fifths into the picture. */
