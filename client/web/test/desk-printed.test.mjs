@@ -158,6 +158,12 @@ test("a chair without a network is told what is wrong with her photograph, and c
   await page.context().setOffline(false);
   await button(page, chair.sendAnyway).click();
   await page.getByText(en.report.photographDone).waitFor();
+
+  const otherPhone = await open(browser, kept.chair);
+  await otherPhone.getByLabel(en.report.gallery).setInputFiles(await shot(page, own));
+  await button(otherPhone, chair.sendPhotograph).click();
+  await otherPhone.getByText(en.report.photographDone).waitFor();
+  await picture(otherPhone, "report-photograph-other-phone");
 });
 
 /** The demo's sheet has one page. This gives it the code of one of two pages with six candidates each. */

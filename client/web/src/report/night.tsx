@@ -16,9 +16,18 @@ import { say as own } from "./headquarters-words.ts";
 import { FromHeadquarters, Headquarters } from "./help.tsx";
 import { useLine } from "./line.ts";
 import { sign } from "./note.ts";
-import { AnotherCard, IsThisYours, type OpenedCard, OtherElection, PlaceLine, WeakerKey, practiceOf, useReadiness } from "./opened-card.tsx";
+import {
+  AnotherCard,
+  IsThisYours,
+  type OpenedCard,
+  OtherElection,
+  PlaceLine,
+  practiceOf,
+  useReadiness,
+  WeakerKey,
+} from "./opened-card.tsx";
 import { headFor } from "./order.ts";
-import { Outcome, stateOf } from "./outcome.tsx";
+import { Outcome, Photograph, stateOf } from "./outcome.tsx";
 import { useReports, useSheet } from "./phone.ts";
 import { Questions, stepAt, useAwarding } from "./questions.tsx";
 import { Secretary } from "./secretary.tsx";
@@ -46,7 +55,9 @@ function Chair(card: OpenedCard) {
   const [corrected, setCorrected] = useState<string | undefined>(undefined);
   const address = useAddress(() => setOvertaken(false));
   const step = stepAt(room, address);
-  useEffect(() => { document.title = `${unit.name} – ${say.title}`; }, [unit.name]);
+  useEffect(() => {
+    document.title = `${unit.name} – ${say.title}`;
+  }, [unit.name]);
 
   const isEarly = Date.now() < opensAt;
   const [newest] = reports;
@@ -55,13 +66,22 @@ function Chair(card: OpenedCard) {
   const isReplacing = head !== null && !isVoided;
   const send = async (): Promise<void> => {
     if (headFor(await latest(), unit.head)?.leaf_hash !== head?.leaf_hash) return setOvertaken(true);
-    const content = { election: unit.election, genesis: unit.genesis, unit: unit.unit, rules, sheet: sheetOf(room), head: (await headBeside(newest)) ?? head };
+    const content = {
+      election: unit.election,
+      genesis: unit.genesis,
+      unit: unit.unit,
+      rules,
+      sheet: sheetOf(room),
+      head: (await headBeside(newest)) ?? head,
+    };
     const report = await sign(content, held, crypto.getRandomValues(new Uint8Array(16)), new Date());
     add({ ...report, sent: { state: "waiting", isUntried: !navigator.onLine } });
     setCorrected(line.call?.entered?.leaf_hash);
     location.hash = "";
   };
-  useRenewal(() => step === null && !isSigning && isKept && areKept && reports.every(({ sent }) => sent.state !== "waiting"));
+  useRenewal(
+    () => step === null && !isSigning && isKept && areKept && reports.every(({ sent }) => sent.state !== "waiting"),
+  );
 
   const place = { election: unit.election, genesis: unit.genesis, unit: unit.unit };
   const line = useLine(held, place, [step === null, newest?.sent.state]);
@@ -79,15 +99,34 @@ function Chair(card: OpenedCard) {
   const telephone = <Headquarters line={line} label={say.help} telephone={rules.telephone} />;
   if (isOther) return <OtherElection card={card} />;
   if (step !== null) {
-    const warning = unit.settled || unit.certified ? <Says what="again">{unit.settled ? own.needsReviewers : own.certified}</Says> : isEarly && <SendEarly unit={unit} />;
+    const warning =
+      unit.settled || unit.certified ? (
+        <Says what="again">{unit.settled ? own.needsReviewers : own.certified}</Says>
+      ) : (
+        isEarly && <SendEarly unit={unit} />
+      );
     return (
       <>
-        <Questions room={room} address={address} step={step} awarding={awarding} header={header} isCorrection={isReplacing && !unit.settled} isSigning={isSigning} isOvertaken={isOvertaken}
-          warning={<>{isReplacing && <Changes unit={unit} room={room} />}{warning}</>}
+        <Questions
+          room={room}
+          address={address}
+          step={step}
+          awarding={awarding}
+          header={header}
+          isCorrection={isReplacing && !unit.settled}
+          isSigning={isSigning}
+          isOvertaken={isOvertaken}
+          warning={
+            <>
+              {isReplacing && <Changes unit={unit} room={room} />}
+              {warning}
+            </>
+          }
           send={() => {
             setSigning(true);
             void send().finally(() => setSigning(false));
-          }} />
+          }}
+        />
         {telephone}
       </>
     );
@@ -96,8 +135,20 @@ function Chair(card: OpenedCard) {
     return (
       <>
         {header}
-        {(isCallOpen || line.call?.entered != null) && <p><b>{own.fromThisPhone}</b></p>}
-        <Outcome report={newest} isKept={areKept} isCallOpen={isCallOpen} held={held} place={unit} room={room} correct={() => go(addressOf("check"))} />
+        {(isCallOpen || line.call?.entered != null) && (
+          <p>
+            <b>{own.fromThisPhone}</b>
+          </p>
+        )}
+        <Outcome
+          report={newest}
+          isKept={areKept}
+          isCallOpen={isCallOpen}
+          held={held}
+          place={unit}
+          room={room}
+          correct={() => go(addressOf("check"))}
+        />
         <AnotherCard card={card} />
         {telephone}
       </>
@@ -111,7 +162,12 @@ function Chair(card: OpenedCard) {
       <p>{say.lede}</p>
       {head !== null && <Says what="again">{unit.settled ? own.needsReviewers : say.correction}</Says>}
       <StartCorrection unit={unit} leaf={line.call?.entered?.leaf_hash} room={room} />
-      {!isEarly && <p><a href={practice}>{say.practise}</a></p>}
+      {(head !== null || line.call?.entered != null) && <Photograph held={held} place={place} />}
+      {!isEarly && (
+        <p>
+          <a href={practice}>{say.practise}</a>
+        </p>
+      )}
       {telephone}
       {isStored && isKept && <p class="soft">{own.readyOffline}</p>}
       <p class="soft">{own.told}</p>

@@ -84,7 +84,7 @@ export function OwnFigures({ report, room: { rules, size }, children }: { report
 }
 
 /** Asks for a photograph of the sheet, which is the next step after a receipt. */
-function Photograph({ held, place }: { held: Held; place: Place }) {
+export function Photograph({ held, place }: { held: Held; place: Place }) {
   const parts = useLoaded(() => import("./headquarters.tsx"));
   return (
     <section class="next quiet">
