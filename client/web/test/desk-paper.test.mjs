@@ -62,6 +62,7 @@ async function decide([first, second], choice, reason) {
   if (reason !== undefined) await first.getByLabel(say.reason).fill(reason);
   await signDecision(first, say.propose);
   await shows(first, say.waitsForReviewer);
+  await first.locator(".bar [aria-current]").getByText(paper.tab).waitFor();
   await next(second, "review");
   await signDecision(second, say.agree);
   await shows(second, say.decisionRecorded);

@@ -81,6 +81,8 @@ function App() {
   const [closed, setClosed] = useState<{ item: number; says: string } | null>(null);
   const touched = useRef(Date.now());
   const hasRung = useRef(false);
+  /** The review that was opened from the pile of paper. Its end leads back there. */
+  const fromPaper = useRef<number | undefined>(undefined);
   const [title, setTitle] = useState("");
   const owner = useRef<Me | null>(null);
   const drafts = useRef(new Set<KeepDraft>()).current;
@@ -106,6 +108,8 @@ function App() {
       if (seen.item === null) hasRung.current = false;
       take(seen);
       if (seen.item !== null && !isAboutOthers(what) && !isInBackground(what)) { setCode(null); choose(seen.item.queue); }
+      if (seen.item === null && fromPaper.current !== undefined) choose("paper");
+      if (seen.item?.id !== fromPaper.current) fromPaper.current = chosen === "paper" && seen.item?.queue === "review" ? seen.item.id : undefined;
       if (!isInBackground(what)) setClosed(undoable(what));
       return seen;
     } catch (error) {
@@ -171,7 +175,7 @@ function App() {
   };
   const asked = isAsked(location.search) && viewsOf(me).includes("sheets") ? "sheets" : null;
   const view = chosen ?? item?.queue ?? asked ?? me.queue ?? viewsOf(me)[0] ?? "calls";
-  const isIdle = item === null && view !== "paper";
+  const isIdle = item === null && (view !== "paper" || me.role === "reviewer");
   return (
     <Frame place={place} kind={isLocked ? "calm" : "desk"}>
       {isLocked && enter}
