@@ -4,9 +4,11 @@ import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { after, before } from "node:test";
-import { DESK, hold, launch, open } from "./browser.mjs";
+import { DESK, hold, launch, open, picture } from "./browser.mjs";
+import { signIn } from "./desks.mjs";
 import { cluster, kept, isolatedTest as test } from "./fixture.mjs";
 import { electionFolder, PROGRAMS } from "./night.mjs";
+import { codeOfSheet, openPaper, scan } from "./paper.mjs";
 
 const election = electionFolder(kept);
 const command = ["-c", '. ./tally.env && exec "$0" "$@"', resolve(PROGRAMS, "tally")];
@@ -73,4 +75,10 @@ test("the list of disputes shows each state and answer, and no figure of a withh
   const spanish = await open(browser, board("/disputes"), { size: DESK, language: "es-US", dark: true });
   await spanish.getByText("Rechazada", { exact: true }).waitFor();
   await hold(spanish, "disputes-es");
+
+  const desk = await signIn(browser, kept.headquarters.reviewers[0], "desk");
+  await openPaper(desk);
+  await scan(desk, await codeOfSheet(units[2]));
+  await desk.getByText(new RegExp(`9002.*captain counted.*tally answer ${leaves[2]}$`)).waitFor();
+  await picture(desk, "desk-dispute");
 });

@@ -22,6 +22,7 @@ import { say } from "../words.ts";
 import { brokenRules, byRules } from "./checks.ts";
 import { Comments, useSheetNotes } from "./comments.tsx";
 import { Decide, Supervise } from "./decide.tsx";
+import { OpenDisputes } from "./disputes.tsx";
 import { passedOver } from "./list.tsx";
 import { isDisputed, recordsOf } from "./records.tsx";
 import { type Reviewed, sheetIn } from "./reviewed.ts";
@@ -112,6 +113,7 @@ export function Review({ current }: { current: CurrentItem }) {
               )}
               <Remarks item={item} />
               {notes !== null && <Comments notes={notes} />}
+              <OpenDisputes unit={unit} />
               {decision}
               <Problem text={problem} />
             </div>

@@ -44,7 +44,7 @@ export function Signing({ changes, findings, refusal, text, label, sign, childre
         </ul>
       )}
       {refusal !== null && <Says what="wrong">{refusal}</Says>}
-      {refusal === null && text !== null && <OnTotals effect={effect} />}
+      {refusal === null && text !== null && <OnTotals effect={effect} hasNewFigures={changes.length > 0} />}
       {refusal === null && findings.length > 0 && (
         <fieldset id="accepted" class="again">
           <legend>{say.confirmEach}</legend>
@@ -77,11 +77,12 @@ const shown = (total: string): string =>
     maximumFractionDigits: 2,
   });
 
-function OnTotals({ effect }: { effect: Effect | null }) {
+function OnTotals({ effect, hasNewFigures }: { effect: Effect | null; hasNewFigures: boolean }) {
   if (effect === null) return <p role="status">{words.waitingForNode}</p>;
   if (effect.refusal !== "") return <Says what="wrong">{effect.refusal}</Says>;
   const { totals, leads, units, after: night } = effect;
   const certified = effect.before?.certification === "corrected" ? say.restoresCertified : say.keepsCertified;
+  const entersReview = hasNewFigures ? say.entersReview : say.isPutInReview;
   const wasHeld = units[0]?.standing_before === "held";
   return (
     <section class="effect">
@@ -106,7 +107,7 @@ function OnTotals({ effect }: { effect: Effect | null }) {
         <Says what="again">{night.certification === "corrected" ? say.changesCertified : certified}</Says>
       )}
       {units[0]?.standing_after === "held" ? (
-        <p>{wasHeld ? say.staysInReview : say.entersReview}</p>
+        <p>{wasHeld ? say.staysInReview : entersReview}</p>
       ) : (
         wasHeld && <p>{say.leavesReview}</p>
       )}
