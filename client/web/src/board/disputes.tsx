@@ -179,7 +179,13 @@ function Signature({ act }: { act: SignedAct }): JSX.Element {
   );
 }
 
-/** A key's name ends with its holder's. */
-const signersOf = ({ by }: SignedAct): string => by.map((name) => name.slice(name.lastIndexOf("/") + 1)).join(", ");
+/** A key's name ends with its holder's, or with a number if it was made at a desk. */
+function signersOf(act: SignedAct | Dispute | Review): string {
+  const isByReviewers = "decision" in act ? act.decision !== "void" : !("cells" in act);
+  return act.by
+    .map((name) => name.slice(name.lastIndexOf("/") + 1))
+    .map((holder) => (isByReviewers && /^\d+$/.test(holder) ? disputeWords.reviewerKey(holder) : holder))
+    .join(", ");
+}
 
 const textOf = (act: Dispute | Review): string => `${act.name} ${act.county} ${signersOf(act)} ${act.unit}`;

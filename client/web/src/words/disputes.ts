@@ -17,6 +17,7 @@ const en = {
   now: (figure: string): string => `It is now ${figure}.`,
   unchanged: "The figure is unchanged.",
   answer: "Answer",
+  reviewerKey: (number: string): string => `reviewer's key ${number}`,
   entry: (leaf: number): string => `log entry ${leaf}`,
   withheld: "Figures and reasons appear when this precinct's results are published.",
   inReview: "Under review now",
@@ -25,12 +26,12 @@ const en = {
     ask: "A reviewer asked a question.",
     hold: "A reviewer put it under review.",
     take: "The figures of another record replaced the report.",
-    recanvass: "The sheet was checked again.",
+    recanvass: "Two reviewers checked the sheet.",
     recount: "The votes were counted again.",
     void: "Two registrars took out its report.",
   } as Record<string, string>,
-  adopted: "The outcome replaced the report.",
-  notAdopted: "The outcome did not replace the report.",
+  adopted: "The resulting figures were adopted.",
+  notAdopted: "The resulting figures were not adopted.",
 };
 
 const es: typeof en = {
@@ -48,6 +49,7 @@ const es: typeof en = {
   now: (figure) => `Ahora es ${figure}.`,
   unchanged: "La cifra sigue igual.",
   answer: "Respuesta",
+  reviewerKey: (number) => `clave de revisor ${number}`,
   entry: (leaf) => `entrada ${leaf} del registro`,
   withheld: "Las cifras y los motivos aparecerán cuando se publiquen los resultados de este precinto.",
   inReview: "Ahora en revisión",
@@ -56,12 +58,12 @@ const es: typeof en = {
     ask: "Un revisor hizo una pregunta.",
     hold: "Un revisor lo puso en revisión.",
     take: "Las cifras de otro registro sustituyeron el reporte.",
-    recanvass: "La hoja se comprobó otra vez.",
+    recanvass: "Dos revisores comprobaron la hoja.",
     recount: "Los votos se contaron otra vez.",
     void: "Dos registradores anularon su reporte.",
   },
-  adopted: "El resultado sustituyó el reporte.",
-  notAdopted: "El resultado no sustituyó el reporte.",
+  adopted: "Se adoptaron las cifras resultantes.",
+  notAdopted: "No se adoptaron las cifras resultantes.",
 };
 
 export const disputeWords: typeof en = language === "es" ? es : en;

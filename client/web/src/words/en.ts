@@ -115,7 +115,7 @@ export const en = {
   } as Record<string, string>,
   formerly: "before:",
   noChanges: "No figure has been corrected.",
-  allChanges: (changes: string) => `All ${changes} corrections`,
+  allChanges: (changes: string) => `All ${changes} changes`,
   changedCell: (cell: string, is: string, was: string) => `${cell}: ${is}, not ${was}.`,
   moreCells: (cells: number) => `${one(cells, "more figure", "more figures")} changed.`,
   change: table({
@@ -165,7 +165,10 @@ export const en = {
     ["National delegates", "How the delegates to the national convention would be divided by the state delegates."],
   ],
   method: [
-    ["Reported once", "The precinct has sent a signed report. No second record confirms its current figures yet."],
+    [
+      "Reported once",
+      "The figures come from one record: a signed report, or a sheet that reviewers chose. No second record confirms them yet.",
+    ],
     ["Confirmed", "A second record has the same figures, or reviewers have accepted them unchanged."],
     [
       "Under review",

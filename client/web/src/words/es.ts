@@ -117,7 +117,7 @@ export const es: Words = {
   },
   formerly: "antes:",
   noChanges: "No se ha corregido ninguna cifra.",
-  allChanges: (changes) => `Las ${changes} correcciones`,
+  allChanges: (changes) => `Los ${changes} cambios`,
   changedCell: (cell, is, was) => `${cell}: ${is}, no ${was}.`,
   moreCells: (cells) => `${cells === 1 ? "Cambió 1 cifra" : `Cambiaron ${cells} cifras`} más.`,
   change: {
@@ -175,7 +175,7 @@ export const es: Words = {
   method: [
     [
       "Reportado una vez",
-      "El precinto envió un reporte firmado. Ningún segundo registro confirma aún sus cifras actuales.",
+      "Las cifras vienen de un solo registro: un reporte firmado o una hoja que eligieron los revisores. Ningún otro las confirma aún.",
     ],
     ["Confirmado", "Un segundo registro tiene las mismas cifras, o los revisores las aceptaron sin cambios."],
     [
