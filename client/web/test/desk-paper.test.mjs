@@ -54,7 +54,7 @@ async function signDecision(page, label) {
 
 /** One reviewer scans the sheet and chooses; the other signs too. */
 async function decide([first, second], choice, reason) {
-  await openPaper(first);
+  if (!(await first.getByLabel(paper.find).isVisible())) await openPaper(first);
   await scan(first, await codeOfSheet(unit));
   await button(first, choice).waitFor();
   await picture(first, `paper-review-${choice.split(" ")[0]}`);
