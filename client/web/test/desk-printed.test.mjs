@@ -160,6 +160,10 @@ test("a chair without a network is told what is wrong with her photograph, and c
   await page.getByText(en.report.photographDone).waitFor();
 
   const otherPhone = await open(browser, kept.chair);
+  await otherPhone.getByLabel(en.report.gallery).setInputFiles(await shot(page, other));
+  await button(otherPhone, chair.sendAnyway).click();
+  await otherPhone.getByText(chair.sentOtherSheet).waitFor();
+  await picture(otherPhone, "report-photograph-of-others");
   await otherPhone.getByLabel(en.report.gallery).setInputFiles(await shot(page, own));
   await button(otherPhone, chair.sendPhotograph).click();
   await otherPhone.getByText(en.report.photographDone).waitFor();

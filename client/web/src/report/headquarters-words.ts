@@ -53,6 +53,7 @@ export const en = {
       ? "Can you read every number? Nothing is sent yet."
       : `There are ${pages} pages. Can you read every number? Nothing is sent yet.`,
   page: (number: number) => `Page ${number} of your photograph`,
+  sentOtherSheet: "The photograph was sent, but that sheet was not printed for you. If you have your own, send it too.",
   sendPhotograph: "Yes, send it",
   sendAnyway: "Send it anyway",
   checkingPhotograph: "Checking the photograph …",
@@ -121,6 +122,7 @@ export const es: typeof en = {
       ? "¿Se leen todos los números? Aún no se ha enviado nada."
       : `Hay ${pages} páginas. ¿Se leen todos los números? Aún no se ha enviado nada.`,
   page: (number) => `Página ${number} de su foto`,
+  sentOtherSheet: "La foto se envió, pero esa hoja no se imprimió para usted. Si tiene la suya, envíela también.",
   sendPhotograph: "Sí, enviarla",
   sendAnyway: "Enviarla de todos modos",
   checkingPhotograph: "Comprobando la foto …",

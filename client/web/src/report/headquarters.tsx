@@ -105,7 +105,7 @@ function Question({ ask }: { ask: (question: string) => void }) {
   );
 }
 
-type Sent = { kind: "not yet" } | { kind: "reading" } | { kind: "chosen"; pages: CheckedPage[] } | { kind: "sending"; percent: number; isKept: boolean } | { kind: "done" } | { kind: "unreadable"; file: Unreadable } | { kind: "refused"; why: string };
+type Sent = { kind: "not yet" } | { kind: "reading" } | { kind: "chosen"; pages: CheckedPage[] } | { kind: "sending"; percent: number; isKept: boolean } | { kind: "done" } | { kind: "of others" } | { kind: "unreadable"; file: Unreadable } | { kind: "refused"; why: string };
 
 export function Photograph({ held, place }: { held: Held; place: Place }) {
   const [sent, setSent] = useState<Sent>({ kind: kept<boolean>(photographed(place)) === true ? "done" : "not yet" });
@@ -114,6 +114,7 @@ export function Photograph({ held, place }: { held: Held; place: Place }) {
     const images = pages.map(({ hash, bytes }) => ({ hash, media_type: "image/jpeg", bytes: bytes.length }));
     try {
       await send(pages, () => request({ photo: { images } }, held, place), (percent, isKept) => setSent({ kind: "sending", percent, isKept }));
+      if (pages.every(({ isOfOthers }) => isOfOthers === true)) return setSent({ kind: "of others" });
       keep(photographed(place), true);
       setSent({ kind: "done" });
     } catch (error) {
@@ -136,6 +137,7 @@ export function Photograph({ held, place }: { held: Held; place: Place }) {
   return (
     <>
       {isDone ? <Says what="done">{say.photographDone}</Says> : <p>{say.photographHint}</p>}
+      {sent.kind === "of others" && <Says what="again">{own.sentOtherSheet}</Says>}
       {sent.kind === "reading" && <p role="status">{own.checkingPhotograph}</p>}
       {sent.kind === "chosen" && <Preview pages={sent.pages} send={(pages) => void go(pages)} />}
       {sent.kind === "sending" && <p role="status">{say.photographSending(sent.percent)} {sent.isKept ? say.photographGoesOn : say.noStorage}</p>}

@@ -12,7 +12,7 @@ import { PHOTOGRAPHS, keep, photographs as waiting } from "./storage.ts";
 type Received = components["schemas"]["Received"];
 
 /** A JPEG file. `hash` is its SHA-256 in base64. */
-export interface Photograph { hash: string; unit: string; bytes: Uint8Array<ArrayBuffer> }
+export interface Photograph { hash: string; unit: string; bytes: Uint8Array<ArrayBuffer>; /** Whether it shows only a sheet of another precinct or election. */ isOfOthers?: boolean }
 
 /** The JPEG quality at which the digits on a whole sheet are readable. */
 const QUALITY = 0.82;

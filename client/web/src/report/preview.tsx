@@ -40,9 +40,10 @@ async function checkPage(photograph: Photograph, expected: Expected): Promise<Ch
   const { sheets = [], flaws = [] } = (await Promise.race([readImage(fileOf(photograph)), late])) ?? {};
   const codes = sheets.map(({ code }) => code);
   const mismatches = new Set(codes.flatMap((code) => mismatchOf(code, expected) ?? []));
+  const own = codes.filter((code) => mismatchOf(code, expected) === null);
   return {
-    photograph,
-    codes: codes.filter((code) => mismatchOf(code, expected) === null),
+    photograph: { ...photograph, isOfOthers: mismatches.size > 0 && own.length === 0 },
+    codes: own,
     warnings: [...mismatches, ...flaws].map((kind) => say.photographWarning[kind]),
   };
 }
