@@ -81,4 +81,9 @@ test("the list of disputes shows each state and answer, and no figure of a withh
   await scan(desk, await codeOfSheet(units[2]));
   await desk.getByText(new RegExp(`9002.*captain counted.*tally answer ${leaves[2]}$`)).waitFor();
   await picture(desk, "desk-dispute");
+
+  const publisher = await signIn(browser, kept.headquarters.publishers[0], "desk 7");
+  await publisher.getByLabel("Certify the results").check();
+  await publisher.getByText(/Unanswered disputes: 2\./).waitFor();
+  await picture(publisher, "desk-certify-disputes");
 });

@@ -29,6 +29,7 @@ export const en = {
     missing: "Precincts that have not reported",
     unpublished: "Included, but not published",
     review: "Open reviews, including requested ones",
+    disputes: "Unanswered disputes",
     decisions: "Decisions that wait for a second reviewer",
     calls: "Open calls",
     photos: "Photographs that are not typed yet",
@@ -49,6 +50,7 @@ export const en = {
   staysWithheld: (names: string) => `Still withheld, because they were withheld by name: ${names}.`,
   alsoByName: (names: string) => `The same is signed for each of these, because an earlier act named them: ${names}.`,
   liftHolds: (names: string) => `Also show what was withheld by name: ${names}`,
+  statement: "Your technical volunteer prints the statement to sign with the command “tally statement”.",
   hidesCertified: "The results are certified. While any are withheld, the results page calls them unofficial.",
   certifyAgain:
     "Figures have changed since the certification, and the results page calls them unofficial. A chair can change them alone. Let reviewers check each change before you certify again.",

@@ -31,6 +31,7 @@ export const es: PublishWords = {
     missing: "Precintos sin reporte",
     unpublished: "Incluidos, pero no publicados",
     review: "Revisiones abiertas, incluidas las pedidas",
+    disputes: "Impugnaciones sin respuesta",
     decisions: "Decisiones que esperan al segundo revisor",
     calls: "Llamadas pendientes",
     photos: "Fotos sin transcribir",
@@ -51,6 +52,7 @@ export const es: PublishWords = {
   staysWithheld: (names) => `Siguen retenidos, porque se retuvieron por su nombre: ${names}.`,
   alsoByName: (names) => `Se firma lo mismo para cada uno de estos, porque un acto anterior los nombró: ${names}.`,
   liftHolds: (names) => `Mostrar también lo que se retuvo por su nombre: ${names}`,
+  statement: "Su voluntario técnico imprime el acta para firmar con el comando «tally statement».",
   hidesCertified:
     "Los resultados están certificados. Mientras haya alguno retenido, la página de resultados los llama no oficiales.",
   certifyAgain:

@@ -6,6 +6,7 @@ import type { Area, Totals } from "../../board/documents.ts";
 import { count } from "../../board/numbers.ts";
 import { Says } from "../../frame.tsx";
 import { useRepeated } from "../../repeated.ts";
+import type { components } from "../../schema.d.ts";
 import { type Effect, REFRESH_MS } from "../act-effect.ts";
 import type { Does } from "../current-item.ts";
 import type { SigningKey } from "../keys.ts";
@@ -44,8 +45,8 @@ export function sentenceOf(kind: Kind, name: string, effect: Effect | null, name
   return say.does[kind](staying.length === 0 ? name : say.except(name, namesOf(staying)));
 }
 
-/** Counts missing and unpublished precincts, reviews, calls and photographs, in sentences. */
-function unfinished({ queues }: Desk, effect: Effect, reviews: readonly OpenItem[]): string {
+/** Counts missing and unpublished precincts, reviews, disputes, calls and photographs, in sentences. */
+function unfinished({ queues }: Desk, effect: Effect, reviews: readonly OpenItem[], disputes: number): string {
   const { units = 0, reported = 0, published = 0, under_review: review = 0 } = effect.before ?? {};
   const openIn = (name: Queue): number => {
     const { waiting = 0, held = 0 } = queues.find(({ queue }) => queue === name) ?? {};
@@ -57,10 +58,23 @@ function unfinished({ queues }: Desk, effect: Effect, reviews: readonly OpenItem
     // The queue also has the reviews that people have asked for, but not those that wait for a chair.
     [say.open.review, Math.max(review, openIn("review") + reviews.filter((one) => one.waits_for_chair).length)],
     [say.open.decisions, reviews.filter(({ read_by: signers }) => signers.length > 0).length],
+    [say.open.disputes, disputes],
     [say.open.calls, openIn("calls")],
     [say.open.photos, openIn("photos")],
   ];
   return open.flatMap(([what, number]) => (number > 0 ? [`${what}: ${count(number)}.`] : [])).join(" ");
+}
+
+/** Null until a node has answered. Nodes of earlier releases have no list, which must not stop a certification. */
+function useOpenDisputes(): number | null {
+  const [open, setOpen] = useState<number | null>(null);
+  const look = (): void =>
+    void get<components["schemas"]["PageDisputes"]>("/v1/page/disputes", "no-cache").then(
+      ({ disputes }) => setOpen(disputes.filter(({ state }) => state === "open").length),
+      () => setOpen((known) => known ?? 0),
+    );
+  useRepeated(look, REFRESH_MS);
+  return open;
 }
 
 /** Shows those counts to a publisher who closes the night. A publisher who certifies must confirm them. */
@@ -72,8 +86,9 @@ export function useUnfinished(
   const [confirmed, setConfirmed] = useState("");
   const [reviews, setReviews] = useState<readonly OpenItem[] | null>(null);
   useRepeated(() => void read<OpenItem[]>("/v1/headquarters/reviews").then(setReviews, () => undefined), REFRESH_MS);
-  if (reviews === null) return { isConfirmed: kind !== "certify", field: null };
-  const open = effect === null ? "" : unfinished(desk, effect, reviews);
+  const disputes = useOpenDisputes();
+  if (reviews === null || disputes === null) return { isConfirmed: kind !== "certify", field: null };
+  const open = effect === null ? "" : unfinished(desk, effect, reviews, disputes);
   if (open === "" || kind !== "certify")
     return { isConfirmed: true, field: open !== "" && kind === "close" && <Says what="again">{open}</Says> };
   const isConfirmed = confirmed === open;

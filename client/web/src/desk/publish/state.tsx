@@ -53,6 +53,7 @@ export function PublishedState({
           {say.openPage}
         </a>
       </p>
+      {totals.certified?.corrected === false && <p class="soft">{say.statement}</p>}
       {totals.certified?.corrected === true && (
         <Says what="again">
           {say.certifyAgain}{" "}
