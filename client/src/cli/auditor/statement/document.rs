@@ -98,6 +98,11 @@ impl<'v> Document<'v> {
     fn opening(&self) -> Vec<Block> {
         let (election, fingerprint) = (&self.manifest.header.election, self.fingerprint);
         let (summary, outlook) = (&self.canvass.summary, &self.canvass.lead.outlook);
+        let caveat = if self.canvass.counts.missing > 0 {
+            "\n\"Missing\" means that no signed sheet was typed. The list below says whether a report counts."
+        } else {
+            ""
+        };
         vec![
             Block::Title(format!(
                 "Statement of the result\n{}",
@@ -108,7 +113,7 @@ impl<'v> Document<'v> {
                 self.status()
             )),
             Block::Paragraph(self.coverage()),
-            Block::Paragraph(format!("Signed paper sheets: {summary}\n{outlook}")),
+            Block::Paragraph(format!("Signed paper sheets: {summary}\n{outlook}{caveat}")),
         ]
     }
 
@@ -153,7 +158,7 @@ impl<'v> Document<'v> {
         Ok(vec![
             Block::Heading(format!("Certification {code}")),
             Block::Paragraph(format!(
-                "The signatures that count are in entry {} of the log. To verify them, type or scan this code on the \
+                "The signatures that count are in entry {} of the log. To see the signed totals, type or scan this code on the \
                  party's results site, at /check.",
                 signed.leaf.index
             )),
@@ -167,12 +172,14 @@ impl<'v> Document<'v> {
     fn method(&self) -> [Block; 2] {
         let text = format!(
             "Tally {} made this file from the first {} entries of the log. Their root hash is\n{}\n\
-             With the same release and paper size, this command makes the same file from a copy of that log:\n\
-             tally statement --from COPY --fingerprint {}",
+             With the same release and paper size, these commands copy the log, verify every signature and make the \
+             same file. The party has the address and certificate of its nodes.\n\
+             tally log archive COPY --nodes HOST:PORT --ca ca.crt --fingerprint {fingerprint}\n\
+             tally statement --from COPY --fingerprint {fingerprint}",
             env!("CARGO_PKG_VERSION"),
             self.night.log.size,
             self.night.log.root.to_hex(),
-            self.fingerprint,
+            fingerprint = self.fingerprint,
         );
         [
             Block::Heading("How to check this statement".to_owned()),
