@@ -111,7 +111,13 @@ fn units_table(units: &[v1::OpenUnit]) -> String {
             format!("  {}", unit.unit),
             unit.name.clone(),
             question,
-            unit.effect.clone(),
+            // Nodes list a unit with the effect 0 only if it has no bound.
+            if unit.effect == "0" {
+                "no limit"
+            } else {
+                &unit.effect
+            }
+            .to_owned(),
         ]
     };
     let header = ["  unit", "name", "question", "at most"];

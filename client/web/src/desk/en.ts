@@ -314,7 +314,8 @@ export const en = {
   /** In the order of the list. */
   reviewStates: { second: "needs a second signature", open: "", left: "passed on by a colleague", own: "waits for another reviewer", chair: "waits for the chair's answer", supervisor: "waits for a supervisor", taken: "somebody has it" },
   /** State delegates have decimals; votes are whole numbers. */
-  effect: (size: string) => (size.includes(".") ? `up to ${Number(size).toFixed(1)} state delegates` : `up to ${size} votes`),
+  /** Nodes send 0 if the number of voters is unknown. */
+  effect: (size: string) => (size === "0" ? "no known limit" : size.includes(".") ? `up to ${Number(size).toFixed(1)} state delegates` : `up to ${size} votes`),
   whyInReview: "Why it is under review",
   correctHint: "No figure is changed yet.",
   propose: "Sign; a second reviewer signs next",

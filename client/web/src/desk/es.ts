@@ -307,7 +307,7 @@ export const es: DeskWords = {
 
   reviewLede: "Primero las decisiones que necesitan una segunda firma; después, las revisiones pedidas y el mayor efecto sobre la ventaja. Lo que usted dejó va al final.",
   reviewStates: { second: "necesita una segunda firma", open: "", left: "un colega la pasó", own: "espera a otro revisor", chair: "espera la respuesta del presidente", supervisor: "espera a un supervisor", taken: "alguien la tiene" },
-  effect: (size) => (size.includes(".") ? `hasta ${Number(size).toFixed(1)} delegados estatales` : `hasta ${size} votos`),
+  effect: (size) => (size === "0" ? "sin límite conocido" : size.includes(".") ? `hasta ${Number(size).toFixed(1)} delegados estatales` : `hasta ${size} votos`),
   whyInReview: "Por qué está en revisión",
   correctHint: "Todavía no cambió ninguna cifra.",
   propose: "Firmar; después firma otro revisor",
