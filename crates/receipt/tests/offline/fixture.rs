@@ -270,7 +270,8 @@ pub(crate) fn report() -> SignedNote {
 /// A log in memory.
 #[derive(Default)]
 pub(crate) struct Log {
-    nodes: BTreeMap<(u8, u64), Hash>,
+    /// The hashes of each level, from the left.
+    nodes: [Vec<Hash>; 32],
     frontier: Frontier,
     entries: Vec<Vec<u8>>,
 }
@@ -279,7 +280,7 @@ impl Nodes for Log {
     type Error = Infallible;
 
     fn node(&self, level: u8, index: u64) -> Result<Hash, Infallible> {
-        Ok(self.nodes[&(level, index)])
+        Ok(self.nodes[usize::from(level)][usize::try_from(index).unwrap()])
     }
 }
 
@@ -297,7 +298,7 @@ impl Log {
 
     pub(crate) fn push(&mut self, entry: &[u8]) {
         for node in self.frontier.push(leaf_hash(entry)) {
-            self.nodes.insert((node.level, node.index), node.hash);
+            self.nodes[usize::from(node.level)].push(node.hash);
         }
         self.entries.push(entry.to_vec());
     }
