@@ -9,6 +9,7 @@ use pdf::statement::{Block, Statement};
 use receipt::{ElectionKind, Fingerprint, Manifest, ShortCode};
 
 use super::{lists, totals};
+use crate::cli::auditor::canvass::two_lines;
 use crate::cli::shared::time::in_words;
 
 /// The facts of a statement. None may come from a clock, a checkpoint or the machine's settings.
@@ -97,7 +98,7 @@ impl<'v> Document<'v> {
 
     fn opening(&self) -> Vec<Block> {
         let (election, fingerprint) = (&self.manifest.header.election, self.fingerprint);
-        let (summary, outlook) = (&self.canvass.summary, &self.canvass.lead.outlook);
+        let canvass = two_lines(&self.canvass);
         let caveat = if self.canvass.counts.missing > 0 {
             "\n\"Missing\" means that no signed sheet was typed. The list below says whether a report counts."
         } else {
@@ -113,7 +114,7 @@ impl<'v> Document<'v> {
                 self.status()
             )),
             Block::Paragraph(self.coverage()),
-            Block::Paragraph(format!("Signed paper sheets: {summary}\n{outlook}{caveat}")),
+            Block::Paragraph(format!("Signed paper sheets: {canvass}{caveat}")),
         ]
     }
 

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Cell, Kind, Rules, Standing, Unit, Worksheet};
+use caucus::{Cell, Rules, Standing, Unit, Worksheet};
 use export::canvass::{Canvass, CanvassUnit};
-use export::page::DisputeLog;
+use export::page::{DisputeLog, area_name};
 use export::{Night, Shown, with_commas};
 use jiff::tz::TimeZone;
 use ledger::{Fault, Head, Memory, PaperState, UnitChange, UnitEvent, View};
@@ -193,15 +193,8 @@ fn cell_name(rules: &Rules, column: &str, candidate: &str) -> String {
 }
 
 fn name_of(night: &Night, unit: &Unit) -> String {
-    let county = match &unit.kind {
-        Kind::Precinct { county, .. } => night.roster.county(county),
-        Kind::Satellite { .. } => None,
-    };
-    precinct(
-        county.map_or("Satellite", |it| &it.name),
-        &unit.name,
-        unit.id.as_str(),
-    )
+    let area = area_name(&night.roster, &night.rules, unit);
+    precinct(area, &unit.name, unit.id.as_str())
 }
 
 fn precinct(county: &str, name: &str, id: &str) -> String {
