@@ -134,7 +134,7 @@ function Adjustments({ album: { shown, change }, canTurn }: { album: Album; canT
   );
 }
 
-/** Takes a place in thousandths of the picture's height. Null if nobody marks rows. */
+/** Takes a place in thousandths of the picture's height. Null if rows cannot be marked. */
 type MarkRow = ((place: number) => void) | null;
 
 /** A person marks the first row and then the last one. */

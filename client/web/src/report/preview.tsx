@@ -1,4 +1,4 @@
-/** Shows a chair her photograph before it is sent, and what is wrong with it. She can always send it. */
+/** Shows a chair her photograph before it is sent, with a warning for each flaw. She can always send it. */
 import { useEffect, useState } from "preact/hooks";
 import { Says } from "../frame.tsx";
 import { type Expected, mismatchOf, missingPages, type SheetCode } from "../sheet/code.ts";

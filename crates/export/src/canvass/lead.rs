@@ -22,7 +22,7 @@ pub struct Lead {
     pub leaders: Vec<String>,
     /// The distance to the second: votes, or state delegate equivalents with four decimals.
     pub margin: Option<String>,
-    /// Whether the leader stays ahead, whatever the unchecked units and the other open questions bring.
+    /// Whether the leader stays ahead with every outcome of the unchecked units and the other open questions.
     pub decided: bool,
     /// How many open units have no bound, because the number of people who may vote there is unknown.
     pub unbounded: u64,
@@ -145,7 +145,7 @@ impl Lead {
     }
 }
 
-/// Says what is open, and whether it could change who leads.
+/// Names the open questions, and says whether they could change who leads.
 fn verdict(outlook: &Outlook, units: &Units<'_>) -> String {
     let causes = causes(outlook, units);
     if causes.is_empty() {

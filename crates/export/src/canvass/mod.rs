@@ -78,7 +78,7 @@ pub struct CanvassUnit {
     pub reason: Option<String>,
 }
 
-/// What is recorded about one unit.
+/// One unit's records and the state of its paper.
 struct UnitRecords {
     recorded: UnitView,
     paper: Paper,
