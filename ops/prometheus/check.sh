@@ -13,7 +13,8 @@ for tool in promtool amtool; do
 done
 promtool check config --syntax-only prometheus.yml
 promtool check rules rules/*.yml
-promtool test rules tests/*.yml
+# With the default, Go spends a third of the time on collecting garbage.
+GOGC=800 promtool test rules tests/*.yml
 
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

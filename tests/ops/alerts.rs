@@ -189,7 +189,10 @@ async fn the_dead_mans_switch_hears_each_minute() {
 fn every_alert_is_tested() {
     let root = xtask::root();
     let rules = fs::read_to_string(root.join("ops/prometheus/rules/alerts.yml")).unwrap();
-    let tests = fs::read_to_string(root.join("ops/prometheus/tests/alerts.yml")).unwrap();
+    let tests: String = fs::read_dir(root.join("ops/prometheus/tests"))
+        .unwrap()
+        .map(|file| fs::read_to_string(file.unwrap().path()).unwrap())
+        .collect();
     for alert in rules
         .lines()
         .filter_map(|line| line.trim().strip_prefix("- alert: "))

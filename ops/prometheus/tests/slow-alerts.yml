@@ -1,0 +1,93 @@
+# Like alerts.yml, for cases that last up to hours. promtool evaluates every rule at every step, so
+# the steps are longer here.
+rule_files:
+  - ../rules/recorded.yml
+  - ../rules/alerts.yml
+evaluation_interval: 1m
+tests:
+  - name: an export that fails its check
+    interval: 1m
+    input_series:
+      - series: tally_exports_failed_total{job="tally", instance="n2", format="nist"}
+        values: 0 0 1x20
+      - series: tally_exports_failed_total{job="tally", instance="n2", format="csv"}
+        values: 0x22
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: TallyExportFailing
+        exp_alerts: []
+      - eval_time: 3m
+        alertname: TallyExportFailing
+        exp_alerts:
+          - exp_labels: { severity: ticket, instance: n2, format: nist }
+            exp_annotations:
+              summary: "n2 cannot offer the results as nist."
+              description: "A file failed its check and is withheld. Reports go on being recorded and receipted."
+              runbook: ops/runbooks/TallyExportFailing.md
+              runbook_url: "/user/runbooks/TallyExportFailing.md"
+      - eval_time: 20m
+        alertname: TallyExportFailing
+        exp_alerts: []
+
+  - name: a disk fills, another is small and stays as it is, a third is large
+    interval: 15s
+    input_series:
+      - series: tally_store_free_bytes{job="tally", instance="n1"}
+        values: 9000000000-10000000x240
+      - series: tally_store_free_bytes{job="tally", instance="n2"}
+        values: 5000000000x240
+      - series: tally_store_free_bytes{job="tally", instance="n3"}
+        values: 90000000000-10000000x240
+    alert_rule_test:
+      - eval_time: 30s
+        alertname: TallyDiskFilling
+        exp_alerts: []
+      - eval_time: 30m
+        alertname: TallyDiskFilling
+        exp_alerts:
+          - exp_labels: { severity: page, instance: n1 }
+            exp_annotations:
+              summary: "n1 has 7.264GiB left on its disk."
+              description: "Below `limits.free_bytes_floor` (64 MiB) it turns submissions away. It has less than a gigabyte, or will be full within four hours."
+              runbook: ops/runbooks/TallyDiskFilling.md
+              runbook_url: "/user/runbooks/TallyDiskFilling.md"
+
+  - name: backups are saved, and then no more
+    interval: 5m
+    input_series:
+      - series: up{job="tally-backup", instance="backup"}
+        values: 1x30
+      - series: tally_backup_failed_since_success{job="tally-backup", instance="backup"}
+        values: 0x12 1 1 1 2 2 2 3 3 3 3x10
+      - series: tally_backup_last_success_timestamp_seconds{job="tally-backup", instance="backup"}
+        values: 0 300 600 900 1200 1500 1800 2100 2400 2700 3000 3300 3600x20
+    alert_rule_test:
+      - eval_time: 110m
+        alertname: TallyBackupStale
+        exp_alerts: []
+      - eval_time: 130m
+        alertname: TallyBackupStale
+        exp_alerts:
+          - exp_labels: { severity: ticket }
+            exp_annotations: &backup
+              summary: "There is no backup of the last hour."
+              description: "The log is on every node all the same; a backup is for the day on which their disks are gone."
+              runbook: ops/runbooks/TallyBackupStale.md
+              runbook_url: "/user/runbooks/TallyBackupStale.md"
+
+  - name: there never was a backup
+    interval: 1m
+    input_series:
+      - series: up{job="tally-backup", instance="backup"}
+        values: 1x10
+      - series: tally_backup_failed_since_success{job="tally-backup", instance="backup"}
+        values: 1 2 3 4 5 6 7 8 9 10
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: TallyBackupStale
+        exp_alerts: []
+      - eval_time: 6m
+        alertname: TallyBackupStale
+        exp_alerts:
+          - exp_labels: { severity: ticket }
+            exp_annotations: *backup
