@@ -4,7 +4,6 @@ use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use tests::cluster::beside_this_program;
 use tests::stage::Stage;
 
 /// Runs a program, which must succeed, and returns its output.
@@ -59,18 +58,9 @@ impl Drop for Installed {
 #[ignore = "needs the tools that ./ops/test installs"]
 async fn the_package_installs_holds_a_night_and_leaves() {
     let folder = tempfile::tempdir().unwrap();
-    let programs = beside_this_program("tally").unwrap();
-    let programs = programs.parent().unwrap();
-    let words = [
-        OsStr::new("--programs"),
-        programs.as_os_str(),
-        OsStr::new("--out"),
-        folder.path().as_os_str(),
-    ];
-    let package = run(xtask::root().join("ops/package"), &words);
-    let package = Path::new(package.trim());
-    is_newer_than_earlier_commits(package);
-    let installed = Installed::of(package, folder.path());
+    let package = tests::package::build().unwrap();
+    is_newer_than_earlier_commits(&package);
+    let installed = Installed::of(&package, folder.path());
     let node = installed.root.join("usr/bin/tally-node");
     let manual = installed.root.join("usr/share/man/man1/tally.1.gz");
     assert!(manual.exists());

@@ -17,6 +17,7 @@ pub mod manual;
 pub mod metrics;
 pub mod net;
 pub mod nightly;
+pub mod package;
 pub mod paper;
 pub mod ports;
 pub mod process;

@@ -1,0 +1,56 @@
+//! Builds the Debian package from the programs that were built with the tests. All tests share it.
+
+use std::fs::{self, File};
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use anyhow::{Context, ensure};
+
+use crate::cluster::beside_this_program;
+
+const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
+
+/// The content of the package, besides the programs.
+const CONTENTS: [&str; 6] = [
+    "ops",
+    "docs",
+    "README.md",
+    "node/node.example.toml",
+    "Cargo.lock",
+    "LICENSE-MIT",
+];
+
+/// Builds the package, unless there is one that is newer than its content. Returns its path.
+pub fn build() -> anyhow::Result<PathBuf> {
+    let tally = beside_this_program("tally")?;
+    let programs = tally.parent().context("find the programs' folder")?;
+    let folder = programs.join("package");
+    fs::create_dir_all(&folder)?;
+    // Tests in other processes wait here until the package is complete.
+    let lock = File::open(&folder)?;
+    lock.lock()?;
+    for file in fs::read_dir(&folder)? {
+        let package = file?.path();
+        if !is_outdated(&package, programs)? {
+            return Ok(package);
+        }
+        fs::remove_file(package)?;
+    }
+    let mut script = Command::new(Path::new(ROOT).join("ops/package"));
+    script.arg("--programs").arg(programs);
+    let printed = output(script.arg("--out").arg(&folder))?;
+    Ok(PathBuf::from(printed.trim()))
+}
+
+fn is_outdated(package: &Path, programs: &Path) -> anyhow::Result<bool> {
+    let mut find = Command::new("find");
+    find.args(["tally", "tally-node", "tally-witness"].map(|name| programs.join(name)));
+    find.args(CONTENTS.map(|path| Path::new(ROOT).join(path)));
+    Ok(!output(find.arg("-newer").arg(package))?.is_empty())
+}
+
+fn output(command: &mut Command) -> anyhow::Result<String> {
+    let output = command.stderr(Stdio::inherit()).output()?;
+    ensure!(output.status.success(), "{command:?} failed");
+    Ok(String::from_utf8(output.stdout)?)
+}
