@@ -2,8 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { chromium } from "playwright-core";
-import { PHONE, options, track } from "./browser.mjs";
+import { PHONE, chromium, options, track } from "./browser.mjs";
 
 export async function withoutStorage() {
   const folder = mkdtempSync(join(tmpdir(), "tally-blocked-"));

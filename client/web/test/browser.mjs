@@ -6,10 +6,14 @@ import { createRequire } from "node:module";
 import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { chromium } from "playwright-core";
 import { PATIENCE_MS, installClock } from "./wait.mjs";
 
-const AXE = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
+const require = createRequire(import.meta.url);
+
+/** With `import`, Node would first scan megabytes of Playwright for exports, in every test file. */
+export const { chromium } = require("playwright-core");
+
+const AXE = readFileSync(require.resolve("axe-core/axe.min.js"), "utf8");
 const SCREENSHOTS = process.env.TALLY_SCREENSHOTS;
 
 export const PHONE = { width: 390, height: 844 };
