@@ -47,7 +47,10 @@ fn heavy(stage: &Stage) -> v1::Bundle {
         manifest.version = version;
         let text = manifest.text();
         let note = SignedNote::assemble(&text, vec![stranger.sign(&text)]).unwrap();
-        assert!(Leaf::parse(&note).is_ok(), "it is worth reading");
+        // The notes differ only in their version, and reading all of them takes seconds.
+        if version % 50 == 2 || tests::nightly::is_nightly() {
+            assert!(Leaf::parse(&note).is_ok(), "it is worth reading");
+        }
         v1::ManifestVersion {
             note: note.bytes().to_vec().into(),
             ..v1::ManifestVersion::default()

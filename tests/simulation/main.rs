@@ -9,7 +9,7 @@
 //! ```
 //!
 //! `fresh_seeds` starts at the seed in `TALLY_SIMULATION_FIRST`, or at one derived from the date.
-//! `TALLY_SIMULATION_SEEDS` sets the number of seeds. The default is 8, or 3,000 if
+//! `TALLY_SIMULATION_SEEDS` sets the number of seeds. The default is 3, or 3,000 if
 //! `TALLY_NIGHTLY` is set. Seeds that once failed are in `seeds.txt` and run first.
 
 #![allow(

@@ -9,3 +9,13 @@ mod properties;
 mod published;
 #[cfg(test)]
 mod second;
+
+/// Tries this many cases with `TALLY_NIGHTLY`, and a quarter of them otherwise. Each run draws new ones.
+fn cases(nightly: u32) -> proptest::test_runner::Config {
+    let is_nightly = std::env::var_os("TALLY_NIGHTLY").is_some();
+    proptest::test_runner::Config {
+        cases: if is_nightly { nightly } else { nightly / 4 },
+        failure_persistence: None,
+        ..Default::default()
+    }
+}

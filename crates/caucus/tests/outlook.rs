@@ -208,7 +208,7 @@ fn answered(rules: &Rules, told: &[Told], mut below: impl FnMut(u64) -> u64) -> 
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(2000) })]
+    #![proptest_config(crate::cases(2000))]
 
     /// Whatever the answers to the open questions, a margin changes by at most their sizes, and a decided contest keeps
     /// its leader.

@@ -86,7 +86,7 @@ fn rooms() -> impl Strategy<Value = (u64, u64, Vec<u64>)> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(2000) })]
+    #![proptest_config(crate::cases(2000))]
 
     /// Once every game of chance is settled, exactly the unit's delegates are awarded. Each viable group has at least
     /// one, unless there are too many groups, and no other group has any.

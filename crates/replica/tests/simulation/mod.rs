@@ -200,7 +200,8 @@ fn longest_gap(acknowledged: &[(usize, u64, u64)]) -> u64 {
 fn no_seed_loses_an_acknowledged_report() {
     let seeds: Vec<u64> = match std::env::var("TALLY_SIMULATION_SEED") {
         Ok(seed) => vec![seed.parse().unwrap()],
-        Err(_) => (1..=10).collect(),
+        Err(_) if std::env::var_os("TALLY_NIGHTLY").is_some() => (1..=10).collect(),
+        Err(_) => (1..=4).collect(),
     };
     let all = seeds.len() > 1;
     let mut installed = 0;

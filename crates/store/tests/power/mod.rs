@@ -245,7 +245,8 @@ fn nothing_acknowledged_is_missing_after_a_power_cut_at_any_moment() {
         .filter(|record| acknowledged(record).is_some())
         .count();
     assert_eq!(said, usize::try_from(GROUPS).expect("small"));
-    let (images, flaws) = check(&journal, &data, 80);
+    let is_nightly = std::env::var_os("TALLY_NIGHTLY").is_some();
+    let (images, flaws) = check(&journal, &data, if is_nightly { 80 } else { 25 });
     assert!(flaws.is_empty(), "{flaws:#?}");
     println!(
         "figures {{\"scenario\":\"power cut\",\"records\":{},\"acknowledgements\":{said},\"images\":{images}}}",
