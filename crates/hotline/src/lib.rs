@@ -11,8 +11,10 @@ mod night;
 mod outstanding;
 mod plan;
 mod queue;
+mod staffing;
 
 pub use night::{Call, ServedCall, play};
 pub use outstanding::Outstanding;
 pub use plan::{Forecast, Plan};
 pub use queue::{CallId, CallState, History, Lane, PlacedCall, Queue};
+pub use staffing::Staffing;

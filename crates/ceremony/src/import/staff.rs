@@ -1,43 +1,15 @@
 //! The people whom headquarters needs for a night of this size, as a list for `tally headquarters cards`.
 
-use std::num::NonZeroU32;
-use std::time::Duration;
-
-use hotline::Plan;
-
-/// One in this many chairs calls; the others report from their phones.
-const CHAIRS_A_CALL: u32 = 5;
-/// The length of a call, in which the figures are read back.
-const CALL: Duration = Duration::from_mins(8);
-/// All calls come within this time.
-const WITHIN: Duration = Duration::from_hours(1);
-/// The longest time that a caller should wait.
-const PATIENCE: Duration = Duration::from_mins(15);
-/// One reviewer for this many precincts, to settle contradictory reports.
-const PRECINCTS_A_REVIEWER: u32 = 100;
-/// Two people sign what the results page shows.
-const PUBLISHERS: u32 = 2;
-/// One supervisor for this many operators.
-const OPERATORS_A_SUPERVISOR: u32 = 15;
+use hotline::Staffing;
 
 /// The list. Its rows have placeholders, which people replace by names.
 pub fn staff(precincts: usize) -> String {
-    let precincts = u32::try_from(precincts).unwrap_or(u32::MAX);
-    let plan = Plan {
-        calls: precincts.div_ceil(CHAIRS_A_CALL),
-        within: WITHIN,
-        length: CALL,
-        stations: NonZeroU32::MIN,
-    };
-    // Two operators read a photographed sheet, and two reviewers sign once figures are published.
-    let operators = plan
-        .stations_for(PATIENCE)
-        .map_or(2, |stations| stations.get().max(2));
+    let needed = Staffing::for_precincts(precincts);
     let people = [
-        ("Supervisor", operators.div_ceil(OPERATORS_A_SUPERVISOR)),
-        ("Operator", operators),
-        ("Reviewer", precincts.div_ceil(PRECINCTS_A_REVIEWER).max(2)),
-        ("Publisher", PUBLISHERS),
+        ("Supervisor", needed.supervisors),
+        ("Operator", needed.operators),
+        ("Reviewer", needed.reviewers),
+        ("Publisher", needed.publishers),
         ("Mailbox", 1),
     ];
     let rows = people.into_iter().flat_map(|(name, count)| {
