@@ -44,6 +44,7 @@ mod people;
 mod photos;
 mod proposals;
 mod queue;
+pub mod readiness;
 mod signed;
 mod state;
 mod stop;

@@ -3,6 +3,7 @@
 use serde_json::json;
 use xtask::openapi::{Schemas, compare_schemas, reference, requests, responses};
 
+use crate::readiness::{Findings, Readiness};
 use crate::{
     ActRefusal, CallQuestion, CallStatus, ChairList, ChairMessage, ChairRequest, ChairsBoard,
     CodeLookup, Desk, DeskKey, DeskRequest, Forget, ItemOfUnit, NewSession, Room, ScanList,
@@ -28,11 +29,12 @@ fn openapi_file_describes_headquarters() {
             ScanRelease,
             ChairRequest,
             CallQuestion,
+            Findings,
         )>();
     });
     let responses = responses(|generator| {
         generator.subschema_for::<(Desk, ItemOfUnit, ChairsBoard, Room, ScanList, SheetNotes)>();
-        generator.subschema_for::<(CallStatus, CodeLookup, ActRefusal<'_>)>();
+        generator.subschema_for::<(CallStatus, CodeLookup, ActRefusal<'_>, Readiness)>();
     });
     for (name, schema) in responses {
         let request = schemas.insert(name.clone(), schema);

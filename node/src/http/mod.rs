@@ -20,12 +20,13 @@ mod submit;
 mod unit_search;
 mod units;
 
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
 use axum::Router;
 use axum::extract::{FromRef, Request};
 use axum::response::{IntoResponse, Redirect, Response};
 use axum::routing::{MethodRouter, get};
+use headquarters::readiness::SharedFindings;
 use tonic::Status;
 
 use self::events::EventCache;
@@ -57,6 +58,7 @@ pub(crate) struct Shared {
     timeline: Arc<TimelineReader>,
     waiting: Arc<Waiting>,
     challenges: Arc<Challenges>,
+    findings: Arc<Mutex<SharedFindings>>,
 }
 
 impl Shared {
@@ -72,6 +74,7 @@ impl Shared {
             timeline: Arc::default(),
             waiting: Arc::default(),
             challenges: Arc::default(),
+            findings: Arc::default(),
         }
     }
 }
@@ -87,7 +90,8 @@ macro_rules! parts {
 }
 
 parts!(core: Core, issues: Issues, cache: ResultsCache, events: EventCache, page: PageCache,
-    papers: PaperCache, timeline: TimelineReader, waiting: Waiting, challenges: Challenges);
+    papers: PaperCache, timeline: TimelineReader, waiting: Waiting, challenges: Challenges,
+    findings: Mutex<SharedFindings>);
 
 /// The pages and health checks, which are not for programs.
 fn pages() -> Vec<(&'static str, Policy, MethodRouter<Shared>)> {

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use headquarters::readiness::Findings;
 use headquarters::{
     CallQuestion, ChairList, ChairMessage, ChairRequest, DeskKey, Forget, NewSession, ScanRelease,
     SessionAct, Signable, Staff,
@@ -64,19 +65,6 @@ fn document_without_schemas() -> Value {
             json!({ "text/csv": { "schema": schema(Schema::Text) } });
         paths.insert(format!("/v1/exports/{format}"), file);
     }
-    let signed = [
-        (Staff::HEAD, "Staff"),
-        (ChairList::HEAD, "ChairList"),
-        (Forget::HEAD, "Forget"),
-        (ScanRelease::HEAD, "ScanRelease"),
-        (ChairRequest::HEAD, "ChairRequest"),
-        (CallQuestion::HEAD, "CallQuestion"),
-        (NewSession::HEAD, "NewSession"),
-        (SessionAct::HEAD, "SessionAct"),
-        (DeskKey::HEAD, "DeskKey"),
-        (ChairMessage::HEAD, "SignedMessage"),
-    ];
-    let signed = signed.map(|(head, name)| (head.trim_end().to_owned(), reference(name)));
     json!({
         "openapi": "3.1.0",
         "info": {
@@ -87,7 +75,7 @@ fn document_without_schemas() -> Value {
                 kind and one line of JSON in ASCII. `x-signed-notes` has the schema for each kind.",
         },
         "paths": paths,
-        "x-signed-notes": Map::from_iter(signed),
+        "x-signed-notes": signed_notes(),
         "components": {
             "schemas": {},
             "securitySchemes": {
@@ -99,6 +87,25 @@ fn document_without_schemas() -> Value {
             },
         },
     })
+}
+
+/// The schema of each kind of signed note, by its first line.
+fn signed_notes() -> Map<String, Value> {
+    let signed = [
+        (Staff::HEAD, "Staff"),
+        (ChairList::HEAD, "ChairList"),
+        (Forget::HEAD, "Forget"),
+        (ScanRelease::HEAD, "ScanRelease"),
+        (ChairRequest::HEAD, "ChairRequest"),
+        (CallQuestion::HEAD, "CallQuestion"),
+        (NewSession::HEAD, "NewSession"),
+        (SessionAct::HEAD, "SessionAct"),
+        (DeskKey::HEAD, "DeskKey"),
+        (ChairMessage::HEAD, "SignedMessage"),
+        (Findings::HEAD, "ReadinessFindings"),
+    ];
+    let signed = signed.map(|(head, name)| (head.trim_end().to_owned(), reference(name)));
+    Map::from_iter(signed)
 }
 
 fn operation(route: &Route) -> Value {

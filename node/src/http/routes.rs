@@ -14,7 +14,7 @@ use crate::front::policy::{
     DESK, EVENTS, PHOTOGRAPH, POSTED_NOTE, PUBLIC, PUBLIC_RESULTS, REPORT, SHEET, WORK,
 };
 use crate::headquarters::http::{
-    acts, calls, chairs, desk, images, lookups, preview, room, scans, sheets,
+    acts, calls, chairs, desk, images, lookups, preview, readiness, room, scans, sheets,
 };
 
 const EVENTS_SUMMARY: &str = "Server-sent events: `results` with the statewide figures after each change, and \
@@ -309,6 +309,18 @@ fn overviews_and_chairs() -> Vec<Route> {
             .security(ANY_CALLER)
             .returns(&[403], TEXT, Text)
             .json("Room"),
+        Route::get("/v1/headquarters/readiness", DESK, readiness::list)
+            .summary(
+                "The checklist before the night; for supervisors with the administrators' findings",
+            )
+            .security(ANY_CALLER)
+            .returns(&[403], TEXT, Text)
+            .json("Readiness"),
+        Route::post("/v1/headquarters/findings", DESK, readiness::findings)
+            .summary("An administrator's signed findings; returns the updated checklist")
+            .takes(TEXT, Text)
+            .returns(&[403], TEXT, Text)
+            .json("Readiness"),
         Route::get("/v1/headquarters/reviews", DESK, room::reviews)
             .summary("The reviews that somebody has begun, for signed-in people")
             .security(SIGNED_IN)

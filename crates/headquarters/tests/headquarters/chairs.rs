@@ -77,7 +77,7 @@ fn chair(room: &Room, place: usize) -> ChairView {
 }
 
 /// Enrols a signing key for a person's browser.
-fn enrol(room: &mut Room, person: u32) -> SignerKey {
+pub(crate) fn enrol(room: &mut Room, person: u32) -> SignerKey {
     let name = format!("{}/person/{person}", room.fixture.election);
     let seed = [u8::try_from(person).unwrap(); 32];
     let key = SignerKey::from_seed(KeyName::parse(&name).unwrap(), seed);

@@ -17,6 +17,8 @@ mod proofs;
 #[cfg(test)]
 mod publishers;
 #[cfg(test)]
+mod readiness;
+#[cfg(test)]
 mod reviews;
 #[cfg(test)]
 mod room;

@@ -8,6 +8,7 @@ pub(crate) mod images;
 pub(crate) mod lookups;
 pub(crate) mod networks;
 pub(crate) mod preview;
+pub(crate) mod readiness;
 mod refused;
 pub(crate) mod room;
 pub(crate) mod scans;

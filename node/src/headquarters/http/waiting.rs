@@ -10,6 +10,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use headquarters::readiness::Headcount;
 use headquarters::{CallProgress, ChairsBoard, Messages};
 
 use crate::figures::newest::Newest;
@@ -32,6 +33,7 @@ pub(crate) struct Waiting {
     calls: Newest<(), BTreeMap<String, CallProgress>>,
     messages: Newest<(), Messages>,
     chairs: Newest<(), ChairsBoard>,
+    headcount: Newest<(), Headcount>,
 }
 
 impl Waiting {
@@ -57,6 +59,12 @@ impl Waiting {
     pub(super) async fn messages(&self, core: &Arc<Core>) -> Result<Arc<Messages>, ReadError> {
         let look = async || Ok((0, work::read(core, |work| work.messages()).await?));
         self.messages.get((), WITHOUT_A_LEAF, CALLS, look).await
+    }
+
+    /// The chairs by county, and the cards by role.
+    pub(super) async fn headcount(&self, core: &Arc<Core>) -> Result<Arc<Headcount>, ReadError> {
+        let look = async || Ok((0, work::read(core, |work| work.headcount()).await?));
+        self.headcount.get((), WITHOUT_A_LEAF, QUEUES, look).await
     }
 
     /// Every precinct with its chair.

@@ -1,0 +1,122 @@
+//! The checks that a node makes from what it knows of the cluster.
+
+use super::{Check, Topic, age_in_words};
+use crate::views::responses::Machines;
+
+/// The canary reports once a minute. Its last two reports must be this recent, so that one sent by hand does not pass.
+const CANARY_SECONDS: u64 = 300;
+
+/// What one node knows of the cluster.
+#[derive(Debug)]
+pub struct ClusterFacts {
+    /// The voters, and how many of them respond.
+    pub machines: Machines,
+    /// This node's own faults, each with the node's id.
+    pub faults: Vec<String>,
+    /// The builds that the freeze allows; empty without a freeze.
+    pub allowed_builds: Vec<String>,
+    /// The members that run another build.
+    pub excluded: Vec<String>,
+    /// The canary's reports in the log.
+    pub canary: CanaryReports,
+}
+
+/// The canary's reports in the log.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum CanaryReports {
+    /// The roster has no unit for a canary.
+    NoUnit,
+    /// The ages in seconds of its last reports that have receipts, the newest first.
+    Ages(Vec<u64>),
+}
+
+impl ClusterFacts {
+    pub(super) fn checks(&self) -> [Check; 3] {
+        [self.nodes(), self.build(), self.canary.check()]
+    }
+
+    /// A node can find faults, but it cannot prove health: it does not see the other nodes' disks and certificates.
+    fn nodes(&self) -> Check {
+        let Machines {
+            nodes,
+            answer,
+            record,
+        } = self.machines;
+        let mut says = vec![format!("{answer} of {nodes} nodes respond")];
+        says.extend((!record).then(|| "nothing can be recorded".to_owned()));
+        says.extend(self.faults.iter().cloned());
+        let says = says.join("; ");
+        if answer < nodes || !record || !self.faults.is_empty() {
+            let remedy = "run `tally doctor`, which names the cause and its remedy";
+            return Check::missing(Topic::Nodes, says, remedy);
+        }
+        let says = format!("{says}; their disks, certificates and versions were not checked");
+        Check::not_checked(Topic::Nodes, says, "run `tally doctor --readiness`")
+    }
+
+    fn build(&self) -> Check {
+        const FREEZE: &str = "run `tally cluster freeze --key ADMIN.key`";
+        match self.allowed_builds.as_slice() {
+            [] => Check::missing(
+                Topic::Build,
+                "the build is not frozen",
+                format!("on the eve, {FREEZE}"),
+            ),
+            [build] if self.excluded.is_empty() => Check::proven(
+                Topic::Build,
+                format!("only build {build} may take part"),
+                "that you rehearsed with this build",
+            ),
+            [build] => Check::missing(
+                Topic::Build,
+                format!(
+                    "build {build} is frozen, but another runs on {}",
+                    self.excluded.join(", ")
+                ),
+                "install the frozen build there, as ops/runbooks/TallyBuildExcluded.md says",
+            ),
+            builds => Check::missing(
+                Topic::Build,
+                format!(
+                    "an upgrade is under way: builds {} may take part",
+                    builds.join(" and ")
+                ),
+                format!("finish it with `tally cluster restart`, then {FREEZE}"),
+            ),
+        }
+    }
+}
+
+impl CanaryReports {
+    fn check(&self) -> Check {
+        let Self::Ages(ages) = self else {
+            return Check::missing(
+                Topic::Canary,
+                "the roster has no unit `canary`",
+                "make the election with `tally election setup`, or with the two lines of docs/ceremony.md in its \
+                 roster; a signed election cannot gain the canary's county",
+            );
+        };
+        let says = match ages.as_slice() {
+            [last, before, ..] if *before <= CANARY_SECONDS => {
+                let [last, before] = [*last, *before].map(age_in_words);
+                let says =
+                    format!("the canary's last reports got receipts {last} and {before} ago");
+                return Check::proven(
+                    Topic::Canary,
+                    says,
+                    "that it uses the address that phones open",
+                );
+            }
+            [last, ..] => format!(
+                "the canary last reported {} ago; two reports within {} are needed",
+                age_in_words(*last),
+                age_in_words(CANARY_SECONDS)
+            ),
+            [] => "the canary has not reported".to_owned(),
+        };
+        let remedy = "keep `tally canary --key canary.key` running (a rehearsal has the key in `chairs`); \
+                      step 8 of docs/install.md makes it a service";
+        Check::missing(Topic::Canary, says, remedy)
+    }
+}

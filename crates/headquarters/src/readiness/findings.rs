@@ -1,0 +1,106 @@
+//! Checks that an administrator has made from outside, and has sent to the nodes for the supervisor's page.
+//!
+//! ```text
+//! precinct-tally/findings/v1 LF
+//! JSON of Findings LF
+//! ```
+//! A node keeps them in memory. After its restart it lists their topics as not checked.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use super::{Check, State, Topic};
+use crate::signed::Signable;
+
+/// How long a finding counts: from the eve to the night.
+const COUNTS_SECONDS: u64 = 24 * 3_600;
+
+/// How far the time of findings may be from the node's clock. An administrator's order is valid as long.
+const ARRIVES_SECONDS: u64 = 300;
+
+/// The nodes judge the other topics themselves.
+const FROM_OUTSIDE: [Topic; 4] = [Topic::Nodes, Topic::Phones, Topic::Backup, Topic::Alerts];
+
+/// What `tally doctor --readiness` has found.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(
+    test,
+    derive(schemars::JsonSchema),
+    schemars(rename = "ReadinessFindings")
+)]
+pub struct Findings {
+    /// The election's id.
+    pub election: String,
+    /// The hash of its first manifest, in base64.
+    pub genesis: String,
+    /// When it was signed, in Unix seconds.
+    pub time: u64,
+    /// The checks of nodes, phones, backup and alerts that were made.
+    pub checks: Vec<Check>,
+}
+
+impl Signable for Findings {
+    const HEAD: &'static str = "precinct-tally/findings/v1";
+}
+
+/// Why a node does not keep findings.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub enum UnusableFindings {
+    /// They name another genesis.
+    #[error("the findings were signed for another election")]
+    OtherElection,
+    /// They are old, or a clock is wrong.
+    #[error(
+        "the time of the findings is more than five minutes from this node's; set the clock that is wrong"
+    )]
+    OtherTime,
+}
+
+/// The newest finding for each topic. Runs on several machines add up.
+#[derive(Debug, Default)]
+pub struct SharedFindings(BTreeMap<Topic, Check>);
+
+impl SharedFindings {
+    /// Keeps findings whose signature the caller has verified. A run without evidence leaves an earlier proof in place.
+    pub fn keep(
+        &mut self,
+        findings: Findings,
+        genesis: &str,
+        now: u64,
+    ) -> Result<(), UnusableFindings> {
+        if findings.genesis != genesis {
+            return Err(UnusableFindings::OtherElection);
+        }
+        if findings.time.abs_diff(now) > ARRIVES_SECONDS {
+            return Err(UnusableFindings::OtherTime);
+        }
+        self.0.retain(|_, kept| counts(kept, now));
+        for mut check in findings.checks {
+            check.checked = Some(findings.time);
+            let stays = self.0.get(&check.topic).is_some_and(|kept| {
+                kept.checked > check.checked
+                    || (kept.state, check.state) == (State::Proven, State::NotChecked)
+            });
+            if FROM_OUTSIDE.contains(&check.topic) && !stays {
+                self.0.insert(check.topic, check);
+            }
+        }
+        Ok(())
+    }
+
+    /// The findings that still count.
+    pub fn current(&self, now: u64) -> Vec<Check> {
+        self.0
+            .values()
+            .filter(|kept| counts(kept, now))
+            .cloned()
+            .collect()
+    }
+}
+
+fn counts(check: &Check, now: u64) -> bool {
+    check
+        .checked
+        .is_some_and(|time| time.abs_diff(now) < COUNTS_SECONDS)
+}

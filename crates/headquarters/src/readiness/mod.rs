@@ -1,0 +1,240 @@
+//! The checklist before the night, and its verdict. `tally doctor --readiness` and the supervisor's page show it.
+//!
+//! ```text
+//! cluster   what a node knows of itself: the other nodes, the freeze, the canary
+//! people    chairs by county, and cards by role
+//! findings  what only a program outside the nodes can check, signed by an administrator
+//! ```
+//! Each item is judged in one place. Nothing here is replicated or changes the state.
+
+mod cluster;
+mod findings;
+mod people;
+
+use serde::{Deserialize, Serialize};
+
+pub use cluster::{CanaryReports, ClusterFacts};
+pub use findings::{Findings, SharedFindings, UnusableFindings};
+pub use people::{CountyChairs, Headcount, RoleCards};
+
+/// What is proven before the night, and what is missing.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct Readiness {
+    /// The verdict, which follows from the checks.
+    pub verdict: Verdict,
+    /// One check for each topic.
+    pub checks: Vec<Check>,
+    /// The chairs of each county, the least prepared county first.
+    pub counties: Vec<CountyChairs>,
+    /// The people of each role.
+    pub roles: Vec<RoleCards>,
+}
+
+/// Whether the night can begin.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(
+    test,
+    derive(schemars::JsonSchema),
+    schemars(rename = "ReadinessVerdict")
+)]
+#[serde(rename_all = "snake_case")]
+pub enum Verdict {
+    /// Every item is proven.
+    Ready,
+    /// No item is missing, but some are not checked.
+    NotProven,
+    /// An item is missing.
+    NotReady,
+}
+
+/// One item of the checklist. Its sentences are in English.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(
+    test,
+    derive(schemars::JsonSchema),
+    schemars(rename = "ReadinessCheck")
+)]
+pub struct Check {
+    /// What was checked.
+    #[serde(rename = "check")]
+    pub topic: Topic,
+    /// The result.
+    pub state: State,
+    /// The evidence.
+    pub says: String,
+    /// How to fix or check an item that is not proven.
+    #[serde(rename = "mend", default, skip_serializing_if = "Option::is_none")]
+    pub remedy: Option<String>,
+    /// What the evidence of a proven item does not show.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub limit: Option<String>,
+    /// When an administrator found this, in Unix seconds. Absent if it was checked for this answer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub checked: Option<u64>,
+}
+
+/// The subject of a check.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(
+    test,
+    derive(schemars::JsonSchema),
+    schemars(rename = "ReadinessTopic")
+)]
+#[serde(rename_all = "snake_case")]
+pub enum Topic {
+    /// The cluster is healthy.
+    Nodes,
+    /// Phones accept the certificates of the pages.
+    Phones,
+    /// The build is frozen.
+    Build,
+    /// A recent backup exists.
+    Backup,
+    /// A canary reports.
+    Canary,
+    /// Alerts reach a person.
+    Alerts,
+    /// The chairs of every county have practised.
+    Chairs,
+    /// Each role at headquarters has enough people.
+    Staff,
+}
+
+/// The result of a check.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(
+    test,
+    derive(schemars::JsonSchema),
+    schemars(rename = "ReadinessState")
+)]
+#[serde(rename_all = "snake_case")]
+pub enum State {
+    /// There is evidence for it.
+    Proven,
+    /// There is evidence against it.
+    Missing,
+    /// There is not enough evidence for either.
+    NotChecked,
+}
+
+impl Readiness {
+    /// The list as one node can judge it.
+    pub fn of_node(cluster: &ClusterFacts, people: Headcount) -> Self {
+        let checks = cluster.checks().into_iter().chain(people.checks());
+        let list = Self {
+            counties: people.counties,
+            roles: people.roles,
+            ..Self::unknown("", "")
+        };
+        list.with(checks)
+    }
+
+    /// The list if no node has sent one, with the cause and its remedy.
+    pub fn unknown(cause: &str, remedy: &str) -> Self {
+        let of_node = |topic| Check::not_checked(topic, cause, remedy);
+        let outside = |topic, says, flags| {
+            let remedy = format!("run `tally doctor --readiness {flags}`");
+            Check::not_checked(topic, says, remedy)
+        };
+        Self {
+            verdict: Verdict::NotProven,
+            checks: vec![
+                of_node(Topic::Nodes),
+                outside(
+                    Topic::Phones,
+                    "the address that phones open was not given",
+                    "--page HOST",
+                ),
+                of_node(Topic::Build),
+                outside(
+                    Topic::Backup,
+                    "the folder of the backups was not given",
+                    "--backups DIR",
+                ),
+                of_node(Topic::Canary),
+                outside(
+                    Topic::Alerts,
+                    "the address of Prometheus was not given",
+                    "--prometheus URL",
+                ),
+                of_node(Topic::Chairs),
+                of_node(Topic::Staff),
+            ],
+            counties: Vec::new(),
+            roles: Vec::new(),
+        }
+    }
+
+    /// Replaces checks by better informed ones. A fault that a node sees now gives way only to another current fault.
+    #[must_use]
+    pub fn with(mut self, checks: impl IntoIterator<Item = Check>) -> Self {
+        for check in checks {
+            let listed = self.checks.iter_mut().find(|it| it.topic == check.topic);
+            if let Some(listed) = listed
+                && (check.is_missing_now() || !listed.is_missing_now())
+            {
+                *listed = check;
+            }
+        }
+        self.verdict = match [State::Missing, State::NotChecked].map(|it| self.count(it)) {
+            [0, 0] => Verdict::Ready,
+            [0, _] => Verdict::NotProven,
+            _ => Verdict::NotReady,
+        };
+        self
+    }
+
+    /// The number of checks with this result.
+    pub fn count(&self, state: State) -> usize {
+        self.checks.iter().filter(|it| it.state == state).count()
+    }
+}
+
+impl Check {
+    /// A proven item. `limit` completes the sentence "this does not show …".
+    pub fn proven(topic: Topic, says: impl Into<String>, limit: &str) -> Self {
+        Self {
+            topic,
+            state: State::Proven,
+            says: says.into(),
+            remedy: None,
+            limit: Some(format!("this does not show {limit}")),
+            checked: None,
+        }
+    }
+
+    /// A missing item, with how to fix it.
+    pub fn missing(topic: Topic, says: impl Into<String>, remedy: impl Into<String>) -> Self {
+        Self {
+            topic,
+            state: State::Missing,
+            says: says.into(),
+            remedy: Some(remedy.into()),
+            limit: None,
+            checked: None,
+        }
+    }
+
+    /// An item without enough evidence, with how to get it.
+    pub fn not_checked(topic: Topic, says: impl Into<String>, remedy: impl Into<String>) -> Self {
+        Self {
+            state: State::NotChecked,
+            ..Self::missing(topic, says, remedy)
+        }
+    }
+
+    /// Whether the item is missing by a current check, and not by an earlier finding.
+    pub fn is_missing_now(&self) -> bool {
+        self.state == State::Missing && self.checked.is_none()
+    }
+}
+
+/// An age for people, rounded down: `90 s`, `5 minutes`, `3 days`.
+pub fn age_in_words(seconds: u64) -> String {
+    let mut units = [(86_400, "days"), (3_600, "hours"), (60, "minutes")].into_iter();
+    let (length, unit) = units
+        .find(|(length, _)| seconds / length >= 2)
+        .unwrap_or((1, "s"));
+    format!("{} {unit}", seconds / length)
+}

@@ -1,0 +1,206 @@
+//! The checklist before the night.
+
+use headquarters::readiness::State::{Missing, NotChecked, Proven};
+use headquarters::readiness::{
+    CanaryReports, Check, ClusterFacts, Findings, Headcount, Readiness, SharedFindings, State,
+    Topic, UnusableFindings, Verdict,
+};
+use headquarters::{Act, Machines, PersonNumber, Role, Wish};
+
+use crate::chairs::enrol;
+use crate::room::Room;
+
+const NOW: u64 = 1_000_000;
+
+fn healthy() -> ClusterFacts {
+    ClusterFacts {
+        machines: Machines {
+            nodes: 3,
+            answer: 3,
+            record: true,
+        },
+        faults: Vec::new(),
+        allowed_builds: vec!["1.0".to_owned()],
+        excluded: Vec::new(),
+        canary: CanaryReports::Ages(vec![240, 300]),
+    }
+}
+
+/// The list of an election that needs no people.
+fn list(cluster: &ClusterFacts) -> Readiness {
+    Readiness::of_node(
+        cluster,
+        Headcount {
+            counties: Vec::new(),
+            roles: Vec::new(),
+        },
+    )
+}
+
+fn topics(list: &Readiness, state: State) -> Vec<Topic> {
+    let checks = list.checks.iter().filter(|it| it.state == state);
+    checks.map(|it| it.topic).collect()
+}
+
+fn outside() -> [Check; 4] {
+    [Topic::Nodes, Topic::Phones, Topic::Backup, Topic::Alerts].map(|it| Check::proven(it, "", ""))
+}
+
+fn findings(time: u64, topic: Topic, state: State) -> Findings {
+    Findings {
+        election: "poll".to_owned(),
+        genesis: "ours".to_owned(),
+        time,
+        checks: vec![Check {
+            state,
+            ..Check::proven(topic, "", "")
+        }],
+    }
+}
+
+#[test]
+fn readiness_is_ready_only_if_every_item_is_proven() {
+    assert_eq!(list(&healthy()).with(outside()).verdict, Verdict::Ready);
+    for left_out in outside() {
+        let list = list(&healthy()).with(outside().into_iter().filter(|it| *it != left_out));
+        assert_eq!(list.verdict, Verdict::NotProven);
+        assert_eq!(topics(&list, NotChecked), [left_out.topic]);
+    }
+}
+
+#[test]
+fn readiness_names_each_fault_whatever_was_found_outside() {
+    let faults: [(fn(&mut ClusterFacts), _); 10] = [
+        (|it| it.machines.answer = 2, Topic::Nodes),
+        (|it| it.machines.record = false, Topic::Nodes),
+        (|it| it.faults.push("drained".to_owned()), Topic::Nodes),
+        (|it| it.allowed_builds.clear(), Topic::Build),
+        (|it| it.allowed_builds.push("1.1".to_owned()), Topic::Build),
+        (|it| it.excluded.push("n2".to_owned()), Topic::Build),
+        (|it| it.canary = CanaryReports::NoUnit, Topic::Canary),
+        (|it| it.canary = CanaryReports::Ages(vec![]), Topic::Canary),
+        (|it| it.canary = CanaryReports::Ages(vec![1]), Topic::Canary),
+        (
+            |it| it.canary = CanaryReports::Ages(vec![1, 301]),
+            Topic::Canary,
+        ),
+    ];
+    for (spoil, topic) in faults {
+        let mut cluster = healthy();
+        spoil(&mut cluster);
+        let list = list(&cluster).with(outside());
+        assert_eq!(topics(&list, Missing), [topic], "{cluster:?}");
+        assert_eq!(list.verdict, Verdict::NotReady);
+    }
+}
+
+#[test]
+fn readiness_keeps_the_newest_evidence_for_a_day() {
+    let mut shared = SharedFindings::default();
+    for (time, sent, kept) in [
+        (NOW, Missing, Missing),
+        (NOW - 1, Proven, Missing),
+        (NOW + 1, NotChecked, NotChecked),
+        (NOW + 2, Proven, Proven),
+        (NOW + 3, NotChecked, Proven),
+        (NOW + 4, Missing, Missing),
+    ] {
+        shared
+            .keep(findings(time, Topic::Alerts, sent), "ours", NOW)
+            .unwrap();
+        assert_eq!(shared.current(NOW)[0].state, kept, "{time}");
+    }
+    assert_eq!(shared.current(NOW + 86_403).len(), 1);
+    assert_eq!(shared.current(NOW + 86_404), []);
+}
+
+#[test]
+fn readiness_keeps_no_findings_of_another_election_time_or_topic() {
+    let mut shared = SharedFindings::default();
+    for (time, topic, genesis, expected) in [
+        (
+            NOW,
+            Topic::Backup,
+            "other",
+            Err(UnusableFindings::OtherElection),
+        ),
+        (
+            NOW - 301,
+            Topic::Backup,
+            "ours",
+            Err(UnusableFindings::OtherTime),
+        ),
+        (
+            NOW + 301,
+            Topic::Backup,
+            "ours",
+            Err(UnusableFindings::OtherTime),
+        ),
+        (NOW, Topic::Chairs, "ours", Ok(())),
+    ] {
+        assert_eq!(
+            shared.keep(findings(time, topic, Proven), genesis, NOW),
+            expected
+        );
+    }
+    assert_eq!(shared.current(NOW), []);
+}
+
+#[test]
+fn readiness_needs_practice_in_every_county() {
+    let mut room = Room::guarded(&[(1, Role::Supervisor)]);
+    let chairs = room.view().chairs().unwrap();
+    let county = &chairs[0].county_id;
+    let mut waiting = Vec::new();
+    for place in 0..chairs.len() {
+        let unit = room.unit(place).to_string();
+        let practised = chairs
+            .iter()
+            .any(|it| it.unit == unit && it.county_id != *county);
+        room.chair(place, Wish::Progress { practised, read: 0 });
+        waiting.extend((!practised).then_some(place));
+    }
+    let list = |room: &Room| Readiness::of_node(&healthy(), room.view().headcount().unwrap());
+    let first = list(&room).counties.remove(0);
+    assert_eq!(
+        (&first.county, first.opened, first.practised),
+        (county, first.chairs, 0)
+    );
+    for (done, place) in (1..).zip(waiting) {
+        room.chair(
+            place,
+            Wish::Progress {
+                practised: true,
+                read: 0,
+            },
+        );
+        let is_proven = topics(&list(&room), Proven).contains(&Topic::Chairs);
+        assert_eq!(is_proven, done * 5 >= first.chairs * 4, "{done}");
+    }
+}
+
+#[test]
+fn readiness_counts_only_cards_that_can_sign() {
+    let mut room = Room::guarded(&[
+        (1, Role::Supervisor),
+        (2, Role::Operator),
+        (3, Role::Operator),
+    ]);
+    let operators = |room: &Room| {
+        let cards = room.view().headcount().unwrap().roles[0];
+        (cards.people, cards.unadmitted, cards.needed)
+    };
+    assert_eq!(operators(&room), (0, 2, 2));
+    for person in [1, 2] {
+        room.sign_in(person);
+        enrol(&mut room, person);
+    }
+    assert_eq!(operators(&room), (1, 1, 2));
+    room.act(
+        1,
+        Act::Dismiss {
+            person: PersonNumber(2),
+        },
+    );
+    assert_eq!(operators(&room), (0, 1, 2));
+}

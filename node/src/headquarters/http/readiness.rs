@@ -1,0 +1,116 @@
+//! The checklist before the night. This file gathers the facts; `headquarters::readiness` judges them.
+
+use std::sync::{Arc, Mutex};
+
+use axum::body::Bytes;
+use axum::extract::State;
+use axum::http::StatusCode;
+use axum::response::Response;
+use headquarters::readiness::{CanaryReports, ClusterFacts, Findings, Readiness, SharedFindings};
+use headquarters::{Role, parse_signed_text};
+use ledger::{Fault, Tables, View};
+use note::{SignedNote, b64};
+use receipt::Leaf;
+
+use super::room::machines;
+use super::signed_in::SignedIn;
+use super::waiting::Waiting;
+use crate::front::answer;
+use crate::front::problem::Problem;
+use crate::operations::readiness as health;
+use crate::orders::administrators;
+use crate::orders::members::members_of;
+use crate::process::lock;
+use crate::{Core, ReadFor};
+
+/// How many of the canary's reports are read. Two are judged, and the newest may not have its receipt yet.
+const CANARY_REPORTS: usize = 3;
+
+/// `GET /v1/headquarters/readiness`. Findings name machines and their weaknesses, so only supervisors get them.
+pub(crate) async fn list(
+    State(core): State<Arc<Core>>,
+    State(waiting): State<Arc<Waiting>>,
+    State(shared): State<Arc<Mutex<SharedFindings>>>,
+    SignedIn(person): SignedIn,
+) -> Result<Response, Problem> {
+    let mut list = own_list(&core, &waiting).await?;
+    if person.is_some_and(|person| person.role == Role::Supervisor) {
+        list = list.with(lock(&shared).current(core.clock.seconds().get()));
+    }
+    Ok(answer::json(StatusCode::OK, &list))
+}
+
+/// `POST /v1/headquarters/findings`. Administrators may call from any network, as with their orders.
+pub(crate) async fn findings(
+    State(core): State<Arc<Core>>,
+    State(waiting): State<Arc<Waiting>>,
+    State(shared): State<Arc<Mutex<SharedFindings>>>,
+    body: Bytes,
+) -> Result<Response, Problem> {
+    let malformed = || Problem::bad("this is not a signed note with findings");
+    let note = SignedNote::parse(&body).ok().ok_or_else(malformed)?;
+    let findings: Findings = parse_signed_text(note.text()).ok_or_else(malformed)?;
+    let signed = core.read_for_caller(move |_, view| administrators::have_signed(view, &note));
+    if !signed.await? {
+        let sentence = "the key is not that of an administrator of this election";
+        return Err(Problem::new(StatusCode::FORBIDDEN, sentence));
+    }
+    let (genesis, now) = (
+        b64::encode_hash(&core.whoami.genesis),
+        core.clock.seconds().get(),
+    );
+    let kept = lock(&shared).keep(findings, &genesis, now);
+    kept.map_err(|error| Problem::bad(error.to_string()))?;
+    let list = own_list(&core, &waiting).await?;
+    let list = list.with(lock(&shared).current(now));
+    Ok(answer::json(StatusCode::OK, &list))
+}
+
+async fn own_list(core: &Arc<Core>, waiting: &Waiting) -> Result<Readiness, Problem> {
+    let people = waiting.headcount(core).await?;
+    let canary = core
+        .read_tables(ReadFor::Chair, |core, tables| {
+            canary(core, &View::new(tables))
+        })
+        .await?;
+    let checks = health::newest(core).await;
+    let faults = checks
+        .iter()
+        .filter_map(|it| it.problem().or_else(|| it.warning()));
+    let members = members_of(core, None).members.into_iter();
+    let cluster = ClusterFacts {
+        machines: machines(core),
+        faults: faults
+            .map(|fault| format!("{}: {fault}", core.whoami.id))
+            .collect(),
+        allowed_builds: core.disk.freeze.allowed(),
+        excluded: members.filter(|it| it.excluded).map(|it| it.name).collect(),
+        canary,
+    };
+    Ok(Readiness::of_node(&cluster, (*people).clone()))
+}
+
+/// Follows the canary's chain of reports backwards.
+fn canary<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<CanaryReports, Fault> {
+    let roster = view.shared_roster()?;
+    let mut units = roster.iter().flat_map(|roster| roster.units());
+    let Some(unit) = units.find(|unit| unit.id.is_canary()) else {
+        return Ok(CanaryReports::NoUnit);
+    };
+    let (mut ages, now) = (Vec::new(), core.clock.seconds().get());
+    let mut next = view.head(&unit.id)?.map(|head| head.index);
+    for _ in 0..CANARY_REPORTS {
+        let Some(index) = next else { break };
+        let entry = view.leaf(index)?.unwrap_or_default();
+        let Ok((Leaf::Submission(report), _)) = Leaf::parse_entry(&entry) else {
+            break;
+        };
+        if let Some(cosigned) = core.disk.checkpoints.time_of(index) {
+            // After a snapshot this node has only later checkpoints, so the signer's time may be the better one.
+            ages.push(now.saturating_sub(cosigned.min(report.header.time).get()));
+        }
+        let earlier = report.supersedes.map(|hash| view.leaf_by_hash(&hash));
+        next = earlier.transpose()?.flatten();
+    }
+    Ok(CanaryReports::Ages(ages))
+}
