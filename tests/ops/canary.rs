@@ -72,6 +72,8 @@ async fn a_canary_tells_prometheus_whether_chairs_get_receipts() {
     let sung = cluster.wait("three reports", patience, sings).await;
     assert!(sung.is_ok(), "{}", running.printed().unwrap());
 
+    crate::readiness::remedies_prove_each_item(&cluster).await;
+
     // Without a majority no report gets a receipt.
     for node in [1, 2] {
         cluster.kill(node).await.unwrap();

@@ -17,6 +17,8 @@ mod package;
 #[cfg(test)]
 mod proxy;
 #[cfg(test)]
+mod readiness;
+#[cfg(test)]
 mod rehearse;
 #[cfg(test)]
 mod runbooks;

@@ -109,7 +109,9 @@ async fn every_command_of_a_runbook_does_what_it_is_given_for() {
                 });
             let output = tally(&stage, &typed).await;
             let said = String::from_utf8_lossy(&output.stderr);
-            assert!(output.status.success(), "tally {typed}: {said}");
+            // This cluster is healthy, but not ready for a night.
+            let exit = if typed.contains("--readiness") { 5 } else { 0 };
+            assert_eq!(output.status.code(), Some(exit), "tally {typed}: {said}");
             looked.insert(verb);
         } else {
             let help = tally(&stage, &format!("{verb} --help")).await;

@@ -7,11 +7,13 @@
 //! offers    the signing keys that wait for registrars, as a majority of the nodes names them
 //! requests  the requests of chairs, signed with their keys
 //! chairs    the chairs' phone list, signed by a registrar
+//! readiness the checklist before the night
 //! reported  the photographs whose sheets are in the log
 //! ```
 
 mod chairs;
 pub mod offers;
+mod readiness;
 mod reported;
 mod requests;
 mod session;

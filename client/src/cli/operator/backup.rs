@@ -126,9 +126,7 @@ impl Inspect {
 impl VerifyBackup {
     fn run(self, output: Output) -> Outcome {
         self.trust.remark(output);
-        let passing = temporary_folder()?;
-        let inventory = open(&self.file, Keep::Passing(passing.path()))?;
-        let judged = prove(&self.file, &inventory, passing.path(), &self.trust)?;
+        let (inventory, judged) = verified(&self.file, &self.trust)?;
         let mut proven = judged.verdict(&self.trust);
         if let Some(fields) = proven.as_object_mut() {
             fields.insert("backup".to_owned(), inside(&self.file, &inventory));
@@ -137,6 +135,14 @@ impl VerifyBackup {
             format!("{}\n{}", describe(&inventory), judged.describe(&self.trust))
         })
     }
+}
+
+/// Unpacks a backup into a temporary folder and verifies it.
+pub(super) fn verified(file: &Path, trust: &Trust) -> Outcome<(Inventory, Judged)> {
+    let passing = temporary_folder()?;
+    let inventory = open(file, Keep::Passing(passing.path()))?;
+    let judged = prove(file, &inventory, passing.path(), trust)?;
+    Ok((inventory, judged))
 }
 
 /// Reads a whole backup. If a file in it is damaged, the failure names the file.

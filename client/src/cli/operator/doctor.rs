@@ -2,6 +2,13 @@
 //!
 //! It asks the nodes and never logs in to their machines, because the people on call may have no access to them.
 
+mod alerts;
+mod backups;
+mod checklist;
+mod health;
+mod monitoring;
+mod readiness;
+
 use std::path::Path;
 
 use admin::members::View;
@@ -21,15 +28,19 @@ use crate::cli::shared::{Outcome, Output, effect, without_nulls};
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Exit codes: 0 if no check has failed, even with warnings; 5 if a check has failed; 3 if no node
-responds.
+responds. With --readiness: 0 if every item is proven; 5 if one is missing; 11 if none is missing,
+but one is not checked.
 
 Examples:
   tally doctor --page report.example
+  tally doctor --readiness --page report.example --prometheus 127.0.0.1:9090 --key ADMIN.key
   tally doctor --json | jq '.checks[] | select(.verdict != \"passed\")'")]
 pub(crate) struct Doctor {
     /// An address that phones open, including that of a proxy. Repeat it for each [default: the nodes' names].
     #[arg(long = "page", value_name = "HOST", value_parser = page)]
     pages: Vec<NodeAddress>,
+    #[command(flatten)]
+    checklist: readiness::ReadinessFlags,
     #[command(flatten)]
     network: Network,
 }
@@ -41,6 +52,9 @@ pub(crate) struct Checkup {
 
 impl Doctor {
     pub(crate) async fn run(self, output: Output) -> Outcome {
+        if self.checklist.readiness {
+            return Box::pin(self.checklist.run(output, &self.network, &self.pages)).await;
+        }
         let connections = self.network.connect()?;
         let view = View::of(&connections).await;
         let checkup = Checkup::of(&connections, &view, &self.pages).await;

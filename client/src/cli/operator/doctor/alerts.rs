@@ -1,0 +1,235 @@
+//! Whether alerts reach a person. The path from the nodes to Alertmanager is read from the two programs. Only a person
+//! can prove the rest: a test alert carries a code, which the person on call reads back.
+
+use clap::Args;
+use client_core::clock::{Clock as _, SystemClock, timestamp};
+use headquarters::readiness::{Check, Topic};
+use note::UnixSeconds;
+use proto::v1::NodeStatus;
+use reqwest::Url;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::monitoring::{Server, address, watched_nodes};
+use crate::cli::shared::Outcome;
+
+const HOUR: u64 = 3_600;
+
+/// For how many hours the code of a test alert counts.
+const CODE_HOURS: u64 = 24;
+
+/// How long a test alert fires. It ends before the pager's route repeats it.
+const TEST_SECONDS: u64 = 180;
+
+const SEND_TEST: &str =
+    "warn the person on call, and run `tally doctor --readiness --prometheus URL --test-alert`";
+
+/// The flags for the monitoring.
+#[derive(Debug, Args)]
+pub(super) struct AlertFlags {
+    /// The address of Prometheus, to check alerts and the backup service.
+    #[arg(long, value_name = "URL", value_parser = address, requires = "readiness")]
+    prometheus: Option<Url>,
+    /// The address of Alertmanager [default: the one that Prometheus uses].
+    #[arg(long, value_name = "URL", value_parser = address, requires = "prometheus")]
+    alertmanager: Option<Url>,
+    /// Page the person on call with a test alert that has a code.
+    #[arg(long, requires = "prometheus", conflicts_with = "alert_code")]
+    test_alert: bool,
+    /// The code that the person on call got within the last day. It proves that alerts arrive.
+    #[arg(long, value_name = "CODE", requires = "prometheus")]
+    alert_code: Option<u32>,
+}
+
+impl AlertFlags {
+    pub(super) fn prometheus(&self) -> Outcome<Option<Server>> {
+        self.prometheus.clone().map(Server::prometheus).transpose()
+    }
+
+    pub(super) async fn check(&self, prometheus: &Server, node: &NodeStatus) -> Check {
+        let mut check = self.follow(prometheus, node).await.unwrap_or_else(|cause| {
+            let remedy =
+                "start it as docs/monitoring.md says, or correct --prometheus and --alertmanager";
+            Check::not_checked(Topic::Alerts, cause, remedy)
+        });
+        if self.test_alert && check.is_missing_now() {
+            check.says.push_str("; no test alert was sent");
+        }
+        check
+    }
+
+    /// Follows an alert's path, and stops at the first gap.
+    async fn follow(&self, prometheus: &Server, node: &NodeStatus) -> Result<Check, String> {
+        if let Some(gap) = prometheus_gap(prometheus, node).await? {
+            return Ok(gap);
+        }
+        let Some(alertmanager) = prometheus.alertmanager(self.alertmanager.as_ref()).await? else {
+            return Ok(not_set_up("Prometheus knows no Alertmanager"));
+        };
+        if let Some(gap) = alertmanager_gap(&alertmanager).await? {
+            return Ok(gap);
+        }
+        let now = SystemClock::start().unix().get();
+        if !self.test_alert {
+            return Ok(confirmation(self.alert_code, &node.genesis, now));
+        }
+        alertmanager
+            .post("api/v2/alerts", &test_alert(node, now))
+            .await?;
+        Ok(Check::not_checked(
+            Topic::Alerts,
+            "Alertmanager has taken a test alert with a code for the person on call",
+            "ask for the code, and run `tally doctor --readiness --prometheus URL --alert-code CODE`; if none came, fix \
+             the receiver `pager` as docs/monitoring.md says",
+        ))
+    }
+}
+
+fn not_set_up(says: &str) -> Check {
+    let remedy = "follow step 2 of docs/monitoring.md; after a start, wait two minutes";
+    Check::missing(Topic::Alerts, says, remedy)
+}
+
+async fn prometheus_gap(prometheus: &Server, node: &NodeStatus) -> Result<Option<Check>, String> {
+    let voters = node.members.iter().filter(|member| member.voter).count();
+    let watched = watched_nodes(prometheus, node).await?;
+    if usize::try_from(watched).is_ok_and(|watched| watched < voters) {
+        let says = format!("Prometheus reads {watched} of this election's {voters} nodes");
+        let remedy = "start every node, and list each in /etc/prometheus/tally/nodes.yml";
+        return Ok(Some(Check::missing(Topic::Alerts, says, remedy)));
+    }
+    // Other sets of rules have a `Watchdog` too.
+    let rules = prometheus
+        .text("api/v1/rules", &[("type", "alert")])
+        .await?;
+    Ok((!rules.contains("\"TallyNoLeader\""))
+        .then(|| not_set_up("Prometheus lacks Tally's alert rules")))
+}
+
+async fn alertmanager_gap(alertmanager: &Server) -> Result<Option<Check>, String> {
+    let watchdog = [("filter", "alertname=\"Watchdog\"")];
+    let arrived: Vec<Value> = alertmanager.json("api/v2/alerts", &watchdog).await?;
+    if arrived.is_empty() {
+        return Ok(Some(not_set_up(
+            "the alert `Watchdog`, which always fires, has not reached Alertmanager",
+        )));
+    }
+    let silences: Vec<Silence> = alertmanager.json("api/v2/silences", &[]).await?;
+    Ok(silences
+        .iter()
+        .find(|it| it.may_hide_faults())
+        .map(|Silence { id, .. }| {
+            Check::missing(
+                Topic::Alerts,
+                format!("the silence {id} in Alertmanager may hide alerts"),
+                "end it with `amtool --alertmanager.url=URL silence expire ID`",
+            )
+        }))
+}
+
+#[derive(Deserialize)]
+struct Silence {
+    id: String,
+    status: SilenceStatus,
+    matchers: Vec<Matcher>,
+}
+
+#[derive(Deserialize)]
+struct SilenceStatus {
+    state: String,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Matcher {
+    name: String,
+    value: String,
+    is_regex: bool,
+    is_equal: Option<bool>,
+}
+
+impl Silence {
+    /// A silence is harmless if it has ended, or names one alert that is not about a fault of the cluster.
+    fn may_hide_faults(&self) -> bool {
+        let is_harmless = |it: &Matcher| {
+            let is_ours = it.value.starts_with("Tally") || it.value == "Watchdog";
+            let names_one = it.name == "alertname" && !it.is_regex && it.is_equal != Some(false);
+            names_one && (!is_ours || it.value == "TallyCardsUnopened")
+        };
+        self.status.state != "expired" && !self.matchers.iter().any(is_harmless)
+    }
+}
+
+fn test_alert(node: &NodeStatus, now: u64) -> Value {
+    let code = code(&node.genesis, now / HOUR);
+    json!([{
+        // With the same labels Alertmanager would not send a second test.
+        "labels": { "alertname": "TallyTestAlert", "severity": "page", "sent": now.to_string() },
+        "annotations": {
+            "summary": format!("A test of the alerts of {}. The code is {code}.", node.election),
+            "description": "Nothing is wrong. Give the code to the person who checks that the election is ready.",
+        },
+        "startsAt": timestamp(UnixSeconds::new(now)).to_string(),
+        "endsAt": timestamp(UnixSeconds::new(now.saturating_add(TEST_SECONDS))).to_string(),
+    }])
+}
+
+fn confirmation(given: Option<u32>, genesis: &[u8], now: u64) -> Check {
+    let mut hours = (0..CODE_HOURS).map(|ago| (now / HOUR).saturating_sub(ago));
+    let says = match given {
+        Some(given) if hours.any(|hour| code(genesis, hour) == given) => {
+            let says = "alerts reach Alertmanager, and a person has read back a test alert of the last day";
+            return Check::proven(
+                Topic::Alerts,
+                says,
+                "that the receivers `desk` and `dead-mans-switch` work",
+            );
+        }
+        Some(given) => format!("{given} is not the code of a test alert of the last day"),
+        None => "alerts reach Alertmanager, but no code of a test alert was given".to_owned(),
+    };
+    Check::not_checked(Topic::Alerts, says, SEND_TEST)
+}
+
+/// Six digits that follow from the election and the hour, so that nothing is stored between two runs. They guard
+/// against mistakes, and are no secret.
+fn code(genesis: &[u8], hour: u64) -> u32 {
+    let hash = merkle::sha256(&[genesis, &hour.to_be_bytes()].concat());
+    let first = hash.as_bytes().first_chunk().copied().unwrap_or_default();
+    100_000 + u32::from_be_bytes(first) % 900_000
+}
+
+#[cfg(test)]
+mod tests {
+    use headquarters::readiness::State;
+
+    use super::*;
+
+    #[test]
+    fn confirmation_takes_a_code_of_this_election_for_a_day() {
+        let sent = Some(code(b"live", 100));
+        let state = |given, genesis, hour| confirmation(given, genesis, hour * HOUR).state;
+        assert_eq!(state(sent, b"live", 123), State::Proven);
+        assert_eq!(state(sent, b"live", 124), State::NotChecked);
+        assert_eq!(state(sent, b"test", 100), State::NotChecked);
+        assert_eq!(state(None, b"live", 100), State::NotChecked);
+    }
+
+    #[test]
+    fn silence_is_harmless_only_if_ended_or_about_another_alert() {
+        for (state, name, value, is_equal, hides) in [
+            ("active", "alertname", "TallyNoLeader", true, true),
+            ("pending", "severity", "page", true, true),
+            ("expired", "severity", "page", true, false),
+            ("active", "alertname", "TallyCardsUnopened", true, false),
+            ("active", "alertname", "PrinterJammed", true, false),
+            ("active", "alertname", "PrinterJammed", false, true),
+        ] {
+            let matcher =
+                json!({ "name": name, "value": value, "isRegex": false, "isEqual": is_equal });
+            let silence = json!({ "id": "1", "status": { "state": state }, "matchers": [matcher] });
+            let found = Silence::deserialize(&silence).unwrap().may_hide_faults();
+            assert_eq!(found, hides, "{silence}");
+        }
+    }
+}

@@ -1,0 +1,206 @@
+//! Whether a recent backup of this log exists: by its file, or else by the metrics of `tally backup keep`.
+
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+use std::{fs, io};
+
+use admin::members::view::Seen;
+use auditor::backup::{Inventory, read_inventory};
+use client_core::answer::Trouble;
+use client_core::clock::{Clock as _, SystemClock};
+use client_core::connection::Connections;
+use client_core::disk::TEMPORARY;
+use headquarters::readiness::{Check, Topic, age_in_words};
+use merkle::{ConsistencyProof, Hash, TreeSize};
+use proto::v1::status_client::StatusClient;
+use proto::v1::transparency_client::TransparencyClient;
+use proto::v1::{GetConsistencyProofRequest, GetStatusRequest, NodeStatus};
+
+use super::monitoring::{Server, watched_nodes};
+use crate::cli::operator::backup::verified;
+use crate::cli::shared::Exit;
+use crate::cli::shared::args::Trust;
+
+/// The oldest backup that counts as recent. `TallyBackupStale` has the same limit.
+const RECENT_SECONDS: u64 = 3_600;
+
+/// How far the clock of the machine that saves backups may be ahead.
+const AHEAD_SECONDS: u64 = 60;
+
+/// How long the node may take for one answer.
+const ANSWER: Duration = Duration::from_secs(5);
+
+const SAVE: &str =
+    "keep `tally backup keep --to DIR` running; step 8 of docs/install.md makes it a service";
+const NAME_FOLDER: &str =
+    "run `tally doctor --readiness --backups DIR` as a user who can read the backups";
+
+/// Verifies the newest backup of the node's log in a folder.
+pub(super) async fn in_folder(folder: &Path, node: Seen<'_>, connections: &Connections) -> Check {
+    let missing = |says| Check::missing(Topic::Backup, says, SAVE);
+    let unknown = |says, remedy| Check::not_checked(Topic::Backup, says, remedy);
+    let now = SystemClock::start().unix().get();
+    let (file, inventory) = match newest(folder, node.says, now) {
+        Ok(Some(newest)) => newest,
+        Ok(None) => {
+            return missing(format!(
+                "`{}` has no readable backup of this election's log",
+                folder.display()
+            ));
+        }
+        Err(error) => {
+            return unknown(
+                format!("cannot read the folder `{}`: {error}", folder.display()),
+                NAME_FOLDER,
+            );
+        }
+    };
+    let name = format!("`{}`", file.display());
+    let age = match recent(&name, inventory.taken.get(), now) {
+        Ok(age) => age,
+        Err(says) => return missing(says),
+    };
+    // The inventory names the cluster's genesis, and the verification compares the log with the inventory.
+    let trust = Trust {
+        bundle: None,
+        fingerprint: None,
+    };
+    match verified(&file, &trust) {
+        Ok(_) => {}
+        Err(failure) if failure.exit == Exit::Invalid => return missing(failure.what),
+        Err(failure) => return unknown(failure.what, "`tally backup verify FILE` names the cause"),
+    }
+    match log_begins_with(&inventory, node, connections).await {
+        Ok(Some(leaves)) => Check::proven(
+            Topic::Backup,
+            format!(
+                "{name} is valid, {age} old, and has {} of the log's {leaves} leaves",
+                inventory.size
+            ),
+            "that backups continue, or that a copy is away from the nodes",
+        ),
+        Ok(None) => Check::missing(
+            Topic::Backup,
+            format!("{name} has another history than the cluster's log"),
+            "if a rehearsal was reset, run `tally backup keep --to DIR` with a new folder; otherwise keep the file and \
+             follow ops/runbooks/TallyRootMismatch.md",
+        ),
+        Err(trouble) => unknown(
+            format!("cannot compare {name} with the log: {trouble}"),
+            "run the command again",
+        ),
+    }
+}
+
+/// Takes the word of the backup service, if this Prometheus watches the election.
+pub(super) async fn in_metrics(prometheus: &Server, node: &NodeStatus) -> Check {
+    let unknown = |says: String| Check::not_checked(Topic::Backup, says, NAME_FOLDER);
+    let asked = futures::try_join!(
+        watched_nodes(prometheus, node),
+        prometheus.number("max(up{job=\"tally-backup\"})"),
+        prometheus.number("max(tally_backup_last_success_timestamp_seconds{job=\"tally-backup\"})"),
+    );
+    let age = match asked {
+        Err(cause) => return unknown(cause),
+        Ok((0, ..) | (_, None, _)) => {
+            return unknown("Prometheus watches no backups of this election".to_owned());
+        }
+        Ok((_, Some(0), _)) => Err("the backup service does not respond to Prometheus".to_owned()),
+        Ok((_, _, None)) => Err("the backup service has saved nothing since its start".to_owned()),
+        Ok((_, _, Some(saved))) => recent(
+            "the service's last backup",
+            saved,
+            SystemClock::start().unix().get(),
+        ),
+    };
+    match age {
+        Ok(age) => Check::proven(
+            Topic::Backup,
+            format!("the backup service reports a backup that is {age} old"),
+            "that the file is intact and of this election; `--backups DIR` checks that",
+        ),
+        Err(says) => Check::missing(Topic::Backup, says, SAVE),
+    }
+}
+
+/// The age of a recent backup in words, or why it is not recent.
+fn recent(name: &str, taken: u64, now: u64) -> Result<String, String> {
+    let age = age_in_words(now.abs_diff(taken));
+    if is_ahead(taken, now) {
+        return Err(format!(
+            "{name} is dated {age} ahead of this machine's clock"
+        ));
+    }
+    if now.saturating_sub(taken) > RECENT_SECONDS {
+        return Err(format!(
+            "{name} is {age} old; one of the last hour is needed"
+        ));
+    }
+    Ok(age)
+}
+
+const fn is_ahead(taken: u64, now: u64) -> bool {
+    taken.saturating_sub(now) > AHEAD_SECONDS
+}
+
+/// The newest backup of the node's log, whatever its name. One that a wrong clock has dated ahead hides no other.
+fn newest(folder: &Path, node: &NodeStatus, now: u64) -> io::Result<Option<(PathBuf, Inventory)>> {
+    let files = fs::read_dir(folder)?.flatten().map(|entry| entry.path());
+    let is_finished =
+        |file: &PathBuf| file.is_file() && !file.to_string_lossy().ends_with(TEMPORARY);
+    let backups = files.filter(is_finished).filter_map(|file| {
+        let inventory = read_inventory(&file).ok()?;
+        let same_log = Hash::from_slice(&node.genesis) == Some(inventory.genesis)
+            && inventory.origin.as_str() == node.origin;
+        same_log.then_some((file, inventory))
+    });
+    Ok(backups.max_by_key(|(_, it)| (!is_ahead(it.taken.get(), now), it.taken, it.size)))
+}
+
+/// The size of the node's log, if it begins with the backup. The node is asked again, because its log may have grown.
+async fn log_begins_with(
+    backup: &Inventory,
+    node: Seen<'_>,
+    connections: &Connections,
+) -> Result<Option<u64>, Trouble> {
+    let ask = |channel| async move {
+        StatusClient::new(channel)
+            .get_status(GetStatusRequest {})
+            .await
+    };
+    let status = connections.one(node.index, ANSWER, ask).await?;
+    let (from, to) = (backup.size.get(), status.tree_size);
+    let mut proof = ConsistencyProof { hashes: Vec::new() };
+    if from < to {
+        let ask = |channel| async move {
+            let request = GetConsistencyProofRequest { from, to };
+            TransparencyClient::new(channel)
+                .get_consistency_proof(request)
+                .await
+        };
+        let hashes = connections.one(node.index, ANSWER, ask).await?.hashes;
+        proof
+            .hashes
+            .extend(hashes.iter().filter_map(|hash| Hash::from_slice(hash)));
+    }
+    let begins = |root| {
+        proof
+            .verify(backup.size, TreeSize::new(to), &backup.root, &root)
+            .is_ok()
+    };
+    Ok(Hash::from_slice(&status.root)
+        .is_some_and(begins)
+        .then_some(to))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn recent_refuses_old_backups_and_those_of_the_future() {
+        let accepted =
+            [6_399, 6_400, 10_060, 10_061].map(|taken| recent("it", taken, 10_000).is_ok());
+        assert_eq!(accepted, [false, true, true, false]);
+    }
+}

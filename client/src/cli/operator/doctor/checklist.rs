@@ -1,0 +1,134 @@
+//! Prints the checklist for people and as JSON.
+
+use headquarters::readiness::{
+    Check, CountyChairs, Readiness, State, Topic, Verdict, age_in_words,
+};
+use proto::v1::NodeStatus;
+use serde::Serialize;
+
+use crate::cli::shared::table;
+
+/// The most counties that are printed, so that the list fits on a screen.
+const COUNTIES: usize = 10;
+
+/// The checklist with its election, if a node has named it.
+#[derive(Serialize)]
+pub(super) struct Checklist<'l> {
+    election: Option<&'l str>,
+    rehearsal: Option<bool>,
+    #[serde(flatten)]
+    list: &'l Readiness,
+}
+
+impl<'l> Checklist<'l> {
+    pub(super) fn new(node: Option<&'l NodeStatus>, list: &'l Readiness) -> Self {
+        Self {
+            election: node.map(|node| node.election.as_str()),
+            rehearsal: node.map(|node| node.rehearsal),
+            list,
+        }
+    }
+
+    /// The verdict comes last, where it stays on the screen.
+    pub(super) fn words(&self, now: u64) -> String {
+        let mut lines = Vec::new();
+        for check in &self.list.checks {
+            lines.push(headline(check, now));
+            let mut details = vec![check.says.clone()];
+            if check.topic == Topic::Chairs {
+                details.extend(counties(&self.list.counties));
+            }
+            details.extend(check.limit.clone());
+            details.extend(check.remedy.iter().map(|remedy| format!("now: {remedy}")));
+            lines.extend(
+                details
+                    .iter()
+                    .map(|line| format!("    {}", printable::line(line))),
+            );
+        }
+        lines.push(String::new());
+        if let (Some(election), Some(true)) = (self.election, self.rehearsal) {
+            lines.push(format!(
+                "election `{election}` is a REHEARSAL; check the live one separately"
+            ));
+        }
+        lines.push(verdict(self.list));
+        lines.join("\n")
+    }
+}
+
+fn headline(check: &Check, now: u64) -> String {
+    let (mark, state) = match check.state {
+        State::Proven => ('✓', "proven"),
+        State::Missing => ('✗', "MISSING"),
+        State::NotChecked => ('?', "not checked"),
+    };
+    let title = match check.topic {
+        Topic::Nodes => "a healthy cluster",
+        Topic::Phones => "certificates that phones accept",
+        Topic::Build => "a frozen build",
+        Topic::Backup => "a recent backup",
+        Topic::Canary => "a canary",
+        Topic::Alerts => "alerts that reach somebody",
+        Topic::Chairs => "chairs who have practised",
+        Topic::Staff => "people for each role",
+    };
+    let age = check
+        .checked
+        .map(|time| format!(" (as of {} ago)", age_in_words(now.saturating_sub(time))));
+    format!("{mark} {title}: {state}{}", age.unwrap_or_default())
+}
+
+/// A table of the counties that are furthest behind.
+fn counties(counties: &[CountyChairs]) -> Vec<String> {
+    let behind: Vec<_> = counties.iter().filter(|it| it.lacking > 0).collect();
+    if behind.is_empty() {
+        return Vec::new();
+    }
+    let rows = behind.iter().take(COUNTIES).map(|it| {
+        let counts =
+            [it.chairs, it.opened, it.practised, it.lacking].map(|count| count.to_string());
+        [it.name.clone()]
+            .into_iter()
+            .chain(counts)
+            .collect::<Vec<_>>()
+    });
+    let table = table(
+        ["county", "chairs", "opened", "practised", "more needed"],
+        rows,
+    );
+    let more = behind.len().saturating_sub(COUNTIES);
+    let more =
+        (more > 0).then(|| format!("and {more} more; --json and the supervisor's page list all"));
+    table.lines().map(str::to_owned).chain(more).collect()
+}
+
+fn verdict(list: &Readiness) -> String {
+    let verdict = match list.verdict {
+        Verdict::Ready => "READY",
+        Verdict::NotProven => "NOT PROVEN READY",
+        Verdict::NotReady => "NOT READY",
+    };
+    let [proven, missing, unchecked] =
+        [State::Proven, State::Missing, State::NotChecked].map(|it| list.count(it));
+    format!("{verdict}: {proven} proven, {missing} missing, {unchecked} not checked")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn counties_prints_ten_of_those_behind_and_counts_the_rest() {
+        let county = |lacking| CountyChairs {
+            name: format!("County {lacking}"),
+            lacking,
+            ..CountyChairs::default()
+        };
+        let lines = counties(&(0..99).rev().map(county).collect::<Vec<_>>());
+        assert_eq!(lines.len(), 12);
+        assert!(lines[1].contains("County 98"), "{lines:?}");
+        assert!(lines[11].contains("and 88 more"), "{lines:?}");
+        assert!(counties(&[county(0)]).is_empty());
+    }
+}

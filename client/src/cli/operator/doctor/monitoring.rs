@@ -1,0 +1,145 @@
+//! Calls to the HTTP APIs of Prometheus and Alertmanager. Errors are sentences for the checklist.
+
+use std::time::Duration;
+
+use proto::v1::NodeStatus;
+use reqwest::header::CONTENT_TYPE;
+use reqwest::{Client, RequestBuilder, Url};
+use serde::de::DeserializeOwned;
+use serde_json::Value;
+
+use crate::cli::shared::{Exit, OrFail, Outcome};
+
+/// How long one answer may take.
+const ANSWER: Duration = Duration::from_secs(5);
+
+/// A Prometheus or an Alertmanager.
+pub(super) struct Server {
+    program: &'static str,
+    address: Url,
+    client: Client,
+}
+
+/// Parses `http://monitor:9090`, or the same without `http://`.
+pub(super) fn address(text: &str) -> Result<Url, &'static str> {
+    let scheme = if text.contains("://") { "" } else { "http://" };
+    let address = Url::parse(&format!("{scheme}{text}")).ok();
+    let address = address.filter(|it| matches!(it.scheme(), "http" | "https"));
+    address.ok_or("an address is written like http://127.0.0.1:9090")
+}
+
+/// How many nodes of this election Prometheus reads.
+pub(super) async fn watched_nodes(prometheus: &Server, node: &NodeStatus) -> Result<u64, String> {
+    let kind = if node.rehearsal { "rehearsal" } else { "live" };
+    let labels = format!("job=\"tally\",election={:?},kind={kind:?}", node.election);
+    let nodes = prometheus
+        .number(&format!("count(tally_election_info{{{labels}}})"))
+        .await?;
+    Ok(nodes.unwrap_or(0))
+}
+
+impl Server {
+    pub(super) fn prometheus(address: Url) -> Outcome<Self> {
+        let client = Client::builder().timeout(ANSWER).no_proxy().build();
+        Ok(Self {
+            program: "Prometheus",
+            address,
+            client: client.or_fail(Exit::Failed, "cannot set up the connection to Prometheus")?,
+        })
+    }
+
+    /// The Alertmanager to which this Prometheus sends alerts, if any. `named` is its address from this machine.
+    pub(super) async fn alertmanager(&self, named: Option<&Url>) -> Result<Option<Self>, String> {
+        let answer: Value = self.json("api/v1/alertmanagers", &[]).await?;
+        let active = answer.pointer("/data/activeAlertmanagers/0/url");
+        let active = active.and_then(|url| seen_from_here(url.as_str()?, &self.address));
+        Ok(active.map(|active| Self {
+            program: "Alertmanager",
+            address: named.cloned().unwrap_or(active),
+            client: self.client.clone(),
+        }))
+    }
+
+    /// The whole number that a query gives; `None` if it has no result.
+    pub(super) async fn number(&self, query: &str) -> Result<Option<u64>, String> {
+        let answer: Value = self.json("api/v1/query", &[("query", query)]).await?;
+        let value = answer.pointer("/data/result/0/value/1");
+        Ok(value.and_then(|value| value.as_str()?.parse().ok()))
+    }
+
+    pub(super) async fn json<T: DeserializeOwned>(
+        &self,
+        path: &str,
+        query: &[(&str, &str)],
+    ) -> Result<T, String> {
+        let text = self.text(path, query).await?;
+        serde_json::from_str(&text).map_err(|_other| self.failed("another program answers there"))
+    }
+
+    pub(super) async fn text(&self, path: &str, query: &[(&str, &str)]) -> Result<String, String> {
+        let mut address = self.below(path);
+        address.query_pairs_mut().extend_pairs(query);
+        self.send(self.client.get(address)).await
+    }
+
+    pub(super) async fn post(&self, path: &str, body: &Value) -> Result<(), String> {
+        let request = self
+            .client
+            .post(self.below(path))
+            .header(CONTENT_TYPE, "application/json");
+        self.send(request.body(body.to_string())).await.map(drop)
+    }
+
+    fn below(&self, path: &str) -> Url {
+        let mut address = self.address.clone();
+        address.set_path(&format!(
+            "{}/{path}",
+            self.address.path().trim_end_matches('/')
+        ));
+        address
+    }
+
+    async fn send(&self, request: RequestBuilder) -> Result<String, String> {
+        let text = async { request.send().await?.error_for_status()?.text().await };
+        text.await
+            .map_err(|error| self.failed(&client_core::cause::of(&error.without_url())))
+    }
+
+    /// Names the server without a password that its address may have.
+    fn failed(&self, cause: &str) -> String {
+        let origin = self.address.origin().ascii_serialization();
+        format!("cannot ask {} at {origin}: {cause}", self.program)
+    }
+}
+
+/// The base of the address to which Prometheus posts alerts. A loopback address there means Prometheus's machine.
+fn seen_from_here(posted_to: &str, prometheus: &Url) -> Option<Url> {
+    let (base, _) = posted_to.rsplit_once("/api/")?;
+    let mut address = address(base).ok()?;
+    if matches!(
+        address.host_str(),
+        Some("127.0.0.1" | "localhost" | "[::1]")
+    ) {
+        address.set_host(prometheus.host_str()).ok()?;
+    }
+    Some(address)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn seen_from_here_replaces_only_a_loopback_host() {
+        let prometheus = address("monitor.example:9090").unwrap();
+        let seen = |url| seen_from_here(url, &prometheus).unwrap().to_string();
+        assert_eq!(
+            seen("http://127.0.0.1:9093/api/v2/alerts"),
+            "http://monitor.example:9093/"
+        );
+        assert_eq!(
+            seen("https://other.example/am/api/v2/alerts"),
+            "https://other.example/am"
+        );
+    }
+}

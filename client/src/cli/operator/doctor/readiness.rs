@@ -1,0 +1,199 @@
+//! `tally doctor --readiness`: makes the checks that no node can make, and joins them with a node's own.
+
+use std::path::PathBuf;
+
+use admin::members::View;
+use clap::Args;
+use client_core::clock::{Clock as _, SystemClock};
+use client_core::connection::NodeAddress;
+use desk_client::{Desks, NotDone};
+use headquarters::readiness::{Check, Findings, Readiness, Verdict};
+use note::{SignerKey, b64};
+use proto::v1::NodeStatus;
+
+use super::alerts::AlertFlags;
+use super::{Checkup, backups, checklist, health, name_documents};
+use crate::cli::headquarters::{desks, not_done};
+use crate::cli::operator::status::ended;
+use crate::cli::shared::args::Network;
+use crate::cli::shared::{Exit, OrFail, Outcome, Output, Passphrases, warn};
+
+/// The most characters of evidence in one shared finding, so that four of them fit into a note.
+const LONGEST_EVIDENCE: usize = 800;
+
+/// The flags of the checklist.
+#[derive(Debug, Args)]
+#[command(next_help_heading = "Before the night")]
+pub(super) struct ReadinessFlags {
+    /// List what is proven for the night, what is missing and what is not checked, with one verdict.
+    #[arg(long)]
+    pub(super) readiness: bool,
+    /// The folder of the backups. The newest is verified and compared with the cluster's log.
+    #[arg(long, value_name = "DIR", requires = "readiness")]
+    backups: Option<PathBuf>,
+    /// An administrator's key. It signs the findings, and supervisors see them at /desk for a day.
+    #[arg(long, value_name = "FILE", requires = "readiness")]
+    key: Option<PathBuf>,
+    #[command(flatten)]
+    alerts: AlertFlags,
+    #[command(flatten)]
+    passphrases: Passphrases,
+}
+
+impl ReadinessFlags {
+    pub(super) async fn run(
+        self,
+        output: Output,
+        network: &Network,
+        pages: &[NodeAddress],
+    ) -> Outcome {
+        let connections = network.connect()?;
+        let key = self
+            .key
+            .as_ref()
+            .map(|file| self.passphrases.signer(output, file));
+        let key = key.transpose()?;
+        let view = View::of(&connections).await;
+        let checkup = Checkup::of(&connections, &view, pages).await;
+        let mut found = vec![health::nodes(&checkup.checks, &view)];
+        found.extend(health::phones(&checkup.checks, pages));
+
+        let has_log = view.seen().find(|node| node.says.tree_size > 0);
+        let Some(node) = view.leader().ok().or(has_log) else {
+            return show(output, without_nodes().with(found), &view);
+        };
+        let prometheus = self.alerts.prometheus()?;
+        found.extend(match (&self.backups, &prometheus) {
+            (Some(folder), _) => Some(backups::in_folder(folder, node, &connections).await),
+            (None, Some(prometheus)) => Some(backups::in_metrics(prometheus, node.says).await),
+            (None, None) => None,
+        });
+        if let Some(prometheus) = &prometheus {
+            found.push(self.alerts.check(prometheus, node.says).await);
+        }
+        // The first answer counts, and the leader has the newest state.
+        let mut responding = network.clone();
+        let others = view.seen().filter(|other| other.says.tree_size > 0);
+        responding.nodes = [node]
+            .into_iter()
+            .chain(others)
+            .map(|it| it.address.clone())
+            .collect();
+        let desks = desks(&responding)?;
+        let list = match key {
+            Some(key) => share(output, &desks, node.says, found, &key).await?,
+            None => fetch(&desks).await.with(found),
+        };
+        show(output, list, &view)
+    }
+}
+
+/// The list if no node has the election. Backups and alerts cannot be matched with it either.
+fn without_nodes() -> Readiness {
+    let (cause, remedy) = ("no node with the election responds", "fix the nodes first");
+    let list = Readiness::unknown(cause, remedy);
+    let topics: Vec<_> = list.checks.iter().map(|check| check.topic).collect();
+    list.with(
+        topics
+            .into_iter()
+            .map(|topic| Check::not_checked(topic, cause, remedy)),
+    )
+}
+
+/// A node's own checks. If none sends them, they are listed as not checked.
+async fn fetch(desks: &Desks) -> Readiness {
+    first(desks.readiness().await).unwrap_or_else(|error| {
+        let (cause, remedy) = match &error {
+            NotDone::Refused { code, .. } if code == "403" => (
+                "this machine is outside the networks of headquarters".to_owned(),
+                "add `--key ADMIN.key`, or run the command at headquarters",
+            ),
+            NotDone::Refused { code, .. } if code == "404" => (
+                "the nodes run a release without this check".to_owned(),
+                "upgrade them, as docs/operations.md says",
+            ),
+            NotDone::Refused { .. } | NotDone::Unavailable(_) => {
+                (error.to_string(), "run the command again")
+            }
+        };
+        Readiness::unknown(&cause, remedy)
+    })
+}
+
+/// Sends the findings to the nodes, and returns the list that supervisors now see.
+async fn share(
+    output: Output,
+    desks: &Desks,
+    node: &NodeStatus,
+    found: Vec<Check>,
+    key: &SignerKey,
+) -> Outcome<Readiness> {
+    const FAILED: &str = "the findings were not shared";
+    let findings = Findings {
+        election: node.election.clone(),
+        genesis: b64::encode(&node.genesis),
+        time: SystemClock::start().unix().get(),
+        checks: found.iter().cloned().map(shortened).collect(),
+    };
+    let answers = desks.share_findings(&findings, key).await;
+    let answers = answers.or_fail(Exit::Failed, FAILED)?;
+    let kept = answers.iter().flatten().count();
+    let list = first(answers).map_err(|error| {
+        not_done(FAILED, &error).now("without --key the command only prints the list")
+    })?;
+    let members = node.members.len();
+    if kept < members {
+        warn(&format!(
+            "only {kept} of {members} nodes have the findings; a supervisor's page may lack them"
+        ));
+    } else {
+        output.say(&format!(
+            "{kept} nodes show this list to supervisors, under Readiness at /desk"
+        ));
+    }
+    // An earlier proof must not hide that this run could not repeat it.
+    for check in &found {
+        let is_earlier =
+            |it: &Check| it.topic == check.topic && it.checked.is_some() && it.state != check.state;
+        if list.checks.iter().any(is_earlier) {
+            warn(&format!(
+                "an earlier finding stays in the list; this run found: {}",
+                check.says
+            ));
+        }
+    }
+    Ok(list.with(found.into_iter().filter(Check::is_missing_now)))
+}
+
+fn shortened(mut check: Check) -> Check {
+    if let Some((end, _)) = check.says.char_indices().nth(LONGEST_EVIDENCE) {
+        check.says.replace_range(end.., "…");
+    }
+    check
+}
+
+/// The first list, or else the first error.
+fn first(answers: Vec<Result<Readiness, NotDone>>) -> Result<Readiness, NotDone> {
+    let first = answers.into_iter().min_by_key(Result::is_err);
+    first.unwrap_or_else(|| Err(NotDone::Unavailable("there are no nodes".to_owned())))
+}
+
+fn show(output: Output, mut list: Readiness, view: &View) -> Outcome {
+    let program = std::env::current_exe().unwrap_or_default();
+    for remedy in list
+        .checks
+        .iter_mut()
+        .filter_map(|check| check.remedy.as_mut())
+    {
+        *remedy = name_documents(remedy, &program);
+    }
+    let node = view.seen().max_by_key(|node| node.says.tree_size);
+    let checklist = checklist::Checklist::new(node.map(|node| node.says), &list);
+    let now = SystemClock::start().unix().get();
+    output.result("tally.readiness/v1", &checklist, || checklist.words(now))?;
+    Ok(match list.verdict {
+        Verdict::Ready => Exit::Done,
+        Verdict::NotProven => Exit::CannotVerify,
+        Verdict::NotReady => ended(false, view),
+    })
+}

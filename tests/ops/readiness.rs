@@ -1,0 +1,158 @@
+//! `tally doctor --readiness` on the canary's cluster: each remedy turns its item to proven.
+
+use std::fs;
+use std::process::Output;
+use std::time::Duration;
+
+use client_core::connection::NodeAddress;
+use desk_client::Desks;
+use headquarters::Wish;
+use headquarters::readiness::State::{Missing, NotChecked, Proven};
+use headquarters::readiness::{Readiness, State, Topic};
+use note::UnixSeconds;
+use tests::cluster::Cluster;
+use tests::nightly::is_nightly;
+use tests::program::for_election_of;
+use tests::watching::Watching;
+use tokio::process::Command;
+
+const ADMIN: &str = "--key keys/admin/admin-1.key";
+const REGISTRAR: &str = "--key keys/registrar/registrar-1.key";
+
+/// Prometheus may repeat its first alert only after a minute.
+const PATIENCE: Duration = Duration::from_mins(2);
+
+/// Needs a cluster whose canary runs.
+pub(crate) async fn remedies_prove_each_item(cluster: &Cluster) {
+    let (exit, list) = doctor(cluster, "--backups .").await;
+    assert_eq!(
+        topics(&list, Missing),
+        [Topic::Build, Topic::Backup, Topic::Chairs, Topic::Staff]
+    );
+    assert_eq!(topics(&list, Proven), [Topic::Nodes, Topic::Canary]);
+    assert_eq!(exit, 5);
+
+    prepare(cluster).await;
+    let flags = format!(
+        "--backups . --page {} {ADMIN}",
+        cluster.made.plan.nodes[0].api
+    );
+    let list = until_exit(cluster, &flags, 11).await;
+    assert_eq!(topics(&list, NotChecked), [Topic::Alerts]);
+
+    // Only an administrator adds findings, and callers without a key or a card do not see them.
+    let refused = tally(cluster, &format!("doctor --readiness {REGISTRAR}")).await;
+    assert_eq!(refused.status.code(), Some(4), "{refused:?}");
+    let (_, list) = doctor(cluster, "").await;
+    assert_eq!(
+        topics(&list, NotChecked),
+        [Topic::Phones, Topic::Backup, Topic::Alerts]
+    );
+    if is_nightly() {
+        a_test_alert_completes_the_list(cluster).await;
+    }
+
+    let backup = cluster.written.folder.join("backup.tar");
+    let bytes = fs::read(&backup).unwrap();
+    fs::write(backup, &bytes[..bytes.len() / 2]).unwrap();
+    let (_, list) = doctor(cluster, &flags).await;
+    assert_eq!(topics(&list, Missing), [Topic::Backup]);
+    assert!(list.checks[3].says.contains("is damaged"), "{list:?}");
+}
+
+/// Follows the remedies.
+async fn prepare(cluster: &Cluster) {
+    let nodes = [NodeAddress::parse(&cluster.made.plan.nodes[0].api.to_string()).unwrap()];
+    let desks = Desks::open(&nodes, &fs::read(&cluster.written.authority).unwrap()).unwrap();
+    for (unit, keys) in cluster
+        .made
+        .units
+        .iter()
+        .filter(|(unit, _)| !unit.is_canary())
+    {
+        let wish = Wish::Progress {
+            practised: true,
+            read: 0,
+        };
+        let request =
+            desk_client::request(&cluster.election, unit, wish, UnixSeconds::new(1), &keys.a);
+        desks.ask(None, &request.unwrap()).await.unwrap();
+    }
+    let people = "name,role\nAl,operator\nBo,operator\nCy,reviewer\nDi,reviewer\nEd,supervisor\n";
+    fs::write(cluster.written.folder.join("people.csv"), people).unwrap();
+    for remedy in [
+        "backup save --out backup.tar".to_owned(),
+        format!(
+            "headquarters cards people.csv --out cards.pdf --yes {REGISTRAR} --key keys/registrar/registrar-2.key"
+        ),
+        format!("cluster freeze {ADMIN}"),
+    ] {
+        let output = tally(cluster, &remedy).await;
+        assert!(output.status.success(), "{remedy}: {output:?}");
+    }
+}
+
+async fn a_test_alert_completes_the_list(cluster: &Cluster) {
+    let folder = cluster.written.folder.join("watching");
+    let watching = Watching::start(cluster, &folder).await.unwrap();
+    let prometheus = format!(
+        "--prometheus {}",
+        watching.page().trim_end_matches("alerts")
+    );
+    let watchdog = watching.hears("the watchdog", PATIENCE, |it| it.alert == "Watchdog");
+    watchdog.await.unwrap();
+    until_exit(cluster, &format!("{prometheus} --test-alert"), 11).await;
+    let page = watching.hears("the test", PATIENCE, |it| it.alert == "TallyTestAlert");
+    let page = page.await.unwrap();
+    assert_eq!(page.receiver, "pager");
+    let code = page
+        .summary
+        .trim_end_matches('.')
+        .rsplit(' ')
+        .next()
+        .unwrap();
+    for (code, expected) in [("1", 11), (code, 0)] {
+        let (exit, list) = doctor(
+            cluster,
+            &format!("{prometheus} --alert-code {code} {ADMIN}"),
+        )
+        .await;
+        assert_eq!(exit, expected, "{list:?}");
+    }
+}
+
+/// Repeats the command, because nodes and Prometheus answer with slightly older counts.
+async fn until_exit(cluster: &Cluster, flags: &str, expected: i32) -> Readiness {
+    let look = async || {
+        let (exit, list) = doctor(cluster, flags).await;
+        println!("missing: {:?}", topics(&list, Missing));
+        (exit == expected).then_some(list)
+    };
+    cluster
+        .wait("the verdict", Duration::from_secs(30), look)
+        .await
+        .unwrap()
+}
+
+async fn doctor(cluster: &Cluster, flags: &str) -> (i32, Readiness) {
+    let output = tally(cluster, &format!("--json doctor --readiness {flags}")).await;
+    let list = serde_json::from_slice(&output.stdout).unwrap_or_else(|_| panic!("{output:?}"));
+    (output.status.code().unwrap(), list)
+}
+
+/// Runs `tally` in the election's folder. The nodes' authority stands in for a public one.
+async fn tally(cluster: &Cluster, words: &str) -> Output {
+    Command::from(for_election_of(cluster).unwrap())
+        .args(words.split_whitespace())
+        .current_dir(&cluster.written.folder)
+        .env("SSL_CERT_FILE", &cluster.written.authority)
+        .env("TALLY_OUTBOX", "outbox")
+        .output()
+        .await
+        .unwrap()
+}
+
+fn topics(list: &Readiness, state: State) -> Vec<Topic> {
+    let checks = list.checks.iter().filter(|it| it.state == state);
+    checks.map(|it| it.topic).collect()
+}
