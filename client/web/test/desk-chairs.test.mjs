@@ -194,3 +194,25 @@ test("the chairs' view speaks Spanish, and a page that is not signed in is told 
   const answer = await fetch(new URL("/v1/headquarters/chairs", kept.board));
   assert.equal(answer.status, 401);
 });
+
+test("the supervisor's checklist equals the doctor's, and shows no verdict without an answer", async () => {
+  const { en: ready } = await load('export { en } from "./desk/readiness/words.ts";');
+  const key = /--key \S+/.exec(desks.admit)[0].replaceAll("registrar", "admin");
+  const [tally] = desks.admit.split(" headquarters ");
+  const command = `${kept.commands[0]} && ${tally} --json doctor --readiness --backups "${folder}" ${key}; test $? = 5`;
+  const { checks } = JSON.parse(execFileSync("sh", ["-c", command], { encoding: "utf8" }));
+  const sam = await sitDown(browser, desks.supervisor, "desk 5", { clock: new Date() });
+  await view(sam, ready);
+  const verdict = sam.getByRole("heading", { name: ready.verdicts.not_ready });
+  await verdict.waitFor();
+  assert.equal(checks.length, 8);
+  for (const { check, state } of checks) {
+    await sam.getByRole("heading", { name: `${ready.topics[check]}: ${ready.states[state]}` }).waitFor();
+  }
+  await sam.getByText("has no readable backup").waitFor();
+  await hold(sam, "desk-readiness");
+  await sam.route("**/v1/headquarters/readiness", (route) => route.abort());
+  await hurry(sam, sam.getByText(ready.unknown).waitFor());
+  assert.equal(await verdict.count(), 0);
+  await sam.context().close();
+});

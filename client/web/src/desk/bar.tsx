@@ -4,11 +4,12 @@ import { words } from "../words/index.ts";
 import { say as chairs } from "./chairs/words.ts";
 import { say as paper } from "./paper/words.ts";
 import { together } from "./publish/act.ts";
+import { say as readiness } from "./readiness/words.ts";
 import type { Desk, Me, Queue } from "./session.ts";
 import { say } from "./words.ts";
 
 /** The view below the bar. */
-export type View = Queue | "room" | "sheets" | "chairs" | "paper" | "publish";
+export type View = Queue | "room" | "sheets" | "chairs" | "paper" | "publish" | "readiness";
 
 /**
  * The age in seconds at which a queue's oldest item is late, and the bar warns everybody. The alert
@@ -22,7 +23,7 @@ export function viewsOf({ role }: Me): View[] {
     : role === "reviewer"
       ? ["review", "paper", "sheets"]
       : role === "supervisor"
-        ? ["room", "chairs", "calls", "photos", "review", "paper", "sheets"]
+        ? ["room", "chairs", "calls", "photos", "review", "paper", "sheets", "readiness"]
         : ["calls", "photos", "chairs", "paper"];
 }
 
@@ -51,6 +52,7 @@ export function Bar({
     room: say.board,
     chairs: chairs.title,
     paper: paper.tab,
+    readiness: readiness.title,
     sheets: say.sheets.title,
     publish: say.publishing(together(desk.proposals).length),
   };

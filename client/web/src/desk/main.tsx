@@ -25,6 +25,7 @@ import { Photo } from "./photo.tsx";
 import { Problem } from "./problem.tsx";
 import { Publish } from "./publish/publish.tsx";
 import { Waiting } from "./queue.tsx";
+import { Readiness } from "./readiness/readiness.tsx";
 import { pause } from "./recorder.ts";
 import { Review } from "./review/review.tsx";
 import { Room } from "./room/room.tsx";
@@ -198,6 +199,7 @@ function App() {
         {view === "publish" ? <div class="view"><Publish desk={desk} own={counting} does={does} /></div>
           : view === "room" ? <Room desk={desk} does={does} confirm={setQuestion} show={(unit) => { open(unit); choose("sheets"); }} />
           : view === "chairs" ? <div class="view"><Chairs desk={desk} me={me} own={counting} does={does} /></div>
+          : view === "readiness" ? <Readiness isRehearsal={desk.rehearsal} showChairs={() => choose("chairs")} />
           : view === "paper" ? <Paper key={me.number} desk={desk} own={counting} does={does} />
           : view === "sheets" ? <Sheets desk={desk} does={does} />
           : current?.item.queue !== view && <Waiting key={view} desk={desk} queue={view} does={does} />}
