@@ -17,6 +17,10 @@ route:
       receiver: dead-mans-switch
       group_interval: 10s
       repeat_interval: 55s
+    # Calling a county's chairs takes days.
+    - matchers: ['alertname = "TallyCardsUnopened"']
+      receiver: desk
+      repeat_interval: 12h
     - matchers: ['severity = "page"']
       receiver: pager
       repeat_interval: 5m

@@ -143,6 +143,11 @@ impl NamedGauge {
         self.0.with_label_values(&[name]).set(value);
     }
 
+    /// Removes every series.
+    pub fn clear(&self) {
+        self.0.reset();
+    }
+
     /// Sets the value under two names.
     pub fn set_pair(&self, first: &str, second: &str, value: i64) {
         self.0.with_label_values(&[first, second]).set(value);

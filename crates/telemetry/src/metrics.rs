@@ -140,6 +140,12 @@ metrics! { |names|
         "Items at headquarters that wait for a person.";
     queue_oldest: GaugeBy<WorkQueue> = gauge_by("tally_queue_oldest_seconds", "queue"),
         "How long the oldest item has waited; for reviews, how long units have been under review with nobody working on any.";
+    chairs: NamedGauge = info("tally_chairs", &["county", "name"]),
+        "Chairs of a county; only in the 14 days before the caucuses begin.";
+    chairs_opened: NamedGauge = info("tally_chairs_opened", &["county", "name"]),
+        "Those of them who have opened their cards.";
+    election_opens: Gauge = gauge("tally_election_opens_timestamp_seconds"),
+        "When the caucuses begin.";
     mailbox_silent: Gauge = gauge("tally_mailbox_silent_seconds"),
         "For how long no program has looked into the mailbox of photographs; 0 where none is signed in.";
     images_refused: CounterBy<ImageRefusal> = counter_by("tally_images_refused_total", "reason"),
@@ -235,6 +241,8 @@ The canary (port 7310) and the backups (port 7320) have their own:
         })
         .unwrap();
         metrics.election_info.set_pair("desk", "rehearsal", 1);
+        metrics.chairs.set_pair("polk", "Polk", 2);
+        metrics.chairs_opened.set_pair("polk", "Polk", 1);
         metrics
     }
 

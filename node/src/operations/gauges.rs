@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use headquarters::Queue;
+use headquarters::{Headquarters, Queue};
 use replica::{ReplicaStatus, Role};
 use telemetry::{Standing, WorkQueue};
 
@@ -14,6 +14,9 @@ use crate::{Core, ReadFor};
 /// A voter that has not answered the leader for this long does not count as present. The time allows for several
 /// heartbeats and an election.
 const SILENT_MS: u64 = 1_000;
+
+/// For how long before the caucuses begin the chairs are counted. That reads every precinct, so it stops for the night.
+const CHAIRS_SECONDS: u64 = 14 * 86_400;
 
 /// Sets every gauge to its current value.
 pub(crate) async fn measure(core: &Arc<Core>) {
@@ -51,6 +54,39 @@ pub(crate) async fn measure(core: &Arc<Core>) {
     }
     units(core).await;
     queues(core).await;
+    chairs(core).await;
+}
+
+/// Counts the chairs who have opened their cards, by county.
+async fn chairs(core: &Arc<Core>) {
+    let Ok(Some(active)) = core.active_manifest_now() else {
+        return;
+    };
+    let (metrics, opens) = (&core.metrics, active.manifest.opens.get());
+    metrics.election_opens.set(opens);
+    let left = opens.saturating_sub(core.clock.seconds().get());
+    let mut counties = Vec::new();
+    if (1..=CHAIRS_SECONDS).contains(&left) {
+        let reading = core.read_tables(ReadFor::Node, |core, tables| {
+            Headquarters::new(tables, core.clock.millis().get()).chairs_by_county()
+        });
+        counties = reading.await.unwrap_or_default();
+    }
+    // A renamed county must not keep its old series.
+    metrics.chairs.clear();
+    metrics.chairs_opened.clear();
+    for county in counties {
+        for (gauge, count) in [
+            (&metrics.chairs, county.chairs),
+            (&metrics.chairs_opened, county.opened),
+        ] {
+            gauge.set_pair(
+                &county.county,
+                &county.name,
+                i64::try_from(count).unwrap_or(i64::MAX),
+            );
+        }
+    }
 }
 
 /// Measures how long calls, photographs and reviews have waited for headquarters.

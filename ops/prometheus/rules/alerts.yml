@@ -303,6 +303,19 @@ groups:
           runbook: ops/runbooks/TallyCertificateUnusable.md
           runbook_url: "{{ $externalURL }}/user/runbooks/TallyCertificateUnusable.md"
 
+      # One alert for all counties, because Alertmanager sends each alert separately. Cards go out two weeks before the
+      # night, so it waits for the last five days.
+      - alert: TallyCardsUnopened
+        expr: count(county:tally_chairs_unopened:behind) and on () max(tally_election_opens_timestamp_seconds{job="tally"} - tally_clock_timestamp_seconds{job="tally"}) > 0 < 5 * 86400
+        for: 1h
+        labels:
+          severity: ticket
+        annotations:
+          summary: 'Few chairs have opened their cards in {{ range $at, $county := query "sort_desc(topk(5, county:tally_chairs_unopened:behind))" }}{{ if $at }}, {{ end }}{{ $county.Labels.name }} ({{ $county.Value }} unopened){{ end }}.'
+          description: "Counties with fewer than half of their cards opened: {{ $value }}. The caucuses begin within five days."
+          runbook: ops/runbooks/TallyCardsUnopened.md
+          runbook_url: "{{ $externalURL }}/user/runbooks/TallyCardsUnopened.md"
+
       # The dead man's switch. Its receiver is outside the monitoring, and notices when the monitoring fails.
       - alert: Watchdog
         expr: vector(1)

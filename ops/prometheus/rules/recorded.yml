@@ -18,3 +18,7 @@ groups:
       # Every node counts the same units. A node that is behind counts fewer.
       - record: job:tally_units_reported:ratio
         expr: max by (job) (sum by (job, instance) (tally_units{job="tally", standing!="silent"}) / sum by (job, instance) (tally_units{job="tally"}))
+
+      # The unopened cards of each county in which fewer than half are opened.
+      - record: county:tally_chairs_unopened:behind
+        expr: max by (county, name) (tally_chairs{job="tally"}) - max by (county, name) (tally_chairs_opened{job="tally"}) > max by (county, name) (tally_chairs_opened{job="tally"})
