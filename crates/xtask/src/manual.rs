@@ -9,7 +9,7 @@ use anyhow::{Context, ensure};
 
 /// Most words on a page, without blocks of code and generated parts. A page that needs more answers
 /// two questions.
-const LONGEST: [(&str, usize); 31] = [
+const LONGEST: [(&str, usize); 32] = [
     ("docs/amendments.md", 400),
     ("docs/api.md", 900),
     ("docs/architecture.md", 1_300),
@@ -31,6 +31,7 @@ const LONGEST: [(&str, usize); 31] = [
     ("docs/performance.md", 1_500),
     ("docs/quickstart.md", 400),
     ("docs/readers.md", 650),
+    ("docs/readiness.md", 500),
     ("docs/recovery.md", 800),
     ("docs/releases.md", 450),
     ("docs/results.md", 650),
