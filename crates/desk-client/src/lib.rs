@@ -19,6 +19,8 @@ mod requests;
 mod session;
 mod staff;
 
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use client_core::connection::NodeAddress;
@@ -59,6 +61,8 @@ const UNKNOWN: &str = "JSON: unknown variant";
 pub struct Desks {
     client: reqwest::Client,
     nodes: Vec<String>,
+    /// The node that answered last is asked first, so a dead machine delays one request and not all.
+    last_answered: Arc<AtomicUsize>,
 }
 
 /// Why something was not done.
@@ -119,6 +123,7 @@ impl Desks {
         Ok(Self {
             client,
             nodes: once,
+            last_answered: Arc::default(),
         })
     }
 
@@ -225,10 +230,15 @@ impl Desks {
         let begun = Instant::now();
         let mut why = "there are no nodes".to_owned();
         loop {
-            for node in &self.nodes {
+            let first = self.last_answered.load(Ordering::Relaxed);
+            let nodes = self.nodes.iter().enumerate().cycle().skip(first);
+            for (place, node) in nodes.take(self.nodes.len()) {
                 match answer(request(&self.client, node)).await {
                     Err(NotDone::Unavailable(reason)) => why = format!("{node}: {reason}"),
-                    settled => return settled,
+                    settled => {
+                        self.last_answered.store(place, Ordering::Relaxed);
+                        return settled;
+                    }
                 }
             }
             if begun.elapsed() > PATIENCE {
