@@ -67,7 +67,12 @@ impl Layout {
         };
         for (place, block) in blocks.iter().enumerate() {
             match block {
-                Block::Title(text) => layout.paragraph(TITLE, MARGIN, text),
+                Block::Title(text) => {
+                    if place > 0 {
+                        layout.make_room(height);
+                    }
+                    layout.paragraph(TITLE, MARGIN, text);
+                }
                 Block::Heading(text) => {
                     layout.y -= GAP;
                     // People must see what they sign.

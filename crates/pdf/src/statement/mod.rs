@@ -23,7 +23,7 @@ pub struct Statement {
 /// A part of a statement.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Block {
-    /// The document's title.
+    /// A title. It begins a page.
     Title(String),
     /// The heading of a section. It is never the last line of a page.
     Heading(String),
@@ -55,6 +55,11 @@ pub enum Column {
 }
 
 impl Statement {
+    /// How many pages it fills.
+    pub fn pages(&self, paper: Paper) -> usize {
+        Layout::pages(paper, &self.blocks).len()
+    }
+
     /// Returns the statement as a PDF.
     pub fn to_pdf(&self, paper: Paper) -> Result<Vec<u8>, Error> {
         let pages = Layout::pages(paper, &self.blocks);
