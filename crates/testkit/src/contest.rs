@@ -4,12 +4,35 @@ use caucus::{
     Cell, ColumnId, County, CountyId, CountyWorth, DistrictId, Kind, People, Roster, Rules, Unit,
     Worksheet,
 };
+use drill::Random;
+use drill::sheets::{Strengths, cast_votes, hold_caucus, written};
 
 use crate::places::Places;
-use crate::random::Random;
-use crate::rooms;
 use crate::scale::Scale;
-use crate::written::written;
+
+/// First alignment in 2020: how many of a thousand people stood for each candidate.
+/// The candidates of the count are made up.
+const LEANINGS: [(&str, u64); 19] = [
+    ("ames", 260),
+    ("bennet", 1),
+    ("best", 240),
+    ("biden", 150),
+    ("bloomberg", 1),
+    ("buttigieg", 213),
+    ("cole", 160),
+    ("diaz", 120),
+    ("ford", 90),
+    ("gabbard", 2),
+    ("hale", 70),
+    ("klobuchar", 127),
+    ("patrick", 1),
+    ("sanders", 247),
+    ("steyer", 17),
+    ("uncommitted", 6),
+    ("warren", 187),
+    ("yang", 51),
+    ("young", 50),
+];
 
 /// What people vote on.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -81,14 +104,17 @@ impl Contest {
         unit: &Unit,
         attendees: People,
     ) -> Worksheet {
+        let strengths = Strengths::from(
+            LEANINGS.map(|(id, weight)| (id.parse().expect("a short token"), weight)),
+        );
         match self {
-            Self::Iowa2020 => rooms::fill(random, rules, unit, attendees).into(),
+            Self::Iowa2020 => hold_caucus(random, rules, &strengths, unit, attendees).into(),
             Self::Nevada2020 => {
-                let read = rooms::fill(random, rules, unit, attendees);
+                let read = hold_caucus(random, rules, &strengths, unit, attendees);
                 written(rules, &read, |number| number * random.below(70) / 100)
             }
             Self::Count => {
-                let votes = rooms::stand(random, rules, attendees);
+                let votes = cast_votes(random, rules, &strengths, attendees);
                 let mut cells = vec![(Cell::total(column("ballots")), attendees.get())];
                 for (group, number) in votes {
                     let early = number * random.below(60) / 100;

@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 
 use caucus::{ElectionId, Roll, RollEntry, RollKind, Slot, SubmissionId, UnitId, Worksheet};
+use drill::Random;
 use merkle::{Hash, LeafHash, TreeSize, sha256};
 use note::{
     Checkpoint, CosignerKey, KeyName, Origin, SignedCheckpoint, SignedNote, SignerKey, UnixSeconds,
@@ -19,7 +20,6 @@ use receipt::{
 };
 
 use crate::night::{Night, Report};
-use crate::random::Random;
 
 const ELECTION: &str = "tally-2020";
 const ORIGIN: &str = "tally.example/tally-2020";

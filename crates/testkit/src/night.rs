@@ -4,15 +4,15 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use caucus::{Roster, Rules, Unit, UnitId, Worksheet};
+use drill::Random;
+use drill::sheets::{Slip, slip};
 use release::{
     NightCount, Places, Published, ReleaseError, Sheets, Snapshot, arrivals, is_counted, numbered,
 };
 
 use crate::contest::Contest;
 use crate::places;
-use crate::random::Random;
 use crate::scale::Scale;
-use crate::slips::{self, Slip};
 
 /// All reports of one night, with the files that are fixed before it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -65,7 +65,7 @@ impl Night {
                 let unit = roster.unit(id).expect("a size is of a unit");
                 let mut worksheet = contest.fill(&mut alignments, &rules, unit, *attendees);
                 let slip = if slipping.chance(scale.slips_per_mille) {
-                    slips::slip(&mut slipping, &rules, unit, &mut worksheet)
+                    slip(&mut slipping, &rules, unit, &mut worksheet)
                 } else {
                     None
                 };

@@ -10,8 +10,8 @@ use caucus::{
     County, CountyId, CountyWorth, Delegates, DistrictId, Kind, People, PoolId, Roster, Unit,
     UnitId,
 };
+use drill::Random;
 
-use crate::random::Random;
 use crate::scale::Scale;
 
 /// The places of a night.

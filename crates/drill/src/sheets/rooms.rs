@@ -7,45 +7,25 @@ use caucus::{
     Tie, TieToBreak, Unit, Variant, Viability, award, delegates_to_elect, threshold,
 };
 
+use super::written::written;
 use crate::random::Random;
-use crate::written::written;
 
-/// First alignment in 2020: how many of a thousand people stood for each candidate.
-/// The candidates of the count are made up.
-const LEANINGS: [(&str, u64); 19] = [
-    ("ames", 260),
-    ("bennet", 1),
-    ("best", 240),
-    ("biden", 150),
-    ("bloomberg", 1),
-    ("buttigieg", 213),
-    ("cole", 160),
-    ("diaz", 120),
-    ("ford", 90),
-    ("gabbard", 2),
-    ("hale", 70),
-    ("klobuchar", 127),
-    ("patrick", 1),
-    ("sanders", 247),
-    ("steyer", 17),
-    ("uncommitted", 6),
-    ("warren", 187),
-    ("yang", 51),
-    ("young", 50),
-];
+/// How popular each group is, relative to the others.
+pub type Strengths = BTreeMap<GroupId, u64>;
 
 /// In two rooms of five, people leave between the two counts: one in twelve of those who may leave.
 const ROOMS_THAT_LEAK_PER_MILLE: u64 = 400;
 const LEAVERS_PER_MILLE: u64 = 80;
 
 /// A sheet that follows the rules, with every game of chance played and recorded.
-pub(crate) fn fill(
+pub fn hold_caucus(
     random: &mut Random,
     rules: &Rules,
+    strengths: &Strengths,
     unit: &Unit,
     attendees: People,
 ) -> Alignments {
-    let mut room = Room::seat(random, rules, attendees.get());
+    let mut room = Room::seat(random, rules, strengths, attendees.get());
     let first = room.sizes.clone();
     let elect = delegates_to_elect(rules, unit, attendees);
     let threshold = threshold(rules, elect, attendees);
@@ -73,12 +53,17 @@ pub(crate) fn fill(
 }
 
 /// How many people stand for each group.
-pub(crate) fn stand(random: &mut Random, rules: &Rules, people: People) -> BTreeMap<GroupId, u64> {
-    Room::seat(random, rules, people.get()).sizes
+pub fn cast_votes(
+    random: &mut Random,
+    rules: &Rules,
+    strengths: &Strengths,
+    people: People,
+) -> BTreeMap<GroupId, u64> {
+    Room::seat(random, rules, strengths, people.get()).sizes
 }
 
 fn people((group, size): (GroupId, u64)) -> (GroupId, People) {
-    (group, People::new(size).expect("a room's size"))
+    (group, People::of_sum(size))
 }
 
 /// The groups of a room.
@@ -89,11 +74,8 @@ struct Room {
 
 impl Room {
     /// Every person stands for a group. Each room has its own preferences.
-    fn seat(random: &mut Random, rules: &Rules, attendees: u64) -> Self {
-        let leaning = |group: &GroupId| {
-            let known = LEANINGS.iter().find(|(id, _)| *id == group.as_str());
-            known.map_or(1, |(_, weight)| *weight)
-        };
+    fn seat(random: &mut Random, rules: &Rules, strengths: &Strengths, attendees: u64) -> Self {
+        let leaning = |group: &GroupId| strengths.get(group).copied().unwrap_or(1);
         let leanings: BTreeMap<GroupId, u64> = rules
             .groups()
             .iter()
@@ -108,8 +90,8 @@ impl Room {
             sizes: leanings.keys().map(|group| (group.clone(), 0)).collect(),
             leanings,
         };
+        let open: Vec<GroupId> = room.sizes.keys().cloned().collect();
         for _ in 0..attendees {
-            let open: Vec<GroupId> = room.sizes.keys().cloned().collect();
             room.join(random, &open);
         }
         room
@@ -219,9 +201,12 @@ fn play(
     loop {
         match award(rules, unit, &written(rules, read, |_| 0)) {
             Award::Settled { by, .. } => return by,
-            Award::TieToBreak(tie) => read.ties.push(toss(random, rules, tie)),
+            Award::TieToBreak(tie) => match toss(random, rules, tie) {
+                Some(tie) => read.ties.push(tie),
+                None => return BTreeMap::new(),
+            },
             Award::OneDelegate { largest } => {
-                let one = Delegates::new(1).expect("one is a number");
+                let one = Delegates::of_sum(1);
                 let winner = random.pick(&largest).cloned();
                 return winner.into_iter().map(|group| (group, one)).collect();
             }
@@ -230,13 +215,13 @@ fn play(
     }
 }
 
-fn toss(random: &mut Random, rules: &Rules, tie: TieToBreak) -> Tie {
+fn toss(random: &mut Random, rules: &Rules, tie: TieToBreak) -> Option<Tie> {
     let chances = rules.award().map_or(&[][..], AwardRules::chances);
     let by = match (chances, tie.groups.len()) {
         ([only], _) => *only,
         (_, 2) => Chance::Coin,
         _ => Chance::Straws,
     };
-    let winner = random.pick(&tie.groups).cloned().expect("a tie has groups");
-    Tie::new(tie.kind, tie.groups, winner, by).expect("a tie to break is a tie")
+    let winner = random.pick(&tie.groups).cloned()?;
+    Tie::new(tie.kind, tie.groups, winner, by).ok()
 }

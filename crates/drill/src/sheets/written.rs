@@ -2,16 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Alignments, Cell, ColumnId, GroupId, Rules, Sum, Worksheet};
+use caucus::{Alignments, AwardRules, Cell, ColumnId, GroupId, Rules, Sum, Worksheet};
 
 /// The sheet from which an award reads these figures. If the award adds up two columns, `early` returns the
-/// part of a number that belongs in the first.
-pub(crate) fn written(
-    rules: &Rules,
-    read: &Alignments,
-    mut early: impl FnMut(u64) -> u64,
-) -> Worksheet {
-    let reads = rules.award().expect("these rules award delegates").reads();
+/// part of a number that belongs in the first. The sheet is empty if the rules award nothing.
+pub fn written(rules: &Rules, read: &Alignments, mut early: impl FnMut(u64) -> u64) -> Worksheet {
+    let Some(reads) = rules.award().map(AwardRules::reads) else {
+        return Worksheet::new([], Vec::new());
+    };
     let mut cells = BTreeMap::new();
     let mut put = |sum: &Sum, group: Option<&GroupId>, number: u64| {
         let columns: Vec<ColumnId> = sum.columns().collect();

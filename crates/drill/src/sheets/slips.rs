@@ -1,6 +1,6 @@
 //! Contradictions like those of chairs and operators in 2020, put into a sheet on purpose.
 
-use caucus::{Cell, ColumnId, GroupId, Rules, Severity, Unit, Worksheet, findings};
+use caucus::{Cell, ColumnId, Finding, GroupId, Rules, Severity, Unit, Worksheet, findings};
 
 use crate::random::Random;
 
@@ -44,7 +44,7 @@ const FREQUENCIES: [(Slip, u64); 9] = [
 
 /// Tries mistakes until one contradicts the rules on this sheet, and returns it. The sheet of an empty room
 /// cannot have such a mistake and stays unchanged.
-pub(crate) fn slip(
+pub fn slip(
     random: &mut Random,
     rules: &Rules,
     unit: &Unit,
@@ -60,15 +60,19 @@ pub(crate) fn slip(
         let mut wrong = Columns::of(worksheet);
         wrong.apply(*slip, random);
         let wrong = wrong.into_worksheet(worksheet);
-        let contradicts = findings(unit, rules, &wrong)
-            .iter()
-            .any(|finding| finding.severity() == Severity::Error);
-        if contradicts {
+        if first_error(unit, rules, &wrong).is_some() {
             *worksheet = wrong;
             return Some(*slip);
         }
     }
     None
+}
+
+/// The first finding that puts a sheet under review.
+pub fn first_error(unit: &Unit, rules: &Rules, worksheet: &Worksheet) -> Option<Finding> {
+    findings(unit, rules, worksheet)
+        .into_iter()
+        .find(|finding| finding.severity() == Severity::Error)
 }
 
 /// Outside Iowa: one delegate too many, or in a count a number with two digits too many.

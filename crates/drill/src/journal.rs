@@ -1,0 +1,129 @@
+//! The journal: what a run has done and seen. The drill's clock stops while no run is active.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+/// The entries of all runs of one plan, in order.
+#[derive(Debug, Clone, Default)]
+pub struct Journal(pub Vec<JournalEntry>);
+
+/// One line of the journal.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct JournalEntry {
+    /// The drill's clock in milliseconds.
+    pub at_ms: u64,
+    /// The time of day in Unix seconds.
+    pub time: u64,
+    /// What happened.
+    pub event: Event,
+}
+
+/// Something that a run has done or seen.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Event {
+    /// The first run began.
+    Start {
+        /// Units that have reported since the plan was made. They are not played or scored.
+        left_out: Vec<String>,
+    },
+    /// A step has ended.
+    Step(StepResult),
+    /// The nodes were asked for their status.
+    Nodes {
+        /// The address of the leading node.
+        leader: Option<String>,
+        /// The addresses of nodes that did not respond.
+        unreachable: Vec<String>,
+    },
+}
+
+/// How a step has ended.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StepResult {
+    /// The step's number.
+    pub number: usize,
+    /// Its unit.
+    pub unit: String,
+    /// The name of its action.
+    pub action: String,
+    /// The time from the first attempt to the answer.
+    pub took_ms: u64,
+    /// The leaf that its receipt names.
+    pub leaf: Option<u64>,
+    /// Why the nodes refused it.
+    pub refusal: Option<String>,
+}
+
+/// A time in which a node did not respond.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct Outage {
+    /// The node's address.
+    pub node: String,
+    /// Whether it led until then.
+    pub was_leader: bool,
+    /// The drill's clock when it was first missed.
+    pub from_ms: u64,
+    /// The drill's clock when it responded again.
+    pub to_ms: Option<u64>,
+    /// How many receipts came meanwhile.
+    pub receipts: usize,
+}
+
+impl Journal {
+    /// The drill's clock at the last entry.
+    pub fn elapsed(&self) -> Duration {
+        Duration::from_millis(self.0.last().map_or(0, |entry| entry.at_ms))
+    }
+
+    /// The units that are not played.
+    pub fn left_out(&self) -> BTreeSet<&str> {
+        match self.0.first().map(|entry| &entry.event) {
+            Some(Event::Start { left_out }) => left_out.iter().map(String::as_str).collect(),
+            Some(Event::Step(_) | Event::Nodes { .. }) | None => BTreeSet::new(),
+        }
+    }
+
+    /// The steps that have ended, by number, each with its time of day.
+    pub fn steps(&self) -> BTreeMap<usize, (u64, &StepResult)> {
+        let steps = self.0.iter().filter_map(|entry| match &entry.event {
+            Event::Step(step) => Some((step.number, (entry.time, step))),
+            Event::Start { .. } | Event::Nodes { .. } => None,
+        });
+        steps.collect()
+    }
+
+    /// The outages, in the order in which they began.
+    pub fn outages(&self) -> Vec<Outage> {
+        let (mut outages, mut last_leader) = (Vec::<Outage>::new(), None);
+        for entry in &self.0 {
+            let open = outages.iter_mut().filter(|outage| outage.to_ms.is_none());
+            match &entry.event {
+                Event::Start { .. } => {}
+                Event::Step(step) => {
+                    open.for_each(|outage| outage.receipts += usize::from(step.leaf.is_some()));
+                }
+                Event::Nodes {
+                    leader,
+                    unreachable,
+                } => {
+                    let mut new: BTreeSet<&String> = unreachable.iter().collect();
+                    for outage in open {
+                        outage.to_ms = (!new.remove(&outage.node)).then_some(entry.at_ms);
+                    }
+                    outages.extend(new.into_iter().map(|node| Outage {
+                        node: node.clone(),
+                        was_leader: last_leader == Some(node),
+                        from_ms: entry.at_ms,
+                        to_ms: None,
+                        receipts: 0,
+                    }));
+                    last_leader = leader.as_ref().or(last_leader);
+                }
+            }
+        }
+        outages
+    }
+}

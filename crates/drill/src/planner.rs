@@ -1,0 +1,259 @@
+//! Gives each true sheet a channel and a time, and plants the mistakes.
+
+use caucus::{Cell, MAX_WRITTEN, Rules, Unit, Worksheet};
+
+use crate::plan::{Channel, Mistake, Photograph, Plan, Player, UnitPlan};
+use crate::random::Random;
+use crate::sheets::{Race, first_error, slip};
+
+/// How often each of [`Mistake::ALL`] is planted after the first of each kind.
+const FREQUENCIES: [u64; 6] = [20, 4, 1, 1, 2, 2];
+
+/// How many units cause work at headquarters. No unit is in two of these counts.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Amounts {
+    /// Units with a planted mistake.
+    pub mistakes: usize,
+    /// Units that ask to be called.
+    pub calls: usize,
+    /// Units that send only a photograph.
+    pub photographs: usize,
+}
+
+impl Amounts {
+    /// One unit in six has a mistake, as in Iowa in 2020. Its 1,765 units get about 40 calls and 100 photographs.
+    pub const fn usual(units: usize) -> Self {
+        Self {
+            mistakes: (units + 4) / 6,
+            calls: (units + 40) / 45,
+            photographs: (units + 14) / 18,
+        }
+    }
+}
+
+/// The amounts need more units than the drill has.
+#[derive(Debug, thiserror::Error)]
+#[error("{} mistakes, {} calls and {} photographs need one precinct each, and the drill has {units}", amounts.mistakes, amounts.calls, amounts.photographs)]
+pub struct TooFewUnits {
+    amounts: Amounts,
+    units: usize,
+}
+
+/// The choices from which a plan follows.
+#[derive(Debug)]
+pub struct Planner<'a> {
+    /// The election's rules.
+    pub rules: &'a Rules,
+    /// The source of all random choices.
+    pub seed: u64,
+    /// The length of the drill.
+    pub minutes: u16,
+    /// The work for headquarters.
+    pub amounts: Amounts,
+    /// The people who take calls in turn; at least one.
+    pub players: &'a [Player],
+    /// Whether photographs can be drawn. If not, the secretary and a player know the true sheet of a wrong report.
+    pub can_photograph: bool,
+}
+
+impl Planner<'_> {
+    /// The plan for these true sheets, which are in the order of the roster.
+    pub fn plan(&self, sheets: &[(Unit, Worksheet)]) -> Result<Plan, TooFewUnits> {
+        let Amounts {
+            mistakes,
+            calls,
+            photographs,
+        } = self.amounts;
+        if mistakes.saturating_add(calls).saturating_add(photographs) > sheets.len() {
+            return Err(TooFewUnits {
+                amounts: self.amounts,
+                units: sheets.len(),
+            });
+        }
+        let mut casting = Casting::new(self, sheets);
+        for number in 0..mistakes {
+            let kind = if number < Mistake::ALL.len() {
+                Some(number)
+            } else {
+                casting.random.weighted(&FREQUENCIES)
+            };
+            casting.plant(kind.unwrap_or_default());
+        }
+        let mut channels = std::iter::repeat_n(Channel::Call, calls)
+            .chain(std::iter::repeat_n(Channel::Photograph, photographs));
+        while let Some((_, sheet)) = casting.free.pop() {
+            let channel = channels.next().unwrap_or_else(|| Channel::Page {
+                typed: sheet.1.clone(),
+                second_entry: casting.random.chance(500),
+            });
+            casting.add(sheet, channel, None);
+        }
+        let mut plan = Plan {
+            seed: self.seed,
+            minutes: self.minutes,
+            units: casting.units,
+        };
+        schedule(&mut casting.random, &mut plan);
+        let called = plan.units.iter_mut().filter(|unit| needs_player(unit));
+        for (unit, player) in called.zip(self.players.iter().cycle()) {
+            unit.player = Some(player.clone());
+        }
+        Ok(plan)
+    }
+}
+
+/// Half of the units arrive evenly and half around the middle, so three tenths come in the busiest sixth of the drill.
+fn schedule(random: &mut Random, plan: &mut Plan) {
+    let span = u64::try_from(plan.last_arrival().as_millis()).unwrap_or_default();
+    for unit in &mut plan.units {
+        let even = random.below(span);
+        unit.at_ms = if random.chance(500) {
+            even
+        } else {
+            even.midpoint(random.below(span))
+        };
+    }
+    // The first report comes at once, so that people see that the drill has begun.
+    let reports = plan
+        .units
+        .iter_mut()
+        .filter(|unit| matches!(unit.channel, Channel::Page { .. }));
+    if let Some(first) = reports.min_by_key(|unit| unit.at_ms) {
+        first.at_ms = 0;
+    }
+    plan.units.sort_by_key(|unit| unit.at_ms);
+}
+
+/// Whether headquarters learns the true sheet only by telephone.
+fn needs_player(unit: &UnitPlan) -> bool {
+    match unit.channel {
+        Channel::Call | Channel::Nothing => true,
+        Channel::Photograph => unit.mistake.is_some(),
+        Channel::Page { .. } => {
+            unit.photograph.is_none() && unit.mistake.is_some_and(Mistake::needs_review)
+        }
+    }
+}
+
+/// The units that have their part, and the others.
+struct Casting<'a> {
+    planner: &'a Planner<'a>,
+    sheets: &'a [(Unit, Worksheet)],
+    race: Option<Race<'a>>,
+    random: Random,
+    /// In random order, each with its index in `sheets`.
+    free: Vec<(usize, &'a (Unit, Worksheet))>,
+    /// Kinds that fit none of the free units.
+    impossible: Vec<Mistake>,
+    units: Vec<UnitPlan>,
+}
+
+impl<'a> Casting<'a> {
+    fn new(planner: &'a Planner<'a>, sheets: &'a [(Unit, Worksheet)]) -> Self {
+        let mut random = Random::fork(planner.seed, "parts");
+        let mut free: Vec<_> = sheets.iter().enumerate().collect();
+        random.shuffle(&mut free);
+        let race = Race::of(planner.rules, sheets);
+        Self {
+            planner,
+            sheets,
+            race,
+            random,
+            free,
+            impossible: Vec::new(),
+            units: Vec::new(),
+        }
+    }
+
+    /// Plants the mistake with this index in [`Mistake::ALL`], or the next kind that fits a unit. Silence always fits.
+    fn plant(&mut self, index: usize) {
+        for mistake in Mistake::ALL
+            .into_iter()
+            .cycle()
+            .skip(index)
+            .take(Mistake::ALL.len())
+        {
+            if self.impossible.contains(&mistake) {
+                continue;
+            }
+            let fitting = (0..self.free.len())
+                .rev()
+                .find_map(|place| Some((place, self.channel(mistake, place)?)));
+            if let Some((place, channel)) = fitting {
+                let (_, sheet) = self.free.remove(place);
+                return self.add(sheet, channel, Some(mistake));
+            }
+            self.impossible.push(mistake);
+        }
+    }
+
+    /// What a free unit sends with this mistake; `None` if its sheet does not allow it.
+    fn channel(&mut self, mistake: Mistake, place: usize) -> Option<Channel> {
+        let (index, (unit, paper)) = *self.free.get(place)?;
+        let can_photograph = self.planner.can_photograph;
+        let typed = match mistake {
+            Mistake::Silent => return Some(Channel::Nothing),
+            Mistake::Illegible => {
+                return (can_photograph && !paper.is_zero()).then_some(Channel::Photograph);
+            }
+            Mistake::Contradiction => self.contradict(unit, paper)?,
+            // All swaps harm the leader, so that they do not cancel out.
+            Mistake::Swapped => self
+                .race
+                .as_ref()
+                .filter(|race| race.lead(paper) > 0)?
+                .swapped(paper),
+            Mistake::Correction => self.race.as_ref()?.swapped(paper),
+            Mistake::WrongPrecinct => self.sheets.get(index + 1)?.1.clone(),
+        };
+        let second_entry = mistake.needs_review() && (!can_photograph || self.random.chance(500));
+        (typed != *paper).then_some(Channel::Page {
+            typed,
+            second_entry,
+        })
+    }
+
+    /// One of the slips of 2020. If the form checks none of them, a figure gets two more digits.
+    fn contradict(&mut self, unit: &Unit, paper: &Worksheet) -> Option<Worksheet> {
+        let rules = self.planner.rules;
+        let mut slipped = paper.clone();
+        slip(&mut self.random, rules, unit, &mut slipped);
+        let longer = |(cell, number): &(Cell, u64)| {
+            paper
+                .clone()
+                .with([(cell.clone(), number.saturating_mul(100))])
+        };
+        let mut tries = std::iter::once(slipped).chain(paper.cells().iter().map(longer));
+        tries.find(|sheet| {
+            first_error(unit, rules, sheet).is_some()
+                && sheet
+                    .cells()
+                    .iter()
+                    .all(|(_, number)| *number <= MAX_WRITTEN)
+        })
+    }
+
+    fn add(
+        &mut self,
+        (unit, paper): &(Unit, Worksheet),
+        channel: Channel,
+        mistake: Option<Mistake>,
+    ) {
+        let has_photograph = channel == Channel::Photograph
+            || self.planner.can_photograph && mistake.is_some_and(Mistake::needs_review);
+        // A third of the sheets lie sideways.
+        let angle = self
+            .random
+            .pick(&[0, -3, 6, -9, 94, 263])
+            .filter(|_| has_photograph);
+        self.units.push(UnitPlan {
+            unit: unit.clone(),
+            paper: paper.clone(),
+            at_ms: 0,
+            channel,
+            mistake,
+            photograph: angle.map(|&degrees| Photograph { degrees }),
+            player: None,
+        });
+    }
+}

@@ -1,0 +1,227 @@
+//! Compares the log with the plan and the journal, and gives two verdicts: for the system and for headquarters.
+
+mod leaders;
+mod records;
+mod totals;
+mod unit;
+
+use std::collections::BTreeMap;
+
+use serde::Serialize;
+
+use self::leaders::leaders;
+pub use self::records::{Records, UnitRecord, UnitVersion};
+pub use self::totals::TotalsCheck;
+use self::unit::PlayedUnit;
+pub use self::unit::{Miss, MissState, Task};
+use crate::journal::{Journal, Outage, StepResult};
+use crate::plan::{Mistake, Plan};
+
+/// The result of a drill so far. It names no volunteer.
+#[derive(Debug, Clone, Serialize)]
+pub struct Score {
+    /// Whether receipts, flags and published totals are right.
+    pub system: Verdict,
+    /// Whether every unit has its true figures.
+    pub headquarters: Verdict,
+    /// The units whose part has begun.
+    pub units: usize,
+    /// The units of the plan that others reported first, or that have left the roster.
+    pub left_out: usize,
+    /// The steps that were not played yet.
+    pub steps_to_come: usize,
+    /// The chairs' receipts.
+    pub receipts: ReceiptsCheck,
+    /// The time within which 99 of 100 receipts came.
+    pub receipt_p99_ms: Option<u64>,
+    /// The longest wait for a receipt.
+    pub receipt_longest_ms: Option<u64>,
+    /// The steps that the nodes refused.
+    pub refused: Vec<StepResult>,
+    /// When nodes did not respond.
+    pub outages: Vec<Outage>,
+    /// Units whose contradiction did not start a review at once.
+    pub unflagged_contradictions: Vec<String>,
+    /// `None` if there was no export to check.
+    pub totals: Option<TotalsCheck>,
+    /// Headquarters' work, by kind.
+    pub kinds: Vec<TaskScore>,
+    /// Units that came under review without a planted mistake.
+    pub flagged_without_mistake: usize,
+    /// Units with true figures that are still under review.
+    pub right_but_under_review: usize,
+    /// The units that are wrong or missing, the most harmful first.
+    pub misses: Vec<Miss>,
+    /// Who leads on the true sheets of the played units.
+    pub true_leaders: Vec<String>,
+    /// Who leads on their current reports.
+    pub current_leaders: Vec<String>,
+}
+
+/// One of the two verdicts.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Verdict {
+    /// All steps were played, and nothing is wrong.
+    Passed,
+    /// Something is wrong.
+    Failed,
+    /// Steps are still to come.
+    Unfinished,
+}
+
+/// The verification of the receipts in the drill's outbox.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
+pub struct ReceiptsCheck {
+    /// How many are valid and name a leaf of the log.
+    pub verified: usize,
+    /// A sentence for each other one.
+    pub problems: Vec<String>,
+}
+
+/// How headquarters has done with one kind of work.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct TaskScore {
+    /// The kind.
+    pub kind: Task,
+    /// Its units.
+    pub planted: usize,
+    /// Those that came under review; `None` if no review is expected.
+    pub flagged: Option<usize>,
+    /// Those whose current figures are the true ones.
+    pub repaired: usize,
+    /// The time within which half of the repairs were made.
+    pub median_seconds: Option<u64>,
+}
+
+impl Score {
+    /// Scores the steps that the journal has. `records` must not be older than the journal.
+    pub fn of(
+        plan: &Plan,
+        journal: &Journal,
+        records: &Records,
+        receipts: ReceiptsCheck,
+        totals: Option<TotalsCheck>,
+    ) -> Self {
+        let (done, left_out, units) = (
+            journal.steps(),
+            journal.left_out(),
+            played(plan, journal, records),
+        );
+        let results = || done.values().map(|(_, step)| *step);
+        let waits = || results().filter_map(|step| step.leaf.map(|_| step.took_ms));
+        let count = |is: fn(&PlayedUnit<'_>) -> bool| units.iter().filter(|unit| is(unit)).count();
+        let papers: Vec<_> = units
+            .iter()
+            .map(|it| (&it.part.unit, &it.part.paper))
+            .collect();
+        let reports: Vec<_> = units
+            .iter()
+            .filter_map(|it| Some((&it.part.unit, it.record.current()?)))
+            .collect();
+        let to_play = plan
+            .steps()
+            .into_iter()
+            .filter(|step| !left_out.contains(step.unit.as_str()));
+        let ids = plan.units.iter().map(|part| &part.unit.id);
+        let unflagged = units.iter().filter(|unit| unit.has_passed_the_rules());
+        let mut score = Self {
+            system: Verdict::Unfinished,
+            headquarters: Verdict::Unfinished,
+            units: units.len(),
+            left_out: ids
+                .filter(|id| left_out.contains(id.as_str()) || !records.units.contains_key(id))
+                .count(),
+            steps_to_come: to_play
+                .filter(|step| !done.contains_key(&step.number))
+                .count(),
+            receipts,
+            receipt_p99_ms: percentile(waits().collect(), 99),
+            receipt_longest_ms: waits().max(),
+            refused: results()
+                .filter(|step| step.refusal.is_some())
+                .cloned()
+                .collect(),
+            outages: journal.outages(),
+            unflagged_contradictions: unflagged.map(|it| it.part.unit.id.to_string()).collect(),
+            totals,
+            kinds: by_task(&units),
+            flagged_without_mistake: count(|it| it.part.mistake.is_none() && it.was_flagged()),
+            right_but_under_review: count(|it| it.is_under_review() && it.miss().is_none()),
+            misses: units.iter().filter_map(PlayedUnit::miss).collect(),
+            true_leaders: leaders(records, &papers),
+            current_leaders: leaders(records, &reports),
+        };
+        score.misses.sort_by_key(|miss| miss.state);
+        score.judge();
+        score
+    }
+
+    fn judge(&mut self) {
+        if self.steps_to_come == 0 && self.units > 0 {
+            self.system = Verdict::Passed;
+            self.headquarters = if self.misses.is_empty() {
+                Verdict::Passed
+            } else {
+                Verdict::Failed
+            };
+        }
+        let is_right = self.receipts.problems.is_empty()
+            && self.refused.is_empty()
+            && self.unflagged_contradictions.is_empty()
+            && self
+                .totals
+                .iter()
+                .all(|totals| totals.differences.is_empty());
+        if !is_right {
+            self.system = Verdict::Failed;
+        }
+    }
+}
+
+fn played<'a>(plan: &'a Plan, journal: &Journal, records: &'a Records) -> Vec<PlayedUnit<'a>> {
+    let mut first_steps = BTreeMap::new();
+    for (time, step) in journal.steps().into_values() {
+        first_steps
+            .entry(step.unit.as_str())
+            .or_insert((time, step.leaf));
+    }
+    let played = plan.units.iter().filter_map(|part| {
+        let (began, report) = *first_steps.get(part.unit.id.as_str())?;
+        Some(PlayedUnit {
+            part,
+            record: records.units.get(&part.unit.id)?,
+            began,
+            report,
+        })
+    });
+    played.collect()
+}
+
+fn by_task(units: &[PlayedUnit<'_>]) -> Vec<TaskScore> {
+    let tasks = Mistake::ALL
+        .map(Task::Planted)
+        .into_iter()
+        .chain([Task::Call, Task::Photograph]);
+    let scores = tasks.map(|kind| {
+        let of_kind = || units.iter().filter(|unit| unit.task() == Some(kind));
+        let repairs: Vec<u64> = of_kind().filter_map(PlayedUnit::repaired_after).collect();
+        let needs_review = matches!(kind, Task::Planted(mistake) if mistake.needs_review());
+        TaskScore {
+            kind,
+            planted: of_kind().count(),
+            flagged: needs_review.then(|| of_kind().filter(|unit| unit.was_flagged()).count()),
+            repaired: repairs.len(),
+            median_seconds: percentile(repairs, 50),
+        }
+    });
+    scores.filter(|score| score.planted > 0).collect()
+}
+
+/// The smallest value that this share of the values does not exceed.
+fn percentile(mut values: Vec<u64>, percent: usize) -> Option<u64> {
+    values.sort_unstable();
+    values
+        .get((values.len() * percent).div_ceil(100).checked_sub(1)?)
+        .copied()
+}

@@ -1,0 +1,45 @@
+//! What the verified log says about each unit.
+
+use std::collections::BTreeMap;
+
+use caucus::{Roster, Rules, Standing, UnitId, Worksheet};
+
+/// The state of an election, without any sum.
+#[derive(Debug, Clone)]
+pub struct Records {
+    /// The rules in force.
+    pub rules: Rules,
+    /// The roster in force.
+    pub roster: Roster,
+    /// Each unit of the roster.
+    pub units: BTreeMap<UnitId, UnitRecord>,
+}
+
+/// One unit's history.
+#[derive(Debug, Clone)]
+pub struct UnitRecord {
+    /// Whether publishers show its figures.
+    pub is_published: bool,
+    /// Its state after each leaf about it, the oldest first.
+    pub versions: Vec<UnitVersion>,
+}
+
+/// A unit's state after one leaf.
+#[derive(Debug, Clone)]
+pub struct UnitVersion {
+    /// The leaf's index.
+    pub leaf: u64,
+    /// The time in the leaf's note, in Unix seconds.
+    pub time: u64,
+    /// The figures that counted.
+    pub figures: Option<Worksheet>,
+    /// The unit's standing.
+    pub standing: Standing,
+}
+
+impl UnitRecord {
+    /// The figures that count now.
+    pub fn current(&self) -> Option<&Worksheet> {
+        self.versions.last()?.figures.as_ref()
+    }
+}

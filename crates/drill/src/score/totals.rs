@@ -1,0 +1,120 @@
+//! Adds the published sheets in a plain loop, and compares the sums with the `csv` export.
+
+use std::collections::BTreeMap;
+
+use caucus::{GroupId, Kind};
+use serde::{Deserialize, Serialize};
+
+use super::records::Records;
+
+/// The comparison of every column's sums for counties, pools and the whole election. The worth of delegates is not
+/// compared, because it is no sum of cells.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct TotalsCheck {
+    /// How many published reports were added.
+    pub reports: usize,
+    /// A sentence for each sum that is wrong.
+    pub differences: Vec<String>,
+}
+
+/// The columns of the export that name a sum.
+#[derive(Deserialize)]
+struct ExportRow {
+    level: String,
+    place: String,
+    basis: String,
+    group: String,
+    set: String,
+    figure: String,
+}
+
+/// Sums by level, place, group and column.
+type Sums = BTreeMap<[String; 4], u128>;
+
+impl TotalsCheck {
+    /// `records` and `export` must be of the same size of the log.
+    pub fn of(records: &Records, export: &[u8]) -> Self {
+        let (reports, sums) = add(records);
+        let differences = compare(sums, export)
+            .unwrap_or_else(|error| vec![format!("the export cannot be read: {error}")]);
+        Self {
+            reports,
+            differences,
+        }
+    }
+}
+
+fn add(records: &Records) -> (usize, Sums) {
+    let (mut reports, mut sums) = (0, Sums::new());
+    for unit in records.roster.units() {
+        let record = records
+            .units
+            .get(&unit.id)
+            .filter(|record| record.is_published);
+        let Some(sheet) = record.and_then(|record| record.current()) else {
+            continue;
+        };
+        reports += usize::from(!unit.id.is_canary());
+        let level = match unit.kind {
+            Kind::Precinct { .. } => "county",
+            Kind::Satellite { .. } => "pool",
+        };
+        for (cell, number) in sheet.cells() {
+            // Where delegates are awarded, the numbers of the room have no published sums.
+            if cell.group.is_none() && records.rules.award().is_some() {
+                continue;
+            }
+            let group = cell.group.as_ref().map_or("", GroupId::as_str);
+            for (level, place) in [(level, unit.kind.area()), ("state", "")] {
+                let key = [level, place, group, cell.column.as_str()].map(str::to_owned);
+                *sums.entry(key).or_default() += u128::from(*number);
+            }
+        }
+    }
+    (reports, sums)
+}
+
+fn compare(mut sums: Sums, export: &[u8]) -> Result<Vec<String>, csv::Error> {
+    let mut differences = Vec::new();
+    for row in csv::Reader::from_reader(export).into_deserialize() {
+        let ExportRow {
+            level,
+            place,
+            basis,
+            group,
+            set,
+            figure,
+        } = row?;
+        if basis != "reported"
+            || set == "sde"
+            || !["state", "county", "pool"].contains(&level.as_str())
+        {
+            continue;
+        }
+        let place = if level == "state" {
+            String::new()
+        } else {
+            place
+        };
+        let key = [level, place, group, set];
+        let sum = sums.remove(&key).unwrap_or_default();
+        if figure != sum.to_string() {
+            differences.push(difference(&key, &figure, sum));
+        }
+    }
+    let absent = sums.iter().filter(|(_, sum)| **sum > 0);
+    differences.extend(absent.map(|(key, sum)| difference(key, "nothing", *sum)));
+    Ok(differences)
+}
+
+fn difference(key: &[String; 4], exported: &str, sum: u128) -> String {
+    let words: Vec<&str> = key
+        .iter()
+        .map(String::as_str)
+        .filter(|word| !word.is_empty())
+        .collect();
+    format!(
+        "{}: the export has {exported}, the reports add up to {sum}",
+        words.join(" ")
+    )
+}

@@ -1,0 +1,136 @@
+//! Compares one unit's history with its true sheet.
+
+use caucus::{Cell, Standing, Worksheet};
+use serde::Serialize;
+
+use super::records::{UnitRecord, UnitVersion};
+use crate::plan::{Channel, Mistake, UnitPlan};
+
+/// Why a unit needs work.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Task {
+    /// Its chair has asked for a call.
+    Call,
+    /// Its chair has sent only a photograph.
+    Photograph,
+    /// It has a planted mistake.
+    #[serde(untagged)]
+    Planted(Mistake),
+}
+
+/// A unit whose current figures are not the true ones.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct Miss {
+    /// Its id.
+    pub unit: String,
+    /// Its name.
+    pub name: String,
+    /// `None` if its chair's report was right.
+    pub kind: Option<Task>,
+    /// What headquarters has done with it.
+    pub state: MissState,
+    /// The cells that differ, with the current and the true figure.
+    #[serde(skip)]
+    pub cells: Vec<(Cell, u64, u64)>,
+}
+
+/// The state of a miss, the most harmful first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum MissState {
+    /// A review has ended with wrong figures.
+    Accepted,
+    /// Wrong figures count, and the unit was never under review.
+    Unnoticed,
+    /// No report counts.
+    Missing,
+    /// The unit is still under review.
+    UnderReview,
+}
+
+/// A unit whose part has begun.
+pub(super) struct PlayedUnit<'a> {
+    pub(super) part: &'a UnitPlan,
+    pub(super) record: &'a UnitRecord,
+    /// When its first step was done, in Unix seconds.
+    pub(super) began: u64,
+    /// The leaf of its chair's first report.
+    pub(super) report: Option<u64>,
+}
+
+impl PlayedUnit<'_> {
+    pub(super) fn task(&self) -> Option<Task> {
+        self.part
+            .mistake
+            .map(Task::Planted)
+            .or(match self.part.channel {
+                Channel::Call => Some(Task::Call),
+                Channel::Photograph => Some(Task::Photograph),
+                Channel::Page { .. } | Channel::Nothing => None,
+            })
+    }
+
+    pub(super) fn was_flagged(&self) -> bool {
+        self.record.versions.iter().any(is_held)
+    }
+
+    pub(super) fn is_under_review(&self) -> bool {
+        self.record.versions.last().is_some_and(is_held)
+    }
+
+    /// Whether a contradiction was recorded without starting a review. A later review does not excuse that.
+    pub(super) fn has_passed_the_rules(&self) -> bool {
+        let mut versions = self.record.versions.iter();
+        self.part.mistake == Some(Mistake::Contradiction)
+            && versions.any(|version| Some(version.leaf) == self.report && !is_held(version))
+    }
+
+    /// The seconds until the figures became true for good; `None` if they are not true now.
+    pub(super) fn repaired_after(&self) -> Option<u64> {
+        let is_true = |version: &&UnitVersion| {
+            version
+                .figures
+                .as_ref()
+                .is_some_and(|sheet| self.wrong_cells(sheet).is_empty())
+        };
+        let first = self
+            .record
+            .versions
+            .iter()
+            .rev()
+            .take_while(is_true)
+            .last()?;
+        Some(first.time.saturating_sub(self.began))
+    }
+
+    pub(super) fn miss(&self) -> Option<Miss> {
+        let cells = self.record.current().map(|sheet| self.wrong_cells(sheet));
+        let state = match &cells {
+            None => MissState::Missing,
+            Some(cells) if cells.is_empty() => return None,
+            Some(_) if self.is_under_review() => MissState::UnderReview,
+            Some(_) if self.was_flagged() => MissState::Accepted,
+            Some(_) => MissState::Unnoticed,
+        };
+        Some(Miss {
+            unit: self.part.unit.id.to_string(),
+            name: self.part.unit.name.clone(),
+            kind: self.task(),
+            state,
+            cells: cells.unwrap_or_default(),
+        })
+    }
+
+    fn wrong_cells(&self, sheet: &Worksheet) -> Vec<(Cell, u64, u64)> {
+        let wrong = sheet.cells().iter().filter_map(|(cell, number)| {
+            let paper = self.part.paper.number(cell.column, cell.group.as_ref());
+            (paper != *number).then(|| (cell.clone(), *number, paper))
+        });
+        wrong.collect()
+    }
+}
+
+fn is_held(version: &UnitVersion) -> bool {
+    version.standing == Standing::Held
+}

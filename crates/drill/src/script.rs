@@ -1,0 +1,105 @@
+//! Turns a plan into the steps of its chairs.
+
+use std::time::Duration;
+
+use caucus::{UnitId, Worksheet};
+
+use crate::plan::{Channel, Mistake, Plan, Player, UnitPlan};
+
+/// One thing that a scripted chair or secretary does.
+#[derive(Debug, Clone, Copy)]
+pub struct Step<'p> {
+    /// Its place among all steps.
+    pub number: usize,
+    /// When it is due, from the start.
+    pub at: Duration,
+    /// The unit.
+    pub unit: &'p UnitId,
+    /// What is done.
+    pub action: Action<'p>,
+}
+
+/// What a step does.
+#[derive(Debug, Clone, Copy)]
+pub enum Action<'p> {
+    /// The chair reports. A later report of the same unit is a correction.
+    Report(&'p Worksheet),
+    /// The secretary sends a second entry.
+    SecondEntry(&'p Worksheet),
+    /// The chair uploads her photographs.
+    Photograph,
+    /// The chair asks to be called.
+    Call(&'p Player),
+    /// The chair should have reported now.
+    Silence,
+}
+
+impl Action<'_> {
+    /// Its name in the journal and in messages.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Report(_) => "report",
+            Self::SecondEntry(_) => "second entry",
+            Self::Photograph => "photograph",
+            Self::Call(_) => "call",
+            Self::Silence => "silence",
+        }
+    }
+}
+
+impl Plan {
+    /// All steps, in the order of their times.
+    pub fn steps(&self) -> Vec<Step<'_>> {
+        let mut steps = Vec::new();
+        for part in &self.units {
+            let (unit, first) = (&part.unit.id, Duration::from_millis(part.at_ms));
+            steps.extend(
+                self.actions(part)
+                    .into_iter()
+                    .map(|(delay, action)| (first + delay, unit, action)),
+            );
+        }
+        steps.sort_by_key(|(at, ..)| *at);
+        steps
+            .into_iter()
+            .enumerate()
+            .map(|(number, (at, unit, action))| Step {
+                number,
+                at,
+                unit,
+                action,
+            })
+            .collect()
+    }
+
+    /// A unit's actions, each with its delay. In an hour's drill, a secretary takes 2 minutes and a correction 15.
+    fn actions<'p>(&self, part: &'p UnitPlan) -> Vec<(Duration, Action<'p>)> {
+        let mut actions = Vec::new();
+        match &part.channel {
+            Channel::Page {
+                typed,
+                second_entry,
+            } => {
+                actions.push((Duration::ZERO, Action::Report(typed)));
+                actions.extend(
+                    second_entry.then(|| (self.length() / 30, Action::SecondEntry(&part.paper))),
+                );
+            }
+            Channel::Call => actions.extend(
+                part.player
+                    .as_ref()
+                    .map(|player| (Duration::ZERO, Action::Call(player))),
+            ),
+            Channel::Nothing => actions.push((Duration::ZERO, Action::Silence)),
+            Channel::Photograph => {}
+        }
+        actions.extend(
+            part.photograph
+                .map(|_| (Duration::ZERO, Action::Photograph)),
+        );
+        if part.mistake == Some(Mistake::Correction) {
+            actions.push((self.length() / 4, Action::Report(&part.paper)));
+        }
+        actions
+    }
+}

@@ -1,0 +1,66 @@
+//! Chooses the free figures of a sheet so that the checks of its form pass.
+
+use caucus::{Cell, Check, GroupId, Relation, Rules, Sum, Worksheet};
+
+use crate::random::Random;
+
+/// Changes only cells in `free`. The result may still fail a check.
+pub(super) fn satisfy(
+    random: &mut Random,
+    rules: &Rules,
+    mut sheet: Worksheet,
+    free: &[Cell],
+) -> Worksheet {
+    let checks = rules.form().checks();
+    // Fixing one check can break another that shares a column.
+    for check in checks.iter().flat_map(|_| checks) {
+        for row in rows(rules, check) {
+            let changed = adjust(random, check, row, &sheet, free);
+            sheet = sheet.with(changed);
+        }
+    }
+    sheet
+}
+
+/// A check applies to the whole sheet if it names a number of the room, and otherwise to each group.
+fn rows<'r>(rules: &'r Rules, check: &Check) -> Vec<Option<&'r GroupId>> {
+    let mut columns = check.left.columns().chain(check.right.columns());
+    if columns.any(|column| rules.has(&Cell::total(column))) {
+        vec![None]
+    } else {
+        rules.groups().iter().map(|group| Some(&group.id)).collect()
+    }
+}
+
+/// Raises a free cell on the smaller side, or else lowers one on the larger side.
+fn adjust(
+    random: &mut Random,
+    check: &Check,
+    row: Option<&GroupId>,
+    sheet: &Worksheet,
+    free: &[Cell],
+) -> Option<(Cell, u64)> {
+    let value = |sum| row.map_or_else(|| sheet.total(sum), |group| sheet.of_group(sum, group));
+    let (left, right) = (value(&check.left), value(&check.right));
+    let (smaller, larger, margin) = match check.relation {
+        Relation::AtMost if left > right => (&check.right, &check.left, random.below(left)),
+        Relation::Equal if left > right => (&check.right, &check.left, 0),
+        Relation::Equal if left < right => (&check.left, &check.right, 0),
+        Relation::AtMost | Relation::Equal => return None,
+    };
+    let mut pick = |sum: &Sum| {
+        let in_row = free
+            .iter()
+            .filter(|cell| row.is_none() || cell.group.as_ref() == row);
+        let cells: Vec<&Cell> = in_row
+            .filter(|cell| sum.columns().any(|id| id == cell.column))
+            .collect();
+        let cell = *random.pick(&cells)?;
+        Some((cell.clone(), *sheet.get(cell)?))
+    };
+    let difference = left.abs_diff(right);
+    match pick(smaller) {
+        Some((cell, number)) => Some((cell, number.checked_add(difference)?.checked_add(margin)?)),
+        None => pick(larger).map(|(cell, number)| (cell, number.saturating_sub(difference))),
+    }
+}

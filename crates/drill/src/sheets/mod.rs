@@ -1,0 +1,14 @@
+//! Generates sheets for any rules, and puts contradictions into them.
+
+mod checks;
+mod race;
+mod rooms;
+mod slips;
+mod true_sheets;
+mod written;
+
+pub(crate) use race::{Race, votes};
+pub use rooms::{Strengths, cast_votes, hold_caucus};
+pub use slips::{Slip, first_error, slip};
+pub use true_sheets::{Unsatisfiable, complete, generate};
+pub use written::written;

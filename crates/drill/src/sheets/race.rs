@@ -1,0 +1,72 @@
+//! The two groups with the most votes or delegates.
+
+use std::cmp::Reverse;
+
+use caucus::{Cell, GroupId, Rules, Unit, Worksheet};
+
+/// The first and the second group.
+pub(crate) struct Race<'r> {
+    rules: &'r Rules,
+    first: &'r GroupId,
+    second: &'r GroupId,
+}
+
+impl<'r> Race<'r> {
+    /// `None` if the rules have only one candidate.
+    pub(crate) fn of(rules: &'r Rules, sheets: &[(Unit, Worksheet)]) -> Option<Self> {
+        let groups = rules.groups().iter().map(|group| &group.id);
+        let mut groups: Vec<&GroupId> = groups.filter(|id| !id.is_write_ins()).collect();
+        groups.sort_by_cached_key(|group| {
+            Reverse(votes(rules, sheets.iter().map(|(_, sheet)| sheet), group))
+        });
+        Some(Self {
+            rules,
+            first: groups.first()?,
+            second: groups.get(1)?,
+        })
+    }
+
+    /// How far the first group is ahead on one sheet.
+    pub(crate) fn lead(&self, sheet: &Worksheet) -> i128 {
+        votes(self.rules, [sheet], self.first) - votes(self.rules, [sheet], self.second)
+    }
+
+    /// The sheet with the rows of the two exchanged. It passes the same checks.
+    pub(crate) fn swapped(&self, sheet: &Worksheet) -> Worksheet {
+        let cells = self.rules.form().columns().iter().flat_map(|column| {
+            [(self.first, self.second), (self.second, self.first)]
+                .map(|(to, from)| (Cell::of(column.id, to), sheet.number(column.id, Some(from))))
+        });
+        sheet.clone().with(cells)
+    }
+
+    /// Exchanges their rows on some sheets, until the totals are close but not equal.
+    pub(super) fn make_close(&self, sheets: &mut [(Unit, Worksheet)]) {
+        let sheets = sheets.iter_mut().map(|(_, sheet)| sheet);
+        let mut uneven: Vec<&mut Worksheet> =
+            sheets.filter(|sheet| self.lead(sheet) != 0).collect();
+        uneven.sort_by_cached_key(|sheet| Reverse(self.lead(sheet).abs()));
+        let mut total = 0_i128;
+        for sheet in &mut uneven {
+            if self.lead(sheet).signum() == total.signum() {
+                **sheet = self.swapped(sheet);
+            }
+            total += self.lead(sheet);
+        }
+        if let Some(smallest) = uneven.pop().filter(|_| total == 0) {
+            *smallest = self.swapped(smallest);
+        }
+    }
+}
+
+/// A group's votes or delegates on these sheets.
+pub(crate) fn votes<'s>(
+    rules: &Rules,
+    sheets: impl IntoIterator<Item = &'s Worksheet>,
+    group: &GroupId,
+) -> i128 {
+    sheets
+        .into_iter()
+        .map(|sheet| i128::from(sheet.of_group(rules.form().result(), group)))
+        .sum()
+}

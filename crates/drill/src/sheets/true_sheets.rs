@@ -1,0 +1,190 @@
+//! The true sheets of a drill: generated, or completed from a spreadsheet.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use caucus::{Cell, Kind, People, Prints, Rules, Unit, Worksheet};
+
+use super::checks::satisfy;
+use super::race::Race;
+use super::rooms::{Strengths, cast_votes, hold_caucus};
+use super::slips::first_error;
+use super::written::written;
+use crate::random::Random;
+
+/// How many sheets are drawn for a unit before the generator gives up.
+const ATTEMPTS: usize = 40;
+
+/// Each person is simulated, so a room's size needs a limit.
+const LARGEST_ROOM: u64 = 2_000;
+
+/// No generated sheet of a unit has passed the checks of the rules.
+#[derive(Debug, thiserror::Error)]
+#[error("none of {ATTEMPTS} sheets for `{unit}` passed the checks; the last failed with {finding}")]
+pub struct Unsatisfiable {
+    unit: String,
+    finding: String,
+}
+
+/// A sheet without errors for each unit. In a count, the first two candidates are close.
+pub fn generate(
+    seed: u64,
+    rules: &Rules,
+    units: Vec<Unit>,
+) -> Result<Vec<(Unit, Worksheet)>, Unsatisfiable> {
+    let mut random = Random::fork(seed, "sheets");
+    let strengths = strengths(&mut random, rules);
+    let mut generator = Generator {
+        random,
+        rules,
+        strengths,
+        seen: BTreeSet::new(),
+    };
+    let sheets = units
+        .into_iter()
+        .map(|unit| generator.sheet(&unit).map(|sheet| (unit, sheet)));
+    let mut sheets = sheets.collect::<Result<Vec<_>, _>>()?;
+    if let Some(race) = Race::of(rules, &sheets).filter(|_| rules.award().is_none()) {
+        race.make_close(&mut sheets);
+    }
+    Ok(sheets)
+}
+
+/// A whole sheet with the given cells. A missing number of the room follows from the rules; any other missing cell is 0.
+pub fn complete(rules: &Rules, given: &BTreeMap<Cell, u64>) -> Worksheet {
+    let mut sheet = Worksheet::new(
+        rules.cells().map(|cell| (cell, 0)).chain(given.clone()),
+        Vec::new(),
+    );
+    let free: Vec<Cell> = rules
+        .cells()
+        .filter(|cell| cell.group.is_none() && !given.contains_key(cell))
+        .collect();
+    if let Some(award) = rules.award() {
+        let reads = award.reads();
+        let missing = sheet
+            .total(&reads.first)
+            .saturating_sub(sheet.total(&reads.attendees));
+        let cell = reads
+            .attendees
+            .columns()
+            .map(Cell::total)
+            .filter(|cell| free.contains(cell))
+            .last();
+        sheet = sheet.with(cell.map(|cell| (cell, missing)));
+    }
+    satisfy(&mut Random::new(0), rules, sheet, &free)
+}
+
+/// Candidates get a random rank, and each is weaker than the one before.
+fn strengths(random: &mut Random, rules: &Rules) -> Strengths {
+    let mut groups: Vec<_> = rules
+        .groups()
+        .iter()
+        .map(|group| group.id.clone())
+        .collect();
+    random.shuffle(&mut groups);
+    let mut strength = 1_000;
+    let weigh = groups.into_iter().map(|group| {
+        if group.is_write_ins() || group.as_str() == "uncommitted" {
+            return (group, 25);
+        }
+        strength = strength * random.between(55, 95) / 100 + 1;
+        (group, strength)
+    });
+    weigh.collect()
+}
+
+struct Generator<'r> {
+    random: Random,
+    rules: &'r Rules,
+    strengths: Strengths,
+    seen: BTreeSet<String>,
+}
+
+impl Generator<'_> {
+    /// Avoids another unit's counts, which would start a review, and games of chance, which photographs do not show.
+    fn sheet(&mut self, unit: &Unit) -> Result<Worksheet, Unsatisfiable> {
+        let (mut usable, mut finding) = (None, String::new());
+        for _ in 0..ATTEMPTS {
+            let mut sheet = self.draw(unit);
+            let ties = std::mem::take(&mut sheet.ties);
+            if let Some(error) = first_error(unit, self.rules, &sheet) {
+                finding = format!("{}: {}", error.code, error.figures);
+            } else if ties.is_empty()
+                && Prints::of(self.rules, &sheet)
+                    .all
+                    .is_none_or(|print| self.seen.insert(print))
+            {
+                return Ok(sheet);
+            } else {
+                usable = Some(sheet);
+            }
+        }
+        usable.ok_or_else(|| Unsatisfiable {
+            unit: unit.id.to_string(),
+            finding,
+        })
+    }
+
+    fn draw(&mut self, unit: &Unit) -> Worksheet {
+        let (people, rules) = (self.turnout(unit), self.rules);
+        let counted = if rules.award().is_some() {
+            let room = hold_caucus(&mut self.random, rules, &self.strengths, unit, people);
+            let percent_early = self.random.below(70);
+            written(rules, &room, |number| number * percent_early / 100)
+        } else {
+            self.count(people)
+        };
+        let free: Vec<Cell> = rules
+            .cells()
+            .filter(|cell| counted.get(cell).is_none())
+            .collect();
+        let few = free
+            .iter()
+            .map(|cell| (cell.clone(), self.random.below(people.get() / 30)));
+        let sheet = counted.with(few);
+        satisfy(&mut self.random, rules, sheet, &free)
+    }
+
+    fn turnout(&mut self, unit: &Unit) -> People {
+        let people = match (&unit.kind, self.rules.award()) {
+            (
+                Kind::Precinct {
+                    size: Some(delegates),
+                    ..
+                },
+                Some(_),
+            ) => {
+                let most = delegates.saturating_mul(20).clamp(40, LARGEST_ROOM);
+                self.random.between(most / 4, most)
+            }
+            (
+                Kind::Precinct {
+                    size: Some(voters), ..
+                },
+                None,
+            ) => {
+                let most = voters.div_ceil(3).min(LARGEST_ROOM);
+                self.random.between(most.div_ceil(4), most)
+            }
+            (Kind::Precinct { size: None, .. } | Kind::Satellite { .. }, _) => {
+                self.random.between(15, 150)
+            }
+        };
+        People::of_sum(people)
+    }
+
+    /// Each group's votes, spread over the columns of the result.
+    fn count(&mut self, people: People) -> Worksheet {
+        let mut cells = Vec::new();
+        for (group, mut rest) in cast_votes(&mut self.random, self.rules, &self.strengths, people) {
+            let mut columns = self.rules.form().result().columns().peekable();
+            while let Some(column) = columns.next() {
+                let part = columns.peek().map_or(rest, |_| self.random.below(rest));
+                rest -= part;
+                cells.push((Cell::of(column, &group), part));
+            }
+        }
+        Worksheet::new(cells, Vec::new())
+    }
+}
