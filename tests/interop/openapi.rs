@@ -1,11 +1,11 @@
 //! Gives a cluster with reports, results and work at headquarters to `openapi.py`, which checks it against
 //! `/v1/openapi.json`.
 
+use drill_client::photograph;
 use headquarters::{Role, Wish};
 use merkle::{Hash, sha256};
 use serde_json::json;
 use tests::desks::Headquarters;
-use tests::paper::photograph;
 use tests::stage::Stage;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -31,7 +31,15 @@ async fn openapi_gives_a_working_client_and_no_response_contradicts_it() {
         caller: "Ana".into(),
     };
     place.chair_asks(cluster, &unit, call).await.unwrap();
-    let image = photograph(&cluster.election, Some(&unit), &sheet, 0).unwrap();
+    let image = photograph(
+        &cluster.election,
+        stage.night.roster.unit(&unit),
+        &sheet,
+        None,
+        0,
+    )
+    .unwrap()
+    .remove(0);
     place
         .photograph(cluster, &unit, "image/jpeg", &image)
         .await

@@ -14,6 +14,7 @@ use client_core::disk::Directory;
 use client_core::outbox::{EntryName, Outbox};
 use client_core::random::Random;
 use client_core::retry::{Delivery, Schedule};
+use drill_client::deliver;
 use merkle::sha256;
 use note::{SignedNote, SignerKey, UnixSeconds};
 use receipt::leaf::{Gate, Scope, StatedReason};
@@ -144,21 +145,15 @@ impl Desk {
         let name = name_of(note)?;
         self.outbox.keep(&name, note.bytes())?;
         let sent = self.clock.monotonic();
-        match self.client.submit_signed(note).await {
-            Delivery::Receipted(delivered) => {
-                self.outbox.keep_receipt(&name, &delivered.bytes)?;
-                Ok(SendResult::Receipted(Box::new(ReceiptedNote {
-                    effect: delivered.effect,
-                    receipt: delivered.receipt,
-                    head: delivered.head,
-                    sent,
-                    receipted: self.clock.monotonic(),
-                })))
-            }
-            Delivery::Refused { refusal, head, .. } => {
-                self.outbox.mark_refused(&name, &refusal)?;
-                Ok(SendResult::Refused { refusal, head })
-            }
+        match deliver(&self.client, &self.outbox, &name, note).await? {
+            Delivery::Receipted(delivered) => Ok(SendResult::Receipted(Box::new(ReceiptedNote {
+                effect: delivered.effect,
+                receipt: delivered.receipt,
+                head: delivered.head,
+                sent,
+                receipted: self.clock.monotonic(),
+            }))),
+            Delivery::Refused { refusal, head, .. } => Ok(SendResult::Refused { refusal, head }),
             Delivery::NotYet(known) => {
                 let troubles: Vec<String> =
                     known.troubles.values().map(ToString::to_string).collect();

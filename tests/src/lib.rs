@@ -18,7 +18,6 @@ pub mod metrics;
 pub mod net;
 pub mod nightly;
 pub mod package;
-pub mod paper;
 pub mod ports;
 pub mod process;
 pub mod program;

@@ -152,6 +152,7 @@ fn check(rules: &Rules, id: &str, name: &str, (paper, left, top): (pdf::Paper, f
         unit: roster.units().next(),
         county: roster.counties().next(),
         figures: Some(&figures),
+        blot: None,
     };
     let printed = pdf::sheets(paper, &election, &[sheet]).unwrap();
     std::fs::write(stage.path("s.pdf"), printed.pdf).unwrap();

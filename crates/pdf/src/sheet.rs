@@ -10,7 +10,7 @@ mod layout;
 mod table;
 mod words;
 
-use caucus::{County, Kind, Rules, Unit, Worksheet};
+use caucus::{Cell, County, Kind, Rules, Unit, Worksheet};
 use receipt::{Election, ElectionKind};
 
 use self::canvas::Canvas;
@@ -28,6 +28,8 @@ pub struct ReportingSheet<'s> {
     pub county: Option<&'s County>,
     /// Figures to write into the boxes, for an example.
     pub figures: Option<&'s Worksheet>,
+    /// A candidate's cell that an ink blot covers, for a drill. The total of its column stays empty.
+    pub blot: Option<&'s Cell>,
 }
 
 /// Reporting sheets as one file.

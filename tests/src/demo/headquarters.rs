@@ -2,6 +2,7 @@
 
 use anyhow::Context;
 use client_core::shell;
+use drill_client::{can_photograph, photograph};
 use headquarters::{Act, ChairContact, Mail, MailedImage, Role, Wish};
 use merkle::sha256;
 use note::b64;
@@ -10,7 +11,6 @@ use testkit::Night;
 
 use crate::cluster::{Cluster, beside_this_program};
 use crate::desks::Headquarters;
-use crate::paper::{can_photograph, photograph};
 
 /// The people at headquarters.
 const PEOPLE: [(&str, Role); 8] = [
@@ -108,20 +108,19 @@ async fn send_photographs(
     cluster: &Cluster,
     night: &Night,
 ) -> anyhow::Result<()> {
+    let first_page = |unit, figures, degrees| {
+        let pages = photograph(&cluster.election, unit, figures, None, degrees)?;
+        pages.into_iter().next().context("the sheet has no page")
+    };
     let mut reports = night.reports.iter().skip(CALLS);
     for (degrees, report) in PHOTOGRAPHS.into_iter().zip(&mut reports) {
-        let image = photograph(
-            &cluster.election,
-            Some(&report.unit),
-            &report.worksheet,
-            degrees,
-        )?;
+        let image = first_page(Some(night.unit(report)), &report.worksheet, degrees)?;
         place
             .photograph(cluster, &report.unit, "image/jpeg", &image)
             .await?;
     }
     if let Some(report) = reports.next() {
-        let image = photograph(&cluster.election, None, &report.worksheet, 5)?;
+        let image = first_page(None, &report.worksheet, 5)?;
         let mailbox = place.sign_in(PEOPLE.len(), "mailbox").await?;
         mailbox.act(Act::Mail(mail(&image))).await?;
         place.desks.send_image(&image).await?;

@@ -1,28 +1,28 @@
 //! The course of the night. Chairs report in the order of their arrival. The leader is killed at 40 % of the reports,
 //! and its node is started again at 70 %.
 
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 use std::path::Path;
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::{Context, ensure};
-use caucus::UnitId;
-use ceremony::Made;
+use anyhow::{Context, bail, ensure};
 use client_core::Client;
 use client_core::answer::Effect;
-use client_core::chair;
 use client_core::clock::{Clock, SystemClock};
-use futures::StreamExt;
+use drill::{Action, Step};
+use drill_client::{Album, Answer, Chairs, Pace};
+use futures::TryStreamExt;
 use indicatif::{ProgressBar, ProgressStyle};
-use merkle::LeafHash;
 use receipt::leaf::Role;
 use testkit::Night;
 use tokio::sync::watch;
 
 use super::options::DemoOptions;
-use crate::chairs::{Desk, ReceiptedNote, SendResult};
+use crate::chairs::{Desk, PATIENT, ReceiptedNote};
 use crate::cluster::Cluster;
+use crate::desks::Headquarters;
 
 /// The leader is killed when this share of the reports has receipts.
 const KILL_AT_PERCENT: usize = 40;
@@ -81,6 +81,16 @@ pub(super) async fn hold(
     let client = Client::new(cluster.connections.clone(), Arc::clone(&cluster.election));
     let desk = Desk::open(client, folder)?;
     let clock = desk.clock;
+    let chairs = Chairs {
+        client: desk.client,
+        desks: Headquarters::elsewhere(&cluster.connections, cluster)?,
+        patience: PATIENT.budget,
+        outbox: desk.outbox,
+        keys: &made.units,
+        album: Album::default(),
+        seed: options.seed,
+        clock,
+    };
     publish(cluster, folder).await?;
     let reports = night.states().map(<[_]>::len).sum();
     let bar = progress(reports, options);
@@ -88,7 +98,7 @@ pub(super) async fn hold(
 
     let began = clock.monotonic();
     let (receipted, fault) = tokio::try_join!(
-        report_all(&desk, &made, night, options, |done| {
+        report_all(&chairs, night, options, |done| {
             bar.inc(1);
             count.send_replace(done);
         }),
@@ -117,47 +127,44 @@ async fn publish(cluster: &Cluster, folder: &Path) -> anyhow::Result<()> {
 /// Lets every chair report in the order of arrival, a limited number at a time. Afterwards some chairs correct their
 /// reports.
 async fn report_all(
-    desk: &Desk,
-    made: &Made,
+    chairs: &Chairs<'_>,
     night: &Night,
     options: &DemoOptions,
     tell: impl Fn(usize),
 ) -> anyhow::Result<Vec<ReceiptedNote>> {
-    let mut all = Vec::new();
-    let mut standing: BTreeMap<UnitId, (u64, LeafHash)> = BTreeMap::new();
-    for state in night.states() {
-        let reports = state.iter().map(|report| {
-            let before = standing.get(&report.unit).copied();
-            async move {
-                let unit = report.unit.clone();
-                let keys = made.units.get(&unit).context("a unit without keys")?;
-                let first = chair::Report::first(unit.clone(), report.worksheet.clone());
-                let sent = chair::Report {
-                    seq: before.map_or(1, |(seq, _)| seq + 1),
-                    supersedes: before.map(|(_, leaf)| leaf),
-                    ..first
-                };
-                let seq = sent.seq;
-                let note = desk.sign(sent, &keys.a, options.seed)?;
-                let sent = desk.send(&note).await;
-                let receipted = sent.and_then(SendResult::receipted);
-                let receipted = receipted.with_context(|| format!("unit {unit}"))?;
-                anyhow::Ok((unit, seq, receipted))
-            }
+    let steps = night
+        .states()
+        .flatten()
+        .enumerate()
+        .map(|(number, report)| Step {
+            number,
+            at: Duration::ZERO,
+            unit: &report.unit,
+            action: Action::Report(&report.worksheet),
         });
-        let reports: Vec<_> = reports.collect();
-        let mut under_way =
-            futures::stream::iter(reports).buffer_unordered(usize::from(options.chairs));
-        while let Some(recorded) = under_way.next().await {
-            let (unit, seq, receipted) = recorded?;
-            ensure!(
-                receipted.effect != Effect::Rival,
-                "a chair's own report was recorded as a rival"
-            );
-            standing.insert(unit, (seq, receipted.receipt.leaf_hash()));
-            all.push(receipted);
-            tell(all.len());
-        }
+    let pace = Pace {
+        elapsed: Duration::MAX,
+        finished: BTreeSet::new(),
+        in_flight: options.chairs.into(),
+    };
+    let mut playing = pin!(chairs.play(steps.collect(), &pace));
+    let mut all = Vec::new();
+    while let Some(played) = playing.try_next().await? {
+        let Answer::Receipted(effect, receipt) = played.answer else {
+            bail!("unit {}: {:?}", played.step.unit, played.answer);
+        };
+        ensure!(
+            effect != Effect::Rival,
+            "a chair's own report was recorded as a rival"
+        );
+        all.push(ReceiptedNote {
+            effect,
+            receipt: *receipt,
+            head: None,
+            sent: played.sent,
+            receipted: played.answered,
+        });
+        tell(all.len());
     }
     Ok(all)
 }

@@ -114,7 +114,7 @@ impl PrintSheets {
             county: county_of(unit)
                 .filter(|id| id.as_str() != WHOLE.0)
                 .and_then(|id| roster.county(id)),
-            figures: None,
+            ..ReportingSheet::default()
         });
         let spares =
             std::iter::repeat_n(ReportingSheet::default(), self.blank.map_or(0, usize::from));

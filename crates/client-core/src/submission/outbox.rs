@@ -181,6 +181,11 @@ impl<D: Disk> Outbox<D> {
         write_durably(&self.disk, &name.file(ending), bytes).map_err(failed("keep an answer"))
     }
 
+    /// The bytes of the note with this name, if it was stored.
+    pub fn note(&self, name: &EntryName) -> Result<Option<Vec<u8>>, Error> {
+        self.read(name, NOTE)
+    }
+
     /// All entries, by name.
     pub fn list(&self) -> Result<Vec<Entry>, Error> {
         let mut names = BTreeSet::new();

@@ -1,5 +1,6 @@
 //! Draws into given rectangles of a sheet. A text never leaves its rectangle: it is wrapped, then made smaller.
 
+use pdf_writer::types::LineCapStyle;
 use pdf_writer::{Content, Str};
 
 use super::layout::{Area, HEIGHT, WIDTH, count};
@@ -85,6 +86,20 @@ impl<'f> Canvas<'f> {
         self.content.set_fill_rgb(0.08, 0.16, 0.55);
         self.show(Type::Plain, size, x, y, digits);
         self.content.set_fill_gray(BLACK);
+    }
+
+    /// Covers most of an area with a slanted smear of ink.
+    pub(super) fn blot(&mut self, area: Area) {
+        let inner = area.inset(area.height / 2.0, area.height * 0.42);
+        self.content
+            .save_state()
+            .set_stroke_rgb(0.08, 0.16, 0.55)
+            .set_line_cap(LineCapStyle::RoundCap)
+            .set_line_width(0.8 * area.height)
+            .move_to(inner.x, -inner.y)
+            .line_to(inner.x + inner.width, -inner.y - inner.height)
+            .stroke()
+            .restore_state();
     }
 
     fn show(&mut self, kind: Type, size: f32, x: f32, baseline: f32, text: &str) {

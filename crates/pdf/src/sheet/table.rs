@@ -33,6 +33,13 @@ impl SheetPage<'_> {
             let name = words::printable(canvas.fonts, &group.name, group.id.as_str());
             canvas.text(Type::Plain, 12.0, grid.name(row).inset(PADDING, 0.0), &name);
             self.draw_cells(canvas, row, |column| self.figure(column, Some(&group.id)));
+            for (place, column) in (0..).zip(self.rules.form().columns()) {
+                if self.is_blotted(column.id, Some(&group.id)) {
+                    let cell = grid.cell(row, place);
+                    let width = WIDEST_BOX * f32::from(self.digits(column.id)) + 2.0 * PADDING;
+                    canvas.blot(cell.split_left(width.min(cell.width)).0);
+                }
+            }
         }
         if grid.is_last() {
             self.draw_closing_rows(canvas);
@@ -117,9 +124,16 @@ impl SheetPage<'_> {
         }
     }
 
+    fn is_blotted(&self, column: ColumnId, group: Option<&GroupId>) -> bool {
+        self.sheet
+            .blot
+            .is_some_and(|cell| cell.column == column && cell.group.as_ref() == group)
+    }
+
     fn figure(&self, column: ColumnId, group: Option<&GroupId>) -> Option<u64> {
         self.sheet
             .figures
+            .filter(|_| !self.is_blotted(column, group))
             .map(|figures| figures.number(column, group))
     }
 

@@ -1,0 +1,242 @@
+//! Plays steps at their times. The steps of one unit keep their order.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use caucus::UnitId;
+use ceremony::UnitKeys;
+use client_core::answer::Effect;
+use client_core::clock::{Clock as _, SystemClock};
+use client_core::disk::Directory;
+use client_core::outbox::{EntryName, Outbox};
+use client_core::random::SeededRandom;
+use client_core::retry::Delivery;
+use client_core::{Client, chair};
+use desk_client::{Desks, NotDone, request};
+use drill::{Action, Random, Step};
+use futures::channel::oneshot;
+use futures::{Stream, StreamExt as _, stream};
+use headquarters::{MailedImage, Wish};
+use merkle::leaf_hash;
+use note::SignedNote;
+use receipt::Receipt;
+
+use crate::error::Error;
+use crate::notes::{LastReport, deliver, leaf_of, next_seq};
+use crate::photograph::{Album, JPEG};
+
+/// The chairs and secretaries of many units.
+#[derive(Debug)]
+pub struct Chairs<'a> {
+    /// Sends reports, and retries by its schedule.
+    pub client: Client,
+    /// Takes photographs and requests for a call.
+    pub desks: Desks,
+    /// How long a request to the desks is retried.
+    pub patience: Duration,
+    /// Has every note before it is sent.
+    pub outbox: Outbox<Directory>,
+    /// The keys of each unit.
+    pub keys: &'a BTreeMap<UnitId, UnitKeys>,
+    /// The photographs. A unit's reports name hers as evidence.
+    pub album: Album,
+    /// Gives the ids of notes. With the same seed, a later run finds them in the outbox.
+    pub seed: u64,
+    /// The clock for all waiting and measuring.
+    pub clock: SystemClock,
+}
+
+/// When steps are played.
+#[derive(Debug, Clone)]
+pub struct Pace {
+    /// The drill's time when the chairs' clock started. With [`Duration::MAX`] every step is due at once.
+    pub elapsed: Duration,
+    /// The numbers of the steps that an earlier run has finished.
+    pub finished: BTreeSet<usize>,
+    /// The most steps that wait for an answer at one time.
+    pub in_flight: usize,
+}
+
+/// A step that has its answer.
+#[derive(Debug)]
+pub struct PlayedStep<'p> {
+    /// The step.
+    pub step: Step<'p>,
+    /// The answer.
+    pub answer: Answer,
+    /// The clock at the first attempt.
+    pub sent: Duration,
+    /// The clock at the answer.
+    pub answered: Duration,
+}
+
+/// How the nodes have answered a step.
+#[derive(Debug)]
+pub enum Answer {
+    /// They recorded a note, and its receipt is valid.
+    Receipted(Effect, Box<Receipt>),
+    /// The step is done, and has no receipt.
+    Done,
+    /// They refused it for this reason.
+    Refused(String),
+}
+
+impl Chairs<'_> {
+    /// Plays steps, which are in the order of their times, and yields them in the order of their answers. The caller
+    /// stops at the first error.
+    pub fn play<'p>(
+        &self,
+        steps: Vec<Step<'p>>,
+        pace: &Pace,
+    ) -> impl Stream<Item = Result<PlayedStep<'p>, Error>> {
+        let due = stream::iter(steps).then(async |step| {
+            let wait = step
+                .at
+                .saturating_sub(pace.elapsed)
+                .saturating_sub(self.clock.monotonic());
+            if !wait.is_zero() {
+                self.clock.sleep(wait).await;
+            }
+            step
+        });
+        let mut turns: BTreeMap<&UnitId, oneshot::Receiver<LastReport>> = BTreeMap::new();
+        let playing = due.map(move |step| {
+            let (end_turn, next_turn) = oneshot::channel();
+            let turn = turns.insert(step.unit, next_turn);
+            async move {
+                let mut last = match turn {
+                    Some(turn) => turn.await.ok()?,
+                    None => None,
+                };
+                let played = self.play_step(step, &mut last, pace).await;
+                if played.is_ok() {
+                    let _ = end_turn.send(last);
+                }
+                played.transpose()
+            }
+        });
+        playing
+            .buffer_unordered(pace.in_flight)
+            .filter_map(std::future::ready)
+    }
+
+    async fn play_step<'p>(
+        &self,
+        step: Step<'p>,
+        last: &mut LastReport,
+        pace: &Pace,
+    ) -> Result<Option<PlayedStep<'p>>, Error> {
+        let note = self.saved_note(step, *last)?;
+        if let (Action::Report(_), Some((_, note))) = (step.action, &note) {
+            *last = Some((next_seq(*last), leaf_hash(note.bytes())));
+        }
+        if pace.finished.contains(&step.number) {
+            return Ok(None);
+        }
+        let sent = self.clock.monotonic();
+        let answer = match note {
+            Some((name, note)) => self.send(&name, &note).await?,
+            None => self.ask(step).await?,
+        };
+        Ok(Some(PlayedStep {
+            step,
+            answer,
+            sent,
+            answered: self.clock.monotonic(),
+        }))
+    }
+
+    /// The step's note from the outbox. It is signed and saved only once, because a second text would be a rival.
+    fn saved_note(
+        &self,
+        step: Step<'_>,
+        last: LastReport,
+    ) -> Result<Option<(EntryName, SignedNote)>, Error> {
+        let mut ids = SeededRandom::new(
+            Random::fork(self.seed, &format!("{} {}", step.unit, step.number)).number(),
+        );
+        let header = chair::header(self.client.election(), &mut ids, self.clock.unix());
+        let name = EntryName::new(step.unit.as_str(), &header.id);
+        if let Some(saved) = self.outbox.note(&name)? {
+            return Ok(Some((name, SignedNote::parse(&saved)?)));
+        }
+        let Some(leaf) = leaf_of(step, header, last, self.album.evidence(step.unit)?) else {
+            return Ok(None);
+        };
+        let keys = self.keys_of(step.unit)?;
+        let key = if matches!(step.action, Action::SecondEntry(_)) {
+            &keys.s
+        } else {
+            &keys.a
+        };
+        let note = chair::sign(&leaf, &[key])?;
+        self.outbox.keep(&name, note.bytes())?;
+        Ok(Some((name, note)))
+    }
+
+    async fn send(&self, name: &EntryName, note: &SignedNote) -> Result<Answer, Error> {
+        match deliver(&self.client, &self.outbox, name, note).await? {
+            Delivery::Receipted(delivered) => Ok(Answer::Receipted(
+                delivered.effect,
+                Box::new(delivered.receipt),
+            )),
+            Delivery::Refused { refusal, .. } => Ok(Answer::Refused(refusal.message)),
+            Delivery::NotYet(known) => {
+                let troubles: Vec<String> =
+                    known.troubles.values().map(ToString::to_string).collect();
+                Err(Error::NoAnswer(troubles.join("; ")))
+            }
+        }
+    }
+
+    /// Sends a request to headquarters. The nodes recognise one that is sent again.
+    async fn ask(&self, step: Step<'_>) -> Result<Answer, Error> {
+        let pictures = self.album.read(step.unit)?;
+        let wish = match step.action {
+            Action::Photograph => Wish::Photo {
+                images: pictures
+                    .iter()
+                    .map(|picture| MailedImage::of(JPEG, picture))
+                    .collect(),
+            },
+            Action::Call(player) => Wish::Call {
+                phone: player.phone.clone(),
+                caller: player.name.clone(),
+            },
+            Action::Silence | Action::Report(_) | Action::SecondEntry(_) => {
+                return Ok(Answer::Done);
+            }
+        };
+        let asked = request(
+            self.client.election(),
+            step.unit,
+            wish,
+            self.clock.unix(),
+            &self.keys_of(step.unit)?.a,
+        )?;
+        let attempt = async || {
+            self.desks.ask(None, &asked).await?;
+            for picture in &pictures {
+                self.desks.send_image(picture).await?;
+            }
+            Ok(())
+        };
+        let deadline = self.clock.monotonic() + self.patience;
+        loop {
+            match attempt().await {
+                Ok(()) => return Ok(Answer::Done),
+                Err(NotDone::Refused { message, .. }) => return Ok(Answer::Refused(message)),
+                Err(NotDone::Unavailable(why)) if self.clock.monotonic() > deadline => {
+                    return Err(Error::NoAnswer(why));
+                }
+                Err(NotDone::Unavailable(_)) => {}
+            }
+        }
+    }
+
+    fn keys_of(&self, unit: &UnitId) -> Result<&UnitKeys, Error> {
+        self.keys
+            .get(unit)
+            .ok_or_else(|| Error::NoKeys(unit.clone()))
+    }
+}

@@ -1,0 +1,15 @@
+//! Plays scripted chairs against a cluster, and reads the log for their score. `tally drill` and the demo use it.
+//!
+//! Scripted chairs use the outbox, the retries and the verification of real ones, and no key of headquarters.
+
+mod chairs;
+mod error;
+mod notes;
+mod photograph;
+mod records;
+
+pub use chairs::{Answer, Chairs, Pace, PlayedStep};
+pub use error::Error;
+pub use notes::{deliver, leaf_of};
+pub use photograph::{Album, can_photograph, photograph};
+pub use records::{check_receipts, read_records};

@@ -1,0 +1,69 @@
+//! The notes of scripted chairs: their content, and their way through the outbox.
+
+use client_core::Client;
+use client_core::disk::Directory;
+use client_core::outbox::{self, EntryName, Outbox};
+use client_core::retry::Delivery;
+use drill::{Action, Step};
+use merkle::LeafHash;
+use note::SignedNote;
+use receipt::leaf::{Attest, Channel, Evidence, Figures, Submission};
+use receipt::{Header, Leaf, Receipt};
+
+/// A unit's latest report: its sequence number and its hash.
+pub(crate) type LastReport = Option<(u64, LeafHash)>;
+
+/// The leaf of a step; `None` if the step sends none. `last` is the sequence number and hash of the unit's last report.
+pub fn leaf_of(
+    step: Step<'_>,
+    header: Header,
+    last: LastReport,
+    evidence: Vec<Evidence>,
+) -> Option<Leaf> {
+    let unit = step.unit.clone();
+    match step.action {
+        Action::Report(sheet) => Some(Leaf::from(Submission {
+            header,
+            unit,
+            seq: next_seq(last),
+            supersedes: last.map(|(_, hash)| hash),
+            channel: None,
+            voucher: None,
+            figures: Figures {
+                worksheet: sheet.clone(),
+                evidence,
+            },
+        })),
+        Action::SecondEntry(sheet) => Some(Leaf::Attest(Box::new(Attest {
+            header,
+            unit,
+            channel: Channel::Room,
+            figures: Figures {
+                worksheet: sheet.clone(),
+                evidence: Vec::new(),
+            }
+            .attested(),
+        }))),
+        Action::Photograph | Action::Call(_) | Action::Silence => None,
+    }
+}
+
+pub(crate) fn next_seq(last: LastReport) -> u64 {
+    last.map_or(1, |(seq, _)| seq + 1)
+}
+
+/// Sends a note that is in the outbox, and saves its receipt or refusal beside it.
+pub async fn deliver(
+    client: &Client,
+    outbox: &Outbox<Directory>,
+    name: &EntryName,
+    note: &SignedNote,
+) -> Result<Delivery<Receipt>, outbox::Error> {
+    let delivery = client.submit_signed(note).await;
+    match &delivery {
+        Delivery::Receipted(delivered) => outbox.keep_receipt(name, &delivered.bytes)?,
+        Delivery::Refused { refusal, .. } => outbox.mark_refused(name, refusal)?,
+        Delivery::NotYet(_) => {}
+    }
+    Ok(delivery)
+}

@@ -1,0 +1,160 @@
+//! Simulates a chair's photograph: the printed sheet with a report's figures, lying on a table. Poppler does all work
+//! on pixels.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::path::PathBuf;
+use std::process::Command;
+
+use caucus::{Cell, Unit, UnitId, Worksheet};
+use ceremony::import::WHOLE;
+use merkle::sha256;
+use pdf::{Paper, ReportingSheet};
+use pdf_writer::{Content, Name, Pdf, Rect, Ref};
+use receipt::Election;
+use receipt::leaf::{Evidence, MediaType};
+
+pub(crate) const JPEG: &str = "image/jpeg";
+
+/// The pixels of a sheet at 100 dpi.
+const PAGE: (i16, i16) = (850, 1100);
+
+/// The sides of a photograph in pixels. A sheet fits if it is tilted up to 15°.
+const SHORT: f32 = 1120.0;
+const LONG: f32 = 1300.0;
+
+/// The darkest and the lightest red, green and blue under a lamp.
+const LIGHT: [f32; 6] = [0.08, 0.95, 0.08, 0.93, 0.08, 0.87];
+
+/// Whether this machine has the programs of Poppler.
+pub fn can_photograph() -> bool {
+    ["pdftoppm", "pdftocairo"]
+        .iter()
+        .all(|program| Command::new(program).arg("-v").output().is_ok())
+}
+
+/// The files with each unit's photographs.
+#[derive(Debug, Default)]
+pub struct Album(pub BTreeMap<UnitId, Vec<PathBuf>>);
+
+impl Album {
+    pub(crate) fn read(&self, unit: &UnitId) -> io::Result<Vec<Vec<u8>>> {
+        self.0
+            .get(unit)
+            .into_iter()
+            .flatten()
+            .map(std::fs::read)
+            .collect()
+    }
+
+    /// The lines by which a report names them, so that reviewers see them at once.
+    pub(crate) fn evidence(&self, unit: &UnitId) -> io::Result<Vec<Evidence>> {
+        let named = self.read(unit)?.into_iter().filter_map(|picture| {
+            Some(Evidence {
+                hash: sha256(&picture),
+                media_type: MediaType::parse(JPEG)?,
+                bytes: picture.len().try_into().ok()?,
+            })
+        });
+        let mut evidence: Vec<Evidence> = named.collect();
+        evidence.sort_by_key(|it| note::b64::encode_hash(&it.hash));
+        Ok(evidence)
+    }
+}
+
+/// A JPEG of each page of a unit's sheet, turned clockwise by `degrees`. Without a unit, the sheet is a spare.
+pub fn photograph(
+    election: &Election,
+    unit: Option<&Unit>,
+    figures: &Worksheet,
+    blot: Option<&Cell>,
+    degrees: i16,
+) -> io::Result<Vec<Vec<u8>>> {
+    let area = unit
+        .map(|unit| unit.kind.area())
+        .filter(|area| *area != WHOLE.0);
+    let sheet = ReportingSheet {
+        unit,
+        county: area.and_then(|area| election.latest().roster().county(&area.parse().ok()?)),
+        figures: Some(figures),
+        blot,
+    };
+    let printed = pdf::sheets(Paper::Letter, election, &[sheet]).map_err(io::Error::other)?;
+    let header = format!("P6\n{} {}\n255\n", PAGE.0, PAGE.1);
+    let pages = (1..=printed.pages).map(|number| {
+        let page = poppler(
+            "pdftoppm",
+            &["-f", &number.to_string(), "-r", "100", "-"],
+            &printed.pdf,
+        )?;
+        let pixels = page.strip_prefix(header.as_bytes());
+        let pixels = pixels
+            .ok_or_else(|| io::Error::other("`pdftoppm` has drawn a page of another size"))?;
+        // Unlike `pdftoppm`, this program smooths a picture that it turns.
+        poppler(
+            "pdftocairo",
+            &["-jpeg", "-r", "72", "-", "-"],
+            &on_table(pixels, degrees),
+        )
+    });
+    pages.collect()
+}
+
+/// Draws one page of a PDF.
+fn poppler(program: &str, arguments: &[&str], pdf: &[u8]) -> io::Result<Vec<u8>> {
+    let file = tempfile::NamedTempFile::new()?;
+    std::fs::write(&file, pdf)?;
+    let drawn = Command::new(program)
+        .arg("-singlefile")
+        .args(arguments)
+        .stdin(file.reopen()?)
+        .output()?;
+    if !drawn.status.success() {
+        let said = String::from_utf8_lossy(&drawn.stderr);
+        return Err(io::Error::other(format!(
+            "`{program}` has failed: {}",
+            said.trim()
+        )));
+    }
+    Ok(drawn.stdout)
+}
+
+/// A PDF of a brown table with the turned sheet in its middle. One point is one pixel.
+fn on_table(pixels: &[u8], degrees: i16) -> Vec<u8> {
+    let (sin, cos) = f32::from(degrees).to_radians().sin_cos();
+    let (width, height) = if sin.abs() > cos.abs() {
+        (LONG, SHORT)
+    } else {
+        (SHORT, LONG)
+    };
+    let (across, down, name) = (f32::from(PAGE.0), f32::from(PAGE.1), Name(b"Sheet"));
+    let mut scene = Content::new();
+    scene
+        .set_fill_rgb(0.41, 0.32, 0.24)
+        .rect(0.0, 0.0, width, height)
+        .fill_nonzero()
+        .transform([cos, -sin, sin, cos, width / 2.0, height / 2.0])
+        .transform([across, 0.0, 0.0, down, -across / 2.0, -down / 2.0])
+        .x_object(name);
+    let [catalog, pages, page, content, sheet] = [1, 2, 3, 4, 5].map(Ref::new);
+    let mut pdf = Pdf::new();
+    pdf.catalog(catalog).pages(pages);
+    pdf.pages(pages).kids([page]).count(1);
+    pdf.page(page)
+        .parent(pages)
+        .media_box(Rect::new(0.0, 0.0, width, height))
+        .contents(content)
+        .resources()
+        .x_objects()
+        .pair(name, sheet);
+    pdf.stream(content, &scene.finish());
+    pdf.image_xobject(sheet, pixels)
+        .width(PAGE.0.into())
+        .height(PAGE.1.into())
+        .bits_per_component(8)
+        .decode(LIGHT)
+        .interpolate(true)
+        .color_space()
+        .device_rgb();
+    pdf.finish()
+}

@@ -1,0 +1,78 @@
+//! Reads what a score needs from the state of a verified log.
+
+use std::collections::BTreeMap;
+
+use client_core::check_receipt;
+use client_core::outbox::{Entry, State};
+use drill::score::{ReceiptsCheck, Records, UnitRecord, UnitVersion};
+use ledger::{Fault, Release, Tables, View};
+use merkle::LeafIndex;
+use note::{SignedNote, UnixSeconds};
+use receipt::Election;
+
+/// The history of every unit since it last had no report. `None` before the first manifest.
+pub fn read_records(view: &View<'_, impl Tables>) -> Result<Option<Records>, Fault> {
+    let Some((rules, roster)) = view.rules()?.zip(view.roster()?) else {
+        return Ok(None);
+    };
+    let mut units = BTreeMap::new();
+    for unit in roster.units() {
+        let is_published = view.released(&unit.id)? == Some(Release::Released);
+        units.insert(
+            unit.id.clone(),
+            UnitRecord {
+                is_published,
+                versions: Vec::new(),
+            },
+        );
+    }
+    for leaf in view.changes(LeafIndex::new(0), usize::MAX)? {
+        for change in leaf.units {
+            let Some(record) = units.get_mut(&change.unit) else {
+                continue;
+            };
+            match change.after.head {
+                None => record.versions.clear(),
+                Some(head) => record.versions.push(UnitVersion {
+                    leaf: leaf.leaf.index.get(),
+                    time: leaf.claimed.map_or(0, UnixSeconds::get),
+                    figures: view.figures_of(&head)?,
+                    standing: change.after.standing,
+                }),
+            }
+        }
+    }
+    Ok(Some(Records {
+        rules,
+        roster,
+        units,
+    }))
+}
+
+/// Verifies each receipt of an outbox again, and looks for its leaf in the log.
+pub fn check_receipts(
+    view: &View<'_, impl Tables>,
+    election: &Election,
+    outbox: &[Entry],
+) -> Result<ReceiptsCheck, Fault> {
+    let mut check = ReceiptsCheck::default();
+    for Entry { name, note, state } in outbox {
+        let State::Receipted { receipt, .. } = state else {
+            continue;
+        };
+        let note = SignedNote::parse(note).map_err(|error| error.to_string());
+        match note.and_then(|note| check_receipt(election, &note, receipt)) {
+            Ok(receipt) if view.leaf_by_hash(&receipt.leaf_hash())? == Some(receipt.index()) => {
+                check.verified += 1;
+            }
+            Ok(receipt) => check.problems.push(format!(
+                "the log lacks `{name}`, whose receipt names leaf {}",
+                receipt.index()
+            )),
+            Err(why) => check
+                .problems
+                .push(format!("the receipt of `{name}` is not valid: {why}")),
+        }
+    }
+    Ok(check)
+}
