@@ -3,6 +3,7 @@
 mod ceremony;
 mod compare;
 mod conversations;
+mod drill;
 mod lists;
 mod log;
 mod night;

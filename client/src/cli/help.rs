@@ -10,7 +10,7 @@ const GROUPS: [(&str, &str); 8] = [
     ("Start here", "rehearse election"),
     (
         "Before the night",
-        "key headquarters hotline node cert cluster pages",
+        "drill key headquarters hotline node cert cluster pages",
     ),
     (
         "On the night: report",

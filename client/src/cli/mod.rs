@@ -80,6 +80,8 @@ Exit codes:
 enum TallyCommand {
     Rehearse(Box<guided::Rehearse>),
     #[command(subcommand)]
+    Drill(guided::DrillCommand),
+    #[command(subcommand)]
     Election(guided::SetupOrStep),
     #[command(subcommand)]
     Cert(operator::cert::CertCommand),
@@ -206,6 +208,7 @@ fn usage(error: &clap::Error, json: bool) -> ExitCode {
 fn dispatch(verb: TallyCommand, output: Output) -> Outcome {
     match verb {
         TallyCommand::Rehearse(verb) => verb.run(output),
+        TallyCommand::Drill(verb) => verb.run(output),
         TallyCommand::Election(verb) => verb.run(output),
         TallyCommand::Cert(verb) => verb.run(output),
         TallyCommand::Cluster(verb) => on_network(verb.run(output)),

@@ -49,14 +49,7 @@ impl Keys {
         let chairs = folder.join("chairs");
         let mut units = BTreeMap::new();
         for unit in roster.units() {
-            let key = |ending: &str| signer(&chairs.join(format!("{}{ending}", unit.id)));
-            let keys = UnitKeys {
-                a: key(".key")?,
-                b: key(".b.key")?,
-                s: key(".s.key")?,
-                vouchers: vouchers(&chairs.join(format!("{}.vouchers", unit.id)))?,
-            };
-            units.insert(unit.id.clone(), keys);
+            units.insert(unit.id.clone(), unit_keys(&chairs, &unit.id)?);
         }
         Ok(Keys {
             election: election.id().clone(),
@@ -86,6 +79,17 @@ impl Keys {
         let keys = self.units.get(unit);
         keys.ok_or_else(|| Error::NoUnit(unit.clone()))
     }
+}
+
+/// Reads a unit's keys and telephone codes from the folder `chairs`.
+pub(crate) fn unit_keys(chairs: &Path, unit: &UnitId) -> Result<UnitKeys, Error> {
+    let file = |ending: &str| chairs.join(format!("{unit}.{ending}"));
+    Ok(UnitKeys {
+        a: signer(&file("key"))?,
+        b: signer(&file("b.key"))?,
+        s: signer(&file("s.key"))?,
+        vouchers: vouchers(&file("vouchers"))?,
+    })
 }
 
 /// The keys in a folder, in the order of their file names.

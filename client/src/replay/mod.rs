@@ -21,6 +21,7 @@ mod sheets;
 
 pub use desk::{Desk, Noted, Standings};
 pub use keys::Keys;
+pub(crate) use keys::unit_keys;
 pub use releases::{Mismatch, release};
 pub use seventh::seventh;
 

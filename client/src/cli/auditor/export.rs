@@ -104,7 +104,11 @@ impl Format {
 impl ExportResults {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.network.connect()?;
-        let (head, bytes) = self.download(&connections).await?;
+        let request = v1::GetExportRequest {
+            format: self.format.of_export().as_str().to_owned(),
+            local: self.local,
+        };
+        let (head, bytes) = download(&connections, request).await?;
         let found = merkle::sha256(&bytes);
         if found.as_bytes().as_slice() != head.sha256.as_ref() {
             return Err(Failure::new(
@@ -153,33 +157,33 @@ impl ExportResults {
             format!("{file}: {bytes} bytes, SHA-256 {hash}\nresults at {leaves} leaves, {sure}")
         })
     }
+}
 
-    async fn download(&self, connections: &Connections) -> Outcome<(v1::ExportHead, Vec<u8>)> {
-        let request = v1::GetExportRequest {
-            format: self.format.of_export().as_str().to_owned(),
-            local: self.local,
-        };
-        let mut stream = connections
-            .any_file(|channel| async {
-                v1::exports_client::ExportsClient::new(channel)
-                    .get_export(request.clone())
-                    .await
-            })
-            .await
-            .map_err(|error| trust::no_answer("fetch the export", &error))?;
-        let broken = |why: &str| Failure::new(Exit::NoAnswer, "the file is incomplete").why(why);
-        let (mut head, mut bytes) = (None, Vec::new());
-        while let Some(chunk) = stream
-            .message()
-            .await
-            .map_err(|status| broken(status.message()))?
-        {
-            head = head.or(chunk.head);
-            bytes.extend_from_slice(&chunk.data);
-        }
-        let head = head.ok_or_else(|| broken("the node sent no file"))?;
-        Ok((head, bytes))
+/// Fetches an export from the first node that answers.
+pub(in crate::cli) async fn download(
+    connections: &Connections,
+    request: v1::GetExportRequest,
+) -> Outcome<(v1::ExportHead, Vec<u8>)> {
+    let mut stream = connections
+        .any_file(|channel| async {
+            v1::exports_client::ExportsClient::new(channel)
+                .get_export(request.clone())
+                .await
+        })
+        .await
+        .map_err(|error| trust::no_answer("fetch the export", &error))?;
+    let broken = |why: &str| Failure::new(Exit::NoAnswer, "the file is incomplete").why(why);
+    let (mut head, mut bytes) = (None, Vec::new());
+    while let Some(chunk) = stream
+        .message()
+        .await
+        .map_err(|status| broken(status.message()))?
+    {
+        head = head.or(chunk.head);
+        bytes.extend_from_slice(&chunk.data);
     }
+    let head = head.ok_or_else(|| broken("the node sent no file"))?;
+    Ok((head, bytes))
 }
 
 impl CheckExport {

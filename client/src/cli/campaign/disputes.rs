@@ -13,8 +13,9 @@ use receipt::leaf::{ClaimedCell, Dispute, StatedReason};
 use serde_json::{Value, json};
 
 use super::SCHEMA;
-use super::listing::{Listing, counted};
+use super::listing::Listing;
 use crate::cli::shared::current_report::{self, CurrentReport};
+use crate::cli::shared::output::counted;
 use crate::cli::shared::send::SendResult;
 use crate::cli::shared::{Exit, OrFail, Outcome, Output, SigningSession, describe};
 use crate::compare::DifferingUnit;

@@ -4,6 +4,7 @@ use caucus::{Difference, GroupId, Rules, Sde, Unit};
 use export::page::area_name;
 use serde_json::{Value, json};
 
+use crate::cli::shared::output::counted;
 use crate::cli::shared::{Facts, describe};
 use crate::compare::{
     Comparison, DifferingUnit, Effect, Layout, Lead, LeftOut, PublishedSheets, Shift, cell_name,
@@ -273,12 +274,4 @@ fn first(all: impl ExactSizeIterator<Item = String>, most: usize) -> Vec<String>
     all.take(most)
         .chain((more > 0).then(|| format!("and {more} more (see --json)")))
         .collect()
-}
-
-/// `1 precinct`, `2 precincts`.
-pub(super) fn counted(number: impl std::fmt::Display, noun: &str) -> String {
-    match number.to_string().as_str() {
-        "1" => format!("1 {noun}"),
-        number => format!("{number} {noun}s"),
-    }
 }

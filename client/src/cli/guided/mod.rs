@@ -1,7 +1,9 @@
-//! Commands that run many others in order: `tally rehearse` and `tally election setup`.
+//! Commands that lead through many steps and keep their state in a folder: `tally rehearse`, `tally drill` and
+//! `tally election setup`.
 
 mod changes;
 mod cluster;
+mod drill;
 mod folder;
 mod print;
 mod rehearse;
@@ -10,6 +12,7 @@ mod step;
 
 use clap::Subcommand;
 
+pub(crate) use self::drill::DrillCommand;
 pub(crate) use self::rehearse::Rehearse;
 use crate::cli::authority;
 use crate::cli::shared::{Outcome, Output};

@@ -105,6 +105,14 @@ impl Output {
     }
 }
 
+/// `1 precinct`, `2 precincts`.
+pub(crate) fn counted(number: impl std::fmt::Display, noun: &str) -> String {
+    match number.to_string().as_str() {
+        "1" => format!("1 {noun}"),
+        number => format!("{number} {noun}s"),
+    }
+}
+
 /// Removes the fields of an object that are null.
 pub(crate) fn without_nulls(mut object: Value) -> Value {
     if let Some(fields) = object.as_object_mut() {

@@ -38,6 +38,7 @@ pub use columns::{Choice, Columns};
 pub use ids::unusable_code;
 pub use list::{List, list};
 pub use night::{Ballot, Night};
+pub use phone::numbers as phone_numbers;
 pub use precinct::Precinct;
 pub use roster::{WHOLE, roster, with_canary};
 pub use staff::staff;

@@ -6,7 +6,7 @@ use std::ops::RangeInclusive;
 const DIGITS: RangeInclusive<usize> = 7..=15;
 
 /// The numbers in one cell. The error never repeats a number, because it may be printed or logged.
-pub(super) fn numbers(cell: &str) -> Result<Vec<String>, &'static str> {
+pub fn numbers(cell: &str) -> Result<Vec<String>, &'static str> {
     let lower = cell.to_lowercase();
     let is_decimal = |text: &str| {
         text.chars()

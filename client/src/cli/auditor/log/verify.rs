@@ -38,13 +38,13 @@ pub(crate) struct VerifyLog {
 }
 
 /// Where a command reads the whole log.
-#[derive(Debug, Args)]
+#[derive(Debug, Clone, Args)]
 pub(in crate::cli) struct LogSource {
     /// A folder or a web server with an archived log. Without it the nodes are asked.
     #[arg(long, value_name = "DIR|URL")]
-    from: Option<String>,
+    pub(in crate::cli) from: Option<String>,
     #[command(flatten)]
-    remote: Remote,
+    pub(in crate::cli) remote: Remote,
 }
 
 impl VerifyLog {

@@ -1,0 +1,251 @@
+//! What people get before a drill: the leader's timetable, the players' pages, and the list of their numbers.
+
+use std::time::Duration;
+
+use caucus::{Roster, Rules, Worksheet};
+use drill::score::Task;
+use drill::{Channel, Mistake, Player, UnitPlan};
+use pdf::statement::{Block, Column, Statement};
+
+use super::saved::{CHAIRS_LIST, Drill};
+use super::units::Codes;
+use super::words::{self, clock, place};
+use crate::cli::shared::output::counted;
+use crate::cli::shared::{Exit, OrFail, Outcome};
+
+pub(super) const LEADER: &str = "leader.pdf";
+pub(super) const CALLERS: &str = "callers.pdf";
+
+/// A document of a drill.
+pub(super) fn document(footer: &str, blocks: Vec<Block>) -> Statement {
+    Statement {
+        banner: "REHEARSAL".to_owned(),
+        footer: footer.to_owned(),
+        blocks,
+    }
+}
+
+impl Drill {
+    pub(super) fn print(&self, name: &str, document: &Statement) -> Outcome<()> {
+        let pdf = document.to_pdf(self.saved.paper.into());
+        self.folder.write(
+            name,
+            pdf.or_fail(Exit::Failed, format!("cannot draw `{name}`"))?,
+        )
+    }
+}
+
+/// A table of texts. Each column has its heading and its relative width.
+pub(super) fn text_table<const N: usize>(
+    columns: [(&str, u8); N],
+    rows: impl IntoIterator<Item = [String; N]>,
+) -> Block {
+    Block::Table {
+        columns: columns
+            .map(|(heading, width)| Column::Text(heading.to_owned(), width))
+            .into(),
+        rows: rows.into_iter().map(Vec::from).collect(),
+    }
+}
+
+pub(super) struct Handouts<'a> {
+    pub(super) drill: &'a Drill,
+    pub(super) rules: &'a Rules,
+    pub(super) roster: &'a Roster,
+    pub(super) codes: &'a Codes,
+}
+
+impl Handouts<'_> {
+    pub(super) fn write(&self) -> Outcome<()> {
+        const FOOTER: &str = "Do not show this to headquarters. All figures are for practice.";
+        let drill = self.drill;
+        drill.print(
+            LEADER,
+            &document(FOOTER, [self.timetable(), self.answers()].concat()),
+        )?;
+        let mut calls: Vec<_> = drill
+            .saved
+            .plan
+            .units
+            .iter()
+            .filter_map(|part| Some((part.player.as_ref()?, part)))
+            .collect();
+        if calls.is_empty() {
+            return Ok(());
+        }
+        calls.sort_by_key(|(player, _)| *player);
+        let pages = calls
+            .iter()
+            .flat_map(|(player, part)| self.callers_page(player, part));
+        drill.print(CALLERS, &document(FOOTER, pages.collect()))?;
+        drill.folder.write(
+            CHAIRS_LIST,
+            chairs_list(&calls).or_unwritable(&drill.folder.path(CHAIRS_LIST))?,
+        )
+    }
+
+    fn timetable(&self) -> Vec<Block> {
+        let (drill, plan) = (self.drill, &self.drill.saved.plan);
+        let row = |when: &str, what: &str| [when.to_owned(), what.to_owned()];
+        let mut rows = vec![
+            row(
+                "Before",
+                "Give each player her pages of callers.pdf. Let the volunteers sign in at /desk, and let two publishers choose Show results.",
+            ),
+            row(
+                "0:00",
+                &format!(
+                    "Run: {}\nIf it prints a command that loads the players' numbers, let a registrar run it.",
+                    drill.command("run")
+                ),
+            ),
+        ];
+        if drill.saved.outage {
+            let (off, on) = plan.outage();
+            rows.push(row(&clock(off), "Switch off the leading node; the screen names it. Tell nobody, and note when the alert arrives."));
+            rows.push(row(&clock(on), "Switch it on again."));
+        }
+        rows.extend([
+            row(&clock(plan.last_arrival()), "The last chair has reported. Supervisors now see the missing ones under Chairs, Call now."),
+            row(&clock(plan.length()), &format!("Run: {}\nRead the score aloud. Let headquarters finish, and score again.", drill.command("score"))),
+        ]);
+        let work = Mistake::ALL.into_iter().filter_map(|kind| {
+            let planted = plan
+                .units
+                .iter()
+                .filter(|part| part.mistake == Some(kind))
+                .count();
+            (planted > 0).then(|| {
+                [
+                    words::task(Task::Planted(kind)).to_owned(),
+                    planted.to_string(),
+                    words::remedy(kind).to_owned(),
+                ]
+            })
+        });
+        vec![
+            Block::Title(format!("Timetable of the drill: {}", self.rules.title())),
+            Block::Paragraph(format!(
+                "{} in {}; seed {}. Times are minutes and seconds from the start. Ctrl-C pauses the drill, and the same command continues it.",
+                counted(plan.units.len(), "precinct"),
+                counted(plan.minutes, "minute"),
+                plan.seed
+            )),
+            text_table([("Time", 1), ("What to do", 8)], rows),
+            text_table(
+                [
+                    ("Planted mistake", 3),
+                    ("Number", 1),
+                    ("What headquarters should do", 6),
+                ],
+                work,
+            ),
+        ]
+    }
+
+    fn answers(&self) -> Vec<Block> {
+        let rows = self.drill.saved.plan.units.iter().filter_map(|part| {
+            let mistake = words::task(Task::Planted(part.mistake?)).to_owned();
+            Some([
+                clock(Duration::from_millis(part.at_ms)),
+                place(self.roster, &part.unit),
+                part.unit.id.to_string(),
+                mistake,
+            ])
+        });
+        let rows: Vec<_> = rows.collect();
+        if rows.is_empty() {
+            return Vec::new();
+        }
+        vec![
+            Block::Title("The answers".to_owned()),
+            text_table(
+                [("Time", 1), ("Precinct", 4), ("Id", 3), ("Mistake", 3)],
+                rows,
+            ),
+        ]
+    }
+
+    fn callers_page(&self, player: &Player, part: &UnitPlan) -> Vec<Block> {
+        let at = clock(Duration::from_millis(part.at_ms));
+        let story = match part.channel {
+            Channel::Call => {
+                format!("At {at} from the start, the drill asks headquarters to call you.")
+            }
+            Channel::Nothing => {
+                "You have forgotten to report. Headquarters should notice, and call you.".to_owned()
+            }
+            Channel::Photograph => format!(
+                "At {at} from the start, the drill sends your photograph. One figure has a blot, so headquarters should call you."
+            ),
+            Channel::Page { .. } => format!(
+                "At {at} from the start, the drill sends a wrong report for you. Headquarters may call you about it."
+            ),
+        };
+        let codes = self.codes.get(&part.unit.id).into_iter().flatten();
+        let mut blocks = vec![
+            Block::Title(place(self.roster, &part.unit)),
+            Block::Paragraph(format!("For {}, {}. You are the chair of this precinct ({}). {story}", player.name, player.phone, part.unit.id)),
+            Block::Paragraph(
+                "Wait for the call, and ask which precinct it is about. Agree to the word that the operator says. Read the first \
+                 unused telephone code and the figures. If a second operator calls, read her the same."
+                    .to_owned(),
+            ),
+        ];
+        blocks.extend(
+            (1..)
+                .zip(codes)
+                .map(|(number, code)| Block::Heading(format!("Telephone code {number}: {code}"))),
+        );
+        blocks.extend(self.figures(&part.paper));
+        blocks
+    }
+
+    fn figures(&self, paper: &Worksheet) -> impl Iterator<Item = Block> {
+        let form = self.rules.form();
+        let room = form.room().iter().map(|column| {
+            Block::Paragraph(format!(
+                "{}: {}",
+                column.name,
+                paper.number(column.id, None)
+            ))
+        });
+        let columns = form
+            .columns()
+            .iter()
+            .map(|column| Column::Numbers(column.name.clone()));
+        let rows = self.rules.groups().iter().map(|group| {
+            let numbers = form
+                .columns()
+                .iter()
+                .map(|column| paper.number(column.id, Some(&group.id)).to_string());
+            std::iter::once(group.name.clone()).chain(numbers).collect()
+        });
+        // An empty column keeps one or two figures close to their name.
+        let filler = (form.columns().len() < 3).then(|| Column::Text(String::new(), 4));
+        let columns = std::iter::once(Column::Text("Candidate".to_owned(), 2))
+            .chain(columns)
+            .chain(filler)
+            .collect();
+        room.chain([Block::Table {
+            columns,
+            rows: rows.collect(),
+        }])
+    }
+}
+
+/// The list for `tally headquarters chairs`. The word before each name also keeps it from being a formula.
+fn chairs_list(calls: &[(&Player, &UnitPlan)]) -> Result<Vec<u8>, csv::Error> {
+    let mut table = csv::Writer::from_writer(Vec::new());
+    table.write_record(["id", "chair", "phone"])?;
+    for (player, part) in calls {
+        table.write_record([
+            part.unit.id.as_str(),
+            &format!("Drill: {}", player.name),
+            &player.phone,
+        ])?;
+    }
+    table
+        .into_inner()
+        .map_err(|error| error.into_error().into())
+}

@@ -1,0 +1,74 @@
+//! Opens the election of a drill, and reads its verified log.
+
+use std::path::Path;
+
+use auditor::log::folder::Folder;
+use auditor::log::verify::{State, verify_and_read};
+use ledger::{Fault, View};
+use receipt::{Bundle, Election, ElectionKind, Fingerprint};
+
+use crate::cli::auditor::log::verify::{LogSource, election_of, refusal};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, Remote, Trust, trust};
+
+/// The fingerprint of the saved bundle, which must be that of a rehearsal. This connects to no node.
+pub(super) fn expect_rehearsal(trust: &Trust) -> Outcome<Fingerprint> {
+    let election = trust::open_folder(trust)?.election;
+    if election.kind() == ElectionKind::Live {
+        return Err(Failure::new(
+            Exit::Usage,
+            format!(
+                "`{}` is a live election; no node was contacted",
+                election.id()
+            ),
+        )
+        .why("a drill sends invented reports, which would count")
+        .now("source the `tally.env` of a rehearsal, or run `tally rehearse --drill`"));
+    }
+    Ok(Fingerprint::of(*election.genesis()))
+}
+
+/// A log whose leaves were all verified.
+pub(super) struct VerifiedLog<'l> {
+    pub(super) path: &'l Path,
+    pub(super) bundle: &'l Bundle,
+    pub(super) election: &'l Election,
+    pub(super) view: View<'l, State<'l>>,
+}
+
+/// The nodes as the source of the log.
+pub(super) fn nodes(remote: &Remote) -> LogSource {
+    LogSource {
+        from: None,
+        remote: remote.clone(),
+    }
+}
+
+/// Verifies the log as `tally log verify` does, and lets `read` look at it.
+pub(super) async fn read<R>(
+    output: Output,
+    source: &LogSource,
+    read: impl FnOnce(&VerifiedLog<'_>) -> Outcome<R>,
+) -> Outcome<R> {
+    let verify = |path: &Path, trust: &Trust| {
+        let folder = Folder::at(path);
+        let (bundle, election) = &election_of(&folder, trust)?;
+        verify_and_read(&folder, bundle, election, |_, state| {
+            read(&VerifiedLog {
+                path,
+                bundle,
+                election,
+                view: View::new(state),
+            })
+        })
+        .map_err(|error| refusal(path, &error))?
+    };
+    source.read(output, verify).await
+}
+
+pub(super) const UNREADABLE: &str = "cannot read the log";
+
+/// Something that every log with a manifest has.
+pub(super) fn present<T>(read: Result<Option<T>, Fault>) -> Outcome<T> {
+    read.or_fail(Exit::Failed, UNREADABLE)?
+        .ok_or_else(|| Failure::new(Exit::CannotVerify, "the log is empty"))
+}

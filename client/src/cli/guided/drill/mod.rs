@@ -1,0 +1,45 @@
+//! `tally drill`: plays the chairs of a night against a rehearsal, and scores the system and headquarters.
+
+mod handouts;
+mod lists;
+mod log;
+mod plan;
+mod run;
+mod saved;
+mod score;
+mod score_page;
+mod units;
+mod watch;
+mod words;
+
+use clap::Subcommand;
+
+pub(super) use self::saved::{CHAIRS_LIST, Drill, PLAN};
+pub(super) use self::score::ScoreDrill;
+use crate::cli::shared::{Outcome, Output};
+
+/// Practise a whole night on a rehearsal cluster, with planted mistakes and a score.
+#[derive(Debug, Subcommand)]
+#[command(after_help = "\
+The drill plays the chairs, and your volunteers work at headquarters. It refuses a live election.
+To try it on this computer alone, run `tally rehearse --drill`.
+
+Examples:
+  tally drill plan --chairs sealed/chairs --players players.csv --minutes 60 --out drill
+  tally drill run drill
+  tally drill score drill")]
+pub(crate) enum DrillCommand {
+    Plan(Box<plan::PlanDrill>),
+    Run(run::RunDrill),
+    Score(ScoreDrill),
+}
+
+impl DrillCommand {
+    pub(crate) fn run(self, output: Output) -> Outcome {
+        match self {
+            Self::Plan(plan) => plan.run(output),
+            Self::Run(run) => run.run(output),
+            Self::Score(score) => score.run(output),
+        }
+    }
+}

@@ -1,0 +1,269 @@
+//! `tally drill plan`: writes the folder of a drill. It sends nothing.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+use clap::Args;
+use client_core::random::{Random as _, SystemRandom};
+use drill::{Amounts, Channel, Plan, Planner, Player, UnitPlan};
+use drill_client::{can_photograph, photograph};
+use receipt::{Election, Fingerprint};
+use serde_json::json;
+
+use super::handouts::{CALLERS, Handouts, LEADER};
+use super::lists;
+use super::log::{self, UNREADABLE, VerifiedLog, present};
+use super::saved::{Drill, Format, PLAN, SavedPlan};
+use super::units::{self, UnitOptions};
+use crate::cli::guided::folder::Folder;
+use crate::cli::on_network;
+use crate::cli::shared::output::counted;
+use crate::cli::shared::paper_size::PaperSize;
+use crate::cli::shared::{
+    Advise, Exit, Failure, OrFail, Outcome, Output, Progress, Remote, files, warn,
+};
+
+/// Invent a night with mistakes, and write what the drill's leader and the players need.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+The plan takes the precincts that have no report, and sends nothing. Players are people who answer
+the telephone as chairs, and read their figures from callers.pdf. Keep the folder away from
+headquarters: it has the answers. Photographs need the package poppler-utils.
+
+Examples:
+  tally drill plan --chairs sealed/chairs --players players.csv
+  tally drill plan --chairs sealed/chairs --share 1/20 --minutes 10 --faults 6 --out short-drill")]
+pub(crate) struct PlanDrill {
+    /// The folder with the rehearsal's keys and telephone codes of chairs.
+    #[arg(long, value_name = "DIR")]
+    chairs: PathBuf,
+    /// The new folder of the drill.
+    #[arg(long, value_name = "DIR", default_value = "drill")]
+    out: PathBuf,
+    /// How long the drill lasts.
+    #[arg(long, value_name = "NUMBER", default_value_t = 60, value_parser = clap::value_parser!(u16).range(1..=1440))]
+    minutes: u16,
+    /// How many precincts get a planted mistake [default: one in six].
+    #[arg(long, value_name = "NUMBER")]
+    faults: Option<usize>,
+    /// How many others ask to be called [default: one in 45].
+    #[arg(long, value_name = "NUMBER")]
+    calls: Option<usize>,
+    /// How many others send only a photograph [default: one in 18].
+    #[arg(long, value_name = "NUMBER")]
+    photographs: Option<usize>,
+    /// The players' names and telephone numbers [default: one player in the room].
+    #[arg(long, value_name = "FILE")]
+    players: Option<PathBuf>,
+    /// Do not ask for the leading node to be switched off.
+    #[arg(long)]
+    no_outage: bool,
+    /// The same number gives the same plan again [default: a random one].
+    #[arg(long, value_name = "NUMBER")]
+    seed: Option<u64>,
+    /// The size of the paper.
+    #[arg(long, value_enum, default_value = "letter")]
+    paper: PaperSize,
+    #[command(flatten)]
+    units: UnitOptions,
+    #[command(flatten)]
+    remote: Remote,
+}
+
+const POPPLER: &str = "install Poppler, on Debian with `apt-get install poppler-utils`";
+
+impl PlanDrill {
+    pub(super) fn run(self, output: Output) -> Outcome {
+        log::expect_rehearsal(&self.remote.trust)?;
+        let room = files::Room::at(&self.out).now("give a new folder with --out DIR")?;
+        let players = match &self.players {
+            Some(file) => lists::players(file)?,
+            // Numbers with 555-01 are reserved for fiction.
+            None => vec![Player {
+                name: "Player with callers.pdf".to_owned(),
+                phone: "515 555 0199".to_owned(),
+            }],
+        };
+        let drill = on_network(log::read(output, &log::nodes(&self.remote), |log| {
+            self.write(output, log, &players)
+        }));
+        show(output, &drill.inspect_err(|_| room.clear())?)
+    }
+
+    fn write(&self, output: Output, log: &VerifiedLog<'_>, players: &[Player]) -> Outcome<Drill> {
+        let (rules, roster) = (&present(log.view.rules())?, &present(log.view.roster())?);
+        let [a, b, c, d, ..] = SystemRandom.id();
+        let seed = self
+            .seed
+            .unwrap_or_else(|| u32::from_le_bytes([a, b, c, d]).into());
+        let codes = &units::playable(log, &self.chairs)?;
+        let sheets = self.units.sheets(seed, rules, roster, codes)?;
+        let can_photograph = self.can_photograph()?;
+        let amounts = self.amounts(
+            sheets.len(),
+            if can_photograph {
+                self.photographs
+            } else {
+                Some(0)
+            },
+        );
+        let planner = Planner {
+            rules,
+            seed,
+            minutes: self.minutes,
+            amounts,
+            players,
+            can_photograph,
+        };
+        let plan = planner
+            .plan(&sheets)
+            .or_fail(Exit::Usage, "the drill has too few precincts")
+            .now("lower --faults, --calls or --photographs")?;
+        let folder = Folder::at(&self.out);
+        folder.create()?;
+        let saved = SavedPlan {
+            format: Format::V1,
+            fingerprint: Fingerprint::of(*log.election.genesis()).to_string(),
+            leaves: log
+                .view
+                .tree_size()
+                .or_fail(Exit::Failed, UNREADABLE)?
+                .get(),
+            chairs: std::path::absolute(&self.chairs).or_unreadable(&self.chairs)?,
+            paper: self.paper,
+            outage: !self.no_outage,
+            photographs: draw_photographs(output, &folder, log.election, &plan)?,
+            plan,
+        };
+        let drill = Drill { folder, saved };
+        Handouts {
+            drill: &drill,
+            rules,
+            roster,
+            codes,
+        }
+        .write()?;
+        // This file comes last, so a folder that has it is complete.
+        drill.folder.write(
+            PLAN,
+            serde_json::to_vec_pretty(&drill.saved).or_unwritable(&self.out)?,
+        )?;
+        Ok(drill)
+    }
+
+    fn can_photograph(&self) -> Outcome<bool> {
+        if can_photograph() {
+            return Ok(true);
+        }
+        if self.photographs.is_some_and(|asked| asked > 0) {
+            return Err(Failure::new(Exit::Usage, "cannot draw photographs").now(POPPLER));
+        }
+        warn(&format!(
+            "the drill has no photographs, so secretaries and players give the true figures; for photographs, {POPPLER}"
+        ));
+        Ok(false)
+    }
+
+    /// Defaults take only the units that the given numbers leave.
+    fn amounts(&self, units: usize, photographs: Option<usize>) -> Amounts {
+        let mut left = [self.faults, self.calls, photographs]
+            .into_iter()
+            .flatten()
+            .fold(units, usize::saturating_sub);
+        let mut take = |wanted: usize| {
+            let taken = wanted.min(left);
+            left -= taken;
+            taken
+        };
+        let usual = Amounts::usual(units);
+        Amounts {
+            mistakes: self.faults.unwrap_or_else(|| take(usual.mistakes)),
+            calls: self.calls.unwrap_or_else(|| take(usual.calls)),
+            photographs: photographs.unwrap_or_else(|| take(usual.photographs)),
+        }
+    }
+}
+
+/// Returns the names of each unit's files.
+fn draw_photographs(
+    output: Output,
+    folder: &Folder,
+    election: &Election,
+    plan: &Plan,
+) -> Outcome<BTreeMap<String, Vec<String>>> {
+    let wanted: Vec<_> = plan
+        .units
+        .iter()
+        .filter_map(|part| Some((part, part.photograph?.degrees)))
+        .collect();
+    let progress = Progress::start(output, "drawing", wanted.len(), "photographs");
+    let mut names = BTreeMap::<_, Vec<_>>::new();
+    for (part, degrees) in wanted {
+        let pages = photograph(
+            election,
+            Some(&part.unit),
+            &part.paper,
+            part.blot(),
+            degrees,
+        );
+        for (number, page) in (1..).zip(pages.or_fail(Exit::Failed, "cannot draw a photograph")?) {
+            let name = format!("photographs/{}.{number}.jpg", part.unit.id);
+            folder.write(&name, page)?;
+            names
+                .entry(part.unit.id.to_string())
+                .or_default()
+                .push(name);
+        }
+        progress.set(names.len());
+    }
+    Ok(names)
+}
+
+fn show(output: Output, drill: &Drill) -> Outcome {
+    let Plan {
+        seed,
+        minutes,
+        units,
+    } = &drill.saved.plan;
+    let count = |is: fn(&UnitPlan) -> bool| units.iter().filter(|part| is(part)).count();
+    let (faults, calls) = (
+        count(|it| it.mistake.is_some()),
+        count(|it| it.channel == Channel::Call),
+    );
+    let (photographs, players) = (
+        count(|it| it.photograph.is_some()),
+        count(|it| it.player.is_some()),
+    );
+    let value = json!({
+        "folder": drill.folder.root().display().to_string(),
+        "seed": seed,
+        "minutes": minutes,
+        "units": units.len(),
+        "faults": faults,
+        "calls": calls,
+        "photographs": photographs,
+    });
+    output.result("tally.drill-plan/v1", &value, || {
+        let callers = if players > 0 {
+            format!(
+                "Players  print {}: the figures of {}\n",
+                drill.folder.quoted(CALLERS),
+                counted(players, "chair")
+            )
+        } else {
+            String::new()
+        };
+        format!(
+            "Planned {} in {}, with seed {seed}. Nothing was sent.\n\
+             Headquarters gets {}, {} and {}, including those that show mistakes.\n\n\
+             You      print {}: the timetable and the answers\n{callers}Start    {}",
+            counted(units.len(), "precinct"),
+            counted(minutes, "minute"),
+            counted(faults, "mistake"),
+            counted(calls, "call"),
+            counted(photographs, "photograph"),
+            drill.folder.quoted(LEADER),
+            drill.command("run"),
+        )
+    })
+}

@@ -1,0 +1,351 @@
+//! `tally drill run`: plays the plan's chairs, and continues after an interruption.
+
+use std::cell::Cell;
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::pin::pin;
+use std::sync::Arc;
+use std::time::Duration;
+
+use caucus::UnitId;
+use ceremony::UnitKeys;
+use clap::Args;
+use client_core::Client;
+use client_core::clock::SystemClock;
+use drill::{Event, Journal, Random, Step, StepResult};
+use drill_client::{Answer, Chairs, Error, Pace, PlayedStep, check_receipts};
+use futures::TryStreamExt as _;
+use ledger::Release;
+use receipt::Election;
+use receipt::leaf::Scope;
+use serde_json::json;
+
+use super::log::{self, UNREADABLE, VerifiedLog, present};
+use super::saved::{CHAIRS_LIST, Drill, JournalWriter, millis};
+use super::units::are_in_force;
+use super::watch::Watch;
+use super::words::{self, clock};
+use crate::cli::guided::folder::Folder;
+use crate::cli::headquarters::desks;
+use crate::cli::on_network;
+use crate::cli::shared::output::counted;
+use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, Patience, Remote, warn};
+use crate::replay::unit_keys;
+
+/// Play the chairs of a plan, and show the progress.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+The command says when to switch the leading node off and on; it never touches a machine. Ctrl-C
+pauses the drill. Run the command again to continue: no report is recorded twice.
+
+Exit codes: 3 if the cluster has not answered for ten minutes, 4 if it has refused something.
+
+Examples:
+  tally drill run drill
+  tally drill run drill --at-once")]
+pub(crate) struct RunDrill {
+    /// The folder that `tally drill plan` wrote.
+    #[arg(value_name = "DIR", default_value = "drill")]
+    folder: PathBuf,
+    /// Send all that is left without waiting, to end early or to test only the machines.
+    #[arg(long)]
+    at_once: bool,
+    /// The folder with the chairs' keys, if it has moved since the plan was made.
+    #[arg(long, value_name = "DIR")]
+    chairs: Option<PathBuf>,
+    #[command(flatten)]
+    remote: Remote,
+}
+
+/// The most steps that wait for an answer at one time.
+const IN_FLIGHT: usize = 64;
+
+/// Long enough to switch on a machine that was switched off by mistake.
+const PATIENCE: Patience = Patience { wait: 600 };
+
+/// What a run needs besides its plan.
+struct Cast {
+    election: Arc<Election>,
+    /// The keys of the units to play.
+    keys: BTreeMap<UnitId, UnitKeys>,
+    left_out: Vec<String>,
+}
+
+impl RunDrill {
+    pub(super) fn run(self, output: Output) -> Outcome {
+        let drill = Drill::open(
+            Folder::at(&self.folder),
+            log::expect_rehearsal(&self.remote.trust)?,
+        )?;
+        let _lock = drill.folder.lock()?;
+        let journal = drill.journal()?;
+        on_network(async {
+            let nodes = log::nodes(&self.remote);
+            let cast = log::read(output, &nodes, |log| {
+                check_log(log, &drill)?;
+                self.cast(log, &drill, &journal)
+            });
+            self.play(output, &drill, &journal, &cast.await?).await
+        })?;
+        show(output, &drill, &journal)
+    }
+
+    /// The first run leaves out the units that have reported, or got new cards, since the plan was made.
+    fn cast(&self, log: &VerifiedLog<'_>, drill: &Drill, journal: &Journal) -> Outcome<Cast> {
+        let (chairs, earlier) = (
+            self.chairs.as_ref().unwrap_or(&drill.saved.chairs),
+            journal.left_out(),
+        );
+        let mut cast = Cast {
+            election: Arc::new(log.election.clone()),
+            keys: BTreeMap::new(),
+            left_out: Vec::new(),
+        };
+        for id in drill.saved.plan.units.iter().map(|part| &part.unit.id) {
+            let keys = unit_keys(chairs, id)
+                .or_fail(Exit::Usage, "cannot read the chairs' keys")
+                .now("give their folder with --chairs DIR")?;
+            let is_played = if journal.0.is_empty() {
+                let is_free = log
+                    .view
+                    .head(id)
+                    .and_then(|head| Ok(head.is_none() && are_in_force(log, &keys)?));
+                is_free.or_fail(Exit::Failed, UNREADABLE)?
+            } else {
+                !earlier.contains(id.as_str())
+            };
+            if is_played {
+                cast.keys.insert(id.clone(), keys);
+            } else {
+                cast.left_out.push(id.to_string());
+            }
+        }
+        if cast.keys.is_empty() {
+            return Err(outdated("all its precincts have reports or other cards"));
+        }
+        if !cast.left_out.is_empty() {
+            warn(&format!(
+                "left out, because of a report or a new card since the plan was made: {}",
+                words::some(&cast.left_out)
+            ));
+        }
+        Ok(cast)
+    }
+
+    async fn play(
+        &self,
+        output: Output,
+        drill: &Drill,
+        journal: &Journal,
+        cast: &Cast,
+    ) -> Outcome<()> {
+        let plan = &drill.saved.plan;
+        let mut steps = plan.steps();
+        steps.retain(|step| cast.keys.contains_key(step.unit));
+        let elapsed = if self.at_once {
+            Duration::MAX
+        } else {
+            journal.elapsed()
+        };
+        let pace = Pace {
+            elapsed,
+            finished: journal.steps().into_keys().collect(),
+            in_flight: IN_FLIGHT,
+        };
+        if pace.finished.len() == steps.len() {
+            return Ok(());
+        }
+        let chairs = self.chairs(drill, cast)?;
+        let writer = &drill.continue_journal(chairs.clock)?;
+        if journal.0.is_empty() {
+            writer.write(Event::Start {
+                left_out: cast.left_out.clone(),
+            })?;
+        }
+        announce(output, drill, writer.now())?;
+        let done = &Cell::new(pace.finished.len());
+        let watch = Watch {
+            output,
+            drill,
+            chairs: &chairs,
+            writer,
+            steps: &steps,
+            done,
+        };
+        let playing = async {
+            send_all(&chairs, steps.clone(), &pace, writer, done)
+                .await
+                .now(format!("`{}` continues the drill", drill.command("run")))?;
+            if !self.at_once {
+                tokio::time::sleep(plan.length().saturating_sub(writer.now())).await;
+            }
+            Ok(())
+        };
+        tokio::select! {
+            played = playing => played,
+            failure = watch.run() => failure,
+        }
+    }
+
+    fn chairs<'c>(&self, drill: &Drill, cast: &'c Cast) -> Outcome<Chairs<'c>> {
+        let (network, schedule) = (&self.remote.network, PATIENCE.schedule());
+        Ok(Chairs {
+            patience: schedule.budget,
+            client: Client::new(network.connect()?, Arc::clone(&cast.election))
+                .with_schedule(schedule),
+            desks: desks(network)?,
+            outbox: drill.outbox()?,
+            keys: &cast.keys,
+            album: drill.album()?,
+            seed: Random::fork(drill.saved.plan.seed, &drill.saved.leaves.to_string()).number(),
+            clock: SystemClock::start(),
+        })
+    }
+}
+
+/// Fails if the plan no longer fits the log.
+fn check_log(log: &VerifiedLog<'_>, drill: &Drill) -> Outcome<()> {
+    let rules = present(log.view.rules())?;
+    if !drill
+        .saved
+        .plan
+        .units
+        .iter()
+        .all(|part| part.paper.lists_cells_of(&rules))
+    {
+        return Err(outdated("a candidate was added since it was made"));
+    }
+    let outbox = drill.outbox()?.list().or_unreadable(drill.folder.root())?;
+    let receipts =
+        check_receipts(&log.view, log.election, &outbox).or_fail(Exit::Failed, UNREADABLE)?;
+    if receipts.verified == 0 && !receipts.problems.is_empty() {
+        return Err(outdated(
+            "the log has none of the reports that it has sent; the rehearsal may have been reset",
+        ));
+    }
+    if log
+        .view
+        .closed()
+        .or_fail(Exit::Failed, UNREADABLE)?
+        .is_some()
+    {
+        warn("this rehearsal was closed, so all reports will be marked as late");
+    }
+    if log
+        .view
+        .gate(&Scope::All)
+        .or_fail(Exit::Failed, UNREADABLE)?
+        .release
+        != Release::Released
+    {
+        warn(
+            "results are not published; let two publishers choose \"Show results\", or the score cannot check all totals",
+        );
+    }
+    Ok(())
+}
+
+fn outdated(why: &str) -> Failure {
+    Failure::new(Exit::Usage, "the plan is out of date; nothing was sent")
+        .why(why)
+        .now("make a new one with `tally drill plan`")
+}
+
+fn announce(output: Output, drill: &Drill, now: Duration) -> Outcome<()> {
+    // `tally rehearse` has loaded the list itself, and has other ways to stop.
+    if output.is_step {
+        return Ok(());
+    }
+    output.say(&format!(
+        "The drill runs from {} to {}. Ctrl-C pauses it.",
+        clock(now),
+        clock(drill.saved.plan.length())
+    ));
+    if drill.folder.has(CHAIRS_LIST) {
+        output.say(&format!(
+            "Load the players' numbers now, in another terminal. This time makes missing chairs late at {}:\n  \
+             tally headquarters chairs {} --ends {} --time-zone UTC --yes --key REGISTRAR.key",
+            clock(drill.saved.plan.last_arrival()),
+            drill.folder.quoted(CHAIRS_LIST),
+            drill.caucuses_end()?
+        ));
+    }
+    Ok(())
+}
+
+async fn send_all(
+    chairs: &Chairs<'_>,
+    steps: Vec<Step<'_>>,
+    pace: &Pace,
+    writer: &JournalWriter,
+    done: &Cell<usize>,
+) -> Outcome<()> {
+    let stopped = |error: Error| {
+        let exit = if matches!(error, Error::NoAnswer(_)) {
+            Exit::NoAnswer
+        } else {
+            Exit::Failed
+        };
+        Failure::new(exit, "the drill has stopped").because(&error)
+    };
+    let mut playing = pin!(chairs.play(steps, pace));
+    while let Some(PlayedStep {
+        step,
+        answer,
+        sent,
+        answered,
+    }) = playing.try_next().await.map_err(stopped)?
+    {
+        let (leaf, refusal) = match answer {
+            Answer::Receipted(_, receipt) => (Some(receipt.index().get()), None),
+            Answer::Done => (None, None),
+            Answer::Refused(why) => {
+                warn(&format!(
+                    "the {} of {} was refused: {why}",
+                    step.action.name(),
+                    step.unit
+                ));
+                (None, Some(why))
+            }
+        };
+        writer.write(Event::Step(StepResult {
+            number: step.number,
+            unit: step.unit.to_string(),
+            action: step.action.name().to_owned(),
+            took_ms: millis(answered.saturating_sub(sent)),
+            leaf,
+            refusal,
+        }))?;
+        done.set(done.get() + 1);
+    }
+    Ok(())
+}
+
+fn show(output: Output, drill: &Drill, before: &Journal) -> Outcome {
+    let journal = drill.journal()?;
+    let steps = journal.steps();
+    let receipts = steps
+        .values()
+        .filter(|(_, step)| step.leaf.is_some())
+        .count();
+    let refused = steps
+        .values()
+        .filter(|(_, step)| step.refusal.is_some())
+        .count();
+    let played = steps.len().saturating_sub(before.steps().len());
+    let value = json!({ "steps": steps.len(), "steps_of_this_run": played, "receipts": receipts, "refused": refused });
+    output.result("tally.drill-run/v1", &value, || {
+        let state = if played == 0 {
+            "The drill had ended already, and nothing was sent"
+        } else {
+            "The chairs have finished"
+        };
+        format!(
+            "{state}: {}, {}.\nSee the score: {}",
+            counted(receipts, "receipt"),
+            counted(refused, "refusal"),
+            drill.command("score")
+        )
+    })?;
+    Ok(Exit::Refused.unless(refused == 0))
+}

@@ -1,0 +1,177 @@
+//! `tally drill score`: verifies the log, and compares it with the plan and the journal.
+
+use std::path::PathBuf;
+use std::time::Duration;
+
+use clap::Args;
+use client_core::outbox::Entry;
+use drill::Journal;
+use drill::score::{Records, Score, TotalsCheck, Verdict};
+use drill_client::{check_receipts, read_records};
+use export::{Download, Format};
+use ledger::View;
+use proto::v1;
+
+use super::log::{self, UNREADABLE, VerifiedLog, present};
+use super::saved::Drill;
+use super::score_page::{SCORE, ScorePage};
+use crate::cli::auditor::export::download;
+use crate::cli::auditor::log::read_leaves;
+use crate::cli::auditor::log::verify::LogSource;
+use crate::cli::guided::folder::Folder;
+use crate::cli::on_network;
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output};
+
+/// Say what the system and headquarters have caught, and write it on one page.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+The system passes if nothing was refused, every receipt is valid and in the log, every report that
+breaks the rules came under review, and the published totals are the sums of the reports.
+Headquarters passes if every precinct has the figures of its true sheet.
+
+Run it at any time, and as often as you like. It names the mistakes that are still open, and
+replaces score.pdf in the folder. With --from, the totals are not checked.
+
+Exit codes: 0 if both pass, 10 if the system fails, else 1.
+
+Examples:
+  tally drill score drill
+  tally drill score drill --from night-log")]
+pub(crate) struct ScoreDrill {
+    /// The folder that `tally drill plan` wrote.
+    #[arg(value_name = "DIR", default_value = "drill")]
+    pub(in crate::cli::guided) folder: PathBuf,
+    #[command(flatten)]
+    pub(in crate::cli::guided) source: LogSource,
+}
+
+/// How often a log is fetched that is older than the export. Each attempt begins with another node.
+const ATTEMPTS: usize = 6;
+const PAUSE: Duration = Duration::from_millis(500);
+
+/// What the log is compared with. It is read in this order and before the log, so a running drill cannot overtake it.
+struct Evidence {
+    journal: Journal,
+    outbox: Vec<Entry>,
+    export: Option<(v1::ExportHead, Vec<u8>)>,
+}
+
+impl ScoreDrill {
+    pub(in crate::cli::guided) fn run(self, output: Output) -> Outcome {
+        let drill = &Drill::open(
+            Folder::at(&self.folder),
+            log::expect_rehearsal(&self.source.remote.trust)?,
+        )?;
+        let journal = drill.journal()?;
+        if journal.0.is_empty() {
+            return Err(Failure::new(Exit::Failed, "the drill has not begun")
+                .now(format!("run `{}`", drill.command("run"))));
+        }
+        on_network(async {
+            let outbox = drill.outbox()?.list().or_unreadable(&self.folder)?;
+            let evidence = Evidence {
+                journal,
+                outbox,
+                export: self.export().await?,
+            };
+            let (score, records) = &self.score(output, drill, &evidence).await?;
+            let page = ScorePage {
+                drill,
+                journal: &evidence.journal,
+                records,
+                score,
+            };
+            drill.print(SCORE, &page.document())?;
+            output.result("tally.drill-score/v1", score, || page.text())?;
+            Ok(match score.system {
+                Verdict::Failed => Exit::Invalid,
+                Verdict::Passed | Verdict::Unfinished => {
+                    Exit::Failed.unless(score.headquarters == Verdict::Passed)
+                }
+            })
+        })
+    }
+
+    async fn export(&self) -> Outcome<Option<(v1::ExportHead, Vec<u8>)>> {
+        if self.source.from.is_some() {
+            return Ok(None);
+        }
+        let request = v1::GetExportRequest {
+            format: Download::Data(Format::CsvTidy).as_str().to_owned(),
+            local: false,
+        };
+        download(&self.source.remote.network.connect()?, request)
+            .await
+            .map(Some)
+    }
+
+    async fn score(
+        &self,
+        output: Output,
+        drill: &Drill,
+        evidence: &Evidence,
+    ) -> Outcome<(Score, Records)> {
+        let mut source = self.source.clone();
+        for _ in 0..ATTEMPTS {
+            if let Some(scored) =
+                log::read(output, &source, |log| evidence.score(drill, log)).await?
+            {
+                return Ok(scored);
+            }
+            let nodes = &mut source.remote.network.nodes;
+            if let Some(last) = nodes.pop() {
+                nodes.insert(0, last);
+            }
+            tokio::time::sleep(PAUSE).await;
+        }
+        Err(Failure::new(
+            Exit::CannotVerify,
+            "no node has a cosigned log that is as new as the results",
+        )
+        .now("run `tally doctor`, then score again"))
+    }
+}
+
+impl Evidence {
+    /// `None` if the log is older than the export.
+    fn score(&self, drill: &Drill, log: &VerifiedLog<'_>) -> Outcome<Option<(Score, Records)>> {
+        let size = log
+            .view
+            .tree_size()
+            .or_fail(Exit::Failed, UNREADABLE)?
+            .get();
+        let records = present(read_records(&log.view))?;
+        let totals = match &self.export {
+            None => None,
+            Some((head, _)) if head.tree_size > size => return Ok(None),
+            Some((head, csv)) if head.tree_size == size => Some(TotalsCheck::of(&records, csv)),
+            Some((head, csv)) => Some(TotalsCheck::of(&records_at(log, head.tree_size)?, csv)),
+        };
+        let receipts = check_receipts(&log.view, log.election, &self.outbox)
+            .or_fail(Exit::Failed, UNREADABLE)?;
+        let in_journal = self
+            .journal
+            .steps()
+            .values()
+            .filter(|(_, step)| step.leaf.is_some())
+            .count();
+        if receipts.verified + receipts.problems.len() < in_journal {
+            return Err(Failure::new(
+                Exit::CannotVerify,
+                format!("receipts are missing in {}", drill.folder.quoted("outbox")),
+            )
+            .now("score in the folder in which the drill ran"));
+        }
+        Ok(Some((
+            Score::of(&drill.saved.plan, &self.journal, &records, receipts, totals),
+            records,
+        )))
+    }
+}
+
+/// The records after the first `size` leaves.
+fn records_at(log: &VerifiedLog<'_>, size: u64) -> Outcome<Records> {
+    let leaves = (0..size).zip(read_leaves(log.path)?).map(|(_, leaf)| leaf);
+    let state = ledger::replay(leaves, &log.bundle.files).or_fail(Exit::Invalid, UNREADABLE)?;
+    present(read_records(&View::new(&state)))
+}

@@ -1,0 +1,379 @@
+//! The score in words, for the terminal and as one printed page.
+
+use std::time::Duration;
+
+use drill::score::{Miss, MissState, Records, Score, Verdict};
+use drill::{Journal, Outage};
+use jiff::tz::TimeZone;
+use note::UnixSeconds;
+use pdf::statement::{Block, Column, Statement};
+
+use super::handouts::{document, text_table};
+use super::saved::Drill;
+use super::words::{self, clock, place, some};
+use crate::cli::shared::output::counted;
+use crate::cli::shared::table;
+use crate::cli::shared::time::in_words;
+use crate::compare::cell_name;
+
+pub(super) const SCORE: &str = "score.pdf";
+
+/// More misses never fit on the page.
+const PRINTED_MISSES: usize = 15;
+
+const HEADER: [&str; 5] = [
+    "What happened",
+    "Precincts",
+    "Flagged",
+    "Now right",
+    "Half within",
+];
+const LEGEND: &str =
+    "Flagged: came under review. Half within: half of the repairs took at most this long.";
+
+pub(super) struct ScorePage<'a> {
+    pub(super) drill: &'a Drill,
+    pub(super) journal: &'a Journal,
+    pub(super) records: &'a Records,
+    pub(super) score: &'a Score,
+}
+
+impl ScorePage<'_> {
+    /// The misses come first, so that the verdicts stay on the screen.
+    pub(super) fn text(&self) -> String {
+        let misses = self.score.misses.iter().map(|miss| {
+            let [place, kind, state] = self.miss(miss);
+            format!("{place}: {kind}. {state}\n    tally trace {}\n", miss.unit)
+        });
+        let mut lines = Vec::new();
+        if !self.score.misses.is_empty() {
+            lines.push(format!(
+                "Wrong or missing\n\n{}",
+                misses.collect::<Vec<_>>().concat()
+            ));
+        }
+        lines.extend([self.title(), self.extent()]);
+        for (heading, sentences) in [self.system(), self.headquarters()] {
+            lines.push(format!("\n{heading}\n  {}", sentences.join("\n  ")));
+        }
+        if !self.score.kinds.is_empty() {
+            lines.push(format!("\n{}\n {LEGEND}", table(HEADER, self.rows())));
+        }
+        lines.push(format!("\nTo print: {}", self.drill.folder.quoted(SCORE)));
+        lines.join("\n")
+    }
+
+    /// One page, with as many misses as fit.
+    pub(super) fn document(&self) -> Statement {
+        let mut drafts = (1..=PRINTED_MISSES)
+            .rev()
+            .map(|misses| self.with_misses(misses));
+        drafts
+            .find(|draft| draft.pages(self.drill.saved.paper.into()) == 1)
+            .unwrap_or_else(|| self.with_misses(0))
+    }
+
+    fn with_misses(&self, most: usize) -> Statement {
+        let about = "A program played the chairs and planted mistakes. Volunteers at headquarters had to find and correct them.";
+        let mut blocks = vec![
+            Block::Title(self.title()),
+            Block::Paragraph(format!("{} {about}", self.extent())),
+        ];
+        for (heading, sentences) in [self.system(), self.headquarters()] {
+            blocks.extend([
+                Block::Heading(heading),
+                Block::Paragraph(sentences.join(" ")),
+            ]);
+        }
+        if !self.score.kinds.is_empty() {
+            let [first, numbers @ ..] = HEADER.map(str::to_owned);
+            let columns = std::iter::once(Column::Text(first, 2))
+                .chain(numbers.map(Column::Numbers))
+                .collect();
+            blocks.extend([
+                Block::Table {
+                    columns,
+                    rows: self.rows(),
+                },
+                Block::Paragraph(LEGEND.to_owned()),
+            ]);
+        }
+        let misses = self
+            .score
+            .misses
+            .iter()
+            .take(most)
+            .map(|miss| self.miss(miss));
+        blocks.push(text_table(
+            [("Wrong or missing", 3), ("What happened", 3), ("State", 6)],
+            misses,
+        ));
+        if self.score.misses.len() > most {
+            blocks.push(Block::Paragraph(format!(
+                "The drill's leader has the list of all {}.",
+                self.score.misses.len()
+            )));
+        }
+        document(
+            "A drill does not test real phones, their networks or handwriting.",
+            blocks,
+        )
+    }
+
+    fn title(&self) -> String {
+        let whole = if self.score.system == Verdict::Failed {
+            Verdict::Failed
+        } else {
+            self.score.headquarters
+        };
+        format!(
+            "Drill of {}: {}",
+            counted(
+                self.drill.saved.plan.units.len() - self.score.left_out,
+                "precinct"
+            ),
+            verdict(whole)
+        )
+    }
+
+    fn extent(&self) -> String {
+        let began = UnixSeconds::new(self.journal.0.first().map_or(0, |entry| entry.time));
+        let mut sentences = vec![format!(
+            "{}. Planned for {}, begun on {}.",
+            self.records.rules.title(),
+            counted(self.drill.saved.plan.minutes, "minute"),
+            in_words(began, &TimeZone::system())
+        )];
+        if self.score.steps_to_come > 0 {
+            sentences.push(format!(
+                "Its clock is at {}, with {} so far.",
+                clock(self.journal.elapsed()),
+                counted(self.score.units, "precinct")
+            ));
+        }
+        if self.score.left_out > 0 {
+            sentences.push(format!(
+                "Left out of the plan: {}.",
+                counted(self.score.left_out, "precinct")
+            ));
+        }
+        sentences.join(" ")
+    }
+
+    fn system(&self) -> (String, Vec<String>) {
+        let Score {
+            receipts,
+            refused,
+            unflagged_contradictions: unflagged,
+            outages,
+            ..
+        } = self.score;
+        let all = receipts.verified + receipts.problems.len();
+        let mut sentences = vec![format!(
+            "Receipts of reports and second entries: {} of {all} are valid and in the log.",
+            receipts.verified
+        )];
+        if let Some((most, longest)) = self.score.receipt_p99_ms.zip(self.score.receipt_longest_ms)
+        {
+            sentences.push(format!(
+                "99 % came within {}, and the slowest took {}.",
+                seconds(most),
+                seconds(longest)
+            ));
+        }
+        let refused = refused.iter().filter_map(|it| {
+            Some(format!(
+                "the {} of {} was refused: {}",
+                it.action,
+                it.unit,
+                it.refusal.as_ref()?
+            ))
+        });
+        let unflagged = unflagged
+            .iter()
+            .map(|unit| format!("{unit} broke the rules and was not flagged"));
+        let faults = [
+            receipts.problems.clone(),
+            refused.collect(),
+            unflagged.collect(),
+        ];
+        sentences.extend(
+            faults
+                .iter()
+                .filter(|faults| !faults.is_empty())
+                .map(|faults| format!("FAULT: {}.", some(faults))),
+        );
+        sentences.push(self.totals());
+        if !outages.is_empty() {
+            sentences.push(format!(
+                "Outage: {}.",
+                some(&outages.iter().map(outage).collect::<Vec<_>>())
+            ));
+        }
+        if !outages.iter().any(|outage| outage.was_leader) {
+            sentences.push(
+                "Not checked: the loss of the leading node, because it was not switched off."
+                    .to_owned(),
+            );
+        }
+        (
+            format!("The system: {}", verdict(self.score.system)),
+            sentences,
+        )
+    }
+
+    fn totals(&self) -> String {
+        match &self.score.totals {
+            Some(totals) if !totals.differences.is_empty() => format!(
+                "FAULT: published totals are wrong: {}.",
+                some(&totals.differences)
+            ),
+            Some(totals) if totals.reports > 0 => format!(
+                "The published totals equal the sums of {}.",
+                counted(totals.reports, "published report")
+            ),
+            Some(_) => "Not checked: the totals, because no report is published.".to_owned(),
+            None => {
+                "Not checked: the published totals, because this is a copy of the log.".to_owned()
+            }
+        }
+    }
+
+    fn headquarters(&self) -> (String, Vec<String>) {
+        let Score {
+            units,
+            misses,
+            true_leaders,
+            current_leaders,
+            ..
+        } = self.score;
+        let missing = misses
+            .iter()
+            .filter(|miss| miss.state == MissState::Missing)
+            .count();
+        let mut sentences = vec![
+            format!(
+                "Precincts: {} right, {} wrong, {missing} missing.",
+                units - misses.len(),
+                misses.len() - missing
+            ),
+            if true_leaders == current_leaders {
+                format!(
+                    "In these precincts {}, as on the true sheets.",
+                    lead(current_leaders)
+                )
+            } else {
+                format!(
+                    "In these precincts {}, but on the true sheets {}.",
+                    lead(current_leaders),
+                    lead(true_leaders)
+                )
+            },
+        ];
+        let remarks = [
+            (
+                "Flagged without a planted mistake",
+                self.score.flagged_without_mistake,
+            ),
+            (
+                "Right, but still under review",
+                self.score.right_but_under_review,
+            ),
+        ];
+        sentences.extend(
+            remarks
+                .iter()
+                .filter(|(_, count)| *count > 0)
+                .map(|(what, count)| format!("{what}: {count}.")),
+        );
+        (
+            format!("Headquarters: {}", verdict(self.score.headquarters)),
+            sentences,
+        )
+    }
+
+    fn rows(&self) -> Vec<Vec<String>> {
+        let rows = self.score.kinds.iter().map(|row| {
+            let cells = [
+                Some(words::task(row.kind).to_owned()),
+                Some(row.planted.to_string()),
+                row.flagged.map(|flagged| flagged.to_string()),
+                Some(row.repaired.to_string()),
+                row.median_seconds
+                    .map(|seconds| format!("{} min", seconds.div_ceil(60).max(1))),
+            ];
+            cells
+                .map(|cell| cell.unwrap_or_else(|| "-".to_owned()))
+                .into()
+        });
+        rows.collect()
+    }
+
+    /// Where it is, what happened there, and its state.
+    fn miss(&self, miss: &Miss) -> [String; 3] {
+        let Records { rules, roster, .. } = self.records;
+        let unit = miss.unit.parse().ok().and_then(|id| roster.unit(&id));
+        let state = match miss.state {
+            MissState::Accepted => "The review ended with wrong figures",
+            MissState::Unnoticed => "Wrong figures count unnoticed",
+            MissState::Missing => "No figures count yet",
+            MissState::UnderReview => "Still under review",
+        };
+        let example = miss
+            .cells
+            .split_first()
+            .map(|((cell, now, paper), others)| {
+                let more = if others.is_empty() {
+                    String::new()
+                } else {
+                    format!("; {}", counted(others.len(), "more wrong figure"))
+                };
+                format!(
+                    " ({}: {now} instead of {paper}{more})",
+                    cell_name(rules, cell)
+                )
+            });
+        [
+            unit.map_or_else(|| miss.name.clone(), |unit| place(roster, unit)),
+            miss.kind
+                .map_or("The chair's report was right", words::task)
+                .to_owned(),
+            format!("{state}{}.", example.unwrap_or_default()),
+        ]
+    }
+}
+
+const fn verdict(verdict: Verdict) -> &'static str {
+    match verdict {
+        Verdict::Passed => "PASSED",
+        Verdict::Failed => "NOT PASSED",
+        Verdict::Unfinished => "NOT FINISHED",
+    }
+}
+
+fn lead(names: &[String]) -> String {
+    match names {
+        [] => "nobody leads".to_owned(),
+        [name] => format!("{name} leads"),
+        [one, other] => format!("{one} and {other} are tied"),
+        _ => format!("{} candidates are tied", names.len()),
+    }
+}
+
+fn outage(outage: &Outage) -> String {
+    let time = |ms| clock(Duration::from_millis(ms));
+    format!(
+        "the {}node {} did not respond from {} to {}, and {} came meanwhile",
+        if outage.was_leader { "leading " } else { "" },
+        outage.node,
+        time(outage.from_ms),
+        outage.to_ms.map_or_else(|| "the end".to_owned(), time),
+        counted(outage.receipts, "receipt")
+    )
+}
+
+/// Rounded up to a tenth.
+fn seconds(ms: u64) -> String {
+    let tenths = ms.div_ceil(100);
+    format!("{}.{} s", tenths / 10, tenths % 10)
+}

@@ -1,0 +1,200 @@
+//! Chooses the units of a drill, and gives each its true sheet.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use caucus::{Roster, Rules, Unit, UnitId, Worksheet};
+use ceremony::UnitKeys;
+use clap::Args;
+use drill::Random;
+use drill::sheets::{first_error, generate};
+use ledger::Fault;
+use receipt::VoucherCode;
+
+use super::log::{UNREADABLE, VerifiedLog};
+use super::{lists, words};
+use crate::cli::headquarters::publish::county_in;
+use crate::cli::shared::output::counted;
+use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, warn};
+use crate::replay::unit_keys;
+
+/// The options that choose precincts.
+#[derive(Debug, Args)]
+#[command(next_help_heading = "Precincts")]
+pub(super) struct UnitOptions {
+    /// Play only this county. Repeat it for each [default: all].
+    #[arg(long, value_name = "NAME")]
+    county: Vec<String>,
+    /// Play only this share of the precincts, such as 1/3. The others remain for later drills.
+    #[arg(long, value_name = "SHARE", value_parser = share)]
+    share: Option<(usize, usize)>,
+    /// A list of precincts whose real chairs will report.
+    #[arg(long, value_name = "FILE")]
+    except: Option<PathBuf>,
+    /// A table of true figures, as for `tally compare`. Only its precincts are played.
+    #[arg(long, value_name = "FILE")]
+    sheets: Option<PathBuf>,
+}
+
+/// The unused telephone codes of each unit that can be played.
+pub(super) type Codes = BTreeMap<UnitId, Vec<VoucherCode>>;
+
+impl UnitOptions {
+    /// The chosen units with their true sheets, in the order of the roster.
+    pub(super) fn sheets(
+        &self,
+        seed: u64,
+        rules: &Rules,
+        roster: &Roster,
+        playable: &Codes,
+    ) -> Outcome<Vec<(Unit, Worksheet)>> {
+        let given = self
+            .sheets
+            .as_ref()
+            .map(|file| lists::sheets(file, rules, roster))
+            .transpose()?;
+        let mut units = self.wanted(roster)?;
+        units.retain(|unit| {
+            given
+                .as_ref()
+                .is_none_or(|given| given.contains_key(&unit.id))
+        });
+        let (part, whole) = self.share.unwrap_or((1, 1));
+        let most = (units.len() * part).div_ceil(whole);
+        units.retain(|unit| playable.contains_key(&unit.id));
+        Random::fork(seed, "units").shuffle(&mut units);
+        units.truncate(most);
+        units.sort_by(|one, other| one.id.cmp(&other.id));
+        if units.is_empty() {
+            return Err(Failure::new(Exit::Usage, "no precinct is left for a drill")
+                .why("a drill plays only precincts that have no report")
+                .now("choose other precincts, or begin a new rehearsal; on a laptop, run `tally rehearse` with --reset"));
+        }
+        let Some(mut given) = given else {
+            return generate(seed, rules, units)
+                .or_fail(Exit::Usage, "cannot invent figures for these rules")
+                .now("give true figures with --sheets FILE");
+        };
+        let sheets: Vec<_> = units
+            .into_iter()
+            .filter_map(|unit| given.remove(&unit.id).map(|sheet| (unit, sheet)))
+            .collect();
+        warn_of_errors(rules, &sheets);
+        Ok(sheets)
+    }
+
+    fn wanted(&self, roster: &Roster) -> Outcome<Vec<Unit>> {
+        let counties = self
+            .county
+            .iter()
+            .map(|written| county_in(roster, written))
+            .collect::<Outcome<Vec<_>>>()?;
+        if let Some(unknown) = counties.iter().find(|id| roster.county(id).is_none()) {
+            return Err(Failure::unknown(
+                "county",
+                unknown,
+                roster.counties().map(|county| &county.id),
+            ));
+        }
+        let except = self
+            .except
+            .as_ref()
+            .map(|file| lists::precincts(file, roster))
+            .transpose()?
+            .unwrap_or_default();
+        let units = roster
+            .units()
+            .filter(|unit| !unit.id.is_canary() && !except.contains(&unit.id));
+        let units = units.filter(|unit| {
+            counties.is_empty() || counties.iter().any(|id| id.as_str() == unit.kind.area())
+        });
+        Ok(units.cloned().collect())
+    }
+}
+
+fn warn_of_errors(rules: &Rules, sheets: &[(Unit, Worksheet)]) {
+    let errors = sheets.iter().filter_map(|(unit, sheet)| {
+        Some(format!(
+            "{} ({})",
+            unit.id,
+            first_error(unit, rules, sheet)?.code
+        ))
+    });
+    let errors: Vec<String> = errors.collect();
+    if !errors.is_empty() {
+        warn(&format!(
+            "the rules will put true sheets under review, which reviewers should leave as they are: {}",
+            words::some(&errors)
+        ));
+    }
+}
+
+/// The units that have no report, and whose valid cards are in the folder `chairs`.
+pub(super) fn playable(log: &VerifiedLog<'_>, chairs: &Path) -> Outcome<Codes> {
+    const ADVICE: &str = "give this rehearsal's folder `sealed/chairs` with --chairs; after `tally rehearse` it is `chairs`";
+    std::fs::read_dir(chairs)
+        .or_unreadable(chairs)
+        .now(ADVICE)?;
+    let (playable, without_cards) = sort_out(log, chairs).or_fail(Exit::Failed, UNREADABLE)?;
+    let lack = format!(
+        "`{}` lacks the valid cards of {}",
+        chairs.display(),
+        counted(without_cards.len(), "precinct")
+    );
+    match (without_cards.is_empty(), playable.is_empty()) {
+        (true, _) => {}
+        (false, true) => return Err(Failure::new(Exit::Usage, lack).now(ADVICE)),
+        (false, false) => warn(&format!(
+            "{lack}, which the drill leaves out: {}",
+            words::some(&without_cards)
+        )),
+    }
+    Ok(playable)
+}
+
+fn sort_out(log: &VerifiedLog<'_>, chairs: &Path) -> Result<(Codes, Vec<String>), Fault> {
+    let (mut playable, mut without_cards) = (Codes::new(), Vec::new());
+    for Unit { id, .. } in log.view.units()? {
+        if id.is_canary() || log.view.head(&id)?.is_some() {
+            continue;
+        }
+        match unit_keys(chairs, &id) {
+            Ok(keys) if are_in_force(log, &keys)? => {
+                let mut codes = Vec::new();
+                for code in keys.vouchers {
+                    codes.extend(
+                        log.view
+                            .voucher(&id, &code)?
+                            .filter(|it| it.used_by.is_none())
+                            .map(|_| code),
+                    );
+                }
+                playable.insert(id, codes);
+            }
+            Ok(_) | Err(_) => without_cards.push(id.to_string()),
+        }
+    }
+    Ok((playable, without_cards))
+}
+
+/// Whether the chair's and the secretary's key may still sign.
+pub(super) fn are_in_force(log: &VerifiedLog<'_>, keys: &UnitKeys) -> Result<bool, Fault> {
+    let is_in_force = |key: &note::VerifierKey| {
+        log.view
+            .keys_in_force(key.name().as_str())
+            .map(|keys| keys.contains(&key.into()))
+    };
+    Ok(is_in_force(keys.a.verifier())? && is_in_force(keys.s.verifier())?)
+}
+
+fn share(text: &str) -> Result<(usize, usize), &'static str> {
+    let parts = text
+        .strip_suffix('%')
+        .map(|percent| (percent, "100"))
+        .or_else(|| text.split_once('/'));
+    let number = |text: &str| text.trim().parse::<u16>().ok().map(usize::from);
+    let share = parts.and_then(|(part, whole)| number(part).zip(number(whole)));
+    share
+        .filter(|(part, whole)| (1..=*whole).contains(part))
+        .ok_or("write a share such as 1/3 or 25%")
+}

@@ -1,0 +1,134 @@
+//! Watches the cluster during a run: shows the progress, records outages, and says when to cause one.
+
+use std::cell::Cell;
+use std::time::Duration;
+
+use admin::members::View;
+use admin::members::checkup::restartable;
+use drill::{Event, Step};
+use drill_client::Chairs;
+use headquarters::Queue;
+
+use super::saved::{Drill, JournalWriter};
+use super::words::clock;
+use crate::cli::shared::output::counted;
+use crate::cli::shared::{Outcome, Output, warn};
+
+/// The time between two looks at the nodes.
+const PAUSE: Duration = Duration::from_secs(1);
+
+/// The time between two lines of progress.
+const LINE: Duration = Duration::from_secs(15);
+
+/// A step that has no answer after this time is shown as waiting.
+const SLOW: Duration = Duration::from_secs(10);
+
+pub(super) struct Watch<'a> {
+    pub(super) output: Output,
+    pub(super) drill: &'a Drill,
+    pub(super) chairs: &'a Chairs<'a>,
+    pub(super) writer: &'a JournalWriter,
+    pub(super) steps: &'a [Step<'a>],
+    /// How many steps have their answer.
+    pub(super) done: &'a Cell<usize>,
+}
+
+impl Watch<'_> {
+    /// Returns only if the journal cannot be written.
+    pub(super) async fn run(&self) -> Outcome<()> {
+        let (mut before, mut next_line, mut last) = (self.writer.now(), Duration::ZERO, None);
+        loop {
+            let view = View::of(self.chairs.client.connections()).await;
+            let failed = view.nodes.iter().filter(|(_, status)| status.is_err());
+            let unreachable: Vec<String> = failed.map(|(address, _)| address.to_string()).collect();
+            let leader = view.leader().ok().map(|leader| leader.address.to_string());
+            let (now, nodes) = (
+                self.writer.now(),
+                Event::Nodes {
+                    leader,
+                    unreachable: unreachable.clone(),
+                },
+            );
+            if let Some(cue) = self.cue(&view, &unreachable, before..now) {
+                self.tell(&cue);
+            }
+            // An unchanged entry saves the drill's clock for the next run.
+            if now >= next_line || last.as_ref() != Some(&nodes) {
+                self.writer.write(nodes.clone())?;
+                self.output.say(&self.progress(now, &unreachable).await);
+                next_line = now + LINE;
+            }
+            (before, last) = (now, Some(nodes));
+            tokio::time::sleep(PAUSE).await;
+        }
+    }
+
+    /// What the drill's leader must do within this time.
+    fn cue(
+        &self,
+        view: &View,
+        unreachable: &[String],
+        time: std::ops::Range<Duration>,
+    ) -> Option<String> {
+        let (off, on) = self
+            .drill
+            .saved
+            .outage
+            .then(|| self.drill.saved.plan.outage())?;
+        if time.contains(&off) {
+            return Some(match (view.leader(), restartable(view)) {
+                (Ok(leader), safe) if safe.contains(&leader.says.node) => format!(
+                    "Switch off the leading node now: {} at {}",
+                    leader.says.node, leader.address
+                ),
+                _ => {
+                    "Switch off no node: the cluster cannot spare one now. `tally doctor` says why"
+                        .to_owned()
+                }
+            });
+        }
+        (time.contains(&on) && !unreachable.is_empty())
+            .then(|| format!("Switch it on again now: {}", unreachable.join(", ")))
+    }
+
+    fn tell(&self, cue: &str) {
+        if self.output.quiet || self.output.json {
+            warn(cue);
+        } else {
+            self.output.say(&format!("\n>>> {cue}\n"));
+        }
+    }
+
+    async fn progress(&self, now: Duration, unreachable: &[String]) -> String {
+        let (done, length) = (self.done.get(), self.drill.saved.plan.length());
+        let mut parts = vec![format!(
+            "{:>5} of {}  {:>3} % sent",
+            clock(now),
+            clock(length),
+            100 * done / self.steps.len().max(1)
+        )];
+        let waiting = self
+            .steps
+            .partition_point(|step| step.at + SLOW < now)
+            .saturating_sub(done);
+        parts.extend((waiting > 0).then(|| format!("{waiting} without an answer")));
+        if let Ok(Ok(desk)) = tokio::time::timeout(PAUSE, self.chairs.desks.desk(None)).await {
+            let open = [
+                (Queue::Calls, "call"),
+                (Queue::Photos, "photograph"),
+                (Queue::Review, "review"),
+            ]
+            .map(|(queue, noun)| {
+                let queue = desk.queues.iter().find(|it| it.queue == queue);
+                counted(queue.map_or(0, |it| it.waiting + it.held), noun)
+            });
+            parts.push(format!("open at the desks: {}", open.join(", ")));
+        }
+        parts.extend(
+            unreachable
+                .iter()
+                .map(|node| format!("{node} does not respond")),
+        );
+        parts.join("; ")
+    }
+}

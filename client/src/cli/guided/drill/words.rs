@@ -1,0 +1,62 @@
+//! The words that a drill's pages and messages share.
+
+use std::time::Duration;
+
+use caucus::{Roster, Unit};
+use ceremony::import::WHOLE;
+use drill::Mistake;
+use drill::score::Task;
+
+/// The drill's clock as minutes and seconds, such as `7:05`.
+pub(super) fn clock(time: Duration) -> String {
+    format!("{}:{:02}", time.as_secs() / 60, time.as_secs() % 60)
+}
+
+/// A unit's name with that of its county, because many precincts share a name.
+pub(super) fn place(roster: &Roster, unit: &Unit) -> String {
+    let county = roster
+        .counties()
+        .find(|county| county.id.as_str() == unit.kind.area());
+    match county.filter(|county| county.id.as_str() != WHOLE.0) {
+        Some(county) => format!("{}, {}", unit.name, county.name),
+        None => unit.name.clone(),
+    }
+}
+
+pub(super) const fn task(task: Task) -> &'static str {
+    match task {
+        Task::Planted(Mistake::Contradiction) => "Report breaks the rules",
+        Task::Planted(Mistake::Swapped) => "Two candidates swapped",
+        Task::Planted(Mistake::WrongPrecinct) => "A neighbour's figures",
+        Task::Planted(Mistake::Illegible) => "Blot on the photograph",
+        Task::Planted(Mistake::Correction) => "Chair corrects herself",
+        Task::Planted(Mistake::Silent) => "Chair never reports",
+        Task::Call => "Reports by telephone",
+        Task::Photograph => "Reports by photograph",
+    }
+}
+
+/// What headquarters should do about a mistake.
+pub(super) const fn remedy(mistake: Mistake) -> &'static str {
+    match mistake {
+        Mistake::Contradiction => {
+            "The rules flag it at once. Two reviewers correct it from the true sheet."
+        }
+        Mistake::Swapped | Mistake::WrongPrecinct => {
+            "A second entry or the typed photograph differs. Two reviewers take the true figures."
+        }
+        Mistake::Illegible => "Operators type ? for the figure, and the chair is called.",
+        Mistake::Correction => "Nothing. Her second report counts.",
+        Mistake::Silent => "A supervisor finds her under Chairs, and has her called.",
+    }
+}
+
+/// The first few items, and how many more there are.
+pub(super) fn some(items: &[String]) -> String {
+    match items.split_at_checked(3) {
+        Some((first, rest)) if !rest.is_empty() => {
+            format!("{}; and {} more", first.join("; "), rest.len())
+        }
+        Some(_) | None => items.join("; "),
+    }
+}

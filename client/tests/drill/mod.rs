@@ -1,0 +1,34 @@
+//! Plans and scores of drills, without a node.
+
+#![cfg(test)]
+
+mod plans;
+mod scores;
+
+use caucus::{Roster, Rules, Unit, Worksheet};
+use drill::sheets::generate;
+use drill::{Amounts, Plan, Planner, Player};
+
+fn generated(seed: u64, rules: &Rules, roster: &Roster) -> Vec<(Unit, Worksheet)> {
+    generate(seed, rules, roster.units().cloned().collect()).unwrap()
+}
+
+/// The plan of an hour with the usual amounts.
+fn plan_of(seed: u64, rules: &Rules, sheets: &[(Unit, Worksheet)], can_photograph: bool) -> Plan {
+    let players = &[Player {
+        name: "Ana".to_owned(),
+        phone: "515 555 0101".to_owned(),
+    }];
+    let mut amounts = Amounts::usual(sheets.len());
+    amounts.photographs *= usize::from(can_photograph);
+    Planner {
+        rules,
+        seed,
+        minutes: 60,
+        amounts,
+        players,
+        can_photograph,
+    }
+    .plan(sheets)
+    .unwrap()
+}

@@ -1,0 +1,245 @@
+//! Plans for many rules and rosters.
+
+use std::net::TcpListener;
+use std::process::Command;
+
+use caucus::{Roster, Rules, Worksheet};
+use ceremony::import::{Ballot, Night as Template};
+use client::compare::{Choices, Counts, Headings, Layout};
+use drill::sheets::{complete, first_error, generate};
+use drill::{Channel, Mistake, Plan};
+use testkit::{Contest, Night, Scale, shared_data};
+
+use super::{generated, plan_of};
+
+fn roster(contest: Contest, units: u64) -> Roster {
+    Night::of(contest, 1, &Scale::units(units)).roster
+}
+
+fn form(lines: &str) -> Rules {
+    Rules::parse(&format!(
+        "precinct-tally/rules/v1\ntitle Vote\n{lines}\ngroup park Jo Park\ngroup ruiz Ana Ruiz\n"
+    ))
+    .unwrap()
+}
+
+/// Every true sheet follows the rules, every mistake is what its name says, and headquarters can learn the truth.
+fn check(rules: &Rules, plan: &Plan) {
+    for part in &plan.units {
+        assert!(part.paper.lists_cells_of(rules), "{part:?}");
+        assert_eq!(
+            first_error(&part.unit, rules, &part.paper),
+            None,
+            "{part:?}"
+        );
+        let has_source =
+            part.player.is_some() || part.photograph.is_some() && part.blot().is_none();
+        let Channel::Page { typed, .. } = &part.channel else {
+            assert!(has_source, "{part:?}");
+            continue;
+        };
+        assert_eq!(*typed != part.paper, part.mistake.is_some(), "{part:?}");
+        assert_eq!(
+            has_source,
+            part.mistake.is_some_and(Mistake::needs_review),
+            "{part:?}"
+        );
+        if part.mistake != Some(Mistake::WrongPrecinct) {
+            let is_broken = first_error(&part.unit, rules, typed).is_some();
+            assert_eq!(
+                is_broken,
+                part.mistake == Some(Mistake::Contradiction),
+                "{part:?}"
+            );
+        }
+    }
+    let mistakes = plan
+        .units
+        .iter()
+        .filter(|part| part.mistake.is_some())
+        .count();
+    assert!(mistakes.abs_diff(plan.units.len() / 6) <= 1);
+    assert!(plan.steps().iter().all(|step| step.at < plan.length()));
+}
+
+#[test]
+fn plan_of_every_night_has_every_kind_of_mistake() {
+    let candidates = ["Ana Ruiz", "Jo Park", "Bo Best"].map(str::to_owned);
+    for night in Template::ALL {
+        let ballot = Ballot {
+            blank: true,
+            write_ins: !night.awards(),
+            ..Ballot::default()
+        };
+        let rules = night.rules(&candidates, &ballot).unwrap();
+        let roster = roster(
+            if night.awards() {
+                Contest::Nevada2020
+            } else {
+                Contest::Count
+            },
+            120,
+        );
+        let sheets = generated(5, &rules, &roster);
+        let plan = plan_of(5, &rules, &sheets, true);
+        check(&rules, &plan);
+        for kind in Mistake::ALL {
+            assert!(
+                plan.units.iter().any(|part| part.mistake == Some(kind)),
+                "{night:?}: {kind:?}"
+            );
+        }
+        let without = plan_of(5, &rules, &sheets, false);
+        check(&rules, &without);
+        assert!(without.units.iter().all(|part| part.photograph.is_none()));
+    }
+}
+
+#[test]
+fn plan_follows_from_its_seed_and_survives_its_file() {
+    let Night { rules, roster, .. } = Night::small(40);
+    let [one, again, other] =
+        [1, 1, 2].map(|seed| plan_of(seed, &rules, &generated(seed, &rules, &roster), true));
+    assert_eq!(one, again);
+    assert_ne!(one.units, other.units);
+    assert_eq!(
+        serde_json::from_slice::<Plan>(&serde_json::to_vec(&one).unwrap()).unwrap(),
+        one
+    );
+}
+
+#[test]
+fn plan_of_a_count_has_swaps_that_change_the_leader() {
+    let (rules, roster) = (
+        form("column votes Votes\nresult votes"),
+        roster(Contest::Count, 150),
+    );
+    let lead = |sheet: &Worksheet| i128::from(sheet.cells()[0].1) - i128::from(sheet.cells()[1].1);
+    for seed in 0..10 {
+        let plan = plan_of(seed, &rules, &generated(seed, &rules, &roster), true);
+        let true_lead: i128 = plan.units.iter().map(|part| lead(&part.paper)).sum();
+        let swapped = plan
+            .units
+            .iter()
+            .map(|part| match (&part.channel, part.mistake) {
+                (Channel::Page { typed, .. }, Some(Mistake::Swapped)) => lead(typed),
+                _ => lead(&part.paper),
+            });
+        assert!(true_lead * swapped.sum::<i128>() < 0, "seed {seed}");
+    }
+}
+
+#[test]
+fn generate_satisfies_chained_checks_and_names_an_impossible_one() {
+    let roster = roster(Contest::Count, 30);
+    let rules = form(
+        "room issued Issued\nroom cast Cast\nroom spoilt Spoilt\ncolumn mail Mail\ncolumn hall Hall\ncolumn votes Votes\nresult votes\n\
+         must issued = cast + spoilt\nmust mail + hall = votes\nmust votes = cast",
+    );
+    check(
+        &rules,
+        &plan_of(1, &rules, &generated(1, &rules, &roster), true),
+    );
+    let rules = form(
+        "room cast Cast\nroom more More\ncolumn votes Votes\nresult votes\nmust votes + cast = more\nmust more <= cast",
+    );
+    let error = generate(1, &rules, roster.units().cloned().collect())
+        .unwrap_err()
+        .to_string();
+    assert!(
+        error.contains("E_must") && error.contains("More"),
+        "{error}"
+    );
+}
+
+#[test]
+#[ignore = "needs the shared data"]
+fn plan_of_iowa_2020_has_three_tenths_in_the_busiest_ten_minutes() {
+    let Night { rules, roster, .. } = Night::read(&shared_data("iowa2020").unwrap()).unwrap();
+    let plan = plan_of(1, &rules, &generated(1, &rules, &roster), true);
+    check(&rules, &plan);
+    assert_eq!(plan.units.len(), 1765);
+    let within = |minute: u64| {
+        plan.units
+            .iter()
+            .filter(|part| (minute..minute + 10).contains(&(part.at_ms / 60_000)))
+            .count()
+    };
+    let busiest = (0..50).map(within).max().unwrap();
+    assert!((27..=34).contains(&(100 * busiest / 1765)), "{busiest}");
+}
+
+#[test]
+#[ignore = "needs the shared data"]
+fn plan_of_minnesota_2012_has_its_own_votes() {
+    let folder = shared_data("nights").unwrap().join("mn-2012-gop");
+    let Night {
+        rules,
+        roster,
+        reports,
+        ..
+    } = Night::read(&folder).unwrap();
+    let headings = Headings::of(&rules);
+    let table = headings
+        .open(&folder.join("votes-20120207.csv"), None, &[])
+        .unwrap();
+    let layout = Layout::of(
+        &table,
+        &headings,
+        &rules,
+        &Choices {
+            places: Vec::new(),
+            figures: None,
+        },
+    )
+    .unwrap();
+    let given = Counts::read(&layout, &roster).units;
+    let sheets: Vec<_> = given
+        .iter()
+        .map(|(id, cells)| (roster.unit(id).unwrap().clone(), complete(&rules, cells)))
+        .collect();
+    let mut plan = plan_of(1, &rules, &sheets, true);
+    check(&rules, &plan);
+    assert_eq!(plan.units.len(), 4088);
+    plan.units.sort_by_key(|part| part.unit.id.clone());
+    assert!(
+        plan.units
+            .iter()
+            .map(|part| &part.paper)
+            .eq(reports.iter().map(|report| &report.worksheet))
+    );
+}
+
+#[test]
+fn drill_refuses_a_live_election_before_it_connects() {
+    let folder = tempfile::tempdir().unwrap();
+    let tally = |words: &str| {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_tally"));
+        command
+            .current_dir(&folder)
+            .args(words.split(' '))
+            .output()
+            .unwrap()
+    };
+    let Night { rules, roster, .. } = Night::small(2);
+    std::fs::write(folder.path().join("rules.txt"), rules.to_string()).unwrap();
+    std::fs::write(folder.path().join("roster.txt"), roster.to_string()).unwrap();
+    let made = tally(
+        "election new --development e --live --election night --rules rules.txt --roster roster.txt",
+    );
+    assert!(made.status.success(), "{made:?}");
+    let node = TcpListener::bind("127.0.0.1:0").unwrap();
+    node.set_nonblocking(true).unwrap();
+    for verb in ["plan --chairs e/chairs", "run", "score"] {
+        let refused = tally(&format!(
+            "drill {verb} --bundle e/bundle --ca e/ca.crt --nodes {}",
+            node.local_addr().unwrap()
+        ));
+        assert_eq!(refused.status.code(), Some(2));
+        assert!(
+            String::from_utf8_lossy(&refused.stderr).contains("is a live election"),
+            "{refused:?}"
+        );
+        assert!(node.accept().is_err());
+    }
+}

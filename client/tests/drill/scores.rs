@@ -1,0 +1,263 @@
+//! Scores of a plan that is played against a ledger in memory.
+
+use caucus::{Slot, Standing};
+use drill::score::{MissState, ReceiptsCheck, Records, Score, Task, TotalsCheck, Verdict};
+use drill::{Action, Event, Journal, JournalEntry, Mistake, Plan, StepResult};
+use drill_client::{leaf_of, read_records};
+use export::{Edition, Format, Issuer, Moment, Publication};
+use ledger::{Memory, View};
+use receipt::Leaf;
+use receipt::leaf::{Gate, Role, Scope, StatedReason};
+use testkit::{Contest, Fixture, Night, Person, Scale};
+
+use super::{generated, plan_of};
+
+/// A drill with nobody at headquarters. All is published but one unit.
+struct Played {
+    plan: Plan,
+    journal: Journal,
+    state: Memory,
+    records: Records,
+}
+
+impl Played {
+    fn of(contest: Contest) -> Self {
+        let fixture = Fixture::new(Night::of(contest, 1, &Scale::units(90)), 3, 1);
+        let Night { rules, roster, .. } = &fixture.night;
+        let plan = plan_of(1, rules, &generated(1, rules, roster), true);
+        let gate = |words, scope| Gate {
+            header: fixture.header(words),
+            scope,
+            reason: StatedReason::parse(words).unwrap(),
+        };
+        let acts = [
+            Leaf::Publish(gate("show", Scope::All)),
+            Leaf::Hold(gate("hide", Scope::Unit(plan.units[0].unit.id.clone()))),
+        ];
+        let mut notes = vec![fixture.manifest.clone()];
+        let (mut journal, mut last) = (Journal::default(), std::collections::BTreeMap::new());
+        for step in plan.steps() {
+            let leaf = leaf_of(
+                step,
+                fixture.header(&step.number.to_string()),
+                last.get(step.unit).copied(),
+                Vec::new(),
+            );
+            let slot = if matches!(step.action, Action::Report(_)) {
+                Slot::A
+            } else {
+                Slot::S
+            };
+            let note =
+                leaf.map(|leaf| fixture.sign(&leaf, &[Person::For(step.unit.clone(), slot)]));
+            last.extend(note.as_ref().map(|note| (step.unit, (1, note.leaf_hash()))));
+            let leaf = note.is_some().then(|| notes.len().try_into().unwrap());
+            journal
+                .0
+                .push(entry(0, done(step.number, step.unit.as_str(), leaf)));
+            notes.extend(note);
+        }
+        let mut state = ledger::replay(
+            notes.iter().map(note::SignedNote::bytes),
+            &fixture.bundle().files,
+        )
+        .unwrap();
+        for act in acts {
+            let bytes = fixture
+                .sign(&act, &[1, 2].map(|n| Person::Of(Role::Publisher, n)))
+                .bytes()
+                .to_vec();
+            let command = ledger::Command {
+                at: ledger::UnixMillis::new(1),
+                act: ledger::Act::Note { bytes },
+            };
+            let (outcome, changes) = ledger::apply(&state, &command).unwrap();
+            assert!(outcome.leaf().is_some(), "{outcome:?}");
+            state.absorb(changes);
+        }
+        let records = read_records(&View::new(&state)).unwrap().unwrap();
+        Self {
+            plan,
+            journal,
+            state,
+            records,
+        }
+    }
+
+    fn score(&self) -> Score {
+        Score::of(
+            &self.plan,
+            &self.journal,
+            &self.records,
+            ReceiptsCheck::default(),
+            None,
+        )
+    }
+
+    fn export(&self) -> String {
+        let generated = Moment::parse("2028-01-31T21:00:00Z").unwrap();
+        let [name, abbreviation, state, build] = ["x"; 4].map(str::to_owned);
+        let edition = Edition {
+            issuer: Issuer {
+                name,
+                abbreviation,
+                state,
+            },
+            day: generated.day(),
+            generated,
+            build,
+        };
+        let publication = Publication::of(&View::new(&self.state), edition)
+            .unwrap()
+            .unwrap();
+        String::from_utf8(export::checked(Format::CsvTidy, &publication).unwrap()).unwrap()
+    }
+}
+
+fn entry(at_ms: u64, event: Event) -> JournalEntry {
+    JournalEntry {
+        at_ms,
+        time: 0,
+        event,
+    }
+}
+
+fn done(number: usize, unit: &str, leaf: Option<u64>) -> Event {
+    Event::Step(StepResult {
+        number,
+        unit: unit.to_owned(),
+        action: String::new(),
+        took_ms: 1,
+        leaf,
+        refusal: None,
+    })
+}
+
+const CONTESTS: [Contest; 3] = [Contest::Iowa2020, Contest::Nevada2020, Contest::Count];
+
+#[test]
+fn score_without_headquarters_has_all_contradictions_flagged_and_only_corrections_repaired() {
+    for contest in CONTESTS {
+        let score = Played::of(contest).score();
+        assert_eq!(
+            (score.system, score.headquarters),
+            (Verdict::Passed, Verdict::Failed)
+        );
+        assert_eq!(score.kinds.len(), 8);
+        assert_eq!(score.kinds[0].flagged, Some(score.kinds[0].planted));
+        for row in &score.kinds {
+            let expected = if row.kind == Task::Planted(Mistake::Correction) {
+                row.planted
+            } else {
+                0
+            };
+            assert_eq!(row.repaired, expected, "{row:?}");
+        }
+        assert_eq!(
+            score.misses.len(),
+            score
+                .kinds
+                .iter()
+                .map(|row| row.planted - row.repaired)
+                .sum::<usize>()
+        );
+    }
+}
+
+#[test]
+fn score_fails_the_system_for_an_unflagged_contradiction() {
+    let mut played = Played::of(Contest::Count);
+    let wrong = played
+        .plan
+        .units
+        .iter()
+        .find(|part| part.mistake == Some(Mistake::Contradiction));
+    let unit = &wrong.unwrap().unit.id;
+    for version in &mut played.records.units.get_mut(unit).unwrap().versions {
+        version.standing = Standing::Received;
+    }
+    let score = played.score();
+    assert_eq!(score.system, Verdict::Failed);
+    assert_eq!(score.unflagged_contradictions, [unit.as_str()]);
+    assert!(
+        score
+            .misses
+            .iter()
+            .any(|miss| miss.unit == unit.as_str() && miss.state == MissState::Unnoticed)
+    );
+}
+
+#[test]
+fn score_of_an_unfinished_drill_passes_nothing_and_names_no_later_mistake() {
+    let mut played = Played::of(Contest::Count);
+    played.journal.0.truncate(1);
+    let score = played.score();
+    assert_eq!(
+        (score.system, score.headquarters, score.units),
+        (Verdict::Unfinished, Verdict::Unfinished, 1)
+    );
+    assert!(
+        score
+            .misses
+            .iter()
+            .all(|miss| miss.unit == played.plan.units[0].unit.id.as_str())
+    );
+}
+
+#[test]
+fn totals_check_finds_missing_sums_and_a_withheld_unit_that_counts() {
+    for contest in CONTESTS {
+        let mut played = Played::of(contest);
+        let export = played.export();
+        let differences =
+            |records: &Records, csv: &str| TotalsCheck::of(records, csv.as_bytes()).differences;
+        assert_eq!(differences(&played.records, &export), [""; 0]);
+        for level in [",state,", ",county,"] {
+            assert!(!differences(&played.records, &export.replace(level, ",other,")).is_empty());
+        }
+        assert!(!differences(&played.records, "").is_empty());
+        let shown = played
+            .records
+            .units
+            .values_mut()
+            .find(|unit| unit.is_published && unit.current().is_some());
+        shown.unwrap().is_published = false;
+        assert!(!differences(&played.records, &export).is_empty());
+    }
+}
+
+#[test]
+fn outages_tell_the_leader_from_a_follower_and_count_receipts() {
+    let nodes = |leader: &str, down: &str| Event::Nodes {
+        leader: Some(leader.to_owned()),
+        unreachable: down.split_whitespace().map(str::to_owned).collect(),
+    };
+    let events = [
+        nodes("a", ""),
+        nodes("b", "a"),
+        done(0, "x", Some(1)),
+        done(1, "x", None),
+        nodes("b", "a"),
+        nodes("b", "c"),
+    ];
+    let journal = Journal(
+        (0..)
+            .zip(events)
+            .map(|(at, event)| entry(at, event))
+            .collect(),
+    );
+    let outages = journal.outages();
+    let seen: Vec<_> = outages
+        .iter()
+        .map(|it| {
+            (
+                it.node.as_str(),
+                it.was_leader,
+                it.from_ms,
+                it.to_ms,
+                it.receipts,
+            )
+        })
+        .collect();
+    assert_eq!(seen, [("a", true, 1, Some(5), 1), ("c", false, 5, None, 0)]);
+}
