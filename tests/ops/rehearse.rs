@@ -184,3 +184,34 @@ async fn reset_empties_the_log_and_keeps_cards_and_amendments() {
         "{live}"
     );
 }
+
+#[test]
+#[ignore = "runs with ./ops/test --only ops"]
+fn rehearse_with_drill_publishes_continues_after_a_stop_and_scores() {
+    let laptop = Laptop::new();
+    let wait_for = |test: &str| {
+        laptop.run(
+            0,
+            &format!("timeout 120 sh -c 'until {test}; do sleep 0.2; done'"),
+        )
+    };
+    let rehearsal = laptop.rehearse("--drill --minutes 1");
+    wait_for("grep -qs report rehearsal/drill/journal.jsonl");
+    drop(rehearsal);
+    let rehearsal = laptop.rehearse("rehearsal --drill");
+    wait_for("test -e rehearsal/drill/score.pdf");
+    let score = laptop.run(
+        1,
+        ". rehearsal/tally.env; tally drill score rehearsal/drill",
+    );
+    for sentence in [
+        "The system: PASSED",
+        "sums of 7 published reports",
+        "4 right, 3 wrong, 4 missing",
+    ] {
+        assert!(score.contains(sentence), "{score}");
+    }
+    drop(rehearsal);
+    drop(laptop.rehearse("rehearsal --reset"));
+    laptop.run(1, "test -e rehearsal/drill");
+}

@@ -2,6 +2,7 @@
 
 mod begin;
 mod create;
+mod drill;
 mod front;
 mod nodes;
 mod ports;
@@ -20,6 +21,7 @@ use self::front::Front;
 use self::nodes::Nodes;
 use self::ports::Ports;
 use self::rehearsal::Rehearsal;
+use self::welcome::Mode;
 use super::folder::Folder;
 use crate::cli::authority::import::ListOptions;
 use crate::cli::on_network;
@@ -38,6 +40,7 @@ All keys lie unencrypted in the folder. For a night that counts, use `tally elec
 
 Examples:
   tally rehearse
+  tally rehearse --drill
   tally rehearse precincts.xlsx
   tally rehearse precincts.xlsx --night vote --candidate 'Ana Ruiz' --candidate 'Jo Park' --yes
   tally rehearse rehearsal --lan
@@ -52,6 +55,12 @@ pub(crate) struct Rehearse {
     /// Delete all reports and decisions first. Printed cards stay valid.
     #[arg(long)]
     reset: bool,
+    /// Let scripted chairs report, with some mistakes for you to catch at the desks.
+    #[arg(long)]
+    drill: bool,
+    /// How long a new drill lasts.
+    #[arg(long, value_name = "NUMBER", default_value_t = 10, requires = "drill", value_parser = clap::value_parser!(u16).range(1..=1440))]
+    minutes: u16,
     /// Let phones on the same network take part, without a certificate.
     #[arg(long)]
     lan: bool,
@@ -91,6 +100,16 @@ impl Rehearse {
             self.expect_same_election(output, &rehearsal)?;
         }
         self.prepare(output, &mut rehearsal)?;
+        let (mode, option) = if self.drill {
+            (
+                Mode::Drill {
+                    minutes: self.minutes,
+                },
+                " --drill",
+            )
+        } else {
+            (Mode::ByHand, "")
+        };
         on_network(async {
             let stopped = stop_signal()?;
             let front = Front::open(rehearsal.saved.ports, lan).await?;
@@ -100,12 +119,12 @@ impl Rehearse {
                 biased;
                 () = stopped => Ok(Exit::Done),
                 failure = nodes.watch() => Err(failure),
-                failure = serve(output, &rehearsal, front) => failure,
+                failure = serve(output, &rehearsal, front, mode) => failure,
             };
             nodes.stop().await;
             if outcome.is_ok() {
                 output.say(&format!(
-                    "the nodes have stopped; continue with `{}`",
+                    "the nodes have stopped; continue with `{}{option}`",
                     rehearsal.command()
                 ));
             }
@@ -135,21 +154,42 @@ impl Rehearse {
 }
 
 /// Opens the rehearsal, and then forwards connections to its pages. Returns only on failure.
-async fn serve(output: Output, rehearsal: &Rehearsal, front: Front) -> Outcome {
-    let (sender, receiver) = tokio::sync::oneshot::channel();
-    let (copy, pages) = (rehearsal.clone(), front.address_on_cards());
-    // Steps block, so they get a thread, which a signal does not wait for.
-    std::thread::Builder::new()
-        .stack_size(STEP_STACK_BYTES)
-        .spawn(move || sender.send(copy.begin(output, &pages)))
-        .or_fail(Exit::Failed, "cannot start")?;
-    for problem in receiver.await.or_fail(Exit::Failed, "cannot start")?? {
+async fn serve(output: Output, rehearsal: &Rehearsal, front: Front, mode: Mode) -> Outcome {
+    let pages = front.address_on_cards();
+    for problem in on_thread(rehearsal, move |it| it.begin(output, &pages)).await? {
         warn(&problem);
     }
+    if let Mode::Drill { minutes } = mode {
+        on_thread(rehearsal, move |it| {
+            it.prepare_drill(output, minutes, &welcome::own_unit(it)?.id)
+        })
+        .await?;
+    }
     page_files::warn_if_missing();
-    welcome::show(output, rehearsal, &front)?;
-    front.forward().await;
+    welcome::show(output, rehearsal, &front, mode)?;
+    let drill = async {
+        // People may be working at the desks, so a drill that fails does not stop the nodes.
+        if mode != Mode::ByHand
+            && let Err(failure) = on_thread(rehearsal, move |it| it.play_drill(output)).await
+        {
+            output.failure(&failure);
+        }
+    };
+    tokio::join!(front.forward(), drill);
     Ok(Exit::Done)
+}
+
+/// Steps block, so they get a thread, which a signal does not wait for.
+async fn on_thread<T: Send + 'static>(
+    rehearsal: &Rehearsal,
+    steps: impl FnOnce(&Rehearsal) -> Outcome<T> + Send + 'static,
+) -> Outcome<T> {
+    let ((sender, receiver), copy) = (tokio::sync::oneshot::channel(), rehearsal.clone());
+    std::thread::Builder::new()
+        .stack_size(STEP_STACK_BYTES)
+        .spawn(move || sender.send(steps(&copy)))
+        .or_fail(Exit::Failed, "cannot start")?;
+    receiver.await.or_fail(Exit::Failed, "cannot start")?
 }
 
 /// As much as a command has on the main thread.

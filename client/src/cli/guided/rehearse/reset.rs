@@ -2,6 +2,7 @@
 
 use client_core::disk::files_ending;
 
+use super::drill::DRILL;
 use super::rehearsal::{Rehearsal, START};
 use super::staff;
 use crate::cli::guided::changes;
@@ -34,6 +35,7 @@ pub(super) fn empty_log(output: Output, rehearsal: &mut Rehearsal) -> Outcome<()
     for node in saved.ports.nodes() {
         folder.remove(&format!("nodes/{}/data", node.id))?;
     }
+    folder.remove(DRILL)?;
     folder.remove(staff::OUTBOX)
 }
 

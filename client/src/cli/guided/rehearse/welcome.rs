@@ -1,5 +1,6 @@
 //! What a rehearsal prints when it is ready: its addresses, and what to try first.
 
+use caucus::Unit;
 use client_core::{chair, shell};
 use headquarters::Role;
 use serde::Serialize;
@@ -32,13 +33,26 @@ struct DeskLink {
     link: String,
 }
 
-pub(super) fn show(output: Output, rehearsal: &Rehearsal, front: &Front) -> Outcome {
-    let pages = front.address_on_cards();
-    let fingerprint = rehearsal.cluster().fingerprint;
+/// Who reports in a rehearsal.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Mode {
+    ByHand,
+    Drill { minutes: u16 },
+}
+
+/// The precinct whose chair the user plays.
+pub(super) fn own_unit(rehearsal: &Rehearsal) -> Outcome<&Unit> {
     let later = changes::units_with_later_cards(&rehearsal.folder)?;
     let units = rehearsal.election.latest().roster().units();
     let unit = units.min_by_key(|unit| (unit.id.is_canary(), later.contains(&unit.id)));
-    let unit = unit.ok_or_else(|| Failure::new(Exit::Usage, "the rehearsal has no precinct"))?;
+    unit.ok_or_else(|| Failure::new(Exit::Usage, "the rehearsal has no precinct"))
+}
+
+pub(super) fn show(output: Output, rehearsal: &Rehearsal, front: &Front, mode: Mode) -> Outcome {
+    let pages = front.address_on_cards();
+    let fingerprint = rehearsal.cluster().fingerprint;
+    let later = changes::units_with_later_cards(&rehearsal.folder)?;
+    let unit = own_unit(rehearsal)?;
     let link = |ending: &str| {
         let file = rehearsal
             .folder
@@ -57,8 +71,9 @@ pub(super) fn show(output: Output, rehearsal: &Rehearsal, front: &Front) -> Outc
         later_cards: later.iter().map(ToString::to_string).collect(),
         pages,
     };
-    output.result("tally.rehearsal/v1", &welcome, || {
-        welcome.text(rehearsal, front)
+    output.result("tally.rehearsal/v1", &welcome, || match mode {
+        Mode::ByHand => welcome.text(rehearsal, front),
+        Mode::Drill { .. } => welcome.drill_text(rehearsal),
     })
 }
 
@@ -92,11 +107,29 @@ impl Welcome {
         )
     }
 
-    fn text(&self, rehearsal: &Rehearsal, front: &Front) -> String {
+    fn desks(&self) -> String {
         let desks = self
             .headquarters
             .iter()
             .map(|desk| format!("   {:<13} {}", desk.name, desk.link));
+        desks.collect::<Vec<_>>().join("\n")
+    }
+
+    fn drill_text(&self, rehearsal: &Rehearsal) -> String {
+        format!(
+            include_str!("welcome-drill.txt"),
+            title = rehearsal.election.latest().rules().title(),
+            pages = self.pages,
+            desks = self.desks(),
+            folder = shell::path(rehearsal.folder.root().components().as_path()),
+            precinct = self.precinct,
+            unit = self.unit,
+            chair = self.chair,
+            score = rehearsal.score_command(),
+        )
+    }
+
+    fn text(&self, rehearsal: &Rehearsal, front: &Front) -> String {
         let phones = if front.serves_phones() {
             "scan a card on this network. There is no certificate, so offline reload and\n            \
              security keys do not work, and others on the network can read what is sent"
@@ -116,7 +149,7 @@ impl Welcome {
             unit = self.unit,
             chair = self.chair,
             secretary = self.secretary,
-            desks = desks.collect::<Vec<_>>().join("\n"),
+            desks = self.desks(),
             pages = self.pages,
             phones = phones,
             later_cards = self.later_cards_warning(),

@@ -1,0 +1,130 @@
+//! `tally rehearse --drill`: does the work of a drill's leader with the rehearsal's keys.
+
+use ::drill::{Amounts, Mistake};
+use caucus::UnitId;
+use clap::ValueEnum as _;
+
+use super::rehearsal::Rehearsal;
+use crate::cli::auditor::log::verify::LogSource;
+use crate::cli::auditor::results;
+use crate::cli::guided::drill::{CHAIRS_LIST, Drill, PLAN, ScoreDrill};
+use crate::cli::guided::folder::Folder;
+use crate::cli::on_network;
+use crate::cli::shared::{Outcome, Output, Remote, Trust};
+
+/// The drill's folder inside the rehearsal's.
+pub(super) const DRILL: &str = "drill";
+
+/// The precincts that the drill leaves to the user.
+const EXCEPT: &str = "nodes/not-in-drill.txt";
+
+impl Rehearsal {
+    /// Plans a drill unless there is one, publishes the results, and loads the players' numbers.
+    pub(super) fn prepare_drill(&self, output: Output, minutes: u16, own: &UnitId) -> Outcome<()> {
+        let (cluster, folder) = (self.cluster(), Folder::at(self.folder.path(DRILL)));
+        let key = |role: &str, number: u8| {
+            self.folder
+                .path(&format!("keys/{role}/{role}-{number}.key"))
+        };
+        if folder.has(PLAN) {
+            output.say("continuing the earlier drill; --reset begins a new one");
+        } else {
+            output.say("planning the drill");
+            self.plan_drill(output, minutes, own)?;
+        }
+        folder.once("publish", "", || {
+            cluster
+                .step("publish --all --yes --reason drill")
+                .options("--key", [key("publisher", 1), key("publisher", 2)])
+                .option("--outbox", self.folder.path(super::staff::OUTBOX))
+                .run(output)
+        })?;
+        if !folder.has(CHAIRS_LIST) {
+            return Ok(());
+        }
+        cluster
+            .step("headquarters chairs --yes --time-zone UTC")
+            .operand(folder.path(CHAIRS_LIST))
+            .option(
+                "--ends",
+                Drill::open(folder, cluster.fingerprint)?.caucuses_end()?,
+            )
+            .option("--key", key("registrar", 1))
+            .run(output)
+    }
+
+    /// One person must manage the work, so even a long list gets one mistake of each kind, one call and one photograph.
+    fn plan_drill(&self, output: Output, minutes: u16, own: &UnitId) -> Outcome<()> {
+        let cluster = self.cluster();
+        let shown = on_network(async {
+            results::fetch(
+                &cluster.network()?.connect()?,
+                proto::v1::GetResultsRequest::default(),
+            )
+            .await
+        })?;
+        let shown = results::without_canary(shown);
+        let silent = usize::try_from(shown.units_total.saturating_sub(shown.units_reported))
+            .unwrap_or(usize::MAX);
+        let Amounts {
+            calls, photographs, ..
+        } = Amounts::usual(silent);
+        self.folder.remove(DRILL)?;
+        self.folder.write(EXCEPT, own.as_str())?;
+        cluster
+            .step("drill plan --no-outage")
+            .option("--chairs", self.folder.path("chairs"))
+            .option("--out", self.folder.path(DRILL))
+            .option("--except", self.folder.path(EXCEPT))
+            .option("--minutes", minutes.to_string())
+            .option("--faults", (silent / 2).min(Mistake::ALL.len()).to_string())
+            .option("--calls", calls.min(1).to_string())
+            .option(
+                "--photographs",
+                photographs
+                    .min(drill_client::can_photograph().into())
+                    .to_string(),
+            )
+            .options(
+                "--paper",
+                self.saved
+                    .paper
+                    .to_possible_value()
+                    .map(|it| it.get_name().to_owned()),
+            )
+            .run(output)
+    }
+
+    /// Plays the drill to its end, and shows the score.
+    pub(super) fn play_drill(&self, output: Output) -> Outcome<()> {
+        let (cluster, folder) = (self.cluster(), self.folder.path(DRILL));
+        cluster
+            .step("drill run")
+            .operand(&folder)
+            .option("--chairs", self.folder.path("chairs"))
+            .run_aloud(output)?;
+        output.say("\nThe chairs have finished. This is the score so far.\n");
+        let trust = Trust {
+            bundle: Some(self.folder.path("bundle")),
+            fingerprint: Some(cluster.fingerprint),
+        };
+        let source = LogSource {
+            from: None,
+            remote: Remote {
+                network: cluster.network()?,
+                trust,
+            },
+        };
+        ScoreDrill { folder, source }.run(output)?;
+        output.say(&format!("\nThe desks stay open until you press Ctrl-C. To score again, run in another terminal:\n  {}", self.score_command()));
+        Ok(())
+    }
+
+    pub(super) fn score_command(&self) -> String {
+        format!(
+            ". {}; tally drill score {}",
+            self.folder.quoted("tally.env"),
+            self.folder.quoted(DRILL)
+        )
+    }
+}
