@@ -19,6 +19,7 @@ const LONGEST: [(&str, usize); 32] = [
     ("docs/concepts.md", 800),
     ("docs/configuration.md", 900),
     ("docs/decisions.md", 1_800),
+    ("docs/drill.md", 650),
     ("docs/election.md", 1_300),
     ("docs/headquarters.md", 750),
     ("docs/install.md", 700),
