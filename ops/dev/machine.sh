@@ -6,7 +6,7 @@ set -euo pipefail
 packages=(systemd systemd-sysv dbus udev iproute2 iputils-ping procps curl ca-certificates adduser libstdc++6
     openssh-server openssh-client)
 # For `apt-get install` on the machines.
-downloads=(prometheus prometheus-alertmanager haproxy chrony nftables)
+downloads=(prometheus prometheus-alertmanager haproxy chrony nftables poppler-utils)
 
 # Runs on the machine. Its administrator's home has one key, which opens every other machine.
 administrator='

@@ -4,6 +4,8 @@
 //! tally-node@n1")`.
 
 #[cfg(test)]
+mod drill;
+#[cfg(test)]
 mod guide;
 #[cfg(test)]
 mod machine;

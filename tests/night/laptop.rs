@@ -32,7 +32,7 @@ impl Laptop<'_> {
         running.wait_with_output().unwrap()
     }
 
-    fn command(&self, words: &[&str]) -> Command {
+    pub(crate) fn command(&self, words: &[&str]) -> Command {
         let mut command = program::for_election_of(&self.stage.cluster).unwrap();
         command.args(words).env("TALLY_OUTBOX", &self.outbox);
         command

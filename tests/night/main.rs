@@ -4,6 +4,8 @@
 mod campaign;
 mod demo;
 #[cfg(test)]
+mod drill;
+#[cfg(test)]
 mod evening;
 #[cfg(test)]
 mod headquarters;

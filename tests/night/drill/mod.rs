@@ -1,0 +1,187 @@
+//! A drill on a cluster, from its plan to a score that passes.
+
+mod lying_node;
+mod volunteers;
+
+use std::path::Path;
+use std::process::Command;
+use std::time::Duration;
+
+use drill::{Mistake, Plan};
+use receipt::leaf::Role;
+use serde_json::{Value, json};
+use tests::stage::Stage;
+
+use self::volunteers::Volunteers;
+use crate::laptop::Laptop;
+
+/// Runs `tally --json`. A word that begins with `@` is a file in the stage's folder.
+fn tally(laptop: &Laptop<'_>, line: &str, code: i32) -> Value {
+    let folder = format!("{}/", laptop.stage.folder().display());
+    let words: Vec<String> = line
+        .split(' ')
+        .map(|word| word.replace('@', &folder))
+        .collect();
+    laptop.json(&words.iter().map(String::as_str).collect::<Vec<_>>(), code)
+}
+
+fn text_of(pdf: &Path) -> String {
+    String::from_utf8(
+        Command::new("pdftotext")
+            .arg(pdf)
+            .arg("-")
+            .output()
+            .unwrap()
+            .stdout,
+    )
+    .unwrap()
+}
+
+/// Plans all units but the first, which has reported, and the second, which is left to its chair.
+async fn plan(laptop: &Laptop<'_>) -> Plan {
+    let (stage, folder) = (laptop.stage, laptop.stage.folder());
+    stage.report(0).await.unwrap();
+    std::fs::write(folder.join("except.txt"), stage.unit(1).unwrap().0.as_str()).unwrap();
+    std::fs::write(
+        folder.join("players.csv"),
+        "Name;Cell\r\n=Ana Núñez;(515) 555-0101\r\n",
+    )
+    .unwrap();
+    let plan = "drill plan --chairs @election/chairs --out @drill --except @except.txt --players @players.csv --seed 1";
+    tally(laptop, &format!("{plan} --faults 19"), 2);
+    assert_eq!(tally(laptop, &format!("{plan} --faults 6"), 0)["units"], 18);
+    tally(laptop, plan, 2);
+    let saved: Value =
+        serde_json::from_slice(&std::fs::read(folder.join("drill/plan.json")).unwrap()).unwrap();
+    serde_json::from_value(saved["plan"].clone()).unwrap()
+}
+
+/// Kills a run after its first step. The journal then loses that step, and ends in half a line.
+async fn run_and_kill(laptop: &Laptop<'_>) {
+    let folder = laptop.stage.folder().join("drill");
+    let mut run = laptop
+        .command(&["drill", "run", "--at-once", folder.to_str().unwrap()])
+        .spawn()
+        .unwrap();
+    let read = || std::fs::read_to_string(folder.join("journal.jsonl")).unwrap_or_default();
+    while !read().contains("\"report\"") && run.try_wait().unwrap().is_none() {
+        tokio::time::sleep(Duration::from_millis(5)).await;
+    }
+    run.kill().unwrap();
+    run.wait().unwrap();
+    let journal = read();
+    let (kept, _) = journal.split_once("\"report\"").unwrap();
+    std::fs::write(folder.join("journal.jsonl"), kept).unwrap();
+    // A note that was signed again would now have another time.
+    tokio::time::sleep(Duration::from_secs(1)).await;
+}
+
+fn verdicts(score: &Value) -> [&Value; 2] {
+    [&score["system"], &score["headquarters"]]
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs the tools that ./ops/test installs"]
+async fn drill_survives_a_kill_and_its_score_follows_headquarters_and_the_nodes() {
+    let stage = &Stage::prepare_patient(20).unwrap().run().await.unwrap();
+    let laptop = &Laptop {
+        stage,
+        outbox: stage.folder().join("laptop"),
+    };
+    stage
+        .desk
+        .publish_all(stage.people(Role::Publisher).unwrap())
+        .await
+        .unwrap();
+    let plan = &plan(laptop).await;
+    // A real chair reports between plan and run.
+    let plain = plan
+        .units
+        .iter()
+        .find(|part| part.mistake.is_none() && part.player.is_none() && part.photograph.is_none());
+    let early = stage
+        .night
+        .reports
+        .iter()
+        .position(|report| report.unit == plain.unwrap().unit.id);
+    let before = stage
+        .report(early.unwrap())
+        .await
+        .unwrap()
+        .receipt
+        .index()
+        .get()
+        + 1;
+    tally(laptop, "log archive @early-log", 0);
+
+    run_and_kill(laptop).await;
+    let receipts = tally(laptop, "drill run @drill --at-once", 0)["receipts"]
+        .as_u64()
+        .unwrap();
+    assert_eq!(
+        stage.cluster.results(1).await.unwrap().tree_size,
+        before + receipts,
+        "a note was recorded twice"
+    );
+    assert_eq!(tally(laptop, "drill run @drill", 0)["steps_of_this_run"], 0);
+    let score = tally(laptop, "drill score @drill", 1);
+    assert_eq!(verdicts(&score), ["passed", "failed"], "{score}");
+    assert_eq!(
+        (&score["left_out"], &score["receipts"]["verified"]),
+        (&json!(1), &json!(receipts))
+    );
+    let page = text_of(&stage.folder().join("drill/score.pdf"));
+    assert!(
+        page.contains("Page 1 of 1") && page.contains("10 right, 3 wrong, 4 missing"),
+        "{page}"
+    );
+
+    headquarters_passes_when_the_last_miss_is_repaired(laptop, plan).await;
+    system_fails_with_a_short_log_or_a_wrong_export(laptop);
+}
+
+async fn headquarters_passes_when_the_last_miss_is_repaired(laptop: &Laptop<'_>, plan: &Plan) {
+    let wrong = plan
+        .units
+        .iter()
+        .find(|part| part.mistake == Some(Mistake::Contradiction))
+        .unwrap();
+    let mut volunteers = Volunteers::arrive(laptop, plan).await;
+    volunteers.work(&wrong.unit.id).await;
+    let score = tally(laptop, "drill score @drill", 1);
+    let miss = json!({ "unit": wrong.unit.id.as_str(), "name": wrong.unit.name, "kind": "contradiction", "state": "accepted" });
+    assert_eq!(score["misses"], json!([miss]));
+    volunteers.take_photographed_figures(&wrong.unit.id);
+    assert_eq!(
+        verdicts(&tally(laptop, "drill score @drill", 0)),
+        ["passed", "passed"]
+    );
+}
+
+fn system_fails_with_a_short_log_or_a_wrong_export(laptop: &Laptop<'_>) {
+    let score = tally(laptop, "drill score @drill --from @early-log", 10);
+    assert!(
+        score["receipts"]["problems"][0]
+            .as_str()
+            .unwrap()
+            .contains("the log lacks"),
+        "{score}"
+    );
+    let (liar, honest) = (
+        lying_node::start(laptop),
+        laptop.stage.cluster.made.plan.nodes[0].api,
+    );
+    let score = tally(
+        laptop,
+        &format!("drill score @drill --nodes {liar},{honest}"),
+        10,
+    );
+    assert_eq!(verdicts(&score), ["failed", "passed"], "{score}");
+    assert!(
+        score["totals"]["differences"][0]
+            .as_str()
+            .unwrap()
+            .contains("the export has"),
+        "{score}"
+    );
+}

@@ -1,0 +1,250 @@
+//! Scripted volunteers. They work only on what the desks give them, and learn a true sheet only from a photograph
+//! without a blot or from a player.
+
+use std::collections::BTreeMap;
+
+use caucus::UnitId;
+use client_core::chair;
+use client_core::clock::Clock as _;
+use client_core::random::SystemRandom;
+use drill::{Plan, UnitPlan};
+use headquarters::{Act, Ending, ItemId, Queue, Role};
+use merkle::{LeafHash, sha256};
+use receipt::leaf::{Attest, Channel, Evidence, Figures, MediaType, Submission};
+use receipt::{Header, Leaf};
+use tests::desks::{Headquarters, Person};
+
+use super::{tally, text_of};
+use crate::laptop::{Laptop, keys};
+
+const PEOPLE: [(&str, Role); 4] = [
+    ("Ana", Role::Operator),
+    ("Ben", Role::Operator),
+    ("Rita", Role::Reviewer),
+    ("Sam", Role::Supervisor),
+];
+
+pub(super) struct Volunteers<'a> {
+    laptop: &'a Laptop<'a>,
+    plan: &'a Plan,
+    place: Headquarters,
+    /// The second entries from photographs.
+    typed: BTreeMap<UnitId, LeafHash>,
+}
+
+impl<'a> Volunteers<'a> {
+    pub(super) async fn arrive(laptop: &'a Laptop<'a>, plan: &'a Plan) -> Self {
+        let place = Headquarters::open(&laptop.stage.cluster, &PEOPLE)
+            .await
+            .unwrap();
+        place.let_sign(&laptop.stage.cluster).await.unwrap();
+        tally(
+            laptop,
+            "headquarters chairs @drill/chairs.csv --yes --key @election/keys/registrar/registrar-1.key",
+            0,
+        );
+        Self {
+            laptop,
+            plan,
+            place,
+            typed: BTreeMap::new(),
+        }
+    }
+
+    /// Empties all queues. The reviewers leave the figures of `overlooked` as they are.
+    pub(super) async fn work(&mut self, overlooked: &UnitId) {
+        let operator = self.place.sign_in(1, "desk 1").await.unwrap();
+        let silent = self.silent();
+        while let Some((item, part)) = self.next(&operator, Queue::Photos).await {
+            self.type_photograph(&operator, part, silent.contains(&part.unit.id.to_string()))
+                .await;
+            end(&operator, item).await;
+        }
+        self.take_calls(&operator).await;
+        let supervisor = self.place.sign_in(4, "desk 4").await.unwrap();
+        supervisor
+            .act(Act::CallChairs {
+                units: self.silent(),
+            })
+            .await
+            .unwrap();
+        self.take_calls(&operator).await;
+        let reviewer = self.place.sign_in(3, "desk 3").await.unwrap();
+        while let Some((item, part)) = self.next(&reviewer, Queue::Review).await {
+            let unit = &part.unit.id;
+            if unit != overlooked && self.typed.contains_key(unit) {
+                self.take_photographed_figures(unit);
+            } else {
+                self.accept(unit);
+            }
+            end(&reviewer, item).await;
+        }
+    }
+
+    pub(super) fn take_photographed_figures(&self, unit: &UnitId) {
+        self.review(unit, &format!("--take {}", self.typed[unit].to_hex()));
+    }
+
+    fn accept(&self, unit: &UnitId) {
+        let trace = tally(self.laptop, &format!("trace {unit}"), 0);
+        let open = trace["findings"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .filter(|it| it["state"] == "open");
+        let codes: Vec<&str> = open.filter_map(|it| it["code"].as_str()).collect();
+        self.review(unit, &format!("--accept {}", codes.join(" ")));
+    }
+
+    fn review(&self, unit: &UnitId, decision: &str) {
+        let keys = keys(self.laptop.stage, "reviewer").join(" --key ");
+        tally(
+            self.laptop,
+            &format!("review {unit} {decision} --reason checked --yes --key {keys}"),
+            0,
+        );
+    }
+
+    /// The drill's units that have no report.
+    fn silent(&self) -> Vec<String> {
+        let results = tally(self.laptop, "results --units", 0);
+        let rows = results["units"].as_array().unwrap();
+        let units = self.plan.units.iter().map(|part| part.unit.id.to_string());
+        units
+            .filter(|unit| {
+                !rows
+                    .iter()
+                    .any(|row| row["unit"] == *unit && row["standing"] != "silent")
+            })
+            .collect()
+    }
+
+    async fn next(&self, person: &Person, queue: Queue) -> Option<(ItemId, &'a UnitPlan)> {
+        loop {
+            let item = person.next(queue).await.unwrap().item?;
+            let unit = UnitId::parse(&item.unit.unwrap()).unwrap();
+            if let Some(part) = self.plan.units.iter().find(|part| part.unit.id == unit) {
+                return Some((item.id, part));
+            }
+            self.accept(&unit);
+            end(person, item.id).await;
+        }
+    }
+
+    async fn type_photograph(&mut self, operator: &Person, part: &UnitPlan, is_silent: bool) {
+        let unit = part.unit.id.clone();
+        let picture = std::fs::read(
+            self.laptop
+                .stage
+                .folder()
+                .join(format!("drill/photographs/{unit}.1.jpg")),
+        )
+        .unwrap();
+        assert_eq!(operator.image(&picture).await.unwrap(), picture);
+        if part.blot().is_some() {
+            return;
+        }
+        let media_type = MediaType::parse("image/jpeg").unwrap();
+        let evidence = vec![Evidence {
+            hash: sha256(&picture),
+            media_type,
+            bytes: picture.len().try_into().unwrap(),
+        }];
+        let figures = Figures {
+            worksheet: part.paper.clone(),
+            evidence,
+        };
+        if is_silent {
+            self.sign(
+                Submission {
+                    figures,
+                    ..self.report(part, Channel::Photo)
+                }
+                .into(),
+                2,
+            )
+            .await;
+        } else {
+            let attest = Attest {
+                header: self.header(),
+                unit: unit.clone(),
+                channel: Channel::Photo,
+                figures: figures.attested(),
+            };
+            self.typed
+                .insert(unit, self.sign(Leaf::Attest(Box::new(attest)), 1).await);
+        }
+    }
+
+    async fn take_calls(&self, operator: &Person) {
+        let pages = text_of(&self.laptop.stage.folder().join("drill/callers.pdf"));
+        while let Some((item, part)) = self.next(operator, Queue::Calls).await {
+            let page = pages
+                .split('\u{c}')
+                .find(|page| page.contains(part.unit.id.as_str()))
+                .unwrap();
+            assert!(page.contains("=Ana Núñez"), "{page}");
+            let code = page
+                .lines()
+                .find_map(|line| line.strip_prefix("Telephone code 1: "))
+                .unwrap();
+            let voucher = Some(receipt::VoucherCode::parse(code).unwrap());
+            self.sign(
+                Submission {
+                    voucher,
+                    ..self.report(part, Channel::Phone)
+                }
+                .into(),
+                2,
+            )
+            .await;
+            end(operator, item).await;
+        }
+    }
+
+    fn report(&self, part: &UnitPlan, channel: Channel) -> Submission {
+        let figures = Figures {
+            worksheet: part.paper.clone(),
+            evidence: Vec::new(),
+        };
+        Submission {
+            header: self.header(),
+            unit: part.unit.id.clone(),
+            seq: 1,
+            supersedes: None,
+            channel: Some(channel),
+            voucher: None,
+            figures,
+        }
+    }
+
+    fn header(&self) -> Header {
+        let stage = self.laptop.stage;
+        chair::header(
+            &stage.cluster.election,
+            &mut SystemRandom,
+            stage.desk.clock.unix(),
+        )
+    }
+
+    /// So many operators sign with their cards.
+    async fn sign(&self, leaf: Leaf, operators: usize) -> LeafHash {
+        let stage = self.laptop.stage;
+        let keys: Vec<_> = self.place.cards[..operators]
+            .iter()
+            .filter_map(|card| card.signing_key(&stage.cluster.election))
+            .collect();
+        let sent = stage.act(&leaf, &keys.iter().collect::<Vec<_>>()).await;
+        sent.unwrap().receipted().unwrap().receipt.leaf_hash()
+    }
+}
+
+async fn end(person: &Person, item: ItemId) {
+    person
+        .act(Act::End {
+            item,
+            ending: Ending::Settled,
+        })
+        .await
+        .unwrap();
+}
