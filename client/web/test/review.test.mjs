@@ -6,8 +6,9 @@ import { load } from "./load.mjs";
 // The texts choose their language when they are loaded.
 Object.assign(globalThis, { location: new URL("http://localhost/"), document: { documentElement: {} } });
 globalThis.navigator ??= { language: "en-US" };
-const { recordsOf, basedOn, isBasedOn } = await load(
-  'export * from "./desk/basis.ts"; export { recordsOf } from "./desk/review/records.tsx";',
+const { recordsOf, basedOn, isBasedOn, numberIn } = await load(
+  `export * from "./desk/basis.ts"; export { recordsOf } from "./desk/review/records.tsx";
+  export { numberIn } from "./desk/figures.ts";`,
 );
 
 const entry = (index, type = "submission", unit = "P-1") => ({
@@ -48,4 +49,8 @@ test("isBasedOn notices later records of the unit, and no other leaves", () => {
   for (const type of ["submission", "attest", "recanvass", "void"]) assert.equal(survives(type), false, type);
   for (const type of ["publish", "dispute"]) assert.equal(survives(type), true, type);
   assert.equal(survives("submission", "P-2"), true);
+});
+
+test("numberIn keeps a reported figure that is too large to type", () => {
+  assert.equal(numberIn({ ballots: "24694" }, "ballots"), 24694);
 });

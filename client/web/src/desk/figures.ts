@@ -1,7 +1,7 @@
 /** The figures of a sheet as a person types them. */
 import type { SheetOfUnit } from "../api.ts";
 import { type Cell, type Column, isOfIowa, nameOf, type Rules, type Sheet, sheetFrom, total } from "../caucus/rules.ts";
-import { readCount } from "../report/count.ts";
+import { countIn, readCount } from "../report/count.ts";
 import { nameInNote } from "../report/note.ts";
 import { say } from "./words.ts";
 
@@ -32,10 +32,7 @@ export function figuresOn(rules: Rules): Figure[] {
   ];
 }
 
-export const numberIn = (cells: Cells, name: string): number => {
-  const read = readCount(cells[name] ?? "");
-  return "count" in read ? read.count : 0;
-};
+export const numberIn = (cells: Cells, name: string): number => countIn(cells[name] ?? "");
 
 /** The first figure that keeps a sheet from being finished: an invalid number, or an attendance of 0. */
 export const unfinished = (cells: Cells, rules: Rules): Figure | null =>

@@ -113,6 +113,7 @@ export function Grid({ rules, cells, change, only, marked, changed = [], sheet, 
     return (
       <input
         class={`count ${look} ${changed.includes(name) ? "changed" : ""}`}
+        style={typed.length > 4 ? { minWidth: `${Math.min(typed.length, 16) + 3}ch` } : {}}
         name={name}
         aria-label={labels.get(name) ?? name}
         inputmode="numeric"

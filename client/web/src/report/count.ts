@@ -5,7 +5,7 @@ export type Typed = { count: number } | { wrong: "letters" | "negative" | "part"
 export const MOST = 20_000;
 
 /** Reads a number. An empty field means 0. */
-export function readCount(text: string): Typed {
+export function readCount(text: string, most = MOST): Typed {
   const plain = text.normalize("NFKC").trim().replace(/\p{Nd}/gu, (digit) => String(valueOf(digit)));
   if (plain === "") return { count: 0 };
   if (/^[-\u2212]\s*\d/.test(plain)) return { wrong: "negative" };
@@ -13,7 +13,13 @@ export function readCount(text: string): Typed {
   if (/^\d+[.,]\d+$/.test(joined)) return { wrong: "part" };
   if (!/^\d+$/.test(joined)) return { wrong: "letters" };
   const count = Number(joined);
-  return count > MOST ? { wrong: "large" } : { count };
+  return count > most ? { wrong: "large" } : { count };
+}
+
+/** The number in a field, or 0 if it has none. A field may show a recorded figure that is too large to type. */
+export function countIn(text: string): number {
+  const read = readCount(text, Number.MAX_SAFE_INTEGER);
+  return "count" in read ? read.count : 0;
 }
 
 /** The digits of a script have ten consecutive code points, beginning with zero. */

@@ -7,7 +7,7 @@ import { type Column, type Rules, type Sheet, cellsOf, isOfIowa, nameOf, sheetFr
 import { Says } from "../frame.tsx";
 import { count, sayFinding, words } from "../words/report/index.ts";
 import { addressOf } from "./address.ts";
-import { readCount } from "./count.ts";
+import { countIn, readCount } from "./count.ts";
 import type { Draft } from "./storage.ts";
 
 /** A question. `name` is also its address. If `isAsked` is false, only the whole sheet has a link to it. */
@@ -39,10 +39,7 @@ export function stepsOf(room: Pick<Room, "rules" | "size">): Step[] {
 
 export const typedIn = (draft: Draft, cell: string): string => draft.cells[cell] ?? "";
 
-const numberIn = (draft: Draft, cell: string): number => {
-  const typed = readCount(typedIn(draft, cell));
-  return "count" in typed ? typed.count : 0;
-};
+const numberIn = (draft: Draft, cell: string): number => countIn(typedIn(draft, cell));
 
 /** The sheet with the current figures. */
 export const sheetOf = ({ rules, size, draft }: Room): Sheet => sheetFrom(rules, size, draft.ties, (cell) => numberIn(draft, nameOf(cell)));
