@@ -189,12 +189,17 @@ impl RoleCards {
             Role::Mailbox => "mail program",
         };
         let plural = if self.people == 1 { "" } else { "s" };
+        let keys = if self.role == Role::Publisher {
+            " with a card or a key file"
+        } else {
+            ""
+        };
         let unadmitted = match self.unadmitted {
             0 => String::new(),
             cards => format!("; {cards} more cannot sign"),
         };
         format!(
-            "{} {role}{plural} ({} needed{unadmitted})",
+            "{} {role}{plural}{keys} ({} needed{unadmitted})",
             self.people, self.needed
         )
     }

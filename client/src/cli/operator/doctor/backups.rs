@@ -74,7 +74,7 @@ pub(super) async fn in_folder(folder: &Path, node: Seen<'_>, connections: &Conne
         Ok(Some(leaves)) => Check::proven(
             Topic::Backup,
             format!(
-                "{name} is valid, {age} old, and has {} of the log's {leaves} leaves",
+                "{name} was valid and {age} old when checked, and had {} of the log's {leaves} leaves",
                 inventory.size
             ),
             "that backups continue, or that a copy is away from the nodes",
@@ -116,7 +116,7 @@ pub(super) async fn in_metrics(prometheus: &Server, node: &NodeStatus) -> Check 
     match age {
         Ok(age) => Check::proven(
             Topic::Backup,
-            format!("the backup service reports a backup that is {age} old"),
+            format!("the backup service reported a backup that was then {age} old"),
             "that the file is intact and of this election; `--backups DIR` checks that",
         ),
         Err(says) => Check::missing(Topic::Backup, says, SAVE),

@@ -28,7 +28,7 @@ const en = {
   columns: { name: "County", chairs: "Chairs", opened: "Card opened", practised: "Practised", lacking: "More needed" },
   behind: (behind: number, all: number): string =>
     `Counties in which more chairs must practise: ${count(behind)} of ${count(all)}.`,
-  showChairs: "Show whom to call",
+  showChairs: "Open the lists of chairs",
 };
 
 const es: typeof en = {
@@ -58,7 +58,7 @@ const es: typeof en = {
   columns: { name: "Condado", chairs: "Total", opened: "Tarjeta abierta", practised: "Practicaron", lacking: "Faltan" },
   behind: (behind: number, all: number): string =>
     `Condados donde deben practicar más presidentes: ${count(behind)} de ${count(all)}.`,
-  showChairs: "Ver a quién llamar",
+  showChairs: "Abrir las listas de presidentes",
 };
 
 export const say: typeof en = language === "es" ? es : en;
