@@ -227,7 +227,7 @@ fn totals_check_finds_missing_sums_and_a_withheld_unit_that_counts() {
 }
 
 #[test]
-fn outages_tell_the_leader_from_a_follower_and_count_receipts() {
+fn outages_tell_the_leader_from_a_follower_and_leave_out_the_moment_of_stopping() {
     let nodes = |leader: &str, down: &str| Event::Nodes {
         leader: Some(leader.to_owned()),
         unreachable: down.split_whitespace().map(str::to_owned).collect(),
@@ -239,11 +239,12 @@ fn outages_tell_the_leader_from_a_follower_and_count_receipts() {
         done(1, "x", None),
         nodes("b", "a"),
         nodes("b", "c"),
+        nodes("b", "a c"),
     ];
     let journal = Journal(
         (0..)
             .zip(events)
-            .map(|(at, event)| entry(at, event))
+            .map(|(at, event)| entry(at * 10_000, event))
             .collect(),
     );
     let outages = journal.outages();
@@ -259,5 +260,11 @@ fn outages_tell_the_leader_from_a_follower_and_count_receipts() {
             )
         })
         .collect();
-    assert_eq!(seen, [("a", true, 1, Some(5), 1), ("c", false, 5, None, 0)]);
+    assert_eq!(
+        seen,
+        [
+            ("a", true, 10_000, Some(50_000), 1),
+            ("c", false, 50_000, None, 0)
+        ]
+    );
 }
