@@ -110,10 +110,11 @@ impl Rehearse {
         } else {
             (Mode::ByHand, "")
         };
+        let command = rehearsal.command() + option;
         on_network(async {
             let stopped = stop_signal()?;
             let front = Front::open(rehearsal.saved.ports, lan).await?;
-            let mut nodes = Nodes::start(&program, &rehearsal)?;
+            let mut nodes = Nodes::start(&program, &rehearsal, command.clone())?;
             let outcome = tokio::select! {
                 // Ctrl-C reaches the nodes too. Their end is then no fault.
                 biased;
@@ -124,8 +125,7 @@ impl Rehearse {
             nodes.stop().await;
             if outcome.is_ok() {
                 output.say(&format!(
-                    "the nodes have stopped; continue with `{}{option}`",
-                    rehearsal.command()
+                    "the nodes have stopped; continue with `{command}`"
                 ));
             }
             outcome

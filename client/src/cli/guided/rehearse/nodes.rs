@@ -84,14 +84,14 @@ struct Node {
 }
 
 impl Nodes {
-    pub(super) fn start(program: &Path, rehearsal: &Rehearsal) -> Outcome<Self> {
+    pub(super) fn start(program: &Path, rehearsal: &Rehearsal, command: String) -> Outcome<Self> {
         let plans = rehearsal.saved.ports.nodes();
         let running = plans
             .iter()
             .map(|plan| Node::start(program, rehearsal, plan));
         Ok(Self {
             running: running.collect::<Outcome<_>>()?,
-            command: rehearsal.command(),
+            command,
         })
     }
 
