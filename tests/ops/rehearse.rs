@@ -197,6 +197,9 @@ fn rehearse_with_drill_publishes_continues_after_a_stop_and_scores() {
     };
     let rehearsal = laptop.rehearse("--drill --minutes 1");
     wait_for("grep -qs report rehearsal/drill/journal.jsonl");
+    let second =
+        ". rehearsal/tally.env; tally drill plan --chairs rehearsal/chairs; tally drill run";
+    assert!(laptop.run(2, second).contains("another drill is playing"));
     drop(rehearsal);
     let rehearsal = laptop.rehearse("rehearsal --drill");
     wait_for("test -e rehearsal/drill/score.pdf");

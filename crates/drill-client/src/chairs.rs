@@ -9,11 +9,10 @@ use client_core::answer::Effect;
 use client_core::clock::{Clock as _, SystemClock};
 use client_core::disk::Directory;
 use client_core::outbox::{EntryName, Outbox};
-use client_core::random::SeededRandom;
 use client_core::retry::Delivery;
 use client_core::{Client, chair};
 use desk_client::{Desks, NotDone, request};
-use drill::{Action, Random, Step};
+use drill::{Action, Step};
 use futures::channel::oneshot;
 use futures::{Stream, StreamExt as _, stream};
 use headquarters::{MailedImage, Wish};
@@ -22,7 +21,7 @@ use note::SignedNote;
 use receipt::Receipt;
 
 use crate::error::Error;
-use crate::notes::{LastReport, deliver, leaf_of, next_seq};
+use crate::notes::{LastReport, deliver, ids, leaf_of, next_seq};
 use crate::photograph::{Album, JPEG};
 
 /// The chairs and secretaries of many units.
@@ -152,9 +151,7 @@ impl Chairs<'_> {
         step: Step<'_>,
         last: LastReport,
     ) -> Result<Option<(EntryName, SignedNote)>, Error> {
-        let mut ids = SeededRandom::new(
-            Random::fork(self.seed, &format!("{} {}", step.unit, step.number)).number(),
-        );
+        let mut ids = ids(self.seed, step);
         let header = chair::header(self.client.election(), &mut ids, self.clock.unix());
         let name = EntryName::new(step.unit.as_str(), &header.id);
         if let Some(saved) = self.outbox.note(&name)? {

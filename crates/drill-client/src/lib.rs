@@ -12,4 +12,4 @@ pub use chairs::{Answer, Chairs, Pace, PlayedStep};
 pub use error::Error;
 pub use notes::{deliver, leaf_of};
 pub use photograph::{Album, can_photograph, photograph};
-pub use records::{check_receipts, read_records};
+pub use records::{check_receipts, read_records, reported_by_others};

@@ -3,8 +3,9 @@
 use client_core::Client;
 use client_core::disk::Directory;
 use client_core::outbox::{self, EntryName, Outbox};
+use client_core::random::SeededRandom;
 use client_core::retry::Delivery;
-use drill::{Action, Step};
+use drill::{Action, Random, Step};
 use merkle::LeafHash;
 use note::SignedNote;
 use receipt::leaf::{Attest, Channel, Evidence, Figures, Submission};
@@ -46,6 +47,11 @@ pub fn leaf_of(
         }))),
         Action::Photograph | Action::Call(_) | Action::Silence => None,
     }
+}
+
+/// The source of a step's id.
+pub(crate) fn ids(seed: u64, step: Step<'_>) -> SeededRandom {
+    SeededRandom::new(Random::fork(seed, &format!("{} {}", step.unit, step.number)).number())
 }
 
 pub(crate) fn next_seq(last: LastReport) -> u64 {

@@ -1,14 +1,19 @@
 //! Reads what a score needs from the state of a verified log.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use caucus::{SubmissionId, UnitId};
 use client_core::check_receipt;
 use client_core::outbox::{Entry, State};
+use client_core::random::Random as _;
+use drill::Step;
 use drill::score::{ReceiptsCheck, Records, UnitRecord, UnitVersion};
 use ledger::{Fault, Release, Tables, View};
 use merkle::LeafIndex;
 use note::{SignedNote, UnixSeconds};
-use receipt::Election;
+use receipt::{Election, Leaf};
+
+use crate::notes::ids;
 
 /// The history of every unit since it last had no report. `None` before the first manifest.
 pub fn read_records(view: &View<'_, impl Tables>) -> Result<Option<Records>, Fault> {
@@ -47,6 +52,31 @@ pub fn read_records(view: &View<'_, impl Tables>) -> Result<Option<Records>, Fau
         roster,
         units,
     }))
+}
+
+/// The units for which a real chair, or another drill, has sent a report since the log had `from` leaves.
+pub fn reported_by_others(
+    view: &View<'_, impl Tables>,
+    from: u64,
+    seed: u64,
+    steps: &[Step<'_>],
+) -> Result<BTreeSet<UnitId>, Fault> {
+    let own: BTreeSet<_> = steps
+        .iter()
+        .map(|step| SubmissionId::from_bytes(ids(seed, *step).id()))
+        .collect();
+    let mut units = BTreeSet::new();
+    for index in from..view.tree_size()?.get() {
+        let entry = view.leaf(LeafIndex::new(index))?.unwrap_or_default();
+        // Reports of operators name a channel.
+        if let Ok((Leaf::Submission(report), _)) = Leaf::parse_entry(&entry)
+            && report.channel.is_none()
+            && !own.contains(&report.header.id)
+        {
+            units.insert(report.unit);
+        }
+    }
+    Ok(units)
 }
 
 /// Verifies each receipt of an outbox again, and looks for its leaf in the log.

@@ -137,6 +137,7 @@ async fn drill_survives_a_kill_and_its_score_follows_headquarters_and_the_nodes(
     );
 
     headquarters_passes_when_the_last_miss_is_repaired(laptop, plan).await;
+    report_of_a_real_chair_is_no_miss(laptop, plan).await;
     system_fails_with_a_short_log_or_a_wrong_export(laptop);
 }
 
@@ -156,6 +157,24 @@ async fn headquarters_passes_when_the_last_miss_is_repaired(laptop: &Laptop<'_>,
         verdicts(&tally(laptop, "drill score @drill", 0)),
         ["passed", "passed"]
     );
+}
+
+async fn report_of_a_real_chair_is_no_miss(laptop: &Laptop<'_>, plan: &Plan) {
+    let unit = &plan
+        .units
+        .iter()
+        .find(|part| part.mistake.is_some())
+        .unwrap()
+        .unit
+        .id;
+    let place = laptop
+        .stage
+        .night
+        .reports
+        .iter()
+        .position(|report| report.unit == *unit);
+    laptop.stage.report(place.unwrap()).await.unwrap();
+    assert_eq!(tally(laptop, "drill score @drill", 0)["left_out"], 2);
 }
 
 fn system_fails_with_a_short_log_or_a_wrong_export(laptop: &Laptop<'_>) {

@@ -26,7 +26,7 @@ pub struct Score {
     pub headquarters: Verdict,
     /// The units whose part has begun.
     pub units: usize,
-    /// The units of the plan that others reported first, or that have left the roster.
+    /// The units of the plan that others have reported, or that have left the roster.
     pub left_out: usize,
     /// The steps that were not played yet.
     pub steps_to_come: usize,

@@ -2,6 +2,7 @@
 
 use std::cell::Cell;
 use std::collections::BTreeMap;
+use std::fs::File;
 use std::path::PathBuf;
 use std::pin::pin;
 use std::sync::Arc;
@@ -12,7 +13,7 @@ use ceremony::UnitKeys;
 use clap::Args;
 use client_core::Client;
 use client_core::clock::SystemClock;
-use drill::{Event, Journal, Random, Step, StepResult};
+use drill::{Event, Journal, Step, StepResult};
 use drill_client::{Answer, Chairs, Error, Pace, PlayedStep, check_receipts};
 use futures::TryStreamExt as _;
 use ledger::Release;
@@ -78,6 +79,7 @@ impl RunDrill {
             log::expect_rehearsal(&self.remote.trust)?,
         )?;
         let _lock = drill.folder.lock()?;
+        let _chairs = self.reserve_chairs(&drill)?;
         let journal = drill.journal()?;
         on_network(async {
             let nodes = log::nodes(&self.remote);
@@ -88,6 +90,21 @@ impl RunDrill {
             self.play(output, &drill, &journal, &cast.await?).await
         })?;
         show(output, &drill, &journal)
+    }
+
+    /// Keeps a second drill from playing the same chairs at the same time.
+    fn reserve_chairs(&self, drill: &Drill) -> Outcome<File> {
+        let chairs = self.chairs.as_ref().unwrap_or(&drill.saved.chairs);
+        std::fs::read_dir(chairs)
+            .or_unreadable(chairs)
+            .now("give the folder of the chairs' keys with --chairs DIR")?;
+        Folder::at(chairs).lock().map_err(|_| {
+            Failure::new(
+                Exit::Usage,
+                "another drill is playing these chairs; nothing was sent",
+            )
+            .now("wait for its end, then plan again with the precincts that it has left")
+        })
     }
 
     /// The first run leaves out the units that have reported, or got new cards, since the plan was made.
@@ -197,7 +214,7 @@ impl RunDrill {
             outbox: drill.outbox()?,
             keys: &cast.keys,
             album: drill.album()?,
-            seed: Random::fork(drill.saved.plan.seed, &drill.saved.leaves.to_string()).number(),
+            seed: drill.id_seed(),
             clock: SystemClock::start(),
         })
     }

@@ -11,7 +11,7 @@ use client_core::clock::{Clock as _, SystemClock, timestamp};
 use client_core::disk::Directory;
 use client_core::outbox::Outbox;
 use client_core::shell;
-use drill::{Event, Journal, JournalEntry, Plan};
+use drill::{Event, Journal, JournalEntry, Plan, Random};
 use drill_client::Album;
 use note::UnixSeconds;
 use receipt::Fingerprint;
@@ -81,6 +81,11 @@ impl Drill {
     /// `tally drill VERB` for this folder.
     pub(super) fn command(&self, verb: &str) -> String {
         format!("tally drill {verb} {}", shell::path(self.folder.root()))
+    }
+
+    /// The seed of the notes' ids.
+    pub(super) fn id_seed(&self) -> u64 {
+        Random::fork(self.saved.plan.seed, &self.saved.leaves.to_string()).number()
     }
 
     pub(super) fn outbox(&self) -> Outcome<Outbox<Directory>> {

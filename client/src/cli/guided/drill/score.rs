@@ -7,7 +7,7 @@ use clap::Args;
 use client_core::outbox::Entry;
 use drill::Journal;
 use drill::score::{Records, Score, TotalsCheck, Verdict};
-use drill_client::{check_receipts, read_records};
+use drill_client::{check_receipts, read_records, reported_by_others};
 use export::{Download, Format};
 use ledger::View;
 use proto::v1;
@@ -20,7 +20,7 @@ use crate::cli::auditor::log::read_leaves;
 use crate::cli::auditor::log::verify::LogSource;
 use crate::cli::guided::folder::Folder;
 use crate::cli::on_network;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output};
+use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output};
 
 /// Say what the system and headquarters have caught, and write it on one page.
 #[derive(Debug, Args)]
@@ -102,7 +102,7 @@ impl ScoreDrill {
         };
         download(&self.source.remote.network.connect()?, request)
             .await
-            .map(Some)
+            .map(Some).now("the nodes must run: on a laptop, continue `tally rehearse` first; otherwise see `tally status`")
     }
 
     async fn score(
@@ -140,13 +140,23 @@ impl Evidence {
             .tree_size()
             .or_fail(Exit::Failed, UNREADABLE)?
             .get();
-        let records = present(read_records(&log.view))?;
+        let mut records = present(read_records(&log.view))?;
         let totals = match &self.export {
             None => None,
             Some((head, _)) if head.tree_size > size => return Ok(None),
             Some((head, csv)) if head.tree_size == size => Some(TotalsCheck::of(&records, csv)),
             Some((head, csv)) => Some(TotalsCheck::of(&records_at(log, head.tree_size)?, csv)),
         };
+        // Headquarters cannot know which of two chairs has the true sheet, so such units are not scored.
+        let others = reported_by_others(
+            &log.view,
+            drill.saved.leaves,
+            drill.id_seed(),
+            &drill.saved.plan.steps(),
+        );
+        for unit in others.or_fail(Exit::Failed, UNREADABLE)? {
+            records.units.remove(&unit);
+        }
         let receipts = check_receipts(&log.view, log.election, &self.outbox)
             .or_fail(Exit::Failed, UNREADABLE)?;
         let in_journal = self

@@ -26,10 +26,9 @@ const HEADER: [&str; 5] = [
     "Precincts",
     "Flagged",
     "Now right",
-    "Half within",
+    "Time to fix",
 ];
-const LEGEND: &str =
-    "Flagged: came under review. Half within: half of the repairs took at most this long.";
+const LEGEND: &str = "Flagged: came under review. Time to fix: the median, from when the chair reported or should have.";
 
 pub(super) struct ScorePage<'a> {
     pub(super) drill: &'a Drill,
@@ -153,7 +152,7 @@ impl ScorePage<'_> {
         }
         if self.score.left_out > 0 {
             sentences.push(format!(
-                "Left out of the plan: {}.",
+                "Not scored: {} with a report from a real chair or another drill, or with a changed card or roster entry.",
                 counted(self.score.left_out, "precinct")
             ));
         }
@@ -162,11 +161,7 @@ impl ScorePage<'_> {
 
     fn system(&self) -> (String, Vec<String>) {
         let Score {
-            receipts,
-            refused,
-            unflagged_contradictions: unflagged,
-            outages,
-            ..
+            receipts, outages, ..
         } = self.score;
         let all = receipts.verified + receipts.problems.len();
         let mut sentences = vec![format!(
@@ -181,6 +176,32 @@ impl ScorePage<'_> {
                 seconds(longest)
             ));
         }
+        sentences.extend(self.faults());
+        sentences.push(self.totals());
+        if !outages.is_empty() {
+            sentences.push(format!(
+                "Outage: {}.",
+                some(&outages.iter().map(outage).collect::<Vec<_>>())
+            ));
+        }
+        if !outages.iter().any(|outage| outage.was_leader) {
+            sentences
+                .push("Not checked: the loss of the leading node, which kept running.".to_owned());
+        }
+        (
+            format!("The system: {}", verdict(self.score.system)),
+            sentences,
+        )
+    }
+
+    fn faults(&self) -> Vec<String> {
+        let Score {
+            receipts,
+            refused,
+            unflagged_contradictions: unflagged,
+            ..
+        } = self.score;
+        let mut sentences = Vec::new();
         let refused = refused.iter().filter_map(|it| {
             Some(format!(
                 "the {} of {} was refused: {}",
@@ -203,23 +224,11 @@ impl ScorePage<'_> {
                 .filter(|faults| !faults.is_empty())
                 .map(|faults| format!("FAULT: {}.", some(faults))),
         );
-        sentences.push(self.totals());
-        if !outages.is_empty() {
-            sentences.push(format!(
-                "Outage: {}.",
-                some(&outages.iter().map(outage).collect::<Vec<_>>())
-            ));
+        if receipts.verified == 0 && !receipts.problems.is_empty() {
+            sentences
+                .push("If the rehearsal was reset after this drill, that is the cause.".to_owned());
         }
-        if !outages.iter().any(|outage| outage.was_leader) {
-            sentences.push(
-                "Not checked: the loss of the leading node, because it was not switched off."
-                    .to_owned(),
-            );
-        }
-        (
-            format!("The system: {}", verdict(self.score.system)),
-            sentences,
-        )
+        sentences
     }
 
     fn totals(&self) -> String {
