@@ -76,6 +76,8 @@ def run_schemathesis(name, settings, *options):
         *("--tls-verify", CLUSTER["authority"], "--header", f"Authorization: Bearer {CLUSTER['session']}"),
         # A schema cannot say that a note has a valid signature or that a text is an id, so valid data may be refused.
         *("--checks", "all", "--exclude-checks", "positive_data_acceptance"),
+        # This check measures the machine's load.
+        *("--suppress-health-check", "too_slow"),
         # The streams of events never end. `cluster/openapi.rs` and the browsers read them.
         *("--exclude-path-regex", "/events$", "--report-har-path", f"{name}.har", "--no-color", *options),
     )
