@@ -2,6 +2,7 @@
 //! `routes.rs` has each route with its description. `/v1/openapi.json` serves these descriptions. The formats
 //! of the public log are those of c2sp.org/tlog-tiles, tlog-proof and tlog-witness.
 
+mod checklist;
 mod election;
 mod events;
 mod feed;

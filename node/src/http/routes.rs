@@ -7,14 +7,15 @@ use super::page::Document;
 use super::route::Schema::{AnyOf, Bytes, Flag, Named, Number, Object, Text, Words};
 use super::route::{BYTES, Route, TEXT};
 use super::{
-    OPENAPI, election, events, feed, log, node_status, page, receipts, results, submit, units,
+    OPENAPI, checklist, election, events, feed, log, node_status, page, receipts, results, submit,
+    units,
 };
 use crate::front::answer::{self, JSON};
 use crate::front::policy::{
     DESK, EVENTS, PHOTOGRAPH, POSTED_NOTE, PUBLIC, PUBLIC_RESULTS, REPORT, SHEET, WORK,
 };
 use crate::headquarters::http::{
-    acts, calls, chairs, desk, images, lookups, preview, readiness, room, scans, sheets,
+    acts, calls, chairs, desk, images, lookups, preview, room, scans, sheets,
 };
 
 const EVENTS_SUMMARY: &str = "Server-sent events: `results` with the statewide figures after each change, and \
@@ -309,14 +310,14 @@ fn overviews_and_chairs() -> Vec<Route> {
             .security(ANY_CALLER)
             .returns(&[403], TEXT, Text)
             .json("Room"),
-        Route::get("/v1/headquarters/readiness", DESK, readiness::list)
+        Route::get("/v1/headquarters/readiness", DESK, checklist::list)
             .summary(
                 "The checklist before the night; for supervisors with the administrators' findings",
             )
             .security(ANY_CALLER)
             .returns(&[403], TEXT, Text)
             .json("Readiness"),
-        Route::post("/v1/headquarters/findings", DESK, readiness::findings)
+        Route::post("/v1/headquarters/findings", DESK, checklist::findings)
             .summary("An administrator's signed findings; returns the updated checklist")
             .takes(TEXT, Text)
             .returns(&[403], TEXT, Text)

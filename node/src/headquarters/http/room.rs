@@ -67,7 +67,7 @@ pub(crate) async fn reviews(
     Ok(answer::json(StatusCode::OK, &reading.await?))
 }
 
-pub(super) fn machines(core: &Core) -> Machines {
+pub(crate) fn machines(core: &Core) -> Machines {
     let status = core.replica.status();
     let voters = &status.members.voters;
     let now = core.uptime();

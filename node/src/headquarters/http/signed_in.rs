@@ -14,7 +14,7 @@ use crate::front::problem::Problem;
 use crate::headquarters::work;
 
 /// The person who calls; `None` without a valid session. Callers outside the networks of headquarters are refused.
-pub(crate) struct SignedIn(pub(super) Option<Person>);
+pub(crate) struct SignedIn(pub(crate) Option<Person>);
 
 impl<S: Sync> FromRequestParts<S> for SignedIn
 where

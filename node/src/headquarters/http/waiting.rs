@@ -62,7 +62,7 @@ impl Waiting {
     }
 
     /// The chairs by county, and the cards by role.
-    pub(super) async fn headcount(&self, core: &Arc<Core>) -> Result<Arc<Headcount>, ReadError> {
+    pub(crate) async fn headcount(&self, core: &Arc<Core>) -> Result<Arc<Headcount>, ReadError> {
         let look = async || Ok((0, work::read(core, |work| work.headcount()).await?));
         self.headcount.get((), WITHOUT_A_LEAF, QUEUES, look).await
     }

@@ -12,11 +12,11 @@ use ledger::{Fault, Tables, View};
 use note::{SignedNote, b64};
 use receipt::Leaf;
 
-use super::room::machines;
-use super::signed_in::SignedIn;
-use super::waiting::Waiting;
 use crate::front::answer;
 use crate::front::problem::Problem;
+use crate::headquarters::http::room::machines;
+use crate::headquarters::http::signed_in::SignedIn;
+use crate::headquarters::http::waiting::Waiting;
 use crate::operations::readiness as health;
 use crate::orders::administrators;
 use crate::orders::members::members_of;
