@@ -188,8 +188,14 @@ impl ScorePage<'_> {
             sentences
                 .push("Not checked: the loss of the leading node, which kept running.".to_owned());
         }
+        let has_totals = self.score.totals.as_ref().is_some_and(|it| it.reports > 0);
+        let limit = if has_totals {
+            ""
+        } else {
+            " (totals not checked)"
+        };
         (
-            format!("The system: {}", verdict(self.score.system)),
+            format!("The system: {}{limit}", verdict(self.score.system)),
             sentences,
         )
     }
