@@ -136,9 +136,16 @@ async fn drill_survives_a_kill_and_its_score_follows_headquarters_and_the_nodes(
         "{page}"
     );
 
+    second_plan_gets_only_the_unit_that_was_left(laptop);
     headquarters_passes_when_the_last_miss_is_repaired(laptop, plan).await;
     report_of_a_real_chair_is_no_miss(laptop, plan).await;
     system_fails_with_a_short_log_or_a_wrong_export(laptop);
+}
+
+/// Units that still wait for headquarters have no report, and belong to the first drill all the same.
+fn second_plan_gets_only_the_unit_that_was_left(laptop: &Laptop<'_>) {
+    let plan = "drill plan --chairs @election/chairs --out @second";
+    assert_eq!(tally(laptop, plan, 0)["units"], 1);
 }
 
 async fn headquarters_passes_when_the_last_miss_is_repaired(laptop: &Laptop<'_>, plan: &Plan) {

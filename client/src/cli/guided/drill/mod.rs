@@ -4,6 +4,7 @@ mod handouts;
 mod lists;
 mod log;
 mod plan;
+mod played;
 mod run;
 mod saved;
 mod score;
@@ -14,6 +15,7 @@ mod words;
 
 use clap::Subcommand;
 
+pub(super) use self::played::PLAYED;
 pub(super) use self::saved::{CHAIRS_LIST, Drill, PLAN};
 pub(super) use self::score::ScoreDrill;
 use crate::cli::shared::{Outcome, Output};

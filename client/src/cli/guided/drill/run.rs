@@ -22,6 +22,7 @@ use receipt::leaf::Scope;
 use serde_json::json;
 
 use super::log::{self, UNREADABLE, VerifiedLog, present};
+use super::played;
 use super::saved::{CHAIRS_LIST, Drill, JournalWriter, millis};
 use super::units::are_in_force;
 use super::watch::Watch;
@@ -107,7 +108,7 @@ impl RunDrill {
         })
     }
 
-    /// The first run leaves out the units that have reported, or got new cards, since the plan was made.
+    /// The first run leaves out the units that have got a report, new cards or another drill since the plan was made.
     fn cast(&self, log: &VerifiedLog<'_>, drill: &Drill, journal: &Journal) -> Outcome<Cast> {
         let (chairs, earlier) = (
             self.chairs.as_ref().unwrap_or(&drill.saved.chairs),
@@ -118,6 +119,7 @@ impl RunDrill {
             keys: BTreeMap::new(),
             left_out: Vec::new(),
         };
+        let taken = played::read(chairs);
         for id in drill.saved.plan.units.iter().map(|part| &part.unit.id) {
             let keys = unit_keys(chairs, id)
                 .or_fail(Exit::Usage, "cannot read the chairs' keys")
@@ -127,7 +129,7 @@ impl RunDrill {
                     .view
                     .head(id)
                     .and_then(|head| Ok(head.is_none() && are_in_force(log, &keys)?));
-                is_free.or_fail(Exit::Failed, UNREADABLE)?
+                is_free.or_fail(Exit::Failed, UNREADABLE)? && !taken.contains(id)
             } else {
                 !earlier.contains(id.as_str())
             };
@@ -138,11 +140,13 @@ impl RunDrill {
             }
         }
         if cast.keys.is_empty() {
-            return Err(outdated("all its precincts have reports or other cards"));
+            return Err(outdated(
+                "all its precincts have reports, other cards or another drill",
+            ));
         }
         if !cast.left_out.is_empty() {
             warn(&format!(
-                "left out, because of a report or a new card since the plan was made: {}",
+                "left out, because of a report, a new card or another drill since the plan was made: {}",
                 words::some(&cast.left_out)
             ));
         }
@@ -179,6 +183,10 @@ impl RunDrill {
                 left_out: cast.left_out.clone(),
             })?;
         }
+        played::add(
+            self.chairs.as_ref().unwrap_or(&drill.saved.chairs),
+            cast.keys.keys(),
+        );
         announce(output, drill, writer.now())?;
         let done = &Cell::new(pace.finished.len());
         let watch = Watch {

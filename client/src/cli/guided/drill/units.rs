@@ -12,7 +12,7 @@ use ledger::Fault;
 use receipt::VoucherCode;
 
 use super::log::{UNREADABLE, VerifiedLog};
-use super::{lists, words};
+use super::{lists, played, words};
 use crate::cli::headquarters::publish::county_in;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, warn};
@@ -67,7 +67,7 @@ impl UnitOptions {
         units.sort_by(|one, other| one.id.cmp(&other.id));
         if units.is_empty() {
             return Err(Failure::new(Exit::Usage, "no precinct is left for a drill")
-                .why("a drill plays only precincts that have no report")
+                .why(format!("a drill plays only precincts that have no report, and that `{}` beside the keys does not list", played::PLAYED))
                 .now("choose other precincts, or begin a new rehearsal; on a laptop, run `tally rehearse` with --reset"));
         }
         let Some(mut given) = given else {
@@ -129,7 +129,7 @@ fn warn_of_errors(rules: &Rules, sheets: &[(Unit, Worksheet)]) {
     }
 }
 
-/// The units that have no report, and whose valid cards are in the folder `chairs`.
+/// The units that have no report and no earlier drill, and whose valid cards are in the folder `chairs`.
 pub(super) fn playable(log: &VerifiedLog<'_>, chairs: &Path) -> Outcome<Codes> {
     const ADVICE: &str = "give this rehearsal's folder `sealed/chairs` with --chairs; after `tally rehearse` it is `chairs`";
     std::fs::read_dir(chairs)
@@ -154,8 +154,9 @@ pub(super) fn playable(log: &VerifiedLog<'_>, chairs: &Path) -> Outcome<Codes> {
 
 fn sort_out(log: &VerifiedLog<'_>, chairs: &Path) -> Result<(Codes, Vec<String>), Fault> {
     let (mut playable, mut without_cards) = (Codes::new(), Vec::new());
+    let played = played::read(chairs);
     for Unit { id, .. } in log.view.units()? {
-        if id.is_canary() || log.view.head(&id)?.is_some() {
+        if id.is_canary() || played.contains(&id) || log.view.head(&id)?.is_some() {
             continue;
         }
         match unit_keys(chairs, &id) {

@@ -6,6 +6,7 @@ use super::drill::DRILL;
 use super::rehearsal::{Rehearsal, START};
 use super::staff;
 use crate::cli::guided::changes;
+use crate::cli::guided::drill::PLAYED;
 use crate::cli::shared::{Exit, OrFail, Outcome, Output, warn};
 
 /// Deletes the nodes' data. Of the outbox only the acts on which printed cards depend remain, without their receipts.
@@ -36,6 +37,7 @@ pub(super) fn empty_log(output: Output, rehearsal: &mut Rehearsal) -> Outcome<()
         folder.remove(&format!("nodes/{}/data", node.id))?;
     }
     folder.remove(DRILL)?;
+    folder.remove(&format!("chairs/{PLAYED}"))?;
     folder.remove(staff::OUTBOX)
 }
 
