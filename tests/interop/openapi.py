@@ -43,7 +43,8 @@ def run(program, *arguments):
 def use_generated_client():
     output = run("openapi-python-client", "generate", "--path", "openapi.json", "--meta", "none")
     # This generator cannot send plain text or receive images, and says so. It must leave out nothing else.
-    assert output.count("WARNING") == output.count("Unsupported content") == 2 and "Unable" not in output, output
+    # It also leaves out the route for findings, which takes only a signed text.
+    assert output.count("WARNING") == output.count("Unsupported content") == 3 and "Unable" not in output, output
     sys.path.insert(0, str(FOLDER))
     from tally_client import AuthenticatedClient, models
     from tally_client.api.default import (
