@@ -20,6 +20,7 @@ mod cross_origin;
 mod enter;
 mod guarded;
 pub(crate) mod listeners;
+pub(crate) mod networks;
 mod origin;
 pub(crate) mod path;
 pub(crate) mod peers;

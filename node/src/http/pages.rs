@@ -15,7 +15,7 @@ use pages::{PageFile, PageFiles};
 
 use crate::Core;
 use crate::front::answer::{FOR_EVER, SHARED, TaggedContent, takes};
-use crate::headquarters::http::networks;
+use crate::front::networks;
 
 /// The page that is shown if the pages were not built.
 const NOT_BUILT: &str = "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n<title>Tally</title>\n\

@@ -17,7 +17,6 @@ use telemetry::Lane;
 
 use super::desk::{CallerKind, shown};
 use super::lookups;
-use super::networks;
 use super::refused::refused;
 use super::sign_in;
 use super::waiting::Waiting;
@@ -26,6 +25,7 @@ use crate::consensus::barrier;
 use crate::front::Caller;
 use crate::front::answer;
 use crate::front::claim::session;
+use crate::front::networks;
 use crate::front::problem::Problem;
 use crate::headquarters::security_keys::Challenges;
 use crate::headquarters::work;

@@ -14,12 +14,12 @@ use ledger::{Fault, RuleChange, Tables, View};
 use note::b64;
 use receipt::leaf::Role as Place;
 
-use super::networks;
 use super::waiting::Waiting;
 use crate::caching::HEARD;
 use crate::figures::snapshot::confirmed_ms_ago;
 use crate::front::answer;
 use crate::front::claim::session;
+use crate::front::networks;
 use crate::front::problem::Problem;
 use crate::headquarters::erase;
 use crate::{Core, ReadFor};

@@ -6,7 +6,6 @@ pub(crate) mod chairs;
 pub(crate) mod desk;
 pub(crate) mod images;
 pub(crate) mod lookups;
-pub(crate) mod networks;
 pub(crate) mod preview;
 mod refused;
 pub(crate) mod room;

@@ -7,9 +7,9 @@ use axum::http::HeaderMap;
 use axum::http::request::Parts;
 use headquarters::Person;
 
-use super::networks;
 use crate::Core;
 use crate::front::claim::session;
+use crate::front::networks;
 use crate::front::problem::Problem;
 use crate::headquarters::work;
 
