@@ -3,7 +3,7 @@ import { fromHash } from "./bytes.js";
 import { Lines, dash, fields, hashText, number, oneOf, positive } from "./lines.js";
 import { VerifierKey, isName, parseKey } from "./note.js";
 
-export const ROLES = ["admin", "authority", "observer", "operator", "publisher", "registrar", "reviewer"];
+export const ROLES = ["admin", "authority", "observer", "operator", "publisher", "reader", "registrar", "reviewer"];
 
 export interface NodeLine { ordinal: bigint; id: string; log: VerifierKey; cosigner: VerifierKey }
 export interface WitnessLine { id: string; key: VerifierKey }

@@ -38,7 +38,7 @@ export function parseRules(text: string): Rules {
   lines.exactly("precinct-tally/rules/v1");
   lines.value("title", placeName);
   lines.optional("telephone", telephone);
-  lines.optional("first-results", localTime);
+  if (lines.optional("first-results", localTime) !== null) lines.flag("embargo");
   const form = lines.has("viability") ? null : readForm(lines);
   const award = form === null ? IOWA_2020 : lines.has("award") ? readAward(lines, form) : null;
   if (award !== null) thresholds(lines);
