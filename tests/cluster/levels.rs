@@ -13,6 +13,8 @@ use receipt::{NodeId, ReceiptLevel, UnverifiedReceipt, WitnessLine};
 use tests::program;
 use tests::stage::Stage;
 
+use crate::http_client::HttpClient;
+
 /// A witness for the manifest, at this address.
 pub(super) fn witness_at(address: SocketAddr) -> WitnessPlan {
     let name = KeyName::parse("campaign-a.example/witness").unwrap();
@@ -61,15 +63,15 @@ async fn final_receipt(stage: &Stage, index: u64) -> receipt::Receipt {
 }
 
 /// A `tally-witness` process, as a campaign would run it.
-struct Campaign {
+pub(super) struct Campaign {
     folder: tempfile::TempDir,
-    plan: WitnessPlan,
+    pub(super) plan: WitnessPlan,
     address: SocketAddr,
 }
 
 impl Campaign {
     /// Creates the witness's key. Its public half goes into the manifest.
-    async fn prepare() -> Self {
+    pub(super) async fn prepare() -> Self {
         let folder = tempfile::tempdir().unwrap();
         let made = program(&folder)
             .args(["--make-key", "tally.example/rehearsal-2028"])
@@ -88,7 +90,7 @@ impl Campaign {
         }
     }
 
-    fn start(&self, stage: &Stage) -> tokio::process::Child {
+    pub(super) fn start(&self, stage: &Stage) -> tokio::process::Child {
         program(&self.folder)
             .arg("--bundle")
             .arg(&stage.cluster.written.bundle)
@@ -105,6 +107,67 @@ fn program(folder: &tempfile::TempDir) -> tokio::process::Command {
     command.arg("--state").arg(folder.path().join("state"));
     command.kill_on_drop(true);
     command
+}
+
+/// A leader may die after the witness has signed a tree that lacks one node's line.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn witness_that_is_beyond_the_last_checkpoint_of_all_nodes_gets_newer_ones() {
+    let mut campaign = Campaign::prepare().await;
+    let stage = Stage::open_with(3, vec![campaign.plan.clone()])
+        .await
+        .unwrap();
+    let (cluster, patience) = (&stage.cluster, Duration::from_secs(40));
+    let leader = cluster.leader().await.unwrap();
+    let node = HttpClient::of(&stage, leader);
+    let has_all_lines = async || {
+        (node
+            .get("/checkpoint")
+            .await
+            .text()
+            .matches("\n\u{2014} ")
+            .count()
+            > 3)
+        .then_some(())
+    };
+    cluster
+        .wait("the lines of all nodes", patience, has_all_lines)
+        .await
+        .unwrap();
+    cluster.kill(leader % 3 + 1).await.unwrap();
+    stage.report(0).await.unwrap();
+
+    // At another address, only this test reaches the witness.
+    let known = std::mem::replace(&mut campaign.address, tests::ports::free(1).unwrap()[0]);
+    let mut elsewhere = campaign.start(&stage);
+    let is_signed = async || {
+        let request =
+            reqwest::Client::new().post(format!("http://{}/add-checkpoint", campaign.address));
+        let answer = request
+            .body(node.get("/v1/consistency?from=0&to=2").await.body)
+            .send()
+            .await;
+        answer.ok()?.error_for_status().ok()
+    };
+    cluster
+        .wait("the witness", patience, is_signed)
+        .await
+        .unwrap();
+    elsewhere.kill().await.unwrap();
+
+    campaign.address = known;
+    let _running = campaign.start(&stage);
+    stage.report(1).await.unwrap();
+    let has_line = async || {
+        node.get("/checkpoint")
+            .await
+            .text()
+            .contains("campaign-a")
+            .then_some(())
+    };
+    cluster
+        .wait("the witness's line", patience, has_line)
+        .await
+        .unwrap();
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -206,7 +206,9 @@ impl WitnessClient {
     /// The checkpoint for the next request. Under load, the newest checkpoint seldom has all the nodes' lines that the
     /// final level needs.
     fn next(&self, core: &Core, newest: Arc<SignedCheckpoint>) -> Arc<SignedCheckpoint> {
-        match core.disk.checkpoints.strong_above(self.signed) {
+        // The witness may have signed a larger tree for the previous leader, and signs no smaller one.
+        let passed = TreeSize::new(self.seen.get().saturating_sub(1));
+        match core.disk.checkpoints.strong_above(self.signed.max(passed)) {
             Ok(Some(strong)) => Arc::new(strong),
             Ok(None) => newest,
             Err(error) => {
