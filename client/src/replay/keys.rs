@@ -40,9 +40,9 @@ impl Keys {
     /// `election new --development` wrote.
     pub fn read(folder: &Path, election: &Election, roster: &Roster) -> Result<Keys, Error> {
         let mut people = BTreeMap::new();
-        for role in Role::ALL {
+        for role in Role::of_rules(election.latest().rules()) {
             people.insert(
-                *role,
+                role,
                 people_of(&folder.join("keys").join(role.to_string()))?,
             );
         }

@@ -2,8 +2,7 @@
 
 use alloc::string::{String, ToString};
 
-/// A date and a time with the offset from UTC: `2020-02-03T20:30-06:00`. It is only shown, and never used in
-/// calculations.
+/// A date and a time with the offset from UTC: `2020-02-03T20:30-06:00`. No decision of the ledger depends on it.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
 pub struct LocalTime(String);
 

@@ -59,7 +59,7 @@ macro_rules! refusals {
 
         impl Refusal {
             /// Every code, in the order in which refusals are decided. Stored refusals are numbered by it.
-            pub const ALL_CODES: [&'static str; 28] = [$($code,)+];
+            pub const ALL_CODES: [&'static str; 29] = [$($code,)+];
 
             /// The refusal's name on the wire and in metrics; it never changes.
             pub const fn code(&self) -> &'static str {
@@ -243,6 +243,10 @@ refusals! {
     }, Unfit, "bad_amendment",
         "the election cannot be changed like this: {what}",
         "compare the amendment with the roster and the candidates in force";
+    /// A county or unit is to be published while the embargo lasts.
+    Embargoed, Unfit, "embargoed",
+        "the figures are under embargo, so no county or precinct can be published alone",
+        "publish everything with `tally publish --all`; that ends the embargo for good";
 }
 
 #[cfg(test)]

@@ -5,6 +5,7 @@
 //!             (iowa / form) 1*group [national]                      ; national with an award only
 //! telephone = %s"telephone " 3*32(DIGIT / SP / "+" / "(" / ")" / "-" / "." / "/") LF  ; headquarters; see `telephone.rs`
 //! expected  = %s"first-results " 4DIGIT "-" 2DIGIT "-" 2DIGIT "T" 2DIGIT ":" 2DIGIT ("+" / "-") 2DIGIT ":" 2DIGIT LF
+//!             [%s"embargo" LF]                                      ; no figures for the public before a publish of all
 //! iowa      = 1*viability %s"rounding " rounding LF %s"half " half LF 1*satellite *pool
 //! form      = *16(%s"room " column LF)                              ; one number for the whole room
 //!             1*8(%s"column " column LF)                            ; one number for each group
@@ -68,12 +69,13 @@ const HEADING: &str = "precinct-tally/rules/v1";
 
 /// The rules of one contest, read from its rule file.
 ///
-/// INVARIANT: groups ascend strictly by id; there is at least one.
+/// INVARIANT: groups ascend strictly by id; there is at least one. An embargo has a time for the first results.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Rules {
     title: String,
     telephone: Option<Telephone>,
     first_results: Option<LocalTime>,
+    has_embargo: bool,
     form: Form,
     award: Option<AwardRules>,
     groups: Vec<Group>,
@@ -123,6 +125,28 @@ impl Rules {
     pub fn with_first_results(self, time: LocalTime) -> Self {
         Self {
             first_results: Some(time),
+            ..self
+        }
+    }
+
+    /// When the embargo is expected to end, if the election has one. Only publishers end it, never the clock.
+    pub fn embargo(&self) -> Option<&LocalTime> {
+        self.first_results().filter(|_| self.has_embargo)
+    }
+
+    /// The same rules with an embargo. `None` if they have no time for the first results.
+    pub fn with_embargo(self) -> Option<Self> {
+        self.first_results.is_some().then_some(Self {
+            has_embargo: true,
+            ..self
+        })
+    }
+
+    /// The same rules without an embargo.
+    #[must_use]
+    pub fn without_embargo(self) -> Self {
+        Self {
+            has_embargo: false,
             ..self
         }
     }
@@ -228,6 +252,9 @@ impl fmt::Display for Rules {
         }
         if let Some(time) = &self.first_results {
             writeln!(f, "first-results {time}")?;
+        }
+        if self.has_embargo {
+            writeln!(f, "embargo")?;
         }
         if self.form.is_written() {
             write!(f, "{}", self.form)?;
@@ -354,6 +381,27 @@ mod tests {
         let with = Rules::parse(&text).unwrap();
         assert_eq!(with, Rules::iowa_2020().with_first_results(time));
         assert_eq!(with.to_string(), text);
+    }
+
+    #[test]
+    fn parse_reads_embargo_only_below_first_results() {
+        let expected = "2020\nfirst-results 2020-02-03T20:30-06:00\n";
+        let without = Rules::parse(&changed("2020\n", expected)).unwrap();
+        assert_eq!(without.embargo(), None);
+        let text = changed("2020\n", &alloc::format!("{expected}embargo\n"));
+        let with = Rules::parse(&text).unwrap();
+        assert_eq!(with.embargo(), without.first_results());
+        assert_eq!(with.to_string(), text);
+        assert_eq!(without.with_embargo(), Some(with));
+
+        assert_eq!(Rules::iowa_2020().with_embargo(), None);
+        for wrong in [
+            "2020\nembargo\n",
+            &alloc::format!("{expected}embargo yes\n"),
+        ] {
+            let error = Rules::parse(&changed("2020\n", wrong)).unwrap_err();
+            assert!(error.what.contains("below `first-results"), "{error}");
+        }
     }
 
     #[test]

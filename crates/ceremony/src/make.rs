@@ -110,7 +110,8 @@ pub fn make(plan: Plan, random: &mut impl Random, now: UnixSeconds) -> Result<Ma
     make_for(plan, &desk_names(), random, now)
 }
 
-/// Makes an election for these people; the authority's three are always named A1 to A3.
+/// Makes an election for these people; the authority's three are always named A1 to A3. It has a reader if it has an
+/// embargo, and only then.
 pub fn make_for(
     plan: Plan,
     names: &Names,
@@ -208,7 +209,15 @@ fn make_people(
             .or_insert_with(Vec::new)
             .push(signer(&name, random)?);
     }
-    for (role, called) in names {
+    let mut names = names.clone();
+    if plan.rules.embargo().is_some() {
+        names
+            .entry(Role::Reader)
+            .or_insert_with(|| vec!["reader-1".to_owned()]);
+    } else {
+        names.remove(&Role::Reader);
+    }
+    for (role, called) in &names {
         for name in called {
             let name = format!("{}/hq/{name}", plan.election);
             people

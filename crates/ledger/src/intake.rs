@@ -23,6 +23,7 @@ use note::{KeyId, KeyName, SignatureLine, SignedNote, b64};
 use receipt::Manifest;
 use receipt::leaf::{KeyReference, Leaf, Place, Scope};
 
+use crate::embargo::misplaced_reader;
 use crate::examined::{Examined, KnownKeys, ReadNote};
 use crate::outcome::{Effect, Outcome};
 use crate::rows::{self, Signer};
@@ -81,6 +82,10 @@ pub(crate) fn admit<T: Tables>(tables: &T, examined: Examined) -> Result<Admissi
     if let Some(refusal) = premature(tables, read.note.bytes())?
         && rows::rule_level(tables)? != RuleLevel::FIRST.get()
     {
+        let head = None;
+        return Ok(Admission::Settled(Outcome::Refused { refusal, head }));
+    }
+    if let Some(refusal) = misplaced_reader(tables, &read.leaf)? {
         let head = None;
         return Ok(Admission::Settled(Outcome::Refused { refusal, head }));
     }
@@ -153,7 +158,9 @@ fn authenticate<T: Tables>(tables: &T, read: ReadNote) -> Result<Authentic, Stop
 
 /// Steps 3 and 4 for an act without signers, which then gets an invented one. Only for previews.
 pub(crate) fn unsigned<T: Tables>(tables: &T, leaf: &Leaf) -> Result<Authentic, Stop> {
-    if let Some(refusal) = premature(tables, leaf.text().as_bytes())? {
+    if let Some(refusal) =
+        premature(tables, leaf.text().as_bytes())?.or(misplaced_reader(tables, leaf)?)
+    {
         return Err(refusal.into());
     }
     check_election(tables, leaf)?;

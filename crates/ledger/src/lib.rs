@@ -49,6 +49,7 @@ mod count_again;
 mod count_hashes;
 mod dispute;
 mod draft;
+mod embargo;
 mod examined;
 mod head;
 mod intake;
@@ -104,8 +105,8 @@ pub use value::{Shared, Value};
 pub use view::{
     AmendView, AttestStanding, AttestView, Certification, CountAgainView, Coverage, DisputeView,
     Exception, FindingState, GateView, HeadSource, LeafChange, ManifestVersion, Mark, Marks,
-    Membership, OpenUnit, Paper, PaperState, ReleasedResults, RivalView, UnitFinding, UnitSummary,
-    UnitView, View, VoucherView, Worth,
+    Membership, OpenUnit, Paper, PaperState, Reach, ReleasedResults, RivalView, UnitFinding,
+    UnitSummary, UnitView, View, VoucherView, Worth,
 };
 
 /// The earlier name of [`Signer`].

@@ -17,6 +17,7 @@ use receipt::{Effect, Manifest, NodeLine, PersonKey, Policy};
 
 use crate::codec::Bytes;
 use crate::draft::Draft;
+use crate::embargo::misplaced_reader;
 use crate::examined::KnownKeys;
 use crate::intake::Authentic;
 use crate::keys;
@@ -54,6 +55,10 @@ pub(crate) fn put_in_force<T: Tables>(
     }
     for (hash, bytes) in files.named {
         draft.put(rows::FILES, &hash, Bytes(bytes));
+    }
+    // Intake cannot check version 1, which brings the rules.
+    if let Some(refusal) = misplaced_reader(draft, &authentic.leaf)? {
+        return Err(refusal.into());
     }
     draft.set(rows::VERSION, manifest.version);
     let row = ManifestRow {

@@ -167,6 +167,7 @@ mod tests {
             Refusal::BadAmendment {
                 what: "there is no county".into(),
             },
+            Refusal::Embargoed,
         ]
     }
 

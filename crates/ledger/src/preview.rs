@@ -57,12 +57,9 @@ pub fn as_if_each_decided<'a, 's, T: Tables>(
 ) -> Result<Overlay<'a, T>, Fault> {
     let mut draft = Overlay::new(tables);
     let next = rows::FRONTIER.get(&draft)?.unwrap_or_default().size();
-    let row = GateRow {
-        release,
-        by: LeafIndex::new(next.get()),
-        shown_until: None,
-    };
     for scope in scopes {
+        let before = rows::GATES.get(&draft, scope)?;
+        let row = GateRow::after(before, release, LeafIndex::new(next.get()));
         draft.put(rows::GATES, scope, row);
     }
     Ok(draft)

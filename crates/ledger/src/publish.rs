@@ -6,6 +6,7 @@ use receipt::leaf::{Gate, Scope};
 
 use crate::close;
 use crate::draft::Draft;
+use crate::embargo;
 use crate::intake::Authentic;
 use crate::outcome::Outcome;
 use crate::release;
@@ -37,17 +38,12 @@ pub(crate) fn set<T: Tables>(
         },
     };
 
+    // After a partial release, every answer would need a check of what can be subtracted from it.
+    if release == Release::Released && *scope != Scope::All && embargo::in_force(draft)?.is_some() {
+        return Err(Refusal::Embargoed.into());
+    }
     let leaf = draft.append_note(authentic)?;
-    let shown = before.is_some_and(|row| row.release == Release::Released);
-    let row = GateRow {
-        release,
-        by: leaf.index,
-        shown_until: if shown && release == Release::Withheld {
-            Some(leaf.index)
-        } else {
-            before.and_then(|row| row.shown_until)
-        },
-    };
+    let row = GateRow::after(before, release, leaf.index);
     draft.put(rows::GATES, scope, row);
     match scope {
         Scope::Unit(unit) => draft.did(

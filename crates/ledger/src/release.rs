@@ -1,5 +1,4 @@
-//! Finds the act that decides whether the result pages and feeds may show a unit. The log itself shows every leaf at
-//! all times.
+//! Finds the act that decides whether the result pages and feeds may show a unit. Only an embargo closes the log.
 //!
 //! Nothing is released before the first publish. The latest act of the narrowest scope decides: the unit's own, else
 //! its county's, else the one about everything. So an act about everything writes one row, no matter how many units

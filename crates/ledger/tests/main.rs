@@ -4,6 +4,8 @@
 mod amendments;
 #[cfg(test)]
 mod common;
+#[cfg(test)]
+mod embargo;
 mod examined;
 mod extremes;
 mod manifests;

@@ -26,10 +26,10 @@ mod tests {
         assert!(played >= 8, "only {played} scripts were found");
     }
 
-    /// Every refusal code occurs in a script or in the tests of `refusals.rs`.
+    /// Every refusal code occurs in a script or in the tests of `refusals.rs` and `embargo.rs`.
     #[test]
     fn every_refusal_is_reached() {
-        let tests = include_str!("refusals.rs");
+        let tests = concat!(include_str!("refusals.rs"), include_str!("embargo.rs"));
         let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/nights");
         let mut scripts = String::new();
         for entry in std::fs::read_dir(folder).unwrap() {

@@ -102,7 +102,7 @@
 //! nodeid      = (lower / DIGIT) *31(lower / DIGIT / "-")  ; not none, nodes, outside or final
 //! origin      = 1*64(lower / DIGIT / "." / "/" / "-")
 //! role        = %s"admin" / %s"authority" / %s"observer" / %s"operator" / %s"publisher"
-//!             / %s"registrar" / %s"reviewer"
+//!             / %s"reader" / %s"registrar" / %s"reviewer"         ; reader: only with an embargo
 //!
 //! figures     = %s"attendees " count LF
 //!               *(%s"votes " ("1" / "2") SP token SP count LF)    ; ascending; 2 is final
@@ -162,6 +162,7 @@ mod lines;
 mod order;
 mod policy;
 mod proof;
+mod read_request;
 mod verify;
 mod words;
 
@@ -180,6 +181,7 @@ pub use lines::Malformed;
 pub use order::{Order, OrderVerb};
 pub use policy::{Evaluation, Policy, PolicyLog, PolicyWitness};
 pub use proof::{ReceiptError, UnverifiedReceipt};
+pub use read_request::ReadRequest;
 pub use verify::{
     Author, Check, CheckName, CheckResult, Cosigner, CosignerPlace, Reason, Receipt, ReceiptLevel,
     Signatory, Unread, Verdict, Verification,

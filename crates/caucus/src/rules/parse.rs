@@ -31,6 +31,7 @@ impl Rules {
         let telephone = optional(&mut lines, "telephone", number, Telephone::parse)?;
         let time = "a time such as 2020-02-03T20:30-06:00";
         let first_results = optional(&mut lines, "first-results", time, LocalTime::parse)?;
+        let has_embargo = embargo(&mut lines, first_results.as_ref())?;
         let first_pool;
         let (form, award) = if form::is_next(&lines) {
             let form = form::read(&mut lines)?;
@@ -72,11 +73,26 @@ impl Rules {
             title,
             telephone,
             first_results,
+            has_embargo,
             form,
             award,
             groups,
             national,
         })
+    }
+}
+
+/// Reads the line `embargo` if it comes next.
+fn embargo(lines: &mut Lines<'_>, expected: Option<&LocalTime>) -> Result<bool, LineError> {
+    match lines.peek() {
+        Some("embargo") if expected.is_some() => {
+            lines.advance();
+            Ok(true)
+        }
+        Some(line) if line.starts_with("embargo") => {
+            Err(lines.error("write `embargo` alone on the line below `first-results TIME`"))
+        }
+        Some(_) | None => Ok(false),
     }
 }
 

@@ -179,6 +179,7 @@ coded!(enum Role {
     4 => Publisher,
     5 => Admin,
     6 => Observer,
+    7 => Reader,
 });
 
 #[cfg(test)]

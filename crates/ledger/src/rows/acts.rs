@@ -22,7 +22,7 @@ pub(crate) struct GateRow {
     pub(crate) shown_until: Option<LeafIndex>,
 }
 
-/// Whether the result pages and feeds may show figures. The log shows every leaf at all times.
+/// Whether the result pages and feeds may show figures. Only an embargo closes the log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Release {
     /// They may show them.
@@ -90,6 +90,28 @@ coded!(struct CountAgainRow { hash, kind, adopted });
 coded!(struct GoneRow { line, by, into });
 coded!(struct RefusedRow { at, code, note });
 coded!(struct ManifestRow { index, text_hash });
+
+impl GateRow {
+    /// The row of the act `by`. Until then `before` has decided about its scope.
+    pub(crate) fn after(before: Option<Self>, release: Release, by: LeafIndex) -> Self {
+        let shown = before.is_some_and(|row| row.release == Release::Released);
+        let shown_until = if shown && release == Release::Withheld {
+            Some(by)
+        } else {
+            before.and_then(|row| row.shown_until)
+        };
+        Self {
+            release,
+            by,
+            shown_until,
+        }
+    }
+
+    /// Whether its scope was published at any time.
+    pub(crate) fn was_released(self) -> bool {
+        self.release == Release::Released || self.shown_until.is_some()
+    }
+}
 
 impl GoneRow {
     /// The unit as it was.

@@ -2,6 +2,7 @@
 
 mod amendments;
 mod certification;
+mod embargo;
 mod exceptions;
 mod findings;
 mod history;
@@ -28,6 +29,7 @@ use receipt::{Manifest, ShortCode, VoucherCode};
 
 pub use amendments::AmendView;
 pub use certification::Certification;
+pub use embargo::Reach;
 pub use exceptions::Exception;
 pub use findings::{FindingState, UnitFinding};
 pub use history::LeafChange;

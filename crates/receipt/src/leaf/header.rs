@@ -3,7 +3,7 @@
 use alloc::string::String;
 use core::fmt;
 
-use caucus::{ElectionId, SubmissionId, parse_number};
+use caucus::{ElectionId, Rules, SubmissionId, parse_number};
 use merkle::Hash;
 use note::{KeyId, KeyName, SignatureLine, UnixSeconds, VerifierKey};
 
@@ -67,10 +67,20 @@ words! {
         Operator = "operator",
         /// Decides what the public pages show. Two publishers must sign.
         Publisher = "publisher",
+        /// Reads all figures under an embargo, and signs no leaf. Other elections do not have this role.
+        Reader = "reader",
         /// Enrols and revokes keys and amends the roster. Two registrars must sign.
         Registrar = "registrar",
         /// Decides about units under review, because of findings or contradictory records.
         Reviewer = "reviewer",
+    }
+}
+
+impl Role {
+    /// The roles that an election with these rules has.
+    pub fn of_rules(rules: &Rules) -> impl Iterator<Item = Self> {
+        let all = Self::ALL.iter().copied();
+        all.filter(|role| *role != Self::Reader || rules.embargo().is_some())
     }
 }
 

@@ -180,6 +180,7 @@ fn describe(place: &Place) -> String {
         Place::Role(Role::Observer) => "an observer".into(),
         Place::Role(Role::Operator) => "an operator".into(),
         Place::Role(Role::Publisher) => "a publisher".into(),
+        Place::Role(Role::Reader) => "a reader".into(),
         Place::Role(Role::Registrar) => "a registrar".into(),
         Place::Role(Role::Reviewer) => "a reviewer".into(),
     }

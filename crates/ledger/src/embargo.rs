@@ -1,0 +1,39 @@
+//! The embargo: it begins with the rules' line, and ends for good with the first publish of everything. The gate of
+//! that scope remembers the publish, so the embargo needs no row.
+
+use caucus::{LocalTime, Refusal, Rules};
+use receipt::Leaf;
+use receipt::leaf::{Place, Role, Scope};
+
+use crate::rows::{self, GateRow};
+use crate::tables::{Fault, Tables};
+
+/// When the figures are expected, while the embargo lasts.
+pub(crate) fn in_force<T: Tables>(tables: &T) -> Result<Option<LocalTime>, Fault> {
+    let rules = rows::rules(tables)?;
+    let Some(expected) = rules.as_deref().and_then(Rules::embargo) else {
+        return Ok(None);
+    };
+    let has_ended = rows::GATES
+        .get(tables, &Scope::All)?
+        .is_some_and(GateRow::was_released);
+    Ok((!has_ended).then(|| expected.clone()))
+}
+
+/// The refusal of a leaf that names a reader in an election without an embargo. Earlier releases cannot parse the role,
+/// so no node may record anything about such a note.
+pub(crate) fn misplaced_reader<T: Tables>(
+    tables: &T,
+    leaf: &Leaf,
+) -> Result<Option<Refusal>, Fault> {
+    let lists = leaf
+        .manifest()
+        .and_then(|it| it.keys_of(Role::Reader).next());
+    let enrols = matches!(leaf, Leaf::Enrol(enrol) if enrol.place == Place::Role(Role::Reader));
+    let is_misplaced = (lists.is_some() || enrols)
+        && rows::rules(tables)?.is_some_and(|it| it.embargo().is_none());
+    Ok(is_misplaced.then(|| Refusal::Malformed {
+        line: 1,
+        what: "only an election with an embargo has readers".into(),
+    }))
+}

@@ -1,0 +1,121 @@
+//! Who may read what under an embargo. Nodes enforce it; nothing in the state is encrypted.
+
+use caucus::{LocalTime, Slot, UnitId};
+use merkle::LeafIndex;
+use note::{SignedNote, UnixSeconds};
+use receipt::leaf::{KeyReference, Place, Role, StatedReason};
+use receipt::{Leaf, ReadRequest};
+
+use super::View;
+use crate::embargo;
+use crate::rows::{self, Tenure};
+use crate::tables::{Fault, Tables};
+
+/// The figures that a caller may read, from least to most.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Reach {
+    /// No figures.
+    Nothing,
+    /// The records of one unit.
+    Unit(UnitId),
+    /// The whole log.
+    Everything,
+}
+
+impl Reach {
+    /// Whether the caller may read this unit's records.
+    pub fn has_unit(&self, unit: &UnitId) -> bool {
+        match self {
+            Self::Nothing => false,
+            Self::Unit(own) => own == unit,
+            Self::Everything => true,
+        }
+    }
+
+    /// Whether the caller may read this leaf. Leaves about keys and names are public, because verifiers need them. The
+    /// reasons of other acts may quote figures.
+    pub fn has_leaf(&self, leaf: &Leaf) -> bool {
+        let is_public = matches!(
+            leaf,
+            Leaf::Manifest(_)
+                | Leaf::Activate(_)
+                | Leaf::Amend(_)
+                | Leaf::Enrol(_)
+                | Leaf::Revoke(_)
+                | Leaf::Roster(_)
+                | Leaf::Vouchers(_)
+        );
+        is_public
+            || *self == Self::Everything
+            || leaf.unit().is_some_and(|unit| self.has_unit(unit))
+    }
+}
+
+impl<T: Tables> View<'_, T> {
+    /// When the figures are expected, while an embargo lasts.
+    pub fn embargo(&self) -> Result<Option<LocalTime>, Fault> {
+        embargo::in_force(self.tables)
+    }
+
+    /// Whether the rules have an embargo and publishers have not ended it.
+    pub fn is_embargoed(&self) -> Result<bool, Fault> {
+        Ok(self.embargo()?.is_some())
+    }
+
+    /// As [`View::reason_of`], for public documents. Under an embargo they give no reason, because it may quote figures.
+    pub fn public_reason_of(&self, index: LeafIndex) -> Result<Option<StatedReason>, Fault> {
+        if self.is_embargoed()? {
+            return Ok(None);
+        }
+        self.reason_of(index)
+    }
+
+    /// Whether a caller may read a leaf of the log.
+    pub fn may_read(&self, reach: &Reach, index: LeafIndex) -> Result<bool, Fault> {
+        Ok(*reach == Reach::Everything || reach.has_leaf(&*rows::content(self.tables, index)?))
+    }
+
+    /// What a signed [`ReadRequest`] allows at the time `now`. `None` if its signature is not valid.
+    pub fn reach_of(&self, note: &SignedNote, now: UnixSeconds) -> Result<Option<Reach>, Fault> {
+        let (Ok(request), [line]) = (ReadRequest::parse(note.text()), note.signatures()) else {
+            return Ok(Some(Reach::Nothing));
+        };
+        let is_valid = request.is_valid_at(now)
+            && request.header.genesis == self.genesis()?
+            && Some(request.header.election) == rows::ELECTION.get(self.tables)?;
+        let key = KeyReference::of_line(line);
+        let row = rows::KEYS.shared(self.tables, &key)?;
+        let Some(row) = row.filter(|row| is_valid && row.is_in_force()) else {
+            return Ok(Some(Reach::Nothing));
+        };
+        let verifier = row.vkey.unpack();
+        if !verifier.is_ok_and(|verifier| self.tables.accepts(verifier, note.text(), line)) {
+            return Ok(None);
+        }
+        let mut reach = Reach::Nothing;
+        for grant in row.grants.iter().filter(|it| it.tenure != Tenure::Ended) {
+            reach = reach.max(self.reach_of_place(&key, &grant.place)?);
+        }
+        Ok(Some(reach))
+    }
+
+    fn reach_of_place(&self, key: &KeyReference, place: &Place) -> Result<Reach, Fault> {
+        Ok(match place {
+            // A second entry is independent only if the secretary has not seen the first.
+            Place::Slot {
+                unit,
+                slot: Slot::S,
+            } if !rows::ATTESTS.has(self.tables, &(unit.clone(), key.clone()))? => Reach::Nothing,
+            Place::Slot { unit, .. } => Reach::Unit(unit.clone()),
+            Place::Role(Role::Authority | Role::Observer) => Reach::Nothing,
+            Place::Role(
+                Role::Admin
+                | Role::Operator
+                | Role::Publisher
+                | Role::Reader
+                | Role::Registrar
+                | Role::Reviewer,
+            ) => Reach::Everything,
+        })
+    }
+}

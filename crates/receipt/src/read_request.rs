@@ -1,0 +1,65 @@
+//! A request to read figures under an embargo. It is signed like a note but is not a leaf.
+//!
+//! Its first line differs from that of every leaf and order. A copy of it works until it expires, so clients send it
+//! only to nodes, over TLS.
+//!
+//! ```abnf
+//! read = %s"precinct-tally/read/v1" LF header
+//!        %s"until " num LF            ; seconds, at most 600 after `time`
+//! ```
+
+use core::fmt;
+
+use caucus::parse_number;
+use note::UnixSeconds;
+
+use crate::leaf::Header;
+use crate::lines::{Lines, Malformed};
+
+const HEAD: &str = "precinct-tally/read/v1";
+
+/// How long a request can be valid.
+const LONGEST_SECONDS: u64 = 600;
+
+/// Clients take the time from one node. The clock of another may be this far behind.
+const SKEW_SECONDS: u64 = 60;
+
+/// A request to read. Its `Display` is the text that is signed.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ReadRequest {
+    /// The election, the request's id and its time.
+    pub header: Header,
+    /// The request expires at this time.
+    pub until: UnixSeconds,
+}
+
+impl ReadRequest {
+    /// A request that is valid for as long as possible.
+    pub const fn new(header: Header) -> Self {
+        let until = UnixSeconds::new(header.time.get().saturating_add(LONGEST_SECONDS));
+        Self { header, until }
+    }
+
+    /// Reads a request.
+    pub fn parse(text: &str) -> Result<Self, Malformed> {
+        let mut lines = Lines::new(text)?;
+        lines.exactly(HEAD)?;
+        let header = Header::read(&mut lines)?;
+        let until = UnixSeconds::new(lines.value("until", "<seconds>", parse_number)?);
+        lines.end()?;
+        Ok(Self { header, until })
+    }
+
+    /// Whether a node whose clock shows `now` accepts the request's times.
+    pub fn is_valid_at(&self, now: UnixSeconds) -> bool {
+        let (time, until) = (self.header.time.get(), self.until.get());
+        until.saturating_sub(time) <= LONGEST_SECONDS
+            && (time.saturating_sub(SKEW_SECONDS)..until).contains(&now.get())
+    }
+}
+
+impl fmt::Display for ReadRequest {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        writeln!(f, "{HEAD}\n{}until {}", self.header, self.until)
+    }
+}
