@@ -152,6 +152,8 @@ pub(crate) struct Core {
     observed: Mutex<Observations>,
     /// Whether a manifest of this node's own origin has been active. It never becomes false again.
     own_origin: AtomicBool,
+    /// Whether the election is known to have no embargo, or none any more. It never becomes false again.
+    is_public: AtomicBool,
     /// Which nodes need not be sent the newest checkpoint at once.
     pub(crate) completions: Completions,
 }
@@ -233,6 +235,7 @@ impl Core {
             gossip: Mutex::new(gossip),
             observed: Mutex::default(),
             own_origin: AtomicBool::new(false),
+            is_public: AtomicBool::new(false),
             completions: Completions::default(),
             whoami,
         }

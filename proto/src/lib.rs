@@ -12,6 +12,7 @@
 //! in the node.
 
 pub mod convert;
+pub mod embargo;
 mod generated;
 pub mod json;
 pub mod members;

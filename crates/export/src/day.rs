@@ -3,9 +3,10 @@
 //! This module reads no clock and has no time zones. A [`Moment`] is in whole seconds of UTC; a [`Day`] is
 //! a day of the local calendar.
 
-use jiff::SignedDuration;
+use caucus::LocalTime;
 use jiff::civil::{Date, DateTime};
 use jiff::fmt::strtime;
+use jiff::{SignedDuration, Timestamp};
 
 /// A day of the calendar, from year 1 to 9999.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, derive_more::Display)]
@@ -76,6 +77,17 @@ impl Moment {
         let Self(seconds) = Self::parse(&local)?;
         let moment = (seconds + ended).checked_add_signed(-i64::from(offset))?;
         (offset.abs() <= MAX_OFFSET_SECONDS).then(|| Self::from_unix(moment))?
+    }
+
+    /// The moment of a time in the rule file, if its day exists.
+    pub fn of_local(time: &LocalTime) -> Option<Self> {
+        let time: Timestamp = time.to_string().parse().ok()?;
+        Self::from_unix(time.as_second().try_into().ok()?)
+    }
+
+    /// Its Unix seconds.
+    pub const fn unix(self) -> u64 {
+        self.0
     }
 
     /// Its day in UTC.

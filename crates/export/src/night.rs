@@ -15,7 +15,7 @@ use crate::publication::{Figures, Head, LogHead, Mark, Report, UnitRow};
 pub enum Shown {
     /// Those that the publishers have released.
     Released,
-    /// All that are recorded. Anyone may read them in the log, but they are not the published result.
+    /// All that are recorded. Without an embargo anyone may read them, but they are not the published result.
     Everything,
 }
 
@@ -107,7 +107,7 @@ impl Night {
         for county in roster.counties() {
             let gate = view.gate(&Scope::County(county.id.clone()))?;
             if let (Release::Withheld, Some(by)) = (gate.release, gate.by) {
-                let reason = view.reason_of(by)?;
+                let reason = view.public_reason_of(by)?;
                 withheld.extend(reason.map(|reason| (county.id.clone(), reason)));
             }
         }

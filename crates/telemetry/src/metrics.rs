@@ -146,6 +146,8 @@ metrics! { |names|
         "Those of them who have opened their cards.";
     election_opens: Gauge = gauge("tally_election_opens_timestamp_seconds"),
         "When the caucuses begin.";
+    embargo_overdue: Gauge = gauge("tally_embargo_overdue_seconds"),
+        "For how long an embargo has lasted beyond the time of the first results; otherwise 0.";
     mailbox_silent: Gauge = gauge("tally_mailbox_silent_seconds"),
         "For how long no program has looked into the mailbox of photographs; 0 where none is signed in.";
     images_refused: CounterBy<ImageRefusal> = counter_by("tally_images_refused_total", "reason"),

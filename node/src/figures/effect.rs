@@ -103,10 +103,14 @@ fn night<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
         Some(certified) if certified.is_corrected => "corrected",
         Some(_) => "certified",
     };
-    let keys = Role::ALL.iter().map(|role| {
-        let keys = view.keys_of(*role)?;
-        Ok((role.to_string(), count(keys.len())))
-    });
+    let rules = view.shared_rules()?;
+    let keys = rules
+        .iter()
+        .flat_map(|rules| Role::of_rules(rules))
+        .map(|role| {
+            let keys = view.keys_of(role)?;
+            Ok((role.to_string(), count(keys.len())))
+        });
     Ok(NightState {
         units: count(units.len()),
         reported: count(reported.clone().count()),
@@ -117,6 +121,7 @@ fn night<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
                 .count(),
         ),
         under_review: with(Standing::Held),
+        embargoed: view.is_embargoed()?,
         closed: view.closed()?.is_some(),
         certification: certification.to_owned(),
         keys: keys.collect::<Result<_, Fault>>()?,

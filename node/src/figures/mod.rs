@@ -3,6 +3,7 @@
 
 mod early;
 pub(crate) mod effect;
+pub(crate) mod embargo;
 pub(crate) mod issues;
 pub(crate) mod newest;
 pub(crate) mod outlook;

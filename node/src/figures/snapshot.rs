@@ -32,6 +32,7 @@ pub(crate) fn read<T: Tables>(
         tree_size: size.get(),
         root: view.root()?.as_bytes().to_vec().into(),
         node: core.whoami.id.clone(),
+        embargoed: view.is_embargoed()?,
         unreleased: shown == Shown::Everything,
         rules_hash: match (&night, &active) {
             (Some(night), Some(active))

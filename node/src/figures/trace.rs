@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
-use caucus::{Kind, UnitId};
+use caucus::{FindingCode, Kind, UnitId};
 use export::{NightUnit, Shown};
 use ledger::{
     AttestStanding, CountAgainView, CountKind, DisputeView, Fault, FindingState, HeadOrigin,
-    LeafChange, Membership, RivalStanding, Tables, UnitFinding, UnitView, View, Worth,
+    LeafChange, Membership, Reach, RivalStanding, Tables, UnitFinding, UnitView, View, Worth,
 };
+use merkle::LeafIndex;
 use proto::v1;
 use receipt::Leaf;
 use receipt::leaf::{Answered, ClaimedCell};
@@ -20,9 +21,51 @@ use crate::{Core, ReadError};
 const LONGEST_TRAIL: usize = 256;
 
 /// Reads all records of a unit; `None` if the roster never had it.
-pub(crate) async fn read(core: &Arc<Core>, id: UnitId) -> Result<Option<v1::UnitTrace>, ReadError> {
-    core.read_for_caller(move |core, view| of(core, view, &id))
-        .await
+pub(crate) async fn read(
+    core: &Arc<Core>,
+    id: UnitId,
+    reach: Reach,
+) -> Result<Option<v1::UnitTrace>, ReadError> {
+    core.read_for_caller(move |core, view| {
+        let trace = of(core, view, &id)?;
+        trace.map(|trace| narrowed(trace, view, &reach)).transpose()
+    })
+    .await
+}
+
+/// Removes what a trace shows of other units' figures, unless the caller may read them.
+fn narrowed<T: Tables>(
+    mut trace: v1::UnitTrace,
+    view: &View<'_, T>,
+    reach: &Reach,
+) -> Result<v1::UnitTrace, Fault> {
+    if *reach == Reach::Everything {
+        return Ok(trace);
+    }
+    for entry in std::mem::take(&mut trace.trail) {
+        if view.may_read(reach, LeafIndex::new(entry.leaf_index))? {
+            trace.trail.push(entry);
+        }
+    }
+    // These findings name the units that have the same figures.
+    let duplicates =
+        [FindingCode::DuplicateRow, FindingCode::DuplicateHalf].map(FindingCode::as_str);
+    trace
+        .findings
+        .retain(|it| !duplicates.contains(&it.code.as_str()));
+    // The worth of a satellite follows from the attendance of its whole pool.
+    if !trace.pool.is_empty() {
+        let own = trace
+            .result
+            .iter_mut()
+            .flat_map(|it| it.groups.iter_mut().chain(&mut it.recomputed));
+        let again = trace.counted_again.iter_mut().flat_map(|it| &mut it.groups);
+        for row in own.chain(again) {
+            row.sde.clear();
+            row.sde_exact.clear();
+        }
+    }
+    Ok(trace)
 }
 
 fn of<T: Tables>(

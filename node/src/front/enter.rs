@@ -12,15 +12,18 @@ use axum::extract::{MatchedPath, Request, State};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, Uri, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse as _, Response};
-use telemetry::SubmissionOutcome;
 use telemetry::traces::TARGET;
+use telemetry::{RejectReason, SubmissionOutcome};
 use tokio::time::timeout;
 use tonic::{Code, Status};
 use tracing::{Instrument as _, trace_span};
 
+use super::access::Access;
 use super::connections::Connection;
 use super::origin::is_own_page;
-use super::policy::{ARRIVES, Carrier, Class, OPERATIONS, Policies, Policy, RequestBody, UNKNOWN};
+use super::policy::{
+    ARRIVES, Carrier, Class, OPERATIONS, Policies, Policy, RequestBody, Shows, UNKNOWN,
+};
 use super::problem::Problem;
 use super::request_id::REQUEST_ID;
 use super::response_body::ResponseBody;
@@ -71,12 +74,7 @@ async fn answer(door: &PortKind, id: HeaderValue, request: Request, next: Next) 
     };
     let answered = match admitted {
         Ok((request, permit)) => {
-            let answer = next.run(request);
-            let answer = match policy.answered_within {
-                None => Ok(answer.await),
-                Some(within) => timeout(within, answer).await,
-            };
-            let answer = answer.map_err(|_elapsed| TurnedAway::Late);
+            let answer = run(core, &policy, request, next).await;
             answer.map(|answer| answer.map(|body| Body::new(ResponseBody::new(body, call, permit))))
         }
         Err(turned_away) => Err(turned_away),
@@ -95,7 +93,7 @@ async fn answer(door: &PortKind, id: HeaderValue, request: Request, next: Next) 
     // errors, and do not guess its type.
     let as_said = HeaderValue::from_static("nosniff");
     headers.insert(header::X_CONTENT_TYPE_OPTIONS, as_said);
-    headers.insert(
+    headers.append(
         header::ACCESS_CONTROL_EXPOSE_HEADERS,
         cross_origin::READABLE,
     );
@@ -106,6 +104,33 @@ async fn answer(door: &PortKind, id: HeaderValue, request: Request, next: Next) 
         cross_origin::show_to(&page, headers);
     }
     response
+}
+
+/// Lets the service answer an admitted request.
+async fn run(
+    core: &Core,
+    policy: &Policy,
+    request: Request,
+    next: Next,
+) -> Result<Response, TurnedAway> {
+    let access = request.extensions().get::<Access>().cloned();
+    let answer = next.run(request);
+    let mut response = match policy.answered_within {
+        None => answer.await,
+        Some(within) => timeout(within, answer)
+            .await
+            .map_err(|_elapsed| TurnedAway::Late)?,
+    };
+    if access.as_ref().is_some_and(|it| it.is_overtaken(core)) {
+        return Err(RejectReason::Backlog.into());
+    }
+    if access.is_some_and(|it| it.is_private()) {
+        let private = HeaderValue::from_static("private, no-store");
+        response
+            .headers_mut()
+            .insert(header::CACHE_CONTROL, private);
+    }
+    Ok(response)
 }
 
 /// Logs the result of a call. Errors of the node itself are warnings, because callers may ask operators about the id.
@@ -196,6 +221,13 @@ impl Core {
         })?;
         if policy.needs_election && !self.initialized() {
             return Err(TurnedAway::NoElection);
+        }
+        if policy.shows != Shows::NoFigures {
+            let access = Access::of_request(self, source, &parts)?;
+            if policy.shows == Shows::Figures {
+                access.check_all()?;
+            }
+            parts.extensions.insert(access);
         }
         parts.extensions.insert(caller);
         Ok((Request::from_parts(parts, body), permit))

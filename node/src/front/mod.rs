@@ -6,6 +6,7 @@
 //! another node's             peers                 ─┘
 //! a call         enter ─► policy       the rules for its method or route
 //!                     ├─► claim        the identity that it claims
+//!                     ├─► access       which figures the caller may read under an embargo
 //!                     ├─► permits      how many calls of that kind are in progress, in total and for each source
 //!                     ├─► reputation   which callers lately sent invalid signatures, and which authentic notes
 //!                     └─► held         keeps the permit until the last byte of the response
@@ -13,6 +14,7 @@
 //! Code behind this module counts no calls. It only reports whether a note was authentic.
 
 mod acceptor;
+pub(crate) mod access;
 pub(crate) mod answer;
 pub(crate) mod claim;
 pub(crate) mod connections;
@@ -39,6 +41,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use note::KeyId;
+use proto::embargo::EmbargoNotice;
 use telemetry::{Lane, Metrics, RejectReason};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
@@ -82,7 +85,7 @@ pub(crate) const fn retry_after(reason: RejectReason) -> Duration {
 }
 
 /// Why a call was rejected before it reached its service.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::From)]
+#[derive(Debug, Clone, PartialEq, Eq, derive_more::From)]
 pub(crate) enum TurnedAway {
     /// A limit is reached.
     #[from]
@@ -95,6 +98,10 @@ pub(crate) enum TurnedAway {
     TooLarge,
     /// Another web site's page made a browser send the request.
     ForeignPage,
+    /// The caller may not read these figures yet.
+    Embargoed(Box<EmbargoNotice>),
+    /// The state cannot be read, so it is unknown whether there is an embargo.
+    Unreadable,
 }
 
 /// The identity that a call claims, before any signature is checked.
@@ -330,6 +337,15 @@ impl Admission {
             (false, Claim::Key(key)) => self.reputation.failed(caller.source, key, now),
             (false, Claim::Nothing | Claim::Secret) => {}
         }
+    }
+
+    /// Limits the signature checks for requests to read, if this source has sent invalid ones in the key's name.
+    fn allow_check(&self, source: Source, key: KeyId) -> Result<(), RejectReason> {
+        let is_suspect = self.reputation.is_suspect(source, key, Instant::now());
+        if is_suspect && !self.stranger_rate.allows(source) {
+            return Err(RejectReason::Rate);
+        }
+        Ok(())
     }
 
     /// The number of open streams of results.

@@ -21,6 +21,21 @@ pub(crate) struct Policy {
     pub(crate) writes: bool,
     /// Whether pages of every web site may show the response. It is then public and does not depend on the caller.
     pub(crate) any_origin: bool,
+    /// Which figures its response can contain. Only an embargo makes a difference of it.
+    pub(crate) shows: Shows,
+}
+
+/// The figures that a response can contain. `tests/cluster/embargo/decisions.txt` lists this for every call.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Shows {
+    /// None, except those that the caller has sent, and the work of a desk that has signed in.
+    NoFigures,
+    /// Published figures, of which there are none under an embargo. The handler checks requests for more.
+    Released,
+    /// Those of one unit or leaf. The handler checks whether the caller may read it.
+    OneUnit,
+    /// Any. Every policy starts with this, so that a new call is closed until its row says otherwise.
+    Figures,
 }
 
 /// The rules for the HTTP routes.
@@ -102,6 +117,7 @@ const READ: Policy = Policy {
     needs_election: false,
     writes: false,
     any_origin: false,
+    shows: Shows::Figures,
 };
 
 const RESULTS: Policy = Policy {
@@ -212,55 +228,67 @@ pub(crate) const POSTED_NOTE: Policy = Policy {
 /// All requests on the operations port.
 pub(crate) const OPERATIONS: Policy = Policy {
     class: Class::Operations,
-    ..READ
+    ..READ.open()
 };
 
 /// The rules for unknown paths, which get an error response.
-pub(super) const UNKNOWN: Policy = PROBE;
+pub(super) const UNKNOWN: Policy = PROBE.open();
 
 /// The methods of gRPC.
-const METHODS: [(&str, Policy); 26] = [
-    ("/tally.v1.Submissions/Submit", NOTE),
-    ("/tally.v1.Receipts/GetReceipt", REPORT),
-    ("/tally.v1.Results/GetResults", RESULTS),
-    ("/tally.v1.Results/WatchResults", WATCH),
+pub(crate) const METHODS: [(&str, Policy); 26] = [
+    ("/tally.v1.Submissions/Submit", NOTE.open()),
+    (
+        "/tally.v1.Receipts/GetReceipt",
+        REPORT.showing(Shows::OneUnit),
+    ),
+    (
+        "/tally.v1.Results/GetResults",
+        RESULTS.showing(Shows::Released),
+    ),
+    (
+        "/tally.v1.Results/WatchResults",
+        WATCH.showing(Shows::Released),
+    ),
     ("/tally.v1.Results/GetOutlook", RESULTS),
     ("/tally.v1.Exports/GetExport", RESULTS),
     ("/tally.v1.Exports/GetFeed", RESULTS),
     ("/tally.v1.Canvass/GetCanvass", RESULTS),
-    ("/tally.v1.Effects/GetEffect", RESULTS),
-    ("/tally.v1.Trace/GetUnit", RESULTS),
-    ("/tally.v1.Transparency/GetCheckpoint", READ),
+    (
+        "/tally.v1.Effects/GetEffect",
+        RESULTS.showing(Shows::Released),
+    ),
+    ("/tally.v1.Trace/GetUnit", RESULTS.showing(Shows::OneUnit)),
+    ("/tally.v1.Transparency/GetCheckpoint", READ.open()),
     ("/tally.v1.Transparency/GetEntries", READ),
-    ("/tally.v1.Transparency/GetInclusionProof", READ),
-    ("/tally.v1.Transparency/GetConsistencyProof", READ),
-    ("/tally.v1.Status/GetStatus", REPORT),
-    ("/tally.v1.Election/GetBundle", REPORT),
-    ("/tally.v1.Election/Admit", MANIFESTS),
-    ("/tally.v1.Election/Init", START),
+    ("/tally.v1.Transparency/GetInclusionProof", READ.open()),
+    ("/tally.v1.Transparency/GetConsistencyProof", READ.open()),
+    ("/tally.v1.Status/GetStatus", REPORT.open()),
+    ("/tally.v1.Election/GetBundle", REPORT.open()),
+    ("/tally.v1.Election/Admit", MANIFESTS.open()),
+    ("/tally.v1.Election/Init", START.open()),
     (
         "/tally.v1.Election/Recover",
         Policy {
             request: RequestBody::Stream,
-            ..START
+            ..START.open()
         },
     ),
-    ("/tally.v1.Election/Retire", MANIFESTS),
-    ("/tally.v1.Cluster/Obey", ORDER),
-    ("/tally.v1.Cluster/Join", MANIFESTS),
+    ("/tally.v1.Election/Retire", MANIFESTS.open()),
+    ("/tally.v1.Cluster/Obey", ORDER.open()),
+    ("/tally.v1.Cluster/Join", MANIFESTS.open()),
     (
         "/tally.v1.Cluster/Succeed",
         Policy {
             writes: true,
-            ..MANIFESTS
+            ..MANIFESTS.open()
         },
     ),
-    ("/grpc.health.v1.Health/Check", PROBE),
+    ("/grpc.health.v1.Health/Check", PROBE.open()),
     (
         "/grpc.health.v1.Health/Watch",
         Policy {
             taken_within: None,
-            ..PROBE
+            ..PROBE.open()
         },
     ),
     (
@@ -268,12 +296,21 @@ const METHODS: [(&str, Policy); 26] = [
         Policy {
             request: RequestBody::Stream,
             taken_within: None,
-            ..PROBE
+            ..PROBE.open()
         },
     ),
 ];
 
 impl Policy {
+    /// The same rules for a call that shows [`Shows::NoFigures`].
+    pub(crate) const fn open(self) -> Self {
+        self.showing(Shows::NoFigures)
+    }
+
+    pub(crate) const fn showing(self, shows: Shows) -> Self {
+        Self { shows, ..self }
+    }
+
     /// The row of a method.
     pub(super) fn of_method(path: &str) -> Option<Self> {
         let mut rows = METHODS.iter();

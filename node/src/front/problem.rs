@@ -4,6 +4,7 @@
 //! | problem | status | the caller |
 //! | --- | --- | --- |
 //! | the request is invalid | 400 | corrects it |
+//! | the figures are under embargo | 403 | signs its request, or waits for the release |
 //! | the requested item does not exist | 404 | |
 //! | the request did not arrive in time | 408 | sends it again |
 //! | it is too large | 413 | |
@@ -13,6 +14,7 @@
 
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
+use proto::embargo::{self, EmbargoNotice};
 use telemetry::RejectReason;
 
 use super::TurnedAway;
@@ -36,6 +38,7 @@ pub(crate) struct Problem {
     status: StatusCode,
     sentence: String,
     leader: Option<String>,
+    embargo: Option<Box<EmbargoNotice>>,
 }
 
 impl Problem {
@@ -44,6 +47,7 @@ impl Problem {
             status,
             sentence: sentence.into(),
             leader: None,
+            embargo: None,
         }
     }
 
@@ -88,6 +92,13 @@ impl IntoResponse for Problem {
         {
             headers.insert(LEADER, leader);
         }
+        if let Some(notice) = self.embargo {
+            headers.extend(notice.to_headers());
+            headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
+            for name in embargo::HEADERS.map(HeaderValue::from_static) {
+                headers.append(header::ACCESS_CONTROL_EXPOSE_HEADERS, name);
+            }
+        }
         response
     }
 }
@@ -125,6 +136,14 @@ impl From<TurnedAway> for Problem {
     fn from(reason: TurnedAway) -> Self {
         match reason {
             TurnedAway::Rejected(reason) => reason.into(),
+            TurnedAway::Embargoed(notice) => {
+                let refused = Self::new(StatusCode::FORBIDDEN, notice.to_string());
+                let embargo = Some(notice);
+                Self { embargo, ..refused }
+            }
+            TurnedAway::Unreadable => {
+                Self::broken("this node's state cannot be read; use another node")
+            }
             TurnedAway::NoElection => {
                 Self::unavailable("this node has no election yet; run `tally cluster init`")
             }
@@ -147,9 +166,7 @@ impl From<TurnedAway> for Problem {
 impl From<ReadError> for Problem {
     fn from(error: ReadError) -> Self {
         match error {
-            ReadError::Fault(_) => {
-                Self::broken("this node's state cannot be read; use another node")
-            }
+            ReadError::Fault(_) => TurnedAway::Unreadable.into(),
             ReadError::CutShort => {
                 Self::unavailable("this node is shutting down; use another node")
             }

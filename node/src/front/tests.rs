@@ -14,6 +14,7 @@ const NOTE: Policy = Policy {
     needs_election: true,
     writes: true,
     any_origin: false,
+    shows: policy::Shows::NoFigures,
 };
 
 const READ: Policy = Policy {

@@ -2,12 +2,14 @@
 
 use proto::v1::effects_server::Effects;
 use proto::v1::{ActEffect, GetEffectRequest};
+use receipt::Leaf;
 use tonic::{Request, Response, Status};
 
 use super::Service;
 use super::results::confirm;
 use crate::ReadFor;
 use crate::figures::effect;
+use crate::front::access::Access;
 use crate::grpc::status;
 
 #[tonic::async_trait]
@@ -16,8 +18,16 @@ impl Effects for Service {
         &self,
         request: Request<GetEffectRequest>,
     ) -> Result<Response<ActEffect>, Status> {
+        let access = Access::of(&request)?;
         let leaf =
             effect::parse(&request.into_inner().text).map_err(|why| status::invalid(&why))?;
+        // The effects of these acts depend on no figure. The authority and `tally outbox send` have no key that reads.
+        if !matches!(
+            leaf,
+            None | Some(Leaf::Amend(_) | Leaf::Enrol(_) | Leaf::Publish(_) | Leaf::Hold(_))
+        ) {
+            access.check_all()?;
+        }
         confirm(&self.core, false).await?;
         let effect = effect::read(&self.core, ReadFor::Public, leaf).await?;
         Ok(Response::new(effect))

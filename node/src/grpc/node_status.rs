@@ -2,12 +2,14 @@
 //! is then this node with its configured addresses, which `tally cluster init` needs.
 
 use ledger::{RuleLevel, View};
+use proto::v1::node_status::Embargo;
 use proto::v1::status_server::Status as StatusService;
 use proto::v1::{GetStatusRequest, NodeStatus};
 use telemetry::{CertificateUse, Label as _};
 use tonic::{Request, Response, Status};
 
 use super::Service;
+use crate::figures::embargo;
 use crate::operations::readiness::{self, ReadinessCheck};
 use crate::orders::members::members_of;
 use crate::orders::rule_level::{self, NextLevel};
@@ -37,6 +39,7 @@ impl StatusService for Service {
                 rule_level: view.rule_level()?,
                 rehearsal: active.is_some_and(|active| active.is_rehearsal()),
                 lines: ManifestMembers::of(view)?,
+                embargo: embargo::status(view, core.clock.seconds())?,
             })
         });
         let tree = tree.await?;
@@ -55,6 +58,7 @@ struct TreeStatus {
     rule_level: RuleLevel,
     rehearsal: bool,
     lines: Option<ManifestMembers>,
+    embargo: Option<Embargo>,
 }
 
 fn message(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> NodeStatus {
@@ -109,6 +113,7 @@ fn message(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> NodeStat
             NextLevel::In(_, left) => Some(left.as_secs()),
             NextLevel::Unknown | NextLevel::Upgrading => None,
         },
+        embargo: tree.embargo,
         ..members_of(core, lines)
     }
 }

@@ -10,6 +10,7 @@ use tonic::{Request, Response, Status};
 use super::Service;
 use crate::ReadFor;
 use crate::cosigning::receipts::{self, ReceiptLookup};
+use crate::front::access::Access;
 use crate::grpc::status;
 
 impl Service {
@@ -60,6 +61,7 @@ impl Receipts for Service {
         &self,
         request: Request<GetReceiptRequest>,
     ) -> Result<Response<GetReceiptResponse>, Status> {
+        let access = Access::of(&request)?;
         let GetReceiptRequest { leaf, level } = request.into_inner();
         let level = match v1::Level::try_from(level) {
             Ok(v1::Level::Receipt) => ReceiptLevel::Receipt,
@@ -70,7 +72,10 @@ impl Receipts for Service {
         let result = match self.index_of(leaf).await? {
             None => get_receipt_response::Result::Unknown(v1::Unknown {}),
             Some(index) => match receipts::find(&self.core, index, level, ReadFor::Chair).await? {
-                ReceiptLookup::Receipt(receipt) => get_receipt_response::Result::Receipt(receipt),
+                ReceiptLookup::Receipt(receipt) => {
+                    access.check_leaf(&self.core, index)?;
+                    get_receipt_response::Result::Receipt(receipt)
+                }
                 ReceiptLookup::Pending => get_receipt_response::Result::Pending(v1::Pending {
                     leaf_index: index.get(),
                 }),

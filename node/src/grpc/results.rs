@@ -30,6 +30,7 @@ use crate::figures::Detail;
 use crate::figures::newest::{Newest, PACE};
 use crate::figures::outlook::{self, Questions};
 use crate::figures::snapshot;
+use crate::front::access::Access;
 use crate::grpc::status;
 use crate::{Core, ReadError};
 
@@ -88,14 +89,9 @@ impl ResultsService {
     }
 }
 
-const fn kind(units: bool, unreleased: bool) -> Kind {
+fn kind(access: &Access, units: bool, unreleased: bool) -> Result<Kind, Status> {
     let detail = if units { Detail::Units } else { Detail::Areas };
-    let shown = if unreleased {
-        Shown::Everything
-    } else {
-        Shown::Released
-    };
-    (detail, shown)
+    Ok((detail, access.shown(unreleased)?))
 }
 
 /// Lets a majority confirm that this node's state is current, unless the caller asked for local data.
@@ -136,7 +132,7 @@ impl ResultsService {
                 grpc.unary(get, request).await
             }
             "/tally.v1.Results/WatchResults" => {
-                let watch = service_fn(|request| ready(Ok(service.watch_results(request))));
+                let watch = service_fn(|request| ready(service.watch_results(request)));
                 let mut grpc = Grpc::new(SharedCodec::default());
                 grpc.server_streaming(watch, request).await
             }
@@ -153,13 +149,15 @@ impl ResultsService {
         &self,
         request: Request<GetResultsRequest>,
     ) -> Result<Response<Snapshot>, Status> {
+        let access = Access::of(&request)?;
         let GetResultsRequest {
             units,
             local,
             unreleased,
         } = request.into_inner();
+        let kind = kind(&access, units, unreleased)?;
         confirm(&self.core, local).await?;
-        let snapshot = self.snapshot(kind(units, unreleased), !local).await?;
+        let snapshot = self.snapshot(kind, !local).await?;
         Ok(Response::new(snapshot))
     }
 
@@ -186,20 +184,22 @@ impl ResultsService {
     fn watch_results(
         &self,
         request: Request<WatchResultsRequest>,
-    ) -> Response<ReceiverStream<Result<Snapshot, Status>>> {
+    ) -> Result<Response<ReceiverStream<Result<Snapshot, Status>>>, Status> {
+        let access = Access::of(&request)?;
         let WatchResultsRequest { units, unreleased } = request.into_inner();
-        let (service, kind) = (self.clone(), kind(units, unreleased));
+        let (service, kind) = (self.clone(), kind(&access, units, unreleased)?);
         // The channel holds one snapshot for a slow reader. The next one is made after that has been taken.
         let (sender, receiver) = tokio::sync::mpsc::channel(1);
         // The task ends when its reader disconnects or the node drains.
-        tokio::spawn(async move { watch(&service, kind, &sender).await });
-        Response::new(ReceiverStream::new(receiver))
+        tokio::spawn(async move { watch(&service, &access, kind, &sender).await });
+        Ok(Response::new(ReceiverStream::new(receiver)))
     }
 }
 
 /// Sends a snapshot immediately and after each change, until the reader disconnects or the node drains.
 async fn watch(
     service: &ResultsService,
+    access: &Access,
     kind: Kind,
     sender: &tokio::sync::mpsc::Sender<Result<Snapshot, Status>>,
 ) {
@@ -210,6 +210,8 @@ async fn watch(
         let size = applied.borrow_and_update().tree_size;
         if sent != Some(size) {
             let snapshot = service.snapshot(kind, false).await.map_err(Status::from);
+            let allowed = access.check_again(core, kind.1).map_err(Status::from);
+            let snapshot = allowed.and(snapshot);
             let failed = snapshot.is_err();
             if sender.send(snapshot).await.is_err() || failed {
                 return;

@@ -7,6 +7,7 @@
 //! | the cluster is not initialised | `FAILED_PRECONDITION` | initialises it |
 //! | the log continues under another origin | `FAILED_PRECONDITION` | calls the nodes in the newest bundle |
 //! | the request is invalid | `INVALID_ARGUMENT` | corrects its program |
+//! | the figures are under embargo | `PERMISSION_DENIED` | signs its request, or waits for the release |
 //! | the requested item does not exist | `NOT_FOUND` | |
 //! | this node's state is damaged | `DATA_LOSS` | calls another node |
 
@@ -61,6 +62,8 @@ impl From<TurnedAway> for Status {
     fn from(reason: TurnedAway) -> Self {
         match reason {
             TurnedAway::Rejected(reason) => rejected(reason),
+            TurnedAway::Embargoed(notice) => notice.to_status(),
+            TurnedAway::Unreadable => Self::data_loss("this node's state cannot be read"),
             TurnedAway::NoElection => not_initialized(),
             TurnedAway::Late => Self::deadline_exceeded("the call did not arrive in time"),
             TurnedAway::TooLarge => {
@@ -102,7 +105,7 @@ impl From<NotRecorded> for Status {
 impl From<ReadError> for Status {
     fn from(error: ReadError) -> Self {
         match error {
-            ReadError::Fault(_) => Self::data_loss("this node's state cannot be read"),
+            ReadError::Fault(_) => TurnedAway::Unreadable.into(),
             ReadError::CutShort => Self::unavailable("this node is shutting down"),
         }
     }

@@ -8,6 +8,7 @@ use tonic::{Request, Response, Status};
 use super::Service;
 use super::results::confirm;
 use crate::figures::trace;
+use crate::front::access::Access;
 use crate::grpc::status;
 
 #[tonic::async_trait]
@@ -16,11 +17,13 @@ impl Trace for Service {
         &self,
         request: Request<GetUnitRequest>,
     ) -> Result<Response<UnitTrace>, Status> {
+        let access = Access::of(&request)?;
         let GetUnitRequest { unit, local } = request.into_inner();
         let id = UnitId::parse(&unit)
             .map_err(|_| status::invalid("a unit's id has letters, digits, `.`, `_` and `-`"))?;
+        access.check_unit(&id)?;
         confirm(&self.core, local).await?;
-        let mut trace = trace::read(&self.core, id)
+        let mut trace = trace::read(&self.core, id, access.reach().clone())
             .await?
             .ok_or_else(|| Status::not_found("the roster has no such unit"))?;
         trace.linearizable = !local;

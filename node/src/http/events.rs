@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::body::Body;
-use axum::extract::{Query, State};
+use axum::extract::{Extension, Query, State};
 use axum::http::{HeaderMap, HeaderName, header};
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
@@ -24,6 +24,7 @@ use crate::Core;
 use crate::figures::Detail;
 use crate::figures::newest::Newest;
 use crate::figures::snapshot::{self, published};
+use crate::front::access::Access;
 use crate::front::problem::Problem;
 
 /// The pause between two events for one page. Together with [`FRESH`], no page is two seconds behind.
@@ -43,7 +44,7 @@ pub(super) struct EventCache(Newest<Option<Shown>, Event>);
 /// What the events of a stream contain.
 #[derive(Clone)]
 enum Topic {
-    Results(Shown),
+    Results(Shown, Access),
     Page(Arc<PageCache>),
 }
 
@@ -58,10 +59,11 @@ struct Event {
 pub(super) async fn results(
     State(core): State<Arc<Core>>,
     State(cache): State<Arc<EventCache>>,
+    Extension(access): Extension<Access>,
     Query(query): Query<BTreeMap<String, String>>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let topic = Topic::Results(shown(&query)?);
+    let topic = Topic::Results(shown(&access, &query)?, access);
     Ok(stream(core, cache, topic, &headers))
 }
 
@@ -111,13 +113,16 @@ struct Follower {
 }
 
 impl Follower {
-    /// The next event; `None` if the node stops or its state cannot be read.
+    /// The next event; `None` if the node stops, its state cannot be read, or the client may read no more.
     async fn next(mut self) -> Option<(Result<Bytes, Infallible>, Self)> {
         let core = Arc::clone(&self.core);
         let event = tokio::select! {
             event = self.wait() => event?,
             () = core.draining.cancelled() => return None,
         };
+        if let Topic::Results(shown, access) = &self.topic {
+            access.check_again(&core, *shown).ok()?;
+        }
         Some((Ok(event), self))
     }
 
@@ -154,13 +159,13 @@ impl EventCache {
     /// The newest event.
     async fn event(&self, core: &Arc<Core>, topic: Topic) -> Result<Arc<Event>, Problem> {
         let kind = match topic {
-            Topic::Results(shown) => Some(shown),
+            Topic::Results(shown, _) => Some(shown),
             Topic::Page(_) => None,
         };
         let make = async || {
             let made = core.read_for_caller(move |core, view| {
                 let json = match topic {
-                    Topic::Results(shown) => {
+                    Topic::Results(shown, _) => {
                         published(&snapshot::read(core, view, Detail::Statewide, shown)?)
                     }
                     Topic::Page(page) => serde_json::json!(page.totals(core, view)?),

@@ -97,17 +97,21 @@ parts!(core: Core, issues: Issues, cache: ResultsCache, events: EventCache, page
 /// The pages and health checks, which are not for programs.
 fn pages() -> Vec<(&'static str, Policy, MethodRouter<Shared>)> {
     vec![
-        ("/", PAGE, get(pages::page)),
-        ("/report", PAGE, get(pages::page)),
-        ("/check", PAGE, get(pages::page)),
-        ("/feeds", PAGE, get(pages::page)),
-        ("/disputes", PAGE, get(async || Redirect::to("/#disputes"))),
-        ("/desk", PAGE, get(pages::desk)),
-        ("/assets/{*path}", PAGE, get(pages::page)),
-        ("/worker.js", PAGE, get(pages::page)),
-        ("/tally.webmanifest", PAGE, get(pages::page)),
-        ("/livez", PROBE, get(async || "ok\n")),
-        ("/readyz", PROBE, get(node_status::readyz)),
+        ("/", PAGE.open(), get(pages::page)),
+        ("/report", PAGE.open(), get(pages::page)),
+        ("/check", PAGE.open(), get(pages::page)),
+        ("/feeds", PAGE.open(), get(pages::page)),
+        (
+            "/disputes",
+            PAGE.open(),
+            get(async || Redirect::to("/#disputes")),
+        ),
+        ("/desk", PAGE.open(), get(pages::desk)),
+        ("/assets/{*path}", PAGE.open(), get(pages::page)),
+        ("/worker.js", PAGE.open(), get(pages::page)),
+        ("/tally.webmanifest", PAGE.open(), get(pages::page)),
+        ("/livez", PROBE.open(), get(async || "ok\n")),
+        ("/readyz", PROBE.open(), get(node_status::readyz)),
     ]
 }
 
@@ -136,10 +140,41 @@ pub(crate) async fn unknown(request: Request) -> Response {
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeSet;
+
     use axum::body::Body;
     use axum::http::{StatusCode, header};
 
     use super::*;
+
+    /// The cluster test `embargo` calls everything in that file, with every parameter.
+    #[test]
+    fn decisions_list_every_route_and_method() {
+        let routes = routes::all().map(|route| {
+            let names = route.query.iter().flat_map(|it| [" ", it.name]);
+            let call = format!("{}{}", route.path, names.collect::<String>());
+            (route.policy, route.method, call)
+        });
+        let pages = pages()
+            .into_iter()
+            .map(|(path, policy, _)| (policy, "get", path.to_owned()));
+        let methods =
+            crate::front::policy::METHODS.map(|(path, policy)| (policy, "grpc", path.to_owned()));
+        let calls = routes.chain(pages).chain(methods);
+        let served: BTreeSet<String> = calls
+            .map(|(policy, method, call)| format!("{:?} {method} {call}", policy.shows))
+            .collect();
+        let lines = include_str!("../../../tests/cluster/embargo/decisions.txt").lines();
+        let decided = lines
+            .filter(|line| !line.starts_with('#'))
+            .map(str::to_owned)
+            .collect();
+        let different: Vec<_> = served.symmetric_difference(&decided).collect();
+        assert!(
+            different.is_empty(),
+            "decide what these calls show under an embargo: {different:#?}"
+        );
+    }
 
     async fn asked(content_type: Option<&str>) -> Response {
         let mut request = Request::new(Body::empty());

@@ -29,6 +29,9 @@ pub(super) struct NodeJson {
     /// The hash of manifest version 1, in base64.
     genesis: String,
     rehearsal: bool,
+    /// True while the figures are under embargo; absent otherwise.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    embargoed: bool,
     node: String,
     version: &'static str,
     /// Whether this node leads the others.
@@ -76,17 +79,19 @@ pub(super) async fn status(State(core): State<Arc<Core>>) -> Result<Response, Pr
     // The size is read before the manifest. Pages take a log with leaves and without `rehearsal` for a live election.
     let tree_size = core.applied_size().get();
     let active = core.active_manifest_now()?;
-    let title = core.read_as(crate::ReadFor::Chair, |_, view| {
-        Ok(view.shared_rules()?.map(|rules| rules.title().to_owned()))
+    let reading = core.read_as(crate::ReadFor::Chair, |_, view| {
+        let title = view.shared_rules()?.map(|rules| rules.title().to_owned());
+        Ok((title, view.is_embargoed()?))
     });
     // A node that cannot read its state still tells pages where the other nodes are.
-    let title = title.await.ok().flatten();
+    let (title, embargoed) = reading.await.unwrap_or_default();
     let rehearsal = active.is_some_and(|active| active.is_rehearsal());
     let node = NodeJson {
         election: core.whoami.election.clone(),
         title: title.unwrap_or_default(),
         genesis: b64::encode_hash(&core.whoami.genesis),
         rehearsal,
+        embargoed,
         node: core.whoami.id.clone(),
         version: crate::VERSION,
         leads: core.leads(),

@@ -16,6 +16,7 @@ use super::{election, node_status, receipts, routes, submit, units};
 use crate::figures::timeline::TimelineJson;
 use crate::figures::unit::UnitRow;
 use crate::front::claim::NoteJson;
+use crate::front::policy::Shows;
 use crate::headquarters::http::{acts, images, preview, sheets, sign_in};
 
 #[test]
@@ -124,6 +125,12 @@ fn operation(route: &Route) -> Value {
         "operationId": operation_id(route),
         "summary": route.summary,
         "parameters": in_path.chain(in_query).chain(accept).collect::<Value>(),
+        "x-under-embargo": match route.policy.shows {
+            Shows::NoFigures => "open",
+            Shows::Released => "open, without figures",
+            Shows::OneUnit => "for headquarters, readers and the unit's own keys",
+            Shows::Figures => "for headquarters and readers",
+        },
         "responses": { "default": {
             "description": "A sentence with the problem and what to do. After 408, 429 or 503, wait as `Retry-After` says",
             "content": { TEXT: { "schema": schema(Schema::Text) } },

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use axum::extract::{Path, Query, State};
+use axum::extract::{Extension, Path, Query, State};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::Response;
 use bytes::Bytes;
@@ -18,6 +18,7 @@ use serde::Serialize;
 use crate::cosigning::checkpoints::Grade;
 use crate::cosigning::receipts::{self, ReceiptLookup};
 use crate::figures::trace;
+use crate::front::access::Access;
 use crate::front::answer::{self, Form};
 use crate::front::path::unit_id;
 use crate::front::problem::Problem;
@@ -26,6 +27,7 @@ use crate::{Core, ReadFor};
 /// `GET /v1/receipts/{leaf hash or code}?level=receipt|final`
 pub(super) async fn receipt(
     State(core): State<Arc<Core>>,
+    Extension(access): Extension<Access>,
     Path(handle): Path<String>,
     Query(query): Query<BTreeMap<String, String>>,
     headers: HeaderMap,
@@ -36,6 +38,7 @@ pub(super) async fn receipt(
             .ok_or_else(|| Problem::bad("a level is `receipt` or `final`"))?,
     };
     let leaf = find(&core, Handle::parse(&handle)?).await?;
+    access.check_leaf(&core, leaf.index)?;
     match receipts::find(&core, leaf.index, level, ReadFor::Chair).await? {
         ReceiptLookup::Receipt(receipt) => written(&core, receipt, Form::asked(&headers)).await,
         ReceiptLookup::Pending => Ok(pending(leaf)),

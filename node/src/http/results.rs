@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::extract::{Query, State};
+use axum::extract::{Extension, Query, State};
 use axum::http::HeaderMap;
 use axum::response::{IntoResponse, Response};
 use export::Shown;
@@ -18,6 +18,7 @@ use crate::figures::newest::Newest;
 use crate::figures::outlook::{self, Questions};
 use crate::figures::snapshot::{self, published};
 use crate::figures::timeline_reader::TimelineReader;
+use crate::front::access::Access;
 use crate::front::problem::Problem;
 
 /// The largest age of the complete results, the outlook and the timeline. A cache adds up to three seconds, and a hold
@@ -43,6 +44,7 @@ pub(super) struct ResultsCache {
 pub(super) async fn results(
     State(core): State<Arc<Core>>,
     State(cache): State<Arc<ResultsCache>>,
+    Extension(access): Extension<Access>,
     Query(query): Query<BTreeMap<String, String>>,
     marks: Published,
     headers: HeaderMap,
@@ -54,7 +56,7 @@ pub(super) async fn results(
         (false, true) => Detail::Areas,
         (false, false) => Detail::Statewide,
     };
-    let shown = shown(&query)?;
+    let shown = shown(&access, &query)?;
     let make = async || {
         let read = PackedJson::read(&core, move |core, view| {
             let made = snapshot::read(core, view, detail, shown)?;
@@ -72,11 +74,12 @@ pub(super) async fn results(
 pub(super) async fn outlook(
     State(core): State<Arc<Core>>,
     State(cache): State<Arc<ResultsCache>>,
+    Extension(access): Extension<Access>,
     Query(query): Query<BTreeMap<String, String>>,
     marks: Published,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let shown = shown(&query)?;
+    let shown = shown(&access, &query)?;
     let (shown, questions, listed) = match query.get("question").map(String::as_str) {
         None => (shown, Questions::All, OPEN_UNITS),
         // Reviewers settle these units before they are released.
@@ -105,11 +108,12 @@ pub(super) async fn outlook(
 pub(super) async fn canvass(
     State(core): State<Arc<Core>>,
     State(cache): State<Arc<ResultsCache>>,
+    Extension(access): Extension<Access>,
     Query(query): Query<BTreeMap<String, String>>,
     marks: Published,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let shown = shown(&query)?;
+    let shown = shown(&access, &query)?;
     let make = async || {
         let read = PackedJson::read(&core, move |_, view| {
             Ok((view.tree_size()?.get(), Canvass::read(view, shown)?))
@@ -142,13 +146,8 @@ pub(super) async fn timeline(
     Ok((marks, newest.await?.answer(&headers)).into_response())
 }
 
-pub(super) fn shown(query: &BTreeMap<String, String>) -> Result<Shown, Problem> {
-    let unreleased = flag(query, "unreleased")?;
-    Ok(if unreleased {
-        Shown::Everything
-    } else {
-        Shown::Released
-    })
+pub(super) fn shown(access: &Access, query: &BTreeMap<String, String>) -> Result<Shown, Problem> {
+    Ok(access.shown(flag(query, "unreleased")?)?)
 }
 
 /// Reads `name=true` or `name=false`; false if it is missing.

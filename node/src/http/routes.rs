@@ -11,6 +11,7 @@ use super::{
     units,
 };
 use crate::front::answer::{self, JSON};
+use crate::front::policy::Shows::{OneUnit, Released};
 use crate::front::policy::{
     DESK, EVENTS, PHOTOGRAPH, POSTED_NOTE, PUBLIC, PUBLIC_RESULTS, REPORT, SHEET, WORK,
 };
@@ -31,10 +32,12 @@ pub(super) fn all() -> impl Iterator<Item = Route> {
         public_log(),
         results(),
         results_page(),
-        units_and_reports(),
+        units(),
+        reports(),
         headquarters(),
         previews(),
-        overviews_and_chairs(),
+        overviews(),
+        calls_and_images(),
     ];
     all.into_iter().flatten()
 }
@@ -42,7 +45,7 @@ pub(super) fn all() -> impl Iterator<Item = Route> {
 /// The log, and the files that are needed to verify it.
 fn public_log() -> Vec<Route> {
     vec![
-        Route::get("/checkpoint", PUBLIC, log::checkpoint)
+        Route::get("/checkpoint", PUBLIC.open(), log::checkpoint)
             .summary("The newest cosigned head of the log")
             .text(),
         Route::get("/tile/{*path}", PUBLIC, log::tile)
@@ -52,7 +55,7 @@ fn public_log() -> Vec<Route> {
             .summary("Leaves of the log, exactly as signed")
             .compressed()
             .bytes(&[BYTES]),
-        Route::get("/v1/consistency", PUBLIC, log::consistency)
+        Route::get("/v1/consistency", PUBLIC.open(), log::consistency)
             .summary("The proof that one published tree begins with another")
             .query("from", Number, "The number of leaves of the smaller tree")
             .required()
@@ -62,13 +65,13 @@ fn public_log() -> Vec<Route> {
                 "The number of leaves of the larger tree; the newest by default",
             )
             .text(),
-        Route::get("/v1/manifests", REPORT, election::manifests)
+        Route::get("/v1/manifests", REPORT.open(), election::manifests)
             .summary("Every version of the election's manifest")
             .list("ManifestVersion"),
-        Route::get("/v1/manifests/{version}", REPORT, election::manifest)
+        Route::get("/v1/manifests/{version}", REPORT.open(), election::manifest)
             .summary("A manifest, exactly as signed")
             .text(),
-        Route::get("/v1/files/{hash}", REPORT, election::file)
+        Route::get("/v1/files/{hash}", REPORT.open(), election::file)
             .summary("Rules, roster, roll or a policy, by the hash in a manifest")
             .text(),
     ]
@@ -77,7 +80,7 @@ fn public_log() -> Vec<Route> {
 /// The results in every form.
 fn results() -> Vec<Route> {
     vec![
-        Route::get("/v1/results", PUBLIC_RESULTS, results::results)
+        Route::get("/v1/results", PUBLIC_RESULTS.showing(Released), results::results)
             .summary("The results of the night on each basis, by district, county and pool")
             .query(
                 "areas",
@@ -87,7 +90,7 @@ fn results() -> Vec<Route> {
             .query("units", Flag, "true: also every unit that has reported")
             .query("unreleased", Flag, UNRELEASED)
             .json("ResultsSnapshot"),
-        Route::get("/v1/results/events", EVENTS, events::results)
+        Route::get("/v1/results/events", EVENTS.showing(Released), events::results)
             .summary(EVENTS_SUMMARY)
             .query("unreleased", Flag, UNRELEASED)
             .returns(&[200], "text/event-stream", Text),
@@ -104,7 +107,7 @@ fn results() -> Vec<Route> {
             .summary("The state of every unit's paper, and whether unchecked units could change who leads")
             .query("unreleased", Flag, UNRELEASED)
             .json("Canvass"),
-        Route::get("/v1/timeline", PUBLIC_RESULTS, results::timeline)
+        Route::get("/v1/timeline", PUBLIC_RESULTS.showing(Released), results::timeline)
             .summary(
                 "The course of the night: reported units by time, and changes of recorded figures",
             )
@@ -132,7 +135,7 @@ fn results() -> Vec<Route> {
 /// The documents of the results page.
 fn results_page() -> Vec<Route> {
     let document = |path, document| {
-        Route::get(path, PUBLIC_RESULTS, move |parts| {
+        Route::get(path, PUBLIC_RESULTS.showing(Released), move |parts| {
             page::document(document, parts)
         })
     };
@@ -140,7 +143,7 @@ fn results_page() -> Vec<Route> {
         document("/v1/page/totals", Document::Totals)
             .summary("For the results page: the published totals, and how many precincts are in")
             .json("PageTotals"),
-        Route::get("/v1/page/events", EVENTS, events::page)
+        Route::get("/v1/page/events", EVENTS.showing(Released), events::page)
             .summary("For the results page: the totals as server-sent events")
             .returns(&[200], "text/event-stream", Text),
         document("/v1/page/counties", Document::Counties)
@@ -155,17 +158,21 @@ fn results_page() -> Vec<Route> {
         document("/v1/page/precincts", Document::Precincts)
             .summary("For the results page: every unit with its state")
             .json("PagePrecincts"),
-        Route::get("/v1/page/precinct/{unit}", PUBLIC_RESULTS, page::precinct)
-            .summary("For the results page: one unit, with its sheet if it is published")
-            .compressed()
-            .json("PagePrecinct"),
+        Route::get(
+            "/v1/page/precinct/{unit}",
+            PUBLIC_RESULTS.showing(Released),
+            page::precinct,
+        )
+        .summary("For the results page: one unit, with its sheet if it is published")
+        .compressed()
+        .json("PagePrecinct"),
     ]
 }
 
-/// Units, their reports and receipts, and the node itself.
-fn units_and_reports() -> Vec<Route> {
+/// Units, their records and their cards.
+fn units() -> Vec<Route> {
     vec![
-        Route::get("/v1/units", PUBLIC_RESULTS, units::list)
+        Route::get("/v1/units", PUBLIC_RESULTS.open(), units::list)
             .summary("Units to choose from, two hundred at most unless `standing` is given")
             .query(
                 "county",
@@ -179,22 +186,32 @@ fn units_and_reports() -> Vec<Route> {
             )
             .query("search", Text, "Words in its name, id or county")
             .list("UnitRow"),
-        Route::get("/v1/units/{unit}", PUBLIC_RESULTS, units::unit)
-            .summary("All records of one unit, with the signed notes behind them")
-            .json("Unit"),
+        Route::get(
+            "/v1/units/{unit}",
+            PUBLIC_RESULTS.showing(OneUnit),
+            units::unit,
+        )
+        .summary("All records of one unit, with the signed notes behind them")
+        .json("Unit"),
         Route::get("/v1/scans/{image}", PUBLIC_RESULTS, scans::scan)
             .summary("A released copy of a paper sheet, on which names are covered")
             .bytes(&COPY_MEDIA_TYPES),
-        Route::get("/v1/units/{unit}/head", REPORT, receipts::head)
+        Route::get("/v1/units/{unit}/head", REPORT.open(), receipts::head)
             .summary("The current report of a unit, and its other reports")
             .json("Standing"),
-        Route::get("/v1/units/{unit}/sheet", SHEET, units::sheet)
+        Route::get("/v1/units/{unit}/sheet", SHEET.open(), units::sheet)
             .summary("The data that a chair needs to fill in the sheet of a unit")
             .json("Sheet"),
-        Route::get("/v1/cards/{key}", SHEET, units::card)
+        Route::get("/v1/cards/{key}", SHEET.open(), units::card)
             .summary("The owner of the card with a key")
             .json("CardOwner"),
-        Route::post("/v1/submissions", POSTED_NOTE, submit::submit)
+    ]
+}
+
+/// Reports, receipts, and the node itself.
+fn reports() -> Vec<Route> {
+    vec![
+        Route::post("/v1/submissions", POSTED_NOTE.open(), submit::submit)
             .summary("Submit a signed note and get its receipt")
             .takes(TEXT, Text)
             .takes(JSON, Named("NoteJson"))
@@ -203,20 +220,24 @@ fn units_and_reports() -> Vec<Route> {
             .returns(&[202], JSON, Named("Pending"))
             .returns(&[403, 409, 413, 422, 503], JSON, Named("NoteRefusal"))
             .returns(&[403, 413, 503], TEXT, Text),
-        Route::get("/v1/receipts/{handle}", REPORT, receipts::receipt)
-            .summary("A leaf's receipt; JSON for clients that accept only JSON")
-            .query(
-                "level",
-                Words(&["receipt", "final"]),
-                "receipt, or final for one that outside witnesses have cosigned",
-            )
-            .text()
-            .json("Receipt")
-            .returns(&[202], JSON, Named("Pending")),
-        Route::get("/v1/status", REPORT, node_status::status)
+        Route::get(
+            "/v1/receipts/{handle}",
+            REPORT.showing(OneUnit),
+            receipts::receipt,
+        )
+        .summary("A leaf's receipt; JSON for clients that accept only JSON")
+        .query(
+            "level",
+            Words(&["receipt", "final"]),
+            "receipt, or final for one that outside witnesses have cosigned",
+        )
+        .text()
+        .json("Receipt")
+        .returns(&[202], JSON, Named("Pending")),
+        Route::get("/v1/status", REPORT.open(), node_status::status)
             .summary("The node that answers, and whether it accepts reports")
             .json("Node"),
-        Route::get("/v1/openapi.json", PUBLIC, async || {
+        Route::get("/v1/openapi.json", PUBLIC.open(), async || {
             answer::json_text(OPENAPI)
         })
         .summary("This document")
@@ -227,7 +248,7 @@ fn units_and_reports() -> Vec<Route> {
 /// The desks of headquarters.
 fn headquarters() -> Vec<Route> {
     vec![
-        Route::get("/v1/headquarters", DESK, desk::desk)
+        Route::get("/v1/headquarters", DESK.open(), desk::desk)
             .summary(
                 "The data for a desk at headquarters: its queues, and the item that it works on",
             )
@@ -237,7 +258,7 @@ fn headquarters() -> Vec<Route> {
             .summary("A precinct's items at headquarters tonight, for signed-in people")
             .security(SIGNED_IN)
             .list("ItemOfUnit"),
-        Route::post("/v1/headquarters/acts", WORK, acts::act)
+        Route::post("/v1/headquarters/acts", WORK.open(), acts::act)
             .summary("An action at headquarters or a chair's request; returns the updated desk")
             .security(ANY_CALLER)
             .takes(JSON, Named("DeskRequest"))
@@ -302,26 +323,30 @@ fn previews() -> Vec<Route> {
     ]
 }
 
-/// Overviews for people at headquarters, and what chairs' pages send and ask.
-fn overviews_and_chairs() -> Vec<Route> {
+/// Overviews for people at headquarters.
+fn overviews() -> Vec<Route> {
     vec![
         Route::get("/v1/headquarters/room", DESK, room::room)
             .summary("Open items, the forecast and the nodes, for supervisors")
             .security(ANY_CALLER)
             .returns(&[403], TEXT, Text)
             .json("Room"),
-        Route::get("/v1/headquarters/readiness", DESK, checklist::list)
+        Route::get("/v1/headquarters/readiness", DESK.open(), checklist::list)
             .summary(
                 "The checklist before the night; for supervisors with the administrators' findings",
             )
             .security(ANY_CALLER)
             .returns(&[403], TEXT, Text)
             .json("Readiness"),
-        Route::post("/v1/headquarters/findings", DESK, checklist::findings)
-            .summary("An administrator's signed findings; returns the updated checklist")
-            .takes(TEXT, Text)
-            .returns(&[403], TEXT, Text)
-            .json("Readiness"),
+        Route::post(
+            "/v1/headquarters/findings",
+            DESK.open(),
+            checklist::findings,
+        )
+        .summary("An administrator's signed findings; returns the updated checklist")
+        .takes(TEXT, Text)
+        .returns(&[403], TEXT, Text)
+        .json("Readiness"),
         Route::get("/v1/headquarters/reviews", DESK, room::reviews)
             .summary("The reviews that somebody has begun, for signed-in people")
             .security(SIGNED_IN)
@@ -342,7 +367,13 @@ fn overviews_and_chairs() -> Vec<Route> {
             .security(SIGNED_IN)
             .compressed()
             .json("Chairs"),
-        Route::get("/v1/units/{unit}/call", DESK, calls::call)
+    ]
+}
+
+/// Chairs' calls and photographs.
+fn calls_and_images() -> Vec<Route> {
+    vec![
+        Route::get("/v1/units/{unit}/call", DESK.open(), calls::call)
             .summary(
                 "Whether the chair of a unit is waiting for a call, and how long she will wait",
             )
@@ -352,9 +383,13 @@ fn overviews_and_chairs() -> Vec<Route> {
             .summary("A photograph of a sheet, for signed-in people")
             .security(SIGNED_IN)
             .bytes(&[BYTES]),
-        Route::post("/v1/images/{image}/from/{at}", PHOTOGRAPH, images::part)
-            .summary("A part of a photograph that was announced")
-            .takes(BYTES, Bytes)
-            .json("Received"),
+        Route::post(
+            "/v1/images/{image}/from/{at}",
+            PHOTOGRAPH.open(),
+            images::part,
+        )
+        .summary("A part of a photograph that was announced")
+        .takes(BYTES, Bytes)
+        .json("Received"),
     ]
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use axum::extract::{Path, Query, State};
+use axum::extract::{Extension, Path, Query, State};
 use axum::http::StatusCode;
 use axum::response::Response;
 use caucus::{Kind, Standing};
@@ -16,6 +16,7 @@ use super::receipts::HeadJson;
 use super::unit_search::UnitSearch;
 use crate::figures::trace;
 use crate::figures::unit::{UnitRow, county_name};
+use crate::front::access::Access;
 use crate::front::answer;
 use crate::front::path::unit_id;
 use crate::front::problem::Problem;
@@ -90,10 +91,12 @@ pub(super) struct UnitJson {
 /// `GET /v1/units/{unit}`
 pub(super) async fn unit(
     State(core): State<Arc<Core>>,
+    Extension(access): Extension<Access>,
     Path(unit): Path<String>,
 ) -> Result<Response, Problem> {
     let id = unit_id(&unit)?;
-    let traced = trace::read(&core, id.clone()).await?;
+    access.check_unit(&id)?;
+    let traced = trace::read(&core, id.clone(), access.reach().clone()).await?;
     let mut trace = traced.ok_or_else(|| unknown(&unit))?;
     let head = trace
         .head
@@ -116,6 +119,10 @@ pub(super) async fn unit(
 /// The data that a chair's page needs before the first figure is entered.
 #[derive(Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "the independent fields of a JSON object"
+)]
 pub(super) struct Sheet {
     election: String,
     /// The hash of manifest version 1, in base64. Every report contains it.
@@ -146,6 +153,9 @@ pub(super) struct Sheet {
     settled: bool,
     /// Whether publishers have certified the election's results.
     certified: bool,
+    /// True while the figures are under embargo; absent otherwise.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    embargoed: bool,
 }
 
 /// `GET /v1/units/{unit}/sheet`
@@ -189,6 +199,7 @@ pub(super) async fn sheet(
             head: view.head(&id)?.map(HeadJson::from),
             settled: view.is_settled(unit)?,
             certified: view.has_certification()?,
+            embargoed: view.is_embargoed()?,
         }))
     });
     let sheet = made.await?.ok_or_else(|| unknown(&unit))?;

@@ -7,6 +7,7 @@ use headquarters::{Headquarters, Queue};
 use replica::{ReplicaStatus, Role};
 use telemetry::{Standing, WorkQueue};
 
+use crate::figures::embargo;
 use crate::headquarters::work;
 use crate::operations::readiness::{self, Readiness};
 use crate::{Core, ReadFor};
@@ -55,6 +56,13 @@ pub(crate) async fn measure(core: &Arc<Core>) {
     units(core).await;
     queues(core).await;
     chairs(core).await;
+    if let Ok(embargo) = core
+        .read(|core, view| embargo::status(view, core.clock.seconds()))
+        .await
+    {
+        let overdue = embargo.map_or(0, |embargo| embargo.overdue_seconds);
+        core.metrics.embargo_overdue.set(overdue);
+    }
 }
 
 /// Counts the chairs who have opened their cards, by county.

@@ -913,6 +913,10 @@ pub struct ResultsSnapshot {
     #[prost(uint64, optional, tag = "28")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub units_impossible: ::core::option::Option<u64>,
+    /// Whether the figures are under embargo.
+    #[prost(bool, tag = "29")]
+    #[serde(skip_serializing_if = "::std::ops::Not::not")]
+    pub embargoed: bool,
 }
 /// Two publishers have signed that the figures of a totals leaf are the results.
 #[derive(serde::Serialize)]
@@ -2197,6 +2201,10 @@ pub struct NightState {
     /// The number of keys in force, by role.
     #[prost(btree_map = "string, uint64", tag = "8")]
     pub keys: ::prost::alloc::collections::BTreeMap<::prost::alloc::string::String, u64>,
+    /// Whether the figures are under embargo.
+    #[prost(bool, tag = "9")]
+    #[serde(skip_serializing_if = "::std::ops::Not::not")]
+    pub embargoed: bool,
 }
 /// One unit before and after an act.
 #[derive(serde::Serialize)]
@@ -4664,9 +4672,26 @@ pub struct NodeStatus {
     /// for an administrator's orders.
     #[prost(bool, tag = "46")]
     pub moves_voters: bool,
+    /// Absent unless the figures are under embargo.
+    #[prost(message, optional, tag = "47")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub embargo: ::core::option::Option<node_status::Embargo>,
 }
 /// Nested message and enum types in `NodeStatus`.
 pub mod node_status {
+    #[derive(serde::Serialize)]
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Embargo {
+        /// When the figures are expected, as the rule file states it: `2020-02-03T20:30-06:00`.
+        #[prost(string, tag = "1")]
+        pub expected: ::prost::alloc::string::String,
+        /// Seconds since then; zero before.
+        #[prost(uint64, tag = "2")]
+        pub overdue_seconds: u64,
+        /// The number of readers' keys in force.
+        #[prost(uint64, tag = "3")]
+        pub readers: u64,
+    }
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Member {
         #[prost(uint64, tag = "1")]

@@ -58,10 +58,11 @@ const HEX: &str = r#"serialize_with = "crate::json::hex""#;
 const CONFIRMED: &str = r#"rename = "confirmed_by_majority""#;
 const UNLESS_EMPTY: &str = r#"skip_serializing_if = "Vec::is_empty""#;
 const UNLESS_ZERO: &str = r#"skip_serializing_if = "crate::json::is_zero""#;
+const IF_TRUE: &str = r#"skip_serializing_if = "::std::ops::Not::not""#;
 const IF_ANY: &str = r#"skip_serializing_if = "Option::is_none""#;
 
 /// Fields of these messages that serde writes differently.
-const FIELDS: [(&str, &str); 30] = [
+const FIELDS: [(&str, &str); 32] = [
     ("ResultsSnapshot.root", HEX),
     ("ResultsSnapshot.linearizable", CONFIRMED),
     ("ResultsSnapshot.national", UNLESS_EMPTY),
@@ -71,6 +72,8 @@ const FIELDS: [(&str, &str); 30] = [
     ("ResultsSnapshot.units", UNLESS_EMPTY),
     ("ResultsSnapshot.certification", IF_ANY),
     ("ResultsSnapshot.units_impossible", IF_ANY),
+    ("ResultsSnapshot.embargoed", IF_TRUE),
+    ("NightState.embargoed", IF_TRUE),
     (
         "ResultsSnapshot.first_results",
         r#"skip_serializing_if = "String::is_empty""#,
@@ -111,7 +114,7 @@ const FIELDS: [(&str, &str); 30] = [
 
 /// Fields of [`NodeStatus`](proto::v1::NodeStatus) that serde writes differently. Only `tally` shows it as JSON, not
 /// the nodes, so it has no schema.
-const STATUS: [(&str, &str); 10] = [
+const STATUS: [(&str, &str); 11] = [
     ("genesis", HEX),
     ("root", HEX),
     ("leaf_digest", HEX),
@@ -122,6 +125,7 @@ const STATUS: [(&str, &str); 10] = [
     ("free_bytes", IF_ANY),
     ("certificate_expires", IF_ANY),
     ("way_back_seconds", IF_ANY),
+    ("embargo", IF_ANY),
 ];
 
 #[test]
@@ -154,7 +158,9 @@ fn generated_code_is_what_the_proto_files_say() -> Result<(), Box<dyn Error>> {
         let path = format!("tally.v1.{field}");
         builder = builder.field_attribute(path, format!("#[serde({shown})]"));
     }
-    builder = builder.type_attribute("tally.v1.NodeStatus", "#[derive(serde::Serialize)]");
+    for path in ["tally.v1.NodeStatus", "tally.v1.NodeStatus.Embargo"] {
+        builder = builder.type_attribute(path, "#[derive(serde::Serialize)]");
+    }
     for (field, shown) in STATUS {
         let path = format!("tally.v1.NodeStatus.{field}");
         builder = builder.field_attribute(path, format!("#[serde({shown})]"));

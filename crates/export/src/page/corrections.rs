@@ -136,7 +136,7 @@ impl FigureChange {
         let is_released = view.released(&self.unit)? == Some(Release::Released);
         // A reason may contain figures. The reason for withholding figures is always shown.
         let reason = if is_released || self.kind == ChangeKind::Withheld {
-            view.reason_of(self.leaf)?
+            view.public_reason_of(self.leaf)?
         } else {
             None
         };

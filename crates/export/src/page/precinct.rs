@@ -152,7 +152,7 @@ impl Precinct {
             Release::Released => (None, Sheet::read(view, &worth, &recorded)?),
             Release::Withheld => {
                 let hold = view.gate(&Scope::Unit(id.clone()))?.by;
-                let reason = hold.map(|hold| view.reason_of(hold)).transpose()?;
+                let reason = hold.map(|hold| view.public_reason_of(hold)).transpose()?;
                 (reason.flatten(), None)
             }
         };

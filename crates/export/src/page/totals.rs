@@ -25,6 +25,9 @@ pub struct Totals {
     pub time_zone: Option<String>,
     /// When the first results are expected: `2020-02-03T20:30-06:00`.
     first_results: Option<String>,
+    /// True while the figures are under embargo; absent otherwise.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    embargoed: bool,
     certified: Option<Certified>,
     /// How many units were checked against paper; null while no unit has a paper record.
     pub paper: Option<PaperCounts>,
@@ -156,6 +159,7 @@ impl Totals {
             time_zone: None,
             paper: None,
             first_results: rules.first_results().map(ToString::to_string),
+            embargoed: view.is_embargoed()?,
             certified: view.certification()?.map(|it| Certified {
                 leaf: it.by.get(),
                 time: it.signed.get(),
@@ -332,7 +336,7 @@ fn holds<T: Tables>(
             Scope::County(id) => roster.county(id).map(|county| &county.name),
             Scope::Unit(id) => roster.unit(id).map(|unit| &unit.name),
         };
-        let reason = view.reason_of(leaf)?;
+        let reason = view.public_reason_of(leaf)?;
         Ok(Hold {
             scope: scope.to_string(),
             name: name.cloned().unwrap_or_default(),

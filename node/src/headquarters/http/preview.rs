@@ -1,5 +1,5 @@
 //! Previews for publishers before they sign: the effect of an act, the future results page, and the totals that they
-//! certify. The figures are already in the public log, so these requests need no sign-in.
+//! certify. Without an embargo the figures are in the public log, so these requests then need no sign-in.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

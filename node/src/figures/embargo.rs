@@ -1,0 +1,24 @@
+//! The state of an embargo, for operators.
+
+use export::Moment;
+use ledger::{Fault, Tables, View};
+use note::UnixSeconds;
+use proto::v1::node_status::Embargo;
+use receipt::leaf::Role;
+
+/// The embargo, while it lasts.
+pub(crate) fn status<T: Tables>(
+    view: &View<'_, T>,
+    now: UnixSeconds,
+) -> Result<Option<Embargo>, Fault> {
+    let Some(expected) = view.embargo()? else {
+        return Ok(None);
+    };
+    // A day that does not exist counts as past, so that the alert cannot stay silent.
+    let due = Moment::of_local(&expected).map_or(0, Moment::unix);
+    Ok(Some(Embargo {
+        expected: expected.to_string(),
+        overdue_seconds: now.get().saturating_sub(due),
+        readers: u64::try_from(view.keys_of(Role::Reader)?.len()).unwrap_or(u64::MAX),
+    }))
+}

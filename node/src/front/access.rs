@@ -1,0 +1,215 @@
+//! What a call may read under an embargo. Desks send their session, and keys a signed request. `ledger::Reach` has the
+//! rules for keys and leaves.
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::time::Instant;
+
+use axum::http::request::Parts;
+use caucus::UnitId;
+use export::Shown;
+use headquarters::{Headquarters, PersonNumber, Role, SecretHash};
+use ledger::{Fault, Reach, Tables, View};
+use merkle::LeafIndex;
+use note::SignedNote;
+use proto::embargo::EmbargoNotice;
+
+use super::source::Source;
+use super::{TurnedAway, claim, networks};
+use crate::Core;
+
+/// The figures that one call may read. Admission adds it to every request whose response can contain any.
+#[derive(Debug, Clone)]
+pub(crate) struct Access {
+    credential: Option<Arc<Credential>>,
+    phase: Phase,
+}
+
+enum Credential {
+    Session(SecretHash),
+    Request(Source, SignedNote),
+}
+
+/// A node goes through these phases in their order.
+#[derive(Debug, Clone)]
+enum Phase {
+    /// The node has no rules yet. A snapshot may bring rules and figures while the call is answered.
+    Unknown,
+    Embargo(Box<EmbargoNotice>, Reach),
+    Open,
+}
+
+impl Access {
+    /// The access of a request that has just arrived.
+    pub(super) fn of_request(
+        core: &Core,
+        source: Source,
+        request: &Parts,
+    ) -> Result<Self, TurnedAway> {
+        if core.is_public.load(Ordering::Acquire) {
+            let (credential, phase) = (None, Phase::Open);
+            return Ok(Self { credential, phase });
+        }
+        let credential = Credential::of(core, source, request).map(Arc::new);
+        let phase = Phase::Unknown;
+        Self { credential, phase }.renewed(core)
+    }
+
+    /// The access that admission has given a gRPC call.
+    pub(crate) fn of<T>(request: &tonic::Request<T>) -> Result<Self, TurnedAway> {
+        request
+            .extensions()
+            .get()
+            .cloned()
+            .ok_or(TurnedAway::Unreadable)
+    }
+
+    /// The same caller's access now.
+    fn renewed(&self, core: &Core) -> Result<Self, TurnedAway> {
+        if matches!(self.phase, Phase::Open) {
+            return Ok(self.clone());
+        }
+        let credential = self.credential.clone();
+        if let Some(Credential::Request(source, note)) = credential.as_deref()
+            && let Some(line) = note.signatures().first()
+        {
+            core.admission.allow_check(*source, line.id)?;
+        }
+        let phase = core.read_here(|core, tables| phase(core, tables, credential.as_deref()));
+        let phase = phase.map_err(|_fault| TurnedAway::Unreadable)?;
+        Ok(Self { credential, phase })
+    }
+
+    /// Whether an embargo has become known since the call was admitted. Its response must then not be sent.
+    pub(super) fn is_overtaken(&self, core: &Core) -> bool {
+        matches!(self.phase, Phase::Unknown)
+            && !self
+                .renewed(core)
+                .is_ok_and(|now| !matches!(now.phase, Phase::Embargo(..)))
+    }
+
+    /// Whether the response depends on the caller, so that no cache may keep it.
+    pub(super) fn is_private(&self) -> bool {
+        matches!(&self.phase, Phase::Embargo(_, reach) if *reach != Reach::Nothing)
+    }
+
+    pub(crate) const fn reach(&self) -> &Reach {
+        match &self.phase {
+            Phase::Embargo(_, reach) => reach,
+            Phase::Unknown | Phase::Open => &Reach::Everything,
+        }
+    }
+
+    /// Refuses a caller who may not read all figures.
+    pub(crate) fn check_all(&self) -> Result<(), TurnedAway> {
+        self.refuse_unless(*self.reach() == Reach::Everything, None)
+    }
+
+    /// The reports that results include, if the caller may read them.
+    pub(crate) fn shown(&self, unreleased: bool) -> Result<Shown, TurnedAway> {
+        if unreleased {
+            self.check_all().map(|()| Shown::Everything)
+        } else {
+            Ok(Shown::Released)
+        }
+    }
+
+    /// Streams call this between making and sending each message: sessions end, requests expire, and keys are revoked.
+    pub(crate) fn check_again(&self, core: &Core, shown: Shown) -> Result<(), TurnedAway> {
+        match shown {
+            Shown::Released => Ok(()),
+            Shown::Everything => self.renewed(core)?.check_all(),
+        }
+    }
+
+    /// Refuses a caller who may not read this unit's records.
+    pub(crate) fn check_unit(&self, unit: &UnitId) -> Result<(), TurnedAway> {
+        self.refuse_unless(self.reach().has_unit(unit), None)
+    }
+
+    /// Refuses a caller who may not read this leaf, which must exist. The refusal tells a chair that it does.
+    pub(crate) fn check_leaf(&self, core: &Core, index: LeafIndex) -> Result<(), TurnedAway> {
+        let within = core.read_here(|_, tables| View::new(tables).may_read(self.reach(), index));
+        self.refuse_unless(
+            within.map_err(|_fault| TurnedAway::Unreadable)?,
+            Some(index),
+        )
+    }
+
+    fn refuse_unless(&self, is_allowed: bool, leaf: Option<LeafIndex>) -> Result<(), TurnedAway> {
+        match &self.phase {
+            Phase::Embargo(notice, _) if !is_allowed => {
+                let mut notice = notice.clone();
+                notice.leaf = leaf;
+                Err(TurnedAway::Embargoed(notice))
+            }
+            Phase::Embargo(..) | Phase::Unknown | Phase::Open => Ok(()),
+        }
+    }
+}
+
+fn phase<T: Tables>(
+    core: &Core,
+    tables: &T,
+    credential: Option<&Credential>,
+) -> Result<Phase, Fault> {
+    let view = View::new(tables);
+    let Some(genesis) = view.genesis()? else {
+        return Ok(Phase::Unknown);
+    };
+    let Some(expected) = view.embargo()? else {
+        core.is_public.store(true, Ordering::Release);
+        return Ok(Phase::Open);
+    };
+    let notice = EmbargoNotice {
+        expected,
+        election: core.whoami.election.clone(),
+        genesis,
+        time: core.clock.seconds(),
+        leaf: None,
+    };
+    let reach = credential.map_or(Ok(Reach::Nothing), |it| it.reach(core, tables))?;
+    Ok(Phase::Embargo(Box::new(notice), reach))
+}
+
+impl Credential {
+    fn of(core: &Core, source: Source, request: &Parts) -> Option<Self> {
+        if let Some(session) = claim::session(&request.headers) {
+            let is_inside = networks::check(&core.desks, &request.extensions).is_ok();
+            return is_inside.then_some(Self::Session(session));
+        }
+        let note = SignedNote::parse(claim::question(&request.headers)?.as_bytes()).ok()?;
+        // The key in a volunteer's browser outlasts her session and her card, and works from any network.
+        let is_of_desk = PersonNumber::of_key(&note.signatures().first()?.name).is_some();
+        (!is_of_desk).then_some(Self::Request(source, note))
+    }
+
+    fn reach<T: Tables>(&self, core: &Core, tables: &T) -> Result<Reach, Fault> {
+        match self {
+            Self::Session(session) => {
+                let signed_in = Headquarters::new(tables, 0).signed_in(session)?;
+                Ok(match signed_in.map(|(person, _)| person.role) {
+                    Some(Role::Operator | Role::Reviewer | Role::Supervisor | Role::Publisher) => {
+                        Reach::Everything
+                    }
+                    Some(Role::Mailbox) | None => Reach::Nothing,
+                })
+            }
+            Self::Request(source, note) => {
+                let reach = View::new(tables).reach_of(note, core.clock.seconds())?;
+                if let (None, Some(line)) = (&reach, note.signatures().first()) {
+                    core.admission
+                        .reputation
+                        .failed(*source, line.id, Instant::now());
+                }
+                Ok(reach.unwrap_or(Reach::Nothing))
+            }
+        }
+    }
+}
+
+impl std::fmt::Debug for Credential {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("Credential(not printable)")
+    }
+}

@@ -1,0 +1,87 @@
+//! The refusal of a read under an embargo. HTTP headers and gRPC metadata carry the same fields.
+
+use std::fmt;
+
+use caucus::LocalTime;
+use merkle::{Hash, LeafIndex};
+use note::{UnixSeconds, b64, parse_decimal};
+use tonic::codegen::http::{HeaderMap, HeaderName, HeaderValue};
+use tonic::metadata::MetadataMap;
+use tonic::{Code, Status};
+
+/// The headers of a notice, in the order of its fields.
+pub const HEADERS: [&str; 5] = [
+    "tally-embargo",
+    "tally-election",
+    "tally-genesis",
+    "tally-time",
+    "tally-leaf-index",
+];
+
+/// How the sentence of a notice begins.
+pub const EMBARGOED: &str = "embargoed: ";
+
+/// Tells a caller when the figures are expected, and all that a [`receipt::ReadRequest`] needs.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct EmbargoNotice {
+    /// When the figures are expected.
+    pub expected: LocalTime,
+    /// The election's name.
+    pub election: String,
+    /// The hash of its first manifest.
+    pub genesis: Hash,
+    /// The node's clock. Those of phones are often wrong.
+    pub time: UnixSeconds,
+    /// The leaf whose receipt was requested.
+    pub leaf: Option<LeafIndex>,
+}
+
+impl EmbargoNotice {
+    /// The notice in an answer, if it has one.
+    pub fn from_headers(headers: &HeaderMap) -> Option<Self> {
+        let [expected, election, genesis, time, leaf] =
+            HEADERS.map(|name| headers.get(name)?.to_str().ok());
+        Some(Self {
+            expected: LocalTime::parse(expected?)?,
+            election: election?.to_owned(),
+            genesis: b64::decode_hash(genesis?)?,
+            time: UnixSeconds::new(parse_decimal(time?)?),
+            leaf: leaf.and_then(parse_decimal).map(LeafIndex::new),
+        })
+    }
+
+    /// Its headers.
+    pub fn to_headers(&self) -> HeaderMap {
+        let values = [
+            Some(self.expected.to_string()),
+            Some(self.election.clone()),
+            Some(b64::encode_hash(&self.genesis)),
+            Some(self.time.to_string()),
+            self.leaf.map(|leaf| leaf.get().to_string()),
+        ];
+        let named = HEADERS.map(HeaderName::from_static).into_iter().zip(values);
+        named
+            .filter_map(|(name, value)| Some((name, HeaderValue::try_from(value?).ok()?)))
+            .collect()
+    }
+
+    /// The notice as the status of a gRPC call.
+    pub fn to_status(&self) -> Status {
+        let metadata = MetadataMap::from_headers(self.to_headers());
+        Status::with_metadata(Code::PermissionDenied, self.to_string(), metadata)
+    }
+}
+
+impl fmt::Display for EmbargoNotice {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(EMBARGOED)?;
+        if let Some(leaf) = self.leaf {
+            write!(f, "the node has this entry, as leaf {}; ", leaf.get())?;
+        }
+        write!(
+            f,
+            "the release of the figures is planned for {}",
+            self.expected
+        )
+    }
+}
