@@ -33,7 +33,7 @@ pub enum Trouble {
     /// No connection.
     #[display("no connection ({_0})")]
     Unreachable(String),
-    /// The node cannot serve now: it has no leader, or it is shutting down.
+    /// The node cannot serve now: it has no leader, it is shutting down, or the figures are under embargo.
     #[display("not able to answer now ({_0})")]
     Unavailable(String),
     /// The node asks the client to wait before the next call.
@@ -50,6 +50,14 @@ pub enum Trouble {
 impl Trouble {
     /// How a node of any release begins its answer before it has joined a cluster.
     pub(crate) const NO_ELECTION: &str = "this node has no election yet";
+
+    /// What the node says, if it has refused a read because the figures are under embargo.
+    pub fn embargo(&self) -> Option<&str> {
+        let Self::Unavailable(why) = self else {
+            return None;
+        };
+        why.strip_prefix(proto::embargo::EMBARGOED)
+    }
 
     /// Whether the node runs, but has not joined a cluster.
     pub fn is_without_election(&self) -> bool {

@@ -6,12 +6,16 @@
 
 use std::error::Error as _;
 use std::future::Future;
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::stream::{FuturesUnordered, StreamExt};
+use note::SignerKey;
+use proto::embargo::EMBARGOED;
 use proto::v1;
 use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint};
 
+use super::read_key::ReadKey;
 use crate::answer::{Answer, Refused, Trouble};
 use crate::cause;
 use crate::retry::Courier;
@@ -113,6 +117,7 @@ pub fn each_trouble(troubles: &[(NodeAddress, Trouble)]) -> String {
 #[derive(Debug, Clone)]
 pub struct Connections {
     nodes: Vec<(NodeAddress, Channel)>,
+    read_key: Option<Arc<ReadKey>>,
 }
 
 impl Connections {
@@ -150,7 +155,50 @@ impl Connections {
             Ok((address.clone(), endpoint.connect_lazy()))
         };
         let nodes = addresses.iter().map(open).collect::<Result<_, Error>>()?;
-        Ok(Connections { nodes })
+        Ok(Connections {
+            nodes,
+            read_key: None,
+        })
+    }
+
+    /// The same connections, which read with this key if the figures are under embargo.
+    #[must_use]
+    pub fn reading_with(self, key: &SignerKey) -> Connections {
+        let read_key = Some(Arc::new(ReadKey::new(key)));
+        Connections { read_key, ..self }
+    }
+
+    /// The request for a call that reads figures. Make it inside `ask`, which is called again after a refusal.
+    pub fn request<T>(&self, message: T) -> tonic::Request<T> {
+        let mut request = tonic::Request::new(message);
+        if let Some(signed) = self
+            .read_key
+            .as_ref()
+            .and_then(|key| key.authorization().clone())
+        {
+            request.metadata_mut().insert("authorization", signed);
+        }
+        request
+    }
+
+    /// Calls one node, and once more with a new signature if it refuses because of an embargo.
+    async fn call<T, F>(
+        &self,
+        channel: &Channel,
+        ask: &impl Fn(Channel) -> F,
+    ) -> Result<T, tonic::Status>
+    where
+        F: Future<Output = Result<T, tonic::Status>>,
+    {
+        let refusal = match ask(channel.clone()).await {
+            Ok(answer) => return Ok(answer),
+            Err(refusal) => refusal,
+        };
+        self.read_key
+            .as_ref()
+            .and_then(|key| key.renew(&refusal))
+            .ok_or(refusal)?;
+        ask(channel.clone()).await
     }
 
     /// The addresses, in the order in which this client numbers the nodes.
@@ -217,7 +265,7 @@ impl Connections {
         loop {
             let next = waiting.next();
             if let Some((address, channel)) = next {
-                let call = within(patience.whole, ask(channel.clone()));
+                let call = within(patience.whole, self.call(channel, &ask));
                 in_flight.push(async move { (address, call.await) });
             }
             // If every node has been asked, only wait for the pending answers.
@@ -257,7 +305,7 @@ impl Connections {
         };
         let ask = |channel| async {
             v1::receipts_client::ReceiptsClient::new(channel)
-                .get_receipt(request.clone())
+                .get_receipt(self.request(request.clone()))
                 .await
         };
         let unknown = Answer::Unknown(v1::Unknown {});
@@ -284,7 +332,7 @@ impl Connections {
         let Some((_, channel)) = self.nodes.get(node) else {
             return Err(Trouble::Unreachable("no such node".to_owned()));
         };
-        within(patience.saturating_add(GRACE), ask(channel.clone())).await
+        within(patience.saturating_add(GRACE), self.call(channel, &ask)).await
     }
 
     /// Asks every node at once; the answers are in the order of the addresses.
@@ -297,7 +345,7 @@ impl Connections {
         F: Future<Output = Result<tonic::Response<T>, tonic::Status>>,
     {
         let asked = self.nodes.iter().map(|(address, channel)| {
-            let call = within(patience, ask(channel.clone()));
+            let call = within(patience, self.call(channel, &ask));
             async move { (address.clone(), call.await) }
         });
         futures::future::join_all(asked).await
@@ -360,6 +408,9 @@ pub(crate) fn trouble(status: &tonic::Status) -> Trouble {
         }
         Code::Unavailable => Trouble::Unavailable(cause::said(status.message())),
         Code::FailedPrecondition if status.message().starts_with(Trouble::NO_ELECTION) => {
+            Trouble::Unavailable(cause::said(status.message()))
+        }
+        Code::PermissionDenied if status.message().starts_with(EMBARGOED) => {
             Trouble::Unavailable(cause::said(status.message()))
         }
         Code::ResourceExhausted => Trouble::Busy(pause_asked(status)),

@@ -9,6 +9,7 @@
 //! client      combines the following modules for one election
 //! retry       sends the same bytes to the nodes until a receipt verifies (over any transport)
 //! connection  the nodes, over TLS with the election's authority pinned
+//! read_key    signs requests to read, under an embargo
 //! answer      the nodes' answers, as values
 //! ```
 
@@ -18,6 +19,7 @@ pub mod chair;
 pub(crate) mod client;
 pub mod connection;
 pub mod outbox;
+mod read_key;
 pub mod retry;
 pub mod sheet;
 pub mod typed;
