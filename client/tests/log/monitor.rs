@@ -11,7 +11,7 @@ use receipt::LeafKind;
 use testkit::Fixture;
 
 use crate::log::made::{Writer, election, fixture, leaves, publish};
-use crate::log::serve::{Served, serve};
+use crate::log::serve::{EMBARGO, Served, serve};
 
 fn watch(path: &Path, fixture: &Fixture, nodes: &[&Served], witnesses: &[&Served]) -> Monitor {
     watch_for(path, fixture, nodes, witnesses, Interest::default())
@@ -243,4 +243,34 @@ async fn a_checkpoint_is_stale_only_while_the_caucuses_are_open() {
 fn three() -> (tempfile::TempDir, tempfile::TempDir, tempfile::TempDir) {
     let new = || tempfile::tempdir().unwrap();
     (new(), new(), new())
+}
+
+#[tokio::test]
+async fn monitor_finds_a_log_that_was_rewritten_under_an_embargo() {
+    let fixture = fixture(20);
+    let (first, rewritten, kept) = three();
+    publish(&fixture, 30, first.path());
+    let other = publish_without(&fixture, 5, 40, rewritten.path());
+    for folder in [&first, &rewritten] {
+        std::fs::write(folder.path().join(EMBARGO), "").unwrap();
+    }
+    let (honest, lying) = (serve(first.path()).await, serve(rewritten.path()).await);
+    let mut monitor = watch(kept.path(), &fixture, &[&honest], &[]);
+    assert_eq!(agreeing(&poll(&mut monitor).await), [30]);
+    assert!(monitor.is_embargoed());
+
+    let mut monitor = watch(kept.path(), &fixture, &[&lying], &[]);
+    assert!(matches!(
+        poll(&mut monitor).await[..],
+        [Event::Trouble { .. }]
+    ));
+    let proof = format!("old 30\n{}\n\n", note::b64::encode_hash(&sha256(b"")));
+    let proof = [proof.into_bytes(), other.to_bytes()].concat();
+    Folder::at(rewritten.path())
+        .write("v1/consistency", &proof)
+        .unwrap();
+    assert!(matches!(fork(&poll(&mut monitor).await), (30, 40, _)));
+
+    std::fs::remove_file(rewritten.path().join(EMBARGO)).unwrap();
+    assert!(matches!(fork(&poll(&mut monitor).await), (40, 30, _)));
 }

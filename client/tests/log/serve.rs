@@ -3,8 +3,12 @@
 use std::path::PathBuf;
 
 use axum::Router;
-use axum::http::{StatusCode, Uri};
+use axum::http::{HeaderMap, StatusCode, Uri};
 use client::log::source::{Source, Web};
+use proto::embargo::EmbargoNotice;
+
+/// While the folder has a file of this name, its tiles are refused as under an embargo.
+pub(crate) const EMBARGO: &str = "embargo";
 
 /// Serves a folder on the loopback address until it is dropped.
 pub(crate) struct Served {
@@ -24,7 +28,12 @@ pub(crate) async fn serve(folder: impl Into<PathBuf>) -> Served {
     let url = format!("http://{}", listener.local_addr().unwrap());
     let file = move |uri: Uri| {
         let file = folder.join(uri.path().trim_start_matches('/'));
-        async move { std::fs::read(file).map_err(|_| StatusCode::NOT_FOUND) }
+        let is_closed = uri.path().starts_with("/tile/") && folder.join(EMBARGO).exists();
+        std::future::ready(if is_closed {
+            Err((StatusCode::FORBIDDEN, notice().to_headers()))
+        } else {
+            std::fs::read(file).map_err(|_| (StatusCode::NOT_FOUND, HeaderMap::new()))
+        })
     };
     let task = tokio::spawn(async move {
         axum::serve(listener, Router::new().fallback(file))
@@ -32,6 +41,16 @@ pub(crate) async fn serve(folder: impl Into<PathBuf>) -> Served {
             .unwrap();
     });
     Served { url, task }
+}
+
+fn notice() -> EmbargoNotice {
+    EmbargoNotice {
+        expected: caucus::LocalTime::parse("2028-01-31T21:00-06:00").unwrap(),
+        election: "caucus".to_owned(),
+        genesis: merkle::sha256(b""),
+        time: note::UnixSeconds::new(0),
+        leaf: None,
+    }
 }
 
 impl Served {

@@ -151,13 +151,9 @@ impl Archive {
         source: &Source,
         election: &Election,
     ) -> Result<Followed, ArchiveError> {
-        let Some(bytes) = source.checkpoint().await.map_err(ArchiveError::Source)? else {
+        let Some((bytes, signed)) = valid_checkpoint(source, election).await? else {
             return Ok(Followed::Nothing);
         };
-        let signed = SignedCheckpoint::parse(&bytes).map_err(|error| {
-            ArchiveError::Source(Trouble::Misbehaved(format!("a checkpoint: {error}")))
-        })?;
-        judge(&signed, election).map_err(ArchiveError::Checkpoint)?;
         let stated = signed.checkpoint().clone();
         self.same_origin(&stated.origin)?;
         let from = self.tree.size();
@@ -369,6 +365,21 @@ impl Archive {
             .map_err(|error| ArchiveError::Bundle(error.to_string()))?;
         Ok(UnverifiedReceipt::build(entry, leaf, proof, signed.clone()).to_bytes())
     }
+}
+
+/// A source's newest checkpoint with its bytes. It satisfies the election's policy.
+pub(super) async fn valid_checkpoint(
+    source: &Source,
+    election: &Election,
+) -> Result<Option<(Vec<u8>, SignedCheckpoint)>, ArchiveError> {
+    let Some(bytes) = source.checkpoint().await.map_err(ArchiveError::Source)? else {
+        return Ok(None);
+    };
+    let signed = SignedCheckpoint::parse(&bytes).map_err(|error| {
+        ArchiveError::Source(Trouble::Misbehaved(format!("a checkpoint: {error}")))
+    })?;
+    judge(&signed, election).map_err(ArchiveError::Checkpoint)?;
+    Ok(Some((bytes, signed)))
 }
 
 /// What to do with leaves that were written without a checkpoint.

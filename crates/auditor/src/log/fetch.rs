@@ -50,7 +50,7 @@ pub(super) async fn fetch_entries(
     connections
         .one(node, PAGE, |channel| async move {
             v1::transparency_client::TransparencyClient::new(channel)
-                .get_entries(request)
+                .get_entries(connections.request(request))
                 .await
         })
         .await

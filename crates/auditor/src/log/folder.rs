@@ -125,14 +125,18 @@ impl Folder {
 
     /// The checkpoint; none if there is no such file.
     pub fn checkpoint(&self) -> Result<Option<SignedCheckpoint>, FileError> {
-        if !self.has(CHECKPOINT) {
+        self.checkpoint_in(CHECKPOINT)
+    }
+
+    pub(super) fn checkpoint_in(&self, file: &str) -> Result<Option<SignedCheckpoint>, FileError> {
+        if !self.has(file) {
             return Ok(None);
         }
-        let bytes = self.read(CHECKPOINT)?;
+        let bytes = self.read(file)?;
         let parsed = SignedCheckpoint::parse(&bytes);
         parsed
             .map(Some)
-            .map_err(|error| FileError::wrong(CHECKPOINT, error.to_string()))
+            .map_err(|error| FileError::wrong(file, error.to_string()))
     }
 
     /// The hashes of a tile.

@@ -31,6 +31,7 @@
 
 mod about;
 pub mod archive;
+mod embargoed;
 mod examine;
 pub mod fetch;
 pub mod folder;

@@ -4,6 +4,7 @@
 //! compares every other checkpoint with the tree over the archive's leaves. Two checkpoints of this tree
 //! are consistent with each other, so no consistency proof is fetched. The archive stays on disk, so the
 //! monitor detects a rewrite between two runs as well as a difference between two nodes.
+//! While an embargo closes the leaves, `embargoed.rs` compares checkpoints instead.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -16,6 +17,7 @@ use note::{Origin, SignedCheckpoint, UnixSeconds};
 use receipt::{Bundle, Election, Leaf, LeafKind};
 
 use super::archive::{Archive, ArchiveError, Followed, write_evidence_of};
+use super::embargoed;
 use super::folder::{CHECKPOINT, FileError};
 use super::source::{Source, Web};
 use super::state::bundle_of;
@@ -116,6 +118,8 @@ pub struct Monitor {
     election: Election,
     watched: Watched,
     night: Night,
+    /// Whether a source has refused its leaves in the last round.
+    is_embargoed: bool,
 }
 
 /// Whether the log has the leaf that closes the night.
@@ -139,6 +143,7 @@ impl Monitor {
             election,
             watched,
             night: Night::Running,
+            is_embargoed: false,
         };
         monitor.read_from(TreeSize::new(0))?;
         Ok(monitor)
@@ -147,13 +152,35 @@ impl Monitor {
     /// Polls every source and witness once. `now` decides which checkpoints are stale.
     pub async fn poll(&mut self, now: UnixSeconds) -> Result<Vec<Event>, MonitorError> {
         let mut events = Vec::new();
+        self.is_embargoed = false;
         for source in self.watched.sources.clone() {
             self.poll_source(&source, now, &mut events).await?;
         }
         for witness in self.watched.witnesses.clone() {
             self.poll_witness(&witness, &mut events).await?;
         }
+        self.compare_with_embargoed(&mut events)?;
         Ok(events)
+    }
+
+    /// Whether the last round could check only checkpoints, because the leaves are under embargo.
+    pub const fn is_embargoed(&self) -> bool {
+        self.is_embargoed
+    }
+
+    /// Checks that the released leaves are those that were cosigned during the embargo.
+    fn compare_with_embargoed(&self, events: &mut Vec<Event>) -> Result<(), MonitorError> {
+        let saved = self.archive.folder().checkpoint_in(embargoed::FILE)?;
+        let (Some(saved), Some(ours)) = (saved, self.archive.checkpoint()) else {
+            return Ok(());
+        };
+        let (source, size) = (embargoed::FILE.to_owned(), saved.checkpoint().size);
+        if size > ours.checkpoint().size {
+            events.extend((!self.is_embargoed).then_some(Event::Withheld { source, size }));
+        } else if let Err(error) = self.archive.compare(&saved) {
+            self.report_error(source, error, events)?;
+        }
+        Ok(())
     }
 
     /// The archive, which grows with every poll.
@@ -168,7 +195,14 @@ impl Monitor {
         events: &mut Vec<Event>,
     ) -> Result<(), MonitorError> {
         let name = source.name();
-        let size = match self.archive.follow(source, &self.election).await {
+        let mut followed = self.archive.follow(source, &self.election).await;
+        if matches!(&followed, Err(ArchiveError::Source(trouble)) if trouble.embargo().is_some()) {
+            self.is_embargoed = true;
+            followed =
+                embargoed::follow(&self.archive, source, &self.watched.sources, &self.election)
+                    .await;
+        }
+        let size = match followed {
             Ok(Followed::Grown { from }) => {
                 if let Err(error) = self.archive.write_bundle(&self.bundle, &self.election) {
                     return self.report_error(name, error, events);
@@ -224,7 +258,7 @@ impl Monitor {
         witness: &Web,
         events: &mut Vec<Event>,
     ) -> Result<(), MonitorError> {
-        let Some(ours) = self.archive.checkpoint() else {
+        let Some(ours) = embargoed::newest(&self.archive)? else {
             return Ok(());
         };
         let source = witness.address().to_owned();
@@ -247,11 +281,16 @@ impl Monitor {
             }
         };
         let size = signed.checkpoint().size;
-        if size > self.archive.tree().size() {
+        if size > ours.checkpoint().size {
             events.push(Event::Withheld { source, size });
             return Ok(());
         }
-        match self.archive.compare(&signed) {
+        let compared = if size > self.archive.tree().size() {
+            embargoed::compare(&ours, &signed, &self.watched.sources).await
+        } else {
+            self.archive.compare(&signed)
+        };
+        match compared {
             Ok(()) => events.push(Event::Agrees { source, size }),
             Err(error) => self.report_error(source, error, events)?,
         }

@@ -7,10 +7,13 @@ use client_core::answer::Trouble;
 use client_core::bundle::{self, LARGEST_FILE};
 use client_core::cause;
 use client_core::connection::{self, Connections};
-use merkle::{EntryBundle, Hash, sha256};
+use merkle::{ConsistencyProof, EntryBundle, Hash, TreeSize, sha256};
 use note::SignedNote;
+use proto::embargo::EmbargoNotice;
+use proto::v1;
 use receipt::{Bundle, BundledManifest, Election, Leaf, UnverifiedReceipt};
 use serde::Deserialize;
+use witness::AddCheckpoint;
 
 use super::fetch;
 use super::folder::{BUNDLE, CHECKPOINT, decode};
@@ -101,6 +104,39 @@ impl Source {
         }
     }
 
+    /// The proof that the tree of `to` leaves begins with that of `from`. Only nodes have it.
+    pub(super) async fn consistency(
+        &self,
+        from: TreeSize,
+        to: TreeSize,
+    ) -> Result<ConsistencyProof, Trouble> {
+        let proof = match self {
+            Self::Node { connections, node } => {
+                let (from, to) = (from.get(), to.get());
+                let answer = connections.one(*node, PAGE, |channel| async move {
+                    let mut client = v1::transparency_client::TransparencyClient::new(channel);
+                    client
+                        .get_consistency_proof(v1::GetConsistencyProofRequest { from, to })
+                        .await
+                });
+                let hashes: Option<_> = answer
+                    .await?
+                    .hashes
+                    .iter()
+                    .map(|hash| Hash::from_slice(hash))
+                    .collect();
+                hashes.map(|hashes| ConsistencyProof { hashes })
+            }
+            Self::Web(web) => {
+                let body = web
+                    .must(&format!("v1/consistency?from={from}&to={to}"))
+                    .await?;
+                AddCheckpoint::parse(&body).ok().map(|body| body.proof)
+            }
+        };
+        proof.ok_or_else(|| Trouble::Misbehaved("a proof that cannot be read".to_owned()))
+    }
+
     /// The election's bundle, not yet verified against a fingerprint.
     pub async fn bundle(&self) -> Result<Bundle, Trouble> {
         match self {
@@ -186,6 +222,9 @@ impl Web {
     pub async fn get(&self, file: &str) -> Result<Option<Vec<u8>>, Trouble> {
         let url = format!("{}/{file}", self.base);
         let mut answer = self.client.get(url).send().await.map_err(trouble)?;
+        if let Some(notice) = EmbargoNotice::from_headers(answer.headers()) {
+            return Err(Trouble::Unavailable(notice.to_string()));
+        }
         match answer.status() {
             reqwest::StatusCode::OK => {}
             reqwest::StatusCode::NOT_FOUND => return Ok(None),
