@@ -62,6 +62,7 @@ Environment:
   TALLY_OUTBOX       folder that keeps signed reports and their receipts
   TALLY_PAGES        address of the pages, printed on cards and guides
   An election's folder has them in the file tally.env. Source it in your shell.
+  TALLY_READ_KEY     under an embargo: the secret key that reads figures; not in tally.env
 
 Exit codes:
   0    done

@@ -93,6 +93,49 @@ fn setup_encrypts_keys_and_changes_nothing_after_signing() {
 }
 
 #[test]
+fn setup_with_an_embargo_needs_a_later_time_and_gives_backups_a_reader() {
+    let stage = stage(&["here/ana", "here/ben", "here/machines"]);
+    assert!(
+        stage
+            .refused(&format!("{FIRST} --embargo"))
+            .contains("--first-results")
+    );
+    let early = format!("{FIRST} --embargo --first-results 2099-01-31T18:00-06:00");
+    assert!(stage.refused(&early).contains("before the election opens"));
+    let later = format!("{AGAIN} --first-results 2099-01-31T21:00-06:00");
+    assert_eq!(next(&stage, &later)["next"], "machines");
+    let shown = next(&stage, "election show --bundle live/bundle").to_string();
+    assert!(
+        shown.contains("January 31, 2099, 9:00 PM") && shown.contains("1 reader"),
+        "{shown}"
+    );
+    assert!(
+        stage
+            .refused(&format!("{AGAIN} --no-embargo"))
+            .contains("is signed")
+    );
+
+    let service =
+        "node service backup --root root --nodes n1:7100 --ca live/ca/ca.crt --bundle live/bundle";
+    assert!(stage.refused(service).contains("backups need a key"));
+    assert!(
+        stage
+            .refused(&format!("{service} --read-key live/holders/ana/admin.key"))
+            .contains("encrypted key")
+    );
+    stage.tally(&format!("{service} --read-key live/backup-reader.key"));
+    assert!(
+        stage
+            .text("root/etc/tally/backup.env")
+            .ends_with("TALLY_READ_KEY=/etc/tally/backup.key\n")
+    );
+    assert_eq!(
+        stage.text("root/etc/tally/backup.key"),
+        stage.text("live/backup-reader.key")
+    );
+}
+
+#[test]
 fn setup_takes_keys_and_signatures_from_another_computer() {
     let stage = stage(&["here/ana", "here/machines", "home/ben"]);
     let waiting = next(&stage, FIRST);

@@ -7,7 +7,9 @@ use ledger::PaperState;
 use proto::v1;
 
 use crate::cli::shared::args::{LARGEST, Network};
-use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, print, table, trust};
+use crate::cli::shared::{
+    Advise, Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, print, table, trust,
+};
 
 /// Show which precincts were checked against paper, and whether the rest matter.
 #[derive(Debug, Args)]
@@ -42,6 +44,8 @@ pub(crate) struct ShowCanvass {
     local: bool,
     #[command(flatten)]
     network: Network,
+    #[command(flatten)]
+    reader: ReadKeyFlag,
 }
 
 /// What reviewers do about a state.
@@ -62,7 +66,7 @@ impl ShowCanvass {
             let failure = Failure::new(Exit::Usage, "--csv and --json are two formats");
             return Err(failure.now("give one of them"));
         }
-        let mut canvass = fetch(&self.network.connect()?, self.local).await?;
+        let mut canvass = fetch(&self.reader.connect(output, &self.network)?, self.local).await?;
         canvass.units.retain(|unit| match self.state.as_slice() {
             [] => unit.paper != PaperState::Agrees,
             states => states.contains(&unit.paper),
@@ -85,7 +89,7 @@ pub(crate) async fn fetch(connections: &Connections, local: bool) -> Outcome<Can
     let answer = connections.any_file(|channel| async move {
         v1::canvass_client::CanvassClient::new(channel)
             .max_decoding_message_size(LARGEST)
-            .get_canvass(request)
+            .get_canvass(connections.request(request))
             .await
     });
     let document = answer

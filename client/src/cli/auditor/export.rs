@@ -11,7 +11,7 @@ use serde_json::json;
 
 use crate::cli::shared::args::Network;
 use crate::cli::shared::output::print_bytes;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, files, names, print, trust};
+use crate::cli::shared::{Exit, Failure, Outcome, Output, ReadKeyFlag, files, names, print, trust};
 
 /// Fetch the published results as a file: CSV, JSON or NIST SP 1500-100.
 #[derive(Debug, Args)]
@@ -36,6 +36,8 @@ pub(crate) struct ExportResults {
     local: bool,
     #[command(flatten)]
     network: Network,
+    #[command(flatten)]
+    reader: ReadKeyFlag,
 }
 
 /// A format of results.
@@ -87,6 +89,8 @@ pub(crate) struct Feed {
     one: bool,
     #[command(flatten)]
     network: Network,
+    #[command(flatten)]
+    reader: ReadKeyFlag,
 }
 
 impl Format {
@@ -103,7 +107,7 @@ impl Format {
 
 impl ExportResults {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let connections = self.network.connect()?;
+        let connections = self.reader.connect(output, &self.network)?;
         let request = v1::GetExportRequest {
             format: self.format.of_export().as_str().to_owned(),
             local: self.local,
@@ -167,7 +171,7 @@ pub(in crate::cli) async fn download(
     let mut stream = connections
         .any_file(|channel| async {
             v1::exports_client::ExportsClient::new(channel)
-                .get_export(request.clone())
+                .get_export(connections.request(request.clone()))
                 .await
         })
         .await
@@ -206,7 +210,7 @@ impl CheckExport {
 
 impl Feed {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let connections = self.network.connect()?;
+        let connections = &self.reader.connect(output, &self.network)?;
         let mut cursor = self.cursor;
         loop {
             let request = v1::GetFeedRequest { cursor, limit: 0 };
@@ -214,7 +218,7 @@ impl Feed {
                 .any_file(|channel| async move {
                     v1::exports_client::ExportsClient::new(channel)
                         .max_decoding_message_size(LARGEST)
-                        .get_feed(request)
+                        .get_feed(connections.request(request))
                         .await
                 })
                 .await

@@ -4,7 +4,7 @@ use clap::Args;
 use proto::v1;
 
 use crate::cli::shared::args::Network;
-use crate::cli::shared::{Outcome, Output, table, trust};
+use crate::cli::shared::{Outcome, Output, ReadKeyFlag, table, trust};
 
 /// Show whether open questions can still change who leads, for each total.
 #[derive(Debug, Args)]
@@ -27,11 +27,13 @@ pub(crate) struct Outlook {
     local: bool,
     #[command(flatten)]
     network: Network,
+    #[command(flatten)]
+    reader: ReadKeyFlag,
 }
 
 impl Outlook {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let connections = self.network.connect()?;
+        let connections = &self.reader.connect(output, &self.network)?;
         let request = v1::GetOutlookRequest {
             local: self.local,
             units: self.units,
@@ -39,7 +41,7 @@ impl Outlook {
         let outlook = connections
             .any(|channel| async move {
                 v1::results_client::ResultsClient::new(channel)
-                    .get_outlook(request)
+                    .get_outlook(connections.request(request))
                     .await
             })
             .await

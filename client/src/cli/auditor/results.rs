@@ -10,7 +10,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use crate::cli::shared::args::{LARGEST, Network};
-use crate::cli::shared::{Outcome, Output, table, trust, without_nulls};
+use crate::cli::shared::{Outcome, Output, ReadKeyFlag, table, trust, without_nulls};
 
 /// Show the results: every candidate's votes or delegates.
 #[derive(Debug, Args)]
@@ -43,6 +43,8 @@ pub(crate) struct Results {
     local: bool,
     #[command(flatten)]
     network: Network,
+    #[command(flatten)]
+    reader: ReadKeyFlag,
 }
 
 /// Results from a node, with two percentages. `sde` is exact as a fraction; its text has four decimals.
@@ -56,7 +58,7 @@ pub(crate) struct Snapshot {
 
 impl Results {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let connections = self.network.connect()?;
+        let connections = self.reader.connect(output, &self.network)?;
         let request = v1::GetResultsRequest {
             units: self.units,
             local: self.local,
@@ -78,7 +80,7 @@ pub(crate) async fn fetch(
         .any(|channel| async move {
             v1::results_client::ResultsClient::new(channel)
                 .max_decoding_message_size(LARGEST)
-                .get_results(request)
+                .get_results(connections.request(request))
                 .await
         })
         .await
@@ -153,6 +155,9 @@ impl Snapshot {
     }
 
     pub(crate) fn words(&self, areas: bool) -> String {
+        if self.wire.embargoed && !self.wire.unreleased {
+            return self.heading();
+        }
         let mut parts = vec![format!(
             "{}\n{}",
             self.heading(),
@@ -194,7 +199,15 @@ impl Snapshot {
                 self.wire.node, self.wire.leader_heard_ms_ago
             )
         };
-        let shown = if self.wire.unreleased {
+        let shown = if self.wire.embargoed {
+            let (time, own) = (&self.wire.first_results, self.wire.unreleased);
+            let advice = if own {
+                "do not pass them on"
+            } else {
+                "readers see them with --unreleased --read-key FILE"
+            };
+            format!("figures are UNDER EMBARGO, with the release planned for {time}: {advice}")
+        } else if self.wire.unreleased {
             "all recorded figures, released or not".to_owned()
         } else {
             format!("figures of the {} released", self.wire.units_released)

@@ -12,7 +12,7 @@ use serde::Serialize;
 use super::results::has_figures;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt};
-use crate::cli::shared::{Exit, OrFail, Outcome, Output, files, table, trust};
+use crate::cli::shared::{Exit, OrFail, Outcome, Output, ReadKeyFlag, files, table, trust};
 
 /// Show everything that is recorded for a unit: figures, findings, award, notes and the receipt.
 #[derive(Debug, Args)]
@@ -35,6 +35,8 @@ pub(crate) struct Trace {
     local: bool,
     #[command(flatten)]
     remote: Remote,
+    #[command(flatten)]
+    reader: ReadKeyFlag,
 }
 
 /// A node's answer about the unit, and the state of the receipt.
@@ -71,7 +73,7 @@ impl Trace {
             Some(_) => Some(trust::open_folder(&self.remote.trust)?),
             None => None,
         };
-        let connections = self.remote.network.connect()?;
+        let connections = self.reader.connect(output, &self.remote.network)?;
         let mut wire = self.fetch(&connections).await?;
         let found = match &wire.head {
             Some(head) => {
@@ -111,7 +113,7 @@ impl Trace {
         let answer = connections.any(|channel| async {
             v1::trace_client::TraceClient::new(channel)
                 .max_decoding_message_size(LARGEST)
-                .get_unit(request.clone())
+                .get_unit(connections.request(request.clone()))
                 .await
         });
         answer.await.map_err(|error| {

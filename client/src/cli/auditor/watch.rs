@@ -8,7 +8,7 @@ use proto::v1;
 
 use super::results::Snapshot;
 use crate::cli::shared::args::{LARGEST, Network};
-use crate::cli::shared::{Exit, Outcome, Output, trust};
+use crate::cli::shared::{Exit, Outcome, Output, ReadKeyFlag, trust};
 
 /// Follow the results: one line, or one JSON object, for every change.
 #[derive(Debug, Args)]
@@ -30,6 +30,8 @@ pub(crate) struct Watch {
     changes: Option<u64>,
     #[command(flatten)]
     network: Network,
+    #[command(flatten)]
+    reader: ReadKeyFlag,
 }
 
 /// The pause between two attempts to find a node that responds.
@@ -39,7 +41,7 @@ const TRIES: u32 = 40;
 
 impl Watch {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let connections = self.network.connect()?;
+        let connections = self.reader.connect(output, &self.network)?;
         let mut seen = ShownChanges {
             changes: 0,
             tree_size: 0,
@@ -49,7 +51,9 @@ impl Watch {
             match self.follow(output, &connections, &mut seen).await {
                 Ok(End::Enough) => return Ok(Exit::Done),
                 Ok(End::Broken) => tries = 0,
-                Err(failure) if tries >= TRIES => return Err(failure),
+                Err(failure) if tries >= TRIES || failure.exit == Exit::Refused => {
+                    return Err(failure);
+                }
                 Err(_) => tries = tries.saturating_add(1),
             }
             output.say("the stream ended; looking for another node");
@@ -72,7 +76,7 @@ impl Watch {
             .any(|channel| async move {
                 v1::results_client::ResultsClient::new(channel)
                     .max_decoding_message_size(LARGEST)
-                    .watch_results(request)
+                    .watch_results(connections.request(request))
                     .await
             })
             .await

@@ -12,11 +12,12 @@ use client_core::shell;
 use note::b64;
 use receipt::Fingerprint;
 
+use super::embargo;
 use super::fixed_files;
 use super::manifest::read_version;
 use super::plan::{self, Grammar};
 use crate::cli::shared::{
-    Exit, Facts, Failure, Outcome, Output, Progress, Trust, files, names, trust, wrong_file,
+    Advise, Exit, Facts, Failure, Outcome, Output, Progress, Trust, files, names, trust, wrong_file,
 };
 
 /// Write the next version's unsigned text from an edited plan.
@@ -90,6 +91,8 @@ pub(super) fn first(output: Output, file: &Path, out: &Path) -> Outcome {
         rules: names::rules,
     };
     let parts = plan::read(output, file, grammar)?;
+    embargo::check_time(&parts.rules, parts.opens)
+        .now("correct `first-results` in the rule file")?;
     let now = SystemClock::start().unix();
     let draft = ceremony::draft(&parts, None, SystemRandom.id(), now)?;
     plan::warn_of_log_keys(&draft.content);

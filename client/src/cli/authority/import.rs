@@ -9,7 +9,7 @@ mod written;
 
 use std::path::{Path, PathBuf};
 
-use caucus::{LocalTime, Rules, Telephone};
+use caucus::{Rules, Telephone};
 use ceremony::import::{self, Night};
 use ceremony::size;
 use clap::Args;
@@ -18,6 +18,7 @@ use self::ballot::BallotOptions;
 pub(crate) use self::ballot::Defaults;
 use self::precincts::PrecinctOptions;
 pub(crate) use self::written::ImportResult;
+use super::embargo::{self, EmbargoOptions};
 use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, args, files, names};
 
 /// The election has no name and no vouchers yet, so its size is checked with the defaults of `tally election new`.
@@ -80,9 +81,8 @@ pub(crate) struct ListOptions {
     /// The telephone number of headquarters for chairs. The command asks if it is missing.
     #[arg(long, value_name = "NUMBER", value_parser = args::telephone)]
     telephone: Option<Telephone>,
-    /// When the results page expects its first results: `2028-01-31T20:30-06:00`.
-    #[arg(long, value_name = "TIME", value_parser = args::local_time)]
-    first_results: Option<LocalTime>,
+    #[command(flatten)]
+    pub(crate) embargo: EmbargoOptions,
     #[command(flatten)]
     ballot: BallotOptions,
     #[command(flatten)]
@@ -125,11 +125,17 @@ impl ListOptions {
 
     /// Whether no option but `--yes` was given.
     pub(crate) fn is_empty(&self) -> bool {
-        let only_yes = Self {
+        !self.needs_list() && self.embargo == EmbargoOptions::default()
+    }
+
+    /// Whether an option was given that cannot be applied to a rule file.
+    pub(crate) fn needs_list(&self) -> bool {
+        let others = Self {
             yes: self.yes,
+            embargo: self.embargo.clone(),
             ..Self::default()
         };
-        *self == only_yes
+        *self != others
     }
 
     /// Reads the list and asks for what the options leave open. Writes no file.
@@ -182,9 +188,15 @@ impl ListOptions {
             Some(telephone) => rules.with_telephone(telephone),
             None => rules,
         };
-        Ok(match &self.first_results {
-            Some(time) => rules.with_first_results(time.clone()),
-            None => rules,
-        })
+        let options = if night == Night::Observers {
+            &self.embargo.suggested(output, self.yes)?
+        } else {
+            &self.embargo
+        };
+        let rules = options.apply(rules, (!self.yes).then_some(output))?;
+        if let Some(words) = embargo::in_words(&rules) {
+            output.say(&format!("embargo: {words}"));
+        }
+        Ok(rules)
     }
 }

@@ -3,6 +3,7 @@
 
 mod amend;
 mod drafts;
+pub(crate) mod embargo;
 mod fixed_files;
 mod guide;
 pub(crate) mod import;
@@ -15,7 +16,7 @@ mod signing;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
-use caucus::{ElectionId, LocalTime, Rules, Telephone};
+use caucus::{ElectionId, Rules, Telephone};
 use ceremony::{Made, NodePlan, Plan, WitnessPlan, Written, small_roster};
 use clap::{Args, Subcommand};
 use client_core::bundle::{self, FetchError};
@@ -88,7 +89,7 @@ pub(crate) struct NewElection {
         long,
         value_name = "FILE",
         requires = "out",
-        conflicts_with_all = ["development", "seed", "live", "listed", "roster", "releases", "rules", "telephone", "first_results", "opens", "closes", "time_zone"]
+        conflicts_with_all = ["development", "seed", "live", "listed", "roster", "releases", "rules", "telephone", "first_results", "embargo", "no_embargo", "opens", "closes", "time_zone"]
     )]
     plan: Option<PathBuf>,
     /// The folder for the unsigned manifest and its files; it must be empty or not exist yet.
@@ -127,9 +128,8 @@ pub(crate) struct NewElection {
     /// The telephone number of headquarters for chairs, instead of the one in the rule file.
     #[arg(long, value_name = "NUMBER", value_parser = args::telephone)]
     telephone: Option<Telephone>,
-    /// When the results page expects its first results, instead of the time in the rule file: `2028-01-31T20:30-06:00`.
-    #[arg(long, value_name = "TIME", value_parser = args::local_time)]
-    first_results: Option<LocalTime>,
+    #[command(flatten)]
+    embargo: embargo::EmbargoOptions,
     /// An outside witness: the manifest names it, and the nodes ask it to cosign. Repeat it for each.
     #[arg(long = "witness", value_name = "ID URL VKEY", value_parser = witness)]
     witnesses: Vec<WitnessPlan>,
@@ -269,10 +269,7 @@ impl NewElection {
             Some(telephone) => rules.with_telephone(telephone.clone()),
             None => rules,
         };
-        let rules = match &self.first_results {
-            Some(time) => rules.with_first_results(time.clone()),
-            None => rules,
-        };
+        let rules = self.embargo.apply(rules, None)?;
         let roster = match (&self.releases, &self.roster) {
             (Some(folder), _) => {
                 let places = Places::read(folder, &rules)
@@ -431,6 +428,7 @@ impl ShowElection {
                 groups.map(|group| group.id.as_str()).collect::<Vec<_>>(),
             )
             .with("candidates", candidates(latest.rules()))
+            .with_any("embargo", embargo::in_words(latest.rules()))
             .with_any("amended", edits.collect::<Vec<_>>())
             .with("units", latest.roster().unit_count())
             .with_each("versions", versions.collect());
@@ -450,6 +448,12 @@ fn candidates(rules: &Rules) -> Vec<String> {
         .collect()
 }
 
+/// The roles to list. Most elections cannot have readers.
+fn roles(manifest: &Manifest) -> impl Iterator<Item = &Role> {
+    let all = Role::ALL.iter();
+    all.filter(|role| **role != Role::Reader || manifest.keys_of(Role::Reader).next().is_some())
+}
+
 /// The facts of a manifest version, and what it changes from the previous one.
 fn facts_of(manifest: &Manifest, before: Option<&Manifest>) -> Facts {
     let changes = before.map(|before| ceremony::differences(before, manifest));
@@ -466,7 +470,7 @@ fn facts_of(manifest: &Manifest, before: Option<&Manifest>) -> Facts {
         .with("nodes", ids(&manifest.nodes))
         .with("spares", ids(&manifest.spares))
         .with("witnesses", witnesses.collect::<Vec<_>>())
-        .with("people", Role::ALL.iter().map(people).collect::<Vec<_>>())
+        .with("people", roles(manifest).map(people).collect::<Vec<_>>())
         .with("receipt_quorum", manifest.receipt_quorum())
         .with("final_quorum", manifest.final_quorum())
         .with("opens", timestamp(manifest.opens).to_string())

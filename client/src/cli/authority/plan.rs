@@ -57,6 +57,7 @@ threshold = 2
 #   telephone 515-555-0100
 # It may also say when the results page expects its first results:
 #   first-results 2028-01-31T20:30-06:00
+# The line `embargo` below that keeps all figures from the public until they are released (embargo.md).
 roster = "roster.txt"
 rules = "rules.txt"
 

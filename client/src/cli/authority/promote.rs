@@ -13,6 +13,7 @@ use receipt::leaf::Role;
 use receipt::{ElectionKind, Version};
 use serde::Deserialize;
 
+use super::embargo::{self, EmbargoOptions};
 use crate::cli::shared::calendar::Calendar;
 use crate::cli::shared::time::{WrittenTime, hours_in_words};
 use crate::cli::shared::{
@@ -56,6 +57,8 @@ pub(crate) struct PromoteRehearsal {
     /// The number of paper vouchers for each unit.
     #[arg(long, value_name = "NUMBER", default_value_t = 3)]
     vouchers: u8,
+    #[command(flatten)]
+    embargo: EmbargoOptions,
 }
 
 /// The addresses in a node's configuration.
@@ -81,6 +84,7 @@ impl PromoteRehearsal {
         }
         let latest = rehearsal.latest();
         let plan = self.live_plan(output, latest)?;
+        embargo::check_time(&plan.rules, plan.opens)?;
         let names = ceremony::names_of(latest.manifest());
         let now = SystemClock::start().unix();
         let progress = Progress::start(
@@ -129,7 +133,7 @@ impl PromoteRehearsal {
             origin: self.origin.clone(),
             kind: ElectionKind::Live,
             roster: latest.roster().clone(),
-            rules: latest.rules().clone(),
+            rules: self.embargo.apply(latest.rules().clone(), None)?,
             nodes: nodes(&self.rehearsal, latest)?,
             opens,
             closes,
@@ -168,6 +172,7 @@ fn hand_out(made: &ceremony::Made) -> Vec<String> {
             | Role::Observer
             | Role::Operator
             | Role::Publisher
+            | Role::Reader
             | Role::Registrar
             | Role::Reviewer => "keys",
         };

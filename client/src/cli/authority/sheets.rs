@@ -13,7 +13,7 @@ use crate::cli::headquarters::publish;
 use crate::cli::on_network;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
-    Exit, Facts, Failure, OrFail, Outcome, Output, Progress, Remote, amended, files,
+    Exit, Facts, Failure, OrFail, Outcome, Output, Progress, ReadKeyFlag, Remote, amended, files,
     roster_changes, warn,
 };
 
@@ -48,6 +48,8 @@ pub(crate) struct PrintSheets {
     paper: PaperSize,
     #[command(flatten)]
     remote: Remote,
+    #[command(flatten)]
+    reader: ReadKeyFlag,
 }
 
 impl PrintSheets {
@@ -55,7 +57,7 @@ impl PrintSheets {
         files::expect_absent(&self.out, "delete it, or choose another file")?;
         let election = amended::open(&self.remote)?;
         let roster = election.latest().roster();
-        let units = roster_changes::meeting_units(roster, &self.leaves(&election)?);
+        let units = roster_changes::meeting_units(roster, &self.leaves(output, &election)?);
         let sheets = self.sheets(roster, &units)?;
         warn_of_missing_letters(election.latest().rules(), &sheets);
         let progress = Progress::start(output, "drawing", sheets.len(), "sheets");
@@ -75,18 +77,23 @@ impl PrintSheets {
     }
 
     /// The election's log, if nodes were given. The shell may still name those of a rehearsal.
-    fn leaves(&self, election: &Election) -> Outcome<Vec<Leaf>> {
+    fn leaves(&self, output: Output, election: &Election) -> Outcome<Vec<Leaf>> {
         let network = &self.remote.network;
         if network.nodes.is_empty() {
             return Ok(Vec::new());
         }
-        let leaves = on_network(async { Ok(amended::leaves(&network.connect()?).await) })?;
+        let leaves = on_network(async {
+            Ok(amended::leaves(&self.reader.connect(output, network)?).await)
+        })?;
         let mut leaves = leaves.unwrap_or_default();
         leaves.retain(|leaf| leaf.is_of(election.id(), election.genesis()));
         if leaves.is_empty() {
             warn(
                 "no node sent this election's log; the sheets follow the saved bundle, which lacks changes by `tally roster`",
             );
+            if election.latest().rules().embargo().is_some() {
+                warn("under an embargo, nodes send the log only with --read-key FILE");
+            }
         }
         Ok(leaves)
     }

@@ -235,6 +235,17 @@ async fn fetch(connections: &Connections, election: &Election) -> Outcome<(Publi
     let results = results
         .await
         .map_err(|error| trust::no_answer("fetch the results", &error))?;
+    if results.embargoed {
+        return Err(Failure::new(
+            Exit::Refused,
+            "there is nothing to compare yet: the figures are under embargo",
+        )
+        .why(format!(
+            "their release is planned for {}",
+            results.first_results
+        ))
+        .now("run this again after the release; disputes can be raised then"));
+    }
     let unfit = |why: String| {
         Failure::new(Exit::Failed, "the node's results cannot be compared")
             .why(why)

@@ -15,8 +15,8 @@ use serde::Serialize;
 use crate::cli::on_network;
 use crate::cli::shared::send::{self, SendResult};
 use crate::cli::shared::{
-    Exit, Facts, Failure, OrFail, OutboxFolder, Outcome, Output, Patience, Remote, describe,
-    effect, files, trust, warn,
+    Exit, Facts, Failure, OrFail, OutboxFolder, Outcome, Output, Patience, ReadKeyFlag, Remote,
+    describe, effect, files, trust, warn,
 };
 
 /// List the saved reports and acts, send those without a receipt, copy them.
@@ -68,6 +68,8 @@ pub(crate) struct Send {
     patience: Patience,
     #[command(flatten)]
     remote: Remote,
+    #[command(flatten)]
+    reader: ReadKeyFlag,
     #[command(flatten)]
     kept: OutboxFolder,
 }
@@ -185,6 +187,7 @@ impl Send {
             Failure::new(Exit::Usage, "no nodes were given")
                 .now("give --nodes host:port,… or set TALLY_NODES")
         })?;
+        let connections = self.reader.add_to(output, connections)?;
         let client = Client::new(connections, Arc::clone(&opened.election));
         let (mut all, mut acts) = (Vec::new(), Vec::new());
         for (name, note) in in_order(open) {

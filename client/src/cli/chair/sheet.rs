@@ -4,7 +4,9 @@ use caucus::{Unit, UnitId};
 use clap::Args;
 
 use crate::cli::on_network;
-use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, Remote, amended, current_report};
+use crate::cli::shared::{
+    Exit, Facts, Failure, Outcome, Output, ReadKeyFlag, Remote, amended, current_report,
+};
 
 /// Print an empty sheet for a unit, to fill in.
 #[derive(Debug, Args)]
@@ -22,6 +24,8 @@ pub(crate) struct Sheet {
     unit: UnitId,
     #[command(flatten)]
     remote: Remote,
+    #[command(flatten)]
+    reader: ReadKeyFlag,
 }
 
 impl Sheet {
@@ -30,7 +34,7 @@ impl Sheet {
         let version = election.latest();
         let unit = match version.roster().unit(&self.unit) {
             Some(unit) => unit.clone(),
-            None => on_network(self.added_unit())?,
+            None => on_network(self.added_unit(output))?,
         };
         let text = client_core::sheet::Sheet::blank(&unit.id, version.rules());
         let blank = Facts::default()
@@ -42,13 +46,17 @@ impl Sheet {
         })
     }
 
-    async fn added_unit(&self) -> Outcome<Unit> {
+    async fn added_unit(&self, output: Output) -> Outcome<Unit> {
         let unknown = || unknown_unit(&self.unit);
         if self.remote.network.nodes.is_empty() {
             return Err(unknown().why("a unit that was added later is found only with --nodes"));
         }
-        let unit = current_report::unit(&self.remote.network.connect()?, &self.unit).await;
-        unit.ok_or_else(|| unknown().why("neither the bundle nor a node that responds has it"))
+        let unit = current_report::unit(
+            &self.reader.connect(output, &self.remote.network)?,
+            &self.unit,
+        )
+        .await;
+        unit.ok_or_else(|| unknown().why("neither the bundle nor a node that responds has it; under an embargo, give its chair's key with --read-key"))
     }
 }
 

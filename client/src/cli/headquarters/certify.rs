@@ -125,7 +125,7 @@ async fn entries(
     let page = connections.any(|channel| async move {
         v1::transparency_client::TransparencyClient::new(channel)
             .max_decoding_message_size(LARGEST)
-            .get_entries(request)
+            .get_entries(connections.request(request))
             .await
     });
     page.await

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use caucus::Roster;
 use client_core::bundle::fetch_newer;
+use client_core::connection::Connections;
 use desk_client::{Desks, MALFORMED, NotDone, Session, reported_images};
 use headquarters::Act;
 use mailbox::mail::{Taken, unreadable};
@@ -29,10 +30,13 @@ pub(super) struct Delivery {
 }
 
 impl Delivery {
-    /// Signs in with the card in this file.
-    pub(super) async fn open(card: &Path, remote: &Remote) -> Outcome<Self> {
+    /// Signs in with the card in this file. Under an embargo, `connections` need a key to read a recovered log.
+    pub(super) async fn open(
+        card: &Path,
+        remote: &Remote,
+        connections: Connections,
+    ) -> Outcome<Self> {
         let desks = desks(&remote.network)?;
-        let connections = remote.network.connect()?;
         let given = trust::open_folder(&remote.trust)?.election;
         // The bundle of a service may be older than a recovery of the log.
         let election = match fetch_newer(&connections, &given).await {

@@ -35,7 +35,7 @@ pub(crate) struct Enrol {
     /// The slot: `a` for the chair, `b` for the sealed spare, `s` for the secretary.
     #[arg(long, value_parser = key_place::slot)]
     slot: Option<Slot>,
-    /// The role that gets the key: admin, observer, operator, publisher, registrar or reviewer.
+    /// The role that gets the key: admin, observer, operator, publisher, registrar, reviewer, or reader under an embargo.
     #[arg(long, required_unless_present = "unit", value_parser = key_place::role)]
     role: Option<Role>,
     /// A file with the public key, as `tally key new` prints it.

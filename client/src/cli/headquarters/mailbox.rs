@@ -17,7 +17,9 @@ use super::delivery::Delivery;
 use super::not_done;
 use crate::cli::on_network;
 use crate::cli::shared::args::Remote;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, causes, secrets, warn};
+use crate::cli::shared::{
+    Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, causes, secrets, warn,
+};
 use poll::{PollError, Poller};
 
 /// The pause between two checks of the mailbox.
@@ -60,6 +62,8 @@ pub(crate) struct Mail {
     once: bool,
     #[command(flatten)]
     remote: Remote,
+    #[command(flatten)]
+    reader: ReadKeyFlag,
 }
 
 /// The credentials for the mail server.
@@ -72,7 +76,8 @@ impl Mail {
     pub(super) fn run(self: Box<Self>, output: Output) -> Outcome {
         on_network(async {
             let secret = self.secret()?;
-            let delivery = Delivery::open(&self.card_file, &self.remote).await?;
+            let connections = self.reader.connect(output, &self.remote.network)?;
+            let delivery = Delivery::open(&self.card_file, &self.remote, connections).await?;
             let ended = tokio::select! {
                 ended = self.bring(&delivery, &secret, output) => ended,
                 _ = tokio::signal::ctrl_c() => Ok(Exit::Done),

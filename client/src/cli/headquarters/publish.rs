@@ -13,7 +13,10 @@ use crate::cli::shared::{Act, Failure, Outcome, ReasonFlag, SigningSession};
 #[command(after_help = "\
 The pages and feeds show no results before the first `tally publish`. Counties and units that were
 withheld by name stay withheld: the command names them, and asks whether to publish them too. With
---yes they stay, unless you give --lift-holds. The log always shows every leaf.
+--yes they stay, unless you give --lift-holds.
+
+Without an embargo, anybody can read unpublished figures in the log. Under an embargo only --all is
+accepted. It makes every report public for good, also those that stay withheld from the pages.
 
 If a publisher is ill or absent, two registrars add another one: see `tally enrol --help`.
 
@@ -32,8 +35,10 @@ pub(crate) struct Publish {
 #[derive(Debug, Args)]
 #[command(after_help = "\
 It withholds everything in its scope. For each county or unit in it that was published by name, it
-signs one more hold; --sign-only writes them all into one file. The log always shows every leaf,
-and the pages say so.
+signs one more hold; --sign-only writes them all into one file.
+
+A hold keeps nothing secret: anybody can still read the figures in the log, and the pages say so.
+Only an embargo closes the log. It is chosen before the election is signed, and never returns.
 
 Examples:
   tally hold --all --reason 'a fault is being checked' --key publisher-1.key --key publisher-2.key

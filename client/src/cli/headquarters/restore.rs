@@ -14,7 +14,9 @@ use serde::Serialize;
 use super::delivery::Delivery;
 use super::{desks, not_done};
 use crate::cli::on_network;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, Remote, files, warn};
+use crate::cli::shared::{
+    Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, Remote, files, warn,
+};
 
 /// Restore cards and photographs after `tally recover start`.
 #[derive(Debug, Args)]
@@ -44,6 +46,8 @@ pub(crate) struct RestoreReport {
     card_file: Option<PathBuf>,
     #[command(flatten)]
     remote: Remote,
+    #[command(flatten)]
+    reader: ReadKeyFlag,
 }
 
 #[derive(Debug, Default, Serialize)]
@@ -64,7 +68,8 @@ impl RestoreReport {
                 restored.lists = list_again(&desks(&self.remote.network)?, &self.lists).await?;
             }
             if let (Some(images), Some(card)) = (&self.images, &self.card_file) {
-                let delivery = Delivery::open(card, &self.remote).await?;
+                let connections = self.reader.connect(output, &self.remote.network)?;
+                let delivery = Delivery::open(card, &self.remote, connections).await?;
                 put_back(&delivery, images, &mut restored).await?;
             }
             Ok(restored)

@@ -105,7 +105,7 @@ impl Canary {
     }
 
     async fn connect<'k>(&self, key: &'k SignerKey) -> Outcome<Reporter<'k>> {
-        let connections = self.remote.network.connect()?;
+        let connections = self.remote.network.connect()?.reading_with(key);
         let election = self.election(&connections).await?;
         let unit = report::unit_of(key, &election)?;
         counts_nothing(&unit, election.latest().roster())?;

@@ -70,6 +70,10 @@ impl DebugBundle {
         let connections = self.network.connect()?;
         let view = View::of(&connections).await;
         let checkup = Checkup::of(&connections, &view, &[]).await;
+        // If no node answers, there may be an embargo.
+        let is_embargoed = view
+            .seen()
+            .all(|node| node.says.embargo.is_some() || node.says.tree_size == 0);
         let mut texts = vec![
             ("doctor.json".to_owned(), format!("{:#}\n", checkup.json())),
             (
@@ -91,6 +95,8 @@ impl DebugBundle {
             // not recognise.
             let text = if is_secret_name(&name) {
                 "left out, because the file's name says that it is secret\n".to_owned()
+            } else if is_embargoed && has_entries(&text) {
+                "left out, because it has entries of the log, which are under embargo\n".to_owned()
             } else {
                 text
             };
@@ -119,6 +125,23 @@ impl DebugBundle {
         let found = all.filter_map(|address| address.to_string().to_socket_addrs().ok());
         found.flatten().map(|address| address.ip()).collect()
     }
+}
+
+/// Whether a text contains a receipt, or a note that may have figures.
+fn has_entries(text: &str) -> bool {
+    let kinds = [
+        "submission",
+        "attest",
+        "review",
+        "dispute",
+        "recanvass",
+        "recount",
+        "totals",
+    ];
+    text.contains("c2sp.org/tlog-proof")
+        || kinds
+            .iter()
+            .any(|kind| text.contains(&format!("precinct-tally/{kind}/")))
 }
 
 /// A page of a node's operations address, or the error, which can help too.

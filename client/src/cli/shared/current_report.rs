@@ -44,7 +44,7 @@ pub(crate) async fn find(
         .any(|channel| async {
             v1::trace_client::TraceClient::new(channel)
                 .max_decoding_message_size(LARGEST)
-                .get_unit(request.clone())
+                .get_unit(connections.request(request.clone()))
                 .await
         })
         .await
@@ -89,7 +89,7 @@ pub(crate) async fn unit(connections: &Connections, id: &UnitId) -> Option<Unit>
         };
         let client = v1::trace_client::TraceClient::new(channel);
         let mut client = client.max_decoding_message_size(LARGEST);
-        client.get_unit(request).await
+        client.get_unit(connections.request(request)).await
     });
     let trace = trace.await.ok()?;
     let unit = Unit::parse_line(&trace.roster_line).ok();
@@ -126,7 +126,7 @@ pub(crate) async fn entry(connections: &Connections, index: u64) -> Outcome<Vec<
     let page = connections
         .any(|channel| async move {
             v1::transparency_client::TransparencyClient::new(channel)
-                .get_entries(request)
+                .get_entries(connections.request(request))
                 .await
         })
         .await

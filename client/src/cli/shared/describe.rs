@@ -184,12 +184,7 @@ impl Teller<'_> {
                 "Show the results of {} on the result pages and feeds",
                 scope(self.election, &gate.scope)
             )],
-            Leaf::Hold(gate) => {
-                let scope = scope(self.election, &gate.scope);
-                vec![format!(
-                    "Withhold the results of {scope} from the result pages and feeds; the log still shows them"
-                )]
-            }
+            Leaf::Hold(gate) => self.hold(&gate.scope),
             Leaf::Enrol(enrol) => self.enrol(enrol),
             Leaf::Vouchers(it) => vec![format!("Give {} telephone codes", self.unit(&it.unit))],
             Leaf::Revoke(revoke) => revoked(revoke),
@@ -229,6 +224,15 @@ impl Teller<'_> {
             .into_iter()
             .chain(cells)
             .collect()
+    }
+
+    fn hold(&self, withheld: &Scope) -> Vec<String> {
+        let scope = scope(self.election, withheld);
+        let embargo = self.election.latest().rules().embargo();
+        let when = embargo.map_or("", |_| " once the embargo has ended");
+        vec![format!(
+            "Withhold the results of {scope} from the result pages and feeds; the log still shows them{when}"
+        )]
     }
 
     fn enrol(&self, enrol: &Enrol) -> Vec<String> {

@@ -8,7 +8,7 @@ use client_core::connection::Connections;
 use note::UnixSeconds;
 use proto::v1::{self, ActEffect, EarlyReport, Exception, NightState, UnitEffect};
 use receipt::Leaf;
-use receipt::leaf::{Amendment, Gate, Scope};
+use receipt::leaf::{Amendment, Gate, Role, Scope};
 
 use super::describe::row;
 use super::{Output, warn};
@@ -27,7 +27,7 @@ pub(crate) async fn fetch(connections: &Connections, text: &str) -> Option<ActEf
             text: text.to_owned(),
         };
         let mut client = v1::effects_client::EffectsClient::new(channel);
-        client.get_effect(request).await
+        client.get_effect(connections.request(request)).await
     });
     answer.await.ok()
 }
@@ -126,6 +126,10 @@ impl<'e> Effect<'e> {
         rows.push(row("reported", progress));
         rows.push(row("published", published(night)));
         rows.push(row("night", phase(night)));
+        // Only elections with an embargo have this role.
+        if night.keys.contains_key(Role::Reader.as_str()) {
+            rows.push(row("embargo", embargo(night)));
+        }
         rows.extend(self.staying().map(|staying| format!("  {staying}")));
         rows
     }
@@ -143,6 +147,7 @@ impl<'e> Effect<'e> {
         let mut warnings: Vec<String> = closes.into_iter().chain(self.staying()).collect();
         let broken = answer.broken_rules.iter();
         warnings.extend(broken.map(|rule| format!("the new figures break a rule: {rule}")));
+        warnings.extend(self.of_embargo().map(str::to_owned));
         warnings.extend(self.overtaken());
         warnings.extend(self.unreported());
         warnings.extend(self.merged_after_report());
@@ -157,6 +162,22 @@ impl<'e> Effect<'e> {
             }));
         }
         warnings
+    }
+
+    fn of_embargo(&self) -> Option<&'static str> {
+        let (before, after) = (self.answer.before.as_ref()?, self.answer.after.as_ref()?);
+        let derives_totals = matches!(self.leaf, Leaf::Hold(_) | Leaf::Close(_));
+        let readers = |night: &NightState| night.keys.get(Role::Reader.as_str()).copied();
+        match (before.embargoed, after.embargoed) {
+            (true, false) => Some(ENDS_EMBARGO),
+            (true, true) if derives_totals => Some(
+                "this puts a public hash of the totals into the log; in a very small election the totals can be guessed from it in spite of the embargo",
+            ),
+            (true, true) if readers(after) == Some(0) && readers(before) > Some(0) => {
+                Some("no reader will be left, and the backup service needs one under the embargo")
+            }
+            (true, true) | (false, _) => None,
+        }
     }
 
     /// Says how the act contradicts what was done since it was made.
@@ -260,6 +281,10 @@ impl<'e> Effect<'e> {
     }
 }
 
+/// What publishers read before the first publish of everything.
+pub(crate) const ENDS_EMBARGO: &str =
+    "This ends the embargo. Every report becomes public and cannot be hidden again.";
+
 /// What to do about early reports.
 pub(crate) const EARLY_REMEDY: &str =
     "ask each chair, and take a trial report out with `tally void`";
@@ -329,6 +354,9 @@ fn night_changes(before: &NightState, after: &NightState) -> Vec<String> {
     if phase(before) != phase(after) {
         rows.push(row("night", change(phase(before), phase(after))));
     }
+    if before.embargoed != after.embargoed {
+        rows.push(row("embargo", change(embargo(before), embargo(after))));
+    }
     for (role, new) in &after.keys {
         let old = before.keys.get(role).filter(|old| *old != new);
         rows.extend(old.map(|old| row(&format!("{role} keys"), change(old, new))));
@@ -338,6 +366,14 @@ fn night_changes(before: &NightState, after: &NightState) -> Vec<String> {
 
 fn published(night: &NightState) -> String {
     format!("{} of {} reported units", night.published, night.reported)
+}
+
+const fn embargo(night: &NightState) -> &'static str {
+    if night.embargoed {
+        "in force"
+    } else {
+        "ended; anybody can read every report"
+    }
 }
 
 fn phase(night: &NightState) -> &'static str {

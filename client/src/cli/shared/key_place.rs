@@ -13,6 +13,7 @@ pub(crate) fn role(text: &str) -> Result<Role, String> {
     Role::parse(text)
         .filter(|role| *role != Role::Authority)
         .ok_or_else(|| {
-            "a role is admin, observer, operator, publisher, registrar or reviewer".to_owned()
+            "a role is admin, observer, operator, publisher, reader, registrar or reviewer"
+                .to_owned()
         })
 }

@@ -144,7 +144,13 @@ pub(crate) async fn deliver(
                 .map_err(|error| disk(&error))?;
             let beside = rival::look(&client, &receipted).await;
             let path = outbox.disk().path().join(format!("{name}.receipt"));
-            Ok(receipted_sent(sent, &path, &receipted, beside))
+            let mut sent = receipted_sent(sent, &path, &receipted, beside);
+            if client.election().latest().rules().embargo().is_some()
+                && receipted.receipt.leaf().unit().is_some()
+            {
+                sent.words.push_str("\nThe receipt contains what you signed. Share it only once the embargo has ended.");
+            }
+            Ok(sent)
         }
         Delivery::Refused { refusal, node, .. } => {
             outbox

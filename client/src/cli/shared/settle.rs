@@ -1,5 +1,6 @@
 //! The steps of every act: describe it, show its effect, ask, sign, send, and report the state.
 
+use caucus::Refusal;
 use futures::stream::{self, StreamExt as _};
 use note::{SignatureLine, SignedNote};
 use proto::v1::ActEffect;
@@ -114,9 +115,17 @@ impl SigningSession {
         }
     }
 
-    /// Prints what a signer would not expect. Refuses a certification of outdated totals, and an impossible amendment.
+    /// Prints what a signer would not expect. Refuses a certification of outdated totals, an impossible amendment,
+    /// and a partial release under an embargo.
     fn warn_of(&self, leaf: &Leaf, effect: Option<&Effect<'_>>) -> Outcome<()> {
         let Some(effect) = effect else {
+            let publishes_all = matches!(leaf, Leaf::Publish(gate) if gate.scope == Scope::All);
+            if publishes_all && self.rules().embargo().is_some() {
+                warn(&format!(
+                    "if results were not published before: {}",
+                    effect::ENDS_EMBARGO
+                ));
+            }
             let is_wide = |gate: &receipt::leaf::Gate| !matches!(gate.scope, Scope::Unit(_));
             if effect::gate(leaf).is_some_and(is_wide) {
                 warn(
@@ -131,6 +140,15 @@ impl SigningSession {
             return Err(close_first(
                 "the results have changed since the totals in the log",
             ));
+        }
+        // A signed note would wait in a file or the outbox, and take effect after the embargo.
+        if effect.answer.refusal == Refusal::Embargoed.to_string() {
+            return Err(Failure::new(
+                Exit::Refused,
+                "the nodes would refuse this, so nothing was signed",
+            )
+            .why(&effect.answer.refusal)
+            .now(Refusal::Embargoed.advice()));
         }
         if matches!(leaf, Leaf::Amend(_)) && !effect.answer.refusal.is_empty() {
             return Err(Failure::new(

@@ -112,6 +112,9 @@ impl Signers {
             let key = key_card::signer(output, &session.election, card)?;
             session.keys.push(key);
         }
+        if let Some(key) = session.keys.first() {
+            session.connections = session.connections.map(|it| it.reading_with(key));
+        }
         Ok(session)
     }
 }

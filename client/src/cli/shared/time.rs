@@ -2,6 +2,7 @@
 
 use std::str::FromStr;
 
+use caucus::LocalTime;
 use client_core::clock::timestamp;
 use jiff::Timestamp;
 use jiff::civil::{Date, DateTime, Time};
@@ -64,6 +65,25 @@ pub(crate) fn in_words(moment: UnixSeconds, zone: &TimeZone) -> String {
     let zoned = timestamp(moment).to_zoned(zone.clone());
     let form = "%A, %B %-d, %Y, %-I:%M %p (%:Q)";
     zoned.strftime(form).to_string()
+}
+
+/// A moment in the form of a rule file, which has no seconds.
+pub(crate) fn local(moment: UnixSeconds, zone: &TimeZone) -> Option<LocalTime> {
+    let zoned = timestamp(moment).to_zoned(zone.clone());
+    LocalTime::parse(&zoned.strftime("%FT%H:%M%:z").to_string())
+}
+
+/// As [`in_words`], for a time of a rule file.
+pub(crate) fn local_in_words(time: &LocalTime) -> String {
+    let words = time
+        .to_string()
+        .parse()
+        .ok()
+        .and_then(|written: WrittenTime| {
+            let zone = written.zone_or(&TimeZone::UTC);
+            Some(in_words(written.resolve(&zone).ok()?, &zone))
+        });
+    words.unwrap_or_else(|| time.to_string())
 }
 
 /// Tells a person which opening and closing time a command understood.

@@ -201,6 +201,9 @@ pub(crate) fn no_answer(doing: &str, error: &connection::Error) -> Failure {
     let connection::Error::AllFailed(troubles) = error else {
         return Failure::new(Exit::NoAnswer, format!("cannot {doing}")).because(error);
     };
+    if let Some(notice) = troubles.iter().find_map(|(_, trouble)| trouble.embargo()) {
+        return embargoed(doing, notice);
+    }
     let reached = troubles.iter().any(|(_, trouble)| match trouble {
         Trouble::Unreachable(_) | Trouble::TimedOut => false,
         Trouble::Unavailable(_) | Trouble::Busy(_) | Trouble::Misbehaved(_) => true,
@@ -222,6 +225,15 @@ pub(crate) fn no_answer(doing: &str, error: &connection::Error) -> Failure {
         .iter()
         .map(|(address, trouble)| format!("{address}: {trouble}"));
     Failure::new(Exit::NoAnswer, what).why_each(causes).now(now)
+}
+
+/// The failure if a node refuses figures that are under embargo.
+pub(crate) fn embargoed(doing: &str, notice: &str) -> Failure {
+    Failure::new(Exit::Refused, format!("cannot {doing}: the figures are under embargo")).why(notice).now(
+        "wait for the release, or ask the nodes with a key in force: --read-key FILE, or --key where a command signs\n\
+         readers and headquarters read everything, and observers nothing\n\
+         a chair reads her own precinct, and so does a secretary once she has sent her entry",
+    )
 }
 
 /// The failure for a receipt that is not valid.

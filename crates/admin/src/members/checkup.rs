@@ -57,7 +57,7 @@ pub fn until(view: &View, now: UnixSeconds, closes: Option<UnixSeconds>) -> Vec<
     if view.seen().next().is_none() {
         return vec![nodes(view)];
     }
-    vec![
+    let mut checks = vec![
         nodes(view),
         leader(view),
         margin(view),
@@ -68,7 +68,33 @@ pub fn until(view: &View, now: UnixSeconds, closes: Option<UnixSeconds>) -> Vec<
         certificates(view, now, closes),
         versions(view),
         installed(view),
-    ]
+    ];
+    checks.extend(embargo(view));
+    checks
+}
+
+/// While an embargo lasts: whether backups can be made, and whether the release is late.
+fn embargo(view: &View) -> Option<Check> {
+    let newest = view.seen().max_by_key(|node| node.says.tree_size)?;
+    let embargo = newest.says.embargo.as_ref()?;
+    let says = format!(
+        "the figures are under embargo; their release is planned for {}",
+        embargo.expected
+    );
+    let (wrong, remedy) = if embargo.readers == 0 {
+        let wrong = "the election is under embargo and has no reader, so the backup service cannot read the log";
+        (
+            (Verdict::Failed, vec![wrong.to_owned()]),
+            "two registrars run `tally enrol --role reader`; give that key to `tally node service backup --read-key FILE`",
+        )
+    } else {
+        let late = (embargo.overdue_seconds > 0).then(|| format!("{says}, which has passed"));
+        (
+            (Verdict::Warning, late.into_iter().collect()),
+            "ask the publishers whether the delay is intended; two of them end the embargo with `tally publish --all`",
+        )
+    };
+    Some(check("embargo", says, wrong, remedy))
 }
 
 /// The voters that may be stopped now, one at a time, with the leader last. A majority with nearly the

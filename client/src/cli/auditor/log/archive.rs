@@ -12,7 +12,7 @@ use super::place::{self, InForce};
 use super::results_page;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::output::warn;
-use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output};
+use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag};
 
 /// Write the log, its bundle and the results page to a folder, or continue one.
 #[derive(Debug, Args)]
@@ -37,18 +37,26 @@ pub(crate) struct Archive {
     from: Option<String>,
     #[command(flatten)]
     remote: Remote,
+    #[command(flatten)]
+    reader: ReadKeyFlag,
 }
 
 impl Archive {
     pub(super) async fn run(self, output: Output) -> Outcome {
         let pin = place::pin(&self.remote.trust, &self.folder)?;
         let addresses: Vec<String> = self.from.into_iter().collect();
-        let sources = place::sources(&addresses, &self.remote.network)?;
+        let sources = place::sources(output, &addresses, &self.remote.network, &self.reader)?;
         let (kept, from) = fill(&self.folder, &sources, pin, InForce::ByReceipt).await?;
         // The log is worth keeping even if this program cannot show its results.
         let page = results_page::write(&Folder::at(&self.folder), pin);
         if let Err(error) = &page {
             warn(&format!("the archive has no results page: {error}"));
+        }
+        let is_secret = self.reader.reads_secrets(&self.remote.network).await;
+        if is_secret {
+            warn(
+                "the archive has all figures, and they are under embargo: keep it off web servers, and run this again after the release",
+            );
         }
         let tree = kept.tree();
         let (folder, leaves) = (self.folder.display().to_string(), tree.size().get());
@@ -62,7 +70,7 @@ impl Archive {
             "root": root.unwrap_or_default(),
         });
         output.result("tally.log-archived/v1", &archived, || {
-            let page = page.as_ref().map(|()| {
+            let page = page.as_ref().ok().filter(|()| !is_secret).map(|()| {
                 format!(
                     "\n`{folder}/index.html` is the results page; put the folder on a web server"
                 )

@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 
 use super::place;
 use crate::cli::shared::args::Remote;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, without_nulls};
+use crate::cli::shared::{Exit, Failure, Outcome, Output, ReadKeyFlag, without_nulls};
 
 /// Monitor nodes and witnesses: they must all show the same log, and it must only grow.
 #[derive(Debug, Args)]
@@ -23,6 +23,9 @@ The folder is an archive, which the command continues from the source with the m
 compares the checkpoint of every node and witness with the archive. That reveals a log that was
 rewritten, also if it happened between two runs. Both signed checkpoints are then saved in
 DIR/evidence, and the command ends with 10. With --json every event is one line.
+
+Under an embargo it follows checkpoints and consistency proofs, and needs no key. After the release
+it checks the leaves against them.
 
 With --once the command asks every source once. It then ends with 0 if all agree, 3 if none
 responds, and 5 if a checkpoint is out of date while the caucuses are open, or if a witness has
@@ -54,12 +57,14 @@ pub(crate) struct Monitor {
     every: u64,
     #[command(flatten)]
     remote: Remote,
+    #[command(flatten)]
+    reader: ReadKeyFlag,
 }
 
 impl Monitor {
     pub(super) async fn run(self, output: Output) -> Outcome {
         let pin = place::pin(&self.remote.trust, &self.folder)?;
-        let sources = place::sources(&self.from, &self.remote.network)?;
+        let sources = place::sources(output, &self.from, &self.remote.network, &self.reader)?;
         let witnesses = place::webs(&self.witness, &self.remote.network)?;
         let (bundle, election) = place::bundle(&sources, pin, place::InForce::ByReceipt).await?;
         let archive = Archive::open(Folder::at(&self.folder)).map_err(|error| damaged(&error))?;
@@ -76,7 +81,11 @@ impl Monitor {
         let clock = SystemClock::start();
         let mut told = BTreeMap::new();
         loop {
+            let was_embargoed = watch.is_embargoed();
             let events = watch.poll(clock.unix()).await.map_err(failed)?;
+            if watch.is_embargoed() && !was_embargoed {
+                output.say("the leaves are under embargo: checking that the checkpoints are of one growing log");
+            }
             for event in &events {
                 tell(event, &mut told, output)?;
             }

@@ -10,12 +10,18 @@ use receipt::{Bundle, Election, Fingerprint};
 use tempfile::TempDir;
 
 use crate::cli::shared::args::{Network, Trust};
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, files, trust};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, files, trust};
 
-/// The web servers at these addresses, or the nodes if no address was given.
-pub(in crate::cli) fn sources(addresses: &[String], network: &Network) -> Outcome<Vec<Source>> {
+/// The web servers at these addresses, or the nodes if no address was given. Only nodes get signed requests: a web
+/// server could read the figures with them.
+pub(in crate::cli) fn sources(
+    output: Output,
+    addresses: &[String],
+    network: &Network,
+    reader: &ReadKeyFlag,
+) -> Outcome<Vec<Source>> {
     if addresses.is_empty() {
-        let connections = network.connect()?;
+        let connections = reader.connect(output, network)?;
         let nodes = 0..connections.addresses().count();
         let node = |node| Source::Node {
             connections: connections.clone(),
@@ -118,7 +124,10 @@ pub(super) fn failure(folder: &Folder, source: &str, error: &ArchiveError) -> Fa
         ArchiveError::Source(Trouble::Misbehaved(_)) | ArchiveError::Checkpoint(_) => {
             Failure::new(Exit::Invalid, what).because(error)
         }
-        ArchiveError::Source(_) => Failure::new(Exit::NoAnswer, what).because(error),
+        ArchiveError::Source(trouble) => match trouble.embargo() {
+            Some(notice) => trust::embargoed("fetch the log", notice),
+            None => Failure::new(Exit::NoAnswer, what).because(error),
+        },
         ArchiveError::File(_) => Failure::new(Exit::Invalid, what)
             .because(error)
             .now("archive into an empty folder, and keep this one if you need its checkpoint"),

@@ -14,7 +14,7 @@ use super::archive;
 use super::place::{self, InForce};
 use crate::cli::auditor::results::{contest_totals, row_json};
 use crate::cli::shared::args::{Remote, Trust};
-use crate::cli::shared::{Exit, Failure, Outcome, Output, trust};
+use crate::cli::shared::{Exit, Failure, Outcome, Output, ReadKeyFlag, trust};
 
 /// Verify the whole log from its leaves: every signature, every rule, every total.
 #[derive(Debug, Args)]
@@ -45,6 +45,8 @@ pub(in crate::cli) struct LogSource {
     pub(in crate::cli) from: Option<String>,
     #[command(flatten)]
     pub(in crate::cli) remote: Remote,
+    #[command(flatten)]
+    pub(in crate::cli) reader: ReadKeyFlag,
 }
 
 impl VerifyLog {
@@ -73,7 +75,7 @@ impl LogSource {
         let passing = place::temporary_folder()?;
         let pin = place::pin(trust, passing.path())?;
         let addresses: Vec<String> = self.from.iter().cloned().collect();
-        let sources = place::sources(&addresses, &self.remote.network)?;
+        let sources = place::sources(output, &addresses, &self.remote.network, &self.reader)?;
         archive::fill(passing.path(), &sources, pin, InForce::ByReplay).await?;
         read(passing.path(), trust)
     }

@@ -12,7 +12,7 @@ use receipt::{ElectionKind, Fingerprint, Manifest};
 use super::version_files::VersionFiles;
 use super::{check_signed, joined, names};
 use crate::cli::authority::manifest::{ReadManifest, manifest_of, read_manifest};
-use crate::cli::authority::{candidates, facts_of, fixed_files};
+use crate::cli::authority::{candidates, embargo, facts_of, fixed_files, roles};
 use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, Passphrases, files};
 
 /// Show a manifest and add one signature of the authority.
@@ -152,7 +152,7 @@ fn says(manifest: &Manifest, before: Option<&Manifest>, text: &str) -> Vec<Strin
     let mut facts = facts_of(manifest, before)
         .with("election", manifest.header.election.as_str())
         .with("kind", manifest.kind.to_string());
-    for role in Role::ALL {
+    for role in roles(manifest) {
         let keys = manifest.keys_of(*role).map(|key| key.name().as_str());
         facts = facts.with(role.as_str(), keys.collect::<Vec<_>>());
     }
@@ -174,7 +174,8 @@ fn to_proofread(rules: &Rules) -> Vec<String> {
             "telephone",
             rules.telephone().map_or("none", Telephone::as_str),
         )
-        .with("candidates", candidates(rules));
+        .with("candidates", candidates(rules))
+        .with_any("embargo", embargo::in_words(rules));
     let lines = facts.lines().into_iter().map(|line| format!("  {line}"));
     let heading = "Proofread what chairs and the public will read:".to_owned();
     std::iter::once(heading).chain(lines).collect()

@@ -12,7 +12,7 @@ use serde::Serialize;
 
 use crate::cli::shared::current_report::{self, CurrentReport};
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt, of_hash};
-use crate::cli::shared::{Exit, Failure, Outcome, Output, Remote, trust};
+use crate::cli::shared::{Exit, Failure, Outcome, Output, ReadKeyFlag, Remote, trust};
 
 /// Ask the cluster whether a receipt's report still counts for its unit.
 #[derive(Debug, Args)]
@@ -30,6 +30,8 @@ pub(crate) struct Current {
     file: PathBuf,
     #[command(flatten)]
     remote: Remote,
+    #[command(flatten)]
+    reader: ReadKeyFlag,
 }
 
 #[derive(Serialize)]
@@ -67,7 +69,7 @@ impl Current {
             )
             .now("give the receipt of a report or of another act for a unit")
         })?;
-        let connections = self.remote.network.connect()?;
+        let connections = self.reader.connect(output, &self.remote.network)?;
         // Only the newest bundle says which leaves a recovered log lacks.
         let newer = bundle::fetch_newer(&connections, &opened.election).await;
         let newer = newer.ok().flatten().map(|(_, election)| election);

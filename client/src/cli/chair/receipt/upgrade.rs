@@ -17,7 +17,9 @@ use serde_json::json;
 
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt, of_hash};
-use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, files, trust};
+use crate::cli::shared::{
+    Advise, Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, files, trust,
+};
 
 use super::missing::MissingSignatures;
 
@@ -40,6 +42,8 @@ pub(crate) struct UpgradeReceipt {
     files: Vec<PathBuf>,
     #[command(flatten)]
     remote: Remote,
+    #[command(flatten)]
+    reader: ReadKeyFlag,
 }
 
 /// Fetch the receipt of a leaf by its code, hash or number.
@@ -59,6 +63,8 @@ pub(crate) struct Fetch {
     out: PathBuf,
     #[command(flatten)]
     remote: Remote,
+    #[command(flatten)]
+    reader: ReadKeyFlag,
 }
 
 /// The level of proof.
@@ -82,7 +88,7 @@ struct Waiting {
 impl UpgradeReceipt {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let opened = trust::open_folder(&self.remote.trust)?;
-        let connections = self.remote.network.connect()?;
+        let connections = self.reader.connect(output, &self.remote.network)?;
         let (mut upgraded, mut waiting) = (Vec::new(), Vec::new());
         for file in &self.files {
             let unverified = super::whole(file)?;
@@ -116,7 +122,7 @@ impl UpgradeReceipt {
 impl Fetch {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let opened = trust::open_folder(&self.remote.trust)?;
-        let connections = self.remote.network.connect()?;
+        let connections = self.reader.connect(output, &self.remote.network)?;
         let leaf = named(&self.name)?;
         let level = match self.level {
             Level::Receipt => v1::Level::Receipt,

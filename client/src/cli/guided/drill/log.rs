@@ -8,7 +8,9 @@ use ledger::{Fault, View};
 use receipt::{Bundle, Election, ElectionKind, Fingerprint};
 
 use crate::cli::auditor::log::verify::{LogSource, election_of, refusal};
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, Remote, Trust, trust};
+use crate::cli::shared::{
+    Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, Remote, Trust, trust,
+};
 
 /// The fingerprint of the saved bundle, which must be that of a rehearsal. This connects to no node.
 pub(super) fn expect_rehearsal(trust: &Trust) -> Outcome<Fingerprint> {
@@ -36,10 +38,11 @@ pub(super) struct VerifiedLog<'l> {
 }
 
 /// The nodes as the source of the log.
-pub(super) fn nodes(remote: &Remote) -> LogSource {
+pub(super) fn nodes(remote: &Remote, reader: &ReadKeyFlag) -> LogSource {
     LogSource {
         from: None,
         remote: remote.clone(),
+        reader: reader.clone(),
     }
 }
 

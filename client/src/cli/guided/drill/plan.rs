@@ -20,7 +20,7 @@ use crate::cli::on_network;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
-    Advise, Exit, Failure, OrFail, Outcome, Output, Progress, Remote, files, warn,
+    Advise, Exit, Failure, OrFail, Outcome, Output, Progress, ReadKeyFlag, Remote, files, warn,
 };
 
 /// Invent a night with mistakes, and write what the drill's leader and the players need.
@@ -68,6 +68,8 @@ pub(crate) struct PlanDrill {
     units: UnitOptions,
     #[command(flatten)]
     remote: Remote,
+    #[command(flatten)]
+    reader: ReadKeyFlag,
 }
 
 const POPPLER: &str = "install Poppler, on Debian with `apt-get install poppler-utils`";
@@ -84,9 +86,11 @@ impl PlanDrill {
                 phone: "515 555 0199".to_owned(),
             }],
         };
-        let drill = on_network(log::read(output, &log::nodes(&self.remote), |log| {
-            self.write(output, log, &players)
-        }));
+        let drill = on_network(log::read(
+            output,
+            &log::nodes(&self.remote, &self.reader),
+            |log| self.write(output, log, &players),
+        ));
         show(output, &drill.inspect_err(|_| room.clear())?)
     }
 

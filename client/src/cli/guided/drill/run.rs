@@ -3,7 +3,7 @@
 use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::fs::File;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
@@ -31,7 +31,9 @@ use crate::cli::guided::folder::Folder;
 use crate::cli::headquarters::desks;
 use crate::cli::on_network;
 use crate::cli::shared::output::counted;
-use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, Patience, Remote, warn};
+use crate::cli::shared::{
+    Advise, Exit, Failure, OrFail, Outcome, Output, Patience, ReadKeyFlag, Remote, warn,
+};
 use crate::replay::unit_keys;
 
 /// Play the chairs of a plan, and show the progress.
@@ -57,6 +59,8 @@ pub(crate) struct RunDrill {
     chairs: Option<PathBuf>,
     #[command(flatten)]
     remote: Remote,
+    #[command(flatten)]
+    reader: ReadKeyFlag,
 }
 
 /// The most steps that wait for an answer at one time.
@@ -83,7 +87,7 @@ impl RunDrill {
         let _chairs = self.reserve_chairs(&drill)?;
         let journal = drill.journal()?;
         on_network(async {
-            let nodes = log::nodes(&self.remote);
+            let nodes = log::nodes(&self.remote, &self.reader);
             let cast = log::read(output, &nodes, |log| {
                 check_log(log, &drill)?;
                 self.cast(log, &drill, &journal)
@@ -93,9 +97,13 @@ impl RunDrill {
         show(output, &drill, &journal)
     }
 
+    fn keys_folder<'f>(&'f self, drill: &'f Drill) -> &'f Path {
+        self.chairs.as_ref().unwrap_or(&drill.saved.chairs)
+    }
+
     /// Keeps a second drill from playing the same chairs at the same time.
     fn reserve_chairs(&self, drill: &Drill) -> Outcome<File> {
-        let chairs = self.chairs.as_ref().unwrap_or(&drill.saved.chairs);
+        let chairs = self.keys_folder(drill);
         std::fs::read_dir(chairs)
             .or_unreadable(chairs)
             .now("give the folder of the chairs' keys with --chairs DIR")?;
@@ -110,10 +118,7 @@ impl RunDrill {
 
     /// The first run leaves out the units that have got a report, new cards or another drill since the plan was made.
     fn cast(&self, log: &VerifiedLog<'_>, drill: &Drill, journal: &Journal) -> Outcome<Cast> {
-        let (chairs, earlier) = (
-            self.chairs.as_ref().unwrap_or(&drill.saved.chairs),
-            journal.left_out(),
-        );
+        let (chairs, earlier) = (self.keys_folder(drill), journal.left_out());
         let mut cast = Cast {
             election: Arc::new(log.election.clone()),
             keys: BTreeMap::new(),
@@ -183,10 +188,7 @@ impl RunDrill {
                 left_out: cast.left_out.clone(),
             })?;
         }
-        played::add(
-            self.chairs.as_ref().unwrap_or(&drill.saved.chairs),
-            cast.keys.keys(),
-        );
+        played::add(self.keys_folder(drill), cast.keys.keys());
         announce(output, drill, writer.now())?;
         let done = &Cell::new(pace.finished.len());
         let watch = Watch {
@@ -256,7 +258,11 @@ fn check_log(log: &VerifiedLog<'_>, drill: &Drill) -> Outcome<()> {
     {
         warn("this rehearsal was closed, so all reports will be marked as late");
     }
-    if log
+    if log.view.is_embargoed().or_fail(Exit::Failed, UNREADABLE)? {
+        warn(
+            "the figures are under embargo; the score checks the totals once two publishers have ended it",
+        );
+    } else if log
         .view
         .gate(&Scope::All)
         .or_fail(Exit::Failed, UNREADABLE)?

@@ -72,7 +72,7 @@ impl ScoreDrill {
             let evidence = Evidence {
                 journal,
                 outbox,
-                export: self.export().await?,
+                export: self.export(output).await?,
             };
             let (score, records) = &self.score(output, drill, &evidence).await?;
             let page = ScorePage {
@@ -92,7 +92,7 @@ impl ScoreDrill {
         })
     }
 
-    async fn export(&self) -> Outcome<Option<(v1::ExportHead, Vec<u8>)>> {
+    async fn export(&self, output: Output) -> Outcome<Option<(v1::ExportHead, Vec<u8>)>> {
         if self.source.from.is_some() {
             return Ok(None);
         }
@@ -100,9 +100,14 @@ impl ScoreDrill {
             format: Download::Data(Format::CsvTidy).as_str().to_owned(),
             local: false,
         };
-        download(&self.source.remote.network.connect()?, request)
-            .await
-            .map(Some).now("the nodes must run: on a laptop, continue `tally rehearse` first; otherwise see `tally status`")
+        let connections = self
+            .source
+            .reader
+            .connect(output, &self.source.remote.network)?;
+        match download(&connections, request).await {
+            Err(failure) if failure.exit == Exit::Refused => Err(failure),
+            other => other.map(Some).now("the nodes must run: on a laptop, continue `tally rehearse` first; otherwise see `tally status`"),
+        }
     }
 
     async fn score(

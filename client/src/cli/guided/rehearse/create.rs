@@ -2,8 +2,11 @@
 
 use std::path::Path;
 
+use caucus::LocalTime;
+use client_core::clock::{Clock as _, SystemClock};
 use client_core::shell;
 use jiff::tz::TimeZone;
+use note::UnixSeconds;
 
 use super::ports::Ports;
 use super::rehearsal::{Rehearsal, SETTINGS, Settings};
@@ -12,7 +15,7 @@ use crate::cli::authority::import::{Defaults, ImportResult};
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
 use crate::cli::shared::paper_size::PaperSize;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, time};
 
 /// Files are made in this inner folder first, so that an interrupted run leaves nothing else behind.
 const UNFINISHED: &str = ".unfinished";
@@ -24,7 +27,7 @@ impl Rehearse {
             .map_err(|failure| failure.now("give a new folder with --out DIR"))?;
         let ports = self.base_port.map_or_else(Ports::first_free, Ports::from);
         ports.expect_free()?;
-        let imported = self.import(output)?;
+        let imported = self.import(output, self.usual_release()?)?;
         output.say("making the keys");
         self.fill(output, folder, &imported, ports)
             .inspect_err(|_| room.clear())
@@ -76,7 +79,10 @@ impl Rehearse {
         let list_hash = self.list_file().map(files::hash).transpose()?;
         let is_same_list = list_hash.is_none() || list_hash == rehearsal.saved.list_hash;
         let is_same = (is_same_list && self.list.is_empty()) || {
-            let imported = self.import(output)?;
+            let imported = self.import(
+                output,
+                first.rules().embargo().cloned().or(self.usual_release()?),
+            )?;
             imported.roster.to_string() == rehearsal.folder.read("roster.txt")?
                 && imported.rules.to_string() == rehearsal.folder.read("rules.txt")?
         };
@@ -103,9 +109,27 @@ impl Rehearse {
         self.source.as_deref().filter(|source| !source.is_dir())
     }
 
-    fn import(&self, output: Output) -> Outcome<ImportResult> {
+    /// When an embargo is planned to end if no time is given: at the end of a drill.
+    fn usual_release(&self) -> Outcome<Option<LocalTime>> {
+        let zone = TimeZone::system();
+        let opens = self
+            .opens
+            .as_ref()
+            .map(|time| time.resolve(&zone))
+            .transpose()?;
+        let opens = opens.unwrap_or_else(|| SystemClock::start().unix());
+        let length = u64::from(self.minutes).saturating_add(1).saturating_mul(60);
+        Ok(time::local(
+            UnixSeconds::new(opens.get().saturating_add(length)),
+            &zone,
+        ))
+    }
+
+    fn import(&self, output: Output, release: Option<LocalTime>) -> Outcome<ImportResult> {
+        let mut options = self.list.clone();
+        options.embargo.usual_time = release;
         if let Some(list) = self.list_file() {
-            return self.list.read(list, Defaults::Recommended, output);
+            return options.read(list, Defaults::Recommended, output);
         }
         let folder = tempfile::tempdir().or_fail(Exit::Failed, "cannot write the sample")?;
         let list = folder.path().join("sample.csv");
@@ -114,7 +138,7 @@ impl Rehearse {
             quiet: true,
             ..output
         };
-        self.list
+        options
             .or_sample()
             .read(&list, Defaults::Recommended, quiet)
     }

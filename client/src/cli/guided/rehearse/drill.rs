@@ -3,6 +3,7 @@
 use ::drill::{Amounts, Mistake};
 use caucus::UnitId;
 use clap::ValueEnum as _;
+use client_core::shell;
 
 use super::rehearsal::Rehearsal;
 use crate::cli::auditor::log::verify::LogSource;
@@ -10,7 +11,7 @@ use crate::cli::auditor::results;
 use crate::cli::guided::drill::{CHAIRS_LIST, Drill, PLAN, ScoreDrill};
 use crate::cli::guided::folder::Folder;
 use crate::cli::on_network;
-use crate::cli::shared::{Outcome, Output, Remote, Trust};
+use crate::cli::shared::{Outcome, Output, ReadKeyFlag, Remote, Trust};
 
 /// The drill's folder inside the rehearsal's.
 pub(super) const DRILL: &str = "drill";
@@ -19,7 +20,8 @@ pub(super) const DRILL: &str = "drill";
 const EXCEPT: &str = "nodes/not-in-drill.txt";
 
 impl Rehearsal {
-    /// Plans a drill unless there is one, publishes the results, and loads the players' numbers.
+    /// Plans a drill unless there is one, publishes the results unless they have an embargo, and
+    /// loads the players' numbers.
     pub(super) fn prepare_drill(&self, output: Output, minutes: u16, own: &UnitId) -> Outcome<()> {
         let (cluster, folder) = (self.cluster(), Folder::at(self.folder.path(DRILL)));
         let key = |role: &str, number: u8| {
@@ -32,13 +34,15 @@ impl Rehearsal {
             output.say("planning the drill");
             self.plan_drill(output, minutes, own)?;
         }
-        folder.once("publish", "", || {
-            cluster
-                .step("publish --all --yes --reason drill")
-                .options("--key", [key("publisher", 1), key("publisher", 2)])
-                .option("--outbox", self.folder.path(super::staff::OUTBOX))
-                .run(output)
-        })?;
+        if self.read_key().is_none() {
+            folder.once("publish", "", || {
+                cluster
+                    .step("publish --all --yes --reason drill")
+                    .options("--key", [key("publisher", 1), key("publisher", 2)])
+                    .option("--outbox", self.folder.path(super::staff::OUTBOX))
+                    .run(output)
+            })?;
+        }
         if !folder.has(CHAIRS_LIST) {
             return Ok(());
         }
@@ -73,6 +77,7 @@ impl Rehearsal {
         self.folder.write(EXCEPT, own.as_str())?;
         cluster
             .step("drill plan --no-outage")
+            .options("--read-key", self.read_key())
             .option("--chairs", self.folder.path("chairs"))
             .option("--out", self.folder.path(DRILL))
             .option("--except", self.folder.path(EXCEPT))
@@ -100,6 +105,7 @@ impl Rehearsal {
         let (cluster, folder) = (self.cluster(), self.folder.path(DRILL));
         cluster
             .step("drill run")
+            .options("--read-key", self.read_key())
             .operand(&folder)
             .option("--chairs", self.folder.path("chairs"))
             .run_aloud(output)?;
@@ -110,6 +116,7 @@ impl Rehearsal {
         };
         let source = LogSource {
             from: None,
+            reader: ReadKeyFlag::of(self.read_key()),
             remote: Remote {
                 network: cluster.network()?,
                 trust,
@@ -121,10 +128,14 @@ impl Rehearsal {
     }
 
     pub(super) fn score_command(&self) -> String {
+        let key = self
+            .read_key()
+            .map(|key| format!(" --read-key {}", shell::path(key)));
         format!(
-            ". {}; tally drill score {}",
+            ". {}; tally drill score {}{}",
             self.folder.quoted("tally.env"),
-            self.folder.quoted(DRILL)
+            self.folder.quoted(DRILL),
+            key.unwrap_or_default()
         )
     }
 }

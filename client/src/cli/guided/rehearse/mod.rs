@@ -41,6 +41,7 @@ All keys lie unencrypted in the folder. For a night that counts, use `tally elec
 Examples:
   tally rehearse
   tally rehearse --drill
+  tally rehearse --embargo --drill
   tally rehearse precincts.xlsx
   tally rehearse precincts.xlsx --night vote --candidate 'Ana Ruiz' --candidate 'Jo Park' --yes
   tally rehearse rehearsal --lan

@@ -1,5 +1,7 @@
 //! A rehearsal in its folder: what `tally election new --development` writes, and the file `rehearsal.toml`.
 
+use std::path::PathBuf;
+
 use std::sync::Arc;
 
 use client_core::shell;
@@ -80,6 +82,12 @@ impl Rehearsal {
     /// The command that continues it.
     pub(super) fn command(&self) -> String {
         format!("tally rehearse {}", shell::path(self.folder.root()))
+    }
+
+    /// The reader's key, if the election has an embargo.
+    pub(super) fn read_key(&self) -> Option<PathBuf> {
+        let embargo = self.election.latest().rules().embargo();
+        embargo.map(|_| self.folder.path("keys/reader/reader-1.key"))
     }
 
     pub(super) fn cluster(&self) -> Cluster {

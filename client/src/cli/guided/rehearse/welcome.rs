@@ -10,6 +10,7 @@ use super::rehearsal::Rehearsal;
 use super::staff;
 use crate::cli::guided::changes;
 use crate::cli::headquarters::cards::sign_in_link;
+use crate::cli::shared::time::local_in_words;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, Passphrases};
 
 /// The addresses of a rehearsal. Those of people open a page with their card.
@@ -71,10 +72,22 @@ pub(super) fn show(output: Output, rehearsal: &Rehearsal, front: &Front, mode: M
         later_cards: later.iter().map(ToString::to_string).collect(),
         pages,
     };
-    output.result("tally.rehearsal/v1", &welcome, || match mode {
-        Mode::ByHand => welcome.text(rehearsal, front),
-        Mode::Drill { .. } => welcome.drill_text(rehearsal),
+    output.result("tally.rehearsal/v1", &welcome, || {
+        let text = match mode {
+            Mode::ByHand => welcome.text(rehearsal, front),
+            Mode::Drill { .. } => welcome.drill_text(rehearsal),
+        };
+        text + &embargo_text(rehearsal).unwrap_or_default()
     })
+}
+
+fn embargo_text(rehearsal: &Rehearsal) -> Option<String> {
+    Some(format!(
+        include_str!("welcome-embargo.txt"),
+        time = local_in_words(rehearsal.election.latest().rules().embargo()?),
+        environment = rehearsal.folder.quoted("tally.env"),
+        key = shell::path(rehearsal.read_key()?),
+    ))
 }
 
 /// Two people of each role are enough for every act.

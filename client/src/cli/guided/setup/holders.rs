@@ -12,10 +12,13 @@ use super::answers::Holder;
 use super::next::{HERE_OR_THEIR_OWN, Next, Stage};
 use super::{Run, Setup};
 use crate::cli::guided::folder::Folder;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, secrets};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, secrets, wrong_file};
 
 /// The file that marks a holder's folder.
 pub(super) const LABEL: &str = "holder.toml";
+
+/// The key of the backup service under an embargo. It can read all figures, and sign nothing.
+pub(super) const READ_KEY: &str = "backup-reader.key";
 
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) struct Label {
@@ -63,9 +66,32 @@ impl Run<'_> {
         let lines = self
             .places()
             .map(|(holder, role)| Ok(format!("key {role} {}\n", self.public_key(holder, role)?)));
+        let lines = lines.chain(self.reader_line().transpose());
         self.folder
             .write("people.txt", lines.collect::<Outcome<String>>()?)?;
         Ok(None)
+    }
+
+    /// Under an embargo: the line of the key with which the backup service reads. It makes the key once.
+    fn reader_line(&self) -> Outcome<Option<String>> {
+        const PUBLIC: &str = "public/backup-reader.pub";
+        if wrong_file::rules(&self.folder.path("rules.txt"))?
+            .embargo()
+            .is_none()
+        {
+            return Ok(None);
+        }
+        if !self.folder.has(PUBLIC) {
+            let key = new_key(&format!("{}/hq/backup-reader", self.answers.election))?;
+            let public = format!("{}\n", key.verifier());
+            self.folder.remove(READ_KEY)?;
+            secrets::write_new(
+                &self.folder.path(READ_KEY),
+                &SecretKey::Signer(key).to_plain(),
+            )?;
+            self.folder.write(PUBLIC, public)?;
+        }
+        Ok(Some(format!("key reader {}", self.folder.read(PUBLIC)?)))
     }
 
     fn wait_for_keys(&self, absent: &[&Holder]) -> Next {
@@ -264,9 +290,7 @@ impl Label {
             ));
             let passphrase = options.new_passphrase(output, id)?;
             let sealed = missing.into_iter().map(|role| {
-                let name = KeyName::parse(&self.key_name(*role))
-                    .or_fail(Exit::Usage, "the key cannot be named")?;
-                let key = SecretKey::Signer(SignerKey::from_seed(name, SystemRandom.card_seed()));
+                let key = SecretKey::Signer(new_key(&self.key_name(*role))?);
                 Ok((key_file(*role), secrets::seal(&key, &passphrase)?))
             });
             // Encrypting is slow. An interruption between two keys could leave them with different passphrases.
@@ -284,6 +308,11 @@ impl Label {
         };
         roles.iter().map(public).collect()
     }
+}
+
+fn new_key(name: &str) -> Outcome<SignerKey> {
+    let name = KeyName::parse(name).or_fail(Exit::Usage, "the key cannot be named")?;
+    Ok(SignerKey::from_seed(name, SystemRandom.card_seed()))
 }
 
 pub(super) fn names(holders: &[&Holder], separator: &str) -> String {

@@ -192,6 +192,12 @@ impl AnswerOptions {
     }
 }
 
+/// When the election opens.
+pub(super) fn opening(answers: &Answers) -> Outcome<UnixSeconds> {
+    let opens = zone(&answers.time_zone).and_then(|zone| moment(&answers.opens, &zone));
+    opens.map_err(unusable)
+}
+
 /// The answers as they were understood.
 pub(super) fn summary(answers: &Answers) -> Facts {
     let hours = zone(&answers.time_zone).and_then(|zone| {

@@ -3,8 +3,9 @@
 use caucus::{Roster, Rules};
 
 use super::answers::{ANSWERS, Answers};
-use super::questions::summary;
+use super::questions::{opening, summary};
 use super::{Setup, manifest};
+use crate::cli::authority::embargo;
 use crate::cli::authority::import::Defaults;
 use crate::cli::guided::changes;
 use crate::cli::guided::folder::Folder;
@@ -60,6 +61,9 @@ impl Setup {
             folder.write_toml(ANSWERS, &answers)?;
             output.say(&summary(&answers).lines().join("\n"));
         }
+        // The answers are saved by now, so they need not be given again.
+        let rules = wrong_file::rules(&folder.path("rules.txt"))?;
+        embargo::check_time(&rules, opening(&answers)?)?;
         Ok(answers)
     }
 
@@ -75,7 +79,7 @@ impl Setup {
                 .read(&self.source, Defaults::Recommended, output)?;
             return Ok(Some((imported.roster, imported.rules)));
         }
-        if !self.list.is_empty() {
+        if self.list.needs_list() {
             if manifest::is_signed(folder) {
                 return Err(signed_already(folder));
             }
@@ -89,16 +93,17 @@ impl Setup {
             )));
         }
         let source = Folder::at(&self.source);
-        if source.has(ANSWERS) {
+        if source.has(ANSWERS) && self.list.is_empty() {
             return Ok(None);
         }
-        let read = if source.has("bundle") {
+        let read = if source.has("bundle") && !source.has(ANSWERS) {
             changes::roster_and_rules(output, &source)
         } else {
             roster_and_rules(&source)
         };
-        read.map(Some)
-            .now("give a list of precincts, or the folder of a rehearsal")
+        let (roster, rules) = read.now("give a list of precincts, or the folder of a rehearsal")?;
+        let asking = (!self.list.yes).then_some(output);
+        Ok(Some((roster, self.list.embargo.apply(rules, asking)?)))
     }
 
     /// A source that says the same as last time does not undo corrections that were made in the folder since.

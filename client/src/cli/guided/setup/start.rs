@@ -6,7 +6,7 @@ use receipt::leaf::Role;
 
 use super::Run;
 use super::answers::SIGNERS;
-use super::holders::{PresentKey, names};
+use super::holders::{PresentKey, READ_KEY, names};
 use super::machines::address;
 use super::next::{HERE, Next, Stage};
 use crate::cli::guided::cluster::Cluster;
@@ -186,7 +186,7 @@ impl Run<'_> {
     }
 
     fn before_the_night(&self, cluster: &Cluster, state: &str) -> Next {
-        let text = format!(
+        let mut text = format!(
             include_str!("before_the_night.txt"),
             pages = self.answers.pages,
             page = self.answers.pages.trim_start_matches("https://"),
@@ -196,6 +196,13 @@ impl Run<'_> {
             print = self.folder.quoted("print"),
             lists = self.folder.quoted(LISTS),
         );
+        if self.folder.has(READ_KEY) {
+            text.extend([
+                &self.folder.quoted(READ_KEY),
+                " reads all figures in spite of the embargo. Move it to the machine for backups, and run there:\n  tally node service backup --read-key ",
+                READ_KEY,
+            ]);
+        }
         Next {
             state: std::iter::once(state.to_owned())
                 .chain(self.unprinted())

@@ -17,7 +17,7 @@ use super::inside;
 use super::save::save;
 use crate::cli::operator::repeat::{Record, gauge, repeat};
 use crate::cli::shared::args::Remote;
-use crate::cli::shared::{Exit, OrFail, Outcome, Output, warn};
+use crate::cli::shared::{Exit, OrFail, Outcome, Output, ReadKeyFlag, warn};
 
 /// The beginning and end of a backup's name. The time of the backup is between them.
 const NAME: (&str, &str) = ("tally-", ".tar");
@@ -47,6 +47,8 @@ pub(crate) struct Keep {
     metrics: Option<SocketAddr>,
     #[command(flatten)]
     remote: Remote,
+    #[command(flatten)]
+    reader: ReadKeyFlag,
 }
 
 impl Keep {
@@ -65,7 +67,7 @@ impl Keep {
     async fn once(&self, output: Output, ours: &mut Vec<String>) -> Outcome<u64> {
         let name = free_name(&self.to, SystemClock::start().unix());
         let file = self.to.join(&name);
-        let inventory = save(&file, &self.remote).await?;
+        let inventory = save(output, &file, &self.remote, &self.reader).await?;
         ours.push(name);
         output.result("tally.backup-saved/v1", &inside(&file, &inventory), || {
             format!("{}: {} leaves", file.display(), inventory.size)

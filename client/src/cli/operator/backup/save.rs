@@ -17,7 +17,7 @@ use super::{describe, inside};
 use crate::cli::auditor::log::place::InForce;
 use crate::cli::auditor::log::{archive, place};
 use crate::cli::shared::args::Remote;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, warn};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, warn};
 
 /// A node completes a checkpoint that it has cosigned within a second.
 const CHECKPOINT: Duration = Duration::from_millis(1_500);
@@ -30,7 +30,8 @@ most leaves, if possible from one whose checkpoint has the final level. Leaves a
 checkpoint are not in the backup, and the command says how many they are. The file gets its name
 only after it was written to disk and read back.
 
-A backup has no secrets: give copies to several people, and keep them away from the nodes.
+A backup has no keys: give copies to several people, and keep them away from the nodes. Under an
+embargo it needs --read-key, and everybody who has it can read the figures.
 
 Examples:
   tally backup save --out night.tar --fingerprint CODE
@@ -41,6 +42,8 @@ pub(crate) struct Save {
     out: PathBuf,
     #[command(flatten)]
     remote: Remote,
+    #[command(flatten)]
+    reader: ReadKeyFlag,
 }
 
 impl Save {
@@ -48,7 +51,12 @@ impl Save {
         let begun = Instant::now();
         // Asked first, so that reports that arrive meanwhile do not count as lacking.
         let recorded = recorded_leaves(&self.remote).await?;
-        let inventory = save(&self.out, &self.remote).await?;
+        let inventory = save(output, &self.out, &self.remote, &self.reader).await?;
+        if self.reader.reads_secrets(&self.remote.network).await {
+            warn(
+                "the backup has all figures, and they are under embargo: give it only to people who may read them",
+            );
+        }
         output.say(&format!("in {} ms", begun.elapsed().as_millis()));
         let lacks = recorded.saturating_sub(inventory.size.get());
         if lacks > 0 {
@@ -89,13 +97,18 @@ async fn recorded_leaves(remote: &Remote) -> Outcome<u64> {
 }
 
 /// Saves the current log in a new file.
-pub(super) async fn save(out: &Path, remote: &Remote) -> Outcome<Inventory> {
+pub(super) async fn save(
+    output: Output,
+    out: &Path,
+    remote: &Remote,
+    reader: &ReadKeyFlag,
+) -> Outcome<Inventory> {
     if out.exists() {
         return Err(failure(&WriteError::Exists(out.to_owned())));
     }
     let passing = place::temporary_folder()?;
     let pin = place::pin(&remote.trust, passing.path())?;
-    let sources = place::sources(&[], &remote.network)?;
+    let sources = place::sources(output, &[], &remote.network, reader)?;
     let (_, election) = place::bundle(&sources, pin, InForce::ByReceipt).await?;
     let sources = furthest_first(sources, &election).await;
     let (kept, _) = archive::fill(passing.path(), &sources, pin, InForce::ByReceipt).await?;

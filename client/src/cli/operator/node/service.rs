@@ -14,7 +14,7 @@ use crate::cli::shared::{Exit, Failure, Outcome, Output, files, secrets, trust};
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Run it as root, if possible on a machine without a node. It copies the certificate of --ca and the
-canary's key, and does not change existing files.
+given key, and does not change existing files.
 
 Examples:
   tally node service canary --nodes report.example:443 --key canary.key
@@ -27,6 +27,9 @@ pub(crate) struct Service {
     /// The secret key of the canary unit's chair.
     #[arg(long, value_name = "FILE", required_if_eq("kind", "canary"))]
     key: Option<PathBuf>,
+    /// A reader's unencrypted key. Backups need it under an embargo.
+    #[arg(long, value_name = "FILE", conflicts_with = "key")]
+    read_key: Option<PathBuf>,
     /// Another root folder, such as that of a disk image.
     #[arg(long, value_name = "DIR", default_value = "/")]
     root: PathBuf,
@@ -56,6 +59,7 @@ impl Service {
             Failure::new(Exit::Usage, "no fingerprint was given")
                 .now("give --fingerprint CODE, as it was published, or --bundle DIR")
         })?;
+        self.check_read_key()?;
         let ca = copied(&etc, ca)?;
         let nodes: Vec<String> = self
             .remote
@@ -74,11 +78,34 @@ impl Service {
             // Writing to a string cannot fail.
             let _ = writeln!(text, "TALLY_KEY=/etc/tally/canary.key");
         }
+        if let Some(key) = &self.read_key {
+            etc.add("backup.key", secrets::read_text(key)?.as_bytes())?;
+            text.push_str("TALLY_READ_KEY=/etc/tally/backup.key\n");
+        }
         let file = etc.add(&settings, text.as_bytes())?;
         let file = file.display().to_string();
         output.result("tally.service/v1", &json!({ "file": file }), || {
             format!("{file} is ready. Start it: systemctl enable --now tally-{name}")
         })
+    }
+
+    /// Fails if backups could not read the log, as far as the key and a saved bundle show it.
+    fn check_read_key(&self) -> Outcome<()> {
+        let has_embargo = || {
+            trust::open_folder(&self.remote.trust)
+                .is_ok_and(|it| it.election.latest().rules().embargo().is_some())
+        };
+        let problem = match &self.read_key {
+            Some(key) if secrets::read(key)?.is_sealed() => {
+                "the service cannot open an encrypted key"
+            }
+            None if self.kind == Kind::Backup && has_embargo() => {
+                "this election has an embargo, so backups need a key"
+            }
+            Some(_) | None => return Ok(()),
+        };
+        Err(Failure::new(Exit::Usage, problem)
+            .now("give a reader's unencrypted key with --read-key FILE"))
     }
 }
 

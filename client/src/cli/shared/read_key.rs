@@ -1,0 +1,66 @@
+//! The key with which a command reads figures under an embargo. Commands that sign use their own key instead.
+
+use std::path::PathBuf;
+use std::sync::{Arc, OnceLock};
+
+use clap::Args;
+use client_core::connection::Connections;
+use note::SignerKey;
+
+use super::{Network, Outcome, Output, Passphrases, effect};
+
+// A doc comment here would replace the command's own in `--help`.
+#[derive(Debug, Clone, Default, Args)]
+#[command(next_help_heading = "Under an embargo")]
+pub(crate) struct ReadKeyFlag {
+    /// The secret key of a reader or of headquarters. A chair's key reads her own precinct.
+    #[arg(
+        long,
+        env = "TALLY_READ_KEY",
+        value_name = "FILE",
+        hide_env_values = true
+    )]
+    read_key: Option<PathBuf>,
+    /// A file with its passphrase, if it is encrypted.
+    #[arg(long, value_name = "FILE", requires = "read_key")]
+    passphrase_file: Option<PathBuf>,
+    /// A command may connect several times, and asks for the passphrase only once.
+    #[arg(skip)]
+    opened: Arc<OnceLock<Outcome<SignerKey>>>,
+}
+
+impl ReadKeyFlag {
+    pub(crate) fn of(read_key: Option<PathBuf>) -> Self {
+        Self {
+            read_key,
+            ..Self::default()
+        }
+    }
+
+    /// Prepares connections that read with the key, if one was given.
+    pub(crate) fn connect(&self, output: Output, network: &Network) -> Outcome<Connections> {
+        self.add_to(output, network.connect()?)
+    }
+
+    pub(crate) fn add_to(&self, output: Output, connections: Connections) -> Outcome<Connections> {
+        let Some(file) = &self.read_key else {
+            return Ok(connections);
+        };
+        let files = Vec::from_iter(self.passphrase_file.clone());
+        let key = self
+            .opened
+            .get_or_init(|| Passphrases { files }.signer(output, file));
+        Ok(connections.reading_with(key.as_ref().map_err(Clone::clone)?))
+    }
+
+    /// Whether files that were fetched with this key must stay secret. If no node says otherwise, they must.
+    pub(crate) async fn reads_secrets(&self, network: &Network) -> bool {
+        let (Some(_), Ok(connections)) = (&self.read_key, network.connect()) else {
+            return false;
+        };
+        let night = effect::fetch(&connections, "")
+            .await
+            .and_then(|it| it.before);
+        night.is_none_or(|night| night.embargoed)
+    }
+}
