@@ -134,6 +134,18 @@ groups:
           runbook: ops/runbooks/TallyQueueUnattended.md
           runbook_url: "{{ $externalURL }}/user/runbooks/TallyQueueUnattended.md"
 
+      # With `min`, a node that has missed the release or whose clock is ahead raises no alert. Nodes without a log
+      # do not know the rules.
+      - alert: TallyEmbargoOverdue
+        expr: min(tally_embargo_overdue_seconds{job="tally"} and on (instance) tally_tree_size{job="tally"} > 0) > 600
+        labels:
+          severity: page
+        annotations:
+          summary: "The release of the figures is {{ $value | humanizeDuration }} late."
+          description: "The embargo lasts until two publishers show all results. The public has no figures."
+          runbook: ops/runbooks/TallyEmbargoOverdue.md
+          runbook_url: "{{ $externalURL }}/user/runbooks/TallyEmbargoOverdue.md"
+
       # Mails that are still in the mailbox are in no queue yet.
       - alert: TallyMailboxUnread
         expr: max(tally_mailbox_silent_seconds{job="tally"}) > 120

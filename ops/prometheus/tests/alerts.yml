@@ -82,6 +82,38 @@ tests:
               runbook: ops/runbooks/TallyQueueUnattended.md
               runbook_url: "/user/runbooks/TallyQueueUnattended.md"
 
+  - name: an embargo is forgotten, and then ends while n2 is cut off
+    interval: 1m
+    input_series:
+      - series: tally_embargo_overdue_seconds{job="tally", instance="n1"}
+        values: 540 600 660 0
+      - series: tally_embargo_overdue_seconds{job="tally", instance="n2"}
+        values: 540 600 660 720
+      - series: tally_embargo_overdue_seconds{job="tally", instance="spare"}
+        values: 0x3
+      - series: tally_tree_size{job="tally", instance="n1"}
+        values: 9x3
+      - series: tally_tree_size{job="tally", instance="n2"}
+        values: 9x3
+      - series: tally_tree_size{job="tally", instance="spare"}
+        values: 0x3
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: TallyEmbargoOverdue
+        exp_alerts: []
+      - eval_time: 2m
+        alertname: TallyEmbargoOverdue
+        exp_alerts:
+          - exp_labels: { severity: page }
+            exp_annotations:
+              summary: "The release of the figures is 11m 0s late."
+              description: "The embargo lasts until two publishers show all results. The public has no figures."
+              runbook: ops/runbooks/TallyEmbargoOverdue.md
+              runbook_url: "/user/runbooks/TallyEmbargoOverdue.md"
+      - eval_time: 3m
+        alertname: TallyEmbargoOverdue
+        exp_alerts: []
+
   - name: the program that empties the mailbox is gone
     interval: 15s
     input_series:
