@@ -18,6 +18,8 @@ mod disaster;
 #[cfg(test)]
 mod disk;
 #[cfg(test)]
+mod embargo;
+#[cfg(test)]
 mod failover;
 #[cfg(test)]
 mod followers;

@@ -5,12 +5,13 @@ use std::path::Path;
 use std::time::Duration;
 
 use serde_json::Value;
+use testkit::{Night, Scale};
 use tests::cluster::beside_this_program;
 use tests::ports;
 use tests::process::NodeProcess;
 use tests::stage::Stage;
 
-use crate::laptop::Laptop;
+use crate::laptop::{Laptop, keys};
 
 /// Number of reports before and after the copy was made.
 const COPIED: usize = 4;
@@ -219,4 +220,45 @@ async fn old_nodes_that_come_back_are_retired_by_command() {
     let submit = ["submit", &path, "--key", &key, "--yes", "--wait", "3"];
     let sent = laptop.json(&submit, 3);
     assert_eq!(sent["state"], "waiting", "{sent}");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn recovery_from_a_backup_keeps_the_embargo() {
+    let night = Night::generate(7, &Scale::units(5));
+    let stage = Stage::prepare_embargoed(night, Vec::new())
+        .unwrap()
+        .run()
+        .await
+        .unwrap();
+    let (folders, laptop) = (Folders::of(&stage), laptop(&stage));
+    for n in 0..COPIED {
+        stage.report(n).await.unwrap();
+    }
+    let (reader, backup) = (&keys(&stage, "reader")[0], &format!("{}.tar", folders.copy));
+    laptop.json(
+        &["backup", "save", "--out", backup, "--read-key", reader],
+        0,
+    );
+    for ordinal in stage.cluster.ordinals() {
+        stage.cluster.kill(ordinal).await.unwrap();
+    }
+    laptop.json(&["backup", "restore", backup, "--out", &folders.copy], 0);
+    let (nodes, _running) = new_nodes(&laptop, &folders);
+    let there = ["--bundle", &folders.bundle, "--nodes", &nodes];
+    let start = [
+        "recover",
+        "start",
+        "--from",
+        &folders.copy,
+        "--key",
+        &keys(&stage, "admin")[0],
+    ];
+    recovered(&laptop, &[&start[..], &there].concat()).await;
+    let results = ["results", "--unreleased", "--nodes", &nodes];
+    laptop.json(&results, 4);
+    let read = laptop.json(&[&results[..], &["--read-key", reader]].concat(), 0);
+    assert_eq!(
+        (&read["units_reported"], &read["embargoed"]),
+        (&COPIED.into(), &true.into())
+    );
 }

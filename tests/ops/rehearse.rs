@@ -218,3 +218,34 @@ fn rehearse_with_drill_publishes_continues_after_a_stop_and_scores() {
     drop(laptop.rehearse("rehearsal --reset"));
     laptop.run(1, "test -e rehearsal/drill");
 }
+
+#[test]
+#[ignore = "runs with ./ops/test --only ops"]
+fn rehearse_with_drill_leaves_the_end_of_an_embargo_to_the_publishers() {
+    let laptop = Laptop::new();
+    drop(laptop.rehearse("--embargo --drill --minutes 1"));
+    let _rehearsal = laptop.rehearse("--embargo --drill");
+    laptop.run(
+        0,
+        "timeout 120 sh -c 'until test -e rehearsal/drill/score.pdf; do sleep 0.2; done'",
+    );
+    let tally = |code, words: &str| {
+        laptop.run(code, &format!("cd rehearsal; . ./tally.env; tally {words}"))
+    };
+    assert!(tally(4, "drill score").contains("--read-key"));
+    assert!(
+        tally(1, "drill score --read-key keys/reader/reader-1.key")
+            .contains("Not checked: the totals")
+    );
+    tally(0, "compare counts.csv --template");
+    assert!(tally(4, "compare counts.csv").contains("under embargo"));
+    assert!(
+        tally(0, "log archive log --read-key keys/reader/reader-1.key")
+            .contains("keep it off web servers")
+    );
+    tally(
+        0,
+        "publish --all --reason end --yes --key keys/publisher/publisher-1.key --key keys/publisher/publisher-2.key",
+    );
+    assert!(tally(1, "drill score").contains("sums of 7 published reports"));
+}

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use anyhow::{Context, ensure};
-use caucus::{Cell, ColumnId, UnitId, Worksheet};
+use caucus::{Cell, ColumnId, LocalTime, UnitId, Worksheet};
 use ceremony::WitnessPlan;
 use client_core::Client;
 use client_core::answer::Effect;
@@ -108,8 +108,32 @@ impl Stage {
         network: Option<Arc<Network>>,
         log_keys: LogKeys,
     ) -> anyhow::Result<Self> {
-        let folder = tempfile::Builder::new().prefix("tally-test-").tempdir()?;
         let night = Night::generate(SEED, &Scale::units(units));
+        Self::prepare_night(night, nodes, witnesses, network, log_keys)
+    }
+
+    /// Prepares three nodes for this night under an embargo whose planned time has passed. Starts none of them.
+    pub fn prepare_embargoed(
+        mut night: Night,
+        witnesses: Vec<WitnessPlan>,
+    ) -> anyhow::Result<Self> {
+        let planned = LocalTime::parse("2020-02-03T21:00-06:00").context("a time")?;
+        night.rules = night
+            .rules
+            .with_first_results(planned)
+            .with_embargo()
+            .context("an embargo")?;
+        Self::prepare_night(night, 3, witnesses, None, LogKeys::Shared)
+    }
+
+    fn prepare_night(
+        night: Night,
+        nodes: u64,
+        witnesses: Vec<WitnessPlan>,
+        network: Option<Arc<Network>>,
+        log_keys: LogKeys,
+    ) -> anyhow::Result<Self> {
+        let folder = tempfile::Builder::new().prefix("tally-test-").tempdir()?;
         let cluster = Cluster::prepare(Spec {
             log_keys,
             witnesses,

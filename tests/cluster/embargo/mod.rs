@@ -1,0 +1,59 @@
+//! An embargo on real nodes. `tests/night/recovery.rs` has its recovery from a backup.
+
+mod calls;
+mod marks;
+mod night;
+mod walk;
+
+use std::process::Output;
+
+use client_core::chair;
+use client_core::clock::Clock as _;
+use client_core::random::SystemRandom;
+use note::{SignedNote, SignerKey, UnixSeconds, b64};
+use receipt::leaf::Role;
+use receipt::{Header, Leaf, ReadRequest, Receipt};
+use tests::program;
+use tests::stage::Stage;
+
+fn header(stage: &Stage, age_seconds: u64) -> Header {
+    let time = UnixSeconds::new(stage.desk.clock.unix().get() - age_seconds);
+    chair::header(&stage.cluster.election, &mut SystemRandom, time)
+}
+
+/// The header `authorization` with a request that this key signed some time ago.
+fn signed_request(stage: &Stage, key: &SignerKey, age_seconds: u64) -> String {
+    let text = ReadRequest::new(header(stage, age_seconds)).to_string();
+    let note = SignedNote::assemble(&text, vec![key.sign(&text)]).unwrap();
+    format!("Note {}", b64::encode(note.bytes()))
+}
+
+fn leaf(stage: &Stage, kind: &str, lines: &str) -> Leaf {
+    let header = header(stage, 0);
+    Leaf::parse_text(&format!("precinct-tally/{kind}/v1\n{header}{lines}\n")).unwrap()
+}
+
+/// Records an act that all people of a role sign.
+async fn record(stage: &Stage, role: Role, kind: &str, lines: &str) -> Receipt {
+    let keys: Vec<_> = stage.people(role).unwrap().iter().collect();
+    let sent = stage.act(&leaf(stage, kind, lines), &keys).await;
+    sent.unwrap().receipted().unwrap().receipt
+}
+
+/// Runs a command of `tally` in the election's folder.
+fn run(stage: &Stage, line: &str) -> Output {
+    let mut command = program::for_election_of(&stage.cluster).unwrap();
+    command
+        .current_dir(&stage.cluster.written.folder)
+        .env("TALLY_OUTBOX", "laptop");
+    command.args(line.split(' ')).output().unwrap()
+}
+
+/// Runs a command that must end with this code, and returns all that it prints.
+#[track_caller]
+fn tally(stage: &Stage, line: &str, code: i32) -> String {
+    let output = run(stage, line);
+    let printed = String::from_utf8([output.stderr, output.stdout].concat()).unwrap();
+    assert_eq!(output.status.code(), Some(code), "tally {line}: {printed}");
+    printed
+}

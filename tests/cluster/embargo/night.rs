@@ -1,0 +1,250 @@
+//! A real night of observers under an embargo, from the first report to the release, with the commands that people use.
+
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+use ceremony::import;
+use futures::StreamExt as _;
+use headquarters::{Queue, Role as DeskRole, Wish};
+use reqwest::{Method, StatusCode};
+use testkit::Night;
+use tests::desks::Headquarters;
+use tests::metrics::metric;
+use tests::stage::Stage;
+
+use super::{run, signed_request, tally};
+use crate::http_client::{HttpClient, IMMUTABLE};
+use crate::levels::Campaign;
+
+const READER: &str = "--read-key keys/reader/reader-1.key";
+const PUBLISHERS: &str =
+    "--reason test --yes --key keys/publisher/publisher-1.key --key keys/publisher/publisher-2.key";
+const PATIENCE: Duration = Duration::from_mins(1);
+
+/// The last state of each table, and a canary.
+fn potosi() -> Night {
+    let mut night = Night::counted(
+        &testkit::shared_data("nights")
+            .unwrap()
+            .join("bo-2019-potosi"),
+    )
+    .unwrap();
+    let newest: BTreeMap<_, _> = night
+        .states()
+        .flatten()
+        .map(|it| (it.unit.clone(), it.clone()))
+        .collect();
+    night.reports = newest.into_values().collect();
+    night.roster = import::with_canary(&night.roster, import::Night::Observers).unwrap();
+    night
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs the shared data"]
+async fn potosi_stays_closed_through_a_lost_leader_and_opens_for_good() {
+    let campaign = Campaign::prepare().await;
+    let stage = Stage::prepare_embargoed(potosi(), vec![campaign.plan.clone()]).unwrap();
+    let (stage, tables) = (&stage.run().await.unwrap(), 2_338);
+    assert_eq!(stage.night.reports.len(), tables);
+    let _witness = campaign.start(stage);
+    let monitor = format!("log monitor watch --once --witness {}", campaign.plan.url);
+    let report = async |n| drop(stage.report(n).await.unwrap());
+
+    chair_reads_only_her_own_receipt(stage).await;
+    assert!(tally(stage, &monitor, 0).contains("under embargo"));
+    let leader = stage.cluster.leader().await.unwrap();
+    let reports = futures::stream::iter(2..tables).for_each_concurrent(64, async |n| {
+        if n == tables - 300 {
+            stage.cluster.kill(leader).await.unwrap();
+        }
+        report(n).await;
+    });
+    reports.await;
+    let cosigned = format!(
+        "{}: {} leaves of the same log",
+        campaign.plan.url,
+        tables + 1
+    );
+    let is_cosigned = async || {
+        String::from_utf8(run(stage, &monitor).stdout)
+            .unwrap()
+            .contains(&cosigned)
+            .then_some(())
+    };
+    stage
+        .cluster
+        .wait("the witness", PATIENCE, is_cosigned)
+        .await
+        .unwrap();
+    stage.cluster.start_node(leader).unwrap();
+    stage.cluster.caught_up(leader).await.unwrap();
+    assert_eq!(
+        HttpClient::of(stage, leader)
+            .get("/tile/0/000")
+            .await
+            .status,
+        StatusCode::FORBIDDEN
+    );
+
+    headquarters_works(stage).await;
+    commands_need_a_key(stage);
+    release(stage).await;
+    // The monitor fetches the tiles now, and compares them with the checkpoint that it has kept.
+    assert!(
+        stage
+            .cluster
+            .written
+            .folder
+            .join("watch/checkpoint-under-embargo")
+            .is_file()
+    );
+    assert!(tally(stage, &monitor, 0).contains(&format!("leaf {tables}: submission")));
+    assert!(
+        tally(stage, &format!("hold --all {PUBLISHERS}"), 0)
+            .contains("anybody can read every report")
+    );
+    tally(stage, "results --unreleased", 0);
+}
+
+async fn chair_reads_only_her_own_receipt(stage: &Stage) {
+    let own = stage.report(0).await.unwrap().receipt;
+    let neighbour = stage.report(1).await.unwrap().receipt;
+    let unit = own.leaf().unit().unwrap();
+    std::fs::write(
+        stage.cluster.written.folder.join("own.receipt"),
+        own.to_bytes(),
+    )
+    .unwrap();
+    let upgrade = format!("receipt upgrade own.receipt --read-key chairs/{unit}.key");
+    let is_final = async || run(stage, &upgrade).status.success().then_some(());
+    stage
+        .cluster
+        .wait("the final receipt", PATIENCE, is_final)
+        .await
+        .unwrap();
+    stage.cluster.settled(3).await.unwrap();
+
+    let signed = signed_request(stage, stage.chair(unit).unwrap(), 0);
+    let path = format!("/v1/receipts/{}", neighbour.leaf_hash().to_hex());
+    let answer = HttpClient::of(stage, 1)
+        .ask(Method::GET, &path, &[("authorization", &signed)], &[])
+        .await;
+    assert_eq!(
+        (answer.status, answer.header("tally-leaf-index")),
+        (StatusCode::FORBIDDEN, "2")
+    );
+    let by_code = tally(
+        stage,
+        &format!("receipt fetch {} --out copy.receipt", own.code()),
+        4,
+    );
+    assert!(by_code.contains("has this entry, as leaf 1"), "{by_code}");
+}
+
+async fn headquarters_works(stage: &Stage) {
+    let (cluster, unit) = (&stage.cluster, &stage.unit(0).unwrap().0);
+    let people = [("Ana", DeskRole::Operator), ("Ben", DeskRole::Operator)];
+    let desks = Headquarters::open(cluster, &people).await.unwrap();
+    let (phone, caller) = ("515-555-0101".to_owned(), "Eva".to_owned());
+    desks
+        .chair_asks(cluster, unit, Wish::Call { phone, caller })
+        .await
+        .unwrap();
+    desks
+        .photograph(cluster, unit, "image/jpeg", b"a sheet")
+        .await
+        .unwrap();
+    for (number, queue) in [(1, Queue::Calls), (2, Queue::Photos)] {
+        let person = desks.sign_in(number, "desk").await.unwrap();
+        assert!(person.next(queue).await.unwrap().item.is_some());
+        assert_eq!(person.image(b"a sheet").await.unwrap(), b"a sheet");
+    }
+    tally(
+        stage,
+        &format!("review {unit} --hold --reason doubt --yes --key keys/reviewer/reviewer-1.key"),
+        0,
+    );
+    tally(
+        stage,
+        "canary --key chairs/canary.key --every 1 --reports 2",
+        0,
+    );
+}
+
+fn commands_need_a_key(stage: &Stage) {
+    let trace = format!("trace {}", stage.unit(0).unwrap().0);
+    for command in [
+        "results --unreleased",
+        "watch --unreleased --changes 1",
+        "outlook",
+        "canvass",
+        "feed --one",
+        &trace,
+    ] {
+        assert!(tally(stage, command, 4).contains("--read-key"), "{command}");
+        tally(stage, &format!("{command} {READER}"), 0);
+    }
+    for command in [
+        "log archive copy",
+        "log verify",
+        "export --format csv --out all.csv",
+        "backup save --out night.tar",
+    ] {
+        tally(stage, command, 4);
+    }
+    assert!(
+        tally(stage, &format!("backup save --out night.tar {READER}"), 0)
+            .contains("has all figures")
+    );
+    assert!(tally(stage, "results", 0).contains("UNDER EMBARGO"));
+}
+
+async fn release(stage: &Stage) {
+    let county = &stage.night.roster.counties().next().unwrap().id;
+    assert!(
+        tally(stage, &format!("publish --county {county} {PUBLISHERS}"), 4)
+            .contains("nothing was signed")
+    );
+    let began = Instant::now();
+    assert!(
+        tally(stage, &format!("publish --all {PUBLISHERS}"), 0).contains("This ends the embargo.")
+    );
+    for ordinal in stage.cluster.ordinals() {
+        let node = HttpClient::of(stage, ordinal);
+        let is_open =
+            async || Some(node.get("/tile/0/000").await).filter(|it| it.status == StatusCode::OK);
+        let tile = stage
+            .cluster
+            .wait("the open log", PATIENCE, is_open)
+            .await
+            .unwrap();
+        assert_eq!(tile.header("cache-control"), IMMUTABLE);
+    }
+    println!(
+        "figures {{\"ms_from_publish_command_to_three_open_nodes\":{}}}",
+        began.elapsed().as_millis()
+    );
+    for ordinal in stage.cluster.ordinals() {
+        let results = HttpClient::of(stage, ordinal)
+            .get("/v1/results")
+            .await
+            .json();
+        let rows = results["statewide"].as_array().unwrap();
+        let votes = |name| {
+            &rows
+                .iter()
+                .find(|row| row["name"].as_str().unwrap().starts_with(name))
+                .unwrap()["result"]
+        };
+        assert_eq!(
+            (votes("MAS"), votes("CC")),
+            (&179_874.into(), &119_697.into())
+        );
+        assert_eq!(
+            metric(stage, ordinal, "tally_embargo_overdue_seconds")
+                .await
+                .unwrap(),
+            0
+        );
+    }
+}

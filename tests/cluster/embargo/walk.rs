@@ -1,0 +1,413 @@
+//! Makes every call of `decisions.txt` as every kind of caller, and searches the answers for marked figures.
+
+use std::collections::BTreeSet;
+
+use caucus::{Cell, ColumnId, Kind, UnitId, Worksheet};
+use client_core::chair::Report;
+use futures::StreamExt as _;
+use headquarters::Role as DeskRole;
+use note::{KeyName, SignedNote, SignerKey, b64};
+use receipt::leaf::{KeyReference, Role};
+use receipt::{ReadRequest, Receipt};
+use reqwest::{Certificate, Client, Method, StatusCode};
+use testkit::{Night, Scale};
+use tests::desks::Headquarters;
+use tests::metrics::metric;
+use tests::nightly::is_nightly;
+use tests::spares::{named, until_up};
+use tests::stage::Stage;
+
+use super::calls::{Call, Targets};
+use super::marks::{Marks, PRECINCT, QUOTED, SATELLITE};
+use super::{header, record, signed_request, tally};
+use crate::http_client::HttpClient;
+use crate::membership::controls;
+use crate::released_node;
+
+fn prepare() -> Stage {
+    let mut night = Night::generate(7, &Scale::units(6));
+    let satellites = ["S-1", "S-2"]
+        .map(|id| caucus::Unit::parse_line(&format!("unit {id} satellite CD1 Site {id}")).unwrap());
+    let units = night.roster.units().cloned().chain(satellites);
+    night.roster = caucus::Roster::new(night.roster.counties().cloned(), units).unwrap();
+    Stage::prepare_embargoed(night, Vec::new()).unwrap()
+}
+
+/// A sheet on which all these people have chosen the first candidate.
+fn sheet(stage: &Stage, people: u64) -> Worksheet {
+    let rules = &stage.night.rules;
+    let number = |cell: &Cell| match &cell.group {
+        Some(group) if *group != rules.groups()[0].id => 0,
+        _ if cell.column == ColumnId::DELEGATES => 4,
+        _ => people,
+    };
+    Worksheet::new(
+        rules.cells().map(|cell| (cell.clone(), number(&cell))),
+        Vec::new(),
+    )
+}
+
+async fn report(
+    stage: &Stage,
+    unit: &UnitId,
+    sheet: Worksheet,
+    earlier: Option<&Receipt>,
+) -> Receipt {
+    let mut report = Report::first(unit.clone(), sheet);
+    report.supersedes = earlier.map(Receipt::leaf_hash);
+    report.seq += u64::from(earlier.is_some());
+    let note = stage
+        .desk
+        .sign(report, stage.chair(unit).unwrap(), 1)
+        .unwrap();
+    stage
+        .desk
+        .send(&note)
+        .await
+        .unwrap()
+        .receipted()
+        .unwrap()
+        .receipt
+}
+
+/// Records marked figures for `secret` and for the satellite S-2. The satellite S-1 is in the same pool, and `secret`
+/// first has the same sheet as S-1. Returns the receipts that have a mark, and the marks with their sums.
+async fn marked_night(stage: &Stage, secret: &UnitId) -> (Vec<Receipt>, Marks) {
+    let [own, other] = ["S-1", "S-2"].map(|id| UnitId::parse(id).unwrap());
+    let plain = stage.unit(0).unwrap().1;
+    report(stage, &own, plain.clone(), None).await;
+    let duplicate = report(stage, secret, plain.clone(), None).await;
+    let current = report(stage, secret, sheet(stage, PRECINCT), Some(&duplicate)).await;
+    let of = format!(
+        "unit {secret}\nof {}",
+        b64::encode_hash(current.leaf_hash().as_hash())
+    );
+    let mut receipts = vec![
+        current,
+        report(stage, &other, sheet(stage, SATELLITE), None).await,
+    ];
+    let county = stage.night.roster.unit(secret).unwrap().kind.area();
+    for (role, kind, lines) in [
+        (
+            Role::Observer,
+            "dispute",
+            format!("{of}\ncell attendees - {QUOTED}"),
+        ),
+        (Role::Reviewer, "review", format!("{of}\ndecision hold")),
+        (Role::Publisher, "hold", "scope all".to_owned()),
+        (Role::Publisher, "hold", format!("scope county {county}")),
+        (Role::Publisher, "hold", format!("scope unit {secret}")),
+    ] {
+        receipts.push(
+            record(
+                stage,
+                role,
+                kind,
+                &format!("{lines}\nreason it should be {QUOTED}"),
+            )
+            .await,
+        );
+    }
+    let first = Some(&stage.night.rules.groups()[0].id);
+    let others = [
+        0,
+        plain.number(ColumnId::ATTENDEES, None),
+        plain.number(ColumnId::FIRST, first),
+    ];
+    let sums = others
+        .into_iter()
+        .flat_map(|other| [SATELLITE + other, PRECINCT + SATELLITE + other]);
+    (receipts, Marks(sums.chain([PRECINCT, QUOTED]).collect()))
+}
+
+async fn revoke(stage: &Stage, key: &SignerKey) {
+    let key = KeyReference::from(key.verifier());
+    record(
+        stage,
+        Role::Registrar,
+        "revoke",
+        &format!("key {key}\nearlier stand\nreason lost"),
+    )
+    .await;
+}
+
+/// The callers who make every call.
+async fn outsiders(stage: &Stage) -> [(&'static str, Option<String>); 5] {
+    let of = |role| &stage.people(role).unwrap()[0];
+    revoke(stage, of(Role::Operator)).await;
+    let chair = stage.chair(&UnitId::parse("S-1").unwrap()).unwrap();
+    [
+        ("no key", None),
+        (
+            "an observer",
+            Some(signed_request(stage, of(Role::Observer), 0)),
+        ),
+        (
+            "a revoked key",
+            Some(signed_request(stage, of(Role::Operator), 0)),
+        ),
+        (
+            "an expired request",
+            Some(signed_request(stage, of(Role::Reader), 601)),
+        ),
+        ("another chair", Some(signed_request(stage, chair, 0))),
+    ]
+}
+
+/// The routes that show a mark to a caller. It also checks that a call is refused as its decision says.
+async fn walk(
+    stage: &Stage,
+    calls: &[Call],
+    marks: &Marks,
+    authorization: Option<&str>,
+    reads_all: bool,
+) -> BTreeSet<&'static str> {
+    let authority =
+        Certificate::from_pem(&std::fs::read(&stage.cluster.written.authority).unwrap());
+    let client = &Client::builder()
+        .tls_certs_only([authority.unwrap()])
+        .build()
+        .unwrap();
+    let marked = futures::stream::iter(calls).map(async |call| {
+        let answer = call.make(client, authorization, marks).await;
+        let is_refused = answer.headers.contains_key("tally-embargo");
+        match call.shows {
+            "NoFigures" => assert!(!is_refused, "{call:?}"),
+            _ if reads_all => assert_eq!(
+                answer.headers["cache-control"], "private, no-store",
+                "{call:?}"
+            ),
+            shows => assert!(is_refused || shows != "Figures", "{call:?}"),
+        }
+        if is_refused
+            && answer
+                .headers
+                .get("grpc-status")
+                .is_none_or(|code| code != "7")
+        {
+            assert_eq!(answer.status, StatusCode::FORBIDDEN, "{call:?}");
+            assert!(
+                answer.headers["cache-control"]
+                    .as_bytes()
+                    .ends_with(b"no-store")
+            );
+        }
+        assert!(!(reads_all && is_refused), "{call:?}");
+        answer.has_mark.then_some(call.route)
+    });
+    marked
+        .buffered(4)
+        .filter_map(std::future::ready)
+        .collect()
+        .await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn every_call_keeps_figures_from_callers_who_may_not_read_them() {
+    let stage = prepare();
+    // Searching the log of openraft takes longer than all calls.
+    let level = if is_nightly() {
+        "debug"
+    } else {
+        "info,node=debug,replica=debug"
+    };
+    stage
+        .configure(&format!(
+            "\n[log]\nlevel = \"{level}\"\ntrace = \"trace.jsonl\"\n"
+        ))
+        .unwrap();
+    let stage = &stage.run().await.unwrap();
+    let mut units = stage.night.roster.units();
+    let secret = &units
+        .find(|it| matches!(it.kind, Kind::Precinct { .. }))
+        .unwrap()
+        .id;
+    let (receipts, marks) = marked_night(stage, secret).await;
+    let people = [("Rae", DeskRole::Supervisor), ("Mail", DeskRole::Mailbox)];
+    let desks = Headquarters::open(&stage.cluster, &people).await.unwrap();
+    let image = format!("a sheet with {PRECINCT} people").into_bytes();
+    desks
+        .photograph(&stage.cluster, secret, "image/jpeg", &image)
+        .await
+        .unwrap();
+    let outsiders = outsiders(stage).await;
+    let size = stage
+        .cluster
+        .statuses()
+        .await
+        .into_iter()
+        .flatten()
+        .map(|it| it.tree_size)
+        .max()
+        .unwrap();
+    stage.cluster.settled(size).await.unwrap();
+    let (units, image) = (
+        vec![secret.to_string(), "S-1".to_owned()],
+        merkle::sha256(&image).to_hex(),
+    );
+    let targets = Targets {
+        stage,
+        units,
+        receipts,
+        image,
+        size,
+    };
+    let calls = targets.calls();
+
+    // This shows that the search finds each form of a figure, and it fills the node's caches with figures.
+    let session = format!("Bearer {}", desks.sign_in(1, "desk").await.unwrap().token());
+    let found = walk(stage, &calls, &marks, Some(&session), true).await;
+    for route in [
+        "/tile/entries/{*path}",
+        "/v1/results/events",
+        "/v1/receipts/{handle}",
+        "/v1/images/{image}",
+        "/v1/headquarters/page",
+        "/tally.v1.Results/WatchResults",
+    ] {
+        assert!(found.contains(route), "{route} is not in {found:?}");
+    }
+    for (who, authorization) in outsiders {
+        let found = walk(stage, &calls, &marks, authorization.as_deref(), false).await;
+        assert_eq!(found, BTreeSet::new(), "with {who}");
+    }
+    println!("figures {{\"calls_of_each_caller\":{}}}", calls.len());
+    other_callers_are_refused(stage, &desks, secret).await;
+    stream_ends_with_its_key(stage).await;
+    operators_see_no_figure(stage, &targets.receipts[0], &marks).await;
+    new_node_keeps_the_embargo(stage).await;
+}
+
+async fn other_callers_are_refused(stage: &Stage, desks: &Headquarters, unit: &UnitId) {
+    let name = KeyName::parse(&format!("{}/person/9", stage.cluster.election.id())).unwrap();
+    let of_browser = SignerKey::from_seed(name, [9; 32]);
+    let lines = format!("role operator\nvkey {}\nreason desk", of_browser.verifier());
+    let enrolment = record(stage, Role::Registrar, "enrol", &lines).await;
+    stage
+        .cluster
+        .settled(enrolment.index().get() + 1)
+        .await
+        .unwrap();
+    let (keys, reader) = (
+        &stage.cluster.made.units[unit],
+        &stage.people(Role::Reader).unwrap()[0],
+    );
+    let text = ReadRequest::new(header(stage, 0)).to_string();
+    let forged = SignedNote::assemble(&text, vec![reader.sign("another text\n")]).unwrap();
+    let (node, path) = (HttpClient::of(stage, 1), format!("/v1/units/{unit}"));
+    for (authorization, status) in [
+        (signed_request(stage, reader, 0), 200),
+        (signed_request(stage, &keys.a, 0), 200),
+        (signed_request(stage, &keys.s, 0), 403),
+        (signed_request(stage, &of_browser, 0), 403),
+        (format!("Note {}", b64::encode(forged.bytes())), 403),
+        (
+            format!("Bearer {}", desks.sign_in(2, "mail").await.unwrap().token()),
+            403,
+        ),
+        ("Bearer invented".to_owned(), 403),
+    ] {
+        let answer = node
+            .ask(
+                Method::GET,
+                &path,
+                &[("authorization", &authorization)],
+                &[],
+            )
+            .await;
+        assert_eq!(answer.status, status, "{authorization}");
+    }
+    let public = node
+        .get(&format!("/v1/receipts/{}", enrolment.code()))
+        .await;
+    assert_eq!(public.status, StatusCode::OK);
+}
+
+async fn stream_ends_with_its_key(stage: &Stage) {
+    let reader = &stage.people(Role::Reader).unwrap()[0];
+    let (node, signed) = (HttpClient::of(stage, 1), signed_request(stage, reader, 0));
+    let mut stream = node
+        .follow(
+            "/v1/results/events?unreleased=true",
+            &[("authorization", &signed)],
+        )
+        .await;
+    while !stream.chunk().await.unwrap().unwrap().ends_with(b"\n\n") {}
+    revoke(stage, reader).await;
+    assert!(!stream.text().await.unwrap().contains("event: results"));
+    assert!(tally(stage, "doctor", 5).contains("has no reader"));
+}
+
+async fn operators_see_no_figure(stage: &Stage, receipt: &Receipt, marks: &Marks) {
+    let cluster = &stage.cluster;
+    assert!(
+        metric(stage, 1, "tally_embargo_overdue_seconds")
+            .await
+            .unwrap()
+            > 600
+    );
+    for ordinal in cluster.ordinals() {
+        let log = cluster
+            .process(ordinal, tests::process::NodeProcess::printed)
+            .unwrap();
+        let trace = std::fs::read(cluster.folder(ordinal).unwrap().join("trace.jsonl")).unwrap();
+        assert!(log.contains("DEBUG") && !marks.are_in(log.as_bytes()) && !marks.are_in(&trace));
+        // `Debug` writes a note as a list of its bytes.
+        assert!(
+            !log.contains(
+                format!("{:?}", PRECINCT.to_string().as_bytes()).trim_matches(['[', ']'])
+            )
+        );
+    }
+    let (folder, operations) = (&cluster.written.folder, cluster.operations(1).unwrap());
+    std::fs::write(folder.join("odd.receipt"), receipt.to_bytes()).unwrap();
+    tally(
+        stage,
+        &format!("debug bundle --out debug.tar --operations {operations} --add odd.receipt"),
+        0,
+    );
+    let bundle = std::fs::read_to_string(folder.join("debug.tar")).unwrap();
+    assert!(bundle.contains("tally_units") && !marks.are_in(bundle.as_bytes()));
+}
+
+async fn new_node_keeps_the_embargo(stage: &Stage) {
+    let (cluster, folder) = (&stage.cluster, stage.folder().join("spares"));
+    let (mut spares, connections, _) = named(cluster, &stage.desk.clock, &[4], &folder)
+        .await
+        .unwrap();
+    spares.start(4).unwrap();
+    until_up(cluster, &connections, "n4").await.unwrap();
+    controls(stage, &connections, 0).add("n4").await.unwrap();
+    let refused = async || match auditor::log::fetch::fetch_log(&connections, 3).await {
+        Ok(leaves) => {
+            assert_eq!(leaves.len(), 0);
+            None
+        }
+        Err(trouble) => trouble.embargo().map(drop),
+    };
+    cluster
+        .wait(
+            "the new node's refusal",
+            std::time::Duration::from_secs(30),
+            refused,
+        )
+        .await
+        .unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "runs with ./ops/test --only ops"]
+async fn previous_release_refuses_a_bundle_with_an_embargo() {
+    let stage = prepare();
+    stage
+        .cluster
+        .start_program(1, &released_node::newest())
+        .unwrap();
+    stage.cluster.start_node(2).unwrap();
+    stage.cluster.start_node(3).unwrap();
+    stage.cluster.answering().await.unwrap();
+    let refused = format!("{:#}", stage.cluster.initialize().await.unwrap_err());
+    assert!(refused.contains("manifest"), "{refused}");
+    let old = stage.cluster.statuses().await.remove(0).unwrap();
+    assert_eq!((old.admitted, old.tree_size), (false, 0));
+}
