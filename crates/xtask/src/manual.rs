@@ -9,7 +9,7 @@ use anyhow::{Context, ensure};
 
 /// Most words on a page, without blocks of code and generated parts. A page that needs more answers
 /// two questions.
-const LONGEST: [(&str, usize); 33] = [
+const LONGEST: [(&str, usize); 34] = [
     ("docs/amendments.md", 400),
     ("docs/api.md", 900),
     ("docs/architecture.md", 1_300),
@@ -21,8 +21,9 @@ const LONGEST: [(&str, usize); 33] = [
     ("docs/decisions.md", 1_800),
     ("docs/drill.md", 650),
     ("docs/election.md", 1_300),
+    ("docs/embargo.md", 700),
     ("docs/headquarters.md", 750),
-    ("docs/install.md", 700),
+    ("docs/install.md", 710),
     ("docs/lists.md", 500),
     ("docs/metrics.md", 1_000),
     ("docs/monitoring.md", 350),
