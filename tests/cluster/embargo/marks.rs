@@ -3,11 +3,6 @@
 use note::b64;
 use prost::encoding::{WireType, decode_key, decode_varint};
 
-/// The figures of a precinct and of a satellite, and the one that reasons quote.
-pub(super) const PRECINCT: u64 = 731_947;
-pub(super) const SATELLITE: u64 = 618_203;
-pub(super) const QUOTED: u64 = 845_519;
-
 /// Numbers that no answer may contain.
 pub(super) struct Marks(pub(super) Vec<u64>);
 

@@ -1,6 +1,8 @@
 //! An embargo on real nodes. `tests/night/recovery.rs` has its recovery from a backup.
 
+mod cache;
 mod calls;
+mod marked_night;
 mod marks;
 mod night;
 mod walk;
@@ -38,6 +40,16 @@ async fn record(stage: &Stage, role: Role, kind: &str, lines: &str) -> Receipt {
     let keys: Vec<_> = stage.people(role).unwrap().iter().collect();
     let sent = stage.act(&leaf(stage, kind, lines), &keys).await;
     sent.unwrap().receipted().unwrap().receipt
+}
+
+/// A client that unpacks compressed answers.
+fn web_client(stage: &Stage) -> reqwest::Client {
+    let pem = std::fs::read(&stage.cluster.written.authority).unwrap();
+    let authority = reqwest::Certificate::from_pem(&pem).unwrap();
+    reqwest::Client::builder()
+        .tls_certs_only([authority])
+        .build()
+        .unwrap()
 }
 
 /// Runs a command of `tally` in the election's folder.

@@ -2,15 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use caucus::{Cell, ColumnId, Kind, UnitId, Worksheet};
-use client_core::chair::Report;
+use caucus::UnitId;
 use futures::StreamExt as _;
 use headquarters::Role as DeskRole;
 use note::{KeyName, SignedNote, SignerKey, b64};
 use receipt::leaf::{KeyReference, Role};
 use receipt::{ReadRequest, Receipt};
-use reqwest::{Certificate, Client, Method, StatusCode};
-use testkit::{Night, Scale};
+use reqwest::{Method, StatusCode};
 use tests::desks::Headquarters;
 use tests::metrics::metric;
 use tests::nightly::is_nightly;
@@ -18,107 +16,12 @@ use tests::spares::{named, until_up};
 use tests::stage::Stage;
 
 use super::calls::{Call, Targets};
-use super::marks::{Marks, PRECINCT, QUOTED, SATELLITE};
-use super::{header, record, signed_request, tally};
+use super::marked_night::{PRECINCT, marked_night, prepare};
+use super::marks::Marks;
+use super::{header, record, signed_request, tally, web_client};
 use crate::http_client::HttpClient;
 use crate::membership::controls;
 use crate::released_node;
-
-fn prepare() -> Stage {
-    let mut night = Night::generate(7, &Scale::units(6));
-    let satellites = ["S-1", "S-2"]
-        .map(|id| caucus::Unit::parse_line(&format!("unit {id} satellite CD1 Site {id}")).unwrap());
-    let units = night.roster.units().cloned().chain(satellites);
-    night.roster = caucus::Roster::new(night.roster.counties().cloned(), units).unwrap();
-    Stage::prepare_embargoed(night, Vec::new()).unwrap()
-}
-
-/// A sheet on which all these people have chosen the first candidate.
-fn sheet(stage: &Stage, people: u64) -> Worksheet {
-    let rules = &stage.night.rules;
-    let number = |cell: &Cell| match &cell.group {
-        Some(group) if *group != rules.groups()[0].id => 0,
-        _ if cell.column == ColumnId::DELEGATES => 4,
-        _ => people,
-    };
-    Worksheet::new(
-        rules.cells().map(|cell| (cell.clone(), number(&cell))),
-        Vec::new(),
-    )
-}
-
-async fn report(
-    stage: &Stage,
-    unit: &UnitId,
-    sheet: Worksheet,
-    earlier: Option<&Receipt>,
-) -> Receipt {
-    let mut report = Report::first(unit.clone(), sheet);
-    report.supersedes = earlier.map(Receipt::leaf_hash);
-    report.seq += u64::from(earlier.is_some());
-    let note = stage
-        .desk
-        .sign(report, stage.chair(unit).unwrap(), 1)
-        .unwrap();
-    stage
-        .desk
-        .send(&note)
-        .await
-        .unwrap()
-        .receipted()
-        .unwrap()
-        .receipt
-}
-
-/// Records marked figures for `secret` and for the satellite S-2. The satellite S-1 is in the same pool, and `secret`
-/// first has the same sheet as S-1. Returns the receipts that have a mark, and the marks with their sums.
-async fn marked_night(stage: &Stage, secret: &UnitId) -> (Vec<Receipt>, Marks) {
-    let [own, other] = ["S-1", "S-2"].map(|id| UnitId::parse(id).unwrap());
-    let plain = stage.unit(0).unwrap().1;
-    report(stage, &own, plain.clone(), None).await;
-    let duplicate = report(stage, secret, plain.clone(), None).await;
-    let current = report(stage, secret, sheet(stage, PRECINCT), Some(&duplicate)).await;
-    let of = format!(
-        "unit {secret}\nof {}",
-        b64::encode_hash(current.leaf_hash().as_hash())
-    );
-    let mut receipts = vec![
-        current,
-        report(stage, &other, sheet(stage, SATELLITE), None).await,
-    ];
-    let county = stage.night.roster.unit(secret).unwrap().kind.area();
-    for (role, kind, lines) in [
-        (
-            Role::Observer,
-            "dispute",
-            format!("{of}\ncell attendees - {QUOTED}"),
-        ),
-        (Role::Reviewer, "review", format!("{of}\ndecision hold")),
-        (Role::Publisher, "hold", "scope all".to_owned()),
-        (Role::Publisher, "hold", format!("scope county {county}")),
-        (Role::Publisher, "hold", format!("scope unit {secret}")),
-    ] {
-        receipts.push(
-            record(
-                stage,
-                role,
-                kind,
-                &format!("{lines}\nreason it should be {QUOTED}"),
-            )
-            .await,
-        );
-    }
-    let first = Some(&stage.night.rules.groups()[0].id);
-    let others = [
-        0,
-        plain.number(ColumnId::ATTENDEES, None),
-        plain.number(ColumnId::FIRST, first),
-    ];
-    let sums = others
-        .into_iter()
-        .flat_map(|other| [SATELLITE + other, PRECINCT + SATELLITE + other]);
-    (receipts, Marks(sums.chain([PRECINCT, QUOTED]).collect()))
-}
 
 async fn revoke(stage: &Stage, key: &SignerKey) {
     let key = KeyReference::from(key.verifier());
@@ -162,12 +65,7 @@ async fn walk(
     authorization: Option<&str>,
     reads_all: bool,
 ) -> BTreeSet<&'static str> {
-    let authority =
-        Certificate::from_pem(&std::fs::read(&stage.cluster.written.authority).unwrap());
-    let client = &Client::builder()
-        .tls_certs_only([authority.unwrap()])
-        .build()
-        .unwrap();
+    let client = &web_client(stage);
     let marked = futures::stream::iter(calls).map(async |call| {
         let answer = call.make(client, authorization, marks).await;
         let is_refused = answer.headers.contains_key("tally-embargo");
@@ -217,12 +115,8 @@ async fn every_call_keeps_figures_from_callers_who_may_not_read_them() {
         ))
         .unwrap();
     let stage = &stage.run().await.unwrap();
-    let mut units = stage.night.roster.units();
-    let secret = &units
-        .find(|it| matches!(it.kind, Kind::Precinct { .. }))
-        .unwrap()
-        .id;
-    let (receipts, marks) = marked_night(stage, secret).await;
+    let (receipts, marks) = marked_night(stage).await;
+    let secret = &receipts[0].leaf().unit().unwrap().clone();
     let people = [("Rae", DeskRole::Supervisor), ("Mail", DeskRole::Mailbox)];
     let desks = Headquarters::open(&stage.cluster, &people).await.unwrap();
     let image = format!("a sheet with {PRECINCT} people").into_bytes();

@@ -1,0 +1,73 @@
+//! The shipped cache in front of nodes under embargo.
+
+use std::process::{Child, Command};
+use std::time::Duration;
+
+use receipt::leaf::Role;
+use rustix::process::{Pid, Signal, kill_process};
+
+use super::marked_night::{marked_night, prepare};
+use super::{record, signed_request, web_client};
+
+/// Stops nginx with its workers, also if the test fails.
+struct Nginx(Child);
+
+impl Drop for Nginx {
+    fn drop(&mut self) {
+        let _ = kill_process(Pid::from_child(&self.0), Signal::TERM);
+        let _ = self.0.wait();
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs the tools that ./ops/test installs"]
+async fn cache_gets_no_figure_with_a_readers_key_and_keeps_no_refusal() {
+    let stage = &prepare().run().await.unwrap();
+    let (_, marks) = marked_night(stage).await;
+    let (address, folder) = (
+        tests::ports::free(1).unwrap()[0],
+        tempfile::tempdir().unwrap(),
+    );
+    let mut script = Command::new(xtask::root().join("ops/dev/cache.sh"));
+    script
+        .arg(&stage.cluster.written.folder)
+        .arg(address.port().to_string())
+        .arg(folder.path());
+    let _nginx = Nginx(script.spawn().unwrap());
+    let (client, signed) = (
+        web_client(stage),
+        signed_request(stage, &stage.people(Role::Reader).unwrap()[0], 0),
+    );
+    let ask = async |path: &str| {
+        let request = client
+            .get(format!("https://{address}/v1/{path}"))
+            .header("authorization", &signed);
+        let answer = request.send().await.ok()?;
+        Some((
+            answer.status().as_u16(),
+            marks.are_in(&answer.bytes().await.ok()?),
+        ))
+    };
+    let paths = [
+        ("results?unreleased=true", 200),
+        ("page/totals", 200),
+        ("exports/json", 403),
+    ];
+    let patience = Duration::from_secs(20);
+    for (path, status) in paths {
+        let answer = stage
+            .cluster
+            .wait(path, patience, async || ask(path).await)
+            .await;
+        assert_eq!(answer.unwrap(), (status, false), "{path}");
+    }
+    record(stage, Role::Publisher, "publish", "scope all\nreason end").await;
+    for (path, _) in paths {
+        let has_figures = async || ask(path).await.filter(|answer| *answer == (200, true));
+        stage
+            .cluster
+            .wait(path, patience, has_figures)
+            .await
+            .unwrap();
+    }
+}

@@ -1,0 +1,118 @@
+//! A small night under embargo, whose figures are easy to recognise.
+
+use caucus::{Cell, ColumnId, Kind, UnitId, Worksheet};
+use client_core::chair::Report;
+use note::b64;
+use receipt::Receipt;
+use receipt::leaf::Role;
+use testkit::{Night, Scale};
+use tests::stage::Stage;
+
+use super::marks::Marks;
+use super::record;
+
+/// The figures of a precinct and of a satellite, and the one that reasons quote.
+pub(super) const PRECINCT: u64 = 731_947;
+const SATELLITE: u64 = 618_203;
+const QUOTED: u64 = 845_519;
+
+pub(super) fn prepare() -> Stage {
+    let mut night = Night::generate(7, &Scale::units(6));
+    let satellites = ["S-1", "S-2"]
+        .map(|id| caucus::Unit::parse_line(&format!("unit {id} satellite CD1 Site {id}")).unwrap());
+    let units = night.roster.units().cloned().chain(satellites);
+    night.roster = caucus::Roster::new(night.roster.counties().cloned(), units).unwrap();
+    Stage::prepare_embargoed(night, Vec::new()).unwrap()
+}
+
+/// A sheet on which all these people have chosen the first candidate.
+fn sheet(stage: &Stage, people: u64) -> Worksheet {
+    let rules = &stage.night.rules;
+    let number = |cell: &Cell| match &cell.group {
+        Some(group) if *group != rules.groups()[0].id => 0,
+        _ if cell.column == ColumnId::DELEGATES => 4,
+        _ => people,
+    };
+    Worksheet::new(
+        rules.cells().map(|cell| (cell.clone(), number(&cell))),
+        Vec::new(),
+    )
+}
+
+async fn report(
+    stage: &Stage,
+    unit: &UnitId,
+    sheet: Worksheet,
+    earlier: Option<&Receipt>,
+) -> Receipt {
+    let mut report = Report::first(unit.clone(), sheet);
+    report.supersedes = earlier.map(Receipt::leaf_hash);
+    report.seq += u64::from(earlier.is_some());
+    let note = stage
+        .desk
+        .sign(report, stage.chair(unit).unwrap(), 1)
+        .unwrap();
+    stage
+        .desk
+        .send(&note)
+        .await
+        .unwrap()
+        .receipted()
+        .unwrap()
+        .receipt
+}
+
+/// Records marked figures for a precinct and for the satellite S-2. The satellite S-1 is in the same pool, and the
+/// precinct first has the same sheet as S-1. Returns the receipts that have a mark, the precinct's first, and the marks.
+pub(super) async fn marked_night(stage: &Stage) -> (Vec<Receipt>, Marks) {
+    let mut units = stage.night.roster.units();
+    let secret = &units
+        .find(|it| matches!(it.kind, Kind::Precinct { .. }))
+        .unwrap()
+        .id;
+    let [own, other] = ["S-1", "S-2"].map(|id| UnitId::parse(id).unwrap());
+    let plain = stage.unit(0).unwrap().1;
+    report(stage, &own, plain.clone(), None).await;
+    let duplicate = report(stage, secret, plain.clone(), None).await;
+    let current = report(stage, secret, sheet(stage, PRECINCT), Some(&duplicate)).await;
+    let of = format!(
+        "unit {secret}\nof {}",
+        b64::encode_hash(current.leaf_hash().as_hash())
+    );
+    let mut receipts = vec![
+        current,
+        report(stage, &other, sheet(stage, SATELLITE), None).await,
+    ];
+    let county = stage.night.roster.unit(secret).unwrap().kind.area();
+    for (role, kind, lines) in [
+        (
+            Role::Observer,
+            "dispute",
+            format!("{of}\ncell attendees - {QUOTED}"),
+        ),
+        (Role::Reviewer, "review", format!("{of}\ndecision hold")),
+        (Role::Publisher, "hold", "scope all".to_owned()),
+        (Role::Publisher, "hold", format!("scope county {county}")),
+        (Role::Publisher, "hold", format!("scope unit {secret}")),
+    ] {
+        receipts.push(
+            record(
+                stage,
+                role,
+                kind,
+                &format!("{lines}\nreason it should be {QUOTED}"),
+            )
+            .await,
+        );
+    }
+    let first = Some(&stage.night.rules.groups()[0].id);
+    let others = [
+        0,
+        plain.number(ColumnId::ATTENDEES, None),
+        plain.number(ColumnId::FIRST, first),
+    ];
+    let sums = others
+        .into_iter()
+        .flat_map(|other| [SATELLITE + other, PRECINCT + SATELLITE + other]);
+    (receipts, Marks(sums.chain([PRECINCT, QUOTED]).collect()))
+}
