@@ -1,6 +1,7 @@
 /** Requests to nodes. The types come from the nodes' own API description. */
 import type { components } from "./schema.d.ts";
 import { askAnyNode } from "./anywhere.ts";
+import { sendAsReader } from "./embargo.ts";
 import { words } from "./words/report/index.ts";
 
 type Schemas = components["schemas"];
@@ -46,7 +47,7 @@ export const reasonOf = (error: unknown): string => (error instanceof Refused ? 
  * an error status, and with another error if no node answers.
  */
 export async function ask(path: string, asked: RequestInit): Promise<Response> {
-  const answer = await (path.startsWith("/") ? askAnyNode(path, asked) : fetch(path, asked));
+  const answer = await (path.startsWith("/") ? sendAsReader((request) => askAnyNode(path, request), asked) : fetch(path, asked));
   if (!answer.ok) {
     const said = await answer.text();
     throw new Refused(answer.status, sentenceIn(said), refusalIn(said));

@@ -5,6 +5,7 @@
  */
 import type { components } from "../schema.d.ts";
 import { Refused, ask, imageAt } from "../api.ts";
+import { readAs } from "../embargo.ts";
 import { type Signer, signed } from "../report/note.ts";
 import { codeOf } from "../../../verifier/src/code.ts";
 import { type Card, actNote, cardOf, sessionHash, sessionKey, sessionText } from "./proof.ts";
@@ -44,6 +45,8 @@ const drawn = (): string => Array.from(crypto.getRandomValues(new Uint8Array(16)
 let session: { token: string; key: Signer; acts: number } | null = null;
 
 const token = (): string | null => session?.token ?? null;
+
+readAs({ authorization: () => (session === null ? null : `Bearer ${session.token}`) });
 
 /** Whether this page has a session, even if its owner has left the desk. */
 export const isSignedIn = (): boolean => session !== null;
