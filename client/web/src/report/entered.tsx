@@ -3,6 +3,7 @@ import { useEffect, useState } from "preact/hooks";
 import { get, type Unit } from "../api.ts";
 import { codeOfHex } from "../receipt-code.ts";
 import type { Call } from "./call.ts";
+import { DoNotShare, useCheckAddress } from "./embargo.tsx";
 import { say } from "./headquarters-words.ts";
 
 /** Its code, and whether it counts. It is hidden while operators enter a newer one. */
@@ -16,10 +17,19 @@ export function Entered({ call, unit }: { call: Call | null; unit: string }) {
       <span class="code" translate={false}>
         {code}
       </span>
-      <p>
-        <a href={`/check#code=${code}`}>{say.checkEntered}</a>
-      </p>
+      <CheckLink code={code} />
     </div>
+  );
+}
+
+function CheckLink({ code }: { code: string }) {
+  return (
+    <>
+      <p>
+        <a href={useCheckAddress(code)}>{say.checkEntered}</a>
+      </p>
+      <DoNotShare />
+    </>
   );
 }
 

@@ -12,6 +12,7 @@ import { addressOf, go, useAddress } from "./address.ts";
 import { isSecretary } from "./card.ts";
 import { Changes, StartCorrection } from "./correction.tsx";
 import { PractiseFirst, SendEarly } from "./early.tsx";
+import { WithCard } from "./embargo.tsx";
 import { say as own } from "./headquarters-words.ts";
 import { FromHeadquarters, Headquarters } from "./help.tsx";
 import { useLine } from "./line.ts";
@@ -39,7 +40,9 @@ const say = words.report;
 export { StillSending } from "./opened-card.tsx";
 
 /** Both pages are loaded together, so that a shared phone changes cards without a network. */
-export const Night = (card: OpenedCard) => (isSecretary(card.held) ? <Secretary {...card} /> : <Chair {...card} />);
+export const Night = (card: OpenedCard) => (
+  <WithCard card={card}>{isSecretary(card.held) ? <Secretary {...card} /> : <Chair {...card} />}</WithCard>
+);
 
 function Chair(card: OpenedCard) {
   const { held, unit, opensAt } = card;

@@ -5,6 +5,7 @@ import { findings, isError } from "../caucus/findings.ts";
 import { Says } from "../frame.tsx";
 import { time, words } from "../words/report/index.ts";
 import type { Place } from "./call.ts";
+import { DoNotShare } from "./embargo.tsx";
 import { Calling } from "./help.tsx";
 import { useLoaded } from "./loaded.ts";
 import { sheetIn } from "./note.ts";
@@ -112,6 +113,7 @@ function Keep({ receipt, name, code }: { receipt: string; name: string; code: st
   };
   return (
     <>
+      <DoNotShare />
       <div class="row quiet">
         <button class="plain" type="button" onClick={() => print()}>{say.print}</button>
         <button class="plain" type="button" onClick={save}>{say.save}</button>
