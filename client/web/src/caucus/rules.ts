@@ -39,6 +39,8 @@ export interface Rules {
   title: string;
   /** Headquarters' telephone number for chairs. Null if the rule file has none. */
   telephone: string | null;
+  /** Whether the election begins under embargo. Only a node knows whether that has ended. */
+  hasEmbargo: boolean;
   form: Form;
   /** The rules by which delegates follow from the sheet. Null in a count. */
   award: AwardRules | null;
@@ -60,13 +62,14 @@ export function parseRules(text: string): Rules {
   const form: Form = { room: [], columns: [], result: [], checks: [] };
   const reads: Reads = { attendees: ["attendees"], first: ["first"], final: ["final"], delegates: ["delegates"] };
   const award: AwardRules = { variant: "iowa-2020", reads, viability: [], rounding: "up", half: "up", satellites: [] };
-  const rules: Rules = { title: "", telephone: null, form, award: null, groups: [] };
+  const rules: Rules = { title: "", telephone: null, hasEmbargo: false, form, award: null, groups: [] };
   for (const line of text.split("\n")) {
     const [word = "", first = "", second = ""] = line.split(" ");
     const rest = line.slice(word.length + 1);
     const name = rest.slice(first.length + 1);
     if (word === "title") rules.title = rest;
     if (word === "telephone") rules.telephone = rest;
+    if (line === "embargo") rules.hasEmbargo = true;
     if (word === "room" || word === "column") form[word === "room" ? "room" : "columns"].push({ id: first, name });
     if (word === "result") form.result = reads.delegates = sum(rest);
     if (word === "must" || word === "should") {

@@ -3,13 +3,14 @@ import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { fingerprintOf, isShort, parseFingerprint, pins } from "../../../verifier/src/code.ts";
 import type { Figures } from "../../../verifier/src/figures.ts";
-import { type Unit, get } from "../api.ts";
+import type { Unit } from "../api.ts";
 import type { Column, Rules } from "../caucus/rules.ts";
 import { Says } from "../frame.tsx";
-import { count } from "../words/language.ts";
+import { count, day, time } from "../words/language.ts";
 import { Certified } from "./certification.tsx";
 import type { Told } from "./en.ts";
 import type { Checked, Judgement } from "./judge.ts";
+import { type UnderEmbargo, type UnitNow, countingIn, useNow, whichCounts } from "./now.ts";
 import { say } from "./words.ts";
 
 type Look = "done" | "again" | "wrong";
@@ -35,6 +36,11 @@ export function Problem({ judgement, check }: { judgement: Exclude<Judgement, Ch
     const sentence = slip.kind === "letter" ? say.slip.letter(slip.typed, slip.letter, slip.group, slip.right) : say.slip[slip.kind](slip.group, slip.right);
     return <><Panel look="again" told={[say.slipTitle, sentence, ""]} /><p class="row"><button type="button" onClick={() => check(code)}>{say.checkRight}</button></p></>;
   }
+  if (judgement.kind === "embargoed") {
+    const { leafIndex, expected } = judgement.embargo;
+    const sentence = leafIndex === null ? say.embargo.closed : say.embargo.hasEntry(count(leafIndex));
+    return <Panel look="again" told={[say.embargo.title, sentence, say.embargo.later(time(expected), day(expected))]} />;
+  }
   const { problem } = judgement;
   const told = problem.kind === "length" ? say.wrongLength(problem.symbols.length) : problem.kind === "word" ? say.wrongWord(problem.word, problem.place) : say.problems[problem.kind];
   return <Panel look={["changed", "untrue", "election", "card"].includes(problem.kind) ? "wrong" : "again"} told={told ?? ["", "", ""]} />;
@@ -52,14 +58,16 @@ export function Answer({ judgement }: { judgement: Checked }) {
   const mayCount = isGood && (leaf?.report !== null || figures !== null);
   const now = useNow(mayCount ? unit : null);
   // A reader may see only the first screen, so it must say if a genuine report does not count.
-  const isOutdated = look === "done" && leaf?.type !== "attest" && typeof now !== "string" && countingIn(now) !== hash;
-  const outdated = (one: Unit): Told => [say.outdated, (one.head === null ? say.nothingCounts : say.replaced)(name ?? ""), `${say.genuine}: ${told[1]}`];
+  const isOutdated = look === "done" && leaf?.type !== "attest" && typeof now !== "string" && whichCounts(now, judgement) !== "this";
+  const outdated = (one: Unit | UnderEmbargo): Told => [say.outdated, (whichCounts(one, judgement) === "none" ? say.nothingCounts : say.replaced)(name ?? ""), `${say.genuine}: ${told[1]}`];
+  const mayBeEmbargoed = typeof now === "string" ? now === "offline" && opened.rules.hasEmbargo : "current" in now;
   return (
     <>
       {isOutdated ? <Panel look="again" told={outdated(now)} /> : <Panel look={look} told={told} />}
+      {mayBeEmbargoed && <Notice>{say.embargo.doNotShare}</Notice>}
       {look === "done" && certification !== null && <Certified key={hash} {...certification} />}
       {figures !== null && <Numbers figures={figures} rules={opened.rules} />}
-      {isGood && unit !== null && name !== null && <Now unit={unit} name={name} hash={hash} now={mayCount ? now : null} />}
+      {isGood && unit !== null && name !== null && <Now unit={unit} name={name} judgement={judgement} now={mayCount ? now : null} />}
       <details>
         <summary>{say.steps}</summary>
         <p>{say.stepsHint}</p>
@@ -76,7 +84,7 @@ export function Answer({ judgement }: { judgement: Checked }) {
 }
 
 /** The verdict in the words of a reader who wants to know whether the numbers are genuine. */
-function answerOf({ found: { verdict, leaf, checks, code }, certification }: Checked, name: string | null): [Look, Told] {
+function answerOf({ found: { verdict, leaf, checks, code }, certification, opened }: Checked, name: string | null): [Look, Told] {
   const hasUnknownSigner = checks.some(({ name: step, result }) => step === "author" && result !== "passed");
   switch (verdict.kind) {
     case "invalid": return ["wrong", say.invalid[verdict.reason]];
@@ -86,7 +94,7 @@ function answerOf({ found: { verdict, leaf, checks, code }, certification }: Che
     case "recorded":
     case "recorded_unread":
       if (verdict.lost !== null) return ["again", say.lost];
-      if (leaf === null) return ["done", [say.genuine, say.unread(code), ""]];
+      if (leaf === null) return ["done", [say.genuine, say.unread(code), opened.rules.hasEmbargo ? say.embargo.closed : ""]];
       if (certification !== null) return ["done", hasUnknownSigner ? [say.recorded, say.certification.is, say.admittedSigners] : [say.genuine, say.certification.is, ""]];
       if (name === null) return ["done", [say.genuine, say.entry(null), ""]];
       if (hasUnknownSigner) {
@@ -125,22 +133,18 @@ function Numbers({ figures, rules }: { figures: Figures; rules: Rules }) {
   );
 }
 
-/** The precinct's current state according to a node. No receipt can prove it. */
-function useNow(unit: string | null): Unit | "asking" | "offline" {
-  const [now, setNow] = useState<Unit | "asking" | "offline">("asking");
-  useEffect(() => { setNow("asking"); if (unit !== null) void get<Unit>(`/v1/units/${encodeURIComponent(unit)}`).then(setNow, () => setNow("offline")); }, [unit]);
-  return now;
-}
-
-/** The hash of the leaf whose figures count. */
-const countingIn = ({ head, trail, figures_leaf: leaf }: Unit): string | undefined =>
-  head === null ? undefined : (trail.find(({ leaf_index: index }) => index === leaf)?.leaf_hash ?? head.leaf_hash);
-
 /** `now` is null for an entry that cannot count. */
-function Now({ unit, name, hash, now }: { unit: string; name: string; hash: string; now: ReturnType<typeof useNow> | null }) {
+function Now({ unit, name, judgement, now }: { unit: string; name: string; judgement: Checked; now: UnitNow | null }) {
   const see = <p><a href={`/#unit=${encodeURIComponent(unit)}`}>{say.seeUnit(name)}</a></p>;
   if (now === null) return see;
-  return <section><h2>{say.now}</h2>{typeof now === "string" ? <p role="status">{now === "asking" ? say.asking : say.cannotAsk}</p> : <Standing unit={now} name={name} hash={hash} />}{see}</section>;
+  if (typeof now !== "string" && "current" in now) return <section><h2>{say.now}</h2><p>{standingUnderEmbargo(now, name, judgement)}</p>{see}</section>;
+  return <section><h2>{say.now}</h2>{typeof now === "string" ? <p role="status">{now === "asking" ? say.asking : say.cannotAsk}</p> : <Standing unit={now} name={name} hash={judgement.leaf} />}{see}</section>;
+}
+
+function standingUnderEmbargo(now: UnderEmbargo, name: string, judgement: Checked): string {
+  if (now.current === null) return say.nothingCounts(name);
+  if (whichCounts(now, judgement) === "this") return `${say.standing[now.current.standing] ?? ""} ${say.notReleased}`;
+  return judgement.found.leaf?.type === "attest" ? say.embargo.notCompared : say.replaced(name);
 }
 
 function Standing({ unit, name, hash }: { unit: Unit; name: string; hash: string }) {

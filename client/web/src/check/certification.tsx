@@ -28,6 +28,7 @@ export function Certified({ keys, totals }: Certification): JSX.Element {
 }
 
 function VerifiedTotals({ judgement }: { judgement: Judgement }): JSX.Element {
+  if (judgement.kind === "embargoed") return <Says what="again">{say.embargo.closed}</Says>;
   if (judgement.kind === "checked") {
     const { verdict, leaf } = judgement.found;
     if (verdict.kind === "recorded" && verdict.lost === null && leaf?.type === "totals")

@@ -8,6 +8,7 @@ import { type Election, latest, openBundle } from "../../../verifier/src/electio
 import { bundleFrom } from "../../../verifier/src/node.ts";
 import { askAnyNode } from "../anywhere.ts";
 import { type Rules, parseRules } from "../caucus/rules.ts";
+import { type Embargo, embargoIn } from "../embargo.ts";
 
 /** `rules` contain the names of groups and columns, `names` those of precincts. */
 export interface Opened { election: Election; rules: Rules; names: ReadonlyMap<string, string>; place: { rehearsal: boolean; title: string } }
@@ -19,6 +20,13 @@ const PATIENCE_MS = 4_000;
 
 /** The node has the report, but too few other nodes have confirmed it. */
 export class Pending extends Error {}
+
+/** The node gives this file to the public only after the release. */
+export class Embargoed extends Error {
+  constructor(readonly embargo: Embargo) {
+    super();
+  }
+}
 
 /**
  * Fetches a file and stores it. Null if a node answers that there is none. Rejects if no node answers and no copy is
@@ -33,6 +41,8 @@ export async function fetched(address: string): Promise<Uint8Array | null> {
   const asked = askAnyNode(pathname + search, {}).then(async (answer) => {
     if ([400, 404].includes(answer.status)) return null;
     if (answer.status === 202) throw new Pending();
+    const embargo = embargoIn(answer);
+    if (embargo !== null) throw new Embargoed(embargo);
     if (!answer.ok) throw new TypeError(answer.statusText);
     const bytes = await bytesOf(answer);
     await cache?.put(address, new Response(bytes)).catch(() => undefined);

@@ -69,6 +69,15 @@ export const en = {
   cannotAsk: "Connect to a network to see whether these numbers still count.",
   seeUnit: (unit: string) => `See ${unit} in the results`,
 
+  embargo: {
+    title: "Under embargo",
+    hasEntry: (index: string) => `The election's computer says that it has this code, as log entry ${index}. That is only its word: this page cannot verify it yet.`,
+    later: (time: string, day: string) => `The receipt contains figures, so it can be fetched only when the embargo ends. The announced time is ${time}, ${day}. A receipt file can be checked now.`,
+    closed: "The figures cannot be fetched or verified before the embargo ends.",
+    doNotShare: "This receipt and the address of this page contain the figures. Do not share them until the embargo ends.",
+    notCompared: "This page can compare these numbers with the current report when the embargo ends.",
+  },
+
   steps: "How this was checked",
   stepsHint: "Your own device made each of these checks.",
   signed: "The report as it was signed",

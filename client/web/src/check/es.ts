@@ -66,6 +66,15 @@ export const es: CheckWords = {
   cannotAsk: "Conéctese a una red para ver si estos números todavía cuentan.",
   seeUnit: (unit) => `Ver ${unit} en los resultados`,
 
+  embargo: {
+    title: "Bajo embargo",
+    hasEntry: (index) => `La computadora de la elección dice que tiene este código, como entrada ${index} del registro. Es solo su palabra: esta página aún no puede verificarlo.`,
+    later: (time, day) => `El recibo contiene cifras, así que solo se podrá obtener cuando termine el embargo. La hora anunciada es ${time}, ${day}. Un archivo de recibo se puede comprobar ahora.`,
+    closed: "Las cifras no se pueden obtener ni verificar antes de que termine el embargo.",
+    doNotShare: "Este recibo y la dirección de esta página contienen las cifras. No los comparta hasta que termine el embargo.",
+    notCompared: "Esta página podrá comparar estos números con el reporte vigente cuando termine el embargo.",
+  },
+
   steps: "Cómo se comprobó",
   stepsHint: "Su propio dispositivo hizo cada una de estas comprobaciones.",
   signed: "El reporte tal como se firmó",

@@ -5,17 +5,19 @@ import { BadBundle, type Election } from "../../../verifier/src/election.ts";
 import { Malformed } from "../../../verifier/src/note.ts";
 import { type Receipt, parseQr, parseReceipt } from "../../../verifier/src/receipt.ts";
 import { type Verification, verify } from "../../../verifier/src/verify.ts";
+import type { Embargo } from "../embargo.ts";
 import { type Certification, certificationIn } from "./certified.ts";
-import { type Opened, Pending, fetched, openElection } from "./election.ts";
+import { Embargoed, type Opened, Pending, fetched, openElection } from "./election.ts";
 import { type Given, type Slip, readGiven, slipIn } from "./given.ts";
 import { proof } from "./proof.ts";
 
-export interface Checked { kind: "checked"; found: Verification; opened: Opened; leaf: string; link: string | null; certification: Certification | null }
+export interface Checked { kind: "checked"; found: Verification; opened: Opened; leaf: string; index: number; link: string | null; certification: Certification | null }
 
 export type Judgement =
   | Checked
   /** One letter was misread. `code` is the code in the log. */
   | { kind: "slip"; slip: Slip; code: string }
+  | { kind: "embargoed"; embargo: Embargo }
   | { kind: "problem"; problem: Exclude<Given, { kind: "receipt" | "qr" | "handle" }> }
   | { kind: "problem"; problem: { kind: "changed" | "unknown" | "offline" | "pending" | "election" | "untrue" | "blurred" } };
 
@@ -40,6 +42,7 @@ export async function judge(bytes: Uint8Array): Promise<Judgement> {
       default: return { kind: "problem", problem: given };
     }
   } catch (error) {
+    if (error instanceof Embargoed) return { kind: "embargoed", embargo: error.embargo };
     if (error instanceof Pending) return problem("pending");
     if (error instanceof BadBundle) return problem("election");
     if (error instanceof Untrue) return problem("untrue");
@@ -80,13 +83,14 @@ async function check(read: (election: Election) => Receipt, opened: Opened, link
   // Nodes may have joined the election since its files were fetched.
   const isNewer = verdict.kind === "needs_newer_bundle" || (verdict.kind === "invalid" && verdict.reason === "wrong_log");
   const newer = isNewer ? await openElection(true).catch(() => null) : null;
-  const result = { kind: "checked", leaf: hex(receipt.leaf), link, certification: certificationIn(receipt, found.leaf) } as const;
+  const result = { kind: "checked", leaf: hex(receipt.leaf), index: Number(receipt.index), link, certification: certificationIn(receipt, found.leaf) } as const;
   return newer === null ? { ...result, found, opened } : { ...result, found: verify(read(newer.election), newer.election, proof), opened: newer };
 }
 
 /** Finds a code in the log that differs from a misread one by one mistake. */
 async function findSlip(symbols: string): Promise<Judgement | null> {
-  const near = await Promise.all(nearCodes(symbols).map((code) => receiptOf(code).then((receipt) => (receipt === null ? null : code), () => null)));
+  const exists = (error: unknown): boolean => error instanceof Embargoed && error.embargo.leafIndex !== null;
+  const near = await Promise.all(nearCodes(symbols).map((code) => receiptOf(code).then((receipt) => (receipt === null ? null : code), (error: unknown) => (exists(error) ? code : null))));
   const code = near.find((one) => one !== null) ?? null;
   return code === null ? null : { kind: "slip", slip: slipIn(symbols, code), code };
 }
