@@ -1,5 +1,6 @@
 /** The corrections. Each is a sentence with who made it, the figures before and after, and the reason. */
 import { disputeWords } from "../words/disputes.ts";
+import { embargoWords } from "../words/embargo.ts";
 import { day, minute, words } from "../words/index.ts";
 import { addressOfUnit, CORRECTIONS, DISPUTES } from "./addresses.ts";
 import { ALL_CORRECTIONS, type Change, type Corrections, pathOf, type Totals, useKnown } from "./documents.ts";
@@ -40,7 +41,7 @@ export function AllChanges({ totals }: { totals: Totals }) {
       ) : (
         <List totals={totals} changes={found.changes} cells={Number.POSITIVE_INFINITY} />
       )}
-      {found?.changes.length === 0 && <p>{words.noChanges}</p>}
+      {totals.embargoed ? <p>{embargoWords.corrections}</p> : found?.changes.length === 0 && <p>{words.noChanges}</p>}
       <AllEdits totals={totals} />
     </>
   );
@@ -67,7 +68,7 @@ function List({ totals, changes, cells: most }: { totals: Totals; changes: reado
               {name}
             </a>{" "}
             {words.change[what] ?? what}. {figures.join(" ")}
-            {cells.length > most && ` ${words.moreCells(cells.length - most)}`} {reason != null && <q>{reason}</q>}
+            {cells.length > most && ` ${words.moreCells(cells.length - most)}`} {reason && <q>{reason}</q>}
           </li>
         );
       })}

@@ -5,7 +5,7 @@ import { headline } from "./headline.ts";
 import { byName, UnitList } from "./lists.tsx";
 import { ProgressBar } from "./progress.tsx";
 import { type Choice, Race } from "./race.tsx";
-import { Holds } from "./state.tsx";
+import { EmbargoLine, Holds } from "./state.tsx";
 
 export function CountyPage({ totals, area, choice }: { totals: Totals; area: Area; choice: Choice }) {
   const precincts = useKnown<Precincts>(pathOf("precincts"), totals);
@@ -18,10 +18,18 @@ export function CountyPage({ totals, area, choice }: { totals: Totals; area: Are
       <h1 class="lead" translate={false}>
         {area.name}
       </h1>
-      <p class="status">{hasFigures ? `${headline(totals, area)}.` : missing}</p>
+      {totals.embargoed ? (
+        <EmbargoLine totals={totals} />
+      ) : (
+        <p class="status">{hasFigures ? `${headline(totals, area)}.` : missing}</p>
+      )}
       {area.progress.unpublished > 0 && <Holds holds={totals.withheld.filter(({ scope }) => scopes.includes(scope))} />}
       <div class="upper">
-        {hasFigures ? <Race totals={totals} area={area} choice={choice} /> : <ProgressBar progress={area.progress} />}
+        {hasFigures ? (
+          <Race totals={totals} area={area} choice={choice} />
+        ) : (
+          <ProgressBar progress={area.progress} isEmbargoed={totals.embargoed} />
+        )}
         <section>
           <h2 class="beside-tabs">{words.precincts}</h2>
           {precincts === null ? <p role="status">{words.waitingForNode}</p> : <UnitList units={units} />}

@@ -2,6 +2,7 @@
 import type { ComponentChildren, JSX } from "preact";
 import { useState } from "preact/hooks";
 import { disputeWords } from "../words/disputes.ts";
+import { embargoWords } from "../words/embargo.ts";
 import { day, minute, words } from "../words/index.ts";
 import { addressOfUnit } from "./addresses.ts";
 import { type Area, type Disputes, type Precincts, pathOf, type Totals, useKnown } from "./documents.ts";
@@ -73,6 +74,7 @@ function UnderReview({
   typed: string;
 }): JSX.Element | null {
   const precincts = useKnown<Precincts>(pathOf("precincts"), totals);
+  if (totals.embargoed) return <p class="notes">{embargoWords.reviews}</p>;
   if (precincts === null) return null;
   const nameOf = (area: string): string => areas.find(({ id }) => id === area)?.name ?? "";
   const all = precincts.units.filter(({ state }) => state === "held").sort(byName);

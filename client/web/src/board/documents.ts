@@ -87,7 +87,12 @@ export function useDocument<T>(path: string | null, totals: Totals): T | "unknow
   const [failed, setFailed] = useState<string | null>(null);
   const size = useRef(totals.tree_size);
   size.current = totals.tree_size;
-  const shown = [totals.election, totals.whole.values.length, ...totals.withheld.map(({ leaf }) => leaf)].join();
+  const shown = [
+    totals.election,
+    totals.embargoed,
+    totals.whole.values.length,
+    ...totals.withheld.map(({ leaf }) => leaf),
+  ].join();
   const isShown = (copy: Copy<T> | null): copy is Copy<T> =>
     copy !== null && totals.withheld.every(({ scope, leaf }) => copy.size > leaf || !concerns(scope, copy.document));
   const isFirst = useRef(true);

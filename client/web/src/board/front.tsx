@@ -12,7 +12,7 @@ import { count } from "./numbers.ts";
 import { ProgressBar } from "./progress.tsx";
 import { type Choice, Race } from "./race.tsx";
 import { WRITE_INS } from "./ranking.ts";
-import { Holds } from "./state.tsx";
+import { EmbargoLine, Holds } from "./state.tsx";
 
 export function Front({ totals, counties, choice }: { totals: Totals; counties: Counties | null; choice: Choice }) {
   const outlook = useKnown<Outlook>(ARCHIVED_AT === null ? "/v1/outlook" : null, totals);
@@ -43,10 +43,11 @@ export function Waiting({ totals }: { totals: Totals }) {
   return (
     <div class="waiting">
       <h1 class="lead">{waitingHeadline(totals, new Date())}</h1>
+      <EmbargoLine totals={totals} />
       {ARCHIVED_AT === null && <p class="status">{words.updatesItself}</p>}
       <Holds holds={totals.withheld} />
       <div class="box">
-        <ProgressBar progress={totals.whole.progress} />
+        <ProgressBar progress={totals.whole.progress} isEmbargoed={totals.embargoed} />
         {totals.national > 0 && <p class="notes">{words.atStake(count(totals.national))}</p>}
       </div>
       <h2>{words.candidates}</h2>

@@ -1,5 +1,6 @@
 /** The first sentences: who leads and by how much, how official that is, and what is missing. */
 import type { Outlook } from "../api.ts";
+import { embargoWords } from "../words/embargo.ts";
 import { date, day, percent, time, words } from "../words/index.ts";
 import type { Area, Totals } from "./documents.ts";
 import { count, margin } from "./numbers.ts";
@@ -21,7 +22,8 @@ export function headline(totals: Totals, area: Area = totals.whole): string {
 }
 
 /** The headline while nothing is published. */
-export function waitingHeadline({ whole, withheld, first_results: first }: Totals, now: Date): string {
+export function waitingHeadline({ whole, withheld, first_results: first, embargoed }: Totals, now: Date): string {
+  if (embargoed) return embargoWords.reported(whole.progress.unpublished, whole.progress.units);
   if (withheld.some(({ scope, units }) => scope === "all" || units > 0)) return words.allWithheld;
   if (whole.progress.unpublished > 0) return words.nothingPublished;
   const expected = first === null ? now : new Date(first);

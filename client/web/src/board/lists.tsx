@@ -1,4 +1,5 @@
 /** Lists of precincts: those of a county, search results, and those that are missing or in doubt. */
+import { embargoWords } from "../words/embargo.ts";
 import { language, words } from "../words/index.ts";
 import { addressOfArea, addressOfUnit } from "./addresses.ts";
 import { type Area, type ListedUnit, type Precincts, pathOf, type Totals, useKnown } from "./documents.ts";
@@ -51,8 +52,8 @@ export function OpenUnits({ totals, areas }: { totals: Totals; areas: readonly A
           <UnitList units={impossible} nameOf={nameOf} />
         </>
       )}
-      <h2>{words.inReview(count(review.length))}</h2>
-      <p class="notes">{words.aboutReview}</p>
+      {!totals.embargoed && <h2>{words.inReview(count(review.length))}</h2>}
+      <p class="notes">{totals.embargoed ? embargoWords.reviews : words.aboutReview}</p>
       <UnitList units={review} nameOf={nameOf} />
       <h2>{words.notReported(count(missing.length))}</h2>
       {missing.length === 0 && <p>{words.noneMissing}</p>}

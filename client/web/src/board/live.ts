@@ -46,6 +46,12 @@ function agingFrom(behind: number): () => number {
   return () => Math.max(performance.now() - ticks, Date.now() - day) + behind;
 }
 
+/** How far the servers' clocks are ahead of this device's. */
+let clockOffsetMs = 0;
+
+/** The time by the servers' clocks, so that a reader's wrong clock does not make a release late. */
+export const serverTime = (): Date => new Date(Date.now() + clockOffsetMs);
+
 /** Passes each new state to `show`. Returns the function that ends this. */
 function watch(show: (live: Live) => void): () => void {
   let live: Live = { totals: null, at: ARCHIVED_AT ?? new Date(), seconds: 0, isPolling: false };
@@ -68,8 +74,10 @@ function watch(show: (live: Live) => void): () => void {
   };
   const fetchTotals = async (): Promise<void> => {
     const answer = await ask(pathOf("totals"), {});
+    const [at, ageMs] = [confirmedAt(answer.headers), ageOf(answer.headers)];
+    if (at !== null) clockOffsetMs = at.getTime() + ageMs - Date.now();
     if (!take((await answer.json()) as Totals) || ARCHIVED_AT !== null) return;
-    confirm(ageOf(answer.headers), confirmedAt(answer.headers) ?? undefined);
+    confirm(ageMs, at ?? undefined);
   };
   const poll = (milliseconds: number): void => {
     window.clearTimeout(polling);

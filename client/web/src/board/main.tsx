@@ -113,9 +113,11 @@ const Footer = ({ totals }: { totals: Totals }) => (
       ) : (
         <a href="README.txt">{words.checkLog}</a>
       )}
-      <a href={PRESS_FILE} download>
-        {words.download}
-      </a>
+      {!totals.embargoed && (
+        <a href={PRESS_FILE} download>
+          {words.download}
+        </a>
+      )}
     </p>
   </>
 );

@@ -11,6 +11,7 @@ import { Award } from "./award.tsx";
 import { ARCHIVED_AT, type Precinct, type PrecinctSheet, pathOf, type Totals, useDocument } from "./documents.ts";
 import { count, oneDecimal } from "./numbers.ts";
 import { PaperOfPrecinct } from "./paper.tsx";
+import { EmbargoLine } from "./state.tsx";
 
 export function PrecinctPage({ id, totals }: { id: string; totals: Totals }) {
   const precinct = useDocument<Precinct>(pathOf(`precinct/${encodeURIComponent(id)}`), totals);
@@ -36,13 +37,14 @@ export function PrecinctPage({ id, totals }: { id: string; totals: Totals }) {
       </p>
       {state === "silent" && <p>{words.noReportYet}</p>}
       {state === "unpublished" &&
-        (reason === null ? (
+        (!reason ? (
           <p>{words.notPublishedYet}</p>
         ) : (
           <p class="hold">
             <b>{words.withheld(name, 1)}</b> {words.theirReason} <q>{reason}</q>
           </p>
         ))}
+      <EmbargoLine totals={totals} />
       {sheet === null && <PaperOfPrecinct precinct={precinct} totals={totals} />}
       {sheet !== null && <Published precinct={precinct} sheet={sheet} totals={totals} />}
       {sheet !== null && ARCHIVED_AT === null && (

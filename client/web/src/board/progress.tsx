@@ -5,7 +5,14 @@ import type { Progress } from "./documents.ts";
 import { count } from "./numbers.ts";
 import { missingIn, publishedIn } from "./ranking.ts";
 
-export function ProgressBar({ progress, hasLinks = true }: { progress: Progress; hasLinks?: boolean }) {
+interface Props {
+  progress: Progress;
+  hasLinks?: boolean;
+  /** Under embargo the first line counts the reported precincts, not the published ones. */
+  isEmbargoed?: boolean | undefined;
+}
+
+export function ProgressBar({ progress, hasLinks = true, isEmbargoed = false }: Props) {
   const all = [
     ["verified", progress.confirmed],
     ["received", progress.reported_once],
@@ -17,7 +24,9 @@ export function ProgressBar({ progress, hasLinks = true }: { progress: Progress;
   return (
     <div class="progress">
       <p>
-        <b>{words.precinctsOf(count(publishedIn(progress)), count(progress.units))}</b>
+        <b>
+          {words.precinctsOf(count(isEmbargoed ? progress.unpublished : publishedIn(progress)), count(progress.units))}
+        </b>
       </p>
       <div class="parts" aria-hidden="true">
         {parts.map(([state, units]) => (

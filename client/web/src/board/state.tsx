@@ -1,8 +1,9 @@
 /** The line above a headline: how official the figures are, and how old. */
+import { embargoStatus, embargoWords } from "../words/embargo.ts";
 import { day, time, words } from "../words/index.ts";
 import { ARCHIVED_AT, type Lag, type Totals } from "./documents.ts";
 import { isCertified } from "./headline.ts";
-import { areOld, type Live } from "./live.ts";
+import { areOld, type Live, serverTime } from "./live.ts";
 
 /** The time and the age are those of the oldest document on the page. */
 export function State({ totals, live, lags }: { totals: Totals; live: Live; lags: readonly (Lag | null)[] }) {
@@ -16,7 +17,7 @@ export function State({ totals, live, lags }: { totals: Totals; live: Live; lags
   const isOld = areOld({ seconds, isPolling });
   return (
     <p class="state">
-      <b class={`tag ${tag}`}>{words.tag[isWithheld ? "withheld" : tag]}</b>
+      <b class={`tag ${tag}`}>{totals.embargoed ? embargoWords.tag : words.tag[isWithheld ? "withheld" : tag]}</b>
       <span class="updated">
         {(ARCHIVED_AT === null ? words.updated : words.archived)(time(at), day(at))}
         {isPolling && !isOld && ` · ${words.ago(seconds)}`}
@@ -36,14 +37,25 @@ export function State({ totals, live, lags }: { totals: Totals; live: Live; lags
   );
 }
 
-/** The publishers' reasons for the results that they withhold. */
+/** When the figures are expected, if they are under embargo. */
+export const EmbargoLine = ({ totals }: { totals: Totals }) =>
+  totals.embargoed ? (
+    <p class="status embargo">{embargoStatus(totals.first_results, ARCHIVED_AT ?? serverTime())}</p>
+  ) : null;
+
+/** The results that publishers withhold, and why. Under embargo there are no reasons, which might quote figures. */
 export function Holds({ holds }: { holds: Totals["withheld"] }) {
   const shown = holds.filter(({ scope, units }) => scope === "all" || units > 0);
   return (
     <>
       {shown.map(({ scope, name, reason, units }) => (
         <p key={scope} class="hold">
-          <b>{words.withheld(name, units)}</b> {words.theirReason} <q>{reason}</q>
+          <b>{words.withheld(name, units)}</b>{" "}
+          {reason && (
+            <>
+              {words.theirReason} <q>{reason}</q>
+            </>
+          )}
         </p>
       ))}
     </>

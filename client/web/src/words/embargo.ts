@@ -1,0 +1,42 @@
+/** What the public and the publishers read about an embargo. */
+import { one } from "./forms.ts";
+import { count, date, day, language, minute } from "./language.ts";
+
+/** Says when figures are expected, or how late they are. `firstResults` is the time in the rule file. */
+export function embargoStatus(firstResults: string | null, now: Date): string {
+  const expected = new Date(firstResults ?? now);
+  const at = date(expected) === date(now) ? minute(expected) : `${minute(expected)}, ${day(expected)}`;
+  const minutes = Math.floor((now.getTime() - expected.getTime()) / 60_000);
+  // Spanish times end with a full stop.
+  return (minutes < 1 ? embargoWords.expected(at) : embargoWords.late(at, minutes)).replace("..", ".");
+}
+
+/** A longer delay is given in hours. */
+const MOST_MINUTES = 119;
+
+const en = {
+  tag: "Under embargo",
+  reported: (part: number, all: number): string =>
+    `${count(part)} of ${count(all)} precincts ${part === 1 ? "has" : "have"} reported.`,
+  expected: (at: string): string => `Figures are under embargo; they are expected at ${at}.`,
+  late: (at: string, minutes: number): string =>
+    `Figures are under embargo; they were expected at ${at}. The release is ${minutes > MOST_MINUTES ? `${count(Math.floor(minutes / 60))} hours` : one(minutes, "minute", "minutes")} late.`,
+  corrections: "Corrected figures are listed here when the embargo ends.",
+  reviews: "Precincts under review are listed here when the embargo ends.",
+  feeds:
+    "Until the release, downloads and the feed answer with status 403, and the other addresses have no figures. Then everybody gets the same figures, without a key.",
+};
+
+const es: typeof en = {
+  tag: "Bajo embargo",
+  reported: (part, all) => `${part === 1 ? "Ha" : "Han"} reportado ${count(part)} de ${count(all)} precintos.`,
+  expected: (at) => `Las cifras están bajo embargo; se esperan a las ${at}.`,
+  late: (at, minutes) =>
+    `Las cifras están bajo embargo; se esperaban a las ${at}. La publicación lleva ${minutes > MOST_MINUTES ? `${count(Math.floor(minutes / 60))} horas` : one(minutes, "minuto", "minutos")} de retraso.`,
+  corrections: "Las cifras corregidas aparecerán aquí cuando termine el embargo.",
+  reviews: "Los precintos en revisión aparecerán aquí cuando termine el embargo.",
+  feeds:
+    "Hasta la publicación, las descargas y el feed responden con el estado 403, y las demás direcciones no tienen cifras. Después todos reciben las mismas cifras, sin clave.",
+};
+
+export const embargoWords = language === "es" ? es : en;
