@@ -79,6 +79,7 @@ test("one publisher withholds a county, the other sees what changes and signs, a
     assert.equal(await released(), left === 0 ? county.units_released : 0);
     const waiting = pedro.getByRole("article").filter({ hasText: what });
     await waiting.getByRole("columnheader", { name: say.afterwards }).waitFor();
+    if (kind === "hold") await waiting.getByText(say.holdHidesLittle).waitFor();
     if (kind === "hold") await hold(pedro, "desk-publish-sign");
     assert.deepEqual(await pedro.locator("[data-signs]").allTextContents(), [say.signToo]);
     await button(pedro, say.refuse).click();

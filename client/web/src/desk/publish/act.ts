@@ -60,6 +60,13 @@ export function previewOf({ kind, scope }: Act, withNamed: boolean): string {
   return `/v1/headquarters/page?${query.toString()}`;
 }
 
+/**
+ * The order in which the acts of one confirmation are recorded. The widest comes last, so that an interruption leaves
+ * the rest as one proposal. But nodes refuse to publish a part until the embargo has ended.
+ */
+export const recordingOrder = <P>(widest: P, named: readonly P[], endsEmbargo: boolean): P[] =>
+  endsEmbargo ? [widest, ...named] : [...named, widest];
+
 const WIDTH = { all: 2, county: 1, unit: 0 };
 
 /** The page makes the texts of one confirmation at once. */

@@ -12,7 +12,7 @@ import { FindPlace } from "../place.tsx";
 import { Problem } from "../problem.tsx";
 import { SignButton } from "../sign-button.tsx";
 import { actText, hasScope, type Kind, type Scope, scopeIn, totalsReason, written } from "./act.ts";
-import { namesOf } from "./effect.tsx";
+import { Disclosure, namesOf } from "./effect.tsx";
 import { Preview } from "./preview.tsx";
 import { type Publisher, sentenceOf, useName, useUnfinished } from "./publisher.tsx";
 import { hasNewRecord, tiedTo, useReleased } from "./release.ts";
@@ -46,7 +46,9 @@ export function Choose({
   first: Scope;
 }) {
   const [kind, setKind] = useState<Kind>("publish");
-  const [of, setOf] = useState<Scope["of"]>(first.of);
+  const [chosenOf, setOf] = useState<Scope["of"]>(first.of);
+  const isAllOnly = kind === "publish" && now.embargoed === true;
+  const of = isAllOnly ? "all" : chosenOf;
   const [ids, setIds] = useState({
     county: first.of === "county" ? first.id : "",
     unit: first.of === "unit" ? first.id : "",
@@ -110,7 +112,8 @@ export function Choose({
             </label>
           ))}
         </fieldset>
-        {hasScope(kind) && (
+        {isAllOnly && <p class="soft">{say.embargo.allOnly}</p>}
+        {hasScope(kind) && !isAllOnly && (
           <fieldset class="choices">
             <legend>{say.where}</legend>
             {SCOPES.map((one) => (
@@ -151,7 +154,7 @@ export function Choose({
         {hasScope(kind) && of === "unit" && ids.unit === "" && (
           <FindPlace choose={(unit) => setIds({ ...ids, unit })} />
         )}
-        {kind === "hold" && of === "unit" && <p class="soft">{say.corrects}</p>}
+        {kind === "hold" && of === "unit" && !now.embargoed && <p class="soft">{say.corrects}</p>}
         {kind !== "certify" && (
           <p>
             <label for="why">{say.reason}</label>
@@ -180,6 +183,7 @@ export function Choose({
           scope !== null && <Preview act={{ kind, scope }} text={text ?? ""} effect={shown} named={named} now={now} />
         )}
         <div class="row go">
+          {scope !== null && <Disclosure act={{ kind, scope }} effect={effect} />}
           {open.field}
           <Problem text={problem} />
           <SignButton

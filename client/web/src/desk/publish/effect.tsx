@@ -3,7 +3,7 @@ import { count } from "../../board/numbers.ts";
 import { Says } from "../../frame.tsx";
 import type { components } from "../../schema.d.ts";
 import type { Effect } from "../act-effect.ts";
-import type { Kind } from "./act.ts";
+import type { Act, Kind } from "./act.ts";
 import { say } from "./words.ts";
 
 type Exception = components["schemas"]["Exception"];
@@ -44,6 +44,19 @@ export function Remarks({ kind, effect, named }: { kind: Kind; effect: Effect; n
   );
 }
 
+/** What an act discloses, or fails to hide. It stands beside the button, so that no signer misses it. */
+export function Disclosure({ act, effect }: { act: Act; effect: Effect | null }) {
+  const sentence = effect === null ? null : disclosureOf(act, effect);
+  return sentence === null ? null : <Says what="again">{sentence}</Says>;
+}
+
+function disclosureOf({ kind, scope }: Act, { before, exceptions }: Effect): string | null {
+  if (!before?.embargoed) return kind === "hold" ? say.holdHidesLittle : null;
+  if (kind !== "publish") return say.embargo.totalsHash;
+  if (scope.of !== "all") return say.embargo.allOnly;
+  return exceptions.length === 0 ? say.embargo.ends : `${say.embargo.ends} ${say.embargo.withheldToo}`;
+}
+
 /** The state after an act was recorded, in sentences. */
 export function stateOf(kind: Kind, effect: Effect): string {
   const { before: night, exceptions } = effect;
@@ -51,5 +64,6 @@ export function stateOf(kind: Kind, effect: Effect): string {
   const isHidden = night.certification === "certified" && hasUnpublished(effect);
   const phase = isHidden ? say.hidesCertified : (say.isCertified[night.certification] ?? say.isClosed);
   const shown = say.shows(count(night.published), count(night.reported));
-  return [shown, stays(kind, exceptions), night.closed ? phase : ""].filter(Boolean).join(" ");
+  const access = night.embargoed ? say.embargo.continues : hasUnpublished(effect) ? say.notSecret : say.allReadable;
+  return [shown, stays(kind, exceptions), night.closed ? phase : "", access].filter(Boolean).join(" ");
 }

@@ -23,7 +23,7 @@ export const en = {
     certify: () => "Certify the results",
   },
   closes:
-    "Reports that come later are still counted and marked as late. The totals of this moment are written into the public log.",
+    "Reports that come later are still counted and marked as late. The totals of this moment are written into the log.",
   official: "These results become official",
   open: {
     missing: "Precincts that have not reported",
@@ -82,7 +82,7 @@ export const en = {
   states: { uncovered: "not shown", waiting: "waits for a second person", released: "shown", withdrawn: "taken back" },
   coverNames: "Cover every name and signature, then sign. The original stays at headquarters.",
   lookForNames: "Look at every line. Sign only if no name and no signature can be read.",
-  isPublic: "The results page shows this copy.",
+  isPublic: "The results page shows this copy while the precinct is published.",
   sheetOf: (name: string) => `The sheet of ${name}`,
   originalSheet: "The original photograph",
   addCover: "Add a cover",
@@ -125,6 +125,20 @@ export const en = {
   keepsBack: (units: number) => `${units} reported`,
   release: "Release",
   notSecret: "Withheld figures are not secret: anybody can read them in the log.",
+  allReadable: "Anybody can read every report.",
+  holdHidesLittle:
+    "This affects the results page and the feeds only. Anybody can still read withheld figures from the nodes.",
+  embargo: {
+    howToEnd: "The embargo ends only when two publishers sign “Show results”.",
+    allOnly:
+      "Under embargo you can only show everything. If one county or precinct were shown, other figures might be worked out from it.",
+    ends: "This ends the embargo. Every report becomes public and cannot be hidden again.",
+    withheldToo: "Anybody can then read withheld figures from the nodes too.",
+    totalsHash:
+      "This puts a hash of the totals into the log. In a very small election the totals can be guessed from it, despite the embargo.",
+    continues: "The embargo is still in force.",
+    holdsLater: "Once the embargo ends, anybody can read withheld figures in the log.",
+  },
 };
 
 export type PublishWords = typeof en;

@@ -25,7 +25,7 @@ export const es: PublishWords = {
     certify: () => "Certificar los resultados",
   },
   closes:
-    "Los reportes que lleguen después se cuentan y se marcan como tardíos. Los totales de este momento quedan en el registro público.",
+    "Los reportes que lleguen después se cuentan y se marcan como tardíos. Los totales de este momento quedan en el registro.",
   official: "Estos resultados pasan a ser oficiales",
   open: {
     missing: "Precintos sin reporte",
@@ -90,7 +90,7 @@ export const es: PublishWords = {
   },
   coverNames: "Tape todos los nombres y firmas y después firme. El original se queda en la sede.",
   lookForNames: "Mire cada línea. Firme solo si no se lee ningún nombre ni firma.",
-  isPublic: "La página de resultados muestra esta copia.",
+  isPublic: "La página de resultados muestra esta copia mientras el precinto esté publicado.",
   sheetOf: (name) => `La hoja de ${name}`,
   originalSheet: "La fotografía original",
   addCover: "Añadir una tapa",
@@ -133,4 +133,18 @@ export const es: PublishWords = {
   keepsBack: (units) => `${units} con reporte`,
   release: "Liberar",
   notSecret: "Las cifras retenidas no son secretas: cualquiera puede leerlas en el registro.",
+  allReadable: "Cualquiera puede leer todos los reportes.",
+  holdHidesLittle:
+    "Esto solo afecta a la página de resultados y a los feeds. Cualquiera puede seguir leyendo las cifras retenidas en los nodos.",
+  embargo: {
+    howToEnd: "El embargo solo termina cuando dos personas firman «Mostrar resultados».",
+    allOnly:
+      "Bajo embargo solo se puede mostrar todo. Si se mostrara un condado o un precinto, podrían deducirse otras cifras.",
+    ends: "Esto termina el embargo. Todos los reportes se hacen públicos y no se pueden volver a ocultar.",
+    withheldToo: "Cualquiera podrá leer también las cifras retenidas en los nodos.",
+    totalsHash:
+      "Esto escribe un hash de los totales en el registro. En una elección muy pequeña permite adivinar los totales, a pesar del embargo.",
+    continues: "El embargo sigue vigente.",
+    holdsLater: "Cuando termine el embargo, cualquiera podrá leer las cifras retenidas en el registro.",
+  },
 };

@@ -11,7 +11,8 @@ import { useRecorder } from "../recorder.ts";
 import type { Desk } from "../session.ts";
 import { SignButton } from "../sign-button.tsx";
 import { SureButton } from "../sure.tsx";
-import { actIn, written } from "./act.ts";
+import { actIn, recordingOrder, written } from "./act.ts";
+import { Disclosure } from "./effect.tsx";
 import { Preview } from "./preview.tsx";
 import { type Publisher, sentenceOf, useName, useUnfinished } from "./publisher.tsx";
 import { hasNewRecord } from "./release.ts";
@@ -49,8 +50,7 @@ export function Waiting({
   const effect = useEffectOf(asReceived(proposal));
   const isOwn = proposal.number === desk.me?.number;
   const open = useUnfinished(desk, act?.kind, effect);
-  // The widest act comes last, so that an interruption leaves the rest as one proposal.
-  const all = [...named, proposal];
+  const all = recordingOrder(proposal, named, act?.kind === "publish" && effect?.before?.embargoed === true);
   const notes = all.map(({ note }) => note);
   const [foundLapse, setLapse] = useState<string | null>(null);
   const [isOvertaken, setOvertaken] = useState(false);
@@ -86,7 +86,7 @@ export function Waiting({
     return undefined;
   };
   const drop = async (): Promise<void> => {
-    for (const { id } of all) await does({ drop_proposal: { id } }, setProblem);
+    for (const { id } of [...named, proposal]) await does({ drop_proposal: { id } }, setProblem);
   };
   return (
     <article class="proposal">
@@ -104,6 +104,7 @@ export function Waiting({
       )}
       <Problem text={lapse ?? problem} />
       <div class="row go">
+        {lapse === null && <Disclosure act={act} effect={effect} />}
         {lapse === null && (!isOwn || act.kind === "close") && open.field}
         {lapse === null && isOwn && <p role="status">{say.waitsForSecond}</p>}
         {lapse === null && !isOwn && (

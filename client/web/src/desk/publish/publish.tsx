@@ -6,6 +6,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { get } from "../../api.ts";
 import type { Area, Counties } from "../../board/documents.ts";
 import { Says } from "../../frame.tsx";
+import { embargoStatus } from "../../words/embargo.ts";
 import { time, words } from "../../words/index.ts";
 import { effectOf, textIn, useEffectOf } from "../act-effect.ts";
 import { actIn, type Scope, together, written } from "./act.ts";
@@ -62,6 +63,11 @@ export function Publish({ desk, own, does }: Pick<Publisher, "desk" | "own" | "d
   return (
     <>
       {title}
+      {now.embargoed && (
+        <p class="again">
+          <b>{embargoStatus(now.first_results, new Date(desk.time ?? Date.now()))}</b> {say.embargo.howToEnd}
+        </p>
+      )}
       {done !== null && (done.note !== undefined || ownNotes.length > 0) && <Done {...done} />}
       {isRemoved && <Says what="again">{say.ownRemoved}</Says>}
       <div class="publish">

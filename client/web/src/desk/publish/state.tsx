@@ -73,21 +73,28 @@ export function PublishedState({
             <span>
               <b>{scope === "all" ? say.scopes.all : namesOf([{ scope, name }])}</b>{" "}
               <small>
-                {say.keepsBack(units)} · <q>{reason}</q>
+                {say.keepsBack(units)}{" "}
+                {reason && (
+                  <>
+                    · <q>{reason}</q>
+                  </>
+                )}
               </small>
             </span>
-            <button
-              class="second"
-              type="button"
-              aria-label={`${say.release} ${name}`.trim()}
-              onClick={() => release(scopeIn(scope))}
-            >
-              {say.release}
-            </button>
+            {!totals.embargoed && (
+              <button
+                class="second"
+                type="button"
+                aria-label={`${say.release} ${name}`.trim()}
+                onClick={() => release(scopeIn(scope))}
+              >
+                {say.release}
+              </button>
+            )}
           </li>
         ))}
       </ul>
-      <p class="soft">{say.notSecret}</p>
+      <p class="soft">{totals.embargoed ? say.embargo.holdsLater : say.notSecret}</p>
     </section>
   );
 }
