@@ -216,37 +216,45 @@ test("a chair changes one figure, and the operator who has her on the line settl
   assert.equal(await phone.locator(".code").count(), 0, "an unsent correction appears with the earlier code");
 });
 
-test("a chair's correction starts from the recorded figures, and undoes no telephone change unseen", async () => {
-  const figures = await figuresOf(own);
-  const people = figures.get(say.people);
-  const phone = await open(browser, kept.chair);
-  await button(phone, chair.startCorrection).click();
-  await phone.getByText(/are the same as these/).waitFor();
-  const ana = await settleDifference(own);
-  await button(ana, say.signAndRecord).click();
-  await ana.locator(".code").waitFor();
-  await cluster.settle();
-  await phone.getByText(chair.changed(en.report.peopleHere, people + 2, people)).waitFor();
-  await hold(phone, "report-changes");
-  await button(phone, chair.keepFigure(people + 2)).click();
-  await button(phone, en.report.send).click();
-  await phone.getByText(en.report.yourNumbers, { exact: true }).waitFor();
-  await phone.getByText(en.report.writeCode, { exact: true }).waitFor();
-  await cluster.settle();
-  assert.deepEqual(await figuresOf(own), figures.set(say.people, people + 2));
-});
+test(
+  "a chair's correction starts from the recorded figures, and undoes no telephone change unseen",
+  NIGHTLY,
+  async () => {
+    const figures = await figuresOf(own);
+    const people = figures.get(say.people);
+    const phone = await open(browser, kept.chair);
+    await button(phone, chair.startCorrection).click();
+    await phone.getByText(/are the same as these/).waitFor();
+    const ana = await settleDifference(own);
+    await button(ana, say.signAndRecord).click();
+    await ana.locator(".code").waitFor();
+    await cluster.settle();
+    await phone.getByText(chair.changed(en.report.peopleHere, people + 2, people)).waitFor();
+    await hold(phone, "report-changes");
+    await button(phone, chair.keepFigure(people + 2)).click();
+    await button(phone, en.report.send).click();
+    await phone.getByText(en.report.yourNumbers, { exact: true }).waitFor();
+    await phone.getByText(en.report.writeCode, { exact: true }).waitFor();
+    await cluster.settle();
+    assert.deepEqual(await figuresOf(own), figures.set(say.people, people + 2));
+  },
+);
 
-test("a settled figure that the first operator doubts goes to a supervisor, who is asked before it is discarded", async () => {
-  const ana = await settleDifference(own);
-  await button(ana, say.doubtIt).click();
-  const sam = await signIn(desks.supervisor, "desk 9");
-  await sam.locator("tr", { hasText: say.stillDiffers }).getByRole("button", { name: say.room.open }).click();
-  await sam.getByText(say.cannotFinish).click();
-  await button(sam, say.settled).click();
-  await sam.getByRole("dialog", { name: say.discardsSigned }).waitFor();
-  await button(sam, say.yesDoIt).click();
-  await sam.getByText(say.closed).waitFor();
-});
+test(
+  "a settled figure that the first operator doubts goes to a supervisor, who is asked before it is discarded",
+  NIGHTLY,
+  async () => {
+    const ana = await settleDifference(own);
+    await button(ana, say.doubtIt).click();
+    const sam = await signIn(desks.supervisor, "desk 9");
+    await sam.locator("tr", { hasText: say.stillDiffers }).getByRole("button", { name: say.room.open }).click();
+    await sam.getByText(say.cannotFinish).click();
+    await button(sam, say.settled).click();
+    await sam.getByRole("dialog", { name: say.discardsSigned }).waitFor();
+    await button(sam, say.yesDoIt).click();
+    await sam.getByText(say.closed).waitFor();
+  },
+);
 
 test("a call cannot be left for later without a number", async () => {
   const ana = await operatorAt(1);
@@ -327,7 +335,7 @@ test("no key loses a call: words and codes that are typed with no field focused 
   typeWithoutFocus(10));
 test("no key loses a call in 200 attempts", NIGHTLY, () => typeWithoutFocus(200));
 
-test("a call fits on a laptop and on a tablet, with 12 groups and with 30", async () => {
+test("a call fits on a laptop and on a tablet, with 12 groups and with 30", NIGHTLY, async () => {
   const jo = await operatorAt(2);
   for (const groups of [12, 30]) {
     await jo.route("**/v1/units/*/sheet", async (route) => {
@@ -412,7 +420,7 @@ test("a call gets its sheet although the first answer breaks off", async () => {
   await ana.getByText(say.closed).waitFor();
 });
 
-test("a chair who has a receipt is told that her later call is not recorded yet", async () => {
+test("a chair who has a receipt is told that her later call is not recorded yet", NIGHTLY, async () => {
   const phone = await open(browser, kept.chair);
   await button(phone, chair.startCorrection).click();
   await button(phone, en.report.send).click();
@@ -436,7 +444,7 @@ test("a chair who has a receipt is told that her later call is not recorded yet"
   assert.equal(await phone.getByText(chair.callUnfinished).count(), 0);
 });
 
-test("a call that a newer report overtakes is read back in full", async () => {
+test("a call that a newer report overtakes is read back in full", NIGHTLY, async () => {
   const ana = await operatorAt(1);
   await ring(ana, own, say.changesSome);
   await retype(ana, (await figuresOf(own)).get(say.people) + 1);

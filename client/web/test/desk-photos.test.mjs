@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { hold, launch, open, picture } from "./browser.mjs";
 import { button, figuresOf, leave, next, read, say, sign, signIn as sitDown, type, unitOf } from "./desks.mjs";
-import { cluster, kept, test } from "./fixture.mjs";
+import { cluster, kept, NIGHTLY, test } from "./fixture.mjs";
 import { Person, holdTo } from "./person.mjs";
 import { en, fill } from "./sheet.mjs";
 import { until } from "./wait.mjs";
@@ -235,7 +235,7 @@ test("nothing is called recorded by a receipt that is none", async () => {
   await page.context().close();
 });
 
-test("a mail that names no precinct is placed by its reader", async () => {
+test("a mail that names no precinct is placed by its reader", NIGHTLY, async () => {
   const page = await signIn(desks.operators[1], "desk 8");
   const field = page.getByLabel(say.precinct, { exact: true });
   const sam = await signIn(desks.supervisor, "desk 5");

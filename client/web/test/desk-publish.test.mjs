@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { hold, launch, open } from "./browser.mjs";
 import { say as atDesk, button, figuresOf, next, read, sign, signIn, unitOf } from "./desks.mjs";
-import { cluster, isolatedTest, kept, unit as own, test } from "./fixture.mjs";
+import { cluster, isolatedTest, kept, NIGHTLY, unit as own, test } from "./fixture.mjs";
 import { load } from "./load.mjs";
 import { Person } from "./person.mjs";
 import { en, fill } from "./sheet.mjs";
@@ -244,7 +244,7 @@ isolatedTest("the release of a precinct lapses if its chair reports between the 
   assert.equal(await pedro.locator("[data-signs]").count(), 0);
 });
 
-isolatedTest("the first signature of a release waits until the publisher has seen a new report", async () => {
+isolatedTest("the first signature of a release waits until the publisher has seen a new report", NIGHTLY, async () => {
   const [paula, pedro] = await twoPublishers();
   await choosePrecinct(paula);
   await paula.getByLabel(say.reason).fill("checked");
@@ -263,7 +263,7 @@ isolatedTest("the first signature of a release waits until the publisher has see
   await paula.getByText(say.ownRecorded).waitFor();
 });
 
-isolatedTest("a proposal that lifts holds by name lapses if one of them is renewed", async () => {
+isolatedTest("a proposal that lifts holds by name lapses if one of them is renewed", NIGHTLY, async () => {
   const [paula, pedro] = await twoPublishers();
   const withhold = async (reason) => {
     await pedro.getByLabel(say.kinds.hold, { exact: true }).check();

@@ -16,7 +16,7 @@ import {
   takeCall,
   unitOf,
 } from "./desks.mjs";
-import { cluster, kept, unit as own, isolatedTest as test, usePrecinct } from "./fixture.mjs";
+import { cluster, kept, NIGHTLY, unit as own, isolatedTest as test, usePrecinct } from "./fixture.mjs";
 import { load } from "./load.mjs";
 import { Person } from "./person.mjs";
 import { en, fill } from "./sheet.mjs";
@@ -366,7 +366,7 @@ test("no decision is signed after a report that its first reviewer has not seen"
   await returnOvertaken(ruth);
 });
 
-test("a question to the chair is a call, and the review waits for her answer", async () => {
+test("a question to the chair is a call, and the review waits for her answer", NIGHTLY, async () => {
   const rita = await reviewer(0);
   await next(rita, "review");
   const unit = await unitOf(rita);
@@ -409,49 +409,53 @@ test("operators and reviewers are told that a call has missed the chair's newer 
   await confirmAll(rita, say.propose);
 });
 
-test("delegates that contradict a coin toss are named to the chair, the public, operators and reviewers", async () => {
-  const sheet = await (await fetch(new URL(`/v1/units/${TIED}/sheet`, kept.board))).json();
-  assert.equal(sheet.delegates % 2, 1);
-  const [fewer, more] = [(sheet.delegates - 1) / 2, (sheet.delegates + 1) / 2].map(String);
-  usePrecinct(TIED);
-  const phone = await open(browser, kept.chair);
-  await phone.getByText(en.report.isThisYours).waitFor();
-  const toss = async () => {
-    await phone.locator("fieldset select").first().selectOption({ index: 2 });
-    for (const [first, second] of [
-      [more, fewer],
-      [fewer, more],
-    ]) {
-      assert.equal(await phone.getByText(en.againstChance).count(), 0);
-      await phone.locator("input.count").nth(0).fill(first);
-      await phone.locator("input.count").nth(1).fill(second);
-    }
-  };
-  await fill(phone, { first: "20", second: "20", look: (step) => step === "delegates" && toss() });
-  assert.equal(await phone.getByText(en.againstChance).count(), 1);
-  await button(phone, en.report.send).click();
-  await phone.getByText(en.report.writeCode).waitFor();
-  await cluster.settle();
-  const reader = await open(browser, new URL(`/#unit=${TIED}`, kept.board).href);
-  await reader.getByText(en.againstChance).waitFor();
-  await hold(reader, "precinct-against-chance");
+test(
+  "delegates that contradict a coin toss are named to the chair, the public, operators and reviewers",
+  NIGHTLY,
+  async () => {
+    const sheet = await (await fetch(new URL(`/v1/units/${TIED}/sheet`, kept.board))).json();
+    assert.equal(sheet.delegates % 2, 1);
+    const [fewer, more] = [(sheet.delegates - 1) / 2, (sheet.delegates + 1) / 2].map(String);
+    usePrecinct(TIED);
+    const phone = await open(browser, kept.chair);
+    await phone.getByText(en.report.isThisYours).waitFor();
+    const toss = async () => {
+      await phone.locator("fieldset select").first().selectOption({ index: 2 });
+      for (const [first, second] of [
+        [more, fewer],
+        [fewer, more],
+      ]) {
+        assert.equal(await phone.getByText(en.againstChance).count(), 0);
+        await phone.locator("input.count").nth(0).fill(first);
+        await phone.locator("input.count").nth(1).fill(second);
+      }
+    };
+    await fill(phone, { first: "20", second: "20", look: (step) => step === "delegates" && toss() });
+    assert.equal(await phone.getByText(en.againstChance).count(), 1);
+    await button(phone, en.report.send).click();
+    await phone.getByText(en.report.writeCode).waitFor();
+    await cluster.settle();
+    const reader = await open(browser, new URL(`/#unit=${TIED}`, kept.board).href);
+    await reader.getByText(en.againstChance).waitFor();
+    await hold(reader, "precinct-against-chance");
 
-  const rita = await reviewer(0);
-  await openSheet(rita, TIED);
-  await button(rita, say.correct).click();
-  await rita.getByLabel(say.people, { exact: true }).filter({ visible: true }).fill("39");
-  await rita.getByLabel(`${en.againstChance} ${say.dropsChance}`).waitFor();
-  await hold(rita, "desk-against-chance");
-  await confirmAll(rita, say.propose);
+    const rita = await reviewer(0);
+    await openSheet(rita, TIED);
+    await button(rita, say.correct).click();
+    await rita.getByLabel(say.people, { exact: true }).filter({ visible: true }).fill("39");
+    await rita.getByLabel(`${en.againstChance} ${say.dropsChance}`).waitFor();
+    await hold(rita, "desk-against-chance");
+    await confirmAll(rita, say.propose);
 
-  const operators = await Promise.all([0, 1].map((one) => sitDown(browser, desks.operators[one], `desk ${one + 1}`)));
-  await emptyQueue(operators[0]);
-  await callIn(operators, TIED, 39, 0, en.againstChance);
-  await cluster.settle();
-  assert.doesNotMatch((await unitSeen(TIED)).trail.findLast(({ type }) => type === "submission").note, /^tie /m);
-});
+    const operators = await Promise.all([0, 1].map((one) => sitDown(browser, desks.operators[one], `desk ${one + 1}`)));
+    await emptyQueue(operators[0]);
+    await callIn(operators, TIED, 39, 0, en.againstChance);
+    await cluster.settle();
+    assert.doesNotMatch((await unitSeen(TIED)).trail.findLast(({ type }) => type === "submission").note, /^tie /m);
+  },
+);
 
-test("a chair is told whether reviewers have decided about a call that does not count", async () => {
+test("a chair is told whether reviewers have decided about a call that does not count", NIGHTLY, async () => {
   const phone = await overtakeCall();
   await phone.reload();
   await phone.getByText(`${chair.othersCount} ${chair.reviewOpen}`).waitFor();
@@ -564,7 +568,7 @@ test("a publisher is told of a correction that waits for its second signature", 
   await hold(paula, "desk-close-waiting");
 });
 
-test("a typed photograph is not said to equal figures that were corrected meanwhile", async () => {
+test("a typed photograph is not said to equal figures that were corrected meanwhile", NIGHTLY, async () => {
   const ana = await sitDown(browser, desks.operators[0], "desk 1");
   await next(ana, "photos");
   const unit = await unitOf(ana);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { DESK, hold, launch, open } from "./browser.mjs";
 import { admit, confirm, enter, es, leave, next, say, signIn as sitDown } from "./desks.mjs";
-import { isolatedTest, kept, test } from "./fixture.mjs";
+import { isolatedTest, kept, NIGHTLY, test } from "./fixture.mjs";
 
 const desks = kept.headquarters;
 let browser;
@@ -258,7 +258,7 @@ test("a desk forgets everybody who has worked there", async () => {
   await page.context().close();
 });
 
-test("the desks hold on every screen in Spanish, too", async () => {
+test("the desks hold on every screen in Spanish, too", NIGHTLY, async () => {
   const page = await signIn(desks.operators[0], "mesa 1", { words: es, language: "es-US" });
   await hold(page, "desk-free-es");
   const checkAndClose = async (name) => {
