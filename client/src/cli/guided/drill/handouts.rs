@@ -87,10 +87,18 @@ impl Handouts<'_> {
     fn timetable(&self) -> Vec<Block> {
         let (drill, plan) = (self.drill, &self.drill.saved.plan);
         let row = |when: &str, what: &str| [when.to_owned(), what.to_owned()];
+        let publishing = match self.rules.embargo() {
+            Some(_) => {
+                "The figures are under embargo: add --read-key FILE to the commands below, and let two publishers choose Show results before the last score."
+            }
+            None => "Let two publishers choose Show results.",
+        };
         let mut rows = vec![
             row(
                 "Before",
-                "Give each player her pages of callers.pdf. Let the volunteers sign in at /desk, and let two publishers choose Show results.",
+                &format!(
+                    "Give each player her pages of callers.pdf. Let the volunteers sign in at /desk. {publishing}"
+                ),
             ),
             row(
                 "0:00",
@@ -102,7 +110,7 @@ impl Handouts<'_> {
         ];
         if drill.saved.outage {
             let (off, on) = plan.outage();
-            rows.push(row(&clock(off), "Switch off the leading node; the screen names it. Tell nobody, and note when the alert arrives."));
+            rows.push(row(&clock(off), "Switch off the leading node; the screen names it. Do not announce it, and note when the alert arrives."));
             rows.push(row(&clock(on), "Switch it on again."));
         }
         rows.extend([

@@ -368,7 +368,7 @@ const fn verdict(verdict: Verdict) -> &'static str {
 
 fn lead(names: &[String]) -> String {
     match names {
-        [] => "nobody leads".to_owned(),
+        [] => "no candidate leads".to_owned(),
         [name] => format!("{name} leads"),
         [one, other] => format!("{one} and {other} are tied"),
         _ => format!("{} candidates are tied", names.len()),

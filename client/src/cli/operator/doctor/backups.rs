@@ -143,7 +143,7 @@ const fn is_ahead(taken: u64, now: u64) -> bool {
     taken.saturating_sub(now) > AHEAD_SECONDS
 }
 
-/// The newest backup of the node's log, whatever its name. One that a wrong clock has dated ahead hides no other.
+/// The newest backup of the node's log, under any name. One that a wrong clock has dated ahead hides no other.
 fn newest(folder: &Path, node: &NodeStatus, now: u64) -> io::Result<Option<(PathBuf, Inventory)>> {
     let files = fs::read_dir(folder)?.flatten().map(|entry| entry.path());
     let is_finished =
