@@ -205,6 +205,25 @@ async function review(rita) {
   await rita.context().close();
 }
 
+/** Paula takes a release back while Pedro's page still offers it. */
+async function takeBack(paula, pedro) {
+  await paula.getByLabel(publish.reason).fill("too early");
+  await button(paula, publish.sign).click();
+  await sees(pedro, "too early");
+  const stale = await (await pedro.waitForResponse("**/v1/headquarters")).json();
+  await pedro.evaluate(() => document.addEventListener("click", () => Object.assign(window, { clicked: true }), true));
+  await pedro.route("**/v1/headquarters", async (route) =>
+    (await pedro.evaluate(() => window.clicked)) ? route.continue() : route.fulfill({ json: stale }),
+  );
+  await button(paula, publish.takeBack).click();
+  await button(paula, desk.yesDoIt).click();
+  await sees(paula, publish.ownRemoved);
+  await button(pedro, publish.signToo).click();
+  await sees(pedro, publish.noLongerWaits, "taken-back");
+  await button(pedro, publish.signToo).waitFor({ state: "detached" });
+  await pedro.unrouteAll({ behavior: "wait" });
+}
+
 async function release(paula, pedro) {
   await sees(paula, LATE);
   for (const kind of ["close", "hold"]) {
@@ -240,6 +259,7 @@ test("chairs and desks work under embargo, and the public sees figures once two 
     await checkEntered();
     await review(rita);
     assert.deepEqual(unexpected, []);
+    await takeBack(paula, pedro);
     await release(paula, pedro);
     await sees(results, en.leadsByVotes("Best", "Pena", "709"));
     await sees(results, "22, not 20", "released");

@@ -98,6 +98,8 @@ export const en = {
   nationalAfterwards: "National delegates afterwards:",
   ownRecorded: "The second publisher has signed your proposal.",
   ownRemoved: "Your proposal was removed without a second signature. It has changed nothing.",
+  noLongerWaits: "You have signed nothing: that proposal is no longer waiting.",
+  cannotConfirm: "No node can confirm that this proposal is still waiting. Try again in a moment.",
   notOwn: "This is the other publisher's proposal. Yours waits too.",
   certifiesUnpublished:
     "You also certify the precincts that are withheld or not published: the figures below include them. The results page says “Certified” only once it shows them all.",

@@ -106,6 +106,8 @@ export const es: PublishWords = {
   nationalAfterwards: "Delegados nacionales después:",
   ownRecorded: "El segundo publicador firmó su propuesta.",
   ownRemoved: "Su propuesta se quitó sin una segunda firma. No cambió nada.",
+  noLongerWaits: "Usted no firmó nada: esa propuesta ya no está en espera.",
+  cannotConfirm: "Ningún nodo confirma que esta propuesta siga en espera. Inténtelo de nuevo en un momento.",
   notOwn: "Esta es la propuesta del otro publicador. La suya también espera.",
   certifiesUnpublished:
     "También certifica los precintos retenidos o no publicados: las cifras de abajo los incluyen. La página de resultados los llama certificados solo cuando los muestra todos.",

@@ -8,7 +8,7 @@ import { type Effect, effectOf, REFRESH_MS, textIn, useEffectOf } from "../act-e
 import { alsoSigned, type SigningKey } from "../keys.ts";
 import { Problem } from "../problem.tsx";
 import { useRecorder } from "../recorder.ts";
-import type { Desk } from "../session.ts";
+import { type Desk, isCutOff, look } from "../session.ts";
 import { SignButton } from "../sign-button.tsx";
 import { SureButton } from "../sure.tsx";
 import { actIn, recordingOrder, written } from "./act.ts";
@@ -36,7 +36,7 @@ function lapseOf({ note, at }: Proposal, effect: Effect): string | null {
 export function Waiting({
   proposal,
   named,
-  publisher: { desk, own, does, counties, now: shown, tell },
+  publisher: { desk, own, does, counties, now: shown, tell, warn },
 }: {
   proposal: Proposal;
   named: readonly Proposal[];
@@ -78,6 +78,13 @@ export function Waiting({
       setLapse(found);
       if (found !== null) return found;
       if (one === proposal && now.undoes > 0 && effect?.undoes === 0) return undoes(now.undoes);
+    }
+    // The first signature stays valid after it is taken back, and the list on the screen may be old.
+    const { proposals } = await look();
+    if (isCutOff()) return say.cannotConfirm;
+    if (!all.every(({ id }) => proposals.some((waiting) => waiting.id === id))) {
+      warn(say.noLongerWaits);
+      return null;
     }
     for (const note of notes) {
       const recorded = await recorder.record(await alsoSigned(note, key));

@@ -37,9 +37,9 @@ export function Publish({ desk, own, does }: Pick<Publisher, "desk" | "own" | "d
     (one, other) => Number(isOwn(one.first)) - Number(isOwn(other.first)),
   );
   const ownNotes = desk.proposals.filter(isOwn).map(({ note }) => note);
-  const [isRemoved, setRemoved] = useState(false);
+  const [warning, warn] = useState<string | null>(null);
   useEnded(ownNotes, (note, isRecorded) => {
-    setRemoved(!isRecorded);
+    warn(isRecorded ? null : say.ownRemoved);
     const sentence = `${time(new Date())}, ${say.kinds[actIn(note)?.kind ?? "publish"]}: ${say.ownRecorded}`;
     setDone(isRecorded ? { sentence, note } : null);
   });
@@ -54,10 +54,10 @@ export function Publish({ desk, own, does }: Pick<Publisher, "desk" | "own" | "d
     );
   const tell = (sentence: string, note?: string): void => {
     setDone({ sentence, note });
-    setRemoved(false);
+    warn(null);
     choose(null);
   };
-  const publisher = { desk, own, does, counties, now, tell };
+  const publisher = { desk, own, does, counties, now, tell, warn };
   const [waiting] = proposals;
   const first = chosen ?? { of: "all" };
   return (
@@ -69,7 +69,7 @@ export function Publish({ desk, own, does }: Pick<Publisher, "desk" | "own" | "d
         </p>
       )}
       {done !== null && (done.note !== undefined || ownNotes.length > 0) && <Done {...done} />}
-      {isRemoved && <Says what="again">{say.ownRemoved}</Says>}
+      {warning !== null && <Says what="again">{warning}</Says>}
       <div class="publish">
         {waiting === undefined || chosen !== null ? (
           <div>

@@ -24,6 +24,8 @@ export interface Publisher {
   now: Totals;
   /** Shows the outcome of a signature. If its note is recorded, the current state follows. */
   tell: (done: string, note?: string) => void;
+  /** Shows a warning that stays when its proposal has gone. */
+  warn: (warning: string) => void;
 }
 
 /** The name of a scope. */
