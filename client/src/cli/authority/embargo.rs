@@ -51,7 +51,7 @@ impl EmbargoOptions {
             .cloned();
         if self.embargo && time.is_none() {
             time = match (&self.usual_time, asking.filter(|output| output.can_ask())) {
-                (None, Some(_)) => Some(ask_time()?),
+                (None, Some(_)) => Some(ask_time(&TimeZone::system())?),
                 (usual, _) => usual.clone(),
             };
         }
@@ -76,10 +76,11 @@ impl EmbargoOptions {
     }
 }
 
-fn ask_time() -> Outcome<LocalTime> {
+/// Asks for the planned release. `zone` applies if the answer names none.
+pub(crate) fn ask_time(zone: &TimeZone) -> Outcome<LocalTime> {
     let read = |typed: &str| -> Result<LocalTime, String> {
         let written: WrittenTime = typed.parse()?;
-        let zone = written.zone_or(&TimeZone::system());
+        let zone = written.zone_or(zone);
         let moment = written.resolve(&zone).map_err(|failure| failure.what)?;
         time::local(moment, &zone).ok_or_else(|| "this time cannot be used".to_owned())
     };

@@ -90,6 +90,10 @@ impl Run<'_> {
                 &SecretKey::Signer(key).to_plain(),
             )?;
             self.folder.write(PUBLIC, public)?;
+            self.output.say(&format!(
+                "{} is not encrypted and reads all figures under the embargo; it is for the backup service",
+                self.folder.quoted(READ_KEY)
+            ));
         }
         Ok(Some(format!("key reader {}", self.folder.read(PUBLIC)?)))
     }

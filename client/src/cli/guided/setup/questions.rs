@@ -192,10 +192,10 @@ impl AnswerOptions {
     }
 }
 
-/// When the election opens.
-pub(super) fn opening(answers: &Answers) -> Outcome<UnixSeconds> {
-    let opens = zone(&answers.time_zone).and_then(|zone| moment(&answers.opens, &zone));
-    opens.map_err(unusable)
+/// When the election opens, and its time zone.
+pub(super) fn opening(answers: &Answers) -> Outcome<(UnixSeconds, TimeZone)> {
+    let zone = zone(&answers.time_zone).map_err(unusable)?;
+    Ok((moment(&answers.opens, &zone).map_err(unusable)?, zone))
 }
 
 /// The answers as they were understood.

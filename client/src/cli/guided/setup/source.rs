@@ -33,6 +33,14 @@ impl Setup {
         let answers = self.answers.answers(output, before.as_ref())?;
         if manifest::is_signed(folder) {
             let signed = roster_and_rules(&Folder::at(folder.path("ceremony")))?;
+            let (opens, _) = opening(&answers)?;
+            // The source still has the time that `plan_release` replaced.
+            let read = read.map(|(roster, rules)| match signed.1.embargo() {
+                Some(time) if embargo::check_time(&rules, opens).is_err() => {
+                    (roster, rules.with_first_results(time.clone()))
+                }
+                Some(_) | None => (roster, rules),
+            });
             if before.as_ref() != Some(&answers) || read.is_some_and(|read| read != signed) {
                 return Err(signed_already(folder));
             }
@@ -62,9 +70,23 @@ impl Setup {
             output.say(&summary(&answers).lines().join("\n"));
         }
         // The answers are saved by now, so they need not be given again.
-        let rules = wrong_file::rules(&folder.path("rules.txt"))?;
-        embargo::check_time(&rules, opening(&answers)?)?;
+        self.plan_release(output, folder, &answers)?;
         Ok(answers)
+    }
+
+    /// Asks for another time if the embargo would end before the election opens, as a rehearsal's does.
+    fn plan_release(&self, output: Output, folder: &Folder, answers: &Answers) -> Outcome<()> {
+        let (opens, zone) = opening(answers)?;
+        let mut rules = wrong_file::rules(&folder.path("rules.txt"))?;
+        while let Err(failure) = embargo::check_time(&rules, opens) {
+            if self.list.yes || !output.can_ask() {
+                return Err(failure);
+            }
+            output.say("the embargo needs a planned end after the opening");
+            rules = rules.with_first_results(embargo::ask_time(&zone)?);
+            folder.write("rules.txt", rules.to_string())?;
+        }
+        Ok(())
     }
 
     /// The roster and rules that the command line names; nothing if they are those in the folder.
