@@ -1,6 +1,7 @@
 //! The PDFs for the precincts: the chairs' cards, the guides and the reporting sheets.
 
 use std::fs::File;
+use std::path::Path;
 
 use super::cluster::Cluster;
 use super::folder::Folder;
@@ -53,6 +54,7 @@ pub(super) fn sheets(
     output: Output,
     folder: &Folder,
     cluster: Option<&Cluster>,
+    read_key: Option<&Path>,
     paper: PaperSize,
 ) -> Outcome<()> {
     const COMMAND: &str = "election sheets";
@@ -66,6 +68,7 @@ pub(super) fn sheets(
         folder.remove(file)?;
         step()
             .options("--blank", blank)
+            .options("--read-key", read_key)
             .option("--paper", paper_name(paper))
             .option("--out", folder.path(file))
             .run(output)?;

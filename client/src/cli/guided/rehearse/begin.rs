@@ -26,7 +26,13 @@ impl Rehearsal {
         self.print(output, pages)?;
         let problems = cluster.settle()?;
         // Only the log knows whether the roster has changed, so every start draws the sheets.
-        print::sheets(output, &self.folder, Some(&cluster), self.saved.paper)?;
+        print::sheets(
+            output,
+            &self.folder,
+            Some(&cluster),
+            self.read_key().as_deref(),
+            self.saved.paper,
+        )?;
         Ok(problems)
     }
 

@@ -1,7 +1,6 @@
 //! A rehearsal in its folder: what `tally election new --development` writes, and the file `rehearsal.toml`.
 
 use std::path::PathBuf;
-
 use std::sync::Arc;
 
 use client_core::shell;

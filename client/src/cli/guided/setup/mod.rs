@@ -39,7 +39,7 @@ next, who does it, and on which machine. Stop it at any time, and run it on its 
 Until the manifest is signed, a list or an option that you give again replaces the earlier answer.
 
 It writes one folder for each key holder and each machine. Run the same command on such a folder
-to do that person's or machine's part. Keys are encrypted with their holders' passphrases.
+to do that person's or machine's part. Holders' keys are encrypted with their passphrases.
 
 Examples:
   tally election setup precincts.xlsx
@@ -164,7 +164,7 @@ impl Run<'_> {
             folder.undo("sheets")?;
         }
         folder.once("sheets", &folder.list("bundle").join(" "), || {
-            print::sheets(self.output, folder, None, self.answers.paper)
+            print::sheets(self.output, folder, None, None, self.answers.paper)
         })
     }
 
