@@ -239,6 +239,8 @@ async fn recovery_from_a_backup_keeps_the_embargo() {
         &["backup", "save", "--out", backup, "--read-key", reader],
         0,
     );
+    let mode = std::os::unix::fs::MetadataExt::mode(&std::fs::metadata(backup).unwrap());
+    assert_eq!(mode & 0o007, 0, "other users can read the backup");
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.kill(ordinal).await.unwrap();
     }

@@ -3,6 +3,7 @@
 
 use std::fs::{File, OpenOptions};
 use std::io::{self, BufWriter, Write as _};
+use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 
 use client_core::disk::{TEMPORARY, folder_of};
@@ -55,7 +56,9 @@ pub fn write(folder: &Path, file: &Path, facts: &Facts<'_>) -> Result<Inventory,
     let mut unfinished = file.to_owned().into_os_string();
     unfinished.push(TEMPORARY);
     let unfinished = PathBuf::from(unfinished);
-    let packed = pack(folder, &unfinished, &inventory).and_then(|()| {
+    let has_embargo = facts.election.latest().rules().embargo().is_some();
+    let mode = if has_embargo { 0o640 } else { 0o666 };
+    let packed = pack(folder, &unfinished, mode, &inventory).and_then(|()| {
         read(&unfinished, Keep::Nothing).map_err(WriteError::ReadBack)?;
         // The file is complete, synced and read back, so it can get its name.
         disk("rename", &unfinished, std::fs::rename(&unfinished, file))?;
@@ -126,11 +129,12 @@ fn list(root: &Path, below: &str, found: &mut Vec<String>) -> Result<(), WriteEr
     Ok(())
 }
 
-fn pack(folder: &Path, to: &Path, inventory: &Inventory) -> Result<(), WriteError> {
+fn pack(folder: &Path, to: &Path, mode: u32, inventory: &Inventory) -> Result<(), WriteError> {
     let opened = OpenOptions::new()
         .write(true)
         .create(true)
         .truncate(true)
+        .mode(mode)
         .open(to);
     let mut out = BufWriter::new(disk("make", to, opened)?);
     let mut put = |path: &str, bytes: &[u8]| -> Result<(), WriteError> {
