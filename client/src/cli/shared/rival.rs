@@ -29,6 +29,20 @@ pub(crate) enum RivalStatus {
     Nowhere,
 }
 
+/// Says where an attestation differs from the current report. Under an embargo, its author learns this only after sending.
+pub(crate) async fn of_attestation(client: &Client, leaf: &Leaf) -> Option<String> {
+    let Leaf::Attest(attest) = leaf else {
+        return None;
+    };
+    let current = current_report::find(client.connections(), &attest.unit)
+        .await
+        .ok()??;
+    let rules = client.election().latest().rules();
+    let changes =
+        current_report::changes(rules, &current.worksheet, &leaf.worksheet()?).join("\n  ");
+    (!changes.is_empty()).then(|| format!("\nYour numbers DIFFER from the current report (report -> yours). Compare both with the paper:\n  {changes}"))
+}
+
 /// Compares a report with the current one. Returns `None` if its effect already says everything, and for other acts.
 pub(crate) async fn look(client: &Client, receipted: &Receipted<Receipt>) -> Option<RivalStatus> {
     let Leaf::Submission(report) = receipted.receipt.leaf() else {

@@ -148,6 +148,8 @@ pub(crate) async fn deliver(
             if client.election().latest().rules().embargo().is_some()
                 && receipted.receipt.leaf().unit().is_some()
             {
+                sent.words
+                    .extend(rival::of_attestation(&client, receipted.receipt.leaf()).await);
                 sent.words.push_str("\nThe receipt contains what you signed. Share it only once the embargo has ended.");
             }
             Ok(sent)
