@@ -62,6 +62,7 @@ struct Places {
     desk: String,
     /// Headquarters' telephone number, or a line to write it on.
     telephone: String,
+    has_embargo: bool,
 }
 
 impl Guide {
@@ -77,6 +78,7 @@ impl Guide {
             telephone: rules
                 .telephone()
                 .map_or_else(|| "_".repeat(20), ToString::to_string),
+            has_embargo: rules.embargo().is_some(),
         };
         let sheets = match self.reader {
             Reader::Chairs => chairs::sheets(&places),

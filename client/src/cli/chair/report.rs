@@ -27,7 +27,7 @@ use crate::cli::shared::{
 /// The flags for signing and sending a report; `submit` and `correct` share them.
 #[derive(Debug, Args)]
 pub(crate) struct SigningFlags {
-    /// A photograph of the sheet. The report has its hash. Repeat it for each photograph.
+    /// A photograph of the sheet. Only its hash is sent. Repeat it for each photograph.
     #[arg(long = "photo", visible_alias = "evidence", value_name = "FILE")]
     photos: Vec<PathBuf>,
     /// How the figures reached the two operators: by phone, or from a photo or the paper of the sheet.

@@ -229,7 +229,7 @@ impl Teller<'_> {
     fn hold(&self, withheld: &Scope) -> Vec<String> {
         let scope = scope(self.election, withheld);
         let embargo = self.election.latest().rules().embargo();
-        let when = embargo.map_or("", |_| " once the embargo has ended");
+        let when = embargo.map_or("", |_| ", except during the embargo");
         vec![format!(
             "Withhold the results of {scope} from the result pages and feeds; the log still shows them{when}"
         )]

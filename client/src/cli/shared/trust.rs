@@ -231,7 +231,7 @@ pub(crate) fn no_answer(doing: &str, error: &connection::Error) -> Failure {
 pub(crate) fn embargoed(doing: &str, notice: &str) -> Failure {
     Failure::new(Exit::Refused, format!("cannot {doing}: the figures are under embargo")).why(notice).now(
         "wait for the release, or ask the nodes with a key in force: --read-key FILE, or --key where a command signs\n\
-         readers and headquarters read everything, and observers nothing\n\
+         readers and headquarters read everything, and campaigns nothing\n\
          a chair reads her own precinct, and so does a secretary once she has sent her entry",
     )
 }

@@ -3,7 +3,17 @@
 use super::{Places, Section, Sheet, answers, facts, steps};
 
 pub(super) fn sheets(places: &Places) -> [Sheet; 2] {
-    [english(places), spanish(places)]
+    const EMBARGO: [&str; 2] = [
+        "Share no numbers and no receipt until the results page shows figures.",
+        "No comparta números ni recibos hasta que se publiquen los resultados.",
+    ];
+    let mut sheets = [english(places), spanish(places)];
+    if places.has_embargo {
+        for (sheet, advice) in sheets.iter_mut().zip(EMBARGO) {
+            sheet.facts.extend(facts([("Embargo", &advice.to_owned())]));
+        }
+    }
+    sheets
 }
 
 fn english(places: &Places) -> Sheet {
@@ -213,6 +223,7 @@ mod tests {
     #[test]
     fn the_answers_are_those_of_the_page() {
         let places = Places {
+            has_embargo: true,
             election: String::new(),
             results: String::new(),
             report: String::new(),

@@ -49,6 +49,9 @@ impl Page {
             qr: qr::picture(&code),
         };
         files::write_new(&self.out, page.html().as_bytes())?;
+        if opened.election.latest().rules().embargo().is_some() {
+            output.say("this election has an embargo; show the page only after its end");
+        }
         let file = self.out.display().to_string();
         let written = json!({ "page": file, "code": receipt.code().to_string() });
         output.result("tally.receipt-page/v1", &written, || {
