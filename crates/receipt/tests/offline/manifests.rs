@@ -116,8 +116,8 @@ fn every_role_has_as_many_keys_as_its_acts_need() {
                 .names
                 .retain(|name| name != gone.key.name());
         });
-        // The manifest has three keys of the authority, of which one may go, and observers are optional.
-        let may_go = matches!(role, Role::Authority | Role::Observer);
+        // The manifest has three keys of the authority, of which one may go. Observers and readers are optional.
+        let may_go = matches!(role, Role::Authority | Role::Observer | Role::Reader);
         assert_eq!(without_one.is_ok(), may_go, "{role}");
     }
 }
