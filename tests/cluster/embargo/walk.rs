@@ -102,19 +102,7 @@ async fn walk(
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_call_keeps_figures_from_callers_who_may_not_read_them() {
-    let stage = prepare();
-    // Searching the log of openraft takes longer than all calls.
-    let level = if is_nightly() {
-        "debug"
-    } else {
-        "info,node=debug,replica=debug"
-    };
-    stage
-        .configure(&format!(
-            "\n[log]\nlevel = \"{level}\"\ntrace = \"trace.jsonl\"\n"
-        ))
-        .unwrap();
-    let stage = &stage.run().await.unwrap();
+    let stage = &stage_with_logs().await;
     let (receipts, marks) = marked_night(stage).await;
     let secret = &receipts[0].leaf().unit().unwrap().clone();
     let people = [("Rae", DeskRole::Supervisor), ("Mail", DeskRole::Mailbox)];
@@ -170,6 +158,22 @@ async fn every_call_keeps_figures_from_callers_who_may_not_read_them() {
     stream_ends_with_its_key(stage).await;
     operators_see_no_figure(stage, &targets.receipts[0], &marks).await;
     new_node_keeps_the_embargo(stage).await;
+}
+
+async fn stage_with_logs() -> Stage {
+    let stage = prepare();
+    // Searching the log of openraft takes longer than all calls.
+    let level = if is_nightly() {
+        "debug"
+    } else {
+        "info,node=debug,replica=debug"
+    };
+    stage
+        .configure(&format!(
+            "\n[log]\nlevel = \"{level}\"\ntrace = \"trace.jsonl\"\n"
+        ))
+        .unwrap();
+    stage.run().await.unwrap()
 }
 
 async fn other_callers_are_refused(stage: &Stage, desks: &Headquarters, unit: &UnitId) {

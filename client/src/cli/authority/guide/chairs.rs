@@ -10,7 +10,7 @@ pub(super) fn sheets(places: &Places) -> [Sheet; 2] {
     let mut sheets = [english(places), spanish(places)];
     if places.has_embargo {
         for (sheet, advice) in sheets.iter_mut().zip(EMBARGO) {
-            sheet.facts.extend(facts([("Embargo", &advice.to_owned())]));
+            sheet.facts.extend(facts([("Embargo", advice)]));
         }
     }
     sheets

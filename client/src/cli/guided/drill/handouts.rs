@@ -84,15 +84,19 @@ impl Handouts<'_> {
         )
     }
 
-    fn timetable(&self) -> Vec<Block> {
-        let (drill, plan) = (self.drill, &self.drill.saved.plan);
-        let row = |when: &str, what: &str| [when.to_owned(), what.to_owned()];
-        let publishing = match self.rules.embargo() {
+    fn publishing(&self) -> &'static str {
+        match self.rules.embargo() {
             Some(_) => {
                 "The figures are under embargo: add --read-key FILE to the commands below, and let two publishers choose Show results before the last score."
             }
             None => "Let two publishers choose Show results.",
-        };
+        }
+    }
+
+    fn timetable(&self) -> Vec<Block> {
+        let (drill, plan) = (self.drill, &self.drill.saved.plan);
+        let row = |when: &str, what: &str| [when.to_owned(), what.to_owned()];
+        let publishing = self.publishing();
         let mut rows = vec![
             row(
                 "Before",
