@@ -264,11 +264,23 @@ async fn monitor_finds_a_log_that_was_rewritten_under_an_embargo() {
         poll(&mut monitor).await[..],
         [Event::Trouble { .. }]
     ));
-    let proof = format!("old 30\n{}\n\n", note::b64::encode_hash(&sha256(b"")));
-    let proof = [proof.into_bytes(), other.to_bytes()].concat();
-    Folder::at(rewritten.path())
-        .write("v1/consistency", &proof)
-        .unwrap();
+    let send_proof = |hashes: &[merkle::Hash]| {
+        let lines: Vec<_> = hashes.iter().map(note::b64::encode_hash).collect();
+        let proof = format!("old 30\n{}\n\n", lines.join("\n"));
+        let proof = [proof.into_bytes(), other.to_bytes()].concat();
+        Folder::at(rewritten.path())
+            .write("v1/consistency", &proof)
+            .unwrap();
+    };
+    let log = Archive::open(Folder::at(rewritten.path())).unwrap();
+    let proof =
+        merkle::prove_consistency(log.tree(), TreeSize::new(30), TreeSize::new(40)).unwrap();
+    send_proof(&vec![sha256(b""); proof.hashes.len()]);
+    assert!(matches!(
+        poll(&mut monitor).await[..],
+        [Event::Trouble { .. }]
+    ));
+    send_proof(&proof.hashes);
     assert!(matches!(fork(&poll(&mut monitor).await), (30, 40, _)));
 
     std::fs::remove_file(rewritten.path().join(EMBARGO)).unwrap();

@@ -75,6 +75,22 @@ impl ConsistencyProof {
         old_root: &Hash,
         new_root: &Hash,
     ) -> Result<(), ProofError> {
+        if self.old_root(from, to, old_root, new_root)? == *old_root {
+            Ok(())
+        } else {
+            Err(ProofError::WrongRoot)
+        }
+    }
+
+    /// The proven root of the first `from` leaves of the tree with `new_root`. If it is not `expected`, the two trees
+    /// contradict each other; an error proves nothing. A proof omits the root of a perfect tree, so `expected` is used.
+    pub fn old_root(
+        &self,
+        from: TreeSize,
+        to: TreeSize,
+        expected: &Hash,
+        new_root: &Hash,
+    ) -> Result<Hash, ProofError> {
         let (Some(old_last), Some(new_last)) = (from.last_leaf(), to.last_leaf()) else {
             return Err(ProofError::EmptyTree);
         };
@@ -85,15 +101,11 @@ impl ConsistencyProof {
             if !self.hashes.is_empty() {
                 return Err(ProofError::WrongLength);
             }
-            return if old_root == new_root {
-                Ok(())
-            } else {
-                Err(ProofError::WrongRoot)
-            };
+            return Ok(*new_root);
         }
         let mut hashes = self.hashes.iter();
         let start = if from.get().is_power_of_two() {
-            old_root
+            expected
         } else {
             hashes.next().ok_or(ProofError::WrongLength)?
         };
@@ -110,8 +122,8 @@ impl ConsistencyProof {
             }
         }
         climb.finish()?;
-        if old == *old_root && new == *new_root {
-            Ok(())
+        if new == *new_root {
+            Ok(old)
         } else {
             Err(ProofError::WrongRoot)
         }

@@ -42,7 +42,8 @@ pub(super) async fn follow(
     Ok(Followed::Same { size })
 }
 
-/// Checks that two checkpoints are of one log. A valid proof from any source is enough.
+/// Checks that two checkpoints are of one log. One proof that leads to the larger checkpoint decides. Anybody can
+/// make up another, so that is no evidence of a fork.
 pub(super) async fn compare(
     ours: &SignedCheckpoint,
     theirs: &SignedCheckpoint,
@@ -65,19 +66,14 @@ pub(super) async fn compare(
             .then_some(())
             .ok_or_else(|| fork(Some(ours.checkpoint().root)));
     }
-    let mut error = ArchiveError::Source(Trouble::Unavailable(
-        "no source sends a consistency proof".to_owned(),
-    ));
     for source in sources {
-        if let Ok(proof) = source.consistency(old.size, new.size).await {
-            if proof
-                .verify(old.size, new.size, &old.root, &new.root)
-                .is_ok()
-            {
-                return Ok(());
-            }
-            error = fork(None);
+        if let Ok(proof) = source.consistency(old.size, new.size).await
+            && let Ok(root) = proof.old_root(old.size, new.size, &old.root, &new.root)
+        {
+            return (root == old.root).then_some(()).ok_or_else(|| fork(None));
         }
     }
-    Err(error)
+    Err(ArchiveError::Source(Trouble::Unavailable(
+        "no source sends a valid consistency proof".to_owned(),
+    )))
 }
