@@ -8,11 +8,12 @@ use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 use client_core::chair;
+use jiff::Zoned;
 use pdf::{Guide as Sheet, Section, banner};
 
 use crate::cli::headquarters::key::web_address;
 use crate::cli::shared::paper_size::PaperSize;
-use crate::cli::shared::{Exit, Facts, OrFail, Outcome, Output, Trust, files, trust};
+use crate::cli::shared::{Exit, Facts, OrFail, Outcome, Output, Trust, files, time, trust};
 
 /// Print instructions for the night, for chairs or for volunteers at headquarters.
 #[derive(Debug, Args)]
@@ -62,7 +63,8 @@ struct Places {
     desk: String,
     /// Headquarters' telephone number, or a line to write it on.
     telephone: String,
-    has_embargo: bool,
+    /// The planned end of the embargo, if there is one.
+    embargo: Option<Zoned>,
 }
 
 impl Guide {
@@ -78,7 +80,7 @@ impl Guide {
             telephone: rules
                 .telephone()
                 .map_or_else(|| "_".repeat(20), ToString::to_string),
-            has_embargo: rules.embargo().is_some(),
+            embargo: rules.embargo().and_then(time::zoned),
         };
         let sheets = match self.reader {
             Reader::Chairs => chairs::sheets(&places),
@@ -98,6 +100,23 @@ impl Guide {
             .with("file", &self.out);
         output.facts("tally.guide/v1", "", &facts)
     }
+}
+
+/// Adds the embargo to the English and the Spanish sheet, with this advice.
+fn with_embargo(mut sheets: [Sheet; 2], places: &Places, advice: [&str; 2]) -> [Sheet; 2] {
+    const PLANNED: [(&str, &str); 2] = [
+        ("Planned release", "%b %-d, %-I:%M %p (UTC%:z)"),
+        ("Publicación prevista", "%F, %H:%M (UTC%:z)"),
+    ];
+    if let Some(time) = &places.embargo {
+        for ((sheet, advice), (name, form)) in sheets.iter_mut().zip(advice).zip(PLANNED) {
+            let planned = time.strftime(form).to_string();
+            sheet
+                .facts
+                .extend(facts([("Embargo", advice), (name, &planned)]));
+        }
+    }
+    sheets
 }
 
 /// Numbered steps.

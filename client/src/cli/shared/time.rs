@@ -4,16 +4,18 @@ use std::str::FromStr;
 
 use caucus::LocalTime;
 use client_core::clock::timestamp;
-use jiff::Timestamp;
 use jiff::civil::{Date, DateTime, Time};
 use jiff::fmt::temporal::DateTimeParser;
 use jiff::tz::TimeZone;
+use jiff::{Timestamp, Zoned};
 use note::UnixSeconds;
 
 use super::{Exit, Failure, Outcome};
 
 const FORMS: &str = "write a date and a time, such as `2028-01-31 19:00`, `Jan 31 2028 7pm` or \
                      `2028-01-31 7:00 PM -06:00`";
+
+const IN_WORDS: &str = "%A, %B %-d, %Y, %-I:%M %p (%:Q)";
 
 /// A moment from a flag, a plan or an answer: `2028-01-31 19:00`, `Jan 31 2028 7pm -06:00`, or seconds since 1970.
 #[derive(Debug, Clone)]
@@ -63,8 +65,7 @@ impl WrittenTime {
 /// A moment for proofreading: `Monday, January 31, 2028, 7:00 PM (America/Chicago)`.
 pub(crate) fn in_words(moment: UnixSeconds, zone: &TimeZone) -> String {
     let zoned = timestamp(moment).to_zoned(zone.clone());
-    let form = "%A, %B %-d, %Y, %-I:%M %p (%:Q)";
-    zoned.strftime(form).to_string()
+    zoned.strftime(IN_WORDS).to_string()
 }
 
 /// A moment in the form of a rule file, which has no seconds.
@@ -75,15 +76,17 @@ pub(crate) fn local(moment: UnixSeconds, zone: &TimeZone) -> Option<LocalTime> {
 
 /// As [`in_words`], for a time of a rule file.
 pub(crate) fn local_in_words(time: &LocalTime) -> String {
-    let words = time
-        .to_string()
-        .parse()
-        .ok()
-        .and_then(|written: WrittenTime| {
-            let zone = written.zone_or(&TimeZone::UTC);
-            Some(in_words(written.resolve(&zone).ok()?, &zone))
-        });
-    words.unwrap_or_else(|| time.to_string())
+    zoned(time).map_or_else(
+        || time.to_string(),
+        |time| time.strftime(IN_WORDS).to_string(),
+    )
+}
+
+/// A time of a rule file, at its own distance from UTC.
+pub(crate) fn zoned(time: &LocalTime) -> Option<Zoned> {
+    let written: WrittenTime = time.to_string().parse().ok()?;
+    let zone = written.zone_or(&TimeZone::UTC);
+    Some(timestamp(written.resolve(&zone).ok()?).to_zoned(zone))
 }
 
 /// Tells a person which opening and closing time a command understood.

@@ -1,19 +1,13 @@
 //! The instructions for chairs. The messages quoted here must match the chairs' page; a test compares them.
 
-use super::{Places, Section, Sheet, answers, facts, steps};
+use super::{Places, Section, Sheet, answers, facts, steps, with_embargo};
 
 pub(super) fn sheets(places: &Places) -> [Sheet; 2] {
     const EMBARGO: [&str; 2] = [
         "Share no numbers and no receipt until the results page shows figures.",
         "No comparta números ni recibos hasta que se publiquen los resultados.",
     ];
-    let mut sheets = [english(places), spanish(places)];
-    if places.has_embargo {
-        for (sheet, advice) in sheets.iter_mut().zip(EMBARGO) {
-            sheet.facts.extend(facts([("Embargo", advice)]));
-        }
-    }
-    sheets
+    with_embargo([english(places), spanish(places)], places, EMBARGO)
 }
 
 fn english(places: &Places) -> Sheet {
@@ -223,7 +217,7 @@ mod tests {
     #[test]
     fn the_answers_are_those_of_the_page() {
         let places = Places {
-            has_embargo: true,
+            embargo: None,
             election: String::new(),
             results: String::new(),
             report: String::new(),

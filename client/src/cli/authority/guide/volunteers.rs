@@ -1,9 +1,13 @@
 //! The instructions for volunteers at headquarters.
 
-use super::{Places, Sheet, facts, steps};
+use super::{Places, Sheet, facts, steps, with_embargo};
 
 pub(super) fn sheets(places: &Places) -> [Sheet; 2] {
-    [english(places), spanish(places)]
+    const EMBARGO: [&str; 2] = [
+        "No figure leaves headquarters until the results page shows figures.",
+        "Ninguna cifra sale de la sede hasta que se publiquen los resultados.",
+    ];
+    with_embargo([english(places), spanish(places)], places, EMBARGO)
 }
 
 fn english(places: &Places) -> Sheet {
