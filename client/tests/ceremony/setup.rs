@@ -102,7 +102,7 @@ fn setup_with_an_embargo_needs_a_later_time_and_gives_backups_a_reader() {
     );
     let early = format!("{FIRST} --embargo --first-results 2099-01-31T18:00-06:00");
     assert!(stage.refused(&early).contains("before the election opens"));
-    let later = format!("{AGAIN} --first-results 2099-01-31T21:00-06:00");
+    let later = format!("{AGAIN} --first-results 9pm");
     assert_eq!(next(&stage, &later)["next"], "machines");
     assert_eq!(next(&stage, &early)["next"], "machines");
     let shown = next(&stage, "election show --bundle live/bundle").to_string();

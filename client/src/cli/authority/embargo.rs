@@ -2,22 +2,23 @@
 
 use caucus::{LocalTime, Rules};
 use clap::Args;
+use client_core::clock::{Clock as _, SystemClock, timestamp};
 use dialoguer::Input;
 use export::Moment;
 use jiff::tz::TimeZone;
 use note::UnixSeconds;
 
 use crate::cli::shared::time::{self, WrittenTime};
-use crate::cli::shared::{Exit, Failure, Outcome, Output, args};
+use crate::cli::shared::{Exit, Failure, Outcome, Output};
 
-const GIVE_TIME: &str = "give the planned release, such as --first-results 2028-01-31T21:00-06:00";
+const GIVE_TIME: &str = "give the planned release, such as --first-results '2028-01-31 9:00 PM'";
 
 // A doc comment here would replace the command's own in `--help`.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
 pub(crate) struct EmbargoOptions {
-    /// When the results page expects its first results: `2028-01-31T20:30-06:00`.
-    #[arg(long, value_name = "TIME", value_parser = args::local_time)]
-    first_results: Option<LocalTime>,
+    /// When the results page expects its first results, such as `2028-01-31 8:30 PM`.
+    #[arg(long, value_name = "TIME", value_parser = readable_time)]
+    first_results: Option<String>,
     /// Give the public no figure until two publishers release everything. It cannot be added later.
     #[arg(long)]
     embargo: bool,
@@ -43,15 +44,20 @@ impl EmbargoOptions {
     }
 
     /// The rules with these options. `asking` may ask for a missing time.
-    pub(crate) fn apply(&self, mut rules: Rules, asking: Option<Output>) -> Outcome<Rules> {
-        let mut time = self
-            .first_results
-            .as_ref()
-            .or_else(|| rules.first_results())
-            .cloned();
+    pub(crate) fn apply(
+        &self,
+        mut rules: Rules,
+        opening: &Opening,
+        asking: Option<Output>,
+    ) -> Outcome<Rules> {
+        let given = self.first_results.as_deref().map(|text| opening.read(text));
+        let given = given
+            .transpose()
+            .map_err(|why| Failure::new(Exit::Usage, "cannot read --first-results").why(why))?;
+        let mut time = given.or_else(|| rules.first_results().cloned());
         if self.embargo && time.is_none() {
             time = match (&self.usual_time, asking.filter(|output| output.can_ask())) {
-                (None, Some(_)) => Some(ask_time(&TimeZone::system())?),
+                (None, Some(_)) => Some(opening.ask_release()?),
                 (usual, _) => usual.clone(),
             };
         }
@@ -76,19 +82,53 @@ impl EmbargoOptions {
     }
 }
 
-/// Asks for the planned release. `zone` applies if the answer names none.
-pub(crate) fn ask_time(zone: &TimeZone) -> Outcome<LocalTime> {
-    let read = |typed: &str| -> Result<LocalTime, String> {
-        let written: WrittenTime = typed.parse()?;
-        let zone = written.zone_or(zone);
+/// When and where an election opens. It completes a time that lacks its zone or its day.
+#[derive(Debug, Clone)]
+pub(crate) struct Opening {
+    /// `None` if it is decided later.
+    time: Option<UnixSeconds>,
+    zone: TimeZone,
+}
+
+impl Opening {
+    pub(crate) const fn new(time: Option<UnixSeconds>, zone: TimeZone) -> Self {
+        Self { time, zone }
+    }
+
+    /// Asks for the planned release.
+    pub(crate) fn ask_release(&self) -> Outcome<LocalTime> {
+        let typed = Input::<String>::new()
+            .with_prompt("When do you plan to release the figures (such as 2028-01-31 9:00 PM)")
+            .validate_with(|typed: &String| self.read(typed).map(drop))
+            .interact_text()?;
+        self.read(&typed)
+            .map_err(|why| Failure::new(Exit::Usage, why))
+    }
+
+    fn read(&self, text: &str) -> Result<LocalTime, String> {
+        if let Some(time) = LocalTime::parse(text) {
+            return Ok(time);
+        }
+        if text.trim().parse::<u64>().is_ok() {
+            return Err(format!(
+                "`{text}` is no time; write one such as 9:00 PM or 21:00"
+            ));
+        }
+        let day = self
+            .time
+            .map(|time| timestamp(time).to_zoned(self.zone.clone()).date());
+        let on_that_day = || format!("{} {text}", day?).parse().ok();
+        let written: WrittenTime = text.parse().or_else(|why| on_that_day().ok_or(why))?;
+        let zone = written.zone_or(&self.zone);
         let moment = written.resolve(&zone).map_err(|failure| failure.what)?;
         time::local(moment, &zone).ok_or_else(|| "this time cannot be used".to_owned())
-    };
-    let typed = Input::<String>::new()
-        .with_prompt("When do you plan to release the figures (such as 2028-01-31 9:00 PM)")
-        .validate_with(|typed: &String| read(typed).map(drop))
-        .interact_text()?;
-    read(&typed).map_err(|why| Failure::new(Exit::Usage, why))
+    }
+}
+
+/// Refuses a mistyped time before the command asks any question.
+fn readable_time(text: &str) -> Result<String, String> {
+    let any = Opening::new(Some(SystemClock::start().unix()), TimeZone::UTC);
+    any.read(text).map(|_| text.to_owned())
 }
 
 /// The embargo of these rules for proofreading, if they have one.
@@ -97,6 +137,13 @@ pub(super) fn in_words(rules: &Rules) -> Option<String> {
     Some(format!(
         "until two publishers release everything; planned for {time}"
     ))
+}
+
+/// Prints the embargo of these rules, if they have one.
+pub(crate) fn say(output: Output, rules: &Rules) {
+    if let Some(words) = in_words(rules) {
+        output.say(&format!("embargo: {words}"));
+    }
 }
 
 /// Fails if the release is planned before the election opens, as in rules that were taken from a rehearsal.
@@ -113,5 +160,33 @@ pub(crate) fn check_time(rules: &Rules, opens: UnixSeconds) -> Outcome<()> {
             .now(format!("{GIVE_TIME}, or --no-embargo")))
         }
         Some(_) | None => Ok(()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn read_takes_a_missing_day_and_zone_from_the_opening() {
+        // January 31 at 7 PM in Chicago, which is February 1 in UTC.
+        let opens = UnixSeconds::new(1_832_979_600);
+        let opening = Opening::new(Some(opens), TimeZone::get("America/Chicago").unwrap());
+        let read = |text| opening.read(text).map(|time| time.to_string());
+        for text in ["9 PM", "21:00", "Jan 31 2028 9pm", "2028-01-31T21:00-06:00"] {
+            assert_eq!(
+                read(text).as_deref(),
+                Ok("2028-01-31T21:00-06:00"),
+                "{text}"
+            );
+        }
+        assert_eq!(
+            read("10pm America/New_York").unwrap(),
+            "2028-01-31T22:00-05:00"
+        );
+        for text in ["9", "2100", "9:00", "tonight", ""] {
+            read(text).expect_err(text);
+        }
+        Opening::new(None, TimeZone::UTC).read("9 PM").unwrap_err();
     }
 }

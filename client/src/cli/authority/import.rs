@@ -13,12 +13,13 @@ use caucus::{Rules, Telephone};
 use ceremony::import::{self, Night};
 use ceremony::size;
 use clap::Args;
+use jiff::tz::TimeZone;
 
 use self::ballot::BallotOptions;
 pub(crate) use self::ballot::Defaults;
 use self::precincts::PrecinctOptions;
 pub(crate) use self::written::ImportResult;
-use super::embargo::{self, EmbargoOptions};
+use super::embargo::{self, EmbargoOptions, Opening};
 use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, args, files, names};
 
 /// The election has no name and no vouchers yet, so its size is checked with the defaults of `tally election new`.
@@ -100,7 +101,12 @@ impl ImportPrecincts {
         } else {
             Defaults::Recommended
         };
-        let made = self.options.read(&self.list, defaults, output)?;
+        let mut made = self.options.read(&self.list, defaults, output)?;
+        let opening = Opening::new(None, TimeZone::system());
+        made.rules = self
+            .options
+            .with_embargo(made.rules, Some(made.night), &opening, output)?;
+        embargo::say(output, &made.rules);
         made.write(&self.out).inspect_err(|_| folder.clear())?;
         made.tell(output, &self.list, &self.out)
     }
@@ -138,7 +144,7 @@ impl ListOptions {
         *self != others
     }
 
-    /// Reads the list and asks for what the options leave open. Writes no file.
+    /// Reads the list and asks for what the options leave open, except [`Self::with_embargo`]. Writes no file.
     pub(crate) fn read(
         &self,
         file: &Path,
@@ -184,19 +190,25 @@ impl ListOptions {
             None if !self.yes => questions::telephone(output)?,
             telephone => telephone.clone(),
         };
-        let rules = match telephone {
+        Ok(match telephone {
             Some(telephone) => rules.with_telephone(telephone),
             None => rules,
-        };
-        let options = if night == Night::Observers {
+        })
+    }
+
+    /// The rules with the planned time and the embargo. `night` is known if they come from a list.
+    pub(crate) fn with_embargo(
+        &self,
+        rules: Rules,
+        night: Option<Night>,
+        opening: &Opening,
+        output: Output,
+    ) -> Outcome<Rules> {
+        let options = if night == Some(Night::Observers) {
             &self.embargo.suggested(output, self.yes)?
         } else {
             &self.embargo
         };
-        let rules = options.apply(rules, (!self.yes).then_some(output))?;
-        if let Some(words) = embargo::in_words(&rules) {
-            output.say(&format!("embargo: {words}"));
-        }
-        Ok(rules)
+        options.apply(rules, opening, (!self.yes).then_some(output))
     }
 }

@@ -269,7 +269,8 @@ impl NewElection {
             Some(telephone) => rules.with_telephone(telephone.clone()),
             None => rules,
         };
-        let rules = self.embargo.apply(rules, None)?;
+        let opening = embargo::Opening::new(Some(opens), self.calendar.local_zone());
+        let rules = self.embargo.apply(rules, &opening, None)?;
         let roster = match (&self.releases, &self.roster) {
             (Some(folder), _) => {
                 let places = Places::read(folder, &rules)

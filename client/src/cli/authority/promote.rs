@@ -13,7 +13,7 @@ use receipt::leaf::Role;
 use receipt::{ElectionKind, Version};
 use serde::Deserialize;
 
-use super::embargo::{self, EmbargoOptions};
+use super::embargo::{self, EmbargoOptions, Opening};
 use crate::cli::shared::calendar::Calendar;
 use crate::cli::shared::time::{WrittenTime, hours_in_words};
 use crate::cli::shared::{
@@ -128,12 +128,13 @@ impl PromoteRehearsal {
         let zone = self.calendar.local_zone();
         let (opens, closes) = (self.opens.resolve(&zone)?, self.closes.resolve(&zone)?);
         output.say(&hours_in_words(opens, closes, &self.opens.zone_or(&zone)));
+        let opening = Opening::new(Some(opens), zone);
         Ok(ceremony::Plan {
             election: self.election.clone(),
             origin: self.origin.clone(),
             kind: ElectionKind::Live,
             roster: latest.roster().clone(),
-            rules: self.embargo.apply(latest.rules().clone(), None)?,
+            rules: self.embargo.apply(latest.rules().clone(), &opening, None)?,
             nodes: nodes(&self.rehearsal, latest)?,
             opens,
             closes,

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use caucus::{LocalTime, Telephone};
+use caucus::Telephone;
 use clap::Args;
 use client_core::connection::{Connections, NodeAddress};
 use client_core::disk::Directory;
@@ -17,12 +17,6 @@ pub(crate) const LARGEST: usize = 256 * 1024 * 1024;
 /// Parses headquarters' telephone number.
 pub(crate) fn telephone(text: &str) -> Result<Telephone, &'static str> {
     Telephone::parse(text).ok_or("a telephone number is written like 515-555-0100")
-}
-
-/// Parses the time at which the first results are expected.
-pub(crate) fn local_time(text: &str) -> Result<LocalTime, &'static str> {
-    LocalTime::parse(text)
-        .ok_or("a time is written with its distance from UTC: 2028-01-31T20:30-06:00")
 }
 
 /// The addresses of the nodes and their certificate authority.

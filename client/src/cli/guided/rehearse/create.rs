@@ -11,7 +11,8 @@ use note::UnixSeconds;
 use super::ports::Ports;
 use super::rehearsal::{Rehearsal, SETTINGS, Settings};
 use super::{Rehearse, staff};
-use crate::cli::authority::import::{Defaults, ImportResult};
+use crate::cli::authority::embargo::Opening;
+use crate::cli::authority::import::{Defaults, ImportResult, ListOptions};
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
 use crate::cli::shared::paper_size::PaperSize;
@@ -27,7 +28,9 @@ impl Rehearse {
             .map_err(|failure| failure.now("give a new folder with --out DIR"))?;
         let ports = self.base_port.map_or_else(Ports::first_free, Ports::from);
         ports.expect_free()?;
-        let imported = self.import(output, self.usual_release()?)?;
+        let opens = self.given_opening()?;
+        let opens = opens.unwrap_or_else(|| SystemClock::start().unix());
+        let imported = self.import(output, opens, None)?;
         output.say("making the keys");
         self.fill(output, folder, &imported, ports)
             .inspect_err(|_| room.clear())
@@ -81,16 +84,13 @@ impl Rehearse {
         let is_same = (is_same_list && self.list.is_empty()) || {
             let imported = self.import(
                 output,
-                first.rules().embargo().cloned().or(self.usual_release()?),
+                first.manifest().opens,
+                first.rules().embargo().cloned(),
             )?;
             imported.roster.to_string() == rehearsal.folder.read("roster.txt")?
                 && imported.rules.to_string() == rehearsal.folder.read("rules.txt")?
         };
-        let opens = self
-            .opens
-            .as_ref()
-            .map(|time| time.resolve(&TimeZone::system()))
-            .transpose()?;
+        let opens = self.given_opening()?;
         if is_same && opens.is_none_or(|opens| opens == first.manifest().opens) {
             return Ok(());
         }
@@ -109,37 +109,47 @@ impl Rehearse {
         self.source.as_deref().filter(|source| !source.is_dir())
     }
 
-    /// When an embargo is planned to end if no time is given: at the end of a drill.
-    fn usual_release(&self) -> Outcome<Option<LocalTime>> {
-        let zone = TimeZone::system();
-        let opens = self
-            .opens
-            .as_ref()
-            .map(|time| time.resolve(&zone))
-            .transpose()?;
-        let opens = opens.unwrap_or_else(|| SystemClock::start().unix());
-        let length = u64::from(self.minutes).saturating_add(1).saturating_mul(60);
-        Ok(time::local(
-            UnixSeconds::new(opens.get().saturating_add(length)),
-            &zone,
-        ))
+    fn given_opening(&self) -> Outcome<Option<UnixSeconds>> {
+        let opens = self.opens.as_ref();
+        opens
+            .map(|time| time.resolve(&TimeZone::system()))
+            .transpose()
     }
 
-    fn import(&self, output: Output, release: Option<LocalTime>) -> Outcome<ImportResult> {
-        let mut options = self.list.clone();
-        options.embargo.usual_time = release;
-        if let Some(list) = self.list_file() {
-            return options.read(list, Defaults::Recommended, output);
-        }
-        let folder = tempfile::tempdir().or_fail(Exit::Failed, "cannot write the sample")?;
-        let list = folder.path().join("sample.csv");
-        files::write_new(&list, include_bytes!("sample.csv"))?;
-        let quiet = Output {
-            quiet: true,
-            ..output
+    /// An embargo without a time is planned to end at `release`, or else with the drill.
+    fn import(
+        &self,
+        output: Output,
+        opens: UnixSeconds,
+        release: Option<LocalTime>,
+    ) -> Outcome<ImportResult> {
+        let (mut options, mut made) = if let Some(list) = self.list_file() {
+            (
+                self.list.clone(),
+                self.list.read(list, Defaults::Recommended, output)?,
+            )
+        } else {
+            let options = self.list.or_sample();
+            let made = sample(&options, output)?;
+            (options, made)
         };
-        options
-            .or_sample()
-            .read(&list, Defaults::Recommended, quiet)
+        let zone = TimeZone::system();
+        let length = u64::from(self.minutes).saturating_add(1).saturating_mul(60);
+        let drill_ends = UnixSeconds::new(opens.get().saturating_add(length));
+        options.embargo.usual_time = release.or_else(|| time::local(drill_ends, &zone));
+        let opening = Opening::new(Some(opens), zone);
+        made.rules = options.with_embargo(made.rules, Some(made.night), &opening, output)?;
+        Ok(made)
     }
+}
+
+fn sample(options: &ListOptions, output: Output) -> Outcome<ImportResult> {
+    let folder = tempfile::tempdir().or_fail(Exit::Failed, "cannot write the sample")?;
+    let list = folder.path().join("sample.csv");
+    files::write_new(&list, include_bytes!("sample.csv"))?;
+    let quiet = Output {
+        quiet: true,
+        ..output
+    };
+    options.read(&list, Defaults::Recommended, quiet)
 }

@@ -44,7 +44,7 @@ to do that person's or machine's part. Holders' keys are encrypted with their pa
 Examples:
   tally election setup precincts.xlsx
   tally election setup rehearsal
-  tally election setup rehearsal --embargo --first-results 2028-01-31T21:00-06:00
+  tally election setup rehearsal --embargo --first-results '9:00 PM'
   tally election setup live
   tally election setup live --hand-in /media/stick/public-cleo-marsh.txt
   tally election setup n1          # on the machine n1, as root")]

@@ -1,11 +1,12 @@
 //! Writes roster, rules and answers into the election's folder, or replaces them while nothing is signed.
 
 use caucus::{Roster, Rules};
+use ceremony::import::Night;
 
 use super::answers::{ANSWERS, Answers};
 use super::questions::{opening, summary};
 use super::{Setup, manifest};
-use crate::cli::authority::embargo;
+use crate::cli::authority::embargo::{self, Opening};
 use crate::cli::authority::import::Defaults;
 use crate::cli::guided::changes;
 use crate::cli::guided::folder::Folder;
@@ -31,9 +32,16 @@ impl Setup {
             self.answers.expect_complete(output)?;
         }
         let answers = self.answers.answers(output, before.as_ref())?;
+        // The time of the release is read in the election's zone, so it follows the answers.
+        let (opens, zone) = opening(&answers)?;
+        let opening = Opening::new(Some(opens), zone);
+        let read = read.map(|(roster, rules, night)| {
+            let rules = self.list.with_embargo(rules, night, &opening, output);
+            rules.map(|rules| (roster, rules))
+        });
+        let read = read.transpose()?;
         if manifest::is_signed(folder) {
             let signed = roster_and_rules(&Folder::at(folder.path("ceremony")))?;
-            let (opens, _) = opening(&answers)?;
             // The source still has the time that `plan_release` replaced.
             let read = read.map(|(roster, rules)| match signed.1.embargo() {
                 Some(time) if embargo::check_time(&rules, opens).is_err() => {
@@ -77,20 +85,26 @@ impl Setup {
     /// Asks for another time if the embargo would end before the election opens, as a rehearsal's does.
     fn plan_release(&self, output: Output, folder: &Folder, answers: &Answers) -> Outcome<()> {
         let (opens, zone) = opening(answers)?;
+        let opening = Opening::new(Some(opens), zone);
         let mut rules = wrong_file::rules(&folder.path("rules.txt"))?;
         while let Err(failure) = embargo::check_time(&rules, opens) {
             if self.list.yes || !output.can_ask() {
                 return Err(failure);
             }
             output.say("the embargo needs a planned end after the opening");
-            rules = rules.with_first_results(embargo::ask_time(&zone)?);
+            rules = rules.with_first_results(opening.ask_release()?);
             folder.write("rules.txt", rules.to_string())?;
         }
+        embargo::say(output, &rules);
         Ok(())
     }
 
     /// The roster and rules that the command line names; nothing if they are those in the folder.
-    fn read_source(&self, output: Output, folder: &Folder) -> Outcome<Option<(Roster, Rules)>> {
+    fn read_source(
+        &self,
+        output: Output,
+        folder: &Folder,
+    ) -> Outcome<Option<(Roster, Rules, Option<Night>)>> {
         if !self.source.is_dir() {
             let hash = files::hash(&self.source)?;
             if self.list.is_empty() && folder.read(LIST_HASH) == Ok(hash) {
@@ -99,7 +113,11 @@ impl Setup {
             let imported = self
                 .list
                 .read(&self.source, Defaults::Recommended, output)?;
-            return Ok(Some((imported.roster, imported.rules)));
+            return Ok(Some((
+                imported.roster,
+                imported.rules,
+                Some(imported.night),
+            )));
         }
         if self.list.needs_list() {
             if manifest::is_signed(folder) {
@@ -124,8 +142,7 @@ impl Setup {
             roster_and_rules(&source)
         };
         let (roster, rules) = read.now("give a list of precincts, or the folder of a rehearsal")?;
-        let asking = (!self.list.yes).then_some(output);
-        Ok(Some((roster, self.list.embargo.apply(rules, asking)?)))
+        Ok(Some((roster, rules, None)))
     }
 
     /// A source that says the same as last time does not undo corrections that were made in the folder since.
