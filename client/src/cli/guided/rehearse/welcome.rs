@@ -155,6 +155,12 @@ impl Welcome {
         } else {
             "Your list   tally rehearse precincts.xlsx --out NEW-FOLDER".to_owned()
         };
+        let embargo = match rehearsal.election.latest().rules().embargo() {
+            Some(_) => "",
+            None => {
+                "\nAn embargo  is chosen with --embargo at the first start; without one, anybody can read unpublished figures"
+            }
+        };
         format!(
             include_str!("welcome.txt"),
             title = rehearsal.election.latest().rules().title(),
@@ -167,6 +173,7 @@ impl Welcome {
             phones = phones,
             later_cards = self.later_cards_warning(),
             folder = folder,
+            embargo = embargo,
             afterwards = afterwards,
         )
     }
