@@ -29,18 +29,34 @@ pub(crate) enum RivalStatus {
     Nowhere,
 }
 
-/// Says where an attestation differs from the current report. Under an embargo, its author learns this only after sending.
+/// Says how a second entry compares with the current report. Under an embargo, its author learns this only after sending.
 pub(crate) async fn of_attestation(client: &Client, leaf: &Leaf) -> Option<String> {
     let Leaf::Attest(attest) = leaf else {
         return None;
     };
-    let current = current_report::find(client.connections(), &attest.unit)
-        .await
-        .ok()??;
+    let found = current_report::find(client.connections(), &attest.unit).await;
+    let Some(current) = found.ok()? else {
+        return Some(
+            "\nThe unit has no report yet. The nodes compare your numbers when it arrives."
+                .to_owned(),
+        );
+    };
+    let state = current.word.replace("held", "under review");
+    let Some(worksheet) = leaf.worksheet() else {
+        return Some(format!(
+            "\nThe nodes compare the cells that you could read. The unit is {state}."
+        ));
+    };
     let rules = client.election().latest().rules();
-    let changes =
-        current_report::changes(rules, &current.worksheet, &leaf.worksheet()?).join("\n  ");
-    (!changes.is_empty()).then(|| format!("\nYour numbers DIFFER from the current report (report -> yours). Compare both with the paper:\n  {changes}"))
+    let changes = current_report::changes(rules, &current.worksheet, &worksheet).join("\n  ");
+    Some(if changes.is_empty() {
+        format!("\nYour numbers agree with the current report. The unit is {state}.")
+    } else {
+        format!(
+            "\nYour numbers DIFFER from the current report (report -> yours). The unit is {state}.\n  {changes}\n\
+             Compare both with the paper. If yours are wrong, run `tally attest` again; otherwise the chair corrects her report."
+        )
+    })
 }
 
 /// Compares a report with the current one. Returns `None` if its effect already says everything, and for other acts.

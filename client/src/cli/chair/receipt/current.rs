@@ -8,6 +8,7 @@ use client_core::bundle;
 use client_core::connection::Connections;
 use merkle::LeafHash;
 use proto::v1;
+use receipt::LeafKind;
 use serde::Serialize;
 
 use crate::cli::shared::current_report::{self, CurrentReport};
@@ -52,6 +53,9 @@ struct CurrentReportAnswer {
     head_seq: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     beside: Option<String>,
+    /// Only a report can be replaced.
+    #[serde(skip)]
+    is_report: bool,
 }
 
 impl Current {
@@ -103,6 +107,7 @@ impl Current {
             head_leaf_index: head.map(|head| head.leaf_index),
             head_seq: head.map(|head| head.seq),
             beside: head.and_then(beside),
+            is_report: receipt.leaf().kind() == LeafKind::Submission,
         };
         output.result("tally.receipt-current/v1", &answer, || answer.words())?;
         Ok(Exit::Conflict.unless(stands))
@@ -132,7 +137,12 @@ impl CurrentReportAnswer {
                 );
             }
             (_, Some(head), Some(seq)) => {
-                format!("REPLACED: leaf {head}, report {seq} of the unit, counts for {unit}")
+                let verdict = if self.is_report {
+                    "REPLACED"
+                } else {
+                    "NOT A REPORT"
+                };
+                format!("{verdict}: leaf {head}, report {seq} of the unit, counts for {unit}")
             }
             (_, _, _) => format!("NO REPORT counts for {unit} now"),
         };
