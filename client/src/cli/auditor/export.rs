@@ -11,7 +11,9 @@ use serde_json::json;
 
 use crate::cli::shared::args::Network;
 use crate::cli::shared::output::print_bytes;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, ReadKeyFlag, files, names, print, trust};
+use crate::cli::shared::{
+    Exit, Failure, Outcome, Output, ReadKeyFlag, files, names, print, trust, warn,
+};
 
 /// Fetch the published results as a file: CSV, JSON or NIST SP 1500-100.
 #[derive(Debug, Args)]
@@ -132,6 +134,11 @@ impl ExportResults {
         }
         if matches!(self.format, Format::Csv | Format::CsvWide) {
             names::warn_of_formulas(&String::from_utf8_lossy(&bytes));
+        }
+        if self.reader.reads_secrets(&self.network).await {
+            warn(
+                "exports have no figures until the embargo ends; `tally results --unreleased` shows them",
+            );
         }
         let Some(path) = &self.out else {
             if std::io::stdout().is_terminal() {
