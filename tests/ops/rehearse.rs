@@ -249,3 +249,47 @@ fn rehearse_with_drill_leaves_the_end_of_an_embargo_to_the_publishers() {
     );
     assert!(tally(1, "drill score").contains("sums of 7 published reports"));
 }
+
+#[test]
+fn commands_under_an_embargo_compare_second_entries_and_warn_of_an_early_release() {
+    let laptop = Laptop::new();
+    let _rehearsal = laptop.rehearse("--embargo --first-results 'Jan 31 2099 9 PM'");
+    let check = |code, script: &str, expected: &str| {
+        let said = laptop.run(code, &format!("cd rehearsal; . ./tally.env; {script}"));
+        assert!(said.contains(expected), "{script}\n{said}");
+        said
+    };
+    let send = |command, votes, key| {
+        format!(
+            "tally sheet alder-library | sed '/^ballots\\|ruiz/s/= 0/= {votes}/' > sheet.toml
+             tally {command} sheet.toml --yes --key chairs/alder-library.{key} --outbox {command}-{votes}"
+        )
+    };
+    check(0, &send("attest", 7, "s.key"), "no report yet");
+    check(0, &send("submit", 9, "key"), "Share it only");
+    check(0, &send("attest", 8, "s.key"), "9 -> 8");
+    check(
+        0,
+        &send("attest", 9, "s.key"),
+        "agree with the current report. The unit is verified",
+    );
+
+    let tally = "TALLY_READ_KEY=keys/reader/reader-1.key tally";
+    check(
+        6,
+        &format!("{tally} receipt current attest-9/*.receipt"),
+        "NOT A REPORT",
+    );
+    check(0, &format!("{tally} export --format csv"), "no figures");
+    for guide in ["chairs", "volunteers"] {
+        check(
+            0,
+            &format!("pdftotext print/guide-{guide}.pdf -"),
+            "Jan 31, 9:00 PM",
+        );
+    }
+
+    let publish = "tally publish --all --reason end --yes --key keys/publisher/publisher-1.key --key keys/publisher/publisher-2.key";
+    check(0, publish, "EARLY: the release is planned for Saturday");
+    assert!(!check(0, publish, "The state now").contains("EARLY"));
+}

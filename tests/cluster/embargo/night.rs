@@ -206,8 +206,10 @@ async fn release(stage: &Stage) {
             .contains("nothing was signed")
     );
     let began = Instant::now();
+    let said = tally(stage, &format!("publish --all {PUBLISHERS}"), 0);
     assert!(
-        tally(stage, &format!("publish --all {PUBLISHERS}"), 0).contains("This ends the embargo.")
+        said.contains("This ends the embargo.") && !said.contains("EARLY"),
+        "{said}"
     );
     for ordinal in stage.cluster.ordinals() {
         let node = HttpClient::of(stage, ordinal);

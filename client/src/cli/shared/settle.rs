@@ -1,6 +1,8 @@
 //! The steps of every act: describe it, show its effect, ask, sign, send, and report the state.
 
 use caucus::Refusal;
+use client_core::clock::{Clock as _, SystemClock};
+use export::Moment;
 use futures::stream::{self, StreamExt as _};
 use note::{SignatureLine, SignedNote};
 use proto::v1::ActEffect;
@@ -10,6 +12,7 @@ use receipt::leaf::Scope;
 use super::describe::{self, row};
 use super::effect::{self, Effect};
 use super::send::{self, SendResult};
+use super::time::local_in_words;
 use super::{Exit, Failure, Outcome, Output, SigningSession, amended, warn};
 
 /// How many acts are on their way at the same time.
@@ -86,10 +89,17 @@ impl SigningSession {
             self.aloud().say(&says.join("\n"));
         }
         self.warn_of(leaf, effect.as_ref())?;
+        let planned = self.later_release(leaf, answer);
+        if let Some(planned) = &planned {
+            warn(&format!(
+                "this is EARLY: the release is planned for {planned}"
+            ));
+        }
         if self.options.dry_run {
             return self.plan(leaf, &says, &hands);
         }
         let closes = effect.as_ref().is_some_and(Effect::closes_to_certify);
+        let question = planned.map_or(question, |_| END_EARLY);
         self.confirm(if closes { CLOSE_TOO } else { question })?;
         let notes = acts
             .all()
@@ -100,6 +110,15 @@ impl SigningSession {
         }
         let sent = self.send_all(&notes).await?;
         self.with_state(sent, leaf).await.tell(self.output)
+    }
+
+    /// The planned time in words, if this act would end the embargo before it. Without an answer it may still last.
+    fn later_release(&self, leaf: &Leaf, answer: Option<&ActEffect>) -> Option<String> {
+        let planned = self.rules().embargo()?;
+        let night = answer.and_then(|answer| answer.before.as_ref());
+        let ends = publishes_all(leaf) && night.is_none_or(|night| night.embargoed);
+        let is_early = SystemClock::start().unix().get() < Moment::of_local(planned)?.unix();
+        (ends && is_early).then(|| local_in_words(planned))
     }
 
     /// Prints what one of several acts changes, for commands that sign and send by themselves.
@@ -119,8 +138,8 @@ impl SigningSession {
     /// and a partial release under an embargo.
     fn warn_of(&self, leaf: &Leaf, effect: Option<&Effect<'_>>) -> Outcome<()> {
         let Some(effect) = effect else {
-            let publishes_all = matches!(leaf, Leaf::Publish(gate) if gate.scope == Scope::All);
-            if publishes_all && self.rules().embargo().is_some() {
+            let has_embargo = self.rules().embargo().is_some();
+            if has_embargo && publishes_all(leaf) {
                 warn(&format!(
                     "if results were not published before: {}",
                     effect::ENDS_EMBARGO
@@ -131,6 +150,9 @@ impl SigningSession {
                 warn(
                     "no node shows the effect; counties and units that were published or withheld by name stay as they are",
                 );
+            } else if has_embargo && matches!(leaf, Leaf::Attest(_)) {
+                self.output
+                    .say("your numbers are compared with the report after you have sent them");
             } else if self.connections.is_some() {
                 self.output.say("no node shows the effect of this act");
             }
@@ -225,6 +247,11 @@ impl SigningSession {
 }
 
 const CLOSE_TOO: &str = "Close the night and certify these results?";
+const END_EARLY: &str = "End the embargo before the planned time?";
+
+fn publishes_all(leaf: &Leaf) -> bool {
+    matches!(leaf, Leaf::Publish(gate) if gate.scope == Scope::All)
+}
 
 /// The failure if there are no current totals to certify.
 pub(crate) fn close_first(what: &str) -> Failure {
