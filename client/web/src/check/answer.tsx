@@ -56,7 +56,7 @@ export function Answer({ judgement }: { judgement: Checked }) {
   // A second entry may mark a number as unreadable.
   const figures = isGood && leaf !== null && !/^(attendees|votes|delegates|cell) (.* )?-$/m.test(leaf.text) ? leaf.figures : null;
   const mayCount = isGood && (leaf?.report !== null || figures !== null);
-  const now = useNow(mayCount ? unit : null);
+  const now = useNow(mayCount ? unit : null, hash);
   // A reader may see only the first screen, so it must say if a genuine report does not count.
   const isOutdated = look === "done" && leaf?.type !== "attest" && typeof now !== "string" && whichCounts(now, judgement) !== "this";
   const outdated = (one: Unit | UnderEmbargo): Told => [say.outdated, (whichCounts(one, judgement) === "none" ? say.nothingCounts : say.replaced)(name ?? ""), `${say.genuine}: ${told[1]}`];

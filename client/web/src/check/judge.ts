@@ -11,7 +11,7 @@ import { Embargoed, type Opened, Pending, fetched, openElection } from "./electi
 import { type Given, type Slip, readGiven, slipIn } from "./given.ts";
 import { proof } from "./proof.ts";
 
-export interface Checked { kind: "checked"; found: Verification; opened: Opened; leaf: string; index: number; link: string | null; certification: Certification | null }
+export interface Checked { kind: "checked"; found: Verification; opened: Opened; leaf: string; link: string | null; certification: Certification | null }
 
 export type Judgement =
   | Checked
@@ -83,7 +83,7 @@ async function check(read: (election: Election) => Receipt, opened: Opened, link
   // Nodes may have joined the election since its files were fetched.
   const isNewer = verdict.kind === "needs_newer_bundle" || (verdict.kind === "invalid" && verdict.reason === "wrong_log");
   const newer = isNewer ? await openElection(true).catch(() => null) : null;
-  const result = { kind: "checked", leaf: hex(receipt.leaf), index: Number(receipt.index), link, certification: certificationIn(receipt, found.leaf) } as const;
+  const result = { kind: "checked", leaf: hex(receipt.leaf), link, certification: certificationIn(receipt, found.leaf) } as const;
   return newer === null ? { ...result, found, opened } : { ...result, found: verify(read(newer.election), newer.election, proof), opened: newer };
 }
 

@@ -1,41 +1,49 @@
 /** Whether a receipt's figures count now, according to a node. No receipt can prove it. */
 import { useEffect, useState } from "preact/hooks";
+import { askAnyNode } from "../anywhere.ts";
 import { get, Refused, type Unit } from "../api.ts";
+import { embargoIn } from "../embargo.ts";
 import type { components } from "../schema.d.ts";
 
 /** What anybody may know of a precinct under embargo. `current` is null if no report counts. */
 export interface UnderEmbargo {
   current: components["schemas"]["Standing"] | null;
+  /** The number of the receipt's leaf in today's log. After a recovery it is not the one in the receipt. */
+  index: number | null;
 }
 
 export type UnitNow = Unit | UnderEmbargo | "asking" | "offline";
 
-export function useNow(unit: string | null): UnitNow {
+export function useNow(unit: string | null, leaf: string): UnitNow {
   const [now, setNow] = useState<UnitNow>("asking");
   useEffect(() => {
     setNow("asking");
-    if (unit !== null) void readUnit(unit).then(setNow, () => setNow("offline"));
-  }, [unit]);
+    if (unit !== null) void readUnit(unit, leaf).then(setNow, () => setNow("offline"));
+  }, [unit, leaf]);
   return now;
 }
 
 /** Whether the figures of this leaf count, those of another, or none. */
-export function whichCounts(
-  now: Unit | UnderEmbargo,
-  { leaf, index }: { leaf: string; index: number },
-): "this" | "other" | "none" {
+export function whichCounts(now: Unit | UnderEmbargo, { leaf }: { leaf: string }): "this" | "other" | "none" {
   if (("current" in now ? now.current : now.head) === null) return "none";
-  return ("current" in now ? now.current?.figures_leaf === index : countingIn(now) === leaf) ? "this" : "other";
+  return ("current" in now ? now.current?.figures_leaf === now.index : countingIn(now) === leaf) ? "this" : "other";
 }
 
 /** The hash of the leaf whose figures count. */
 export const countingIn = ({ head, trail, figures_leaf: leaf }: Unit): string | undefined =>
   head === null ? undefined : (trail.find(({ leaf_index: index }) => index === leaf)?.leaf_hash ?? head.leaf_hash);
 
-async function readUnit(unit: string): Promise<Unit | UnderEmbargo> {
+async function readUnit(unit: string, leaf: string): Promise<Unit | UnderEmbargo> {
   const path = `/v1/units/${encodeURIComponent(unit)}`;
   const whole = await get<Unit>(path).catch(nullIf(403));
-  return whole ?? { current: await get<UnderEmbargo["current"]>(`${path}/head`).catch(nullIf(404)) };
+  if (whole !== null) return whole;
+  const [current, receipt] = await Promise.all([
+    get<UnderEmbargo["current"]>(`${path}/head`).catch(nullIf(404)),
+    askAnyNode(`/v1/receipts/${leaf}`, {}),
+  ]);
+  const embargo = embargoIn(receipt);
+  // Any other answer means that the embargo has just ended, or that the node has failed.
+  return embargo !== null || receipt.status === 404 ? { current, index: embargo?.leafIndex ?? null } : get<Unit>(path);
 }
 
 function nullIf(status: number): (error: unknown) => null {
