@@ -51,7 +51,7 @@ function List({ totals, changes, cells: most }: { totals: Totals; changes: reado
   const columnOf = (id: string): string => totals.columns[id] ?? words.column[id] ?? id;
   return (
     <ul class="changes">
-      {changes.map(({ leaf, time, unit, name, county, kind, recount, reason, cells }) => {
+      {changes.map(({ leaf, time, unit, name, county, kind, recount, settled, reason, cells }) => {
         const [at, what] = [new Date(1000 * time), kind === "adopt" && recount ? "recount" : kind];
         const isLate = totals.certified !== null && leaf > totals.certified.leaf;
         const figures = cells
@@ -69,6 +69,7 @@ function List({ totals, changes, cells: most }: { totals: Totals; changes: reado
             </a>{" "}
             {words.change[what] ?? what}. {figures.join(" ")}
             {cells.length > most && ` ${words.moreCells(cells.length - most)}`} {reason && <q>{reason}</q>}
+            {settled && ` ${words.reviewEnded}`}
           </li>
         );
       })}

@@ -118,6 +118,7 @@ export const en = {
   allChanges: (changes: string) => `All ${changes} changes`,
   changedCell: (cell: string, is: string, was: string) => `${cell}: ${is}, not ${was}.`,
   moreCells: (cells: number) => `${one(cells, "more figure", "more figures")} changed.`,
+  reviewEnded: "The review has ended.",
   change: table({
     correction: "corrected its report",
     void: "had a report taken out by two registrars",

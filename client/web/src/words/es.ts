@@ -120,6 +120,7 @@ export const es: Words = {
   allChanges: (changes) => `Los ${changes} cambios`,
   changedCell: (cell, is, was) => `${cell}: ${is}, no ${was}.`,
   moreCells: (cells) => `${cells === 1 ? "Cambió 1 cifra" : `Cambiaron ${cells} cifras`} más.`,
+  reviewEnded: "La revisión terminó.",
   change: {
     correction: "corrigió su reporte",
     void: "tuvo un reporte anulado por dos registradores",

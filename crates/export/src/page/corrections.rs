@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use caucus::{Difference, GroupId, Kind, Roster, Rules, UnitId, Worksheet};
+use caucus::{Difference, GroupId, Kind, Roster, Rules, Standing, UnitId, Worksheet};
 use ledger::{Fault, Head, Release, Tables, UnitChange, UnitEvent, View};
 use merkle::LeafIndex;
 use serde::Serialize;
@@ -59,6 +59,9 @@ pub struct Change {
     kind: &'static str,
     /// Whether the votes were counted again. Otherwise `adopt` is a correction by reviewers.
     recount: bool,
+    /// True for `held` if the unit is no longer under review; absent otherwise.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    settled: bool,
     /// The reason in the words of the person who decided it.
     #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<String>,
@@ -148,6 +151,7 @@ impl FigureChange {
             county: county.map(|it| it.name.clone()).unwrap_or_default(),
             kind: self.kind.as_str(),
             recount: self.is_recount,
+            settled: self.kind == ChangeKind::Held && view.standing(&self.unit)? != Standing::Held,
             reason: reason.map(|reason| reason.as_str().to_owned()),
             cells: match view.shared_rules()? {
                 Some(rules) if is_released => self
