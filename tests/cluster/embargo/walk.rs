@@ -145,6 +145,7 @@ async fn every_call_keeps_figures_from_callers_who_may_not_read_them() {
         "/v1/receipts/{handle}",
         "/v1/images/{image}",
         "/v1/headquarters/page",
+        "/v1/headquarters/published",
         "/tally.v1.Results/WatchResults",
     ] {
         assert!(found.contains(route), "{route} is not in {found:?}");

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use caucus::{Basis, ColumnId, Delegates, ResultRow, Results, Roster, Rules, Standing};
 use ledger::{Fault, Release, Tables, UnitSummary, View};
+use merkle::LeafIndex;
 use receipt::ElectionKind;
 use receipt::leaf::Scope;
 use serde::Serialize;
@@ -173,6 +174,16 @@ impl Totals {
             whole,
             withheld: holds(view, &roster, &units)?,
         }))
+    }
+
+    /// Adds the reasons of holds, which the public does not get under an embargo.
+    pub fn add_reasons<T: Tables>(&mut self, view: &View<'_, T>) -> Result<(), Fault> {
+        for hold in &mut self.withheld {
+            if let Some(reason) = view.reason_of(LeafIndex::new(hold.leaf))? {
+                hold.reason = reason.to_string();
+            }
+        }
+        Ok(())
     }
 }
 

@@ -54,6 +54,18 @@ pub(crate) async fn page(
     Ok(answer::json(StatusCode::OK, &reading.await?))
 }
 
+/// `GET /v1/headquarters/published`: the totals of the results page, with the reasons that an embargo hides there.
+pub(crate) async fn with_reasons(State(core): State<Arc<Core>>) -> Result<Response, Problem> {
+    let reading = core.read_as(ReadFor::Chair, |_, view| {
+        let mut totals = export::page::Totals::read(view, &Colours::default())?;
+        if let Some(totals) = &mut totals {
+            totals.add_reasons(view)?;
+        }
+        Ok(totals)
+    });
+    Ok(answer::json(StatusCode::OK, &reading.await?))
+}
+
 /// A publish or hold that is not signed yet.
 struct Decision {
     release: Release,

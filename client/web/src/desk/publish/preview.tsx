@@ -14,13 +14,15 @@ import { Remarks } from "./effect.tsx";
 import { say } from "./words.ts";
 
 /** The totals at an address. Null until a node has answered for this very address, so that nobody signs other figures. */
-export function useTotalsAt(address: string, version: unknown = null): Totals | null {
+export function useTotalsAt(address: string | null, version: unknown = null): Totals | null {
   const [found, setFound] = useState<{ address: string; totals: Totals } | null>(null);
-  const look = (): void =>
-    void get<Totals>(address, "no-cache").then(
+  const look = (): void => {
+    if (address === null) return;
+    get<Totals>(address, "no-cache").then(
       (totals) => setFound({ address, totals }),
       () => undefined,
     );
+  };
   useRepeated(look, REFRESH_MS / 2, [address, version]);
   return found?.address === address ? found.totals : null;
 }

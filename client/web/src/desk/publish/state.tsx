@@ -11,6 +11,7 @@ import { useEffectOf } from "../act-effect.ts";
 import type { Desk } from "../session.ts";
 import { actText, type Scope, scopeIn } from "./act.ts";
 import { namesOf } from "./effect.tsx";
+import { useTotalsAt } from "./preview.tsx";
 import { say } from "./words.ts";
 
 export function PublishedState({
@@ -30,10 +31,9 @@ export function PublishedState({
       [election, genesis],
     ),
   );
-  const {
-    whole: { progress },
-    withheld,
-  } = totals;
+  const { progress } = totals.whole;
+  const hidesReasons = totals.embargoed && totals.withheld.length > 0;
+  const { withheld } = useTotalsAt(hidesReasons ? "/v1/headquarters/published" : null) ?? totals;
   const published = publishedIn(progress);
   const byName = effect?.exceptions ?? [];
   const unreleased = progress.unpublished - withheld.reduce((sum, { units }) => sum + units, 0);
