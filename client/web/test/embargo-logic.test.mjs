@@ -69,10 +69,10 @@ test("embargoIn tells the first entry from none", () => {
 test("embargoStatus gives the expected time, and then the delay", () => {
   pages.showTimesIn("America/Chicago");
   for (const [minutes, sentence] of [
-    [-1440, /are expected at 9:00\sPM, Jan 31\.$/],
-    [0.9, /^Figures are under embargo; they are expected at 9:00\sPM\.$/],
+    [-1440, /are expected at 9:00\sPM CST, Jan 31\.$/],
+    [0.9, /^Figures are under embargo; they are expected at 9:00\sPM CST\.$/],
     [1, /The release is 1 minute late\.$/],
-    [14, /were expected at 9:00\sPM\. The release is 14 minutes late\.$/],
+    [14, /were expected at 9:00\sPM CST\. The release is 14 minutes late\.$/],
     [150, /The release is 2 hours late\.$/],
   ]) {
     assert.match(pages.embargoStatus(EXPECTED, new Date(Date.parse(EXPECTED) + 60_000 * minutes)), sentence);
@@ -88,11 +88,12 @@ test("waitingHeadline counts the reports under embargo, also during a hold", () 
   assert.equal(pages.waitingHeadline(totals, new Date()), "1,204 of 1,765 precincts have reported.");
 });
 
-test("whichCounts follows the figures that a review took", () => {
-  const now = { current: { index: 4, figures_leaf: 7 } };
-  assert.equal(pages.whichCounts(now, { index: 7 }), "this");
-  assert.equal(pages.whichCounts(now, { index: 4 }), "other");
-  assert.equal(pages.whichCounts({ current: null }, { index: 4 }), "none");
+test("whichCounts follows the figures that a review took, by the numbers of today's log", () => {
+  const [current, receipt] = [{ index: 4, figures_leaf: 7 }, { index: 7 }];
+  assert.equal(pages.whichCounts({ current, index: 7 }, receipt), "this");
+  assert.equal(pages.whichCounts({ current, index: 4 }, receipt), "other");
+  assert.equal(pages.whichCounts({ current, index: null }, receipt), "other");
+  assert.equal(pages.whichCounts({ current: null, index: 4 }, receipt), "none");
 });
 
 test("recordingOrder ends the embargo before it lifts holds by name", () => {

@@ -17,7 +17,7 @@ const say = en.report;
 
 const RULES = `precinct-tally/rules/v1
 title Straw poll
-first-results ${new Date(Date.now() - 14 * 60_000).toISOString().slice(0, 16)}+00:00
+first-results ${new Date(Date.now() + 60 * 60_000).toISOString().slice(0, 16)}+00:00
 embargo
 column votes Votes
 result votes
@@ -30,7 +30,8 @@ unit P-1 precinct adair - North
 unit P-2 precinct adair - South
 `;
 const PEOPLE = "name,role\nAna,operator\nSam,supervisor\nRita,reviewer\nPaula,publisher\nPedro,publisher\n";
-const LATE = /The release is 1\d minutes late/;
+const EXPECTED = /they are expected at/;
+const EARLY = /too early: the release is planned for/;
 const WRONG_CLOCK = new Date(Date.now() + 5 * 3_600_000);
 
 const night = new NewElection();
@@ -111,8 +112,8 @@ async function checkReceipt({ code, file }) {
 async function browse() {
   const page = await visit("/feeds", { size: DESK, clock: WRONG_CLOCK });
   for (const [name, path, text] of [
-    ["feeds", "/feeds", LATE],
-    ["wall", "/?wall&lang=es", /lleva 1\d minutos de retraso/],
+    ["feeds", "/feeds", EXPECTED],
+    ["wall", "/?wall&lang=es", /se esperan a las/],
     ["county", "/#county=adair", "South"],
     ["precinct", "/#unit=P-1", en.notPublishedYet],
     ["open", "/#open", en.notReported(1)],
@@ -130,7 +131,7 @@ async function browse() {
       .locator('a[href^="/v1/"]')
       .evaluateAll((links) => Promise.all(links.map(async ({ href }) => (await fetch(href)).body.cancel())));
   }
-  await sees(page, LATE);
+  await sees(page, EXPECTED);
   await hold(page, "embargo-results");
   return page;
 }
@@ -207,9 +208,12 @@ async function review(rita) {
 
 /** Paula takes a release back while Pedro's page still offers it. */
 async function takeBack(paula, pedro) {
-  await paula.getByLabel(publish.reason).fill("too early");
+  await paula.getByLabel(publish.reason).fill("by mistake");
+  await paula.getByLabel(EARLY).check();
   await button(paula, publish.sign).click();
-  await sees(pedro, "too early");
+  await sees(pedro, "by mistake");
+  await pedro.getByLabel(EARLY).check();
+  assert.equal(await button(paula, desk.publishing(1)).count(), 0);
   const stale = await (await pedro.waitForResponse("**/v1/headquarters")).json();
   await pedro.evaluate(() => document.addEventListener("click", () => Object.assign(window, { clicked: true }), true));
   await pedro.route("**/v1/headquarters", async (route) =>
@@ -217,7 +221,7 @@ async function takeBack(paula, pedro) {
   );
   await button(paula, publish.takeBack).click();
   await button(paula, desk.yesDoIt).click();
-  await sees(paula, publish.ownRemoved);
+  await sees(paula, publish.takenBack);
   await button(pedro, publish.signToo).click();
   await sees(pedro, publish.noLongerWaits, "taken-back");
   await button(pedro, publish.signToo).waitFor({ state: "detached" });
@@ -225,7 +229,8 @@ async function takeBack(paula, pedro) {
 }
 
 async function release(paula, pedro) {
-  await sees(paula, LATE);
+  await sees(paula, EXPECTED);
+  await sees(paula, "we check 731");
   for (const kind of ["close", "hold"]) {
     await paula.getByLabel(publish.kinds[kind]).check();
     await sees(paula, publish.embargo.totalsHash, kind);
@@ -240,7 +245,10 @@ async function release(paula, pedro) {
     [pedro, publish.signToo, "second"],
   ]) {
     await sees(page, publish.embargo.ends);
-    await sees(page, "731", `${name}-signature`);
+    await sees(page, /^731/, `${name}-signature`);
+    await page.getByText(publish.noLongerWaits).waitFor({ state: "detached" });
+    assert.equal(await button(page, label).isEnabled(), false);
+    await page.getByLabel(EARLY).check();
     await button(page, label).click();
   }
   await sees(pedro, `${publish.shows(1, 1)} ${publish.allReadable}`);
@@ -251,7 +259,7 @@ async function release(paula, pedro) {
 test("chairs and desks work under embargo, and the public sees figures once two publishers end it", async (context) => {
   try {
     await checkReceipt(await report());
-    night.tally(`hold --unit P-1 --reason '731 is checked' ${both("publisher")}`);
+    night.tally(`hold --unit P-1 --reason 'we check 731' ${both("publisher")}`);
     const results = await browse();
     const [ana, sam, rita, paula, pedro] = await signIn();
     await takeCall(ana, sam);
@@ -263,6 +271,8 @@ test("chairs and desks work under embargo, and the public sees figures once two 
     await release(paula, pedro);
     await sees(results, en.leadsByVotes("Best", "Pena", "709"));
     await sees(results, "22, not 20", "released");
+    await results.goto(`${night.pages}/#corrections`);
+    await sees(results, en.reviewEnded, "changes");
     assert.deepEqual(unexpected, []);
   } catch (error) {
     for (const text of [...unexpected, ...(await textOfPages())]) context.diagnostic(text);

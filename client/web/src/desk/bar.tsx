@@ -54,7 +54,7 @@ export function Bar({
     paper: paper.tab,
     readiness: readiness.title,
     sheets: say.sheets.title,
-    publish: say.publishing(together(desk.proposals).length),
+    publish: say.publishing(together(desk.proposals).filter(({ first }) => first.number !== me.number).length),
   };
   const late = desk.queues.filter((one) => isLate(one) && !viewsOf(me).includes(one.queue));
   return (

@@ -1,14 +1,17 @@
 /** What the public and the publishers read about an embargo. */
 import { one } from "./forms.ts";
-import { count, date, day, language, minute } from "./language.ts";
+import { count, date, day, language, time } from "./language.ts";
+
+/** The time with its zone, and its day unless that is today. */
+export const plannedTime = (at: Date, now: Date): string =>
+  date(at) === date(now) ? time(at) : `${time(at)}, ${day(at)}`;
 
 /** Says when figures are expected, or how late they are. `firstResults` is the time in the rule file. */
 export function embargoStatus(firstResults: string | null, now: Date): string {
   const expected = new Date(firstResults ?? now);
-  const at = date(expected) === date(now) ? minute(expected) : `${minute(expected)}, ${day(expected)}`;
+  const at = plannedTime(expected, now);
   const minutes = Math.floor((now.getTime() - expected.getTime()) / 60_000);
-  // Spanish times end with a full stop.
-  return (minutes < 1 ? embargoWords.expected(at) : embargoWords.late(at, minutes)).replace("..", ".");
+  return minutes < 1 ? embargoWords.expected(at) : embargoWords.late(at, minutes);
 }
 
 /** A longer delay is given in hours. */

@@ -14,7 +14,7 @@ import { SignButton } from "../sign-button.tsx";
 import { actText, hasScope, type Kind, type Scope, scopeIn, totalsReason, written } from "./act.ts";
 import { Disclosure, namesOf } from "./effect.tsx";
 import { Preview } from "./preview.tsx";
-import { type Publisher, sentenceOf, useName, useUnfinished } from "./publisher.tsx";
+import { type Publisher, sentenceOf, useConfirmation, useName } from "./publisher.tsx";
 import { hasNewRecord, tiedTo, useReleased } from "./release.ts";
 import { say } from "./words.ts";
 
@@ -69,7 +69,7 @@ export function Choose({
   const effect = useEffectOf(text);
   const exceptions = effect?.exceptions ?? [];
   const named = kind === "hold" || liftsHolds ? exceptions.map((exception) => exception.scope) : [];
-  const open = useUnfinished(desk, kind, effect);
+  const confirmation = useConfirmation({ desk, now }, kind, effect);
   // The widest act comes last, so that the second publisher never sees it without the others.
   const acts = scope === null ? [] : [...named.map(scopeIn), scope].map((one) => ({ kind, scope: one }));
   const [readings, setReadings] = useState(0);
@@ -184,10 +184,10 @@ export function Choose({
         )}
         <div class="row go">
           {scope !== null && <Disclosure act={{ kind, scope }} effect={effect} />}
-          {open.field}
+          {confirmation.field}
           <Problem text={problem} />
           <SignButton
-            disabled={shown === null || shown.totals_outdated || isSigning || !open.isConfirmed}
+            disabled={shown === null || shown.totals_outdated || isSigning || !confirmation.isConfirmed}
             sign={() => released !== null && sign(released)}
           >
             {say.sign}

@@ -97,6 +97,7 @@ export const en = {
   afterwards: "afterwards",
   nationalAfterwards: "National delegates afterwards:",
   ownRecorded: "The second publisher has signed your proposal.",
+  takenBack: "You took your proposal back. It has changed nothing.",
   ownRemoved: "Your proposal was removed without a second signature. It has changed nothing.",
   noLongerWaits: "You have signed nothing: that proposal is no longer waiting.",
   cannotConfirm: "No node can confirm that this proposal is still waiting. Try again in a moment.",
@@ -135,6 +136,7 @@ export const en = {
     allOnly:
       "Under embargo you can only show everything. If one county or precinct were shown, other figures might be worked out from it.",
     ends: "This ends the embargo. Every report becomes public and cannot be hidden again.",
+    early: (at: string): string => `It is too early: the release is planned for ${at}. End the embargo now anyway.`,
     withheldToo: "Anybody can then read withheld figures from the nodes too.",
     totalsHash:
       "This puts a hash of the totals into the log. In a very small election the totals can be guessed from it, despite the embargo.",

@@ -105,6 +105,7 @@ export const es: PublishWords = {
   afterwards: "después",
   nationalAfterwards: "Delegados nacionales después:",
   ownRecorded: "El segundo publicador firmó su propuesta.",
+  takenBack: "Usted retiró su propuesta. No cambió nada.",
   ownRemoved: "Su propuesta se quitó sin una segunda firma. No cambió nada.",
   noLongerWaits: "Usted no firmó nada: esa propuesta ya no está en espera.",
   cannotConfirm: "Ningún nodo confirma que esta propuesta siga en espera. Inténtelo de nuevo en un momento.",
@@ -143,6 +144,8 @@ export const es: PublishWords = {
     allOnly:
       "Bajo embargo solo se puede mostrar todo. Si se mostrara un condado o un precinto, podrían deducirse otras cifras.",
     ends: "Esto termina el embargo. Todos los reportes se hacen públicos y no se pueden volver a ocultar.",
+    early: (at) =>
+      `Es demasiado pronto: la publicación está prevista a las ${at}. Terminar el embargo ahora de todos modos.`,
     withheldToo: "Cualquiera podrá leer también las cifras retenidas en los nodos.",
     totalsHash:
       "Esto escribe un hash de los totales en el registro. En una elección muy pequeña permite adivinar los totales, a pesar del embargo.",

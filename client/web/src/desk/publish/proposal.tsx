@@ -14,7 +14,7 @@ import { SureButton } from "../sure.tsx";
 import { actIn, recordingOrder, written } from "./act.ts";
 import { Disclosure } from "./effect.tsx";
 import { Preview } from "./preview.tsx";
-import { type Publisher, sentenceOf, useName, useUnfinished } from "./publisher.tsx";
+import { type Publisher, sentenceOf, useConfirmation, useName } from "./publisher.tsx";
 import { hasNewRecord } from "./release.ts";
 import { say } from "./words.ts";
 
@@ -36,7 +36,7 @@ function lapseOf({ note, at }: Proposal, effect: Effect): string | null {
 export function Waiting({
   proposal,
   named,
-  publisher: { desk, own, does, counties, now: shown, tell, warn },
+  publisher: { desk, own, does, counties, now: shown, tell, warn, dropped },
 }: {
   proposal: Proposal;
   named: readonly Proposal[];
@@ -49,7 +49,7 @@ export function Waiting({
   const name = useName(act?.scope ?? { of: "all" }, counties);
   const effect = useEffectOf(asReceived(proposal));
   const isOwn = proposal.number === desk.me?.number;
-  const open = useUnfinished(desk, act?.kind, effect);
+  const confirmation = useConfirmation({ desk, now: shown }, act?.kind, effect);
   const all = recordingOrder(proposal, named, act?.kind === "publish" && effect?.before?.embargoed === true);
   const notes = all.map(({ note }) => note);
   const [foundLapse, setLapse] = useState<string | null>(null);
@@ -93,6 +93,7 @@ export function Waiting({
     return undefined;
   };
   const drop = async (): Promise<void> => {
+    for (const note of notes) dropped.add(note);
     for (const { id } of [...named, proposal]) await does({ drop_proposal: { id } }, setProblem);
   };
   return (
@@ -112,10 +113,10 @@ export function Waiting({
       <Problem text={lapse ?? problem} />
       <div class="row go">
         {lapse === null && <Disclosure act={act} effect={effect} />}
-        {lapse === null && (!isOwn || act.kind === "close") && open.field}
+        {lapse === null && (!isOwn || act.kind === "close") && confirmation.field}
         {lapse === null && isOwn && <p role="status">{say.waitsForSecond}</p>}
         {lapse === null && !isOwn && (
-          <SignButton disabled={isSending || effect === null || !open.isConfirmed} sign={sign}>
+          <SignButton disabled={isSending || effect === null || !confirmation.isConfirmed} sign={sign}>
             {say.signToo}
           </SignButton>
         )}

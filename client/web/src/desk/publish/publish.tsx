@@ -38,8 +38,13 @@ export function Publish({ desk, own, does }: Pick<Publisher, "desk" | "own" | "d
   );
   const ownNotes = desk.proposals.filter(isOwn).map(({ note }) => note);
   const [warning, warn] = useState<string | null>(null);
+  const { current: dropped } = useRef(new Set<string>());
+  // A warning is about a proposal that has gone, and would be misread above a newer one.
+  const newest = useRef(0);
+  newest.current = Math.max(newest.current, ...desk.proposals.map(({ at }) => at));
+  useEffect(() => warn(null), [newest.current]);
   useEnded(ownNotes, (note, isRecorded) => {
-    warn(isRecorded ? null : say.ownRemoved);
+    warn(isRecorded ? null : dropped.has(note) ? say.takenBack : say.ownRemoved);
     const sentence = `${time(new Date())}, ${say.kinds[actIn(note)?.kind ?? "publish"]}: ${say.ownRecorded}`;
     setDone(isRecorded ? { sentence, note } : null);
   });
@@ -57,7 +62,7 @@ export function Publish({ desk, own, does }: Pick<Publisher, "desk" | "own" | "d
     warn(null);
     choose(null);
   };
-  const publisher = { desk, own, does, counties, now, tell, warn };
+  const publisher = { desk, own, does, counties, now, tell, warn, dropped };
   const [waiting] = proposals;
   const first = chosen ?? { of: "all" };
   return (

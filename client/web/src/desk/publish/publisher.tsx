@@ -7,6 +7,7 @@ import { count } from "../../board/numbers.ts";
 import { Says } from "../../frame.tsx";
 import { useRepeated } from "../../repeated.ts";
 import type { components } from "../../schema.d.ts";
+import { plannedTime } from "../../words/embargo.ts";
 import { type Effect, REFRESH_MS } from "../act-effect.ts";
 import type { Does } from "../current-item.ts";
 import type { SigningKey } from "../keys.ts";
@@ -26,6 +27,8 @@ export interface Publisher {
   tell: (done: string, note?: string) => void;
   /** Shows a warning that stays when its proposal has gone. */
   warn: (warning: string) => void;
+  /** The notes that this desk has removed. */
+  dropped: Set<string>;
 }
 
 /** The name of a scope. */
@@ -79,28 +82,42 @@ function useOpenDisputes(): number | null {
   return open;
 }
 
-/** Shows those counts to a publisher who closes the night. A publisher who certifies must confirm them. */
-export function useUnfinished(
-  desk: Desk,
+interface Confirmation {
+  isConfirmed: boolean;
+  field: ComponentChildren;
+}
+
+/** What a publisher confirms who would end the embargo before its planned time, by the nodes' clock. */
+function earlyRelease(desk: Desk, { first_results: planned }: Totals): string | null {
+  const now = new Date(desk.time ?? Date.now());
+  return planned !== null && now < new Date(planned) ? say.embargo.early(plannedTime(new Date(planned), now)) : null;
+}
+
+/** Shows those counts to a publisher who closes the night. She must confirm them to certify, and an early release. */
+export function useConfirmation(
+  { desk, now }: Pick<Publisher, "desk" | "now">,
   kind: Kind | undefined,
   effect: Effect | null,
-): { isConfirmed: boolean; field: ComponentChildren } {
+): Confirmation {
   const [confirmed, setConfirmed] = useState("");
   const [reviews, setReviews] = useState<readonly OpenItem[] | null>(null);
   useRepeated(() => void read<OpenItem[]>("/v1/headquarters/reviews").then(setReviews, () => undefined), REFRESH_MS);
   const disputes = useOpenDisputes();
+  const ask = (sentence: string): Confirmation => {
+    const isConfirmed = confirmed === sentence;
+    const field = (
+      <label class="tick again">
+        <input type="checkbox" checked={isConfirmed} onChange={() => setConfirmed(isConfirmed ? "" : sentence)} />
+        {sentence}
+      </label>
+    );
+    return { isConfirmed, field };
+  };
+  const early = kind === "publish" && effect?.before?.embargoed ? earlyRelease(desk, now) : null;
+  if (early !== null) return ask(early);
   if (reviews === null || disputes === null) return { isConfirmed: kind !== "certify", field: null };
   const open = effect === null ? "" : unfinished(desk, effect, reviews, disputes);
   if (open === "" || kind !== "certify")
     return { isConfirmed: true, field: open !== "" && kind === "close" && <Says what="again">{open}</Says> };
-  const isConfirmed = confirmed === open;
-  return {
-    isConfirmed,
-    field: (
-      <label class="tick again">
-        <input type="checkbox" checked={isConfirmed} onChange={() => setConfirmed(isConfirmed ? "" : open)} />
-        {`${open} ${say.certifyAnyway}`}
-      </label>
-    ),
-  };
+  return ask(`${open} ${say.certifyAnyway}`);
 }
