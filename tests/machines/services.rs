@@ -100,7 +100,7 @@ install -m 640 -g tally election/chairs/canary.key /etc/tally/canary.key
 common="TALLY_NODES=$TALLY_NODES
 TALLY_CA=/etc/tally/ca.crt
 TALLY_FINGERPRINT=$TALLY_FINGERPRINT"
-echo "$common" >/etc/tally/backup.env
+tally node service backup --read-key election/keys/reader/reader-1.key
 printf '%s\nTALLY_KEY=/etc/tally/canary.key\n' "$common" >/etc/tally/canary.env
 printf '%s\nTALLY_BUNDLE=/etc/tally/bundle\nMAILBOX=imap://sheets@localhost:1143\n' "$common" >/etc/tally/mailbox.env
 echo "OPTIONS=--bundle /etc/tally/bundle --fingerprint $TALLY_FINGERPRINT --listen 127.0.0.1:7400" >/etc/tally/witness-w1.env

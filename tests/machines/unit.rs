@@ -14,9 +14,9 @@ county canary 1 0 - Test line
 unit canary precinct canary 1 Test line
 ";
 
-/// Creates and installs an election with one node, with the commands of an operator.
+/// Creates and installs an election with one node, with the commands of an operator. With the embargo, backups need a key.
 const SET_UP: &str = r"
-tally election new --development election --nodes 1 --roster roster.txt
+tally election new --development election --nodes 1 --roster roster.txt --embargo --first-results '2099-01-31 9 PM'
 tally node install n1 --host 127.0.0.1 --from election/nodes/n1 --bundle election/bundle
 ";
 
