@@ -7,6 +7,7 @@ pub mod audit;
 pub mod bench;
 pub mod chairs;
 pub mod cluster;
+pub mod collector;
 pub mod demo;
 pub mod desks;
 pub mod exports;

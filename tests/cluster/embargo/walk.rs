@@ -9,6 +9,7 @@ use note::{KeyName, SignedNote, SignerKey, b64};
 use receipt::leaf::{KeyReference, Role};
 use receipt::{ReadRequest, Receipt};
 use reqwest::{Method, StatusCode};
+use tests::collector::Collector;
 use tests::desks::Headquarters;
 use tests::metrics::metric;
 use tests::nightly::is_nightly;
@@ -102,7 +103,8 @@ async fn walk(
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_call_keeps_figures_from_callers_who_may_not_read_them() {
-    let stage = &stage_with_logs().await;
+    let collector = Collector::start().unwrap();
+    let stage = &stage_with_logs(&collector).await;
     let (receipts, marks) = marked_night(stage).await;
     let secret = &receipts[0].leaf().unit().unwrap().clone();
     let people = [("Rae", DeskRole::Supervisor), ("Mail", DeskRole::Mailbox)];
@@ -159,9 +161,10 @@ async fn every_call_keeps_figures_from_callers_who_may_not_read_them() {
     stream_ends_with_its_key(stage).await;
     operators_see_no_figure(stage, &targets.receipts[0], &marks).await;
     new_node_keeps_the_embargo(stage).await;
+    spans_have_no_figure(stage, &collector, secret, &marks).await;
 }
 
-async fn stage_with_logs() -> Stage {
+async fn stage_with_logs(collector: &Collector) -> Stage {
     let stage = prepare();
     // Searching the log of openraft takes longer than all calls.
     let level = if is_nightly() {
@@ -171,7 +174,8 @@ async fn stage_with_logs() -> Stage {
     };
     stage
         .configure(&format!(
-            "\n[log]\nlevel = \"{level}\"\ntrace = \"trace.jsonl\"\n"
+            "\n[log]\nlevel = \"{level}\"\ntrace = \"trace.jsonl\"\n{}",
+            collector.setting()
         ))
         .unwrap();
     stage.run().await.unwrap()
@@ -267,6 +271,20 @@ async fn operators_see_no_figure(stage: &Stage, receipt: &Receipt, marks: &Marks
     );
     let bundle = std::fs::read_to_string(folder.join("debug.tar")).unwrap();
     assert!(bundle.contains("tally_units") && !marks.are_in(bundle.as_bytes()));
+}
+
+async fn spans_have_no_figure(stage: &Stage, collector: &Collector, unit: &UnitId, marks: &Marks) {
+    let of_reports = async || {
+        let mut spans = collector.spans();
+        // A duration may equal a mark by chance.
+        for span in &mut spans {
+            span.attributes.retain(|it| !it.key.ends_with("_ns"));
+        }
+        Some(format!("{spans:?}")).filter(|spans| spans.contains(unit.as_str()))
+    };
+    let patience = std::time::Duration::from_secs(30);
+    let spans = stage.cluster.wait("the spans", patience, of_reports).await;
+    assert!(!marks.are_in(spans.unwrap().as_bytes()));
 }
 
 async fn new_node_keeps_the_embargo(stage: &Stage) {
