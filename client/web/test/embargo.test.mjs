@@ -244,6 +244,7 @@ async function release(paula, pedro) {
     [paula, publish.sign, "first"],
     [pedro, publish.signToo, "second"],
   ]) {
+    await hurry(page, button(page, label).waitFor());
     await sees(page, publish.embargo.ends);
     await sees(page, /^731/, `${name}-signature`);
     await page.getByText(publish.noLongerWaits).waitFor({ state: "detached" });
