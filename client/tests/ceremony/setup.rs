@@ -136,6 +136,47 @@ fn setup_with_an_embargo_needs_a_later_time_and_gives_backups_a_reader() {
     );
 }
 
+#[cfg(target_os = "linux")]
+#[test]
+fn setup_offers_an_embargo_and_keeps_it_when_the_source_is_read_again() {
+    let stage = stage(&[]);
+    stage.tally(
+        "election import list.csv --night vote --candidate Ash --candidate Elm --out poll --yes",
+    );
+    let (_, answers) = FIRST.split_once("Elmm").unwrap();
+    let setup = format!("election setup poll{answers}");
+    let (tally, asking) = (
+        env!("CARGO_BIN_EXE_tally"),
+        setup.replace("--yes", "--paper a4"),
+    );
+    let answer = |question, keys| {
+        format!(
+            "timeout 60 sh -c 'until grep -qs \"{question}\" screen; do sleep 0.1; done'; printf '{keys}\\r';"
+        )
+    };
+    let keys = answer("Keep all figures", "y")
+        + &answer("When do you plan", "9 PM")
+        + &answer("Is Ana here", "n")
+        + &answer("Is Ben here", "n");
+    let shown = shell(
+        &stage,
+        &format!("({keys}) | timeout 120 script -qfc '\"{tally}\" {asking}' screen"),
+    );
+    assert!(
+        shown.contains("January 31, 2099, 9:00 PM (America/Chicago)"),
+        "{shown}"
+    );
+
+    stage.tally(&setup);
+    assert!(
+        stage
+            .text("live/rules.txt")
+            .contains("T21:00-06:00\nembargo\n")
+    );
+    stage.tally(&format!("{setup} --no-embargo"));
+    assert!(!stage.text("live/rules.txt").contains("embargo"));
+}
+
 #[test]
 fn setup_takes_keys_and_signatures_from_another_computer() {
     let stage = stage(&["here/ana", "here/machines", "home/ben"]);

@@ -1,6 +1,7 @@
 //! The options and questions with which a new election gets an embargo.
 
 use caucus::{LocalTime, Rules};
+use ceremony::import::Night;
 use clap::Args;
 use client_core::clock::{Clock as _, SystemClock, timestamp};
 use dialoguer::Input;
@@ -11,6 +12,7 @@ use note::UnixSeconds;
 use crate::cli::shared::time::{self, WrittenTime};
 use crate::cli::shared::{Exit, Failure, Outcome, Output};
 
+const UNTIL: &str = "until two publishers release everything; planned for";
 const GIVE_TIME: &str = "give the planned release, such as --first-results '2028-01-31 9:00 PM'";
 
 // A doc comment here would replace the command's own in `--help`.
@@ -30,15 +32,35 @@ pub(crate) struct EmbargoOptions {
     pub(crate) usual_time: Option<LocalTime>,
 }
 
+/// Whether a command asks about an embargo, and which answer it suggests.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Offer {
+    None,
+    Optional,
+    Recommended,
+}
+
+impl Offer {
+    /// Observers may be forbidden to show figures before an election commission does.
+    pub(crate) fn of(night: Night) -> Self {
+        if night == Night::Observers {
+            Self::Recommended
+        } else {
+            Self::None
+        }
+    }
+}
+
 impl EmbargoOptions {
-    /// These options with the answer to the question for observers, unless they give one.
-    pub(super) fn suggested(&self, output: Output, yes: bool) -> Outcome<Self> {
+    /// These options with the answer to the question, unless they give one.
+    pub(super) fn offered(&self, offer: Offer, output: Output, yes: bool) -> Outcome<Self> {
         let mut options = self.clone();
-        if !self.embargo && !self.no_embargo {
-            output.say("without an embargo (--embargo), anybody can read each report at once, also before an election commission has spoken");
+        if offer != Offer::None && !self.embargo && !self.no_embargo {
+            output.say("without an embargo (--embargo), anybody can read each report at once, also while other rooms vote and before results are published");
             let question = "Keep all figures from the public until two publishers release them?";
-            options.embargo =
-                !yes && output.can_ask() && output.ask_with_default(question, true)?;
+            options.embargo = !yes
+                && output.can_ask()
+                && output.ask_with_default(question, offer == Offer::Recommended)?;
         }
         Ok(options)
     }
@@ -105,6 +127,14 @@ impl Opening {
             .map_err(|why| Failure::new(Exit::Usage, why))
     }
 
+    /// Prints the embargo of these rules with its time in this zone, if they have one.
+    pub(crate) fn say_embargo(&self, output: Output, rules: &Rules) {
+        if let Some(planned) = rules.embargo().and_then(Moment::of_local) {
+            let time = time::in_words(UnixSeconds::new(planned.unix()), &self.zone);
+            output.say(&format!("embargo: {UNTIL} {time}"));
+        }
+    }
+
     fn read(&self, text: &str) -> Result<LocalTime, String> {
         if let Some(time) = LocalTime::parse(text) {
             return Ok(time);
@@ -134,16 +164,7 @@ fn readable_time(text: &str) -> Result<String, String> {
 /// The embargo of these rules for proofreading, if they have one.
 pub(super) fn in_words(rules: &Rules) -> Option<String> {
     let time = time::local_in_words(rules.embargo()?);
-    Some(format!(
-        "until two publishers release everything; planned for {time}"
-    ))
-}
-
-/// Prints the embargo of these rules, if they have one.
-pub(crate) fn say(output: Output, rules: &Rules) {
-    if let Some(words) = in_words(rules) {
-        output.say(&format!("embargo: {words}"));
-    }
+    Some(format!("{UNTIL} {time}"))
 }
 
 /// Fails if the release is planned before the election opens, as in rules that were taken from a rehearsal.

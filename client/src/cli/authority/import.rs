@@ -19,7 +19,7 @@ use self::ballot::BallotOptions;
 pub(crate) use self::ballot::Defaults;
 use self::precincts::PrecinctOptions;
 pub(crate) use self::written::ImportResult;
-use super::embargo::{self, EmbargoOptions, Opening};
+use super::embargo::{EmbargoOptions, Offer, Opening};
 use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, args, files, names};
 
 /// The election has no name and no vouchers yet, so its size is checked with the defaults of `tally election new`.
@@ -103,10 +103,10 @@ impl ImportPrecincts {
         };
         let mut made = self.options.read(&self.list, defaults, output)?;
         let opening = Opening::new(None, TimeZone::system());
-        made.rules = self
-            .options
-            .with_embargo(made.rules, Some(made.night), &opening, output)?;
-        embargo::say(output, &made.rules);
+        made.rules =
+            self.options
+                .with_embargo(made.rules, Offer::of(made.night), &opening, output)?;
+        opening.say_embargo(output, &made.rules);
         made.write(&self.out).inspect_err(|_| folder.clear())?;
         made.tell(output, &self.list, &self.out)
     }
@@ -196,19 +196,16 @@ impl ListOptions {
         })
     }
 
-    /// The rules with the planned time and the embargo. `night` is known if they come from a list.
+    /// The rules with the planned time and the embargo.
     pub(crate) fn with_embargo(
         &self,
         rules: Rules,
-        night: Option<Night>,
+        offer: Offer,
         opening: &Opening,
         output: Output,
     ) -> Outcome<Rules> {
-        let options = if night == Some(Night::Observers) {
-            &self.embargo.suggested(output, self.yes)?
-        } else {
-            &self.embargo
-        };
+        let offer = rules.embargo().map_or(offer, |_| Offer::None);
+        let options = self.embargo.offered(offer, output, self.yes)?;
         options.apply(rules, opening, (!self.yes).then_some(output))
     }
 }

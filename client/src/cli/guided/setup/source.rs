@@ -1,12 +1,11 @@
 //! Writes roster, rules and answers into the election's folder, or replaces them while nothing is signed.
 
 use caucus::{Roster, Rules};
-use ceremony::import::Night;
 
 use super::answers::{ANSWERS, Answers};
 use super::questions::{opening, summary};
 use super::{Setup, manifest};
-use crate::cli::authority::embargo::{self, Opening};
+use crate::cli::authority::embargo::{self, Offer, Opening};
 use crate::cli::authority::import::Defaults;
 use crate::cli::guided::changes;
 use crate::cli::guided::folder::Folder;
@@ -35,10 +34,7 @@ impl Setup {
         // The time of the release is read in the election's zone, so it follows the answers.
         let (opens, zone) = opening(&answers)?;
         let opening = Opening::new(Some(opens), zone);
-        let read = read.map(|(roster, rules, night)| {
-            let rules = self.list.with_embargo(rules, night, &opening, output);
-            rules.map(|rules| (roster, rules))
-        });
+        let read = read.map(|source| self.with_embargo(source, &opening, folder, output));
         let read = read.transpose()?;
         if manifest::is_signed(folder) {
             let signed = roster_and_rules(&Folder::at(folder.path("ceremony")))?;
@@ -82,6 +78,33 @@ impl Setup {
         Ok(answers)
     }
 
+    /// Offers an embargo on the first run. Later runs keep it, unless an option says otherwise.
+    fn with_embargo(
+        &self,
+        (roster, rules, offer): (Roster, Rules, Offer),
+        opening: &Opening,
+        folder: &Folder,
+        output: Output,
+    ) -> Outcome<(Roster, Rules)> {
+        let (rules, offer) = match wrong_file::rules(&folder.path("rules.txt")) {
+            Ok(earlier) => {
+                let time = earlier.embargo().filter(|_| rules.embargo().is_none());
+                let kept = time.and_then(|time| {
+                    rules
+                        .clone()
+                        .with_first_results(time.clone())
+                        .with_embargo()
+                });
+                (kept.unwrap_or(rules), Offer::None)
+            }
+            Err(_) => (rules, offer.max(Offer::Optional)),
+        };
+        Ok((
+            roster,
+            self.list.with_embargo(rules, offer, opening, output)?,
+        ))
+    }
+
     /// Asks for another time if the embargo would end before the election opens, as a rehearsal's does.
     fn plan_release(&self, output: Output, folder: &Folder, answers: &Answers) -> Outcome<()> {
         let (opens, zone) = opening(answers)?;
@@ -95,7 +118,7 @@ impl Setup {
             rules = rules.with_first_results(opening.ask_release()?);
             folder.write("rules.txt", rules.to_string())?;
         }
-        embargo::say(output, &rules);
+        opening.say_embargo(output, &rules);
         Ok(())
     }
 
@@ -104,7 +127,7 @@ impl Setup {
         &self,
         output: Output,
         folder: &Folder,
-    ) -> Outcome<Option<(Roster, Rules, Option<Night>)>> {
+    ) -> Outcome<Option<(Roster, Rules, Offer)>> {
         if !self.source.is_dir() {
             let hash = files::hash(&self.source)?;
             if self.list.is_empty() && folder.read(LIST_HASH) == Ok(hash) {
@@ -116,7 +139,7 @@ impl Setup {
             return Ok(Some((
                 imported.roster,
                 imported.rules,
-                Some(imported.night),
+                Offer::of(imported.night),
             )));
         }
         if self.list.needs_list() {
@@ -142,7 +165,7 @@ impl Setup {
             roster_and_rules(&source)
         };
         let (roster, rules) = read.now("give a list of precincts, or the folder of a rehearsal")?;
-        Ok(Some((roster, rules, None)))
+        Ok(Some((roster, rules, Offer::None)))
     }
 
     /// A source that says the same as last time does not undo corrections that were made in the folder since.
