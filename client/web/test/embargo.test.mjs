@@ -246,6 +246,7 @@ async function release(paula, pedro) {
   ]) {
     await hurry(page, button(page, label).waitFor());
     await sees(page, publish.embargo.ends);
+    await sees(page, publish.embargo.stillVoting(1));
     await sees(page, /^731/, `${name}-signature`);
     await page.getByText(publish.noLongerWaits).waitFor({ state: "detached" });
     assert.equal(await button(page, label).isEnabled(), false);

@@ -211,14 +211,18 @@ impl<'e> Effect<'e> {
         is_open && matches!(self.leaf, Leaf::Close(close) if close.certified().is_some())
     }
 
-    /// Counts the units that a close would make late. `tally certify` names them itself.
+    /// Counts the units that are missing at a close or at the end of an embargo. `tally certify` names them itself.
     fn unreported(&self) -> Option<String> {
         let night = self.answer.before.as_ref().filter(|night| !night.closed)?;
-        let is_close = matches!(self.leaf, Leaf::Close(close) if close.certified().is_none());
+        let risk = if matches!(self.leaf, Leaf::Close(close) if close.certified().is_none()) {
+            "a close is for good, and their reports will be marked as late"
+        } else if night.embargoed && !self.answer.after.as_ref()?.embargoed {
+            "their rooms may still be voting"
+        } else {
+            return None;
+        };
         let (missing, units) = (night.units.saturating_sub(night.reported), night.units);
-        (is_close && missing > 0).then(|| {
-            format!("{missing} of {units} units have not reported; a close is for good, and their reports will be marked as late")
-        })
+        (missing > 0).then(|| format!("{missing} of {units} units have not reported; {risk}"))
     }
 
     /// Names a precinct that has reported before another is merged with it.

@@ -54,7 +54,11 @@ function disclosureOf({ kind, scope }: Act, { before, exceptions }: Effect): str
   if (!before?.embargoed) return kind === "hold" ? say.holdHidesLittle : null;
   if (kind !== "publish") return say.embargo.totalsHash;
   if (scope.of !== "all") return say.embargo.allOnly;
-  return exceptions.length === 0 ? say.embargo.ends : `${say.embargo.ends} ${say.embargo.withheldToo}`;
+  const missing = before.closed ? 0 : before.units - before.reported;
+  const { ends, withheldToo, stillVoting } = say.embargo;
+  return [ends, exceptions.length > 0 && withheldToo, missing > 0 && stillVoting(count(missing))]
+    .filter(Boolean)
+    .join(" ");
 }
 
 /** The state after an act was recorded, in sentences. */

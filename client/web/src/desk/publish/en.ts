@@ -137,6 +137,7 @@ export const en = {
       "Under embargo you can only show everything. If one county or precinct were shown, other figures might be worked out from it.",
     ends: "This ends the embargo. Every report becomes public and cannot be hidden again.",
     early: (at: string): string => `It is too early: the release is planned for ${at}. End the embargo now anyway.`,
+    stillVoting: (missing: string): string => `Precincts that have not reported and may still be voting: ${missing}.`,
     withheldToo: "Anybody can then read withheld figures from the nodes too.",
     totalsHash:
       "This puts a hash of the totals into the log. In a very small election the totals can be guessed from it, despite the embargo.",

@@ -146,6 +146,7 @@ export const es: PublishWords = {
     ends: "Esto termina el embargo. Todos los reportes se hacen públicos y no se pueden volver a ocultar.",
     early: (at) =>
       `Es demasiado pronto: la publicación está prevista a las ${at}. Terminar el embargo ahora de todos modos.`,
+    stillVoting: (missing) => `Precintos que no han reportado y quizá sigan votando: ${missing}.`,
     withheldToo: "Cualquiera podrá leer también las cifras retenidas en los nodos.",
     totalsHash:
       "Esto escribe un hash de los totales en el registro. En una elección muy pequeña permite adivinar los totales, a pesar del embargo.",

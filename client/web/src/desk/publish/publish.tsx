@@ -75,7 +75,7 @@ export function Publish({ desk, own, does }: Pick<Publisher, "desk" | "own" | "d
       )}
       {done !== null && (done.note !== undefined || ownNotes.length > 0) && <Done {...done} />}
       {warning !== null && <Says what="again">{warning}</Says>}
-      <div class="publish">
+      <div class={now.embargoed ? "publish embargoed" : "publish"}>
         {waiting === undefined || chosen !== null ? (
           <div>
             {waiting !== undefined && (
