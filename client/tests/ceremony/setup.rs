@@ -173,7 +173,9 @@ fn setup_offers_an_embargo_and_keeps_it_when_the_source_is_read_again() {
             .text("live/rules.txt")
             .contains("T21:00-06:00\nembargo\n")
     );
-    stage.tally(&format!("{setup} --no-embargo"));
+    let said = |line: &str| shell(&stage, &format!("'{tally}' {line} 2>&1"));
+    assert!(said(&format!("{AGAIN} --opens 2099-01-24T19:00")).contains("more than a day after"));
+    assert!(said(&format!("{setup} --no-embargo")).contains("need one:\n  embargo\n"));
     assert!(!stage.text("live/rules.txt").contains("embargo"));
 }
 

@@ -10,9 +10,10 @@ use jiff::tz::TimeZone;
 use note::UnixSeconds;
 
 use crate::cli::shared::time::{self, WrittenTime};
-use crate::cli::shared::{Exit, Failure, Outcome, Output};
+use crate::cli::shared::{Exit, Failure, Outcome, Output, warn};
 
 const UNTIL: &str = "until two publishers release everything; planned for";
+const DAY_SECONDS: u64 = 24 * 60 * 60;
 const GIVE_TIME: &str = "give the planned release, such as --first-results '2028-01-31 9:00 PM'";
 
 // A doc comment here would replace the command's own in `--help`.
@@ -132,6 +133,14 @@ impl Opening {
         if let Some(planned) = rules.embargo().and_then(Moment::of_local) {
             let time = time::in_words(UnixSeconds::new(planned.unix()), &self.zone);
             output.say(&format!("embargo: {UNTIL} {time}"));
+            let waits = self
+                .time
+                .map_or(0, |opens| planned.unix().saturating_sub(opens.get()));
+            if waits > DAY_SECONDS {
+                warn(
+                    "the release is planned more than a day after the opening; --first-results changes that until the election is signed",
+                );
+            }
         }
     }
 
@@ -147,8 +156,10 @@ impl Opening {
         let day = self
             .time
             .map(|time| timestamp(time).to_zoned(self.zone.clone()).date());
-        let on_that_day = || format!("{} {text}", day?).parse().ok();
-        let written: WrittenTime = text.parse().or_else(|why| on_that_day().ok_or(why))?;
+        let written = match day {
+            Some(day) => WrittenTime::parse_on(day, text)?,
+            None => text.parse()?,
+        };
         let zone = written.zone_or(&self.zone);
         let moment = written.resolve(&zone).map_err(|failure| failure.what)?;
         time::local(moment, &zone).ok_or_else(|| "this time cannot be used".to_owned())
@@ -208,6 +219,7 @@ mod tests {
         for text in ["9", "2100", "9:00", "tonight", ""] {
             read(text).expect_err(text);
         }
+        assert!(read("9:00").unwrap_err().contains("AM or PM"));
         Opening::new(None, TimeZone::UTC).read("9 PM").unwrap_err();
     }
 }

@@ -29,6 +29,14 @@ enum Form {
 }
 
 impl WrittenTime {
+    /// Parses a text that may omit this day.
+    pub(crate) fn parse_on(day: Date, text: &str) -> Result<Self, String> {
+        match text.parse() {
+            Err(why) if why == FORMS => format!("{day} {text}").parse(),
+            parsed => parsed,
+        }
+    }
+
     /// The moment. `zone` applies if the text names none.
     pub(crate) fn resolve(&self, zone: &TimeZone) -> Outcome<UnixSeconds> {
         let (time, zone) = match &self.0 {

@@ -114,6 +114,7 @@ impl Setup {
             if self.list.yes || !output.can_ask() {
                 return Err(failure);
             }
+            opening.say_embargo(output, &rules);
             output.say("the embargo needs a planned end after the opening");
             rules = rules.with_first_results(opening.ask_release()?);
             folder.write("rules.txt", rules.to_string())?;
@@ -170,12 +171,14 @@ impl Setup {
 
     /// A source that says the same as last time does not undo corrections that were made in the folder since.
     fn write_source(&self, folder: &Folder, roster: &Roster, rules: &Rules) -> Outcome<()> {
+        let earlier = folder.read("rules.txt").unwrap_or_default();
         for (name, text) in [
             ("roster.txt", roster.to_string()),
             ("rules.txt", rules.to_string()),
         ] {
             folder.once(name, &text, || folder.write(name, &text))?;
         }
+        warn_of_lost_lines(&earlier, &folder.read("rules.txt")?);
         if !folder.has("staff.csv") {
             folder.write("staff.csv", ceremony::import::staff(roster.unit_count()))?;
         }
@@ -184,6 +187,19 @@ impl Setup {
         } else {
             folder.write(LIST_HASH, files::hash(&self.source)?)
         }
+    }
+}
+
+/// A list that is read again brings none of the earlier answers, such as the title.
+fn warn_of_lost_lines(earlier: &str, rules: &str) {
+    let lost = earlier
+        .lines()
+        .filter(|line| !line.is_empty() && rules.lines().all(|kept| kept != *line));
+    let lost = lost.collect::<Vec<_>>().join("\n  ");
+    if !lost.is_empty() {
+        warn(&format!(
+            "rules.txt no longer has these lines; edit it before signing if you need one:\n  {lost}"
+        ));
     }
 }
 
