@@ -4,7 +4,7 @@ import { language } from "../words/report/index.ts";
 export const en = {
   told: "Headquarters sees that this card was opened, whether you have practised, and which of its messages you have read. It sees nothing that you type before you send your report.",
   doNotShare:
-    "Your receipt contains your figures. Until the embargo ends, do not share it: no file, printout, link or square code.",
+    "Your receipt contains your figures. Until the embargo ends, share neither: no file, printout, link or square code.",
   fromHeadquarters: "From headquarters",
   callSteps:
     "To report by telephone, have your paper sheet and a telephone code ready. You get two calls: a second person calls with the same word and takes your figures again. Your report is recorded after that call.",
@@ -74,7 +74,7 @@ export const en = {
 export const es: typeof en = {
   told: "La sede ve que se abrió esta tarjeta, si usted practicó y qué mensajes ha leído. No ve nada de lo que escriba antes de enviar el reporte.",
   doNotShare:
-    "Su recibo contiene sus cifras. No lo comparta hasta que termine el embargo: ni archivo, ni impresión, ni enlace, ni código cuadrado.",
+    "Su recibo contiene sus cifras. No comparta ni las cifras ni el recibo hasta que termine el embargo: ni archivo, ni impresión, ni enlace, ni código cuadrado.",
   fromHeadquarters: "De la sede",
   callSteps:
     "Para reportar por teléfono, tenga a mano su hoja de papel y un código telefónico. Recibirá dos llamadas: una segunda persona llama con la misma palabra y toma sus cifras otra vez. Su reporte se registra después de esa llamada.",
