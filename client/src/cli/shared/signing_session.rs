@@ -319,6 +319,9 @@ impl SigningSession {
     ) -> Outcome {
         let bytes: Vec<&[u8]> = notes.iter().map(SignedNote::bytes).collect();
         files::write_new(file, &bytes.concat())?;
+        if matches!(leaf, Leaf::Publish(_) | Leaf::Hold(_) | Leaf::Close(_)) {
+            self.output.say("both publishers need key files for this note; a signature at /desk does not count for it");
+        }
         let facts = facts_of(leaf)
             .with("note", file)
             .with("signers", &hands.signers)
