@@ -254,6 +254,7 @@ async function release(paula, pedro) {
     await button(page, label).click();
   }
   await sees(pedro, `${publish.shows(1, 1)} ${publish.allReadable}`);
+  await sees(paula, publish.embargo.ended);
   await pedro.getByLabel(publish.kinds.hold).check();
   await sees(pedro, publish.holdHidesLittle, "ended");
 }

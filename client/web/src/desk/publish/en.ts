@@ -71,7 +71,7 @@ export const en = {
   signedBy: (name: string | null, at: string) =>
     name === null ? `You signed this at ${at}.` : `${name} signed this at ${at}.`,
   because: (reason: string) => `Reason: ${reason}`,
-  waitsForSecond: "The second publisher has to sign.",
+  waitsForSecond: "The second publisher has to sign on this page; a command cannot do it.",
   signToo: "Sign too; it takes effect at once",
   takeBack: "Take it back",
   refuse: "Do not sign; remove it",
@@ -141,6 +141,7 @@ export const en = {
     withheldToo: "Anybody can then read withheld figures from the nodes too.",
     totalsHash:
       "This puts a hash of the totals into the log. In a very small election the totals can be guessed from it, despite the embargo.",
+    ended: "The embargo has ended. Anybody can read every report.",
     continues: "The embargo is still in force.",
     holdsLater: "Once the embargo ends, anybody can read withheld figures in the log.",
   },

@@ -73,7 +73,7 @@ export const es: PublishWords = {
   secondSigns: "Ha firmado. Nada cambia hasta que firme también la otra persona.",
   signedBy: (name, at) => (name === null ? `Usted lo firmó a las ${at}.` : `${name} lo firmó a las ${at}.`),
   because: (reason) => `Motivo: ${reason}`,
-  waitsForSecond: "Falta la firma de la otra persona.",
+  waitsForSecond: "Falta la firma de la otra persona en esta página; no sirve un comando.",
   signToo: "Firmar también; vale enseguida",
   takeBack: "Retirarlo",
   refuse: "No firmar; quitarlo",
@@ -150,6 +150,7 @@ export const es: PublishWords = {
     withheldToo: "Cualquiera podrá leer también las cifras retenidas en los nodos.",
     totalsHash:
       "Esto escribe un hash de los totales en el registro. En una elección muy pequeña permite adivinar los totales, a pesar del embargo.",
+    ended: "El embargo terminó. Cualquiera puede leer todos los reportes.",
     continues: "El embargo sigue vigente.",
     holdsLater: "Cuando termine el embargo, cualquiera podrá leer las cifras retenidas en el registro.",
   },

@@ -39,16 +39,18 @@ export function Publish({ desk, own, does }: Pick<Publisher, "desk" | "own" | "d
   const ownNotes = desk.proposals.filter(isOwn).map(({ note }) => note);
   const [warning, warn] = useState<string | null>(null);
   const { current: dropped } = useRef(new Set<string>());
-  // A warning is about a proposal that has gone, and would be misread above a newer one.
-  const newest = useRef(0);
-  newest.current = Math.max(newest.current, ...desk.proposals.map(({ at }) => at));
-  useEffect(() => warn(null), [newest.current]);
   useEnded(ownNotes, (note, isRecorded) => {
     warn(isRecorded ? null : dropped.has(note) ? say.takenBack : say.ownRemoved);
     const sentence = `${time(new Date())}, ${say.kinds[actIn(note)?.kind ?? "publish"]}: ${say.ownRecorded}`;
     setDone(isRecorded ? { sentence, note } : null);
   });
   const now = useTotalsAt("/v1/page/totals", proposals.length);
+  const sawEmbargo = useRef(false);
+  sawEmbargo.current ||= now?.embargoed === true;
+  // A warning is about a proposal that has gone. It would be misread after a newer one, or after the release.
+  const newest = useRef(0);
+  newest.current = Math.max(newest.current, ...desk.proposals.map(({ at }) => at));
+  useEffect(() => warn(null), [newest.current, now?.embargoed]);
   const title = <h1 tabIndex={-1}>{say.title}</h1>;
   if (now === null)
     return (
@@ -71,6 +73,11 @@ export function Publish({ desk, own, does }: Pick<Publisher, "desk" | "own" | "d
       {now.embargoed && (
         <p class="again">
           <b>{embargoStatus(now.first_results, new Date(desk.time ?? Date.now()))}</b> {say.embargo.howToEnd}
+        </p>
+      )}
+      {sawEmbargo.current && !now.embargoed && (
+        <p role="status">
+          <b>{say.embargo.ended}</b>
         </p>
       )}
       {done !== null && (done.note !== undefined || ownNotes.length > 0) && <Done {...done} />}
