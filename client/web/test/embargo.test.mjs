@@ -5,7 +5,7 @@ import { writeFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { DESK, hold, launch, open, picture, textOfPages } from "./browser.mjs";
 import { chair } from "./chair-words.mjs";
-import { button, say as desk, enter, next } from "./desks.mjs";
+import { button, say as desk, enter, gridIsReady, next } from "./desks.mjs";
 import { load } from "./load.mjs";
 import { NewElection } from "./new-election.mjs";
 import { check, en } from "./sheet.mjs";
@@ -158,6 +158,7 @@ async function takeCall(ana, sam) {
   await ana.keyboard.press("Enter");
   const correct = async (page, label) => {
     await button(page, desk.changesSome).click();
+    await gridIsReady(page);
     await page.getByLabel("Ana Pena, Votes").fill("22");
     await button(page, label).click();
     await page.locator("[data-signs]").click();
