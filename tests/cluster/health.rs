@@ -48,13 +48,24 @@ async fn names(stage: &Stage, command: &[&str], nodes: &[String], words: &[&str]
 
 /// Waits until `path` of a node's operations port contains this line.
 async fn shows(stage: &Stage, ordinal: u64, path: &str, line: &str) {
+    let shown = wait_for_page(stage, ordinal, path, |page| page.contains(line)).await;
+    assert_eq!(shown, Ok(()), "no `{line}`");
+}
+
+/// Waits until `path` of a node's operations port is as expected. The error is the last answer.
+async fn wait_for_page(
+    stage: &Stage,
+    ordinal: u64,
+    path: &str,
+    is_expected: impl Fn(&str) -> bool,
+) -> Result<(), String> {
     let operations = stage.cluster.operations(ordinal).unwrap();
     let mut last = String::new();
-    let shown = stage.cluster.wait("the line", NOTICED, async || {
+    let shown = stage.cluster.wait("the page", NOTICED, async || {
         last = get(operations, path).await.ok()?.1;
-        last.contains(line).then_some(())
+        is_expected(&last).then_some(())
     });
-    assert!(shown.await.is_ok(), "no `{line}` in {last}");
+    shown.await.map_err(|_| last)
 }
 
 async fn is_well(stage: &Stage) {
@@ -100,24 +111,29 @@ async fn without_a_majority_no_leader_is_named() {
     is_well(&stage).await;
 }
 
+/// Three nodes with one report. The clock of node 2 is shifted, for example by `+1h`.
+async fn open_with_wrong_clock(shift: &str) -> Stage {
+    let stage = Stage::prepare(2, 3).unwrap();
+    let (library, shift) = (faketime(), format!("FAKETIME={shift}"));
+    let words = ["env", &library, &shift, "FAKETIME_DONT_FAKE_MONOTONIC=1"];
+    for node in stage.cluster.ordinals() {
+        let words: &[&str] = if node == 2 { &words } else { &[] };
+        stage.cluster.start_behind(node, words).unwrap();
+    }
+    stage.cluster.initialize().await.unwrap();
+    stage.report(0).await.unwrap();
+    stage
+}
+
 /// The clock of one node is an hour ahead, and the node does not cosign; then an hour behind. Both are reported.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs the tools that ./ops/test installs"]
 async fn a_wrong_clock_is_named() {
-    let library = faketime();
     for (shift, side, line) in [
         ("+1h", "ahead of", "[-]cosigning failed: "),
         ("-1h", "behind", "[+]cosigning ok"),
     ] {
-        let stage = Stage::prepare(2, 3).unwrap();
-        let shift = format!("FAKETIME={shift}");
-        let words = ["env", &library, &shift, "FAKETIME_DONT_FAKE_MONOTONIC=1"];
-        for node in stage.cluster.ordinals() {
-            let words: &[&str] = if node == 2 { &words } else { &[] };
-            stage.cluster.start_behind(node, words).unwrap();
-        }
-        stage.cluster.initialize().await.unwrap();
-        stage.report(0).await.unwrap();
+        let stage = open_with_wrong_clock(shift).await;
         names(
             &stage,
             &["status"],
@@ -127,13 +143,28 @@ async fn a_wrong_clock_is_named() {
         .await;
         shows(&stage, 2, "/readyz?verbose", "[!]clock warning: ").await;
         shows(&stage, 2, "/readyz?verbose", line).await;
-        // The other nodes report no problems.
+        // The other nodes report no problems once they have heard each other.
         for other in [1, 3] {
-            let operations = stage.cluster.operations(other).unwrap();
-            let (code, checks) = get(operations, "/readyz?verbose").await.unwrap();
-            assert!(code == 200 && !checks.contains("[!]"), "{checks}");
+            let is_clean = |checks: &str| {
+                checks.contains("[+]clock ok") && checks.lines().all(|line| line.starts_with("[+]"))
+            };
+            let passed = wait_for_page(&stage, other, "/readyz?verbose", is_clean).await;
+            assert_eq!(passed, Ok(()), "n{other}");
         }
     }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs the tools that ./ops/test installs"]
+async fn node_that_hears_only_a_wrong_clock_does_not_blame_its_own() {
+    let stage = open_with_wrong_clock("+1h").await;
+    stage.cluster.stop(3).await.unwrap();
+    // The restart makes node 1 forget the clock of node 3.
+    stage.cluster.stop(1).await.unwrap();
+    stage.cluster.start_node(1).unwrap();
+    shows(&stage, 1, "/readyz?verbose", "either side may be wrong").await;
+    stage.cluster.start_node(3).unwrap();
+    shows(&stage, 1, "/readyz?verbose", "[+]clock ok").await;
 }
 
 /// A node is restarted with other ports. Nothing was reported since, so it is not behind yet.

@@ -3,6 +3,8 @@
 //! restarted is a separate question. Its answer never depends on other nodes, because a partition must not cause a
 //! storm of restarts.
 
+mod clock;
+
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -10,13 +12,12 @@ use std::time::Duration;
 use proto::raft::cosign_response::Refusal;
 use replica::{PeerNode, ReplicaStatus};
 use telemetry::{Label, NodeCheck};
-use witness::gate::MAX_LEAD_SECONDS;
 use witness::gossip::Stand;
 
 use crate::Core;
 use crate::consensus::barrier;
-use crate::cosigning::cosigner;
 use crate::identity::whoami::Whoami;
+use clock::ClockLead;
 
 /// A node whose state lags by more log entries than this is not ready, because it shows figures too late.
 const LAG: u64 = 1_000;
@@ -127,7 +128,7 @@ pub(crate) fn checks(core: &Core) -> Vec<ReadinessCheck> {
             "no vote",
         ),
         check(NodeCheck::Cosigning, cosigning(core)),
-        check(NodeCheck::Clock, clock(clock_lead(core))),
+        check(NodeCheck::Clock, ClockLead::of(core).check()),
         check(NodeCheck::Address, address_of(core, &status)),
         check(NodeCheck::Receipts, receipts(core)),
         check(NodeCheck::Build, build(core, &status)),
@@ -230,7 +231,7 @@ fn cosigning(core: &Core) -> Readiness {
                 .to_owned(),
         );
     }
-    if clock_lead(core) > i128::from(MAX_LEAD_SECONDS) {
+    if ClockLead::of(core).blocks_cosigning() {
         return Readiness::Failed("signs nothing while its clock leads the others'".to_owned());
     }
     let refusing = core.observed().refusing();
@@ -256,25 +257,6 @@ fn unsigned(reason: Refusal, seconds: u64) -> Readiness {
         Refusal::Clock => Readiness::Failed(because("its clock leads the others'")),
         Refusal::Stopped => Readiness::Failed(because("it has stopped")),
     }
-}
-
-/// The number of seconds by which this node's clock leads the others'. The limit for cosigning uses the same
-/// measurement.
-fn clock_lead(core: &Core) -> i128 {
-    let clocks = cosigner::clocks(core.clock.seconds(), core.heard_clocks());
-    i128::from(clocks.own.get()).saturating_sub(i128::from(clocks.median.get()))
-}
-
-/// A slow clock blocks nothing, but the node signs wrong times.
-fn clock(lead: i128) -> Readiness {
-    let seconds = lead.unsigned_abs();
-    if seconds <= u128::from(MAX_LEAD_SECONDS) {
-        return Readiness::Passed;
-    }
-    let side = if lead > 0 { "ahead of" } else { "behind" };
-    Readiness::Warning(format!(
-        "{seconds} s {side} the other nodes' clocks; set this machine's clock"
-    ))
 }
 
 /// A node is ready only after another member has told it which builds may take part.
@@ -472,19 +454,6 @@ mod tests {
             Readiness::Warning(_)
         ));
         assert!(matches!(unsigned(Refusal::Clock, 6), Readiness::Failed(_)));
-    }
-
-    #[test]
-    fn a_clock_that_is_off_by_more_than_a_minute_is_named_with_its_side() {
-        assert_eq!(clock(60), Readiness::Passed);
-        assert_eq!(clock(-60), Readiness::Passed);
-        for (lead, words) in [(3_600, "3600 s ahead of"), (-61, "61 s behind")] {
-            let verdict = clock(lead);
-            assert!(
-                matches!(&verdict, Readiness::Warning(why) if why.starts_with(words)),
-                "{verdict:?}"
-            );
-        }
     }
 
     #[test]

@@ -1,0 +1,115 @@
+//! Compares this node's clock with those of the nodes that it has heard lately.
+
+use note::UnixSeconds;
+use witness::gate::MAX_LEAD_SECONDS;
+
+use super::Readiness;
+use crate::Core;
+use crate::cosigning::cosigner;
+
+/// The seconds by which this node's clock leads the two medians of all clocks, its own included. With an odd number of
+/// clocks both are equal.
+pub(super) struct ClockLead {
+    over_earlier: i128,
+    over_later: i128,
+}
+
+impl ClockLead {
+    pub(super) fn of(core: &Core) -> Self {
+        Self::new(core.clock.seconds(), core.heard_clocks())
+    }
+
+    fn new(own: UnixSeconds, mut clocks: Vec<UnixSeconds>) -> Self {
+        let later = cosigner::clocks(own, clocks.clone()).median;
+        let middle = clocks.len() >> 1;
+        clocks.push(own);
+        clocks.sort_unstable();
+        let earlier = clocks.get(middle).copied().unwrap_or(own);
+        let lead = |other: UnixSeconds| i128::from(own.get()).saturating_sub(other.get().into());
+        Self {
+            over_earlier: lead(earlier),
+            over_later: lead(later),
+        }
+    }
+
+    pub(super) fn blocks_cosigning(&self) -> bool {
+        self.over_later > i128::from(MAX_LEAD_SECONDS)
+    }
+
+    /// Warns of a difference in either direction: a slow clock blocks nothing, but the node signs wrong times. Only a
+    /// majority of clocks shows that this one is wrong.
+    pub(super) fn check(&self) -> Readiness {
+        let limit = i128::from(MAX_LEAD_SECONDS);
+        let outvoted = "the other nodes' clocks; set this machine's clock";
+        let tied =
+            "another node's clock; either side may be wrong, so check the time on every node";
+        let (lead, rest) = if self.blocks_cosigning() {
+            (self.over_later, outvoted)
+        } else if self.over_earlier < -limit {
+            (self.over_earlier, outvoted)
+        } else if self.over_earlier > limit {
+            (self.over_earlier, tied)
+        } else if self.over_later < -limit {
+            (self.over_later, tied)
+        } else {
+            return Readiness::Passed;
+        };
+        let side = if lead > 0 { "ahead of" } else { "behind" };
+        Readiness::Warning(format!("{} s {side} {rest}", lead.unsigned_abs()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The lead of a node whose peers are ahead by these seconds.
+    fn among(peers: &[i64]) -> ClockLead {
+        let at = |offset: &i64| UnixSeconds::new(10_000_u64.saturating_add_signed(*offset));
+        ClockLead::new(at(&0), peers.iter().map(at).collect())
+    }
+
+    #[test]
+    fn check_passes_within_a_minute_of_the_majority() {
+        for peers in [
+            &[][..],
+            &[60],
+            &[-60],
+            &[60, 60],
+            &[-60, -60],
+            &[0, 3_600],
+            &[0, 0, -3_600],
+        ] {
+            assert_eq!(among(peers).check(), Readiness::Passed, "{peers:?}");
+        }
+    }
+
+    #[test]
+    fn check_blames_own_clock_only_against_a_majority() {
+        for (peers, start, is_blamed) in [
+            (&[-3_600, -3_600][..], "3600 s ahead of", true),
+            (&[61, 61], "61 s behind", true),
+            (&[61, 61, 61], "61 s behind", true),
+            (&[3_600], "3600 s behind", false),
+            (&[-3_600], "3600 s ahead of", false),
+            (&[0, 61, 61], "61 s behind", false),
+        ] {
+            let Readiness::Warning(text) = among(peers).check() else {
+                panic!("no warning among {peers:?}");
+            };
+            assert!(text.starts_with(start), "{peers:?}: {text}");
+            assert_eq!(
+                text.ends_with("set this machine's clock"),
+                is_blamed,
+                "{peers:?}"
+            );
+        }
+    }
+
+    #[test]
+    fn only_leading_a_majority_blocks_cosigning() {
+        assert!(among(&[-61, -61]).blocks_cosigning());
+        assert!(!among(&[-61]).blocks_cosigning());
+        assert!(!among(&[61, 61]).blocks_cosigning());
+    }
+}
