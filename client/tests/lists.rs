@@ -136,6 +136,30 @@ fn import_keeps_the_ids_of_an_earlier_list_or_warns() {
 }
 
 #[test]
+fn import_warns_if_a_corrected_list_loses_the_embargo() {
+    let (folder, list) = (Folder::new(), "Precinct\nNorth\nSouth\n");
+    let import = |out, options: &str| {
+        folder
+            .import(list, out, &format!("{VOTE} {options}"))
+            .unwrap()
+    };
+    let embargo = "--embargo --first-results 2099-01-31T21:00-06:00";
+    let said = import("first", embargo);
+    let next = said.lines().filter(|line| line.ends_with(" --embargo"));
+    assert_eq!(next.count(), 2, "{said}");
+    for (out, options, warns) in [
+        ("folder", "--keep-ids first", true),
+        ("file", "--keep-ids first/roster.txt", true),
+        ("kept", &format!("--keep-ids first {embargo}"), false),
+        ("dropped", "--keep-ids first --no-embargo", false),
+        ("never", "--keep-ids dropped", false),
+    ] {
+        let said = import(out, options);
+        assert_eq!(said.contains("has NO embargo"), warns, "{options}: {said}");
+    }
+}
+
+#[test]
 fn import_adds_what_the_options_choose() {
     let (folder, list) = (Folder::new(), "Precinct,Delegates\nNorth,4\n");
     let names = "--candidate Write-in --candidate Young --candidate Ash";

@@ -27,7 +27,7 @@ pub(crate) struct EmbargoOptions {
     embargo: bool,
     /// Let anybody read reports at once, also before they are published.
     #[arg(long, conflicts_with = "embargo")]
-    no_embargo: bool,
+    pub(super) no_embargo: bool,
     /// The time of an embargo for which none is given.
     #[arg(skip)]
     pub(crate) usual_time: Option<LocalTime>,

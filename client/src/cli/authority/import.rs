@@ -20,7 +20,7 @@ pub(crate) use self::ballot::Defaults;
 use self::precincts::PrecinctOptions;
 pub(crate) use self::written::ImportResult;
 use super::embargo::{EmbargoOptions, Offer, Opening};
-use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, args, files, names};
+use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, args, files, names, warn};
 
 /// The election has no name and no vouchers yet, so its size is checked with the defaults of `tally election new`.
 const USUAL_NAME: &str = "caucus-desk";
@@ -204,8 +204,15 @@ impl ListOptions {
         opening: &Opening,
         output: Output,
     ) -> Outcome<Rules> {
+        let had_embargo = !self.embargo.no_embargo && self.precincts.earlier_has_embargo();
         let offer = rules.embargo().map_or(offer, |_| Offer::None);
         let options = self.embargo.offered(offer, output, self.yes)?;
-        options.apply(rules, opening, (!self.yes).then_some(output))
+        let rules = options.apply(rules, opening, (!self.yes).then_some(output))?;
+        if had_embargo && rules.embargo().is_none() {
+            warn(
+                "this election has NO embargo, unlike the earlier one: --keep-ids keeps only the ids; to have one, begin again with --embargo",
+            );
+        }
+        Ok(rules)
     }
 }

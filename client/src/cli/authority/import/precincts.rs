@@ -8,7 +8,7 @@ use clap::Args;
 use release::Table;
 
 use super::questions;
-use super::written::ROSTER;
+use super::written::{ROSTER, RULES};
 use crate::cli::shared::guessed_columns::{GuessedColumns, known_columns, read_list, unusable};
 use crate::cli::shared::wrong_file::{self, ExpectedFileKind};
 use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, names, warn};
@@ -78,6 +78,18 @@ impl PrecinctOptions {
             guess.confirm(output)?;
         }
         Ok((list, roster))
+    }
+
+    /// Whether the rules beside the roster of `--keep-ids` have an embargo. A roster may come without rules.
+    pub(super) fn earlier_has_embargo(&self) -> bool {
+        self.keep_ids.as_deref().is_some_and(|path| {
+            let rules = if path.is_dir() {
+                path.join(RULES)
+            } else {
+                path.with_file_name(RULES)
+            };
+            wrong_file::rules(&rules).is_ok_and(|rules| rules.embargo().is_some())
+        })
     }
 
     fn columns(&self, table: &Table, night: Night) -> Outcome<Columns> {

@@ -18,7 +18,7 @@ pub(crate) struct ImportResult {
 }
 
 pub(super) const ROSTER: &str = "roster.txt";
-const RULES: &str = "rules.txt";
+pub(super) const RULES: &str = "rules.txt";
 const STAFF: &str = "staff.csv";
 
 impl ImportResult {
@@ -51,10 +51,11 @@ impl ImportResult {
             .with("staff", folder.join(STAFF));
         output.facts("tally.election-import/v1", "", &facts)?;
         let list = shell::path(list);
+        let embargo = self.rules.embargo().map_or("", |_| " --embargo");
         output.say(&format!(
             "next (both commands take the options of this one):\n  \
-             to rehearse on this machine:  tally rehearse {list}\n  \
-             to prepare the real night:    tally election setup {list}"
+             to rehearse on this machine:  tally rehearse {list}{embargo}\n  \
+             to prepare the real night:    tally election setup {list}{embargo}"
         ));
         Ok(Exit::Done)
     }
