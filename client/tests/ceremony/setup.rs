@@ -180,6 +180,18 @@ fn setup_offers_an_embargo_and_keeps_it_when_the_source_is_read_again() {
 }
 
 #[test]
+fn signers_read_that_there_is_no_embargo() {
+    let stage = stage(&["here/ana", "here/ben", "here/machines"]);
+    let tally = env!("CARGO_BIN_EXE_tally");
+    let said = shell(&stage, &format!("'{tally}' {FIRST} 2>&1"));
+    let (_, proofread) = said.split_once("Proofread what").unwrap();
+    assert!(
+        proofread.contains("none, and it cannot be added later"),
+        "{said}"
+    );
+}
+
+#[test]
 fn setup_takes_keys_and_signatures_from_another_computer() {
     let stage = stage(&["here/ana", "here/machines", "home/ben"]);
     let waiting = next(&stage, FIRST);

@@ -168,6 +168,9 @@ fn says(manifest: &Manifest, before: Option<&Manifest>, text: &str) -> Vec<Strin
 
 /// The texts that chairs and the public will read.
 fn to_proofread(rules: &Rules) -> Vec<String> {
+    const NO_EMBARGO: &str =
+        "none, and it cannot be added later: anybody can read each report at once";
+    let embargo = embargo::in_words(rules);
     let facts = Facts::default()
         .with("title", rules.title())
         .with(
@@ -175,7 +178,7 @@ fn to_proofread(rules: &Rules) -> Vec<String> {
             rules.telephone().map_or("none", Telephone::as_str),
         )
         .with("candidates", candidates(rules))
-        .with_any("embargo", embargo::in_words(rules));
+        .with("embargo", embargo.as_deref().unwrap_or(NO_EMBARGO));
     let lines = facts.lines().into_iter().map(|line| format!("  {line}"));
     let heading = "Proofread what chairs and the public will read:".to_owned();
     std::iter::once(heading).chain(lines).collect()
