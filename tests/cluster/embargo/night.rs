@@ -211,6 +211,7 @@ async fn release(stage: &Stage) {
         said.contains("This ends the embargo.") && !said.contains("EARLY"),
         "{said}"
     );
+    assert!(said.contains("their figures may be wrong"), "{said}");
     for ordinal in stage.cluster.ordinals() {
         let node = HttpClient::of(stage, ordinal);
         let is_open =

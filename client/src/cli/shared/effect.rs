@@ -150,6 +150,7 @@ impl<'e> Effect<'e> {
         warnings.extend(self.of_embargo().map(str::to_owned));
         warnings.extend(self.overtaken());
         warnings.extend(self.unreported());
+        warnings.extend(self.unreviewed());
         warnings.extend(self.merged_after_report());
         warnings.extend(early(&answer.early).map(|early| format!("{early}; {EARLY_REMEDY}")));
         if let (Some(before), Some(after)) = (&answer.before, &answer.after) {
@@ -223,6 +224,15 @@ impl<'e> Effect<'e> {
         };
         let (missing, units) = (night.units.saturating_sub(night.reported), night.units);
         (missing > 0).then(|| format!("{missing} of {units} units have not reported; {risk}"))
+    }
+
+    /// Counts the units that are under review at the end of an embargo.
+    fn unreviewed(&self) -> Option<String> {
+        let (before, after) = (self.answer.before.as_ref()?, self.answer.after.as_ref()?);
+        let (review, reported) = (after.under_review, after.reported);
+        (before.embargoed && !after.embargoed && review > 0).then(|| {
+            format!("under review: {review} of {reported} reported units; their figures may be wrong, and become public too")
+        })
     }
 
     /// Names a precinct that has reported before another is merged with it.
