@@ -53,7 +53,7 @@ impl ImportResult {
         let list = shell::path(list);
         let embargo = self.rules.embargo().map_or("", |_| " --embargo");
         output.say(&format!(
-            "next (both commands take the options of this one):\n  \
+            "next (add this command's other options, except --out):\n  \
              to rehearse on this machine:  tally rehearse {list}{embargo}\n  \
              to prepare the real night:    tally election setup {list}{embargo}"
         ));
