@@ -160,6 +160,18 @@ fn import_warns_if_a_corrected_list_loses_the_embargo() {
 }
 
 #[test]
+fn import_says_that_a_time_for_first_results_is_no_embargo() {
+    let options = format!("{VOTE} --first-results 2099-01-31T21:00-06:00");
+    let said = Folder::new()
+        .import("Precinct\nNorth\n", "out", &options)
+        .unwrap();
+    assert!(
+        said.contains("anybody can read each report at once"),
+        "{said}"
+    );
+}
+
+#[test]
 fn import_adds_what_the_options_choose() {
     let (folder, list) = (Folder::new(), "Precinct,Delegates\nNorth,4\n");
     let names = "--candidate Write-in --candidate Young --candidate Ash";

@@ -53,6 +53,15 @@ impl Offer {
 }
 
 impl EmbargoOptions {
+    /// As [`Offer::of`]. A time for the first results is easily mistaken for an embargo, so it brings the offer too.
+    pub(crate) fn offer_for(&self, night: Night) -> Offer {
+        let least = self
+            .first_results
+            .as_ref()
+            .map_or(Offer::None, |_| Offer::Optional);
+        Offer::of(night).max(least)
+    }
+
     /// These options with the answer to the question, unless they give one.
     pub(super) fn offered(&self, offer: Offer, output: Output, yes: bool) -> Outcome<Self> {
         let mut options = self.clone();

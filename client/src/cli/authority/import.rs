@@ -103,9 +103,10 @@ impl ImportPrecincts {
         };
         let mut made = self.options.read(&self.list, defaults, output)?;
         let opening = Opening::new(None, TimeZone::system());
-        made.rules =
-            self.options
-                .with_embargo(made.rules, Offer::of(made.night), &opening, output)?;
+        let offer = self.options.embargo.offer_for(made.night);
+        made.rules = self
+            .options
+            .with_embargo(made.rules, offer, &opening, output)?;
         opening.say_embargo(output, &made.rules);
         made.write(&self.out).inspect_err(|_| folder.clear())?;
         made.tell(output, &self.list, &self.out)

@@ -11,7 +11,7 @@ use note::UnixSeconds;
 use super::ports::Ports;
 use super::rehearsal::{Rehearsal, SETTINGS, Settings};
 use super::{Rehearse, staff};
-use crate::cli::authority::embargo::{Offer, Opening};
+use crate::cli::authority::embargo::Opening;
 use crate::cli::authority::import::{Defaults, ImportResult, ListOptions};
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
@@ -138,7 +138,8 @@ impl Rehearse {
         let drill_ends = UnixSeconds::new(opens.get().saturating_add(length));
         options.embargo.usual_time = release.or_else(|| time::local(drill_ends, &zone));
         let opening = Opening::new(Some(opens), zone);
-        made.rules = options.with_embargo(made.rules, Offer::of(made.night), &opening, output)?;
+        let offer = options.embargo.offer_for(made.night);
+        made.rules = options.with_embargo(made.rules, offer, &opening, output)?;
         Ok(made)
     }
 }
