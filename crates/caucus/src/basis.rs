@@ -105,6 +105,13 @@ fn push_rows(rows: &mut Vec<GroupTotal>, mut numbers: impl Iterator<Item = u64>)
 }
 
 impl BasisSheet {
+    /// A sheet without figures. Sums of such sheets count only units.
+    pub const EMPTY: Self = Self {
+        attendees: People::ZERO,
+        rows: Vec::new(),
+        results: Vec::new(),
+    };
+
     /// People counted when the doors closed.
     pub const fn attendees(&self) -> People {
         self.attendees

@@ -22,6 +22,11 @@ const ROW_ABOVE: u64 = 10;
 const HALF_ABOVE: u64 = 20;
 const HALF_GROUPS: usize = 4;
 
+/// Sheets with a few short contests are often the same by chance: 6 of the 1,681 precincts of Iowa's primary of 2018 in
+/// the two offices behind the governor. None are if they have votes in this many cells, or more than [`LARGE_ABOVE`].
+const SHEET_CELLS: usize = 6;
+const LARGE_ABOVE: u64 = 100;
+
 /// The initial capacity of a print in bytes, which is enough for most columns.
 const A_PRINT: usize = 192;
 
@@ -37,7 +42,7 @@ const SPEAKING_OF: u64 = 4;
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Prints {
     /// All columns of people or votes together, where there are several and more than 10 people were counted:
-    /// [`FindingCode::DuplicateRow`].
+    /// [`FindingCode::DuplicateRow`]. With contests it covers all of them, and the first must have that many votes.
     pub all: Option<String>,
     /// Each of these columns that has more than 20 people in at least 4 groups: [`FindingCode::DuplicateHalf`].
     pub columns: Vec<(ColumnId, String)>,
@@ -68,9 +73,25 @@ impl Prints {
             first_people.get_or_insert(people);
         }
         let tells = columns.len() > 1 && first_people.is_some_and(|people| people > ROW_ABOVE);
+        let tells = if rules.has_contests() {
+            is_telling(rules, worksheet)
+        } else {
+            tells
+        };
         prints.all = Some(all).filter(|_| tells);
         prints
     }
+}
+
+/// Whether a sheet with contests has enough votes that another precinct hardly has the same by chance.
+fn is_telling(rules: &Rules, worksheet: &Worksheet) -> bool {
+    let first = rules.parts().find_map(|part| worksheet.part(part));
+    let votes = first.map_or(0, |first| first.total(rules.form().result()));
+    let columns = rules.form().columns().iter();
+    let cells = columns.flat_map(|column| worksheet.column(column.id));
+    let filled = cells.filter(|(_, number)| *number > 0).count();
+    let is_several = rules.parts().count() > 1 || rules.form().columns().len() > 1;
+    is_several && votes > ROW_ABOVE && (filled >= SHEET_CELLS || votes > LARGE_ABOVE)
 }
 
 /// A column's name and every group with people, in order, and how many groups these are.

@@ -5,9 +5,10 @@
 
 use alloc::format;
 use alloc::string::{String, ToString};
+use alloc::vec::Vec;
 use core::fmt;
 
-use crate::id::{CountyId, GroupId, UnitId};
+use crate::id::{ContestId, CountyId, GroupId, UnitId};
 use crate::lines::parse_name;
 use crate::roster::Roster;
 use crate::rules::Rules;
@@ -28,7 +29,7 @@ pub enum EditSubject {
     NewGroup(GroupId),
     /// A county's name.
     County(CountyId),
-    /// A group's name.
+    /// A group's name. With the row of a contest, that contest's name.
     Group(GroupId),
     /// Headquarters' telephone number.
     Telephone,
@@ -77,9 +78,8 @@ impl Edit {
     ) -> Result<AppliedEdit, String> {
         let text = self.text();
         if let Some(owner) = self.other_owner(rules, earlier, letters) {
-            return Err(format!(
-                "`{text}` is or was the name of candidate `{owner}`"
-            ));
+            let kind = rules.group(owner).map_or("contest", |_| "candidate");
+            return Err(format!("`{text}` is or was the name of {kind} `{owner}`"));
         }
         let before = match &self.subject {
             EditSubject::NewGroup(id) => rules.add_group(id, text).map(|()| None)?,
@@ -98,6 +98,7 @@ impl Edit {
 
     /// Another group that has or had the name which this edit gives to a group. Names are the same if `fold` makes them
     /// equal. Former names count, because three edits could otherwise exchange the votes of two candidates.
+    /// With contests a group is compared with those of its contest, and a contest with the other contests.
     pub fn other_owner<'a, K: PartialEq>(
         &self,
         rules: &'a Rules,
@@ -105,13 +106,31 @@ impl Edit {
         fold: impl Fn(&str) -> K,
     ) -> Option<&'a GroupId> {
         let (own, wanted) = (self.subject.group()?, fold(&self.text));
-        let current = rules.groups().iter().map(|group| (&group.id, &group.name));
+        let current = peers(rules, own);
         let former = earlier
             .iter()
             .filter_map(|applied| applied.edit.subject.group().zip(applied.before.as_ref()));
-        let mut names = current.chain(former);
+        let former = former.filter(|(id, _)| current.iter().any(|(peer, _)| peer == id));
+        let mut names = current.iter().copied().chain(former);
         names.find_map(|(id, name)| (id != own && fold(name) == wanted).then_some(id))
     }
+}
+
+/// The rows whose names must differ from that of `row`, with their names.
+fn peers<'a>(rules: &'a Rules, row: &GroupId) -> Vec<(&'a GroupId, &'a String)> {
+    let own = match ContestId::split(row).filter(|_| rules.has_contests()) {
+        None => rules,
+        Some((_, None)) => return rules.parts().filter_map(Rules::contest_row).collect(),
+        Some((contest, Some(_))) => match rules.part(contest) {
+            Some(part) => part,
+            None => return Vec::new(),
+        },
+    };
+    let named = rules.groups().iter().filter_map(|whole| {
+        let group = own.group(&own.part_group(&whole.id)?)?;
+        Some((&whole.id, &group.name))
+    });
+    named.collect()
 }
 
 /// A name without spaces, punctuation, joiners and the case of ASCII letters. All nodes must agree on it, so it uses no

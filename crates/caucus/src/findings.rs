@@ -24,13 +24,34 @@ use crate::worksheet::Worksheet;
 /// All findings about one sheet, in the order of [`FindingCode::ALL`] by topic.
 ///
 /// A sheet of a unit where nobody came and every cell is zero has no findings: it is an explicit zero.
+/// With contests each one is checked by itself, in the order of the paper.
 pub fn findings(unit: &Unit, rules: &Rules, worksheet: &Worksheet) -> Vec<Finding> {
+    if rules.has_contests() {
+        let parts = rules.of_unit(unit).parts();
+        return parts
+            .flat_map(|part| of_part(unit, part, worksheet))
+            .collect();
+    }
     let mut found = match rules.award() {
         Some(_) => of_award(unit, rules, &Alignments::of(rules, worksheet)),
         None => checks::of_count(unit, rules, worksheet),
     };
     checks::broken(rules, worksheet, &mut found);
     found
+}
+
+/// The findings about one contest, with the cells of the whole sheet. Their figures begin with the contest's name.
+fn of_part(unit: &Unit, part: &Rules, whole: &Worksheet) -> Vec<Finding> {
+    let (Some(contest), Some(worksheet)) = (part.contest(), whole.part(part)) else {
+        return Vec::new();
+    };
+    let found = findings(unit, part, &worksheet).into_iter();
+    let found = found.map(|finding| {
+        let cells = finding.cells.iter().map(|cell| part.whole_cell(cell));
+        let figures = alloc::format!("{}: {}", contest.name, finding.figures);
+        Finding::new(finding.code, cells.collect(), figures)
+    });
+    found.collect()
 }
 
 /// The findings about the arithmetic of an award.

@@ -8,7 +8,7 @@ use core::fmt;
 
 use crate::column::{Column, ColumnId};
 
-/// The most numbers of the room that a form may have.
+/// The most numbers of the room that a form may have, those for each contest included.
 pub const MAX_ROOM: usize = 16;
 
 /// The most numbers of each group that a form may have. More would not fit next to each other on a phone or on paper.
@@ -23,6 +23,7 @@ pub const MAX_CELLS: usize = 256;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Form {
     pub(crate) room: Vec<Column>,
+    pub(crate) each: Vec<Column>,
     pub(crate) columns: Vec<Column>,
     pub(crate) result: Sum,
     pub(crate) checks: Vec<Check>,
@@ -72,6 +73,7 @@ impl Form {
         };
         Self {
             room: alloc::vec![column(ColumnId::ATTENDEES, "people present")],
+            each: Vec::new(),
             columns: alloc::vec![
                 column(ColumnId::FIRST, "first alignment"),
                 column(ColumnId::FINAL, "final alignment"),
@@ -85,6 +87,11 @@ impl Form {
     /// The numbers of the whole room, in the order of the paper.
     pub fn room(&self) -> &[Column] {
         &self.room
+    }
+
+    /// The numbers that each contest has once, in the order of the paper. Empty without contests.
+    pub fn each(&self) -> &[Column] {
+        &self.each
     }
 
     /// The numbers of each group, in the order of the paper.
@@ -102,9 +109,9 @@ impl Form {
         &self.checks
     }
 
-    /// A column of the room or of the groups.
+    /// A column of the room, the contests or the groups.
     pub fn column(&self, id: ColumnId) -> Option<&Column> {
-        let mut all = self.room.iter().chain(&self.columns);
+        let mut all = self.room.iter().chain(&self.each).chain(&self.columns);
         all.find(|column| column.id == id)
     }
 
@@ -146,6 +153,9 @@ impl fmt::Display for Form {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for column in &self.room {
             writeln!(f, "room {} {}", column.id, column.name)?;
+        }
+        for column in &self.each {
+            writeln!(f, "each {} {}", column.id, column.name)?;
         }
         for column in &self.columns {
             writeln!(f, "column {} {}", column.id, column.name)?;

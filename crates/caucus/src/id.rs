@@ -1,4 +1,4 @@
-//! Ids of units, counties, pools, groups and elections, and the id that a signer gives a note.
+//! Ids of units, counties, pools, groups, contests and elections, and the id that a signer gives a note.
 //!
 //! ```abnf
 //! token         = 1*32(ALPHA / DIGIT / "." / "_" / "-")
@@ -11,6 +11,8 @@ use alloc::string::String;
 use core::cmp::Ordering;
 use core::fmt;
 use core::str::FromStr;
+
+use crate::column::ColumnId;
 
 /// The longest token, in bytes. A sheet names every group three times within one note of 8,192 bytes, and a key's name
 /// contains two tokens within 64 bytes.
@@ -136,8 +138,52 @@ tokens! {
     DistrictId;
     /// A preference group: a candidate, Uncommitted or Other.
     GroupId;
-    /// One contest.
+    /// One election.
     ElectionId;
+    /// A kind of sheet: the contests that some precincts have.
+    SheetId;
+}
+
+/// One of an election's contests. It is written like a column's id, so it has no dot.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, derive_more::Debug)]
+#[debug("ContestId({self})")]
+pub struct ContestId(Token);
+
+impl ContestId {
+    /// Reads 1 to 16 lower-case letters, digits and `-` that begin with a letter.
+    pub fn parse(text: &str) -> Option<Self> {
+        ColumnId::parse(text)?;
+        Token::parse(text).map(Self)
+    }
+
+    /// The id as it was read.
+    pub fn as_str(&self) -> &str {
+        self.0.as_str()
+    }
+
+    /// The row of a report that has this contest's `each` numbers.
+    pub const fn row(self) -> GroupId {
+        GroupId(self.0)
+    }
+
+    /// The row of a report for a group of this contest. `None` if it would be longer than a token.
+    pub fn group(self, group: &GroupId) -> Option<GroupId> {
+        GroupId::parse(&[self.as_str(), group.as_str()].join(".")).ok()
+    }
+
+    /// The contest of a report's row, and the group in it. The result has a meaning only in an election with contests.
+    pub fn split(row: &GroupId) -> Option<(Self, Option<GroupId>)> {
+        Some(match row.as_str().split_once('.') {
+            Some((contest, group)) => (Self::parse(contest)?, Some(GroupId::parse(group).ok()?)),
+            None => (Self::parse(row.as_str())?, None),
+        })
+    }
+}
+
+impl fmt::Display for ContestId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.pad(self.as_str())
+    }
 }
 
 /// The id that a signer gives a note: 128 bits. It distinguishes a retry from a second report.

@@ -86,13 +86,14 @@ pub use findings::findings;
 pub use form::{Check, Form, MAX_CELLS, MAX_COLUMNS, MAX_ROOM, Relation, Sum, Weight};
 pub use group_total::{GroupTotal, Sign, TotalsError};
 pub use id::{
-    BadToken, CountyId, DistrictId, ElectionId, GroupId, PoolId, SubmissionId, TOKEN_MAX, UnitId,
+    BadToken, ContestId, CountyId, DistrictId, ElectionId, GroupId, PoolId, SheetId, SubmissionId,
+    TOKEN_MAX, UnitId,
 };
 pub use lines::{LineError, parse_name};
 pub use local_time::LocalTime;
 pub use national::{Allocation, NationalDelegates, OpenSeats, national};
 pub use outlook::{
-    Contest, Decision, Dispute, OpenKind, OpenQuestion, OpenSizes, Outlook, Rival, UnitState,
+    Decision, Dispute, OpenKind, OpenQuestion, OpenSizes, Outlook, OutlookArea, Rival, UnitState,
     outlook,
 };
 pub use published::{
@@ -106,8 +107,9 @@ pub use roll::{Roll, RollEntry, RollKind, Slot};
 pub use roster::{County, CountyWorth, Kind, Roster, Unit};
 pub use rounded_sde::RoundedSde;
 pub use rules::{
-    AwardRules, Group, Half, MAX_GROUPS, National, Pool, Reads, Rounding, Rules, SatelliteStep,
-    Share, Variant, ViabilityRule, ViabilityStep,
+    AwardRules, ContestHeading, Group, Half, MAX_ALL_GROUPS, MAX_CONTESTS, MAX_GROUPS, MAX_SHEETS,
+    National, Pool, Reads, Rounding, Rules, SatelliteStep, Share, Variant, ViabilityRule,
+    ViabilityStep,
 };
 pub use scale::{Ratio, Scale, Scaled};
 pub use sde::{Sde, percent};
@@ -119,6 +121,10 @@ pub use totals::{CountyTotal, PoolTotal, PoolWeight, PrecinctsTotal, Totals};
 pub use viability::{Threshold, Viability, threshold};
 pub use worked::worked;
 pub use worksheet::{Problem, RawRow, RawTie, RawWorksheet, Worksheet};
+
+/// The area of an outlook.
+#[deprecated = "renamed to `OutlookArea`"]
+pub type Contest = OutlookArea;
 
 /// People of the first alignment, added up.
 #[deprecated = "sums are numbers, see `ResultRow`"]

@@ -1,4 +1,4 @@
-//! Computes whether the open questions can still change the leader of each contest.
+//! Computes whether the open questions can still change the leader of a contest, in the whole and in each district.
 //!
 //! A question is open if a unit is under review, disputed or without a report, or if its sheet does not record a game
 //! of chance that was due. The size of a question is the most that its answer can take from a leader's margin over a
@@ -76,7 +76,7 @@ crate::words! {
 
 /// The area of a total.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Contest {
+pub enum OutlookArea {
     /// The whole contest.
     Statewide,
     /// A district's precincts and pools.
@@ -131,11 +131,11 @@ pub struct OpenQuestion {
     pub pool: Option<PoolId>,
 }
 
-/// The outlook of one contest.
+/// The outlook of one area.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Outlook {
-    /// The contest.
-    pub contest: Contest,
+    /// The area.
+    pub contest: OutlookArea,
     /// The group with the most equivalents; of equal ones the first. It leads only if [`Outlook::tied`] is empty.
     pub leader: GroupId,
     /// All other groups, the smallest margin first.
@@ -181,8 +181,8 @@ pub fn outlook<'a>(
     let results = totals.results(Basis::Reported, roster.counties(), rules, &scale)?;
     let night = Night::new(rules, roster, &scale, &totals, &results, &units);
     let districts = night.districts();
-    let mut contests = alloc::vec![Contest::Statewide];
-    contests.extend(districts.into_iter().cloned().map(Contest::District));
+    let mut contests = alloc::vec![OutlookArea::Statewide];
+    contests.extend(districts.into_iter().cloned().map(OutlookArea::District));
     Ok(contests
         .into_iter()
         .filter_map(|contest| night.outlook(contest))
@@ -276,10 +276,10 @@ impl<'a> Night<'a> {
             .collect()
     }
 
-    fn outlook(&self, contest: Contest) -> Option<Outlook> {
+    fn outlook(&self, contest: OutlookArea) -> Option<Outlook> {
         let rows: Vec<Sde> = match &contest {
-            Contest::Statewide => worth(&self.results.statewide),
-            Contest::District(id) => match self.results.districts.get(id) {
+            OutlookArea::Statewide => worth(&self.results.statewide),
+            OutlookArea::District(id) => match self.results.districts.get(id) {
                 Some(rows) => worth(rows),
                 None => self.rules.groups().iter().map(|_| Sde::zero()).collect(),
             },
@@ -338,7 +338,7 @@ impl<'a> Night<'a> {
     }
 
     /// How many precincts have an open question without a bound.
-    fn unbounded(&self, contest: &Contest) -> u64 {
+    fn unbounded(&self, contest: &OutlookArea) -> u64 {
         let counties = self.counties.values();
         let counties = counties.filter(|(county, ..)| contest.has(county.district.as_ref()));
         let units = counties.flat_map(|(_, _, units)| units);
@@ -347,7 +347,7 @@ impl<'a> Night<'a> {
     }
 
     /// How much the open questions of a contest can take from the margin between two groups.
-    fn sizes(&self, contest: &Contest, leader: usize, rival: usize) -> OpenSizes {
+    fn sizes(&self, contest: &OutlookArea, leader: usize, rival: usize) -> OpenSizes {
         let mut precincts: BTreeMap<OpenKind, Scaled> = BTreeMap::new();
         for (county, ratio, units) in self.counties.values() {
             let ratio = ratio.as_ref();
@@ -381,13 +381,13 @@ impl<'a> Night<'a> {
         sizes
     }
 
-    fn pools_of(&self, contest: &Contest) -> impl Iterator<Item = &OpenPool<'a>> {
+    fn pools_of(&self, contest: &OutlookArea) -> impl Iterator<Item = &OpenPool<'a>> {
         let pools = self.pools.iter();
         pools.filter(|pool| contest.has(pool.pool.district.as_ref()))
     }
 
     /// The open questions of a contest with their sizes, the largest first.
-    fn questions(&self, contest: &Contest, leader: usize, rival: usize) -> Vec<OpenQuestion> {
+    fn questions(&self, contest: &OutlookArea, leader: usize, rival: usize) -> Vec<OpenQuestion> {
         let mut questions = Vec::new();
         let mut ask = |unit: &OpenUnit<'_>, effect: Sde, pool: Option<&PoolId>| {
             if effect > Sde::zero() || unit.is_unbounded() {
@@ -450,7 +450,7 @@ impl<'a> Night<'a> {
     }
 }
 
-impl Contest {
+impl OutlookArea {
     fn has(&self, district: Option<&DistrictId>) -> bool {
         match self {
             Self::Statewide => true,

@@ -65,6 +65,41 @@ impl Results {
         let totals = Totals::of(basis, rules, roster, sheets)?;
         totals.results(basis, roster.counties(), rules, &scale)
     }
+
+    /// The rows of several contests in one list for each area, with the ids of reports and without the room. An area
+    /// has the rows of those contests that count one of its units.
+    pub fn of_parts<'p>(basis: Basis, parts: impl IntoIterator<Item = (&'p Rules, Self)>) -> Self {
+        let mut whole = Self {
+            basis,
+            statewide: Vec::new(),
+            districts: BTreeMap::new(),
+            counties: BTreeMap::new(),
+            pools: BTreeMap::new(),
+        };
+        for (part, results) in parts {
+            let add = |all: &mut Vec<ResultRow>, rows: Vec<ResultRow>| {
+                all.extend(rows.into_iter().filter_map(|row| {
+                    let group = Some(part.whole_group(row.group.as_ref()?));
+                    Some(ResultRow { group, ..row })
+                }));
+            };
+            add(&mut whole.statewide, results.statewide);
+            for (id, rows) in results.districts {
+                add(whole.districts.entry(id).or_default(), rows);
+            }
+            for (id, rows) in results.counties {
+                add(whole.counties.entry(id).or_default(), rows);
+            }
+        }
+        let areas = whole
+            .districts
+            .values_mut()
+            .chain(whole.counties.values_mut());
+        for rows in areas.chain([&mut whole.statewide]) {
+            rows.sort_by(|one, other| one.group.cmp(&other.group));
+        }
+        whole
+    }
 }
 
 impl Totals {

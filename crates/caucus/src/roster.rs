@@ -6,7 +6,9 @@
 //! worth     = number SP number       ; in an award: convention delegates, state delegates
 //!           / "- -" / "- 0"          ; in a count: its votes count, or they do not
 //! unit      = %s"unit " token SP (precinct / satellite) SP name LF
-//! precinct  = %s"precinct " token SP (number / "-")  ; county; in an award the delegates to its convention,
+//! precinct  = %s"precinct " token ["/" token] SP (number / "-")
+//!                                   ; county; its sheet if the rules have `sheet` lines;
+//!                                   ; in an award the delegates to its convention,
 //!                                   ; in a count how many people may vote there, `-` if that is not known
 //! satellite = %s"satellite " token               ; pool; its delegates follow from attendance (R9)
 //! name      = 1*120(visible)                     ; composed (NFC), no space at either end
@@ -16,19 +18,19 @@
 //! a county has at least one convention delegate. [`Roster::check`] checks that a roster fits the rules and that the
 //! pools of its satellites exist.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::{String, ToString};
 use core::fmt;
 
 use crate::count::{Delegates, MAX_DELEGATES, parse_number};
-use crate::id::{CountyId, DistrictId, PoolId, UnitId};
+use crate::id::{CountyId, DistrictId, PoolId, SheetId, UnitId};
 use crate::lines::{LineError, Lines, field, parse_name};
 use crate::rules::{Rules, parse_district};
 use crate::sde::Sde;
 
 const HEADING: &str = "precinct-tally/roster/v1";
 
-/// All counties and units of one contest.
+/// All counties and units of one election.
 ///
 /// INVARIANT: every precinct's county is in `counties`.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -87,6 +89,8 @@ pub enum Kind {
         /// In an award the delegates that it sends to the county convention, 1 to [`MAX_DELEGATES`]. In a count the
         /// number of people who may vote there, or `None` if that is not known.
         size: Option<u64>,
+        /// Which contests it has. `None` if all precincts have the same.
+        sheet: Option<SheetId>,
     },
     /// A satellite, whose delegates follow from its attendance (R9).
     Satellite {
@@ -204,6 +208,21 @@ impl Roster {
         let unit = self.units.get_mut(id);
         let unit = unit.ok_or_else(|| alloc::format!("there is no precinct `{id}`"))?;
         Ok(core::mem::replace(&mut unit.name, name.into()))
+    }
+
+    /// The precincts that have the contest `part` of these rules, and their counties.
+    #[must_use]
+    pub fn part(&self, rules: &Rules, part: &Rules) -> Self {
+        let Some(contest) = part.contest() else {
+            return self.clone();
+        };
+        let units = self.units.iter();
+        let units = units.filter(|(_, unit)| rules.of_unit(unit).part(contest.id).is_some());
+        let units: BTreeMap<_, _> = units.map(|(id, unit)| (id.clone(), unit.clone())).collect();
+        let areas: BTreeSet<&str> = units.values().map(|unit| unit.kind.area()).collect();
+        let mut counties = self.counties.clone();
+        counties.retain(|id, _| areas.contains(id.as_str()));
+        Self { counties, units }
     }
 
     /// The units, ascending by id.
@@ -341,7 +360,12 @@ impl Unit {
         let rest = words.next().unwrap_or_default();
         let (kind, name) = if sort == "precinct" {
             let mut words = rest.splitn(3, ' ');
-            let county = field(words.next(), "a county's id", CountyId::parse)?;
+            let mut place = words.next().unwrap_or_default().splitn(2, '/');
+            let county = field(place.next(), "a county's id", CountyId::parse)?;
+            let sheet = place
+                .next()
+                .map(|id| field(Some(id), "a sheet's id", SheetId::parse));
+            let sheet = sheet.transpose()?;
             let size = field(
                 words.next(),
                 "a number of delegates or voters, or `-`",
@@ -350,7 +374,14 @@ impl Unit {
                     number => parse_number(number).map(Some),
                 },
             )?;
-            (Kind::Precinct { county, size }, words.next())
+            (
+                Kind::Precinct {
+                    county,
+                    size,
+                    sheet,
+                },
+                words.next(),
+            )
         } else {
             let mut words = rest.splitn(2, ' ');
             let pool = field(words.next(), "a pool's id", PoolId::parse)?;
@@ -358,6 +389,14 @@ impl Unit {
         };
         let name = field(name, "a name", parse_name)?;
         Ok(Self { id, kind, name })
+    }
+
+    /// The sheet that its line names.
+    pub const fn sheet(&self) -> Option<&SheetId> {
+        match &self.kind {
+            Kind::Precinct { sheet, .. } => sheet.as_ref(),
+            Kind::Satellite { .. } => None,
+        }
     }
 
     /// Checks that the unit fits the rules.
@@ -376,16 +415,32 @@ impl Unit {
             }
             Kind::Satellite { .. } => {}
         }
-        Ok(())
+        match self.sheet() {
+            // A part does not know the sheets.
+            Some(sheet) if rules.contest().is_none() && rules.sheet(sheet).is_none() => Err(
+                alloc::format!("the rules have no sheet `{sheet}` for precinct `{id}`"),
+            ),
+            None if rules.sheets().next().is_some() => Err(alloc::format!(
+                "precinct `{id}` names no sheet, and the rules have `sheet` lines"
+            )),
+            Some(_) | None => Ok(()),
+        }
     }
 
     /// The unit's line, without its LF.
     pub fn to_line(&self) -> String {
         let Self { id, kind, name } = self;
         match kind {
-            Kind::Precinct { county, size } => {
+            Kind::Precinct {
+                county,
+                size,
+                sheet,
+            } => {
+                let sheet = sheet
+                    .as_ref()
+                    .map_or_else(String::new, |id| alloc::format!("/{id}"));
                 let size = size.map_or_else(|| "-".to_string(), |size| size.to_string());
-                alloc::format!("unit {id} precinct {county} {size} {name}")
+                alloc::format!("unit {id} precinct {county}{sheet} {size} {name}")
             }
             Kind::Satellite { pool } => alloc::format!("unit {id} satellite {pool} {name}"),
         }

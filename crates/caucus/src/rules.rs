@@ -1,13 +1,14 @@
-//! The rule file: what a contest counts, and everything about its arithmetic that it may choose.
+//! The rule file: what an election counts, and everything about its arithmetic that it may choose.
 //!
 //! ```abnf
 //! rules     = %s"precinct-tally/rules/v1" LF %s"title " name LF [telephone] [expected]
-//!             (iowa / form) 1*group [national]                      ; national with an award only
+//!             (iowa / form) (1*group [national] / contests)         ; national with an award, contests without
 //! telephone = %s"telephone " 3*32(DIGIT / SP / "+" / "(" / ")" / "-" / "." / "/") LF  ; headquarters; see `telephone.rs`
 //! expected  = %s"first-results " 4DIGIT "-" 2DIGIT "-" 2DIGIT "T" 2DIGIT ":" 2DIGIT ("+" / "-") 2DIGIT ":" 2DIGIT LF
 //!             [%s"embargo" LF]                                      ; no figures for the public before a publish of all
 //! iowa      = 1*viability %s"rounding " rounding LF %s"half " half LF 1*satellite *pool
 //! form      = *16(%s"room " column LF)                              ; one number for the whole room
+//!             *16(%s"each " column LF)                              ; one for each contest; with the room 16 at most
 //!             1*8(%s"column " column LF)                            ; one number for each group
 //!             %s"result " sum LF                                    ; what ranks the groups: columns only
 //!             *16((%s"must " / %s"should ") sum SP (%s"=" / %s"<=") SP sum LF) [award]
@@ -20,6 +21,8 @@
 //! satellite = %s"satellite " number SP number LF                       ; from this many people on: delegates
 //! pool      = %s"pool " token SP number SP (token / "-") SP name LF     ; id, state delegates, district
 //! group     = %s"group " token SP name LF
+//! contests  = 2*128(%s"contest " column LF 1*group)                     ; in the order of the paper
+//!             *(%s"sheet " token 1*(SP column-id) LF)                   ; ascending by id; its contests in their order
 //! national  = 1*(%s"national district " token SP number LF)
 //!             %s"national at-large " number LF %s"national leaders " number LF
 //!             %s"national share " share LF
@@ -40,8 +43,12 @@
 //! the groups applies to each group; in any other check a column means its total. If a `must` check fails, the unit
 //! comes under review; a failed `should` is only noted. The ids of a form are unique, and none is a name that other
 //! files of this project use. Files without a form have the form of Iowa 2020.
+//!
+//! All contests share the form, and a check applies to each of them. Groups ascend and are unique within their contest.
+//! Without `sheet` lines every precinct has every contest; with them every contest is on a sheet. See `contests.rs`.
 
 mod award;
+mod contests;
 mod edit;
 mod parse;
 
@@ -59,6 +66,8 @@ pub use award::{
     AwardRules, Half, Pool, Reads, Rounding, SatelliteStep, Share, Variant, ViabilityRule,
     ViabilityStep,
 };
+use contests::Extent;
+pub use contests::{ContestHeading, MAX_ALL_GROUPS, MAX_CONTESTS, MAX_SHEETS};
 pub(crate) use parse::parse_district;
 
 /// The most groups a contest may have. A sheet writes three lines for each within the 512 lines
@@ -67,7 +76,8 @@ pub const MAX_GROUPS: usize = 64;
 
 const HEADING: &str = "precinct-tally/rules/v1";
 
-/// The rules of one contest, read from its rule file.
+/// The rules of an election, read from its rule file. With several contests also those of one sheet
+/// ([`Rules::of_unit`]) or of one contest ([`Rules::parts`]).
 ///
 /// INVARIANT: groups ascend strictly by id; there is at least one. An embargo has a time for the first results.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -80,6 +90,7 @@ pub struct Rules {
     award: Option<AwardRules>,
     groups: Vec<Group>,
     national: Option<National>,
+    extent: Extent,
 }
 
 /// A preference group.
@@ -127,6 +138,7 @@ impl Rules {
             first_results: Some(time),
             ..self
         }
+        .with_shared_heading()
     }
 
     /// When the embargo is expected to end, if the election has one. Only publishers end it, never the clock.
@@ -136,10 +148,12 @@ impl Rules {
 
     /// The same rules with an embargo. `None` if they have no time for the first results.
     pub fn with_embargo(self) -> Option<Self> {
-        self.first_results.is_some().then_some(Self {
+        self.first_results.as_ref()?;
+        let rules = Self {
             has_embargo: true,
             ..self
-        })
+        };
+        Some(rules.with_shared_heading())
     }
 
     /// The same rules without an embargo.
@@ -149,6 +163,7 @@ impl Rules {
             has_embargo: false,
             ..self
         }
+        .with_shared_heading()
     }
 
     /// The same rules with another number of headquarters.
@@ -158,16 +173,18 @@ impl Rules {
             telephone: Some(telephone),
             ..self
         }
+        .with_shared_heading()
     }
 
-    /// The groups, ascending by id. Every sheet lists all of them.
+    /// The groups, ascending by id. With contests their ids and names begin with those of their contest.
     pub fn groups(&self) -> &[Group] {
         &self.groups
     }
 
     /// One group.
     pub fn group(&self, id: &GroupId) -> Option<&Group> {
-        self.groups.iter().find(|group| group.id == *id)
+        let place = self.groups.binary_search_by(|group| group.id.cmp(id));
+        self.groups.get(place.ok()?)
     }
 
     /// The form of its sheets.
@@ -177,21 +194,19 @@ impl Rules {
 
     /// Whether a sheet has this cell.
     pub fn has(&self, cell: &Cell) -> bool {
-        let (form, group) = (self.form(), cell.group.as_ref());
-        let columns = group.map_or(&form.room, |_| &form.columns);
+        let columns = match &cell.group {
+            None => &self.form.room,
+            Some(group) if self.group(group).is_some() => &self.form.columns,
+            Some(contest) if self.row_name(contest).is_some() => &self.form.each,
+            Some(_) => return false,
+        };
         columns.iter().any(|column| column.id == cell.column)
-            && group.is_none_or(|group| self.group(group).is_some())
     }
 
-    /// Every cell of a sheet, in the order of the paper: the room, then column by column.
+    /// Every cell of a sheet, in the order of the paper: the room, then contest by contest and column by column.
     pub fn cells(&self) -> impl Iterator<Item = Cell> {
-        let form = self.form();
-        let room = form.room.iter().map(|column| Cell::total(column.id));
-        let columns = form.columns.iter().flat_map(|column| {
-            let groups = self.groups().iter();
-            groups.map(|group| Cell::of(column.id, &group.id))
-        });
-        room.chain(columns)
+        let room = self.form.room.iter().map(|column| Cell::total(column.id));
+        room.chain(self.cells_of_parts())
     }
 
     /// How delegates are awarded. `None` in a count.
@@ -274,9 +289,7 @@ impl fmt::Display for Rules {
             }
             write!(f, "{award}")?;
         }
-        for group in &self.groups {
-            writeln!(f, "group {} {}", group.id, group.name)?;
-        }
+        self.write_groups(f)?;
         let Some(national) = &self.national else {
             return Ok(());
         };

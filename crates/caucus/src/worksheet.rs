@@ -33,7 +33,7 @@ pub struct RawWorksheet {
     pub unit: String,
     /// Numbers of the whole room, by column.
     pub room: RawRow,
-    /// Rows by group.
+    /// Rows by group. The `each` numbers of a contest are in the row with its id.
     pub groups: BTreeMap<String, RawRow>,
     /// Games of chance, in the order they were settled.
     pub ties: Vec<RawTie>,
@@ -107,6 +107,23 @@ impl<N> Worksheet<N> {
         of_column.get(..to).unwrap_or_default()
     }
 
+    /// The sheet of one contest, with the cells that `part` has. `None` if this sheet has no group of that contest.
+    pub fn part(&self, part: &Rules) -> Option<Self>
+    where
+        N: Clone,
+    {
+        if part.contest().is_none() {
+            return Some(self.clone());
+        }
+        let cells = part.cells().filter_map(|cell| {
+            let number = self.get(&part.whole_cell(&cell))?;
+            Some((cell, number.clone()))
+        });
+        let sheet = Self::new(cells, Vec::new());
+        let has_group = sheet.cells.iter().any(|(cell, _)| cell.group.is_some());
+        has_group.then_some(sheet)
+    }
+
     /// The groups of the rules for which it has no cell. The sheet must have no other groups than theirs.
     pub fn missing_groups<'r>(&self, rules: &'r Rules) -> Vec<&'r GroupId> {
         let first = rules.form().columns().first();
@@ -144,8 +161,12 @@ impl<N> Worksheet<N> {
         )
     }
 
-    /// Whether it has exactly the cells of the form.
+    /// Whether it has exactly the cells of the form. With contests the rules must be those of its unit.
     pub fn lists_cells_of(&self, rules: &Rules) -> bool {
+        if rules.has_contests() {
+            return self.cells.len() == rules.cells().count()
+                && rules.cells().all(|cell| self.get(&cell).is_some());
+        }
         let form = rules.form();
         let groups = || rules.groups().iter().map(|group| Some(&group.id));
         let listed = |column: &Column| {
@@ -208,6 +229,7 @@ impl Worksheet {
 impl RawWorksheet {
     /// Checks the sheet for this unit under these rules. The error lists all problems at once.
     pub fn check(&self, unit: &Unit, rules: &Rules) -> Result<Worksheet, Vec<Problem>> {
+        let (whole, rules) = (rules, rules.of_unit(unit));
         let mut problems = Vec::new();
         if self.unit != unit.id.as_str() {
             let what = alloc::format!(
@@ -225,25 +247,27 @@ impl RawWorksheet {
             cells.push((cell, number));
         }
         strangers(&self.room, rules.form().room(), "", &mut problems);
-        for group in self.groups.keys() {
-            if !rules
-                .groups()
-                .iter()
-                .any(|known| known.id.as_str() == group)
-            {
-                problems.push(problem(group, "there is no such group"));
+        for row in self.groups.keys() {
+            let id = GroupId::parse(row).ok();
+            let is_in = |rules: &Rules| id.as_ref().and_then(|id| rules.row_name(id)).is_some();
+            if !is_in(whole) {
+                problems.push(problem(row, "there is no such group"));
+            } else if !is_in(rules) {
+                problems.push(problem(row, "this precinct does not have that contest"));
             }
         }
-        let empty = RawRow::new();
-        for group in rules.groups() {
-            let row = self.groups.get(group.id.as_str()).unwrap_or(&empty);
-            for column in rules.form().columns() {
-                let cell = Cell::of(column.id, &group.id);
+        let (form, empty) = (rules.form(), RawRow::new());
+        let groups = rules.groups().iter().map(|it| (&it.id, form.columns()));
+        let contests = rules.parts().filter_map(Rules::contest_row);
+        let contests = contests.filter(|_| rules.has_contests());
+        for (id, columns) in groups.chain(contests.map(|(row, _)| (row, form.each()))) {
+            let row = self.groups.get(id.as_str()).unwrap_or(&empty);
+            for column in columns {
+                let cell = Cell::of(column.id, id);
                 let number = number(&cell, row.get(column.id.as_str()), &mut problems);
                 cells.push((cell, number));
             }
-            let columns = rules.form().columns();
-            strangers(row, columns, group.id.as_str(), &mut problems);
+            strangers(row, columns, id.as_str(), &mut problems);
         }
         let ties = self.check_ties(rules, &mut problems);
         if problems.is_empty() {

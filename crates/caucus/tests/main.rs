@@ -3,6 +3,8 @@
 mod agreement;
 mod changed_rules;
 mod codes;
+#[cfg(test)]
+mod contests;
 mod outlook;
 mod precincts;
 mod properties;

@@ -7,8 +7,8 @@
 )]
 
 use caucus::{
-    Alignments, Award, Basis, Cell, ColumnId, Contest, County, Decision, Delegates, Dispute,
-    GroupId, Kind, OpenKind, Outlook, People, Reported, Results, Roster, Rules, Sde, Standing,
+    Alignments, Award, Basis, Cell, ColumnId, County, Decision, Delegates, Dispute, GroupId, Kind,
+    OpenKind, Outlook, OutlookArea, People, Reported, Results, Roster, Rules, Sde, Standing,
     TieKind, Unit, UnitState, Worksheet, award, delegates_to_elect, outlook,
 };
 use proptest::prelude::*;
@@ -75,10 +75,10 @@ fn results(rules: &Rules, told: &[Told]) -> Results {
     Results::of(Basis::Reported, rules, &roster(told), sheets).unwrap()
 }
 
-fn sde_of(results: &Results, contest: &Contest, group: &GroupId) -> Sde {
+fn sde_of(results: &Results, contest: &OutlookArea, group: &GroupId) -> Sde {
     let rows = match contest {
-        Contest::Statewide => Some(&results.statewide),
-        Contest::District(id) => results.districts.get(id),
+        OutlookArea::Statewide => Some(&results.statewide),
+        OutlookArea::District(id) => results.districts.get(id),
     };
     let row = rows.and_then(|rows| rows.iter().find(|row| row.group.as_ref() == Some(group)));
     row.map(|row| row.sde.clone()).unwrap_or_default()

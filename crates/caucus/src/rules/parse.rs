@@ -4,8 +4,10 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+mod contests;
 mod form;
 
+use super::contests::{Extent, Outline};
 use super::{
     AwardRules, Group, HEADING, Half, MAX_GROUPS, National, Pool, Reads, Rounding, Rules,
     SatelliteStep, Share, Variant, ViabilityRule, ViabilityStep,
@@ -56,11 +58,7 @@ impl Rules {
             };
             (Form::iowa_2020(), Some(award))
         };
-        let first_group = lines.number();
-        let groups = groups(&mut lines)?;
-        if form.is_written() {
-            form::fits(&form, first_group, &groups)?;
-        }
+        let (groups, outline) = groups_or_contests(&mut lines, &form, award.as_ref())?;
         let national = match award {
             Some(_) => national(&mut lines)?,
             None => None,
@@ -69,7 +67,7 @@ impl Rules {
         if let (Some(national), Some(award)) = (&national, &award) {
             districts_are_listed(first_pool, &award.pools, national)?;
         }
-        Ok(Self {
+        let rules = Self {
             title,
             telephone,
             first_results,
@@ -78,8 +76,36 @@ impl Rules {
             award,
             groups,
             national,
+            extent: Extent::Single,
+        };
+        Ok(match outline {
+            Some(outline) => rules.with_outline(outline),
+            None => rules,
         })
     }
+}
+
+/// Reads one list of groups, or the contests with theirs.
+fn groups_or_contests(
+    lines: &mut Lines<'_>,
+    form: &Form,
+    award: Option<&AwardRules>,
+) -> Result<(Vec<Group>, Option<Outline>), LineError> {
+    if lines.after("contest").is_some() {
+        if award.is_some() {
+            return Err(lines.error("rules that award delegates cannot have `contest` lines"));
+        }
+        return Ok((Vec::new(), Some(contests::read(lines, form)?)));
+    }
+    if !form.each.is_empty() {
+        return Err(lines.error("expected `contest …`, because the form has `each` lines"));
+    }
+    let first = lines.number();
+    let groups = groups(lines)?;
+    if form.is_written() {
+        form::fits(form, first, &groups)?;
+    }
+    Ok((groups, None))
 }
 
 /// Reads the line `embargo` if it comes next.

@@ -41,12 +41,15 @@ const TAKEN: [&str; 22] = [
 
 /// Whether a form comes next, rather than the thresholds of Iowa 2020.
 pub(super) fn is_next(lines: &Lines<'_>) -> bool {
-    lines.after("room").is_some() || lines.after("column").is_some()
+    ["room", "each", "column"]
+        .iter()
+        .any(|word| lines.after(word).is_some())
 }
 
 pub(super) fn read(lines: &mut Lines<'_>) -> Result<Form, LineError> {
     let mut ids = BTreeSet::new();
     let room = columns(lines, "room", MAX_ROOM, &mut ids)?;
+    let each = columns(lines, "each", MAX_ROOM.saturating_sub(room.len()), &mut ids)?;
     let columns = columns(lines, "column", MAX_COLUMNS, &mut ids)?;
     if columns.is_empty() {
         return Err(lines.error("expected `column …`"));
@@ -71,6 +74,7 @@ pub(super) fn read(lines: &mut Lines<'_>) -> Result<Form, LineError> {
     }
     Ok(Form {
         room,
+        each,
         columns,
         result,
         checks,

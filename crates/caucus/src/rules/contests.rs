@@ -1,0 +1,299 @@
+//! Rules with several contests. Each contest is an ordinary count, and one type serves three uses:
+//!
+//! ```text
+//! whole   the rule file      all groups, as `governor.ash`; the `each` numbers of a contest in its row `governor`
+//! sheet   Rules::of_unit     the same with only the contests of one unit: what its reports list
+//! part    Rules::parts       one contest as a count of its own: the group `ash`, and `each` numbers in the room
+//! ```
+//! Without contests all three are the same value. Groups are ranked only within a part. Sheets and parts are built
+//! once, so the work for a report does not grow with the contests of other sheets.
+
+use alloc::collections::BTreeMap;
+use alloc::format;
+use alloc::string::String;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+use core::fmt;
+
+use super::{Group, Rules};
+use crate::column::Cell;
+use crate::id::{ContestId, GroupId, SheetId};
+use crate::roster::Unit;
+
+/// The most contests of an election.
+pub const MAX_CONTESTS: usize = 128;
+
+/// The most groups of all contests together. A totals leaf has a line for each.
+pub const MAX_ALL_GROUPS: usize = 512;
+
+/// The most kinds of sheets. Every program that reads the rules keeps the groups of each in memory.
+pub const MAX_SHEETS: usize = 4_096;
+
+/// A contest's id and name.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ContestHeading {
+    /// Its id in files and addresses.
+    pub id: ContestId,
+    /// Its name for people.
+    pub name: String,
+}
+
+/// How rules relate to contests.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Extent {
+    /// The election asks one question, which has no id.
+    Single,
+    /// One contest of several.
+    Part {
+        heading: ContestHeading,
+        /// The row of its `each` numbers in reports.
+        row: GroupId,
+        /// How many of the room's numbers are shared with the other contests. The `each` numbers follow them.
+        shared_room: usize,
+    },
+    /// A whole election, or one of its sheets.
+    Several {
+        /// In the order of the paper.
+        parts: Vec<Arc<Rules>>,
+        sheets: Arc<BTreeMap<SheetId, Rules>>,
+    },
+}
+
+/// The `contest`, `group` and `sheet` lines of a rule file.
+#[derive(Debug, Default)]
+pub(super) struct Outline {
+    pub(super) contests: Vec<(ContestHeading, Vec<Group>)>,
+    pub(super) sheets: Vec<(SheetId, Vec<ContestId>)>,
+}
+
+impl Rules {
+    /// Whether these are the rules of a whole election with contests, or of one of its sheets.
+    pub const fn has_contests(&self) -> bool {
+        matches!(self.extent, Extent::Several { .. })
+    }
+
+    /// The contest, if these rules are a part.
+    pub const fn contest(&self) -> Option<&ContestHeading> {
+        match &self.extent {
+            Extent::Part { heading, .. } => Some(heading),
+            Extent::Single | Extent::Several { .. } => None,
+        }
+    }
+
+    /// The row and the name of the contest, if these rules are a part.
+    pub(crate) const fn contest_row(&self) -> Option<(&GroupId, &String)> {
+        match &self.extent {
+            Extent::Part { heading, row, .. } => Some((row, &heading.name)),
+            Extent::Single | Extent::Several { .. } => None,
+        }
+    }
+
+    /// One count for each contest, in the order of the paper. Rules without contests are their own only part.
+    pub fn parts(&self) -> impl Iterator<Item = &Self> + Clone {
+        let own = (!self.has_contests()).then_some(self);
+        own.into_iter()
+            .chain(self.shared_parts().iter().map(Arc::as_ref))
+    }
+
+    /// The count of one contest.
+    pub fn part(&self, id: ContestId) -> Option<&Arc<Self>> {
+        let mut parts = self.shared_parts().iter();
+        parts.find(|part| part.contest().is_some_and(|contest| contest.id == id))
+    }
+
+    fn shared_parts(&self) -> &[Arc<Self>] {
+        match &self.extent {
+            Extent::Several { parts, .. } => parts,
+            Extent::Single | Extent::Part { .. } => &[],
+        }
+    }
+
+    /// The kinds of sheets, ascending by id. There are none if every precinct has every contest.
+    pub fn sheets(&self) -> impl Iterator<Item = (&SheetId, &Self)> + Clone {
+        self.sheets_by_id().into_iter().flatten()
+    }
+
+    /// One kind of sheet.
+    pub fn sheet(&self, id: &SheetId) -> Option<&Self> {
+        self.sheets_by_id()?.get(id)
+    }
+
+    fn sheets_by_id(&self) -> Option<&BTreeMap<SheetId, Self>> {
+        match &self.extent {
+            Extent::Several { sheets, .. } => Some(sheets),
+            Extent::Single | Extent::Part { .. } => None,
+        }
+    }
+
+    /// The rules with only the contests on this unit's sheet.
+    pub fn of_unit(&self, unit: &Unit) -> &Self {
+        unit.sheet().and_then(|id| self.sheet(id)).unwrap_or(self)
+    }
+
+    /// The name of a group, or of the contest whose row this is.
+    pub fn row_name(&self, row: &GroupId) -> Option<&str> {
+        if let Some(group) = self.group(row) {
+            return Some(&group.name);
+        }
+        let part = self.part(ContestId::parse(row.as_str())?)?;
+        part.contest().map(|contest| contest.name.as_str())
+    }
+
+    /// The id that one of this part's groups has in reports.
+    pub fn whole_group(&self, group: &GroupId) -> GroupId {
+        // The parser has checked that the ids of this part's groups fit.
+        let whole = self.contest().and_then(|contest| contest.id.group(group));
+        whole.unwrap_or_else(|| group.clone())
+    }
+
+    /// The id that a group of a report has in this part. `None` if it belongs to another contest.
+    pub fn part_group(&self, group: &GroupId) -> Option<GroupId> {
+        let Some(contest) = self.contest() else {
+            return Some(group.clone());
+        };
+        let rest = group.as_str().strip_prefix(contest.id.as_str())?;
+        GroupId::parse(rest.strip_prefix('.')?).ok()
+    }
+
+    /// The place that a cell of this part has in reports. A column's total is in the row of the contest.
+    pub fn whole_cell(&self, cell: &Cell) -> Cell {
+        let group = match (&cell.group, self.contest()) {
+            (Some(group), _) => Some(self.whole_group(group)),
+            (None, Some(contest)) if !self.is_shared(cell) => Some(contest.id.row()),
+            (None, _) => None,
+        };
+        Cell { group, ..*cell }
+    }
+
+    /// The place that a cell of a report has in this part. `None` if it belongs to another contest.
+    pub fn part_cell(&self, cell: &Cell) -> Option<Cell> {
+        let group = match (&cell.group, self.contest()) {
+            (Some(row), Some(contest)) if *row == contest.id.row() => None,
+            (Some(group), _) => Some(self.part_group(group)?),
+            (None, _) => None,
+        };
+        Some(Cell { group, ..*cell })
+    }
+
+    /// Whether a cell of this part is a number of the room that all contests share.
+    fn is_shared(&self, cell: &Cell) -> bool {
+        let Extent::Part { shared_room, .. } = self.extent else {
+            return false;
+        };
+        let mut shared = self.form.room.iter().take(shared_room);
+        shared.any(|column| column.id == cell.column)
+    }
+
+    /// The cells behind the room, in the order of the paper: for each contest its columns, then its `each` numbers.
+    pub(super) fn cells_of_parts(&self) -> impl Iterator<Item = Cell> {
+        self.parts().flat_map(move |part| {
+            let columns = self.form.columns.iter().flat_map(move |column| {
+                let groups = part.groups.iter();
+                groups.map(move |group| Cell::of(column.id, &group.id))
+            });
+            let each = self.form.each.iter().map(|column| Cell::total(column.id));
+            let is_whole = self.has_contests();
+            columns.chain(each).map(move |cell| {
+                if is_whole {
+                    part.whole_cell(&cell)
+                } else {
+                    cell
+                }
+            })
+        })
+    }
+
+    /// The contests and sheets, as the rule file lists them.
+    pub(super) fn outline(&self) -> Outline {
+        let ids = |sheet: &Self| {
+            let headings = sheet.parts().filter_map(Self::contest);
+            headings.map(|heading| heading.id).collect()
+        };
+        let parts = self.parts();
+        let contests =
+            parts.filter_map(|part| Some((part.contest()?.clone(), part.groups.clone())));
+        let sheets = self.sheets().map(|(id, sheet)| (id.clone(), ids(sheet)));
+        Outline {
+            contests: contests.collect(),
+            sheets: sheets.collect(),
+        }
+    }
+
+    /// These rules with other contests and sheets, which get their heading and their form.
+    pub(super) fn with_outline(self, outline: Outline) -> Self {
+        let bare = Self {
+            groups: Vec::new(),
+            extent: Extent::Single,
+            ..self
+        };
+        let contests = outline.contests.into_iter();
+        let parts = contests.map(|(heading, groups)| Arc::new(bare.new_part(heading, groups)));
+        let whole = bare.joined(parts.collect(), BTreeMap::new());
+        let sheets = outline.sheets.into_iter().map(|(id, contests)| {
+            let parts = contests.into_iter().filter_map(|id| whole.part(id));
+            (id, bare.joined(parts.cloned().collect(), BTreeMap::new()))
+        });
+        bare.joined(whole.shared_parts().to_vec(), sheets.collect())
+    }
+
+    /// Passes a changed heading on to the parts and sheets.
+    pub(super) fn with_shared_heading(self) -> Self {
+        if self.has_contests() {
+            let outline = self.outline();
+            self.with_outline(outline)
+        } else {
+            self
+        }
+    }
+
+    fn new_part(&self, heading: ContestHeading, groups: Vec<Group>) -> Self {
+        let mut part = self.clone();
+        let shared_room = part.form.room.len();
+        part.form.room.append(&mut part.form.each);
+        part.groups = groups;
+        part.extent = Extent::Part {
+            row: heading.id.row(),
+            heading,
+            shared_room,
+        };
+        part
+    }
+
+    fn joined(&self, parts: Vec<Arc<Self>>, sheets: BTreeMap<SheetId, Self>) -> Self {
+        let mut groups = Vec::new();
+        for part in &parts {
+            let contest = part.contest().map_or("", |contest| &contest.name);
+            groups.extend(part.groups.iter().map(|group| Group {
+                id: part.whole_group(&group.id),
+                name: format!("{contest}: {}", group.name),
+            }));
+        }
+        groups.sort_unstable_by(|one, other| one.id.cmp(&other.id));
+        let sheets = Arc::new(sheets);
+        Self {
+            groups,
+            extent: Extent::Several { parts, sheets },
+            ..self.clone()
+        }
+    }
+
+    /// Writes the `contest`, `group` and `sheet` lines.
+    pub(super) fn write_groups(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        for part in self.parts() {
+            if let Some(contest) = part.contest().filter(|_| self.has_contests()) {
+                writeln!(f, "contest {} {}", contest.id, contest.name)?;
+            }
+            for group in &part.groups {
+                writeln!(f, "group {} {}", group.id, group.name)?;
+            }
+        }
+        for (id, sheet) in self.sheets() {
+            write!(f, "sheet {id}")?;
+            for contest in sheet.parts().filter_map(Self::contest) {
+                write!(f, " {}", contest.id)?;
+            }
+            writeln!(f)?;
+        }
+        Ok(())
+    }
+}

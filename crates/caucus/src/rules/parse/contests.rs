@@ -1,0 +1,132 @@
+//! Reading the contests of a rule file, and the sheets that list them.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::{Group, form, groups};
+use crate::form::{Form, MAX_CELLS};
+use crate::id::{ContestId, SheetId, TOKEN_MAX};
+use crate::lines::{LineError, Lines, field, parse_name};
+use crate::rules::contests::{ContestHeading, MAX_ALL_GROUPS, MAX_CONTESTS, MAX_SHEETS, Outline};
+
+/// Reads all `contest` lines with their groups, and the `sheet` lines.
+pub(super) fn read(lines: &mut Lines<'_>, form: &Form) -> Result<Outline, LineError> {
+    let first = lines.number();
+    let mut outline = Outline::default();
+    let mut contest_lines = Vec::new();
+    while let Some(rest) = lines.after("contest") {
+        contest_lines.push(lines.number());
+        let heading = heading(rest, &outline);
+        let heading = heading.map_err(|what| lines.error(format!("`contest`: {what}")))?;
+        lines.advance();
+        let groups = groups_of(lines, form, heading.id, &outline)?;
+        outline.contests.push((heading, groups));
+    }
+    if outline.contests.len() < 2 {
+        let what = "expected a second `contest`; for one list of groups write no `contest` line";
+        return Err(lines.error(what));
+    }
+    while let Some(rest) = lines.after("sheet") {
+        let sheet = sheet(rest, form, &outline);
+        let sheet = sheet.map_err(|what| lines.error(format!("`sheet`: {what}")))?;
+        outline.sheets.push(sheet);
+        lines.advance();
+    }
+    if outline.sheets.is_empty() {
+        let all = outline.contests.iter().map(|(_, groups)| groups.len());
+        fits(form, all).map_err(|what| LineError::new(first, what))?;
+        return Ok(outline);
+    }
+    for (line, (contest, _)) in contest_lines.into_iter().zip(&outline.contests) {
+        let mut sheets = outline.sheets.iter();
+        if !sheets.any(|(_, contests)| contests.contains(&contest.id)) {
+            let what = format!("`contest`: `{}` is on no `sheet` line", contest.id);
+            return Err(LineError::new(line, what));
+        }
+    }
+    Ok(outline)
+}
+
+fn heading(text: &str, before: &Outline) -> Result<ContestHeading, String> {
+    if before.contests.len() == MAX_CONTESTS {
+        return Err(format!("an election has at most {MAX_CONTESTS}"));
+    }
+    let mut words = text.splitn(2, ' ');
+    let what = "an id of 1 to 16 lower-case letters, digits and `-`";
+    let id = field(words.next(), what, ContestId::parse)?;
+    let name = field(words.next(), "a name", parse_name)?;
+    for (other, _) in &before.contests {
+        if other.id == id {
+            return Err(format!("`{id}` is listed twice"));
+        }
+        if other.name == name {
+            return Err(format!("another one is called `{name}` as well"));
+        }
+    }
+    Ok(ContestHeading { id, name })
+}
+
+fn groups_of(
+    lines: &mut Lines<'_>,
+    form: &Form,
+    contest: ContestId,
+    before: &Outline,
+) -> Result<Vec<Group>, LineError> {
+    let first = lines.number();
+    let groups = groups(lines)?;
+    form::fits(form, first, &groups)?;
+    let earlier = before.contests.iter().flat_map(|(_, groups)| groups);
+    for ((line, group), place) in (first..).zip(&groups).zip(earlier.count()..) {
+        let what = if place == MAX_ALL_GROUPS {
+            format!("all contests together have at most {MAX_ALL_GROUPS}")
+        } else if contest.group(&group.id).is_none() {
+            format!("`{contest}.{}` is longer than {TOKEN_MAX} bytes", group.id)
+        } else {
+            continue;
+        };
+        return Err(LineError::new(line, format!("`group`: {what}")));
+    }
+    Ok(groups)
+}
+
+fn sheet(text: &str, form: &Form, before: &Outline) -> Result<(SheetId, Vec<ContestId>), String> {
+    if before.sheets.len() == MAX_SHEETS {
+        return Err(format!("an election has at most {MAX_SHEETS}"));
+    }
+    let mut words = text.split(' ');
+    let id = field(words.next(), "a sheet's id", SheetId::parse)?;
+    if before.sheets.last().is_some_and(|(last, _)| *last >= id) {
+        return Err("the lines must ascend, each once".into());
+    }
+    // One pass over the contests also checks the order, and that none is listed twice.
+    let mut later = before.contests.iter();
+    let mut listed = Vec::new();
+    for word in words {
+        let found = later.find(|(contest, _)| contest.id.as_str() == word);
+        listed.push(found.ok_or_else(|| {
+            format!("`{word}` is not a contest, or not in the order of the `contest` lines")
+        })?);
+    }
+    if listed.is_empty() {
+        return Err("a contest is missing".into());
+    }
+    fits(form, listed.iter().map(|(_, groups)| groups.len()))?;
+    Ok((id, listed.iter().map(|(contest, _)| contest.id).collect()))
+}
+
+/// Checks that a sheet whose contests have so many groups has at most [`MAX_CELLS`] cells.
+fn fits(form: &Form, groups: impl Iterator<Item = usize>) -> Result<(), String> {
+    let cells = groups.fold(form.room.len(), |cells, groups| {
+        let of_groups = groups.saturating_mul(form.columns.len());
+        cells
+            .saturating_add(of_groups)
+            .saturating_add(form.each.len())
+    });
+    if cells > MAX_CELLS {
+        return Err(format!(
+            "these contests make {cells} cells, and a sheet has at most {MAX_CELLS}"
+        ));
+    }
+    Ok(())
+}
