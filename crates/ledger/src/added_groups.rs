@@ -3,7 +3,7 @@
 
 use alloc::vec::Vec;
 
-use caucus::{EditSubject, GroupId, Kind, Refusal, Rules, Unit, Worksheet};
+use caucus::{EditSubject, GroupId, Kind, Refusal, Rules, Unit, UnitId, Worksheet};
 use receipt::Leaf;
 
 use crate::rows;
@@ -24,12 +24,14 @@ pub(crate) fn is_of_canary<T: Tables>(
     Ok(is_worthless && (unit.id.is_canary() || worksheet.is_zero()))
 }
 
-/// Refuses a sheet unless it has exactly the cells of the rules. Only whole rows of added groups may be missing.
+/// Refuses a sheet unless it has exactly the cells of its unit. Only whole rows of added groups may be missing.
 pub(crate) fn check_cells<T: Tables, N: Clone + Default>(
     tables: &T,
     rules: &Rules,
+    unit: &UnitId,
     worksheet: &Worksheet<N>,
 ) -> Result<(), Stop> {
+    let rules = rows::rules_of(tables, rules, unit)?;
     if worksheet.lists_cells_of(rules) {
         return Ok(());
     }
@@ -56,7 +58,7 @@ pub(crate) fn missed_groups<'r, T: Tables>(
     rules: &'r Rules,
     worksheet: &Worksheet,
 ) -> Result<Vec<&'r GroupId>, Fault> {
-    let missing = worksheet.missing_groups(rules);
+    let missing = worksheet.missing_groups(rules.of_unit(unit));
     if missing.is_empty() || is_of_canary(tables, unit, worksheet)? {
         return Ok(Vec::new());
     }

@@ -60,8 +60,8 @@ pub(crate) fn settle_as<T: Tables>(
             Some(&stored)
         }
     };
-    let hashed = figures.map(|figures| CountHashes::of(rules, figures));
-    let old_hashed = old_figures.as_ref().map(|old| CountHashes::of(rules, old));
+    let hashes = |figures| CountHashes::of(rules.of_unit(unit), figures);
+    let (hashed, old_hashed) = (figures.map(hashes), old_figures.as_ref().map(hashes));
     if !same_head {
         let head = sheet.head.as_ref().map(|row| row.head.index);
         replace_prints(

@@ -26,7 +26,7 @@ pub(crate) fn record<T: Tables>(
     if unit.is_none() {
         stray::check(draft, authentic, &attest.unit)?;
     }
-    added_groups::check_cells(draft, &rules, &attest.figures.worksheet)?;
+    added_groups::check_cells(draft, &rules, &attest.unit, &attest.figures.worksheet)?;
     let Some(unit) = unit else {
         return stray::record(draft, authentic, &attest.unit);
     };

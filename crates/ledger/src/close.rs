@@ -4,7 +4,7 @@
 use alloc::string::String;
 use core::fmt::Write as _;
 
-use caucus::{Basis, ElectionId, Refusal, ResultRow, Results};
+use caucus::{Basis, ElectionId, Refusal, ResultRow, Results, Rules};
 use merkle::{Hash, LeafIndex};
 use receipt::Leaf;
 use receipt::leaf::{DerivedTotals, Scope, TotalsRow};
@@ -37,10 +37,12 @@ pub(crate) fn derive_totals<T: Tables>(
     draft: &mut Draft<'_, T>,
     of: LeafIndex,
 ) -> Result<(), Stop> {
-    let results = totals::results(draft, Basis::Reported)?.ok_or(Refusal::NoManifest)?;
+    let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
+    let parts = totals::results(draft, &rules, Basis::Reported)?;
     let genesis = rows::GENESIS.get(draft)?.ok_or(Refusal::NoManifest)?;
     let election = rows::ELECTION.get(draft)?.ok_or(Refusal::NoManifest)?;
-    let file = results_file(&election, &genesis, of, &results);
+    let file = results_file_of_parts(&election, &genesis, of, &parts);
+    let results = totals::joined(&rules, Basis::Reported, parts);
     let derived = DerivedTotals {
         election,
         genesis,
@@ -83,21 +85,46 @@ fn totals_row(row: &ResultRow) -> TotalsRow {
 /// county <county> <row>          *
 /// pool <pool> <row>              *
 /// ```
-/// Starred lines can repeat, and ascend by their ids. For the format of a row see [`TotalsRow`].
+/// Starred lines can repeat, and ascend by their ids. For the format of a row see [`TotalsRow`]. With contests the
+/// starred lines stand once for each, in the order of the paper and below a line `contest <contest>`. Their groups have
+/// the ids that they have in the rule file.
 pub fn results_file(
     election: &ElectionId,
     genesis: &Hash,
     of: LeafIndex,
     results: &Results,
 ) -> String {
-    let mut text = String::from("precinct-tally/results/v1\n");
+    let mut text = results_file_of_parts(election, genesis, of, &[]);
+    write_rows(&mut text, results);
+    text
+}
+
+/// As [`results_file`], from the results of each part of the rules.
+pub(crate) fn results_file_of_parts(
+    election: &ElectionId,
+    genesis: &Hash,
+    of: LeafIndex,
+    parts: &[(&Rules, Results)],
+) -> String {
+    let genesis = note::b64::encode_hash(genesis);
+    let mut text = alloc::format!(
+        "precinct-tally/results/v1\nelection {election}\ngenesis {genesis}\nof {}\n",
+        of.get()
+    );
+    for (part, results) in parts {
+        if let Some(contest) = part.contest() {
+            text.extend(["contest ", contest.id.as_str(), "\n"]);
+        }
+        write_rows(&mut text, results);
+    }
+    text
+}
+
+fn write_rows(text: &mut String, results: &Results) {
     let mut line = |words: core::fmt::Arguments<'_>| {
         // Writing to a string does not fail.
         let _ = text.write_fmt(format_args!("{words}\n"));
     };
-    line(format_args!("election {election}"));
-    line(format_args!("genesis {}", note::b64::encode_hash(genesis)));
-    line(format_args!("of {}", of.get()));
     for row in &results.statewide {
         line(format_args!("state {}", totals_row(row)));
     }
@@ -116,5 +143,4 @@ pub fn results_file(
             line(format_args!("pool {pool} {}", totals_row(row)));
         }
     }
-    text
 }

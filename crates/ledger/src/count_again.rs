@@ -30,7 +30,8 @@ pub(crate) fn record<T: Tables>(
     if unit.is_none() {
         stray::check(draft, authentic, &count.unit)?;
     }
-    if !count.figures.worksheet.lists_cells_of(&rules) {
+    let own = rows::rules_of(draft, &rules, &count.unit)?;
+    if !count.figures.worksheet.lists_cells_of(own) {
         return Err(Refusal::WrongGroups.into());
     }
     let Some(unit) = unit else {

@@ -35,6 +35,7 @@ pub(crate) fn dispute<T: Tables>(
         }
     }
     let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
+    let rules = rows::rules_of(draft, &rules, unit)?;
     if !dispute.cells.iter().all(|claimed| rules.has(&claimed.cell)) {
         return Err(Refusal::WrongGroups.into());
     }

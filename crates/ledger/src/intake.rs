@@ -21,7 +21,7 @@ use caucus::{ColumnId, Refusal, SubmissionId, UnitId};
 use merkle::{Hash, LeafHash};
 use note::{KeyId, KeyName, SignatureLine, SignedNote, b64};
 use receipt::Manifest;
-use receipt::leaf::{KeyReference, Leaf, Place, Scope};
+use receipt::leaf::{Amendment, KeyReference, Leaf, Place, Scope};
 
 use crate::embargo::misplaced_reader;
 use crate::examined::{Examined, KnownKeys, ReadNote};
@@ -67,12 +67,9 @@ pub(crate) fn admit<T: Tables>(tables: &T, examined: Examined) -> Result<Admissi
             }));
         }
     };
-    if !read.leaf.is_of_iowa_2020()
-        && let Some(rules) = rows::rules(tables)?
-        && rules.form().column(ColumnId::ATTENDEES).is_some()
-    {
-        // Nodes of the first release cannot read this note, so no node may record anything about it.
-        let what = "this election uses the sheets of Iowa 2020".into();
+    if let Some(what) = foreign_grammar(tables, &read.leaf)? {
+        // Nodes of earlier releases cannot read this note, so no node may record anything about it.
+        let what = what.into();
         let refusal = Refusal::Malformed { line: 1, what };
         return Ok(Admission::Settled(Outcome::Refused {
             refusal,
@@ -106,6 +103,24 @@ pub(crate) fn admit<T: Tables>(tables: &T, examined: Examined) -> Result<Admissi
         }
         Err(Stop::Fault(fault)) => Err(fault),
     }
+}
+
+/// Why a note does not belong in this election, if it uses lines that only another kind of election has.
+fn foreign_grammar<T: Tables>(tables: &T, leaf: &Leaf) -> Result<Option<&'static str>, Fault> {
+    if !leaf.is_of_iowa_2020()
+        && let Some(rules) = rows::rules(tables)?
+        && rules.form().column(ColumnId::ATTENDEES).is_some()
+    {
+        return Ok(Some("this election uses the sheets of Iowa 2020"));
+    }
+    if let Leaf::Roster(change) = leaf
+        && let Amendment::Add(unit) = &change.amendment
+        && unit.sheet().is_some()
+        && !rows::rules(tables)?.is_some_and(|rules| rules.has_contests())
+    {
+        return Ok(Some("all precincts of this election have the same sheet"));
+    }
+    Ok(None)
 }
 
 /// The unit that a note is about. It must exist.

@@ -17,11 +17,12 @@
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
-use caucus::{Basis, Kind, Roster, Scale, Standing, Totals, Unit, UnitId, Worksheet};
+use caucus::{Basis, Kind, Roster, Rules, Scale, Standing, Totals, Unit, UnitId, Worksheet};
 use merkle::{Frontier, Hash, LeafIndex, ProveError};
 use receipt::Leaf;
 use receipt::leaf::{Answered, Decision};
 
+use crate::assess::sums::CountedHead;
 use crate::replay::{self, ReplayError};
 use crate::rows::{self, Counts, HeadOrigin, HeadRow};
 use crate::tables::{Fault, Origin, Table, Tables};
@@ -217,15 +218,47 @@ fn sums<T: Tables>(
     }
     let missing = || broken(Table::File, "there are reports without rules");
     let rules = rows::rules(tables)?.ok_or_else(missing)?;
+    let heads = counted
+        .iter()
+        .map(|(unit, worksheet, standing)| CountedHead {
+            unit,
+            worksheet,
+            standing: *standing,
+        });
+    sums_of(
+        tables,
+        &rules,
+        (roster, &scale),
+        &heads.clone().collect::<Vec<_>>(),
+    )?;
+    for part in rules.parts() {
+        if let Some(contest) = part.contest() {
+            let has_it =
+                |head: &CountedHead<'_>| rules.of_unit(head.unit).part(contest.id).is_some();
+            let heads: Vec<_> = heads.clone().filter(has_it).collect();
+            sums_of(tables, part, (roster, &scale), &heads)?;
+        }
+    }
+    Ok(())
+}
+
+/// As [`sums`], for one contest or for the whole election.
+fn sums_of<T: Tables>(
+    tables: &T,
+    rules: &Rules,
+    (roster, scale): (&Roster, &Scale),
+    heads: &[CountedHead<'_>],
+) -> Result<(), Broken> {
+    let contest = rules.contest().map(|contest| contest.id);
     for basis in Basis::ALL {
         let mut sums = Totals::default();
-        for (unit, worksheet, standing) in counted {
-            if let Some(sheet) = basis.sheet(&rules, unit, worksheet, *standing) {
-                sums.add(unit, &sheet, &rules, roster, &scale)
+        for head in heads {
+            if let Some((unit, sheet)) = head.on(basis, rules) {
+                sums.add(unit, &sheet, rules, roster, scale)
                     .map_err(|_| broken(Table::CountyTotal, "the heads cannot be added up"))?;
             }
         }
-        if totals::read(tables, basis)? != sums {
+        if totals::read(tables, (contest, basis))? != sums {
             return Err(broken(
                 Table::CountyTotal,
                 "the sums do not match the heads",
@@ -233,7 +266,7 @@ fn sums<T: Tables>(
         }
     }
     let mut held = HeldUnits::default();
-    for (unit, _, standing) in counted {
+    for CountedHead { unit, standing, .. } in heads {
         if *standing == Standing::Held {
             let count: &mut u64 = match &unit.kind {
                 Kind::Precinct { county, .. } => held.counties.entry(county.clone()).or_default(),
@@ -242,7 +275,7 @@ fn sums<T: Tables>(
             *count = count.saturating_add(1);
         }
     }
-    if totals::held(tables)? != held {
+    if totals::held(tables, contest)? != held {
         return Err(broken(
             Table::AreaHeld,
             "the numbers of units under review do not match the heads",

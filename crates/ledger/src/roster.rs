@@ -132,6 +132,9 @@ fn merge<T: Tables>(
         (Some(_), Some(_)) => return Err(bad("the two units are in different counties")),
         (None, _) | (_, None) => return Err(bad("a satellite cannot be merged")),
     };
+    if from.sheet() != into.sheet() {
+        return Err(bad("the two precincts have different sheets"));
+    }
     if rules.award().is_some() && !(1..=MAX_DELEGATES).contains(&delegates.get()) {
         return Err(bad(format!(
             "a precinct elects 1 to {MAX_DELEGATES} delegates"
@@ -144,7 +147,11 @@ fn merge<T: Tables>(
     // that it is unknown.
     let size = Some(delegates.get()).filter(|size| rules.award().is_some() || *size > 0);
     let now = Unit {
-        kind: Kind::Precinct { county, size },
+        kind: Kind::Precinct {
+            county,
+            size,
+            sheet: into.sheet().cloned(),
+        },
         ..into.clone()
     };
     draft.put(rows::UNITS, &now.id, now.clone());

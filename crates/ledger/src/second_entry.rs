@@ -65,7 +65,10 @@ pub(crate) fn differs_from(figures: &AttestedFigures, sheet: &Worksheet) -> bool
 /// attendees, because its delegates depend on them.
 pub(crate) fn states_enough(figures: &AttestedFigures, unit: &Unit, rules: &Rules) -> bool {
     figures.is_complete()
-        && figures.worksheet.missing_groups(rules).is_empty()
+        && figures
+            .worksheet
+            .missing_groups(rules.of_unit(unit))
+            .is_empty()
         && match &unit.kind {
             Kind::Precinct { .. } => true,
             Kind::Satellite { .. } => figures.as_worksheet().is_some(),

@@ -57,7 +57,12 @@ pub(crate) fn record<T: Tables>(
         Some(Rank::First | Rank::Extends | Rank::Superseded) => {}
         None => stray::check(draft, authentic, &submission.unit)?,
     }
-    added_groups::check_cells(draft, &rules, &submission.figures.worksheet)?;
+    added_groups::check_cells(
+        draft,
+        &rules,
+        &submission.unit,
+        &submission.figures.worksheet,
+    )?;
     if matches!(submission.channel, Some(Channel::Paper | Channel::Photo))
         && submission.figures.evidence.is_empty()
     {

@@ -2,11 +2,12 @@
 //! `assess/sums.rs` updates them whenever a head or a standing changes.
 
 use alloc::collections::BTreeMap;
+use alloc::vec::Vec;
 
-use caucus::{Basis, CountyId, PoolId, Refusal, Results, Totals, TotalsError};
+use caucus::{Basis, ContestId, CountyId, PoolId, Refusal, Results, Rules, Totals, TotalsError};
 
 use crate::codec::What;
-use crate::rows::{self, Area};
+use crate::rows::{self, Area, RowKey as _, Sums};
 use crate::stop::Stop;
 use crate::tables::{Fault, Table, Tables};
 
@@ -20,15 +21,15 @@ pub struct HeldUnits {
 }
 
 /// All sums on one basis.
-pub(crate) fn read<T: Tables>(tables: &T, basis: Basis) -> Result<Totals, Fault> {
-    let counties = rows::COUNTY_TOTALS.of(tables, &basis)?;
-    let pools = rows::POOL_TOTALS.of(tables, &basis)?;
+pub(crate) fn read<T: Tables>(tables: &T, sums: Sums) -> Result<Totals, Fault> {
+    let counties = rows::COUNTY_TOTALS.of(tables, &sums)?;
+    let pools = rows::POOL_TOTALS.of(tables, &sums)?;
     let mut totals = Totals {
         counties: counties.into_iter().collect(),
         pools: pools.into_iter().collect(),
         ..Totals::default()
     };
-    for (district, total) in rows::PRECINCTS_TOTALS.of(tables, &basis)? {
+    for (district, total) in rows::PRECINCTS_TOTALS.of(tables, &sums)? {
         match district {
             None => totals.precincts = total,
             Some(id) => {
@@ -39,25 +40,40 @@ pub(crate) fn read<T: Tables>(tables: &T, basis: Basis) -> Result<Totals, Fault>
     Ok(totals)
 }
 
-/// The results that the sums on one basis give. `None` before the first manifest.
-pub(crate) fn results<T: Tables>(tables: &T, basis: Basis) -> Result<Option<Results>, Stop> {
-    let (Some(scale), Some(rules)) = (rows::SCALE.get(tables)?, rows::rules(tables)?) else {
-        return Ok(None);
-    };
+/// The results that the sums on one basis give, for each part of these rules.
+pub(crate) fn results<'r, T: Tables>(
+    tables: &T,
+    rules: &'r Rules,
+    basis: Basis,
+) -> Result<Vec<(&'r Rules, Results)>, Stop> {
+    let scale = rows::SCALE.get(tables)?;
+    let scale = scale.ok_or(corrupt(Table::Meta, "the scale is missing"))?;
     let counties = rows::counties(tables)?;
-    let mut totals = read(tables, basis)?;
-    share_attendance(tables, &mut totals)?;
-    let results = totals.results(basis, &counties, &rules, &scale);
-    results
-        .map(Some)
-        .map_err(|error| stop(Table::CountyTotal, error))
+    let of_part = |part: &'r Rules| {
+        let mut totals = read(tables, (part.contest().map(|contest| contest.id), basis))?;
+        share_attendance(tables, &mut totals)?;
+        let results = totals.results(basis, &counties, part, &scale);
+        Ok((
+            part,
+            results.map_err(|error| stop(Table::CountyTotal, error))?,
+        ))
+    };
+    rules.parts().map(of_part).collect()
+}
+
+/// The results of all parts of these rules as one, see [`Results::of_parts`].
+pub(crate) fn joined(rules: &Rules, basis: Basis, mut parts: Vec<(&Rules, Results)>) -> Results {
+    match parts.pop_if(|_| !rules.has_contests()) {
+        Some((_, only)) => only,
+        None => Results::of_parts(basis, parts),
+    }
 }
 
 /// Sets the attendance of each pool to that of all its heads. A site's worth is its share of the whole pool (R9), even
 /// if only verified or released sites are added up.
 pub(crate) fn share_attendance<T: Tables>(tables: &T, totals: &mut Totals) -> Result<(), Fault> {
     for (id, pool) in &mut totals.pools {
-        let whole = rows::POOL_TOTALS.get(tables, &(Basis::Reported, id.clone()))?;
+        let whole = rows::POOL_TOTALS.get(tables, &((None, Basis::Reported), id.clone()))?;
         if let Some(whole) = whole {
             pool.attendees = whole.attendees;
         }
@@ -66,9 +82,10 @@ pub(crate) fn share_attendance<T: Tables>(tables: &T, totals: &mut Totals) -> Re
 }
 
 /// How many units are under review, by county and by pool. Areas without any are left out.
-pub(crate) fn held<T: Tables>(tables: &T) -> Result<HeldUnits, Fault> {
+pub(crate) fn held<T: Tables>(tables: &T, contest: Option<ContestId>) -> Result<HeldUnits, Fault> {
     let mut held = HeldUnits::default();
-    for (area, units) in rows::HELD_UNITS.all(tables)? {
+    let found = rows::HELD_UNITS.under(tables, &contest.to_prefix(), usize::MAX)?;
+    for ((_, area), units) in found.into_iter().filter(|((of, _), _)| *of == contest) {
         match area {
             Area::County(id) => held.counties.insert(id, units),
             Area::Pool(id) => held.pools.insert(id, units),

@@ -5,6 +5,8 @@ mod amendments;
 #[cfg(test)]
 mod common;
 #[cfg(test)]
+mod contests;
+#[cfg(test)]
 mod embargo;
 mod examined;
 mod extremes;

@@ -4,12 +4,12 @@ use alloc::collections::BTreeMap;
 use alloc::collections::btree_map::Entry;
 
 use caucus::{
-    Basis, BasisSheet, CountyId, CountyTotal, DistrictId, Kind, PoolId, PoolTotal, PrecinctsTotal,
-    Ratio, Rules, Sign, Standing, TotalsError, Unit, Worksheet,
+    Basis, BasisSheet, ContestId, CountyId, CountyTotal, DistrictId, Kind, PoolId, PoolTotal,
+    PrecinctsTotal, Ratio, Rules, Sign, Standing, TotalsError, Unit, Worksheet,
 };
 
 use crate::draft::Draft;
-use crate::rows::{self, Area, RowKey, TypedTable};
+use crate::rows::{self, Area, RowKey, Sums, TypedTable};
 use crate::stop::Stop;
 use crate::tables::{Fault, Table, Tables};
 use crate::totals::{corrupt, stop};
@@ -24,9 +24,19 @@ pub(crate) struct CountedHead<'a> {
 }
 
 impl<'a> CountedHead<'a> {
-    fn on(self, basis: Basis, rules: &Rules) -> Option<(&'a Unit, BasisSheet)> {
-        let sheet = basis.sheet(rules, self.unit, self.worksheet, self.standing)?;
-        Some((self.unit, sheet))
+    /// What the head adds to the sums that belong to these rules: those of a contest, or those of the whole election.
+    pub(crate) fn on(self, basis: Basis, rules: &Rules) -> Option<(&'a Unit, BasisSheet)> {
+        let of = |rules: &Rules, worksheet: &Worksheet| {
+            basis.sheet(rules, self.unit, worksheet, self.standing)
+        };
+        let sheet = if rules.has_contests() {
+            of(rules.of_unit(self.unit), self.worksheet).map(|_| BasisSheet::EMPTY)
+        } else if rules.contest().is_some() {
+            of(rules, &self.worksheet.part(rules)?)
+        } else {
+            of(rules, self.worksheet)
+        };
+        Some((self.unit, sheet?))
     }
 
     fn held_in(self) -> Option<Area> {
@@ -45,6 +55,24 @@ pub(crate) fn move_unit<T: Tables>(
     before: Option<CountedHead<'_>>,
     after: Option<CountedHead<'_>>,
 ) -> Result<(), Stop> {
+    move_in(draft, rules, before, after)?;
+    // A unit never changes its sheet.
+    if let Some(head) = before.or(after).filter(|_| rules.has_contests()) {
+        for part in rules.of_unit(head.unit).parts() {
+            move_in(draft, part, before, after)?;
+        }
+    }
+    Ok(())
+}
+
+/// As [`move_unit`], in the sums of one contest or of the whole election.
+fn move_in<T: Tables>(
+    draft: &mut Draft<'_, T>,
+    rules: &Rules,
+    before: Option<CountedHead<'_>>,
+    after: Option<CountedHead<'_>>,
+) -> Result<(), Stop> {
+    let contest = rules.contest().map(|contest| contest.id);
     let mut moved = ChangedSums::new(rules);
     for basis in Basis::ALL {
         let before = before.and_then(|counted| counted.on(basis, rules));
@@ -53,15 +81,16 @@ pub(crate) fn move_unit<T: Tables>(
             continue;
         }
         if let Some((unit, sheet)) = before {
-            moved.change(draft, basis, unit, &sheet, Sign::Remove)?;
+            moved.change(draft, (contest, basis), unit, &sheet, Sign::Remove)?;
         }
         if let Some((unit, sheet)) = after {
-            moved.change(draft, basis, unit, &sheet, Sign::Add)?;
+            moved.change(draft, (contest, basis), unit, &sheet, Sign::Add)?;
         }
     }
     moved.write(draft);
     move_held(
         draft,
+        contest,
         before.and_then(CountedHead::held_in),
         after.and_then(CountedHead::held_in),
     )?;
@@ -70,6 +99,7 @@ pub(crate) fn move_unit<T: Tables>(
 
 fn move_held<T: Tables>(
     draft: &mut Draft<'_, T>,
+    contest: Option<ContestId>,
     before: Option<Area>,
     after: Option<Area>,
 ) -> Result<(), Fault> {
@@ -77,17 +107,17 @@ fn move_held<T: Tables>(
         return Ok(());
     }
     if let Some(area) = before {
-        count_held(draft, &area, |held| held.checked_sub(1))?;
+        count_held(draft, &(contest, area), |held| held.checked_sub(1))?;
     }
     if let Some(area) = after {
-        count_held(draft, &area, |held| held.checked_add(1))?;
+        count_held(draft, &(contest, area), |held| held.checked_add(1))?;
     }
     Ok(())
 }
 
 fn count_held<T: Tables>(
     draft: &mut Draft<'_, T>,
-    area: &Area,
+    area: &(Option<ContestId>, Area),
     by_one: impl FnOnce(u64) -> Option<u64>,
 ) -> Result<(), Fault> {
     let held = rows::HELD_UNITS.get(draft, area)?.unwrap_or(0);
@@ -111,9 +141,9 @@ struct CountyInputs {
 struct ChangedSums<'m> {
     rules: &'m Rules,
     grounds: BTreeMap<CountyId, CountyInputs>,
-    counties: BTreeMap<(Basis, CountyId), CountyTotal>,
-    pools: BTreeMap<(Basis, PoolId), PoolTotal>,
-    precincts: BTreeMap<(Basis, Option<DistrictId>), PrecinctsTotal>,
+    counties: BTreeMap<(Sums, CountyId), CountyTotal>,
+    pools: BTreeMap<(Sums, PoolId), PoolTotal>,
+    precincts: BTreeMap<(Sums, Option<DistrictId>), PrecinctsTotal>,
 }
 
 impl<'m> ChangedSums<'m> {
@@ -130,7 +160,7 @@ impl<'m> ChangedSums<'m> {
     fn change<T: Tables>(
         &mut self,
         draft: &Draft<'_, T>,
-        basis: Basis,
+        of: Sums,
         unit: &Unit,
         sheet: &BasisSheet,
         sign: Sign,
@@ -138,13 +168,13 @@ impl<'m> ChangedSums<'m> {
         let rules = self.rules;
         match &unit.kind {
             Kind::Satellite { pool } => {
-                let key = (basis, pool.clone());
+                let key = (of, pool.clone());
                 change_sum(draft, rows::POOL_TOTALS, &mut self.pools, key, |sum| {
                     sum.change(sheet, rules, sign)
                 })
             }
             Kind::Precinct { county, .. } => {
-                let key = (basis, county.clone());
+                let key = (of, county.clone());
                 change_sum(draft, rows::COUNTY_TOTALS, &mut self.counties, key, |sum| {
                     sum.change(sheet, sign)
                 })?;
@@ -154,7 +184,7 @@ impl<'m> ChangedSums<'m> {
                 };
                 let district = ground.district.clone().map(Some);
                 for district in district.into_iter().chain([None]) {
-                    let key = (basis, district);
+                    let key = (of, district);
                     let sums = &mut self.precincts;
                     change_sum(draft, rows::PRECINCTS_TOTALS, sums, key, |sum| {
                         sum.change(sheet, &ground.ratio, sign)
@@ -309,7 +339,7 @@ mod tests {
         let counted = Some(received(&unit, &sheet));
         move_unit(&mut draft, &rules, None, counted).unwrap();
         for basis in Basis::ALL {
-            let units = read(&draft, basis).unwrap().units();
+            let units = read(&draft, (None, basis)).unwrap().units();
             assert_eq!(units, u64::from(basis != Basis::Verified), "{basis}");
         }
         let verified = counted.map(|counted| CountedHead {
@@ -317,10 +347,10 @@ mod tests {
             ..counted
         });
         move_unit(&mut draft, &rules, counted, verified).unwrap();
-        assert_eq!(read(&draft, Basis::Verified).unwrap().units(), 1);
+        assert_eq!(read(&draft, (None, Basis::Verified)).unwrap().units(), 1);
         move_unit(&mut draft, &rules, verified, None).unwrap();
         for basis in Basis::ALL {
-            assert_eq!(read(&draft, basis).unwrap(), Totals::default());
+            assert_eq!(read(&draft, (None, basis)).unwrap(), Totals::default());
         }
         let missing = move_unit(&mut draft, &rules, counted, None);
         assert!(

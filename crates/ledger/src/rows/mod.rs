@@ -4,6 +4,8 @@
 //! `row_key.rs` encodes keys, and `codec.rs` encodes rows. The tables of sums store the `caucus` types of the same
 //! names, one row for each basis. They contain only integers, and always equal the sums over all heads. An area without
 //! a head has no row of sums, and one without a unit under review has no row in [`HELD_UNITS`].
+//!
+//! With contests each one has its own rows in these tables. The rows without a contest then count only units.
 
 mod acts;
 mod counts;
@@ -18,8 +20,8 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use caucus::{
-    Basis, County, CountyId, CountyTotal, DistrictId, ElectionId, GroupId, PoolId, PoolTotal,
-    PrecinctsTotal, Rules, Scale, SubmissionId, Unit, UnitId,
+    Basis, ContestId, County, CountyId, CountyTotal, DistrictId, ElectionId, GroupId, PoolId,
+    PoolTotal, PrecinctsTotal, Rules, Scale, SubmissionId, Unit, UnitId,
 };
 use merkle::{Frontier, Hash, LeafHash, LeafIndex, TreeSize};
 use note::SignedNote;
@@ -46,6 +48,9 @@ pub(crate) use sheet::{
     head_that_is, rivals, sheet, worksheet_of,
 };
 pub(crate) use typed_table::{NamedRow, TypedTable, scan};
+
+/// Which sums a row belongs to.
+pub(crate) type Sums = (Option<ContestId>, Basis);
 
 /// Leaf → its exact bytes.
 pub(crate) const LEAVES: TypedTable<LeafIndex, Bytes> = TypedTable::new(Table::Leaf);
@@ -75,15 +80,16 @@ pub(crate) const MANIFESTS: TypedTable<u64, ManifestRow> = TypedTable::new(Table
 pub(crate) const ACTIVATED: TypedTable<Hash, LeafIndex> = TypedTable::new(Table::Activated);
 pub(crate) const FILES: TypedTable<Hash, Bytes> = TypedTable::new(Table::File);
 pub(crate) const COUNTIES: TypedTable<CountyId, County> = TypedTable::decoded(Table::County);
-pub(crate) const COUNTY_TOTALS: TypedTable<(Basis, CountyId), CountyTotal> =
+pub(crate) const COUNTY_TOTALS: TypedTable<(Sums, CountyId), CountyTotal> =
     TypedTable::decoded(Table::CountyTotal);
-pub(crate) const POOL_TOTALS: TypedTable<(Basis, PoolId), PoolTotal> =
+pub(crate) const POOL_TOTALS: TypedTable<(Sums, PoolId), PoolTotal> =
     TypedTable::decoded(Table::PoolTotal);
 /// By district, and without one for the whole contest.
-pub(crate) const PRECINCTS_TOTALS: TypedTable<(Basis, Option<DistrictId>), PrecinctsTotal> =
+pub(crate) const PRECINCTS_TOTALS: TypedTable<(Sums, Option<DistrictId>), PrecinctsTotal> =
     TypedTable::decoded(Table::PrecinctsTotal);
 /// How many units are under review.
-pub(crate) const HELD_UNITS: TypedTable<Area, u64> = TypedTable::new(Table::AreaHeld);
+pub(crate) const HELD_UNITS: TypedTable<(Option<ContestId>, Area), u64> =
+    TypedTable::new(Table::AreaHeld);
 /// The leaf digest after each leaf.
 pub(crate) const LEAF_DIGESTS: TypedTable<LeafIndex, Hash> = TypedTable::new(Table::LeafDigest);
 /// Refused notes of a key, by slot.
@@ -150,6 +156,18 @@ pub(crate) fn rules<T: Tables>(tables: &T) -> Result<Option<Arc<Rules>>, Fault> 
     once(tables, &hash, read).map(Some)
 }
 
+/// The rules with the contests of a unit, also of one that was closed or merged.
+pub(crate) fn rules_of<'r, T: Tables>(
+    tables: &T,
+    rules: &'r Rules,
+    unit: &UnitId,
+) -> Result<&'r Rules, Fault> {
+    if !rules.has_contests() {
+        return Ok(rules);
+    }
+    Ok(known_unit(tables, unit)?.map_or(rules, |unit| rules.of_unit(&unit)))
+}
+
 /// The counties of the roster, ascending.
 pub(crate) fn counties<T: Tables>(tables: &T) -> Result<Vec<County>, Fault> {
     let counties = COUNTIES.all(tables)?.into_iter();
@@ -183,6 +201,14 @@ pub(crate) fn leaf_by_text<T: Tables>(tables: &T, text: &Hash) -> Result<Option<
 /// Whether a unit is on the roster in force or was on it before.
 pub(crate) fn is_known<T: Tables>(tables: &T, id: &UnitId) -> Result<bool, Fault> {
     Ok(UNITS.has(tables, id)? || GONE.has(tables, id)?)
+}
+
+/// A unit as it is on the roster in force, or was on it last.
+pub(crate) fn known_unit<T: Tables>(tables: &T, id: &UnitId) -> Result<Option<Unit>, Fault> {
+    match UNITS.get(tables, id)? {
+        Some(unit) => Ok(Some(unit)),
+        None => GONE.get(tables, id)?.map(|gone| gone.unit()).transpose(),
+    }
 }
 
 /// The manifest version in force. `None` before the first.

@@ -12,7 +12,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use caucus::{Basis, CountyId, DistrictId, GroupId, Kind, PoolId, SubmissionId, UnitId};
+use caucus::{Basis, ContestId, CountyId, DistrictId, GroupId, Kind, PoolId, SubmissionId, UnitId};
 use merkle::{Hash, LeafHash, LeafIndex};
 use note::{KeyId, KeyName};
 use receipt::leaf::{KeyReference, Scope};
@@ -141,6 +141,26 @@ impl RowKey for Option<DistrictId> {
         } else {
             DistrictId::read_key(key).map(Some)
         }
+    }
+}
+
+/// A contest's id and 0x00. `None` is no byte, so the next part must begin with a byte below 0x20.
+impl RowKey for Option<ContestId> {
+    fn write_key(&self, key: &mut Vec<u8>) {
+        if let Some(id) = self {
+            key.extend_from_slice(id.as_str().as_bytes());
+            key.push(0);
+        }
+    }
+
+    fn read_key(key: &mut &[u8]) -> Result<Self, What> {
+        let text = take_text(key)?;
+        if text.is_empty() {
+            return Ok(None);
+        }
+        *key = key.strip_prefix(&[0]).ok_or("a key that ends too early")?;
+        let id = ContestId::parse(text).ok_or("a key with an invalid id")?;
+        Ok(Some(id))
     }
 }
 

@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use caucus::{AppliedEdit, Worksheet};
+use caucus::{AppliedEdit, UnitId, Worksheet};
 use note::UnixSeconds;
 use receipt::Leaf;
 use receipt::leaf::StatedReason;
@@ -56,11 +56,11 @@ impl<T: Tables> View<'_, T> {
         Ok(amendments.flat_map(|amend| amend.edits).collect())
     }
 
-    /// A sheet as it counts: with 0 for the added groups that it lacks.
-    pub(super) fn completed(&self, worksheet: Worksheet) -> Result<Worksheet, Fault> {
-        Ok(match self.shared_rules()? {
-            Some(rules) => worksheet.completed(&rules),
-            None => worksheet,
+    /// A unit's sheet as it counts: with 0 for the added groups that it lacks.
+    pub(super) fn completed(&self, unit: &UnitId, sheet: Worksheet) -> Result<Worksheet, Fault> {
+        Ok(match rows::rules(self.tables)? {
+            Some(rules) => sheet.completed(rows::rules_of(self.tables, &rules, unit)?),
+            None => sheet,
         })
     }
 }

@@ -4,14 +4,14 @@
 //! It changes the state like every other close, so nodes and auditors of every release treat it in the same way. This
 //! module reads which totals it certifies.
 
-use caucus::{Basis, ResultRow, Results};
+use caucus::{Basis, ResultRow, Results, Rules};
 use merkle::LeafIndex;
 use note::UnixSeconds;
 use receipt::Leaf;
 use receipt::leaf::{CertifiedTotals, DerivedTotals, Scope};
 
 use super::View;
-use crate::close::results_file;
+use crate::close::results_file_of_parts;
 use crate::rows;
 use crate::tables::{Fault, Tables};
 
@@ -114,19 +114,23 @@ impl<T: Tables> View<'_, T> {
             results,
             ..
         } = totals;
-        let Some(mut now) = self.results(Basis::Reported)? else {
+        let Some(rules) = rows::rules(self.tables)? else {
             return Ok(false);
         };
-        let is_named = |now: &Results| {
-            merkle::sha256(results_file(election, genesis, *of, now).as_bytes()) == *results
+        let mut now = self.results_of_parts(&rules, Basis::Reported)?;
+        let is_named = |now: &[(&Rules, Results)]| {
+            let file = results_file_of_parts(election, genesis, *of, now);
+            merkle::sha256(file.as_bytes()) == *results
         };
         if is_named(&now) {
             return Ok(true);
         }
         // The canary's first report adds a county of zeros to the file, and changes no figure.
         let has_figure = |row: &ResultRow| row.numbers.iter().any(|number| *number > 0);
-        now.counties.retain(|_, rows| rows.iter().any(has_figure));
-        now.districts.retain(|_, rows| rows.iter().any(has_figure));
+        for (_, now) in &mut now {
+            now.counties.retain(|_, rows| rows.iter().any(has_figure));
+            now.districts.retain(|_, rows| rows.iter().any(has_figure));
+        }
         Ok(is_named(&now))
     }
 }

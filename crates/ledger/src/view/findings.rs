@@ -82,7 +82,7 @@ impl<T: Tables> View<'_, T> {
         let (Kind::Precinct { county, .. }, Membership::InForce) = (&unit.kind, membership) else {
             return Ok(Vec::new());
         };
-        let total = (Basis::Reported, county.clone());
+        let total = ((None, Basis::Reported), county.clone());
         let total = rows::COUNTY_TOTALS.get(self.tables, &total)?;
         let reported = total.map_or(0, |total| total.units);
         let units = rows::AREA_UNITS.get(self.tables, &Area::of(&unit.kind))?;
@@ -105,15 +105,16 @@ impl<T: Tables> View<'_, T> {
         let Some(rules) = self.shared_rules()? else {
             return Ok(Vec::new());
         };
-        let mut found = caucus::findings(unit, &rules, worksheet);
-        self.add_duplicates(unit, &rules, worksheet, &mut found)?;
+        let rules = rules.of_unit(unit);
+        let mut found = caucus::findings(unit, rules, worksheet);
+        self.add_duplicates(unit, rules, worksheet, &mut found)?;
         for (group, _) in rows::WITHDRAWN.all(self.tables)? {
-            found.extend(Finding::withdrawn_group(&rules, &group, worksheet));
+            found.extend(Finding::withdrawn_group(rules, &group, worksheet));
         }
-        for group in added_groups::missed_groups(self.tables, unit, &rules, worksheet)? {
-            found.push(Finding::missing_group(&rules, group));
+        for group in added_groups::missed_groups(self.tables, unit, rules, worksheet)? {
+            found.push(Finding::missing_group(rules, group));
         }
-        self.add_records_beside(unit, &rules, (head.figures, worksheet), &mut found)?;
+        self.add_records_beside(unit, rules, (head.figures, worksheet), &mut found)?;
         for key in self.doubted_keys(unit, sheet, head)? {
             found.push(Finding::key_doubted(key.name.as_str()));
         }

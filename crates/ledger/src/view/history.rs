@@ -53,14 +53,21 @@ impl<T: Tables> View<'_, T> {
     pub fn figures_of(&self, head: &Head) -> Result<Option<Worksheet>, Fault> {
         let Head { index, hash, .. } = *head;
         let leaf = rows::content_of(self.tables, &LeafRef { index, hash })?;
+        let Some(unit) = leaf.unit() else {
+            return Ok(None);
+        };
         let Leaf::Review(review) = &*leaf else {
-            return leaf.worksheet().map(|it| self.completed(it)).transpose();
+            return leaf
+                .worksheet()
+                .map(|it| self.completed(unit, it))
+                .transpose();
         };
         let Decision::Take(taken) = review.decision else {
             return Ok(None);
         };
         let taken = rows::LEAF_HASHES.get(self.tables, &taken)?;
-        let taken = taken.map(|index| self.completed(rows::worksheet_of(self.tables, index)?));
+        let taken =
+            taken.map(|index| self.completed(unit, rows::worksheet_of(self.tables, index)?));
         taken.transpose()
     }
 

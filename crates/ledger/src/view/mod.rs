@@ -2,6 +2,7 @@
 
 mod amendments;
 mod certification;
+mod contest;
 mod embargo;
 mod exceptions;
 mod findings;
@@ -18,7 +19,9 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::cmp::Ordering;
 
-use caucus::{Basis, Results, Roster, Rules, Scale, Slot, Standing, Totals, Unit, UnitId};
+use caucus::{
+    Basis, ContestId, Results, Roster, Rules, Scale, Slot, Standing, Totals, Unit, UnitId,
+};
 use merkle::{
     ConsistencyProof, Frontier, Hash, InclusionProof, LeafHash, LeafIndex, Nodes, ProveError,
     TreeSize,
@@ -53,10 +56,11 @@ use crate::stop::Stop;
 use crate::tables::{Fault, Table, Tables};
 use crate::totals::{self, HeldUnits};
 
-/// Typed reads over tables.
+/// Typed reads over tables, of the whole election or of one contest ([`View::of_contest`]).
 #[derive(Debug, Clone, Copy)]
 pub struct View<'a, T> {
     tables: &'a T,
+    contest: Option<ContestId>,
 }
 
 /// A manifest version and the leaf that put it in force.
@@ -98,7 +102,10 @@ impl VoucherView {
 impl<'a, T: Tables> View<'a, T> {
     /// A view of `tables`.
     pub const fn new(tables: &'a T) -> Self {
-        Self { tables }
+        Self {
+            tables,
+            contest: None,
+        }
     }
 
     /// Whether the key that a signature line names may sign something now. The signature itself is not verified.
@@ -211,24 +218,43 @@ impl<'a, T: Tables> View<'a, T> {
 
     /// Every unit of the roster in force, ascending by id.
     pub fn units(&self) -> Result<Vec<Unit>, Fault> {
+        if self.contest.is_some() {
+            let roster = self.shared_roster()?;
+            return Ok(roster.iter().flat_map(|it| it.units()).cloned().collect());
+        }
         let units = rows::UNITS.all(self.tables)?.into_iter();
         Ok(units.map(|(_, unit)| unit).collect())
     }
 
     /// How many units have each standing.
     pub fn counts(&self) -> Result<Counts, Fault> {
+        if self.contest.is_some() {
+            return self.counts_of_contest();
+        }
         Ok(rows::COUNTS.get(self.tables)?.unwrap_or_default())
     }
 
-    /// The sums of all heads that count on this basis.
+    /// The sums of all heads that count on this basis. Those of a whole election with contests count only units.
     pub fn totals(&self, basis: Basis) -> Result<Totals, Fault> {
-        totals::read(self.tables, basis)
+        totals::read(self.tables, (self.contest, basis))
     }
 
     /// The results on this basis. `None` before the first manifest. This reads the sums of counties and pools, never
-    /// the units.
+    /// the units. For a whole election with contests see [`Results::of_parts`].
     pub fn results(&self, basis: Basis) -> Result<Option<Results>, Fault> {
-        totals::results(self.tables, basis).map_err(|stop| match stop {
+        let Some(rules) = self.shared_rules()? else {
+            return Ok(None);
+        };
+        let parts = self.results_of_parts(&rules, basis)?;
+        Ok(Some(totals::joined(&rules, basis, parts)))
+    }
+
+    fn results_of_parts<'r>(
+        &self,
+        rules: &'r Rules,
+        basis: Basis,
+    ) -> Result<Vec<(&'r Rules, Results)>, Fault> {
+        totals::results(self.tables, rules, basis).map_err(|stop| match stop {
             Stop::Fault(fault) => fault,
             Stop::Refused(_) => Fault::Corrupt {
                 table: Table::CountyTotal,
@@ -240,7 +266,7 @@ impl<'a, T: Tables> View<'a, T> {
     /// How many units are under review, by county and by pool. For reported and verified units see `units` of the
     /// [`totals`](View::totals) on that basis.
     pub fn held(&self) -> Result<HeldUnits, Fault> {
-        totals::held(self.tables)
+        totals::held(self.tables, self.contest)
     }
 
     /// The common denominator of the counties' ratios. `None` before the first manifest.
@@ -256,6 +282,11 @@ impl<'a, T: Tables> View<'a, T> {
     /// As [`View::roster`], without a copy. Tables that cache the roster read it again only after a county or a unit
     /// has changed.
     pub fn shared_roster(&self) -> Result<Option<Arc<Roster>>, Fault> {
+        if self.contest.is_some() {
+            let whole = self.of_contest(None).shared_roster()?;
+            let part = whole.map(|whole| self.roster_part(&whole)).transpose()?;
+            return Ok(part.flatten().map(Arc::new));
+        }
         if let Some(roster) = self.tables.kept_roster() {
             return Ok(Some(roster));
         }
@@ -287,7 +318,11 @@ impl<'a, T: Tables> View<'a, T> {
 
     /// As [`View::rules`], without a copy.
     pub fn shared_rules(&self) -> Result<Option<Arc<Rules>>, Fault> {
-        rows::rules(self.tables)
+        let whole = rows::rules(self.tables)?;
+        Ok(match self.contest {
+            None => whole,
+            Some(contest) => whole.and_then(|whole| whole.part(contest).cloned()),
+        })
     }
 
     /// All manifest versions in their order.

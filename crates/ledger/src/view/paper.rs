@@ -73,7 +73,7 @@ impl<T: Tables> View<'_, T> {
             record: None,
             overruled_by: None,
         };
-        let Some(rules) = self.shared_rules()? else {
+        let Some(rules) = rows::rules(self.tables)? else {
             return Ok(paper);
         };
         let sheet = rows::sheet(self.tables, &unit.id)?;

@@ -9,6 +9,7 @@ use merkle::LeafIndex;
 use receipt::leaf::Scope;
 
 use super::View;
+use crate::assess::sums::CountedHead;
 use crate::rows::{self, Area, GateRow, Release};
 use crate::tables::{Fault, Table, Tables};
 use crate::{release, totals};
@@ -92,12 +93,7 @@ impl<T: Tables> View<'_, T> {
             return Ok(Vec::new());
         };
         let reported = self.released_totals(Basis::Reported, &ground)?;
-        let (counties, pools) = self.coverage(&reported)?;
-        let ResultInputs {
-            roster,
-            rules,
-            scale,
-        } = &ground;
+        let (counties, pools) = self.coverage(&ground.roster, &reported)?;
         let shown = bases.iter().map(|basis| {
             let of_basis = match basis {
                 Basis::Reported => None,
@@ -105,9 +101,7 @@ impl<T: Tables> View<'_, T> {
             };
             let shown = of_basis.as_ref().unwrap_or(&reported);
             Ok(ReleasedResults {
-                results: shown
-                    .results(*basis, roster.counties(), rules, scale)
-                    .map_err(|_| TOO_LARGE)?,
+                results: self.results_of_released(*basis, shown, &ground)?,
                 units: shown.units(),
                 counties: counties.clone(),
                 pools: pools.clone(),
@@ -116,17 +110,44 @@ impl<T: Tables> View<'_, T> {
         shown.collect()
     }
 
+    /// The results of these released sums. With contests the sums count only units, and each contest is added up.
+    fn results_of_released(
+        &self,
+        basis: Basis,
+        shown: &Totals,
+        ground: &ResultInputs,
+    ) -> Result<Results, Fault> {
+        let ResultInputs {
+            roster,
+            rules,
+            scale,
+        } = ground;
+        if !rules.has_contests() {
+            let results = shown.results(basis, roster.counties(), rules, scale);
+            return results.map_err(|_| TOO_LARGE);
+        }
+        let mut parts = Vec::new();
+        for part in rules.parts() {
+            let released = self.of_part(part).released_results(basis)?;
+            parts.extend(released.map(|released| (part, released.results)));
+        }
+        Ok(Results::of_parts(basis, parts))
+    }
+
     /// How many released units the sums on one basis include. On the verified basis only verified units count.
     pub fn released_units(&self, basis: Basis) -> Result<u64, Fault> {
-        Ok(self.released_results(basis)?.map_or(0, |shown| shown.units))
+        let Some(ground) = self.ground()? else {
+            return Ok(0);
+        };
+        Ok(self.released_totals(basis, &ground)?.units())
     }
 
     /// The coverage of each area. It counts units, whatever their figures are worth.
-    fn coverage(&self, released: &Totals) -> Result<Covered, Fault> {
-        let reported = totals::read(self.tables, Basis::Reported)?;
-        let verified = totals::read(self.tables, Basis::Verified)?;
+    fn coverage(&self, roster: &Roster, released: &Totals) -> Result<Covered, Fault> {
+        let reported = self.totals(Basis::Reported)?;
+        let verified = self.totals(Basis::Verified)?;
         let (mut counties, mut pools) = Covered::default();
-        for (area, units) in rows::AREA_UNITS.all(self.tables)? {
+        for (area, units) in self.area_units(roster)? {
             let count = |sums: &Totals| match &area {
                 Area::County(id) => sums.counties.get(id).map_or(0, |sum| sum.units),
                 Area::Pool(id) => sums.pools.get(id).map_or(0, |sum| sum.units),
@@ -164,7 +185,7 @@ impl<T: Tables> View<'_, T> {
             counties: mut shown,
             mut pools,
             ..
-        } = totals::read(self.tables, basis)?;
+        } = self.totals(basis)?;
         let of_everything = release(rows::GATES.get(self.tables, &Scope::All)?);
         if of_everything == Release::Withheld {
             pools.clear();
@@ -216,8 +237,12 @@ impl<T: Tables> View<'_, T> {
             return Ok(());
         };
         let worksheet = rows::figures_of(self.tables, head)?;
-        let standing = sheet.standing();
-        let Some(counts) = basis.sheet(rules, unit, &worksheet, standing) else {
+        let head = CountedHead {
+            unit,
+            worksheet: &worksheet,
+            standing: sheet.standing(),
+        };
+        let Some((_, counts)) = head.on(basis, rules) else {
             return Ok(());
         };
         match release {

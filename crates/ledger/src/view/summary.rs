@@ -61,6 +61,10 @@ impl<T: Tables> View<'_, T> {
     /// The groups that have withdrawn, ascending.
     pub fn withdrawn_groups(&self) -> Result<Vec<GroupId>, Fault> {
         let all = rows::WITHDRAWN.all(self.tables)?.into_iter();
-        Ok(all.map(|(group, _)| group).collect())
+        let Some(rules) = self.shared_rules()? else {
+            return Ok(Vec::new());
+        };
+        let own = all.filter_map(|(group, _)| rules.part_group(&group));
+        Ok(own.collect())
     }
 }

@@ -193,8 +193,15 @@ impl Mark {
 }
 
 impl<T: Tables> View<'_, T> {
-    /// Everything recorded about a unit. `None` if the roster never had it.
+    /// Everything recorded about a unit. `None` if the roster never had it, or if it lacks this view's contest.
     pub fn unit(&self, id: &UnitId) -> Result<Option<UnitView>, Fault> {
+        if self.contest.is_some() {
+            let (Some(unit), Some(part)) = (self.of_contest(None).unit(id)?, self.shared_rules()?)
+            else {
+                return Ok(None);
+            };
+            return Ok(self.shows(&unit.unit)?.then(|| unit.part(&part)));
+        }
         if let Some(unit) = rows::UNITS.get(self.tables, id)? {
             return self.unit_view(unit, Membership::InForce).map(Some);
         }
@@ -229,7 +236,8 @@ impl<T: Tables> View<'_, T> {
             None => None,
         };
         let rules = self.shared_rules()?;
-        let recomputed = rules.as_deref().zip(worksheet.as_ref());
+        let rules = rules.as_deref().map(|rules| rules.of_unit(&unit));
+        let recomputed = rules.zip(worksheet.as_ref());
         let disputes = self.disputes(&unit.id)?;
         let counts_again = self.counts_again(&unit.id)?;
         Ok(UnitView {
@@ -246,7 +254,7 @@ impl<T: Tables> View<'_, T> {
             rivals: self.rivals(&unit.id)?,
             attests: self.attests(&unit, worksheet.as_ref())?,
             release: release::release_of(tables, &unit)?,
-            worksheet: worksheet.map(|it| self.completed(it)).transpose()?,
+            worksheet: worksheet.zip(rules).map(|(it, rules)| it.completed(rules)),
             held_for: sheet.held_for,
             witnesses: sheet.witnesses,
             accepted: sheet.accepted,

@@ -55,8 +55,12 @@ impl Election {
 
     /// An election with these units.
     pub(crate) fn with_roster(name: &str, roster: &str) -> Self {
+        Self::with_rules(name, Rules::iowa_2020(), roster)
+    }
+
+    /// An election with these rules and units.
+    pub(crate) fn with_rules(name: &str, rules: Rules, roster: &str) -> Self {
         let id = ElectionId::parse(name).unwrap();
-        let rules = Rules::iowa_2020();
         let roster = Roster::parse(roster).unwrap();
         let mut lines: Vec<String> = Vec::new();
         for unit in roster.units() {

@@ -1,0 +1,120 @@
+//! Views of one contest. Through such a view the state looks like an election that has only this contest, so results,
+//! pages and files are made in the same way for every election.
+//!
+//! Leaves, history, amendments, papers and the certification are about whole reports, and stay as they are.
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::vec::Vec;
+
+use caucus::{Basis, ContestId, Roster, Rules, Unit, UnitId};
+
+use super::findings::{FindingState, UnitFinding};
+use super::{UnitView, View};
+use crate::rows::{self, Area, Counts};
+use crate::tables::{Fault, Tables};
+
+impl<T: Tables> View<'_, T> {
+    /// The view of one contest, or with `None` of the whole election. An unknown contest has no rules and no units.
+    #[must_use]
+    pub const fn of_contest(&self, contest: Option<ContestId>) -> Self {
+        Self {
+            tables: self.tables,
+            contest,
+        }
+    }
+
+    /// The contest that this view shows. `None` for the whole election.
+    pub const fn contest(&self) -> Option<ContestId> {
+        self.contest
+    }
+
+    /// One view for each contest, in the order of the paper. Without contests, and for one contest, only this view.
+    pub fn contests(&self) -> Result<Vec<Self>, Fault> {
+        let Some(rules) = self.shared_rules()? else {
+            return Ok(alloc::vec![self.of_contest(self.contest)]);
+        };
+        let views = rules.parts().map(|part| self.of_part(part));
+        Ok(views.collect())
+    }
+
+    pub(super) fn of_part(&self, part: &Rules) -> Self {
+        self.of_contest(part.contest().map(|contest| contest.id))
+    }
+
+    /// Whether this view shows the unit.
+    pub(super) fn shows(&self, unit: &Unit) -> Result<bool, Fault> {
+        let Some(contest) = self.contest else {
+            return Ok(true);
+        };
+        let rules = rows::rules(self.tables)?;
+        Ok(rules.is_some_and(|rules| rules.of_unit(unit).part(contest).is_some()))
+    }
+
+    /// The contest's part of the whole roster.
+    pub(super) fn roster_part(&self, whole: &Roster) -> Result<Option<Roster>, Fault> {
+        let rules = rows::rules(self.tables)?.zip(self.shared_rules()?);
+        Ok(rules.map(|(rules, part)| whole.part(&rules, &part)))
+    }
+
+    /// How many of the contest's units have each standing.
+    pub(super) fn counts_of_contest(&self) -> Result<Counts, Fault> {
+        let counted = |basis: Basis| -> Result<u64, Fault> {
+            let key = ((self.contest, basis), None);
+            let total = rows::PRECINCTS_TOTALS.shared(self.tables, &key)?;
+            Ok(total.map_or(0, |total| total.units))
+        };
+        let disputes = rows::DISPUTES.all(self.tables)?.into_iter();
+        let open = disputes.filter(|(_, dispute)| dispute.answer.is_none());
+        let open: BTreeSet<UnitId> = open.map(|((unit, _), _)| unit).collect();
+        let mut disputed = 0_u64;
+        for id in &open {
+            if let Some(unit) = rows::known_unit(self.tables, id)? {
+                disputed = disputed.saturating_add(self.shows(&unit)?.into());
+            }
+        }
+        let held = self.held()?.counties.into_values();
+        Ok(Counts {
+            reported: counted(Basis::Reported)?,
+            verified: counted(Basis::Verified)?,
+            held: held.fold(0, u64::saturating_add),
+            disputed,
+        })
+    }
+
+    /// How many units of this view's `roster` each area has.
+    pub(super) fn area_units(&self, roster: &Roster) -> Result<Vec<(Area, u64)>, Fault> {
+        if self.contest.is_none() {
+            return rows::AREA_UNITS.all(self.tables);
+        }
+        let mut areas = BTreeMap::new();
+        for unit in roster.units() {
+            let units: &mut u64 = areas.entry(Area::of(&unit.kind)).or_default();
+            *units = units.saturating_add(1);
+        }
+        Ok(areas.into_iter().collect())
+    }
+}
+
+impl UnitView {
+    /// What one contest shows of the unit. The unit has one standing, so the reasons for a review stay, whichever
+    /// contest they are about.
+    pub(super) fn part(mut self, part: &Rules) -> Self {
+        self.worksheet = self.worksheet.and_then(|sheet| sheet.part(part));
+        self.counts_again.retain_mut(|count| {
+            let sheet = count.worksheet.part(part);
+            sheet.map(|sheet| count.worksheet = sheet).is_some()
+        });
+        self.findings.retain_mut(|found| narrow(found, part));
+        self
+    }
+}
+
+/// Leaves a finding only the cells of one contest. Returns whether that contest shows it.
+fn narrow(found: &mut UnitFinding, part: &Rules) -> bool {
+    let cells = &mut found.finding.cells;
+    let rows = || cells.iter().filter(|cell| cell.group.is_some());
+    let is_of_others = rows().count() > 0 && rows().all(|cell| part.part_cell(cell).is_none());
+    let own = cells.iter().filter(|_| !is_of_others);
+    *cells = own.filter_map(|cell| part.part_cell(cell)).collect();
+    !is_of_others || found.state == FindingState::Open
+}
