@@ -3,15 +3,27 @@
  * cells that it concerns.
  */
 import { type Alignments, type Row, alignmentsOf, openAward, permits, threshold, toElect, whole } from "./award.ts";
-import { type AwardRules, type Cell, type Check, type Reads, type Rules, type Sheet, ofGroup, total } from "./rules.ts";
+import { type Contest, hasContests, wholeCell } from "./contests.ts";
+import { type AwardRules, type Cell, type Check, type Reads, type Rules, type Sheet, ofGroup, partSheet, total } from "./rules.ts";
 
-/** `broken` is a check of the form that failed, with the two numbers that do not agree. */
-export interface Finding { code: string; cells: Cell[]; broken?: Check & { found: [left: number, right: number] } }
+/**
+ * `broken` is a check of the form that failed, with the two numbers that do not agree. `contest` is set in the findings
+ * about a sheet with contests.
+ */
+export interface Finding { code: string; cells: Cell[]; contest?: Contest; broken?: Check & { found: [left: number, right: number] } }
 
 export const isError = ({ code }: Finding): boolean => code.startsWith("E_");
 
+/** With contests the rules must be those of the sheet's unit. Each contest is checked by itself. */
 export function findings(rules: Rules, sheet: Sheet): Finding[] {
+  if (hasContests(rules)) return rules.parts.flatMap((part) => ofPart(part, sheet));
   return [...(rules.award === null ? ofCount(rules, sheet) : ofAward(rules.award, alignmentsOf(rules, rules.award, sheet))), ...brokenIn(rules, sheet)];
+}
+
+/** The findings about one contest, with the cells of the whole sheet. */
+function ofPart(part: Rules, sheet: Sheet): Finding[] {
+  const { id = "", name = "" } = part.contest ?? {};
+  return findings(part, partSheet(part, sheet)).map((finding) => ({ ...finding, cells: finding.cells.map((cell) => wholeCell(part, cell)), contest: { id, name } }));
 }
 
 /** Findings in a count, apart from the form's own checks. */

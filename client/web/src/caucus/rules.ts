@@ -1,4 +1,5 @@
 /** Reads an election's rule file: the columns and groups of its sheet, and the rules of its award. */
+import { type Contest, hasContests, joined, newPart, partsOf, wholeCell } from "./contests.ts";
 
 export interface Group { id: string; name: string }
 /** A column. Those of Iowa 2020 have an empty name here, because the pages have their own texts for them. */
@@ -13,6 +14,8 @@ export interface Check { isMust: boolean; left: string[]; isAtMost: boolean; rig
 export interface Form {
   /** Columns with one number for the whole room. */
   room: Column[];
+  /** Columns with one number for each contest. */
+  each: Column[];
   /** Columns with one number for each group. */
   columns: Column[];
   /** The columns whose sum ranks the groups. */
@@ -44,13 +47,20 @@ export interface Rules {
   form: Form;
   /** The rules by which delegates follow from the sheet. Null in a count. */
   award: AwardRules | null;
+  /** Ascending by id. With contests their ids and names begin with those of their contest. */
   groups: Group[];
+  /** The contest, if these rules are a part. `shared` are the columns of the room that all contests have together. */
+  contest: (Contest & { shared: string[] }) | null;
+  /** Empty without contests, and in a part. `partsOf` serves both cases. */
+  parts: readonly Rules[];
+  /** The ids of the contests on each kind of sheet. Empty if every precinct has every contest. */
+  sheets: ReadonlyMap<string, readonly string[]>;
 }
 
 const named = (...ids: string[]): Column[] => ids.map((id) => ({ id, name: "" }));
 
 /** The form for rule files that define none. */
-const IOWA: Form = { room: named("attendees"), columns: named("first", "final", "delegates"), result: ["delegates"], checks: [] };
+const IOWA: Form = { room: named("attendees"), each: [], columns: named("first", "final", "delegates"), result: ["delegates"], checks: [] };
 
 /** Whether the election uses the form of Iowa 2020, whose signed notes have their own line formats. */
 export const isOfIowa = ({ form }: Rules): boolean => form.room[0]?.id === "attendees";
@@ -59,10 +69,12 @@ const sum = (text: string): string[] => text.split(" + ");
 
 /** Reads the lines that a sheet needs. The nodes have already checked the rule file. */
 export function parseRules(text: string): Rules {
-  const form: Form = { room: [], columns: [], result: [], checks: [] };
+  const form: Form = { room: [], each: [], columns: [], result: [], checks: [] };
   const reads: Reads = { attendees: ["attendees"], first: ["first"], final: ["final"], delegates: ["delegates"] };
   const award: AwardRules = { variant: "iowa-2020", reads, viability: [], rounding: "up", half: "up", satellites: [] };
-  const rules: Rules = { title: "", telephone: null, hasEmbargo: false, form, award: null, groups: [] };
+  const contests: { contest: Contest; groups: Group[] }[] = [];
+  const sheets = new Map<string, string[]>();
+  const rules: Rules = { title: "", telephone: null, hasEmbargo: false, form, award: null, groups: [], contest: null, parts: [], sheets };
   for (const line of text.split("\n")) {
     const [word = "", first = "", second = ""] = line.split(" ");
     const rest = line.slice(word.length + 1);
@@ -70,7 +82,7 @@ export function parseRules(text: string): Rules {
     if (word === "title") rules.title = rest;
     if (word === "telephone") rules.telephone = rest;
     if (line === "embargo") rules.hasEmbargo = true;
-    if (word === "room" || word === "column") form[word === "room" ? "room" : "columns"].push({ id: first, name });
+    if (word === "room" || word === "each" || word === "column") form[word === "column" ? "columns" : word].push({ id: first, name });
     if (word === "result") form.result = reads.delegates = sum(rest);
     if (word === "must" || word === "should") {
       const isAtMost = rest.includes(" <= ");
@@ -85,11 +97,13 @@ export function parseRules(text: string): Rules {
     }
     if (word === "rounding" || word === "half") award[word] = first === "down" ? "down" : "up";
     if (word === "satellite") award.satellites.push({ from: Number(first), delegates: Number(second) });
-    if (word === "group") rules.groups.push({ id: first, name });
+    if (word === "contest") contests.push({ contest: { id: first, name }, groups: [] });
+    if (word === "group") (contests[contests.length - 1] ?? rules).groups.push({ id: first, name });
+    if (word === "sheet") sheets.set(first, name.split(" "));
   }
   if (award.viability.length > 0) rules.award = award;
   if (form.columns.length === 0) rules.form = IOWA;
-  return rules;
+  return contests.length === 0 ? rules : joined(rules, contests.map(({ contest, groups }) => newPart(rules, contest, groups)));
 }
 
 export type TieKind = "award" | "reduce" | "merge";
@@ -103,7 +117,10 @@ export const tiesIn = (note: string): Tie[] => note.split("\n").filter((line) =>
   return { kind: kind as TieKind, groups: groups.split(","), settledFor, by: by as Chance };
 });
 
-/** A cell of a sheet. `group` is null for a number of the whole room, and for a whole column. */
+/**
+ * A cell of a sheet. `group` is null for a number of the whole room, and for a whole column. With contests it is the
+ * contest's id for its `each` numbers and its whole columns.
+ */
 export interface Cell { column: string; group: string | null }
 
 /** A cell's name in the browser's storage: `ballots`, or `biden first`. */
@@ -117,20 +134,29 @@ export interface Sheet {
   ties: Tie[];
 }
 
-/** All cells in the order of the paper: the room, then column by column. */
-export const cellsOf = ({ form, groups }: Rules): Cell[] => [
-  ...form.room.map(({ id }) => ({ column: id, group: null })),
-  ...form.columns.flatMap(({ id }) => groups.map((group) => ({ column: id, group: group.id }))),
-];
+/** All cells in the order of the paper: the room, then for each contest its columns and its `each` numbers. */
+export function cellsOf(rules: Rules): Cell[] {
+  const { room, each, columns } = rules.form;
+  const single = ({ id }: Column): Cell => ({ column: id, group: null });
+  const behind = partsOf(rules).flatMap((part) => {
+    const cells = [...columns.flatMap(({ id }) => part.groups.map((group) => ({ column: id, group: group.id }))), ...each.map(single)];
+    return hasContests(rules) ? cells.map((cell) => wholeCell(part, cell)) : cells;
+  });
+  return [...room.map(single), ...behind];
+}
 
 /** A sheet with the numbers that `read` returns for each cell. */
 export const sheetFrom = (rules: Rules, size: number | null, ties: Tie[], read: (cell: Cell) => number): Sheet =>
   ({ size, ties, numbers: new Map(cellsOf(rules).map((cell) => [nameOf(cell), read(cell)])) });
 
+/** The numbers of one contest, with the cells that `part` has. */
+export const partSheet = (part: Rules, sheet: Sheet): Sheet =>
+  (part.contest === null ? sheet : sheetFrom(part, sheet.size, [], (cell) => sheet.numbers.get(nameOf(wholeCell(part, cell))) ?? 0));
+
 /** The sum of some columns for one group. */
 export const ofGroup = ({ numbers }: Sheet, columns: readonly string[], group: string): number =>
   columns.reduce((all, column) => all + (numbers.get(nameOf({ column, group })) ?? 0), 0);
 
-/** The sum of some columns for the whole sheet. */
+/** The sum of some columns for the whole sheet. With contests, pass a part and its sheet. */
 export const total = (rules: Rules, sheet: Sheet, columns: readonly string[]): number => columns.reduce((all, column) =>
   all + (sheet.numbers.get(column) ?? rules.groups.reduce((sum, { id }) => sum + ofGroup(sheet, [column], id), 0)), 0);

@@ -3,10 +3,10 @@
  * the page works without a network after the first visit. Files are named by their hashes, which the verifier checks.
  */
 import { base64, fromUtf8, sha256 } from "../../../verifier/src/bytes.ts";
-import type { Edit } from "../../../verifier/src/edits.ts";
 import { type Election, latest, openBundle } from "../../../verifier/src/election.ts";
 import { bundleFrom } from "../../../verifier/src/node.ts";
 import { askAnyNode } from "../anywhere.ts";
+import { edited } from "../caucus/edits.ts";
 import { type Rules, parseRules } from "../caucus/rules.ts";
 import { type Embargo, embargoIn } from "../embargo.ts";
 
@@ -78,11 +78,4 @@ async function open(): Promise<Opened> {
     names: new Map([...roster.values()].map(({ id, name }) => [id, name])),
     place: { rehearsal: manifest.kind === "rehearsal", title: rules.title },
   };
-}
-
-/** The rules after one edit of the authority. */
-function edited(rules: Rules, { kind, id, text }: Edit): Rules {
-  if (kind === "title" || kind === "telephone") return { ...rules, [kind]: text };
-  if (kind === "add") return { ...rules, groups: [...rules.groups, { id, name: text }].sort((one, other) => (one.id < other.id ? -1 : 1)) };
-  return { ...rules, groups: rules.groups.map((group) => (kind === "group" && group.id === id ? { id, name: text } : group)) };
 }

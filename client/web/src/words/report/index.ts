@@ -20,7 +20,7 @@ export function sentenceOf(code: string, columns: readonly string[]): string | u
 /** The text for a finding of this page. A failed check of the form includes its two numbers. */
 export function sayFinding({ form }: Rules, { code, cells, broken }: Finding): string | undefined {
   if (broken === undefined) return sentenceOf(code, cells.map(({ column }) => column));
-  const nameOf = (sum: readonly string[]): string => sum.map((id) => [...form.room, ...form.columns].find((column) => column.id === id)?.name ?? id).join(" + ");
+  const nameOf = (sum: readonly string[]): string => sum.map((id) => [...form.room, ...form.each, ...form.columns].find((column) => column.id === id)?.name ?? id).join(" + ");
   const [left, right] = broken.found;
   return words.broken(`${nameOf(broken.left)} ${count(left)}`, `${nameOf(broken.right)} ${count(right)}`, broken.isAtMost);
 }
