@@ -9,9 +9,9 @@ export class BadFile extends Error {}
 
 /**
  * `size` is the number of delegates that a precinct elects, or in a count the number of eligible people; null if the
- * roster has `-`.
+ * roster has `-`. `sheet` says which contests it has; null if all precincts have the same.
  */
-export interface Unit { id: string; name: string; county: string | null; pool: string | null; size: bigint | null }
+export interface Unit { id: string; name: string; county: string | null; pool: string | null; size: bigint | null; sheet: string | null }
 
 /** For each county id, whether the county sends delegates; and the units by id. */
 export interface Roster { counties: Map<string, boolean>; units: Map<string, Unit> }
@@ -39,23 +39,25 @@ function county(text: string): [string, boolean] | null {
 /** Reads the fields after `unit` in the roster, and in the notes that amend it. */
 export function readUnit(text: string): Unit | null {
   const [id = "", sort = "", place = "", rest = ""] = words(text, 3);
-  if (token(id) === null || token(place) === null) return null;
-  if (sort === "satellite") return placeName(rest) === null ? null : { id, name: rest, county: null, pool: place, size: null };
+  if (token(id) === null) return null;
+  if (sort === "satellite") return token(place) === null || placeName(rest) === null ? null : { id, name: rest, county: null, pool: place, size: null, sheet: null };
+  const [area = "", sheet = null, ...more] = place.split("/");
+  if (token(area) === null || (sheet !== null && token(sheet) === null) || more.length > 0) return null;
   const [count = "", name = ""] = words(rest, 1);
   const size = number(count);
   const sound = sort === "precinct" && (size !== null || count === "-") && placeName(name) !== null;
-  return sound ? { id, name, county: place, pool: null, size } : null;
+  return sound ? { id, name, county: area, pool: null, size, sheet } : null;
 }
 
 /**
  * Finds the first county or unit that does not match the rules. An award needs delegates, a count has none, and pools
- * must be listed in the rules.
+ * and sheets must be listed in the rules. If these have sheets, each precinct names one.
  */
-export function misfit({ counties, units }: Roster, { award, pools }: Rules): string | null {
+export function misfit({ counties, units }: Roster, { award, pools, sheets }: Rules): string | null {
   const elects = award !== null;
   const county = [...counties].find(([, sendsDelegates]) => sendsDelegates !== elects);
-  const unit = [...units.values()].find(({ pool, size }) =>
-    pool !== null ? !pools.has(pool) : elects && (size === null || size < 1n || size > MAX_DELEGATES));
+  const unit = [...units.values()].find(({ pool, size, sheet }) => (sheet === null ? sheets.size > 0 : !sheets.has(sheet))
+    || (pool !== null ? !pools.has(pool) : elects && (size === null || size < 1n || size > MAX_DELEGATES)));
   return county?.[0] ?? unit?.id ?? null;
 }
 

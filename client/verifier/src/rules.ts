@@ -1,13 +1,17 @@
 /**
  * The rule file. Every line is checked against the grammar at the top of `crates/caucus/src/rules.rs`. A verifier uses
- * only the columns of the sheet and the satellites' pools. It does not compute the award.
+ * only the columns, the contests and the satellites' pools. It does not compute the award.
  */
 import { MAX_CELLS } from "./figures.js";
 import { Lines, VISIBLE, columnId, fields, number, oneOf, placeName, token, words } from "./lines.js";
 
 export interface Rules {
-  /** The names of the columns: first those of the room, then those of each group. Empty for the form of Iowa 2020. */
+  /** The names of the columns: those of the room, of each contest, and of each group. Empty for the form of Iowa 2020. */
   columns: Column[];
+  /** In the order of the paper. Empty if the election has one list of groups. */
+  contests: Column[];
+  /** The ids of the sheets. Empty if every precinct has every contest. */
+  sheets: Set<string>;
   /** Null in a count, which awards no delegates. */
   award: Award | null;
   /** The ids of the satellites' pools. */
@@ -24,6 +28,10 @@ export const MAX_DELEGATES = 10_000n;
 
 /** The largest number of lines of each kind without its own limit. */
 const MAX_LINES = 64;
+
+const MAX_CONTESTS = 128;
+const MAX_ALL_GROUPS = 512;
+const MAX_SHEETS = 4_096;
 
 const IOWA_2020: Award = { attendees: ["attendees"], first: ["first"], final: ["final"] };
 
@@ -43,16 +51,66 @@ export function parseRules(text: string): Rules {
   const award = form === null ? IOWA_2020 : lines.has("award") ? readAward(lines, form) : null;
   if (award !== null) thresholds(lines);
   const pools = form === null ? satellites(lines) : [];
+  const contests = form !== null && award === null ? readContests(lines, form) : [];
+  const sheets = form !== null && contests.length > 0 ? readSheets(lines, form, contests) : [];
+  if (contests.length === 0) {
+    if (form !== null && form.each.length > 0) throw lines.fault("`each` lines need contests, and a count");
+    readGroups(lines, form);
+  }
+  if (award !== null) national(lines, pools);
+  lines.end();
+  return {
+    columns: form === null ? [] : [...form.room, ...form.each, ...form.columns],
+    contests: contests.map(({ id, name }) => ({ id, name })), sheets: new Set(sheets), award, pools: new Set(pools.map(({ id }) => id)),
+  };
+}
+
+function readGroups(lines: Lines, form: Form | null): Column[] {
   const groups = lines.list("group", named(token), ({ id }) => id, MAX_LINES);
   if (groups.length === 0 || twice(groups.map(({ name }) => name))) throw lines.fault("expected groups, each with a name of its own");
   if (form !== null) {
     if (groups.some(({ id }) => id === "-")) throw lines.fault("the group `-` stands for the room");
-    const cells = form.room.length + form.columns.length * groups.length;
-    if (cells > MAX_CELLS) throw lines.fault(`a sheet has at most ${MAX_CELLS} cells, not ${cells}`);
+    checkCells(lines, form, [{ groups }]);
   }
-  if (award !== null) national(lines, pools);
-  lines.end();
-  return { columns: form === null ? [] : [...form.room, ...form.columns], award, pools: new Set(pools.map(({ id }) => id)) };
+  return groups;
+}
+
+interface Contest extends Column { groups: Column[] }
+
+/** Checks the size of a sheet with these contests. */
+function checkCells(lines: Lines, { room, each, columns }: Form, contests: Pick<Contest, "groups">[]): void {
+  const cells = contests.reduce((all, { groups }) => all + each.length + columns.length * groups.length, room.length);
+  if (cells > MAX_CELLS) throw lines.fault(`a sheet has at most ${MAX_CELLS} cells, not ${cells}`);
+}
+
+function readContests(lines: Lines, form: Form): Contest[] {
+  const contests: Contest[] = [];
+  while (lines.has("contest")) {
+    if (contests.length === MAX_CONTESTS) throw lines.fault(`more than ${MAX_CONTESTS} contests`);
+    const { id, name } = lines.value("contest", named(columnId));
+    if (contests.some((other) => other.id === id || other.name === name)) throw lines.fault("each contest needs an id and a name of its own");
+    const groups = readGroups(lines, form);
+    if (groups.some((group) => token(`${id}.${group.id}`) === null)) throw lines.fault(`a row of \`${id}\` is longer than 32 bytes`);
+    contests.push({ id, name, groups });
+  }
+  if (contests.length === 1) throw lines.fault("expected a second `contest`");
+  if (contests.flatMap(({ groups }) => groups).length > MAX_ALL_GROUPS) throw lines.fault(`more than ${MAX_ALL_GROUPS} groups in all contests`);
+  return contests;
+}
+
+/** Returns the sheets' ids. Each lists its contests in the order of the paper. */
+function readSheets(lines: Lines, form: Form, contests: Contest[]): string[] {
+  const sheets = lines.list("sheet", (text) => {
+    const [id = "", ...ids] = text.split(" ");
+    const listed = contests.filter((contest) => ids.includes(contest.id));
+    if (token(id) === null || ids.length === 0 || listed.length !== ids.length || listed.some((contest, at) => contest.id !== ids[at])) return null;
+    checkCells(lines, form, listed);
+    return { id, listed };
+  }, ({ id }) => id, MAX_SHEETS);
+  if (sheets.length === 0) checkCells(lines, form, contests);
+  const stray = contests.find((contest) => sheets.length > 0 && !sheets.some(({ listed }) => listed.includes(contest)));
+  if (stray !== undefined) throw lines.fault(`the contest \`${stray.id}\` is on no sheet`);
+  return sheets.map(({ id }) => id);
 }
 
 /** A telephone number: 3 to 15 digits, with the usual separators. */
@@ -70,7 +128,7 @@ const localTime = (text: string): string | null => {
   return exists ? text : null;
 };
 
-interface Form { room: Column[]; columns: Column[]; result: string[] }
+interface Form { room: Column[]; each: Column[]; columns: Column[]; result: string[] }
 
 const twice = (texts: string[]): boolean => new Set(texts).size !== texts.length;
 
@@ -88,8 +146,9 @@ const sum = (columns: Column[]) => (text: string): string[] | null => {
 function readForm(lines: Lines): Form {
   const column = named((id) => (TAKEN.includes(id) ? null : columnId(id)));
   const room = lines.list("room", column, undefined, 16);
+  const each = lines.list("each", column, undefined, 16 - room.length);
   const columns = lines.list("column", column, undefined, 8);
-  const all = [...room, ...columns];
+  const all = [...room, ...each, ...columns];
   if (columns.length === 0 || twice(all.map(({ id }) => id))) throw lines.fault("expected columns, each with an id of its own");
   const result = lines.value("result", sum(columns));
   const check = (text: string): string | null => {
@@ -100,7 +159,7 @@ function readForm(lines: Lines): Form {
     if (checks === 16) throw lines.fault("more than 16 checks");
     lines.value(lines.has("must") ? "must" : "should", check);
   }
-  return { room, columns, result };
+  return { room, each, columns, result };
 }
 
 function readAward(lines: Lines, { room, columns, result }: Form): Award {

@@ -6,6 +6,7 @@
 import { equal } from "./bytes.js";
 import { codeOf } from "./code.js";
 import { Election, Version, chairKey, inForce, inForceAtLeaf, latest, recoveryOf } from "./election.js";
+import { Edit } from "./edits.js";
 import { Figures } from "./figures.js";
 import { Leaf, SignerRule, isOf, parseEntry, unknownKind } from "./leaf.js";
 import { Manifest, logKey, receiptQuorum } from "./manifest.js";
@@ -245,7 +246,7 @@ function describe({ type, unit, report, figures }: Leaf, election: Election, say
   if (report === null || figures === null) return say.note(type, unit, election.id);
   const { roster, rules } = latest(election);
   const place = unit ?? "";
-  const sums = rules === null ? null : totals(figures, rules, say);
+  const sums = rules === null ? null : rules.contests.length > 0 ? contestTotals(figures, rules, election.edits) : totals(figures, rules, say);
   return say.report(report.supersedes === "" ? null : report.seq, place, roster.get(place)?.name, election.id, sums);
 }
 
@@ -254,6 +255,17 @@ function totals(figures: Figures, { columns, award }: Rules, say: Sentences): st
   const total = (ids: string[]): bigint => ids.reduce((sum, id) => sum + (figures.totals.get(id) ?? 0n), 0n);
   return award === null ? columns.map(({ id, name }) => `${name} ${total([id])}`).join(", ")
     : say.people(total(award.attendees), total(award.first), total(award.final));
+}
+
+/** The numbers of the room, then the sums of each contest that the report lists. */
+function contestTotals({ cells }: Figures, { columns, contests }: Rules, edits: Edit[]): string {
+  const sums = (row: string): string => columns.flatMap(({ id, name }) => {
+    const own = cells.filter(({ column, group }) => column === id && group.split(".")[0] === row);
+    return own.length === 0 ? [] : [`${name} ${own.reduce((sum, { count }) => sum + count, 0n)}`];
+  }).join(", ");
+  const listed = contests.filter(({ id }) => sums(id) !== "").map(({ id, name }) =>
+    `${edits.filter((edit) => edit.kind === "group" && edit.id === id).at(-1)?.text ?? name} (${sums(id)})`);
+  return [sums("-"), ...listed].filter((part) => part !== "").join("; ");
 }
 
 interface Place { words: string; role: string | null; unit: string | null; slot: string | null }
