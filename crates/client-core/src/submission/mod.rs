@@ -2,6 +2,7 @@
 //!
 //! ```text
 //! sheet       reads a sheet from a file, for `caucus` to check
+//! rows        the rows of its groups and contests
 //! typed       parses numbers, from a file or a prompt
 //! attested    the same sheet as a second entry, with cells that could not be read
 //! chair       writes and signs the note
@@ -21,5 +22,6 @@ pub mod connection;
 pub mod outbox;
 mod read_key;
 pub mod retry;
+mod rows;
 pub mod sheet;
 pub mod typed;

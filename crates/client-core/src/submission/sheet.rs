@@ -4,7 +4,7 @@
 //! unit = "19001-1NW"
 //! attendees = 90
 //!
-//! [groups]                    # every group of the contest; 0 if it had no supporters
+//! [groups]                    # every group; 0 if it had no supporters
 //! biden  = { first = 40, final = 50, delegates = 3 }
 //! warren = { first = 30, final = 40, delegates = 2 }
 //!
@@ -18,15 +18,24 @@
 //! The names of the numbers come from the rule file; these are those of Iowa 2020. A field that the rules
 //! do not have is refused, because a misspelt group must not become a zero. Numbers may be in quotes, and
 //! quotes may be typographic, as word processors make them.
+//!
+//! With contests each one has a table. A table within a row is the row whose id continues behind a dot.
+//!
+//! ```toml
+//! [groups.governor]
+//! ash = { votes = 162 }       # the row `governor.ash`
+//! rejected = 5                # the row `governor`
+//! ```
 
 use std::collections::BTreeMap;
 use std::fmt::{self, Write as _};
 use std::marker::PhantomData;
 
-use caucus::{Chance, RawTie, RawWorksheet, Rules, TieKind, UnitId, Worksheet};
+use caucus::{Chance, Column, Group, RawTie, RawWorksheet, Rules, TieKind, UnitId, Worksheet};
 use serde::de::{DeserializeOwned, Deserializer, Error as _, MapAccess, Visitor};
 use serde::{Deserialize, Serialize};
 
+use super::rows::Rows;
 use crate::typed;
 
 /// Why a text is not a sheet: the parser's message, with its line.
@@ -106,14 +115,7 @@ impl<'de, N: Written> Deserialize<'de> for Sheet<N> {
                     match field.as_str() {
                         "unit" => unit = Some(fields.next_value()?),
                         "ties" => ties = fields.next_value()?,
-                        "groups" => {
-                            let rows: BTreeMap<String, BTreeMap<String, Maybe<N>>> =
-                                fields.next_value()?;
-                            groups = rows
-                                .into_iter()
-                                .map(|(group, row)| (group, there(row)))
-                                .collect();
-                        }
+                        "groups" => groups = fields.next_value::<Rows<N>>()?.0,
                         _ => {
                             let Maybe(number) = fields.next_value()?;
                             room.extend(number.map(|number| (field, number)));
@@ -131,14 +133,6 @@ impl<'de, N: Written> Deserialize<'de> for Sheet<N> {
 
         from.deserialize_map(Fields(PhantomData))
     }
-}
-
-/// The cells that are not empty.
-fn there<N>(row: BTreeMap<String, Maybe<N>>) -> Row<N> {
-    let cells = row.into_iter();
-    cells
-        .filter_map(|(column, Maybe(cell))| Some((column, cell?)))
-        .collect()
 }
 
 /// One game of chance.
@@ -222,34 +216,16 @@ impl Sheet {
         sheet
     }
 
-    /// An empty sheet to fill in, as TOML, with the names of columns and groups in comments.
+    /// An empty sheet to fill in, as TOML, with the names of columns and groups in comments. With contests the rules
+    /// must be those of the unit.
     pub fn blank(unit: &UnitId, rules: &Rules) -> String {
-        let width = rules
-            .groups()
-            .iter()
-            .map(|group| group.id.as_str().len())
-            .max()
-            .unwrap_or(0);
         let form = rules.form();
         let mut text = format!("unit = \"{unit}\"\n");
         for column in form.room() {
             let _ = writeln!(text, "{} = 0  # {}", column.id, column.name);
         }
-        let names = form.columns().iter().map(|column| column.name.as_str());
-        let names = names.collect::<Vec<_>>().join(", ");
-        let _ = writeln!(text, "\n[groups]\n# {names}");
-        let zeros = form
-            .columns()
-            .iter()
-            .map(|column| format!("{} = 0", column.id));
-        let zeros = zeros.collect::<Vec<_>>().join(", ");
-        for group in rules.groups() {
-            let _ = writeln!(
-                text,
-                "{:width$} = {{ {zeros} }}  # {}",
-                group.id.as_str(),
-                group.name,
-            );
+        for part in rules.parts() {
+            text.push_str(&blank_table(part, form.each()));
         }
         if let Some(award) = rules.award() {
             let chances = award.chances().iter().map(|chance| format!("\"{chance}\""));
@@ -263,6 +239,34 @@ impl Sheet {
         }
         text
     }
+}
+
+/// The empty table of one contest, with its `each` numbers.
+fn blank_table(part: &Rules, each: &[Column]) -> String {
+    let columns = part.form().columns().iter();
+    let names: Vec<&str> = columns.clone().map(|it| it.name.as_str()).collect();
+    let zeros: Vec<String> = columns.map(|it| format!("{} = 0", it.id)).collect();
+    let heading = match part.contest() {
+        Some(contest) => format!("[groups.{}]  # {}", contest.id, contest.name),
+        None => "[groups]".to_owned(),
+    };
+    let mut text = format!("\n{heading}\n# {}\n", names.join(", "));
+    // A table has each key once, so a group with the id of an `each` number gets a table of its own.
+    let is_taken = |group: &&Group| each.iter().any(|it| it.id.as_str() == group.id.as_str());
+    let (apart, groups): (Vec<_>, Vec<_>) = part.groups().iter().partition(is_taken);
+    let width = groups.iter().map(|group| group.id.as_str().len()).max();
+    let width = width.unwrap_or(0);
+    for Group { id, name } in groups {
+        let _ = writeln!(text, "{id:width$} = {{ {} }}  # {name}", zeros.join(", "));
+    }
+    for column in each {
+        let _ = writeln!(text, "{} = 0  # {}", column.id, column.name);
+    }
+    for Group { id, name } in apart {
+        let (row, zeros) = (part.whole_group(id), zeros.join("\n"));
+        let _ = writeln!(text, "\n[groups.\"{row}\"]  # {name}\n{zeros}");
+    }
+    text
 }
 
 /// Reads a file of this shape or a similar one. A text that begins with `{` is JSON, any other TOML. If
