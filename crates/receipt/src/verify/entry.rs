@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use caucus::Alignments;
+use caucus::{Alignments, Column, Rules, Worksheet};
 use note::SignedNote;
 
 use super::check::{Check, CheckName, Reason};
@@ -93,16 +93,28 @@ fn describe_report(report: &Submission, election: &Election) -> String {
             read.last.total()
         )
     } else {
-        let columns = rules.form().room().iter().chain(rules.form().columns());
-        let totals = columns.map(|column| {
-            let cells = sheet.column(column.id).iter();
-            let total = cells.fold(0, |sum: u64, (_, number)| sum.saturating_add(*number));
-            format!("{} {total}", column.name)
-        });
-        totals.collect::<Vec<_>>().join(", ")
+        totals(rules, sheet).join(", ")
     };
     format!(
         "It is {nature} of unit {place} for election {}: {said}.",
         election.id()
     )
+}
+
+/// The numbers of the room, and the sum of each column in each contest of the sheet.
+fn totals(rules: &Rules, sheet: &Worksheet) -> Vec<String> {
+    let total = |sheet: &Worksheet, column: &Column| {
+        let cells = sheet.column(column.id).iter();
+        let total = cells.fold(0, |sum: u64, (_, number)| sum.saturating_add(*number));
+        format!("{} {total}", column.name)
+    };
+    let room = rules.form().room().iter();
+    let mut totals: Vec<String> = room.map(|column| total(sheet, column)).collect();
+    for (part, own) in rules.parts().filter_map(|it| Some((it, sheet.part(it)?))) {
+        let contest = part.contest().map(|contest| format!("{}: ", contest.name));
+        let contest = contest.unwrap_or_default();
+        let columns = part.form().columns().iter();
+        totals.extend(columns.map(|column| format!("{contest}{}", total(&own, column))));
+    }
+    totals
 }
