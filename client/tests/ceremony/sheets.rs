@@ -223,6 +223,141 @@ fn sheet_fits_the_largest_form_with_the_longest_names() {
     );
 }
 
+const CONTESTS: &str = "precinct-tally/rules/v1\ntitle Straw polls\nroom ballots Ballots cast\n\
+    each rejected Rejected ballots\ncolumn votes Votes\nresult votes\nmust votes + rejected = ballots\n\
+    contest mayor Mayor\ngroup ash Ash\ngroup elm Elm\ncontest east East ward\ngroup fir Fir\n\
+    contest west West ward\ngroup yew Yew\nsheet e mayor east\nsheet w mayor west\n";
+
+/// The name and the cells of each row of a sheet with contests, as a reader of photographs counts them.
+fn contest_rows(rules: &Rules) -> Vec<(String, Vec<Cell>)> {
+    let (form, mut rows) = (rules.form(), Vec::new());
+    for part in rules.parts() {
+        let contest = part.contest().unwrap();
+        rows.push((contest.name.clone(), Vec::new()));
+        for group in part.groups() {
+            let id = part.whole_group(&group.id);
+            let cells = form.columns().iter().map(|it| Cell::of(it.id, &id));
+            rows.push((group.name.clone(), cells.collect()));
+        }
+        if !form.checks().is_empty() {
+            rows.push(("Total".to_owned(), Vec::new()));
+        }
+        for column in form.each() {
+            rows.push((
+                column.name.clone(),
+                vec![Cell::of(column.id, &contest.id.row())],
+            ));
+        }
+    }
+    rows
+}
+
+/// Prints the sheet of a unit with contests, and reads each row back. Returns the first row of each page.
+fn check_contests(text: &str, place: &str) -> Vec<String> {
+    let roster = format!(
+        "county c - - - Polk\nunit {} precinct {place} - Ames",
+        "a_1Z".repeat(8)
+    );
+    let (stage, election) = election(&Rules::parse(text).unwrap(), &roster);
+    let unit = election.latest().roster().units().next().unwrap();
+    let rules = election.latest().rules().of_unit(unit);
+    let figures = Worksheet::new(rules.cells().zip(1..), Vec::new());
+    let sheet = pdf::ReportingSheet {
+        unit: Some(unit),
+        figures: Some(&figures),
+        ..Default::default()
+    };
+    let printed = pdf::sheets(LETTER.0, &election, &[sheet]).unwrap();
+    std::fs::write(stage.path("s.pdf"), printed.pdf).unwrap();
+    let (all, mut seen, mut first_rows) = (contest_rows(rules), 0, Vec::new());
+    for page in 1..=printed.pages {
+        let (code, words) = (
+            scan(&stage, page),
+            words(&stage, page, (LETTER.1, LETTER.2)),
+        );
+        assert_eq!(code[0], "TALLY2");
+        let [first, rows, top, pitch, width] = [12..15, 15..17, 17..20, 20..22, 22..25]
+            .map(|digits| code[2].get(digits).unwrap().parse::<u16>().unwrap());
+        assert_eq!(first, seen);
+        seen += rows;
+        first_rows.push(all[usize::from(first)].0.clone());
+        for (row, (name, cells)) in (0..rows).zip(&all[first.into()..]) {
+            let text_in = |left: u16, right: u16| -> String {
+                let edges =
+                    [left, top + row * pitch, right, top + (row + 1) * pitch].map(f32::from);
+                let inside = words.iter().filter(|word| overlap(word.0, edges));
+                inside.map(|word| word.1.as_str()).collect()
+            };
+            assert!(
+                name.split(' ').all(|word| text_in(0, 520).contains(word)),
+                "{name}"
+            );
+            for (place, cell) in (1..).zip(cells.iter().rev()) {
+                let left = 520 - place * width;
+                assert_eq!(
+                    text_in(left, left + width),
+                    figures.get(cell).unwrap().to_string()
+                );
+            }
+        }
+    }
+    assert_eq!(usize::from(seen), all.len());
+    first_rows
+}
+
+/// A form, and contests with these numbers of candidates.
+fn contests_of(form: &str, name: &str, sizes: &[usize]) -> String {
+    let mut lines = vec![format!("precinct-tally/rules/v1\ntitle Primary\n{form}\n")];
+    for (contest, size) in sizes.iter().enumerate() {
+        lines.push(format!("contest k{contest} {name}K{contest}\n"));
+        lines.extend((0..*size).map(|n| format!("group g{n:02} {name}G{n}\n")));
+    }
+    lines.concat()
+}
+
+#[test]
+fn sheet_with_contests_has_a_code_that_locates_every_cell() {
+    assert_eq!(check_contests(CONTESTS, "c/w"), ["Mayor"]);
+    let votes = "column votes Votes\nresult votes";
+    assert_eq!(
+        check_contests(&contests_of(votes, "", &[6, 2, 4, 2, 3]), "c"),
+        ["K0"]
+    );
+}
+
+#[test]
+fn sheet_with_contests_divides_only_a_contest_that_is_longer_than_a_page() {
+    let form = "room b Ballots\neach r Rejected\ncolumn e Early\ncolumn v Votes\nresult e + v\nmust e + v + r = b";
+    assert_eq!(
+        check_contests(&contests_of(form, "", &[9, 9]), "c"),
+        ["K0", "K1"]
+    );
+    let long = "Wm. Howard-Muñoz ".repeat(6);
+    let first_rows = check_contests(&contests_of(form, &long, &[30, 2]), "c");
+    assert!(
+        first_rows[1].starts_with(&format!("{long}G")),
+        "{first_rows:?}"
+    );
+}
+
+#[test]
+fn sheets_have_only_their_contests_and_spares_come_in_each_kind() {
+    let roster = "county p - - - Polk\nunit a precinct p/e - A\nunit b precinct p/w - B";
+    let (stage, _) = election(&Rules::parse(CONTESTS).unwrap(), roster);
+    for (options, expected) in [
+        ("", "East West"),
+        ("--blank 1", "SpareEast SpareWest"),
+        ("--unit b --blank 2", "West SpareWest SpareWest"),
+    ] {
+        let pages = print(&stage, options).into_iter().map(|page| {
+            assert!(page.contains("Mayor") && page.contains("Check in each contest"));
+            let words = ["Spare", "East", "West"].into_iter();
+            words.filter(|word| page.contains(word)).collect::<String>()
+        });
+        assert_eq!(pages.collect::<Vec<_>>().join(" "), expected, "{options}");
+    }
+}
+
 /// Runs the command, and returns the text of each page.
 fn print(stage: &Stage, options: &str) -> Vec<String> {
     let _ = std::fs::remove_file(stage.path("s.pdf"));

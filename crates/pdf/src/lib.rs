@@ -18,7 +18,7 @@ use self::fonts::{EmbeddedFont, Fonts, OBJECTS, Type};
 use self::qr::TooLarge;
 
 pub use guide::{Guide, Section};
-pub use sheet::{PrintedSheets, ReportingSheet, banner, sheets};
+pub use sheet::{PrintedSheets, ReportingSheet, banner, sheets, sheets_with_spares_of};
 
 /// The size of the sheets.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

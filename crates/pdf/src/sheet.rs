@@ -5,6 +5,7 @@
 
 mod canvas;
 mod code;
+mod contests;
 mod frame;
 mod layout;
 mod table;
@@ -32,6 +33,24 @@ pub struct ReportingSheet<'s> {
     pub blot: Option<&'s Cell>,
 }
 
+impl ReportingSheet<'_> {
+    /// The rules of each copy to draw.
+    fn rules<'r>(&self, whole: &'r Rules, kinds: &[&'r Rules]) -> Vec<&'r Rules> {
+        if let Some(unit) = self.unit {
+            return vec![whole.of_unit(unit)];
+        }
+        if let Some(figures) = self.figures {
+            let kind = kinds.iter().find(|kind| figures.lists_cells_of(kind));
+            return vec![kind.copied().unwrap_or(whole)];
+        }
+        if kinds.is_empty() {
+            vec![whole]
+        } else {
+            kinds.to_vec()
+        }
+    }
+}
+
 /// Reporting sheets as one file.
 #[derive(Debug)]
 pub struct PrintedSheets {
@@ -42,16 +61,40 @@ pub struct PrintedSheets {
 }
 
 /// Draws the sheets. In a name with letters that no font has, these become `?`, and the id follows.
+///
+/// A unit's sheet has only its contests. If precincts have different contests, a spare has those of its figures, and a
+/// blank spare is drawn once for each kind of sheet.
 pub fn sheets(
     paper: Paper,
     election: &Election,
     sheets: &[ReportingSheet<'_>],
 ) -> Result<PrintedSheets, Error> {
-    let (rules, fonts) = (election.latest().rules(), Fonts::new());
+    let kinds = election.latest().rules().sheets();
+    let kinds: Vec<&Rules> = kinds.map(|(_, kind)| kind).collect();
+    sheets_with_spares_of(paper, election, sheets, &kinds)
+}
+
+/// Like [`sheets`], with spares of only these kinds of sheets. Without any, a spare has all contests.
+pub fn sheets_with_spares_of(
+    paper: Paper,
+    election: &Election,
+    sheets: &[ReportingSheet<'_>],
+    kinds: &[&Rules],
+) -> Result<PrintedSheets, Error> {
+    let (whole, fonts) = (election.latest().rules(), Fonts::new());
+    let sheets = sheets.iter().flat_map(|&sheet| {
+        let each = sheet.rules(whole, kinds).into_iter();
+        each.map(move |rules| (sheet, rules))
+    });
     let mut pages = Vec::new();
-    for &sheet in sheets {
+    for (sheet, rules) in sheets {
         let notes = words::notes(&fonts, rules, sheet.unit);
-        let grids = layout::grids(rules, frame::notes_height(&fonts, &notes));
+        let notes_height = if rules.has_contests() && notes.is_empty() {
+            0
+        } else {
+            frame::notes_height(&fonts, &notes)
+        };
+        let grids = layout::grids(rules, notes_height);
         pages.extend(grids.into_iter().map(|grid| SheetPage {
             election,
             rules,

@@ -26,6 +26,9 @@ order of phones and desks. Sheets contain no secret: print as many as you need, 
 The bundle is enough. With --nodes the sheets also follow precincts that were added, merged or
 closed since. Print again after a candidate was added; older sheets have one spare row for her.
 
+If precincts have different sheets, --blank prints that many spares of each kind. With --county or
+--unit it prints only the kinds that these precincts have.
+
 Examples:
   tally election sheets --bundle caucus-bundle --out sheets.pdf
   tally election sheets --county Polk --blank 10 --out polk.pdf
@@ -59,9 +62,11 @@ impl PrintSheets {
         let roster = election.latest().roster();
         let units = roster_changes::meeting_units(roster, &self.leaves(output, &election)?);
         let sheets = self.sheets(roster, &units)?;
-        warn_of_missing_letters(election.latest().rules(), &sheets);
+        let rules = election.latest().rules();
+        let kinds = kinds_of_spares(rules, &sheets);
+        warn_of_missing_letters(rules, &sheets);
         let progress = Progress::start(output, "drawing", sheets.len(), "sheets");
-        let printed = pdf::sheets(self.paper.into(), &election, &sheets)
+        let printed = pdf::sheets_with_spares_of(self.paper.into(), &election, &sheets, &kinds)
             .or_fail(Exit::Failed, "cannot draw the sheets")?;
         files::write_new(&self.out, &printed.pdf)?;
         drop(progress);
@@ -70,7 +75,7 @@ impl PrintSheets {
             .with("election", election.id().as_str())
             .with("kind", election.kind().to_string())
             .with("units", sheets.len() - blank)
-            .with("blank", blank)
+            .with("blank", blank * kinds.len().max(1))
             .with("pages", printed.pages)
             .with("file", &self.out);
         output.facts("tally.printed-sheets/v1", "", &facts)
@@ -156,8 +161,21 @@ const fn county_of(unit: &Unit) -> Option<&CountyId> {
     }
 }
 
+/// The kinds of sheets that the printed units have, or all kinds if only spares are printed.
+fn kinds_of_spares<'r>(rules: &'r Rules, sheets: &[ReportingSheet<'_>]) -> Vec<&'r Rules> {
+    let used: BTreeSet<_> = sheets
+        .iter()
+        .filter_map(|sheet| sheet.unit?.sheet())
+        .collect();
+    let kinds = rules
+        .sheets()
+        .filter(|(id, _)| used.is_empty() || used.contains(id));
+    kinds.map(|(_, kind)| kind).collect()
+}
+
 fn warn_of_missing_letters(rules: &Rules, sheets: &[ReportingSheet<'_>]) {
-    let columns = rules.form().room().iter().chain(rules.form().columns());
+    let form = rules.form();
+    let columns = form.room().iter().chain(form.each()).chain(form.columns());
     let mut names = BTreeSet::from([rules.title()]);
     names.extend(columns.map(|column| column.name.as_str()));
     names.extend(rules.groups().iter().map(|group| group.name.as_str()));

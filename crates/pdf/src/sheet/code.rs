@@ -14,6 +14,9 @@
 //! width    = 3DIGIT
 //! ```
 //!
+//! A sheet with contests begins with `TALLY2`. There `groups` and `first` have three digits, and `first` and `rows` count
+//! the rows of `contests.rs`. `check` has five digits for two bytes, because it also tells kinds of sheets apart.
+//!
 //! An added candidate moves the rows. `groups` and `check` tell a reader that a sheet was printed before. The text is
 //! short and mostly digits, which keeps the squares at 1.2 mm or more, for blurred photographs.
 
@@ -50,7 +53,12 @@ impl SheetPage<'_> {
             .to_string()
             .replace('-', "");
         let mut bits = Bits::new(Version::Normal(version));
-        bits.push_alphanumeric_data(format!("TALLY1 {fingerprint:.8} ").as_bytes())?;
+        let word = if self.rules.has_contests() {
+            "TALLY2"
+        } else {
+            "TALLY1"
+        };
+        bits.push_alphanumeric_data(format!("{word} {fingerprint:.8} ").as_bytes())?;
         bits.push_numeric_data(self.grid_digits().as_bytes())?;
         if let Some(unit) = self.sheet.unit {
             bits.push_byte_data(format!(" {}", unit.id).as_bytes())?;
@@ -66,7 +74,7 @@ impl SheetPage<'_> {
             .iter()
             .map(|group| group.id.as_str())
             .collect();
-        let (groups, [check, ..]) = (
+        let (groups, [check, more, ..]) = (
             ids.len(),
             *merkle::sha256(ids.join(" ").as_bytes()).as_bytes(),
         );
@@ -80,9 +88,15 @@ impl SheetPage<'_> {
             width,
             ..
         } = self.grid;
-        format!(
-            "{page:02}{pages:02}{groups:02}{check:03}{first:02}{rows:02}{top:03}{pitch:02}{width:03}"
-        )
+        let list = if self.rules.has_contests() {
+            format!(
+                "{groups:03}{:05}{first:03}",
+                u16::from_be_bytes([check, more])
+            )
+        } else {
+            format!("{groups:02}{check:03}{first:02}")
+        };
+        format!("{page:02}{pages:02}{list}{rows:02}{top:03}{pitch:02}{width:03}")
     }
 }
 

@@ -56,6 +56,14 @@ impl SheetPage<'_> {
                 "Precinct / Precinto",
             );
             draw_field(canvas, heading_line(68.0, 19.0), 100.0, "County / Condado");
+            if self.election.latest().rules().sheets().next().is_some() {
+                canvas.text(
+                    Type::Bold,
+                    SMALL,
+                    heading_line(89.0, 20.0),
+                    words::SPARE_OF_KIND,
+                );
+            }
         }
         if self.rules.award().is_some() {
             let (line, label) = (

@@ -6,6 +6,8 @@
 
 use caucus::Rules;
 
+use super::contests::{self, Row};
+
 /// The distances between the centres of the corner marks. They leave 10 mm at the edges of both A4 and Letter.
 pub(super) const WIDTH: u16 = 520;
 pub(super) const HEIGHT: u16 = 716;
@@ -102,7 +104,7 @@ pub(super) struct Grid {
     /// The page's number, from 1.
     pub(super) page: u16,
     pub(super) pages: u16,
-    /// The number of candidates on earlier pages.
+    /// The number of candidates on earlier pages. With contests it counts all kinds of rows, as `rows` does.
     pub(super) first: u16,
     /// The number of candidates on this page.
     pub(super) rows: u16,
@@ -113,6 +115,8 @@ pub(super) struct Grid {
     /// The width of a column.
     pub(super) width: u16,
     columns: u16,
+    /// The number of rows that follow on the last page.
+    closing_rows: u16,
 }
 
 impl Grid {
@@ -142,7 +146,7 @@ impl Grid {
 
     /// The space under the totals of the last page.
     pub(super) fn rest(self) -> Area {
-        let top = self.top + (self.rows + CLOSING_ROWS) * self.pitch;
+        let top = self.top + (self.rows + self.closing_rows) * self.pitch;
         Area::strip(top, BODY_BOTTOM.saturating_sub(top))
     }
 }
@@ -156,25 +160,37 @@ pub(super) fn room_cell(place: u16) -> Area {
 /// Breaks the table into as few pages as possible, and then makes its rows as high as possible.
 pub(super) fn grids(rules: &Rules, notes_height: u16) -> Vec<Grid> {
     let foot = notes_height + rules.award().map_or(0, |_| CHANCE);
+    let rows = contests::rows(rules);
     let choices = (LOWEST_ROW..=HIGHEST_ROW)
         .rev()
-        .map(|pitch| paginate(rules, foot, pitch));
+        .map(|pitch| paginate(rules, &rows, foot, pitch));
     choices.min_by_key(Vec::len).unwrap_or_default()
 }
 
-fn paginate(rules: &Rules, foot: u16, pitch: u16) -> Vec<Grid> {
-    let (groups, columns) = (count(rules.groups()), count(rules.form().columns()));
+fn paginate(rules: &Rules, of_contests: &[Row<'_>], foot: u16, pitch: u16) -> Vec<Grid> {
+    let columns = count(rules.form().columns());
+    let (all, closing_rows) = if rules.has_contests() {
+        (count(of_contests), 1)
+    } else {
+        (count(rules.groups()), CLOSING_ROWS)
+    };
+    let begins_contest =
+        |row: u16| matches!(of_contests.get(usize::from(row)), Some(Row::Heading(_)));
     let width = WIDEST_COLUMN.min((WIDTH - NARROWEST_NAME) / columns.max(1));
     let mut room = count(rules.form().room()).div_ceil(2) * ROOM_PITCH;
     let (mut grids, mut first) = (Vec::new(), 0);
-    while first < groups {
+    while first < all {
         let top = BODY_TOP + std::mem::take(&mut room) + 4 + header_height(width);
-        let (left, height) = (groups - first, BODY_BOTTOM - top);
-        let rows = if (left + CLOSING_ROWS) * pitch + foot <= height {
+        let (left, height) = (all - first, BODY_BOTTOM - top);
+        let rows = if (left + closing_rows) * pitch + foot <= height {
             left
         } else {
             // The totals are never alone on a page.
-            (height / pitch).min(left - 1)
+            let most = (height / pitch).min(left - 1);
+            // A contest is divided only if it has a page to itself.
+            (1..=most)
+                .rfind(|rows| begins_contest(first + rows))
+                .unwrap_or(most)
         };
         let page = count(&grids) + 1;
         grids.push(Grid {
@@ -186,6 +202,7 @@ fn paginate(rules: &Rules, foot: u16, pitch: u16) -> Vec<Grid> {
             pitch,
             width,
             columns,
+            closing_rows,
         });
         first += rows;
     }

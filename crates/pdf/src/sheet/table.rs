@@ -1,6 +1,6 @@
 //! The figures of a sheet, in the order of phones and desks: the room, then a column for each number of a candidate.
 
-use caucus::{ColumnId, GroupId};
+use caucus::{ColumnId, GroupId, Rules};
 
 use super::canvas::{BLACK, Canvas};
 use super::layout::{self, Area, ROOM_LABEL, count};
@@ -15,7 +15,7 @@ const NARROWEST_BOX: f32 = 12.0;
 const WIDEST_BOX: f32 = 22.0;
 
 /// The space at the left and right in a cell.
-const PADDING: f32 = 4.0;
+pub(super) const PADDING: f32 = 4.0;
 
 impl SheetPage<'_> {
     pub(super) fn draw_figures(&self, canvas: &mut Canvas<'_>) {
@@ -23,26 +23,50 @@ impl SheetPage<'_> {
         if grid.page == 1 {
             self.draw_room(canvas);
         }
-        self.draw_header(canvas);
+        if self.rules.has_contests() {
+            return self.draw_contests(canvas);
+        }
+        self.draw_header(canvas, words::CANDIDATE);
         let groups = self.rules.groups().iter().skip(grid.first.into());
         for (place, group) in (0..grid.rows).zip(groups) {
-            let row = grid.row(place);
-            if place % 2 == 1 {
-                canvas.fill(STRIPE, [row]);
-            }
-            let name = words::printable(canvas.fonts, &group.name, group.id.as_str());
-            canvas.text(Type::Plain, 12.0, grid.name(row).inset(PADDING, 0.0), &name);
-            self.draw_cells(canvas, row, |column| self.figure(column, Some(&group.id)));
-            for (place, column) in (0..).zip(self.rules.form().columns()) {
-                if self.is_blotted(column.id, Some(&group.id)) {
-                    let cell = grid.cell(row, place);
-                    let width = WIDEST_BOX * f32::from(self.digits(column.id)) + 2.0 * PADDING;
-                    canvas.blot(cell.split_left(width.min(cell.width)).0);
-                }
-            }
+            let candidate = (&group.id, group.name.as_str());
+            self.draw_candidate(canvas, grid.row(place), candidate, place % 2 == 1);
         }
         if grid.is_last() {
             self.draw_closing_rows(canvas);
+        }
+    }
+
+    pub(super) fn draw_candidate(
+        &self,
+        canvas: &mut Canvas<'_>,
+        row: Area,
+        (id, name): (&GroupId, &str),
+        is_striped: bool,
+    ) {
+        let grid = self.grid;
+        if is_striped {
+            canvas.fill(STRIPE, [row]);
+        }
+        let name = words::printable(canvas.fonts, name, id.as_str());
+        canvas.text(Type::Plain, 12.0, grid.name(row).inset(PADDING, 0.0), &name);
+        self.draw_cells(canvas, row, |column| self.figure(column, Some(id)));
+        for (place, column) in (0..).zip(self.rules.form().columns()) {
+            self.draw_blot(canvas, grid.cell(row, place), column.id, id);
+        }
+    }
+
+    /// Covers the boxes of a cell, if it is the blotted one.
+    pub(super) fn draw_blot(
+        &self,
+        canvas: &mut Canvas<'_>,
+        cell: Area,
+        column: ColumnId,
+        row: &GroupId,
+    ) {
+        if self.is_blotted(column, Some(row)) {
+            let width = WIDEST_BOX * f32::from(self.digits(column)) + 2.0 * PADDING;
+            canvas.blot(cell.split_left(width.min(cell.width)).0);
         }
     }
 
@@ -64,9 +88,9 @@ impl SheetPage<'_> {
         }
     }
 
-    fn draw_header(&self, canvas: &mut Canvas<'_>) {
+    pub(super) fn draw_header(&self, canvas: &mut Canvas<'_>, label: [&str; 2]) {
         let header = self.grid.header();
-        draw_label(canvas, self.grid.name(header), &["Candidate", "Candidato"]);
+        draw_label(canvas, self.grid.name(header), &label);
         for (place, column) in (0..).zip(self.rules.form().columns()) {
             let names = words::column_names(canvas.fonts, column);
             draw_label(canvas, self.grid.cell(header, place), &names);
@@ -78,16 +102,7 @@ impl SheetPage<'_> {
     fn draw_closing_rows(&self, canvas: &mut Canvas<'_>) {
         let grid = self.grid;
         let (spare, totals) = (grid.row(grid.rows), grid.row(grid.rows + 1));
-        let name = grid.name(spare).inset(PADDING, 0.0);
-        let (hint, _) = name.split_left(name.width / 2.0);
-        canvas.text(
-            Type::Plain,
-            6.5,
-            hint,
-            "If added by HQ:\nSi lo añade la sede:",
-        );
-        self.draw_cells(canvas, spare, |_| None);
-        canvas.underline(BLACK, spare);
+        self.draw_spare_row(canvas, spare, "If added by HQ:\nSi lo añade la sede:");
         let total = if grid.pages == 1 {
             "Total"
         } else {
@@ -99,16 +114,26 @@ impl SheetPage<'_> {
             grid.name(totals).inset(PADDING, 0.0),
             total,
         );
-        self.draw_cells(canvas, totals, |column| {
-            let mut groups = self.rules.groups().iter();
-            groups.try_fold(0, |sum, group| {
-                self.figure(column, Some(&group.id))?.checked_add(sum)
-            })
-        });
+        self.draw_cells(canvas, totals, |column| self.total(self.rules, column));
         canvas.underline(BLACK, totals);
     }
 
-    fn draw_cells(
+    pub(super) fn draw_spare_row(&self, canvas: &mut Canvas<'_>, row: Area, hint: &str) {
+        let name = self.grid.name(row).inset(PADDING, 0.0);
+        canvas.text(Type::Plain, 6.5, name.split_left(name.width / 2.0).0, hint);
+        self.draw_cells(canvas, row, |_| None);
+        canvas.underline(BLACK, row);
+    }
+
+    /// The sum of a column over the candidates of one count.
+    pub(super) fn total(&self, part: &Rules, column: ColumnId) -> Option<u64> {
+        part.groups().iter().try_fold(0, |sum, group| {
+            self.figure(column, Some(&part.whole_group(&group.id)))?
+                .checked_add(sum)
+        })
+    }
+
+    pub(super) fn draw_cells(
         &self,
         canvas: &mut Canvas<'_>,
         row: Area,
@@ -130,7 +155,7 @@ impl SheetPage<'_> {
             .is_some_and(|cell| cell.column == column && cell.group.as_ref() == group)
     }
 
-    fn figure(&self, column: ColumnId, group: Option<&GroupId>) -> Option<u64> {
+    pub(super) fn figure(&self, column: ColumnId, group: Option<&GroupId>) -> Option<u64> {
         self.sheet
             .figures
             .filter(|_| !self.is_blotted(column, group))
@@ -138,7 +163,7 @@ impl SheetPage<'_> {
     }
 
     /// The number of boxes for a column's figures.
-    fn digits(&self, column: ColumnId) -> u16 {
+    pub(super) fn digits(&self, column: ColumnId) -> u16 {
         let of_size = roster_size(self.sheet.unit).map(|size| count(size.to_string().as_bytes()));
         let is_result = self.rules.form().result().columns().any(|id| id == column);
         match self.rules.award() {
@@ -161,7 +186,7 @@ fn draw_label(canvas: &mut Canvas<'_>, area: Area, [english, spanish]: &[impl As
     }
 }
 
-fn draw_number(canvas: &mut Canvas<'_>, cell: Area, digits: u16, figure: Option<u64>) {
+pub(super) fn draw_number(canvas: &mut Canvas<'_>, cell: Area, digits: u16, figure: Option<u64>) {
     let figure = figure.map(|figure| figure.to_string()).unwrap_or_default();
     let digits = digits.max(count(figure.as_bytes()));
     let inner = cell.inset(PADDING, if cell.height < 24.0 { 1.5 } else { 3.0 });

@@ -1,8 +1,8 @@
 //! The sentences of a sheet and the names of its columns, in English and Spanish.
 
 use caucus::{
-    Chance, Check, Column, Delegates, Form, MAX_DELEGATES, People, Relation, Rounding, Rules, Sum,
-    Unit, ViabilityRule, Weight,
+    Chance, Check, Column, Delegates, MAX_DELEGATES, People, Relation, Rounding, Rules, Sum, Unit,
+    ViabilityRule, Weight,
 };
 
 use super::roster_size;
@@ -15,6 +15,19 @@ pub(super) const HOW_TO_FILL: &str = "\
 pub(super) const CONTINUES: &str = "\
     The list continues on the next page. Sign and photograph every page.\n\
     La lista sigue en la próxima página. Firme y fotografíe cada página.";
+
+pub(super) const CANDIDATE: [&str; 2] = ["Candidate", "Candidato"];
+
+/// Stands under the name of a contest that has begun on an earlier page.
+pub(super) const CONTINUED: &str = "continued / continuación";
+
+pub(super) const ADDED_TO_CONTEST: &str = "\
+    If added by HQ (contest, name):\n\
+    Si lo añade la sede (contienda, nombre):";
+
+pub(super) const SPARE_OF_KIND: &str = "\
+    Spare: use it only if it lists exactly the contests of your precinct.\n\
+    Repuesto: úselo solo si tiene exactamente las contiendas de su precinto.";
 
 pub(super) const SIGNERS: [&str; 3] = [
     "Chair: name and signature / Presidente: nombre y firma",
@@ -90,7 +103,7 @@ pub(super) fn notes(fonts: &Fonts, rules: &Rules, unit: Option<&Unit>) -> Vec<St
         .checks()
         .iter()
         .filter(|check| check.weight == Weight::Must);
-    let mut notes: Vec<String> = musts.flat_map(|check| must(fonts, form, check)).collect();
+    let mut notes: Vec<String> = musts.flat_map(|check| must(fonts, rules, check)).collect();
     if rules.award().is_none() {
         return notes;
     }
@@ -103,7 +116,8 @@ pub(super) fn notes(fonts: &Fonts, rules: &Rules, unit: Option<&Unit>) -> Vec<St
     notes
 }
 
-fn must(fonts: &Fonts, form: &Form, check: &Check) -> [String; 2] {
+fn must(fonts: &Fonts, rules: &Rules, check: &Check) -> [String; 2] {
+    let form = rules.form();
     let is_of_groups = |id| form.columns().iter().any(|column| column.id == id);
     let is_for_each = check
         .left
@@ -131,6 +145,8 @@ fn must(fonts: &Fonts, form: &Form, check: &Check) -> [String; 2] {
     let (left, right) = (side(&check.left), side(&check.right));
     let start = if is_for_each {
         ("Check in each row", "Compruebe en cada fila")
+    } else if rules.has_contests() {
+        ("Check in each contest", "Compruebe en cada contienda")
     } else {
         ("Check", "Compruebe")
     };

@@ -1,0 +1,117 @@
+//! The table of a sheet with contests. Its rows have one height, and readers of photographs count them in this order:
+//!
+//! ```text
+//! for each contest   its name
+//!                    a row for each candidate
+//!                    the totals, if the form has a check
+//!                    a row for each `each` number, which is in the last column
+//! ```
+//! One spare row follows the last contest.
+
+use caucus::{Column, ContestHeading, Group, Rules};
+
+use super::canvas::{BLACK, Canvas};
+use super::layout::{Area, count};
+use super::table::{PADDING, draw_number};
+use super::{SheetPage, words};
+use crate::fonts::Type;
+
+/// The shade behind a contest's name. It is darker than a stripe, and too light to be taken for a corner mark.
+const HEADING: f32 = 0.8;
+
+/// One row of the table. The rules are those of its contest.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Row<'r> {
+    Heading(&'r ContestHeading),
+    Candidate(&'r Rules, &'r Group),
+    Totals(&'r Rules),
+    Each(&'r ContestHeading, &'r Column),
+}
+
+/// The rows of all pages. Empty without contests.
+pub(super) fn rows(rules: &Rules) -> Vec<Row<'_>> {
+    let (form, mut rows) = (rules.form(), Vec::new());
+    for part in rules.parts() {
+        let Some(contest) = part.contest() else {
+            continue;
+        };
+        rows.push(Row::Heading(contest));
+        rows.extend(part.groups().iter().map(|it| Row::Candidate(part, it)));
+        rows.extend((!form.checks().is_empty()).then_some(Row::Totals(part)));
+        rows.extend(form.each().iter().map(|it| Row::Each(contest, it)));
+    }
+    rows
+}
+
+impl SheetPage<'_> {
+    pub(super) fn draw_contests(&self, canvas: &mut Canvas<'_>) {
+        let (grid, rows) = (self.grid, rows(self.rules));
+        let mut contest_name = String::new();
+        let mut is_striped = false;
+        for (at, row) in (0..grid.first + grid.rows).zip(rows) {
+            if let Row::Heading(contest) = row {
+                contest_name = words::printable(canvas.fonts, &contest.name, contest.id.as_str());
+            }
+            if at == grid.first {
+                let label = match row {
+                    Row::Heading(_) => words::CANDIDATE,
+                    Row::Candidate(..) | Row::Totals(_) | Row::Each(..) => {
+                        [contest_name.as_str(), words::CONTINUED]
+                    }
+                };
+                self.draw_header(canvas, label);
+            }
+            let Some(area) = at.checked_sub(grid.first).map(|place| grid.row(place)) else {
+                continue;
+            };
+            match row {
+                Row::Heading(_) => {
+                    canvas.fill(HEADING, [area.inset(0.0, 0.5)]);
+                    canvas.text(Type::Bold, 12.0, area.inset(PADDING, 0.0), &contest_name);
+                }
+                Row::Candidate(part, group) => {
+                    let id = part.whole_group(&group.id);
+                    self.draw_candidate(canvas, area, (&id, &group.name), is_striped);
+                }
+                Row::Totals(part) => self.draw_totals(canvas, area, part),
+                Row::Each(contest, column) => self.draw_each(canvas, area, contest, column),
+            }
+            is_striped = matches!(row, Row::Candidate(..)) && !is_striped;
+        }
+        if grid.is_last() {
+            let spare = grid.row(grid.rows);
+            canvas.underline(BLACK, spare.split_top(0.0).0);
+            self.draw_spare_row(canvas, spare, words::ADDED_TO_CONTEST);
+        }
+    }
+
+    fn draw_totals(&self, canvas: &mut Canvas<'_>, row: Area, part: &Rules) {
+        canvas.underline(BLACK, row.split_top(0.0).0);
+        let name = self.grid.name(row).inset(PADDING, 0.0);
+        canvas.text(Type::Bold, 12.0, name, "Total");
+        self.draw_cells(canvas, row, |column| self.total(part, column));
+    }
+
+    fn draw_each(
+        &self,
+        canvas: &mut Canvas<'_>,
+        row: Area,
+        contest: &ContestHeading,
+        column: &Column,
+    ) {
+        let last = count(self.rules.form().columns()).saturating_sub(1);
+        let cell = self.grid.cell(row, last);
+        let [english, spanish] = words::column_names(canvas.fonts, column);
+        let name = if english == spanish {
+            english
+        } else {
+            format!("{english} / {spanish}")
+        };
+        let label = row.split_left(cell.x).0.inset(PADDING, 0.0);
+        canvas.text(Type::Bold, 10.0, label, &name);
+        let id = contest.id.row();
+        let figure = self.figure(column.id, Some(&id));
+        draw_number(canvas, cell, self.digits(column.id), figure);
+        self.draw_blot(canvas, cell, column.id, &id);
+    }
+}
