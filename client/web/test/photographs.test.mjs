@@ -141,6 +141,43 @@ test("boxesOf keeps the printed rows after one candidate is added, and marks non
   assert.equal(boxes("c15", "abel", "best"), null);
 });
 
+test("boxesOf finds each figure of a sheet with contests, and none on a spare with other contests", () => {
+  const named = (kind, ids) => ids.map((id) => `${kind} ${id} ${id.toUpperCase()}\n`).join("");
+  const contest = (id, size) =>
+    named("contest", [id]) +
+    named(
+      "group",
+      Array.from({ length: size }, (_, at) => `${id}${10 + at}`),
+    );
+  const form = `${named("each", ["blank", "void"])}${named("column", ["early", "late"])}result late\nmust early <= late\n`;
+  const rulesWith = (contests) => `precinct-tally/rules/v1\ntitle Primary\n${form}${contest("z", 3)}${contests}`;
+  const [a, b] = [contest("a", 25), contest("b", 25)];
+  writeFileSync(election.path("rules.txt"), `${rulesWith(a + b)}sheet a z a\nsheet b z b\n`);
+  writeFileSync(
+    election.path("roster.txt"),
+    "precinct-tally/roster/v1\ncounty c - - - Adair\nunit P-1 precinct c/a - Ward\nunit P-2 precinct c/b - Town\n",
+  );
+  election.tally("election new --development contests --rules rules.txt --roster roster.txt");
+  election.tally("election sheets --bundle contests/bundle --paper letter --blank 1 --out contests.pdf");
+  const [file, own] = [election.path("contests.pdf"), parseRules(rulesWith(a))];
+  const codeOn = (number) => readPhotograph(printed(file, number)).sheets[0].code;
+  const pages = Array.from({ length: codeOn(1).pages }, (_, at) => [codeOn(at + 1), wordsOn(file, at + 1)]);
+  const added = parseRules(rulesWith(a).replace("group z10", "group z09 Z09\ngroup z10"));
+  for (const figure of cellsOf(own)) {
+    const [[code, words], ...others] = pages.filter(([one]) => boxesOf(one, own, figure) !== null);
+    assert.deepEqual(others, []);
+    const { cell } = boxesOf(code, own, figure);
+    const name = (figure.group.split(".")[1] ?? figure.column).toUpperCase();
+    assert.ok(
+      words.some(({ text, y }) => text === name && y > cell.y && y < cell.y + cell.height),
+      name,
+    );
+    assert.equal(cell.x, figure.column === "early" ? 320 : 420);
+    assert.deepEqual(boxesOf(code, added, figure).cell, cell);
+    assert.equal(boxesOf(code, parseRules(rulesWith(b)), figure), null);
+  }
+});
+
 test("parseSheetCode reads a spare and a scanner's line, and refuses other texts", () => {
   const spare = "TALLY1 G2HPYXPC 010114207001419621100";
   assert.equal(parseSheetCode(spare).unit, null);

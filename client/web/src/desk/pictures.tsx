@@ -1,6 +1,7 @@
 /** Shows the photographs of a sheet, with the tools that make them legible. */
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
+import { hasContests } from "../caucus/contests.ts";
 import { Says } from "../frame.tsx";
 import { isOfElection } from "../sheet/code.ts";
 import { boxesOf } from "../sheet/layout.ts";
@@ -65,11 +66,13 @@ export function Pictures({ album, row, children }: Props) {
   const turn = rotated(shown.turn, sheet?.projection === null ? sheet.turns : 0);
   const name = say.image(at + 1, photographs.length);
   const filter = `brightness(${1 + BRIGHTER * shown.brightness}) contrast(${1 + MORE_CONTRAST * shown.contrast})`;
+  // The names of several contests are not evenly spaced, so two marks do not locate them.
+  const canMark = isPlain && row !== undefined && (row === null || !hasContests(row.rules));
   const look = { name, filter, zoom: shown.zoom };
   return (
     <section class="pictures" aria-label={say.queues.photos}>
       {problem !== null && <Says what="wrong">{problem}</Says>}
-      <CodeWarnings album={album} groups={row?.rules.groups.length} />
+      <CodeWarnings album={album} rules={row?.rules} />
       {projection !== null && photograph.hasRoomBeside && <p class="wait">{printed.showsMore}</p>}
       <div class="picture" tabIndex={0} role="region" aria-label={name}>
         {address !== null && projection !== null && (
@@ -96,7 +99,7 @@ export function Pictures({ album, row, children }: Props) {
                 setOriginal(!isOriginal),
               )}
             <Adjustments album={album} canTurn={isPlain} />
-            {isPlain && row !== undefined && tool("rows", say.markRows, marking.start)}
+            {canMark && tool("rows", say.markRows, marking.start)}
             {photographs.length > 1 && (
               <button type="button" onClick={next}>
                 {name}
@@ -161,7 +164,7 @@ interface Band {
 }
 
 function bandOf({ rows }: Shown, row: Row | null): Band | null {
-  if (rows === null || row?.at == null) return null;
+  if (rows === null || row?.at == null || hasContests(row.rules)) return null;
   const height = (rows.last - rows.first) / 1000 / Math.max(row.rules.groups.length - 1, 1);
   return { middle: rows.first / 1000 + row.at * height, height };
 }

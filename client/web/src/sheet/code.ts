@@ -1,6 +1,6 @@
 /**
  * The text of the square code on a printed sheet: `TALLY1 <election> <grid> <unit>`. Crate `pdf` writes it. It has no
- * secret and proves nothing.
+ * secret and proves nothing. A sheet with contests begins with `TALLY2`.
  */
 import { fromHash } from "../../../verifier/src/bytes.ts";
 import { codeOf, plain } from "../../../verifier/src/code.ts";
@@ -18,10 +18,14 @@ export interface SheetCode {
 
 /** The table of candidates on one page. Lengths are points. */
 export interface Table {
-  /** The number of candidates when the sheet was printed, and the first byte of the hash of their ids. */
+  hasContests: boolean;
+  /**
+   * The number of candidates when the sheet was printed, and the first byte of the hash of their ids. With contests
+   * it is the first two bytes.
+   */
   groups: number;
   check: number;
-  /** The index of this page's first candidate, and the number of its candidates. */
+  /** The index of this page's first row, and the number of its rows. */
   first: number;
   rows: number;
   top: number;
@@ -31,8 +35,10 @@ export interface Table {
 
 /** Null for any other text. Hand scanners end a text with white space. */
 export function parseSheetCode(text: string): SheetCode | null {
-  const [, election, grid, unit = null] = /^TALLY1 ([0-9A-Z]{8}) (\d{21})(?: ([\w.-]{1,32}))?$/.exec(text.trim()) ?? [];
-  if (election === undefined || grid === undefined) return null;
+  const [, version, election, grid, unit = null] =
+    /^TALLY([12]) ([0-9A-Z]{8}) (\d+)(?: ([\w.-]{1,32}))?$/.exec(text.trim()) ?? [];
+  const hasContests = version === "2";
+  if (election === undefined || grid?.length !== (hasContests ? 25 : 21)) return null;
   const digits = [...grid];
   const take = (length: number): number => Number(digits.splice(0, length).join(""));
   return {
@@ -41,9 +47,10 @@ export function parseSheetCode(text: string): SheetCode | null {
     page: take(2),
     pages: take(2),
     table: {
-      groups: take(2),
-      check: take(3),
-      first: take(2),
+      hasContests,
+      groups: take(hasContests ? 3 : 2),
+      check: take(hasContests ? 5 : 3),
+      first: take(hasContests ? 3 : 2),
       rows: take(2),
       top: take(3),
       rowHeight: take(2),

@@ -1,8 +1,10 @@
 /** What the codes on an item's photographs say. They are hints: only a person gives an item another precinct. */
 import { useEffect, useState } from "preact/hooks";
 import { get, type SheetOfUnit } from "../../api.ts";
+import type { Rules } from "../../caucus/rules.ts";
 import { Says } from "../../frame.tsx";
 import { isOfElection, mismatchOf, missingPages, type SheetCode } from "../../sheet/code.ts";
+import { printedGroups } from "../../sheet/layout.ts";
 import type { Album } from "../album.ts";
 import { say } from "./words.ts";
 
@@ -30,19 +32,23 @@ export function useOtherPrecincts(album: Album): Precinct[] {
   return units.map((unit) => known.get(unit) ?? { unit, name: unit, county: "" });
 }
 
-/** `groups` is the number of candidates in the current rules, if they are known. */
-export function CodeWarnings({ album, groups }: { album: Album; groups: number | undefined }) {
+/** `rules` are the current rules of the precinct, if they are known. */
+export function CodeWarnings({ album, rules }: { album: Album; rules: Rules | undefined }) {
   const { expected } = album;
   const codes = codesIn(album);
   const others = useOtherPrecincts(album).map(labelOf).join("; ");
   const own = codes.filter((code) => mismatchOf(code, expected) === null);
   // A photograph without a readable code may show any page.
   const [missing] = album.photographs.every(({ sheets }) => sheets.length > 0) ? missingPages(own) : [];
+  const hasOtherRows =
+    rules !== undefined && own.some(({ table }) => table.hasContests && printedGroups(table, rules).length === 0);
   const warnings = [
     codes.some((code) => !isOfElection(code, expected.genesis)) && say.otherElection,
     expected.unit !== null && others !== "" && (own.length > 0 ? say.alsoShows : say.otherPrecinct)(others),
     missing !== undefined && say.missingPage(missing),
-    own.some(({ table }) => table.groups < (groups ?? 0)) && say.printedEarlier,
+    hasOtherRows
+      ? say.otherContests
+      : own.some(({ table }) => table.groups < (rules?.groups.length ?? 0)) && say.printedEarlier,
   ].filter((warning) => warning !== false);
   return (
     <div class="codes" aria-live="polite">

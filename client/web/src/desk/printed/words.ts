@@ -12,6 +12,8 @@ export const en = {
   alsoShows: (names: string) => `Another precinct's sheet came with this one: ${names}.`,
   otherElection: "A sheet here was printed for another election or a rehearsal. Check that its figures are tonight's.",
   missingPage: (number: number) => `Page ${number} of this sheet is not among these photographs.`,
+  otherContests:
+    "This sheet does not list exactly this precinct's contests and candidates. Check the precinct, and go by the names.",
   printedEarlier: "A candidate was added after this sheet was printed. Go by the names, not by the order of the rows.",
 };
 
@@ -26,6 +28,8 @@ export const es: typeof en = {
   alsoShows: (names) => `Con esta hoja llegó la de otro precinto: ${names}.`,
   otherElection: "Hay una hoja impresa para otra elección o un ensayo. Compruebe que sus cifras son las de esta noche.",
   missingPage: (number) => `La página ${number} de esta hoja no está entre estas fotos.`,
+  otherContests:
+    "Esta hoja no tiene exactamente las contiendas y los candidatos de este precinto. Compruebe el precinto y guíese por los nombres.",
   printedEarlier:
     "Se añadió un candidato después de imprimir esta hoja. Guíese por los nombres, no por el orden de las filas.",
 };
