@@ -1,5 +1,7 @@
 /** What an operator says in each step of a call. */
+import { partOfRow, partsOf, wholeGroup } from "../caucus/contests.ts";
 import type { Rules } from "../caucus/rules.ts";
+import { nameInNote } from "../report/note.ts";
 import { type CurrentItem, numbersOf } from "./current-item.ts";
 import { AskNumber } from "./ends.tsx";
 import { type Cells, type Figure, figuresOn, numberIn, titleOf } from "./figures.ts";
@@ -23,10 +25,13 @@ export const Steps = ({ at, isSecond = false }: { at: (typeof STEPS)[number]; is
 export function Asking({ rules, at }: { rules: Rules; at: string | null }) {
   const figures = figuresOn(rules);
   const figure = figures.find(({ name }) => name === at) ?? figures[0];
-  const group = rules.groups.find(({ id }) => id === figure?.cell.group);
-  const place = group === undefined ? rules.groups.length : rules.groups.indexOf(group) + 1;
-  const later = rules.groups.slice(place, place + 3);
-  const own = group === undefined ? undefined : say.asks[figure?.cell.column ?? ""]?.(group.name);
+  const row = figure?.cell.group ?? "";
+  const part = partOfRow(rules, row) ?? rules;
+  const group = part.groups.find(({ id }) => wholeGroup(part, id) === row);
+  const place = group === undefined ? part.groups.length : part.groups.indexOf(group) + 1;
+  const later = part.groups.slice(place, place + 3);
+  const own =
+    group === undefined || part.contest !== null ? undefined : say.asks[figure?.cell.column ?? ""]?.(group.name);
   return (
     <>
       <p class="say">{figure?.name === "attendees" ? say.askPeople : (own ?? `${figure?.label ?? ""}?`)}</p>
@@ -42,7 +47,6 @@ export function Asking({ rules, at }: { rules: Rules; at: string | null }) {
 /** The figures in words, to read aloud to the caller: all, or `only` those that change. */
 export function ReadBack({ rules, cells, only }: { rules: Rules; cells: Cells; only: readonly Figure[] | null }) {
   const figures = figuresOn(rules);
-  const nameOf = (group: string | null): string => rules.groups.find(({ id }) => id === group)?.name ?? "";
   return (
     <>
       <p>{say.readThis}</p>
@@ -55,25 +59,42 @@ export function ReadBack({ rules, cells, only }: { rules: Rules; cells: Cells; o
         {only !== null ? (
           <p>{say.restUnchanged}</p>
         ) : (
-          rules.form.columns.map((column) => {
-            const said = figures.filter(
-              ({ name, cell }) => cell.column === column.id && cell.group !== null && numberIn(cells, name) > 0,
-            );
-            return (
-              <p key={column.id}>
-                {titleOf(column)}:{" "}
-                {said.map(({ name, cell }, place) => (
-                  <span key={name}>
-                    {place > 0 && ", "}
-                    {nameOf(cell.group)} <b>{numberIn(cells, name)}</b>
-                  </span>
-                ))}
-                {said.length < rules.groups.length && `${said.length > 0 ? "; " : ""}${say.restNone}`}.
-              </p>
-            );
-          })
+          partsOf(rules).map((part) => <ReadBackPart key={part.contest?.id} rules={rules} part={part} cells={cells} />)
         )}
       </BeforeSigning>
+    </>
+  );
+}
+
+/** The figures of one contest, or of the only list of candidates. */
+function ReadBackPart({ rules, part, cells }: { rules: Rules; part: Rules; cells: Cells }) {
+  const { contest, groups } = part;
+  const number = (column: string, group: string): number => numberIn(cells, nameInNote(rules, { column, group }));
+  return (
+    <>
+      {contest !== null && <p class="contest">{contest.name}</p>}
+      {rules.form.columns.map((column) => {
+        const all = groups.map(({ id, name }) => ({ id, name, figure: number(column.id, wholeGroup(part, id)) }));
+        const said = all.filter(({ figure }) => figure > 0);
+        return (
+          <p key={column.id}>
+            {titleOf(column)}:{" "}
+            {said.map(({ id, name, figure }, place) => (
+              <span key={id}>
+                {place > 0 && ", "}
+                {name} <b>{figure}</b>
+              </span>
+            ))}
+            {said.length < groups.length && `${said.length > 0 ? "; " : ""}${say.restNone}`}.
+          </p>
+        );
+      })}
+      {contest !== null &&
+        rules.form.each.map(({ id, name }) => (
+          <p key={id}>
+            {name}: <b>{number(id, contest.id)}</b>
+          </p>
+        ))}
     </>
   );
 }

@@ -310,6 +310,7 @@ export const en = {
   otherSheets: "This picture shows several sheets, and one has an entry already. Find the precinct of another one.",
   turnLeft: "Left", turnRight: "Right", zoom: "Zoom", whole: "Whole",
 
+  unrankedLede: "Decisions that need a second signature come first, then requested reviews. What you have left comes last.",
   reviewLede: "Decisions that need a second signature come first, then requested reviews, then the largest effect on the lead. What you have left comes last.",
   /** In the order of the list. */
   reviewStates: { second: "needs a second signature", open: "", left: "passed on by a colleague", own: "waits for another reviewer", chair: "waits for the chair's answer", supervisor: "waits for a supervisor", taken: "somebody has it" },

@@ -8,7 +8,7 @@ import type { SheetOfUnit } from "../api.ts";
 import { parseRules, type Rules, type Sheet } from "../caucus/rules.ts";
 import { Says } from "../frame.tsx";
 import { type CurrentItem, type KeepDraft, useDraft } from "./current-item.ts";
-import { type Cells, sheetOf } from "./figures.ts";
+import { type Cells, onSheet, sheetOf } from "./figures.ts";
 import { alsoSigned, type SigningKey } from "./keys.ts";
 import { agree, reportText } from "./notes.ts";
 import { Problem } from "./problem.tsx";
@@ -48,7 +48,7 @@ export function useEntry(
   recorded: (leaf: string, isRival: boolean) => void,
 ): Entry {
   const rules = parseRules(unit.rules);
-  const [cells, setCells] = useState<Cells>(item.typed?.cells ?? {});
+  const [cells, setCells] = useState<Cells>(() => onSheet(rules, item.typed?.cells ?? {}));
   const [isKept, setKept] = useState(true);
   const [isSent, setSent] = useState(false);
   const [problem, tell] = useState<string | null>(null);

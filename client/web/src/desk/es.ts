@@ -305,6 +305,7 @@ export const es: DeskWords = {
   otherSheets: "Esta imagen muestra varias hojas, y una ya tiene su entrada. Busque el precinto de otra.",
   turnLeft: "Izquierda", turnRight: "Derecha", zoom: "Ampliar", whole: "Entera",
 
+  unrankedLede: "Primero van las decisiones que necesitan una segunda firma, luego las revisiones solicitadas. Lo que usted ha dejado va al final.",
   reviewLede: "Primero las decisiones que necesitan una segunda firma; después, las revisiones pedidas y el mayor efecto sobre la ventaja. Lo que usted dejó va al final.",
   reviewStates: { second: "necesita una segunda firma", open: "", left: "un colega la pasó", own: "espera a otro revisor", chair: "espera la respuesta del presidente", supervisor: "espera a un supervisor", taken: "alguien la tiene" },
   effect: (size) => (size === "0" ? "sin límite conocido" : size.includes(".") ? `hasta ${Number(size).toFixed(1)} delegados estatales` : `hasta ${size} votos`),

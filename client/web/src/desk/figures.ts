@@ -1,6 +1,17 @@
 /** The figures of a sheet as a person types them. */
 import type { SheetOfUnit } from "../api.ts";
-import { type Cell, type Column, isOfIowa, nameOf, type Rules, type Sheet, sheetFrom, total } from "../caucus/rules.ts";
+import { rowName } from "../caucus/contests.ts";
+import {
+  type Cell,
+  type Column,
+  cellsOf,
+  isOfIowa,
+  nameOf,
+  type Rules,
+  type Sheet,
+  sheetFrom,
+  total,
+} from "../caucus/rules.ts";
 import { countIn, readCount } from "../report/count.ts";
 import { nameInNote } from "../report/note.ts";
 import { say } from "./words.ts";
@@ -20,16 +31,21 @@ export interface Figure {
 export const titleOf = ({ id, name }: Column): string =>
   name === "" ? say[id as "first" | "final" | "delegates"] : name;
 
-/** All figures of a sheet in the order of the paper: the room, then column by column. */
+/** All figures of a sheet in the order of the paper. With contests, their labels begin with the contest's name. */
 export function figuresOn(rules: Rules): Figure[] {
-  const { form, groups } = rules;
-  const figure = (cell: Cell, label: string): Figure => ({ name: nameInNote(rules, cell), label, cell });
-  return [
-    ...form.room.map(({ id, name }) => figure({ column: id, group: null }, name === "" ? say.people : name)),
-    ...form.columns.flatMap((column) =>
-      groups.map(({ id, name }) => figure({ column: column.id, group: id }, `${name}, ${titleOf(column)}`)),
-    ),
-  ];
+  const { room, each, columns } = rules.form;
+  const labelOf = ({ column: id, group }: Cell): string => {
+    const column = [...room, ...each, ...columns].find((one) => one.id === id) ?? { id, name: id };
+    if (group === null) return column.name === "" ? say.people : column.name;
+    return `${rowName(rules, group)}${each.includes(column) ? ":" : ","} ${titleOf(column)}`;
+  };
+  return cellsOf(rules).map((cell) => ({ name: nameInNote(rules, cell), label: labelOf(cell), cell }));
+}
+
+/** The typed figures that are on this sheet. Others were typed while the item had a precinct with other contests. */
+export function onSheet(rules: Rules, cells: Cells): Cells {
+  const names = new Set(figuresOn(rules).map(({ name }) => name));
+  return Object.fromEntries(Object.entries(cells).filter(([name]) => names.has(name)));
 }
 
 export const numberIn = (cells: Cells, name: string): number => countIn(cells[name] ?? "");

@@ -3,7 +3,8 @@
  * which figures are dictated.
  */
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { Rules, Sheet } from "../caucus/rules.ts";
+import { hasContests, wholeGroup } from "../caucus/contests.ts";
+import { type Group, partSheet, type Rules, type Sheet } from "../caucus/rules.ts";
 import { readCount } from "../report/count.ts";
 import { nameInNote } from "../report/note.ts";
 import { count } from "../words/index.ts";
@@ -136,11 +137,76 @@ export function Grid({ rules, cells, change, only, marked, changed = [], sheet, 
     );
   };
   const {
-    form: { room, columns },
+    form: { room, each, columns, checks },
     groups,
   } = rules;
-  const half = groups.length > MOST_ROWS ? Math.ceil(groups.length / 2) : groups.length;
+  const half = groups.length > MOST_ROWS && !hasContests(rules) ? Math.ceil(groups.length / 2) : groups.length;
   const current = isEditable ? figures.find(({ name }) => name === at)?.cell.group : undefined;
+  const head = (
+    <thead>
+      <tr>
+        <td />
+        {columns.map((column) => (
+          <th key={column.id} scope="col">
+            {titleOf(column)}
+          </th>
+        ))}
+        {byRules !== undefined && <th scope="col">{say.byRules}</th>}
+      </tr>
+    </thead>
+  );
+  const row = ({ id, name }: Group) => (
+    <tr key={id} class={id === current ? "current" : ""}>
+      <th scope="row">{name}</th>
+      {columns.map((column) => (
+        <td key={column.id}>{field(column.id, id)}</td>
+      ))}
+      {byRules !== undefined && (
+        <ByRules
+          given={byRules.get(id) ?? "0"}
+          typed={rules.form.result.reduce(
+            (all, column) => all + numberIn(cells, nameInNote(rules, { column, group: id })),
+            0,
+          )}
+        />
+      )}
+    </tr>
+  );
+  const sums = (part: Rules) => (
+    <tr class="sums">
+      <th scope="row">{say.sum}</th>
+      {columns.map(({ id }) => (
+        <Sum key={id} rules={part} cells={cells} sheet={partSheet(part, sheet)} column={id} />
+      ))}
+      {byRules !== undefined && <td />}
+    </tr>
+  );
+  /** The rows of a contest, as on the printed sheet. */
+  const contest = (part: Rules) => {
+    const { id = "", name = "" } = part.contest ?? {};
+    return (
+      <tbody key={id}>
+        <tr class="contest">
+          <th scope="rowgroup" colSpan={columns.length + 1}>
+            {name}
+          </th>
+        </tr>
+        {part.groups.map((group) => row({ ...group, id: wholeGroup(part, group.id) }))}
+        {checks.length > 0 && only === undefined && sums(part)}
+        {each.map((column) => (
+          <tr
+            key={column.id}
+            class={isEditable && at === nameInNote(rules, { column: column.id, group: id }) ? "current" : ""}
+          >
+            <th scope="row" colSpan={columns.length}>
+              {column.name}
+            </th>
+            <td>{field(column.id, id)}</td>
+          </tr>
+        ))}
+      </tbody>
+    );
+  };
   return (
     <div ref={place} class={half < groups.length ? "grid halves" : "grid"}>
       {room.map(({ id, name }) => (
@@ -150,53 +216,22 @@ export function Grid({ rules, cells, change, only, marked, changed = [], sheet, 
         </p>
       ))}
       <div class="tables">
-        {[groups.slice(0, half), groups.slice(half)].map(
-          (part) =>
-            part.length > 0 && (
-              <table key={part[0]?.id}>
-                <thead>
-                  <tr>
-                    <td />
-                    {columns.map((column) => (
-                      <th key={column.id} scope="col">
-                        {titleOf(column)}
-                      </th>
-                    ))}
-                    {byRules !== undefined && <th scope="col">{say.byRules}</th>}
-                  </tr>
-                </thead>
-                <tbody>
-                  {part.map(({ id, name }) => (
-                    <tr key={id} class={id === current ? "current" : ""}>
-                      <th scope="row">{name}</th>
-                      {columns.map((column) => (
-                        <td key={column.id}>{field(column.id, id)}</td>
-                      ))}
-                      {byRules !== undefined && (
-                        <ByRules
-                          given={byRules.get(id) ?? "0"}
-                          typed={rules.form.result.reduce(
-                            (all, column) => all + numberIn(cells, nameInNote(rules, { column, group: id })),
-                            0,
-                          )}
-                        />
-                      )}
-                    </tr>
-                  ))}
-                </tbody>
-                {part.at(-1) === groups.at(-1) && only === undefined && (
-                  <tfoot>
-                    <tr>
-                      <th scope="row">{say.sum}</th>
-                      {columns.map(({ id }) => (
-                        <Sum key={id} rules={rules} cells={cells} sheet={sheet} column={id} />
-                      ))}
-                      {byRules !== undefined && <td />}
-                    </tr>
-                  </tfoot>
-                )}
-              </table>
-            ),
+        {hasContests(rules) ? (
+          <table class="contests">
+            {head}
+            {rules.parts.map(contest)}
+          </table>
+        ) : (
+          [groups.slice(0, half), groups.slice(half)].map(
+            (part) =>
+              part.length > 0 && (
+                <table key={part[0]?.id}>
+                  {head}
+                  <tbody>{part.map(row)}</tbody>
+                  {part.at(-1) === groups.at(-1) && only === undefined && <tfoot>{sums(rules)}</tfoot>}
+                </table>
+              ),
+          )
         )}
       </div>
     </div>
@@ -210,9 +245,10 @@ const ByRules = ({ given, typed }: { given: string; typed: number }) =>
     <td class="rules differs">! {given}</td>
   );
 
-/** The sum of a column beside the sum that it should have. */
+/** The sum of a column beside the sum that it should have. `rules` and `sheet` are those of one contest. */
 function Sum({ rules, cells, sheet, column }: Pick<Props, "rules" | "cells" | "sheet"> & { column: string }) {
-  const sum = rules.groups.reduce((all, { id }) => all + numberIn(cells, nameInNote(rules, { column, group: id })), 0);
+  const names = rules.groups.map(({ id }) => nameInNote(rules, { column, group: wholeGroup(rules, id) }));
+  const sum = names.reduce((all, name) => all + numberIn(cells, name), 0);
   const expected = expectedOf(rules, sheet, column);
   if (expected === null || expected + sum === 0) return <td>{count(sum)}</td>;
   if (sum === expected) return <td class="fits">✓ {count(sum)}</td>;

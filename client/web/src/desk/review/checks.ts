@@ -28,9 +28,10 @@ export function brokenRules(rules: Rules, sheet: Sheet): BrokenRule[] {
       const cells = finding.cells.flatMap(({ column, group }) =>
         columnsOf(column).map((one) => ({ column: one, group })),
       );
+      const about = names.length > 0 ? names.join(", ") : finding.contest?.name;
       return {
         code: finding.code,
-        sentence: names.length === 0 ? meaning : `${names.join(", ")}: ${meaning}`,
+        sentence: about === undefined ? meaning : `${about}: ${meaning}`,
         cells: cells
           .filter(({ column, group }) => group !== null || isRoom(column))
           .map((cell) => nameInNote(rules, cell)),

@@ -1,18 +1,27 @@
 /** A precinct's disputes that have no answer yet. */
 import type { JSX } from "preact";
 import type { Unit } from "../../api.ts";
+import { hasContests } from "../../caucus/contests.ts";
+import { nameOf, type Rules } from "../../caucus/rules.ts";
+import { figuresOn } from "../figures.ts";
 import { say } from "../words.ts";
 
-export function OpenDisputes({ unit }: { unit: Unit }): JSX.Element {
+export function OpenDisputes({ unit, rules }: { unit: Unit; rules: Rules }): JSX.Element {
   const open = unit.disputes.filter(({ state }) => state === "open");
   return (
     <>
       {open.map(({ leaf_index: leaf, claims, reason }) => (
         <p key={leaf} class="wait">
-          {say.openDispute(claims.join("; "))} <q>{reason}</q> {say.answerDispute}{" "}
-          <code translate={false}>tally answer {leaf}</code>
+          {say.openDispute(claims.map((claim) => withNames(rules, claim)).join("; "))} <q>{reason}</q>{" "}
+          {say.answerDispute} <code translate={false}>tally answer {leaf}</code>
         </p>
       ))}
     </>
   );
+}
+
+/** A claim such as `hd57.fett votes 12` with the names of the grid, which does not show the ids of contests. */
+function withNames(rules: Rules, claim: string): string {
+  const figure = figuresOn(rules).find(({ cell }) => claim.replace(/ \d+$/, "") === nameOf(cell));
+  return figure === undefined || !hasContests(rules) ? claim : figure.label + claim.slice(nameOf(figure.cell).length);
 }

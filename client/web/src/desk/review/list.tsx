@@ -1,19 +1,15 @@
 /** The precincts under review, in the order in which reviewers get them. */
 import { useState } from "preact/hooks";
-import { get, type Outlook } from "../../api.ts";
 import { useRepeated } from "../../repeated.ts";
 import { words } from "../../words/index.ts";
 import type { Does } from "../current-item.ts";
 import { type Desk, type OpenItem, read } from "../session.ts";
 import { say } from "../words.ts";
+import { type HeldUnit, heldUnits } from "./held.ts";
 
 const REFRESH_MS = 3_000;
 
-export interface ListedReview {
-  unit: string;
-  name: string;
-  /** The most by which it can change the lead. */
-  effect: string | null;
+export interface ListedReview extends HeldUnit {
   state: keyof typeof say.reviewStates;
 }
 
@@ -34,12 +30,8 @@ function stateOf(item: OpenItem | undefined, me: Desk["me"]): ListedReview["stat
  * Decisions that need a second signature come first, then reviews that people have asked for, then the largest effects.
  * What this desk has left comes last.
  */
-async function listed({ me }: Desk): Promise<ListedReview[]> {
-  const [{ contests }, items] = await Promise.all([
-    get<Outlook>("/v1/outlook?question=held"),
-    read<OpenItem[]>("/v1/headquarters/reviews"),
-  ]);
-  const held = contests[0]?.units ?? [];
+async function listed({ me }: Desk): Promise<{ reviews: ListedReview[]; isRanked: boolean }> {
+  const [{ held, isRanked }, items] = await Promise.all([heldUnits(), read<OpenItem[]>("/v1/headquarters/reviews")]);
   const others = items.flatMap(({ unit, name }) =>
     unit === null || held.some((one) => one.unit === unit) ? [] : [{ unit, name: name ?? unit, effect: null }],
   );
@@ -57,12 +49,12 @@ async function listed({ me }: Desk): Promise<ListedReview[]> {
     order.indexOf(
       state === "left" && !items.some((item) => item.unit === unit && passedOver.has(item.id)) ? "open" : state,
     );
-  return all.sort((one, other) => rank(one) - rank(other));
+  return { reviews: all.sort((one, other) => rank(one) - rank(other)), isRanked };
 }
 
 /** Takes the first review of the list that nobody else has taken meanwhile. */
 export async function nextReview(desk: Desk, does: Does): Promise<Desk | null> {
-  const free = desk.given == null ? (await listed(desk).catch(() => [])).filter(isFree) : [];
+  const free = desk.given == null ? (await listed(desk).catch(() => ({ reviews: [] }))).reviews.filter(isFree) : [];
   for (const { unit } of free.slice(0, 5)) {
     const seen = await does({ review: { unit } }, () => undefined);
     if (seen !== null) return seen;
@@ -71,13 +63,14 @@ export async function nextReview(desk: Desk, does: Does): Promise<Desk | null> {
 }
 
 export function ReviewList({ desk, does }: { desk: Desk; does: Does }) {
-  const [reviews, setReviews] = useState<readonly ListedReview[] | null>(null);
-  useRepeated(() => void listed(desk).then(setReviews, () => undefined), REFRESH_MS);
-  if (reviews === null) return <p role="status">{words.waitingForNode}</p>;
+  const [list, setList] = useState<Awaited<ReturnType<typeof listed>> | null>(null);
+  useRepeated(() => void listed(desk).then(setList, () => undefined), REFRESH_MS);
+  if (list === null) return <p role="status">{words.waitingForNode}</p>;
+  const { reviews, isRanked } = list;
   if (reviews.length === 0) return <p role="status">{say.nothingHeld}</p>;
   return (
     <>
-      <p class="soft">{say.reviewLede}</p>
+      <p class="soft">{isRanked ? say.reviewLede : say.unrankedLede}</p>
       <ol class="places reviews">
         {reviews.map((one) => (
           <li key={one.unit}>

@@ -113,7 +113,7 @@ export function Review({ current }: { current: CurrentItem }) {
               )}
               <Remarks item={item} />
               {notes !== null && <Comments notes={notes} />}
-              <OpenDisputes unit={unit} />
+              <OpenDisputes unit={unit} rules={rules} />
               {decision}
               <Problem text={problem} />
             </div>

@@ -1,12 +1,12 @@
 /** The waiting items, the oldest first. A supervisor can assign each to a person, or look at it. */
 import { useState } from "preact/hooks";
-import { type Outlook, get } from "../../api.ts";
 import { useRepeated } from "../../repeated.ts";
 import { ActButton } from "../button.tsx";
 import type { Does } from "../current-item.ts";
 import type { Desk, OpenItem } from "../session.ts";
 import { type Column, type Sort, Sorted } from "../sorted.tsx";
 import { say } from "../words.ts";
+import { type HeldUnit, heldUnits } from "../review/held.ts";
 import { nameOf, placeOf } from "./place.ts";
 
 /** An item without a person, or a precinct under review that no reviewer has taken. */
@@ -17,8 +17,8 @@ interface Props { desk: Desk; items: readonly OpenItem[]; does: Does; show: (uni
 export function Items({ desk, items, does, show }: Props) {
   const [sort, setSort] = useState<Sort>({ by: 2, isDown: true });
   const [given, give] = useState<number | null>(null);
-  const [held, setHeld] = useState<Outlook["contests"][number]["units"]>([]);
-  useRepeated(() => void get<Outlook>("/v1/outlook?question=held").then(({ contests }) => setHeld(contests[0]?.units ?? []), () => undefined), 5_000);
+  const [held, setHeld] = useState<readonly HeldUnit[]>([]);
+  useRepeated(() => void heldUnits().then((seen) => setHeld(seen.held), () => undefined), 5_000);
   const now = desk.time ?? Date.now();
   const open = items.filter(({ holder }) => holder === null);
   const rows: Waiting[] = [
