@@ -2,11 +2,12 @@
 //!
 //! A group gets the next free colour when it is first among the leaders, and keeps it. The colours follow from the
 //! first reports in the order of the log. So later reports never change one, and all nodes and archives agree.
+//! Each contest has all colours to give.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use caucus::{GroupId, Rules, Worksheet};
+use caucus::{ContestId, GroupId, Rules, Worksheet};
 use ledger::{Fault, Tables, View};
 use merkle::{LeafIndex, TreeSize};
 
@@ -24,19 +25,28 @@ const EARLY_LEADERS: usize = 3;
 #[derive(Debug, Clone, Default)]
 pub struct Colours {
     size: TreeSize,
+    /// An election without contests has one, under `None`.
+    palettes: BTreeMap<Option<ContestId>, Palette>,
+}
+
+/// The colours of one contest.
+#[derive(Debug, Clone, Default)]
+struct Palette {
     reports: u64,
     people: BTreeMap<GroupId, u64>,
+    /// With the ids that reports use.
     given: Vec<GroupId>,
 }
 
 impl Colours {
-    /// Reads the leaves that were added since the last call.
+    /// Reads the leaves that were added since the last call, for all contests.
     pub fn read<T: Tables>(&mut self, view: &View<'_, T>) -> Result<(), Fault> {
+        let view = view.of_contest(None);
         let Some(rules) = view.shared_rules()? else {
             return Ok(());
         };
-        let (size, most) = (view.tree_size()?, COLOURS.min(rules.groups().len()));
-        while self.size < size && self.given.len() < most {
+        let size = view.tree_size()?;
+        while self.size < size && rules.parts().any(|part| self.has_more_for(part)) {
             for change in view.unit_changes(LeafIndex::new(self.size.get()))? {
                 if let (None, Some(head)) = (change.before.head, change.after.head)
                     && !change.unit.is_canary()
@@ -50,11 +60,28 @@ impl Colours {
         Ok(())
     }
 
-    /// The number of a group's colour, from 0.
+    /// The number of a group's colour, from 0. With contests, pass the id that reports use.
     pub fn of(&self, group: &GroupId) -> Option<usize> {
-        self.given.iter().position(|given| given == group)
+        let mut palettes = self.palettes.values();
+        palettes.find_map(|palette| palette.given.iter().position(|given| given == group))
     }
 
+    fn has_more_for(&self, part: &Rules) -> bool {
+        let palette = self.palettes.get(&part.contest().map(|it| it.id));
+        palette.map_or(0, |it| it.given.len()) < COLOURS.min(part.groups().len())
+    }
+
+    fn count(&mut self, rules: &Rules, sheet: &Worksheet) {
+        for part in rules.parts() {
+            if let Some(own) = sheet.part(part) {
+                let palette = self.palettes.entry(part.contest().map(|it| it.id));
+                palette.or_default().count(part, &own);
+            }
+        }
+    }
+}
+
+impl Palette {
     fn count(&mut self, rules: &Rules, sheet: &Worksheet) {
         let award = rules.award().map(|award| &award.reads().last);
         let columns = award.unwrap_or_else(|| rules.form().result());
@@ -68,8 +95,9 @@ impl Colours {
         let mut ranked: Vec<_> = self.people.iter().filter(|(_, it)| **it > 0).collect();
         ranked.sort_by_key(|(_, people)| Reverse(**people));
         for (group, _) in ranked.into_iter().take(leaders) {
-            if self.given.len() < COLOURS && !self.given.contains(group) {
-                self.given.push(group.clone());
+            let group = rules.whole_group(group);
+            if self.given.len() < COLOURS && !self.given.contains(&group) {
+                self.given.push(group);
             }
         }
     }

@@ -7,6 +7,7 @@ use ledger::{Fault, Head, Release, Tables, UnitChange, UnitEvent, View};
 use merkle::LeafIndex;
 use serde::Serialize;
 
+use super::contests::is_about;
 use super::edits::{self, ListedEdit};
 use crate::feed::ChangeKind;
 
@@ -74,7 +75,8 @@ pub struct Change {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 struct ChangedCell {
     column: String,
-    /// The name of the group; empty for a number about the whole room.
+    /// The name of the group; empty for a number about the whole room. In a list for all contests, it begins with the
+    /// name of the contest.
     group: String,
     before: u64,
     after: u64,
@@ -115,14 +117,21 @@ impl CorrectionLog {
         Ok(())
     }
 
-    /// At most `most` changes, with names from the current state. Figures of withheld units are left out.
+    /// At most `most` changes, with names from the current state. Figures of withheld units are left out. The
+    /// view of one contest has only the changes that concern it.
     pub fn newest<T: Tables>(&self, view: &View<'_, T>, most: usize) -> Result<Corrections, Fault> {
         let roster = view.shared_roster()?;
-        let changes = self.0.iter().rev().take(most.min(CHANGES));
+        let mut own = Vec::new();
+        for change in self.0.iter().rev().take(CHANGES) {
+            if change.concerns(view, roster.as_deref())? {
+                own.push(change);
+            }
+        }
+        let changes = own.iter().take(most);
         let changes = changes.filter_map(|change| Some(change.shown(view, roster.as_ref()?)));
         Ok(Corrections {
             tree_size: view.tree_size()?.get(),
-            total: self.0.len().min(CHANGES),
+            total: own.len(),
             changes: changes.collect::<Result<_, _>>()?,
             edits: edits::read(view)?,
         })
@@ -130,6 +139,24 @@ impl CorrectionLog {
 }
 
 impl FigureChange {
+    /// Whether the view's contest lists this change. If the unit is withheld, all its contests do, so that nobody
+    /// learns which figures have changed.
+    fn concerns<T: Tables>(
+        &self,
+        view: &View<'_, T>,
+        roster: Option<&Roster>,
+    ) -> Result<bool, Fault> {
+        let Some(contest) = view.contest() else {
+            return Ok(true);
+        };
+        // A closed unit is on no roster, and is still known by its id.
+        if roster.is_none_or(|it| it.unit(&self.unit).is_none()) {
+            return Ok(view.released(&self.unit)?.is_none() && view.unit(&self.unit)?.is_some());
+        }
+        Ok(is_about(contest, self.cells.iter().map(|it| &it.cell))
+            || view.released(&self.unit)? != Some(Release::Released))
+    }
+
     fn shown<T: Tables>(&self, view: &View<'_, T>, roster: &Roster) -> Result<Change, Fault> {
         let unit = roster.unit(&self.unit);
         let county = unit.and_then(|unit| match &unit.kind {
@@ -157,7 +184,7 @@ impl FigureChange {
                 Some(rules) if is_released => self
                     .cells
                     .iter()
-                    .map(|it| ChangedCell::of(&rules, it))
+                    .filter_map(|it| ChangedCell::of(&rules, it))
                     .collect(),
                 Some(_) | None => Vec::new(),
             },
@@ -166,18 +193,16 @@ impl FigureChange {
 }
 
 impl ChangedCell {
-    fn of(rules: &Rules, difference: &Difference) -> Self {
-        let group = difference
-            .cell
-            .group
-            .as_ref()
-            .and_then(|id| rules.group(id));
-        Self {
-            column: difference.cell.column.to_string(),
-            group: group.map(|group| group.name.clone()).unwrap_or_default(),
+    /// `None` for a cell of another contest.
+    fn of(rules: &Rules, difference: &Difference) -> Option<Self> {
+        let cell = rules.part_cell(&difference.cell)?;
+        let row = cell.group.as_ref().and_then(|id| rules.row_name(id));
+        Some(Self {
+            column: cell.column.to_string(),
+            group: row.unwrap_or_default().to_owned(),
             before: difference.head,
             after: difference.other,
-        }
+        })
     }
 }
 
@@ -222,12 +247,12 @@ fn is_told(kind: ChangeKind) -> bool {
 /// The cells in which two sheets differ, in the order of the paper sheet.
 fn cells(rules: &Rules, before: &Worksheet, after: &Worksheet) -> Vec<Difference> {
     let mut differences = caucus::differences(rules, before, after);
-    let groups = rules.groups();
-    let row = |id: &Option<GroupId>| {
-        groups
-            .iter()
-            .position(|group| Some(&group.id) == id.as_ref())
-    };
+    let mut rows = Vec::new();
+    for part in rules.parts() {
+        rows.extend(part.groups().iter().map(|it| part.whole_group(&it.id)));
+        rows.extend(part.contest().map(|it| it.id.row()));
+    }
+    let row = |id: &Option<GroupId>| rows.iter().position(|row| Some(row) == id.as_ref());
     // The differences are sorted by column, so they are sorted by group here.
     differences.sort_by_key(|difference| row(&difference.cell.group));
     differences

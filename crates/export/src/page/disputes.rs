@@ -11,6 +11,7 @@ use receipt::leaf::{Answered, ClaimedCell, Leaf};
 use serde::Serialize;
 
 use super::area_name;
+use super::contests::is_about;
 use crate::Shown;
 
 /// The disputes and decisions that were read from the log, the oldest first.
@@ -122,7 +123,8 @@ pub struct SignedAct {
 pub struct DisputedCell {
     /// The id of the column.
     pub column: String,
-    /// The name of the group; empty for a number about the whole room.
+    /// The name of the group; empty for a number about the whole room. With contests it begins with the name of its
+    /// contest.
     pub group: String,
     /// The number in the disputed report.
     pub reported: u64,
@@ -199,8 +201,10 @@ impl DisputeLog {
         Ok(())
     }
 
-    /// The list, with names and figures from the current state.
+    /// The list, with names and figures from the current state. The view of one contest leaves out other precincts,
+    /// and published disputes about other contests. A listed dispute has all its cells.
     pub fn list<T: Tables>(&self, view: &View<'_, T>, shown: Shown) -> Result<Disputes, Fault> {
+        let (contest, view) = (view.contest(), view.of_contest(None));
         let mut list = Disputes {
             tree_size: view.tree_size()?.get(),
             ..Disputes::default()
@@ -215,11 +219,18 @@ impl DisputeLog {
                 Entry::Vacant(new) => new.insert(view.unit(&logged.unit)?),
             };
             let Some(unit) = unit else { continue };
+            if contest.is_some_and(|id| rules.of_unit(&unit.unit).part(id).is_none()) {
+                continue;
+            }
             let about = AboutUnit::new(&roster, &rules, unit, shown);
             let act = logged.act.shown(&about);
             match &logged.subject {
                 Subject::Dispute(hash, claims) => {
                     let claims = claims.iter().filter(|_| !about.withheld);
+                    let named = claims.clone().map(|(claim, _)| &claim.cell);
+                    if contest.is_some_and(|id| !is_about(id, named)) {
+                        continue;
+                    }
                     let cells = claims.map(|claim| DisputedCell::new(&rules, unit, claim));
                     let cells = cells.collect();
                     list.disputes.push(self.dispute(hash, about, act, cells));
@@ -293,10 +304,10 @@ impl AboutUnit {
 
 impl DisputedCell {
     fn new(rules: &Rules, unit: &UnitView, (claim, reported): &(ClaimedCell, u64)) -> Self {
-        let group = claim.cell.group.as_ref().and_then(|id| rules.group(id));
+        let row = claim.cell.group.as_ref().and_then(|id| rules.row_name(id));
         Self {
             column: claim.cell.column.to_string(),
-            group: group.map(|group| group.name.clone()).unwrap_or_default(),
+            group: row.unwrap_or_default().to_owned(),
             reported: *reported,
             claimed: claim.claimed,
             now: number(unit.worksheet.as_ref(), claim),

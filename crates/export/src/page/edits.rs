@@ -1,6 +1,6 @@
 //! The public list of what the authority has changed since it signed the election.
 
-use caucus::AppliedEdit;
+use caucus::{AppliedEdit, ContestId, EditSubject, Rules};
 use ledger::{Fault, Tables, View};
 use serde::Serialize;
 
@@ -11,26 +11,47 @@ pub(super) struct ListedEdit {
     leaf: u64,
     /// When the authority signed it, in Unix seconds.
     time: u64,
-    /// `add` for an added candidate, or what was corrected: `group`, `county`, `unit`, `title` or `telephone`.
+    /// `add` for an added candidate, or what was corrected: `group`, `contest`, `county`, `unit`, `title` or
+    /// `telephone`.
     kind: &'static str,
-    /// The id of the candidate, county or unit.
+    /// The id of the candidate, contest, county or unit.
     id: Option<String>,
+    /// The name of the candidate's contest, if the election has several.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    contest_name: Option<String>,
     /// The text before, if there was one.
     before: Option<String>,
     after: String,
     reason: String,
 }
 
-/// All edits, those of the newest amendment first.
+/// All edits, those of the newest amendment first. The view of one contest leaves out those of the others.
 pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fault> {
     let mut listed = Vec::new();
+    let Some(rules) = view.of_contest(None).shared_rules()? else {
+        return Ok(listed);
+    };
     for amend in view.amendments()?.into_iter().rev() {
         for AppliedEdit { edit, before } in amend.edits {
+            let (contest, is_heading) = contest_of(&rules, edit.subject()).unzip();
+            if contest
+                .zip(view.contest())
+                .is_some_and(|(its, own)| its != own)
+            {
+                continue;
+            }
+            let is_heading = is_heading.unwrap_or_default();
+            let heading = contest.and_then(|id| rules.part(id)?.contest());
             listed.push(ListedEdit {
                 leaf: amend.leaf.index.get(),
                 time: amend.claimed.get(),
-                kind: edit.subject().word(),
+                kind: if is_heading {
+                    "contest"
+                } else {
+                    edit.subject().word()
+                },
                 id: edit.subject().id().map(str::to_owned),
+                contest_name: heading.filter(|_| !is_heading).map(|it| it.name.clone()),
                 before,
                 after: edit.text().to_owned(),
                 reason: amend.reason.to_string(),
@@ -38,4 +59,18 @@ pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fau
         }
     }
     Ok(listed)
+}
+
+/// The contest that an edit is about, and whether it renames the contest itself.
+fn contest_of(rules: &Rules, subject: &EditSubject) -> Option<(ContestId, bool)> {
+    match subject {
+        EditSubject::Group(row) | EditSubject::NewGroup(row) => {
+            let (contest, group) = ContestId::split(row).filter(|_| rules.has_contests())?;
+            Some((contest, group.is_none()))
+        }
+        EditSubject::County(_)
+        | EditSubject::Telephone
+        | EditSubject::Title
+        | EditSubject::Unit(_) => None,
+    }
 }

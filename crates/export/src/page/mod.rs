@@ -2,7 +2,11 @@
 //!
 //! They contain only published figures, so anybody may keep a copy. The canary is in none of them.
 //!
+//! With contests, the view chooses one of them, or the whole election. Documents of the whole election rank nobody
+//! across contests. A precinct's document always has its whole sheet.
+//!
 //! ```text
+//! Contests      each contest with its precincts and its leader
 //! Totals        the first screen: candidates, their totals, and how many precincts are in
 //! Counties      the same for each county and each pool of satellites
 //! Precincts     the name and state of every unit, for lists and the search
@@ -12,6 +16,7 @@
 //! ```
 
 mod colours;
+mod contests;
 mod corrections;
 mod disputes;
 mod edits;
@@ -20,6 +25,7 @@ mod sets;
 mod totals;
 
 pub use colours::Colours;
+pub use contests::Contests;
 pub use corrections::{Change, CorrectionLog, Corrections};
 pub use disputes::{
     AboutUnit, DisputeLog, DisputedCell, Disputes, ListedDispute, ListedReview, SignedAct,
@@ -37,7 +43,7 @@ mod tests {
     fn openapi_file_describes_the_page() {
         let schemas = xtask::openapi::responses(|generator| {
             generator.subschema_for::<(Totals, Counties, Precincts, Precinct, Corrections)>();
-            generator.subschema_for::<Disputes>();
+            generator.subschema_for::<(Disputes, Contests)>();
         });
         xtask::openapi::compare_schemas(schemas).unwrap();
     }

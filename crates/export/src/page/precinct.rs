@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Kind, Standing, UnitId};
+use caucus::{Kind, Rules, Standing, UnitId};
 use ledger::{Fault, FindingState, Release, Tables, UnitView, View, Worth};
 use receipt::leaf::Scope;
 use serde::Serialize;
@@ -48,6 +48,9 @@ pub struct Precinct {
     /// The id of its county or pool.
     area: String,
     area_name: String,
+    /// If the election has several contests: the names of those on its sheet, in the order of the paper.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    contests: Vec<String>,
     /// As in the list of units.
     state: &'static str,
     /// The publishers' reason, if they withhold it.
@@ -77,8 +80,11 @@ pub struct Scan {
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageSheet"))]
 struct Sheet {
-    /// The text of the rule file.
+    /// The text of the rule file, with only the contests of this sheet.
     rules: String,
+    /// If the election has several contests: the groups of this sheet that have withdrawn.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    withdrawn: Vec<String>,
     /// The delegates that a precinct elects, or in a count the people who may vote there.
     size: Option<u64>,
     /// The numbers, by `COLUMN` for the room and `GROUP COLUMN` for a group. Zeros may be missing.
@@ -102,7 +108,7 @@ struct Sheet {
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageFinding"))]
 struct Finding {
     code: &'static str,
-    /// The groups that it is about.
+    /// The groups that it is about, or the id of a contest.
     groups: Vec<String>,
     /// Whether it keeps the unit under review.
     open: bool,
@@ -143,8 +149,9 @@ impl Precincts {
 }
 
 impl Precinct {
-    /// The unit in the state that `view` shows. `None` if the roster never had it.
+    /// The unit in the state that `view` shows, with all its contests. `None` if the roster never had it.
     pub fn read<T: Tables>(view: &View<'_, T>, id: &UnitId) -> Result<Option<Self>, Fault> {
+        let view = &view.of_contest(None);
         let (Some(worth), Some(recorded)) = (Worth::read(view)?, view.unit(id)?) else {
             return Ok(None);
         };
@@ -158,6 +165,7 @@ impl Precinct {
         };
         let unit = &recorded.unit;
         let paper = view.paper(unit)?;
+        let contests = worth.rules.of_unit(unit).parts().filter_map(Rules::contest);
         let is_shown = sheet.is_some() || recorded.head.is_none();
         Ok(Some(Self {
             tree_size: view.tree_size()?.get(),
@@ -165,6 +173,7 @@ impl Precinct {
             name: unit.name.clone(),
             area: unit.kind.area().to_owned(),
             area_name: area_name(&worth.roster, &worth.rules, unit).to_owned(),
+            contests: contests.map(|it| it.name.clone()).collect(),
             state: state(recorded.standing, recorded.release),
             withheld_because: reason.map(|reason| reason.to_string()),
             leaf_hash: recorded.head.map(|head| head.hash.to_hex()),
@@ -204,8 +213,12 @@ impl Sheet {
         let by_rules = groups.filter_map(|id| Some((id.to_string(), awarded?.by.get(id).get())));
         let equivalents = awarded.map(|_| worth.of(&recorded.unit, worksheet));
         let equivalents = equivalents.into_iter().flatten();
+        let rules = worth.rules.of_unit(&recorded.unit);
+        let mut withdrawn = view.withdrawn_groups()?;
+        withdrawn.retain(|id| rules.has_contests() && rules.group(id).is_some());
         Ok(Some(Self {
-            rules: worth.rules.to_string(),
+            rules: rules.to_string(),
+            withdrawn: withdrawn.iter().map(ToString::to_string).collect(),
             size: match recorded.unit.kind {
                 Kind::Precinct { size, .. } => size,
                 Kind::Satellite { .. } => None,

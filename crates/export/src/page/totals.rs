@@ -1,6 +1,6 @@
 //! The published sums of the whole election and of its areas.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{Basis, ColumnId, Delegates, ResultRow, Results, Roster, Rules, Standing};
 use ledger::{Fault, Release, Tables, UnitSummary, View};
@@ -10,15 +10,29 @@ use receipt::leaf::Scope;
 use serde::Serialize;
 
 use super::colours::Colours;
+use super::contests::{self, ListedContest};
 use super::sets::{self, DataSet};
 use crate::canvass::PaperCounts;
 
-/// The first screen of the results page.
+/// The first screen of the results page. For a whole election with contests it has `contests` instead of `groups`,
+/// `room` and values.
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageTotals"))]
 pub struct Totals {
     election: String,
     title: String,
+    /// The id of the contest, if these are the totals of one among several.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    contest: Option<String>,
+    /// The name of that contest.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    contest_name: Option<String>,
+    /// For a whole election with contests: these, as in `/v1/contests`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    contests: Vec<ListedContest>,
+    /// For publishers of an election with contests: the totals of each.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    each_contest: Vec<Self>,
     rehearsal: bool,
     /// The number of leaves that these figures come from.
     pub tree_size: u64,
@@ -30,7 +44,7 @@ pub struct Totals {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     embargoed: bool,
     certified: Option<Certified>,
-    /// How many units were checked against paper; null while no unit has a paper record.
+    /// How many units of the whole election were checked against paper; null while no unit has a paper record.
     pub paper: Option<PaperCounts>,
     sets: Vec<DataSet>,
     /// The names of the columns by their ids, if the rule file defines its own form.
@@ -98,6 +112,9 @@ struct Area {
     progress: Progress,
     /// For each group, its value in each set. Empty if nothing is published.
     values: Vec<Vec<u64>>,
+    /// For a county of a whole election with contests: the ids of those that its precincts have.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    contests: BTreeSet<String>,
 }
 
 /// How many units of an area are in each state. The rest have not reported.
@@ -136,18 +153,26 @@ impl Totals {
     /// `paper`.
     pub fn read<T: Tables>(view: &View<'_, T>, colours: &Colours) -> Result<Option<Self>, Fault> {
         let size = view.tree_size()?;
-        let (Some(manifest), Some(roster), Some(rules), Some(released)) = (
+        let (Some(manifest), Some(roster), Some(rules)) = (
             view.manifest_at(size)?,
             view.shared_roster()?,
             view.shared_rules()?,
-            view.released_results(Basis::Reported)?,
         ) else {
             return Ok(None);
         };
         let units = summaries(view, &roster)?;
-        let results = &released.results;
-        let whole = Area::new(&rules, ("", ""), &units, Some(&results.statewide));
+        let results = ranked_results(view, &rules)?;
+        let statewide = results.as_ref().map(|it| &it.statewide);
+        let whole = Area::new(&rules, ("", ""), &units, statewide);
+        let contests = contests::list(view, &rules, &units, colours)?;
         let colours = Some(colours).filter(|_| !whole.values.is_empty());
+        let (groups, room) = match &results {
+            Some(results) => (
+                groups(view, &rules, results, colours)?,
+                room(view, &rules, results, &units)?,
+            ),
+            None => Default::default(),
+        };
         let seats = rules.national().into_iter().flat_map(|national| {
             let districts = national.districts.iter().map(|(_, seats)| *seats);
             districts.chain([national.at_large, national.leaders])
@@ -155,6 +180,10 @@ impl Totals {
         Ok(Some(Self {
             election: manifest.header.election.to_string(),
             title: rules.title().to_owned(),
+            contest: rules.contest().map(|it| it.id.to_string()),
+            contest_name: rules.contest().map(|it| it.name.clone()),
+            contests,
+            each_contest: Vec::new(),
             rehearsal: manifest.kind == ElectionKind::Rehearsal,
             tree_size: size.get(),
             time_zone: None,
@@ -168,12 +197,24 @@ impl Totals {
             }),
             sets: DataSet::all(&rules),
             columns: columns(&rules),
-            groups: groups(view, &rules, results, colours)?,
-            room: room(view, &rules, results, &units)?,
+            groups,
+            room,
             national: seats.map(Delegates::get).fold(0, u64::saturating_add),
             whole,
-            withheld: holds(view, &roster, &units)?,
+            withheld: holds(view, &units)?,
         }))
+    }
+
+    /// As [`Self::read`], without colours, and with the totals of each contest.
+    pub fn for_publishers<T: Tables>(view: &View<'_, T>) -> Result<Option<Self>, Fault> {
+        let colours = Colours::default();
+        let mut totals = Self::read(view, &colours)?;
+        if let Some(whole) = totals.as_mut().filter(|it| !it.contests.is_empty()) {
+            for part in view.contests()? {
+                whole.each_contest.extend(Self::read(&part, &colours)?);
+            }
+        }
+        Ok(totals)
     }
 
     /// Adds the reasons of holds, which the public does not get under an embargo.
@@ -190,11 +231,7 @@ impl Totals {
 impl Counties {
     /// The areas of the state that `view` shows. `None` before the first manifest.
     pub fn read<T: Tables>(view: &View<'_, T>) -> Result<Option<Self>, Fault> {
-        let (Some(roster), Some(rules), Some(released)) = (
-            view.shared_roster()?,
-            view.shared_rules()?,
-            view.released_results(Basis::Reported)?,
-        ) else {
+        let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
             return Ok(None);
         };
         let mut units: BTreeMap<(&str, &str), Vec<UnitSummary<'_>>> = BTreeMap::new();
@@ -204,11 +241,18 @@ impl Counties {
             area.push(summary);
         }
         let area = |kind, id: &str, name: &str, rows| {
-            Some(Area::new(&rules, (id, name), units.get(&(kind, id))?, rows))
+            let units = units.get(&(kind, id))?;
+            let sheets = units.iter().map(|it| rules.of_unit(it.unit));
+            let ids = sheets
+                .filter(|it| it.has_contests())
+                .flat_map(contests::ids);
+            Some(Area {
+                contests: ids.map(|id| id.to_string()).collect(),
+                ..Area::new(&rules, (id, name), units, rows)
+            })
         };
-        let Results {
-            counties, pools, ..
-        } = &released.results;
+        let results = ranked_results(view, &rules)?;
+        let (counties, pools) = results.map_or_else(Default::default, |it| (it.counties, it.pools));
         let counties = roster
             .counties()
             .filter_map(|it| area("precinct", it.id.as_str(), &it.name, counties.get(&it.id)));
@@ -220,6 +264,14 @@ impl Counties {
             pools: pools.collect(),
         }))
     }
+}
+
+/// The published results. `None` for a whole election with contests, whose rows must not be ranked against each other.
+fn ranked_results<T: Tables>(view: &View<'_, T>, rules: &Rules) -> Result<Option<Results>, Fault> {
+    if rules.has_contests() {
+        return Ok(None);
+    }
+    Ok(view.released_results(Basis::Reported)?.map(|it| it.results))
 }
 
 /// All units but the canary.
@@ -250,6 +302,7 @@ impl Area {
             name: name.to_owned(),
             progress,
             values: of_groups.map(|row| sets::values(rules, row)).collect(),
+            contests: BTreeSet::new(),
         }
     }
 }
@@ -274,7 +327,7 @@ impl Progress {
 
 fn columns(rules: &Rules) -> BTreeMap<String, String> {
     let form = rules.form();
-    let all = form.room().iter().chain(form.columns());
+    let all = form.room().iter().chain(form.each()).chain(form.columns());
     let own = all.filter(|_| form.column(ColumnId::ATTENDEES).is_none());
     own.map(|it| (it.id.to_string(), it.name.clone())).collect()
 }
@@ -290,7 +343,7 @@ fn groups<T: Tables>(
     let groups = rules.groups().iter().map(|group| Group {
         id: group.id.to_string(),
         name: group.name.clone(),
-        colour: colours.and_then(|colours| colours.of(&group.id)),
+        colour: colours.and_then(|colours| colours.of(&rules.whole_group(&group.id))),
         withdrawn: withdrawn.contains(&group.id),
         national: national.as_ref().map_or(0, |it| it.of(&group.id).get()),
     });
@@ -313,7 +366,7 @@ fn room<T: Tables>(
         .filter(|it| it.is_impossible && is_published(it))
     {
         if let Some(head) = view.head(&summary.unit.id)? {
-            sheets.extend(view.figures_of(&head)?);
+            sheets.extend(view.figures_of(&head)?.and_then(|whole| whole.part(rules)));
         }
     }
     let columns = rules.form().room().iter().zip(&row.numbers);
@@ -328,17 +381,26 @@ fn room<T: Tables>(
     Ok(totals.collect())
 }
 
-/// The holds that decide about a unit, in the order of the log.
-fn holds<T: Tables>(
-    view: &View<'_, T>,
-    roster: &Roster,
-    units: &[UnitSummary<'_>],
-) -> Result<Vec<Hold>, Fault> {
+/// The holds that decide about a unit, in the order of the log. They count only `own` units. A contest also lists the
+/// holds of other precincts, because its page can show cached documents about them.
+fn holds<T: Tables>(view: &View<'_, T>, own: &[UnitSummary<'_>]) -> Result<Vec<Hold>, Fault> {
+    let Some(roster) = view.of_contest(None).shared_roster()? else {
+        return Ok(Vec::new());
+    };
+    let all = match view.contest() {
+        Some(_) => summaries(view, &roster)?,
+        None => Vec::new(),
+    };
+    let listed = all.iter().map(|unit| (unit, false));
+    let units = listed.chain(
+        own.iter()
+            .map(|unit| (unit, unit.standing != Standing::Silent)),
+    );
     let mut kept_back = BTreeMap::new();
-    for unit in units.iter().filter(|it| it.release == Release::Withheld) {
+    for (unit, counts) in units.filter(|(it, _)| it.release == Release::Withheld) {
         if let Some((scope, leaf)) = &unit.decided_by {
             let (_, units) = kept_back.entry(*leaf).or_insert((scope, 0));
-            *units += u64::from(unit.standing != Standing::Silent);
+            *units += u64::from(counts);
         }
     }
     let holds = kept_back.into_iter().map(|(leaf, (scope, units))| {
