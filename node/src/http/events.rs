@@ -13,11 +13,13 @@ use axum::extract::{Extension, Query, State};
 use axum::http::{HeaderMap, HeaderName, header};
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
+use caucus::ContestId;
 use export::Shown;
 use replica::Progress;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, sleep_until};
 
+use super::contest::{ChosenContest, NamedContest};
 use super::page::PageCache;
 use super::results::shown;
 use crate::Core;
@@ -37,15 +39,15 @@ const FRESH: Duration = Duration::from_millis(500);
 /// old.
 const ALIVE: Duration = Duration::from_secs(5);
 
-/// The last event of the results, and under `None` that of the page.
+/// The last event of the results, and under `None` that of the page, for each contest.
 #[derive(Debug, Default)]
-pub(super) struct EventCache(Newest<Option<Shown>, Event>);
+pub(super) struct EventCache(Newest<(Option<Shown>, Option<ContestId>), Event>);
 
 /// What the events of a stream contain.
 #[derive(Clone)]
 enum Topic {
-    Results(Shown, Access),
-    Page(Arc<PageCache>),
+    Results(Shown, Access, Option<ContestId>),
+    Page(Arc<PageCache>, Option<ContestId>),
 }
 
 /// One event, encoded once for all clients.
@@ -55,26 +57,28 @@ struct Event {
     text: Bytes,
 }
 
-/// `GET /v1/results/events?unreleased=`
+/// `GET /v1/results/events?contest=&unreleased=`
 pub(super) async fn results(
     State(core): State<Arc<Core>>,
     State(cache): State<Arc<EventCache>>,
     Extension(access): Extension<Access>,
     Query(query): Query<BTreeMap<String, String>>,
+    ChosenContest(contest): ChosenContest,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let topic = Topic::Results(shown(&access, &query)?, access);
+    let topic = Topic::Results(shown(&access, &query)?, access, contest);
     Ok(stream(core, cache, topic, &headers))
 }
 
-/// `GET /v1/page/events`
+/// `GET /v1/page/events?contest=`
 pub(super) async fn page(
     State(core): State<Arc<Core>>,
     State(cache): State<Arc<EventCache>>,
     State(page): State<Arc<PageCache>>,
+    NamedContest(contest): NamedContest,
     headers: HeaderMap,
 ) -> Response {
-    stream(core, cache, Topic::Page(page), &headers)
+    stream(core, cache, Topic::Page(page, contest), &headers)
 }
 
 fn stream(core: Arc<Core>, cache: Arc<EventCache>, topic: Topic, headers: &HeaderMap) -> Response {
@@ -120,7 +124,7 @@ impl Follower {
             event = self.wait() => event?,
             () = core.draining.cancelled() => return None,
         };
-        if let Topic::Results(shown, access) = &self.topic {
+        if let Topic::Results(shown, access, _) = &self.topic {
             access.check_again(&core, *shown).ok()?;
         }
         Some((Ok(event), self))
@@ -159,16 +163,17 @@ impl EventCache {
     /// The newest event.
     async fn event(&self, core: &Arc<Core>, topic: Topic) -> Result<Arc<Event>, Problem> {
         let kind = match topic {
-            Topic::Results(shown, _) => Some(shown),
-            Topic::Page(_) => None,
+            Topic::Results(shown, _, contest) => (Some(shown), contest),
+            Topic::Page(_, contest) => (None, contest),
         };
         let make = async || {
             let made = core.read_for_caller(move |core, view| {
+                let view = &view.of_contest(kind.1);
                 let json = match topic {
-                    Topic::Results(shown, _) => {
+                    Topic::Results(shown, ..) => {
                         published(&snapshot::read(core, view, Detail::Statewide, shown)?)
                     }
-                    Topic::Page(page) => serde_json::json!(page.totals(core, view)?),
+                    Topic::Page(page, _) => serde_json::json!(page.totals(core, view)?),
                 };
                 Ok((view.tree_size()?.get(), json.to_string()))
             });

@@ -1,4 +1,5 @@
-//! The documents of the results page (`export::page`). Their addresses have no query, so a cache can ignore all queries.
+//! The documents of the results page (`export::page`). Their only query is `contest`, so a cache can ignore all others.
+//! Without it they are about the whole election.
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -6,8 +7,9 @@ use std::time::Duration;
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse as _, Response};
+use caucus::ContestId;
 use export::Shown;
-use export::page::{Colours, Counties, Precinct, Precincts, Scan, Totals};
+use export::page::{Colours, Contests, Counties, Precinct, Precincts, Scan, Totals};
 use ledger::{Fault, Tables, View};
 
 use super::packed::PackedJson;
@@ -32,7 +34,7 @@ const NEWEST_CORRECTIONS: usize = 4;
 /// The last documents.
 #[derive(Debug)]
 pub(super) struct PageCache {
-    documents: Newest<Document, PackedJson>,
+    documents: Newest<(Document, Option<ContestId>), PackedJson>,
     colours: Mutex<Colours>,
     papers: Arc<PaperCache>,
 }
@@ -43,7 +45,9 @@ pub(super) enum Document {
     Counties,
     Precincts,
     Corrections,
+    AllCorrections,
     Disputes,
+    Contests,
 }
 
 impl PageCache {
@@ -66,34 +70,57 @@ impl PageCache {
         let mut totals = Totals::read(view, &colours)?;
         if let Some(totals) = &mut totals {
             totals.time_zone = core.publisher.time_zone.clone().map(|zone| zone.0);
-            totals.paper = self.papers.read(view)?.counts();
+            totals.paper = self.papers.read(&view.of_contest(None))?.counts();
         }
         Ok(totals)
+    }
+
+    fn contests<T: Tables>(&self, view: &View<'_, T>) -> Result<Option<Contests>, Fault> {
+        let mut colours = lock(&self.colours);
+        colours.read(view)?;
+        Contests::read(view, &colours)
     }
 
     async fn make(
         self: Arc<Self>,
         core: &Arc<Core>,
         timeline: &TimelineReader,
-        document: Document,
+        (document, contest): (Document, Option<ContestId>),
     ) -> Result<(u64, PackedJson), Problem> {
         match document {
             Document::Totals => {
                 PackedJson::read(core, move |core, view| {
-                    sized(view, self.totals(core, view)?)
+                    sized(view, self.totals(core, &view.of_contest(contest))?)
                 })
                 .await
             }
             Document::Counties => {
-                PackedJson::read(core, |_, view| sized(view, Counties::read(view)?)).await
+                PackedJson::read(core, move |_, view| {
+                    sized(view, Counties::read(&view.of_contest(contest))?)
+                })
+                .await
             }
             Document::Precincts => {
-                PackedJson::read(core, |_, view| sized(view, Precincts::read(view)?)).await
+                PackedJson::read(core, move |_, view| {
+                    sized(view, Precincts::read(&view.of_contest(contest))?)
+                })
+                .await
             }
-            Document::Corrections => {
+            Document::Contests => {
+                PackedJson::read(core, move |_, view| sized(view, self.contests(view)?)).await
+            }
+            Document::Corrections | Document::AllCorrections => {
+                let is_all = document == Document::AllCorrections;
+                let most = if is_all {
+                    usize::MAX
+                } else {
+                    NEWEST_CORRECTIONS
+                };
                 let timeline = timeline.read(core).await?;
                 let read = PackedJson::read(core, move |_, view| {
-                    let newest = timeline.corrections().newest(view, NEWEST_CORRECTIONS)?;
+                    let newest = timeline
+                        .corrections()
+                        .newest(&view.of_contest(contest), most)?;
                     Ok((timeline.size().get(), newest))
                 });
                 read.await
@@ -101,7 +128,9 @@ impl PageCache {
             Document::Disputes => {
                 let timeline = timeline.read(core).await?;
                 let read = PackedJson::read(core, move |_, view| {
-                    let list = timeline.disputes().list(view, Shown::Released)?;
+                    let list = timeline
+                        .disputes()
+                        .list(&view.of_contest(contest), Shown::Released)?;
                     Ok((timeline.size().get(), list))
                 });
                 read.await
@@ -123,14 +152,22 @@ type Parts = (
     HeaderMap,
 );
 
-/// `GET /v1/page/totals`, `counties`, `precincts`, `corrections` and `disputes`
+/// `GET /v1/contests`, and `GET /v1/page/totals`, `counties`, `precincts`, `corrections`, `changes` and `disputes`
 pub(super) async fn document(
     document: Document,
+    contest: Option<ContestId>,
     (State(core), State(cache), State(timeline), published, headers): Parts,
 ) -> Result<Response, Problem> {
-    let make = async || Arc::clone(&cache).make(&core, &timeline, document).await;
+    let make = async || {
+        Arc::clone(&cache)
+            .make(&core, &timeline, (document, contest))
+            .await
+    };
     let size = core.applied_size().get();
-    let newest = cache.documents.get(document, size, FRESH, make).await?;
+    let newest = cache
+        .documents
+        .get((document, contest), size, FRESH, make)
+        .await?;
     Ok((published, newest.answer(&headers)).into_response())
 }
 
