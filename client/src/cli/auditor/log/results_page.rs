@@ -3,6 +3,7 @@
 //! ```text
 //! index.html, assets/   the page
 //! results/              its documents and two tables, computed from the folder's own leaves
+//! results/contest/ID/   the same for each contest, if the election has several
 //! ```
 
 use std::io;
@@ -10,8 +11,10 @@ use std::io;
 use auditor::log::folder::Folder;
 use auditor::log::packed;
 use auditor::log::verify::{Verified, VerifyError, verify_and_read};
-use export::canvass::PaperStates;
-use export::page::{Colours, CorrectionLog, Counties, DisputeLog, Precinct, Precincts, Totals};
+use export::canvass::{PaperCounts, PaperStates};
+use export::page::{
+    Colours, Contests, CorrectionLog, Counties, DisputeLog, Precinct, Precincts, Totals,
+};
 use export::{Download, DownloadFault, Edition, Format, Issuer, Moment, Publication, Shown};
 use ledger::{Fault, Tables, View};
 use merkle::LeafIndex;
@@ -75,25 +78,72 @@ fn write_documents<T: Tables>(
     colours.read(view)?;
     let mut papers = PaperStates::default();
     papers.read(view)?;
-    let mut totals = Totals::read(view, &colours)?;
-    if let Some(totals) = &mut totals {
-        totals.paper = papers.counts();
+    let history = History {
+        colours,
+        paper: papers.counts(),
+        corrections: corrections(view)?,
+        disputes: DisputeLog::read(view)?,
+    };
+    write_lists(folder, "", view, &history)?;
+    let contests = view.contests()?;
+    for part in &contests {
+        if let Some(id) = part.contest() {
+            let prefix = format!("contest/{id}/");
+            write_lists(folder, &prefix, part, &history)?;
+            write_tables(folder, &prefix, part, as_of)?;
+        }
     }
-    write_json(folder, "totals", &totals)?;
-    write_json(folder, "counties", &Counties::read(view)?)?;
-    write_json(folder, "precincts", &Precincts::read(view)?)?;
-    let corrections = corrections(view)?.newest(view, usize::MAX)?;
-    write_json(folder, "corrections", &corrections)?;
-    let disputes = DisputeLog::read(view)?.list(view, Shown::Released)?;
-    write_json(folder, "disputes", &disputes)?;
+    if view.shared_rules()?.is_some_and(|it| it.has_contests()) {
+        write_json(folder, "contests", &Contests::read(view, &history.colours)?)?;
+    }
     for unit in view.units()? {
         let name = format!("precinct/{}", unit.id);
         write_json(folder, &name, &Precinct::read(view, &unit.id)?)?;
     }
+    // As on a node, a table without the name of a contest is that of the first.
+    let first = contests.first().unwrap_or(view);
+    write_tables(folder, "", first, as_of)
+}
+
+/// What is read from all leaves, once for all contests.
+struct History {
+    colours: Colours,
+    paper: Option<PaperCounts>,
+    corrections: CorrectionLog,
+    disputes: DisputeLog,
+}
+
+/// Writes the documents of the whole election or of one contest. Their names begin with `prefix`.
+fn write_lists<T: Tables>(
+    folder: &Folder,
+    prefix: &str,
+    view: &View<'_, T>,
+    history: &History,
+) -> Result<(), NoPage> {
+    let named = |name: &str| format!("{prefix}{name}");
+    let mut totals = Totals::read(view, &history.colours)?;
+    if let Some(totals) = &mut totals {
+        totals.paper = history.paper;
+    }
+    write_json(folder, &named("totals"), &totals)?;
+    write_json(folder, &named("counties"), &Counties::read(view)?)?;
+    write_json(folder, &named("precincts"), &Precincts::read(view)?)?;
+    let corrections = history.corrections.newest(view, usize::MAX)?;
+    write_json(folder, &named("corrections"), &corrections)?;
+    let disputes = history.disputes.list(view, Shown::Released)?;
+    Ok(write_json(folder, &named("disputes"), &disputes)?)
+}
+
+fn write_tables<T: Tables>(
+    folder: &Folder,
+    prefix: &str,
+    view: &View<'_, T>,
+    as_of: u64,
+) -> Result<(), NoPage> {
     let publication = Moment::from_unix(as_of).map(|at| Publication::of(view, edition(at)));
     if let Some(publication) = publication.transpose()?.flatten() {
         for table in [Download::Press, Download::Data(Format::CsvWide)] {
-            let name = format!("{DOCUMENTS}/{}.csv", table.as_str());
+            let name = format!("{DOCUMENTS}/{prefix}{}.csv", table.as_str());
             folder.write(&name, &table.checked(&publication)?)?;
         }
     }
