@@ -1,15 +1,14 @@
 // Readers who reach no node: behind ops/nginx/nginx.conf, and at an archive on a plain web server.
 import assert from "node:assert/strict";
-import { execFileSync, spawn } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
-import { request } from "node:https";
 import { tmpdir } from "node:os";
 import { extname, join } from "node:path";
 import { after, before } from "node:test";
-import { fileURLToPath } from "node:url";
 import { DESK, hold, launch, open } from "./browser.mjs";
+import { startCache } from "./cache.mjs";
 import { cluster, isolatedTest, kept, test, unit } from "./fixture.mjs";
 import { electionFolder } from "./night.mjs";
 import { hurry, until } from "./wait.mjs";
@@ -38,36 +37,6 @@ async function certify() {
   tally("close", "--reason", "all sites have reported", ...publishers);
   tally("certify", ...publishers);
   await cluster.settle();
-}
-
-/** Starts nginx with an empty cache. `passedOn` lists the requests that it has sent to the nodes. */
-async function startCache(t) {
-  // The script replaces `/run/` in the configuration, and must leave it alone in this path.
-  const place = join(mkdtempSync(join(folder, "cache-")), "run", "cache");
-  const free = createServer().listen(0, "127.0.0.1");
-  await once(free, "listening");
-  const { port } = free.address();
-  await once(free.close(), "close");
-  const nginx = spawn(
-    fileURLToPath(new URL("../../../ops/dev/cache.sh", import.meta.url)),
-    [election, String(port), place],
-    { stdio: "inherit" },
-  );
-  const ended = once(nginx, "exit");
-  t.after(() => {
-    nginx.kill("SIGTERM");
-    return ended;
-  });
-  const address = `https://127.0.0.1:${port}`;
-  const ca = readFileSync(/TALLY_CA='?([^'\n]+)/.exec(readFileSync(join(election, "tally.env"), "utf8"))[1]);
-  const ask = async (path, options = {}) => {
-    const [answer] = await once(request(`${address}${path}`, { ca, agent: false, ...options }).end(), "response");
-    return { status: answer.statusCode, text: Buffer.concat(await answer.toArray()).toString() };
-  };
-  await until("nginx answers", () => ask("/report").catch(() => null));
-  const passedOn = () =>
-    [...readFileSync(join(place, "tally-nodes.log"), "utf8").matchAll(/"\w+ (\S+) HTTP/g)].map(([, path]) => path);
-  return { address, ask, passedOn };
 }
 
 test("only published answers may be kept by a shared cache", async () => {
@@ -107,7 +76,7 @@ test("only published answers may be kept by a shared cache", async () => {
 });
 
 test("the cache passes on no invented query, no header and no page that handles keys", async (t) => {
-  const cache = await startCache(t);
+  const cache = await startCache(t, election, folder);
   const begun = performance.now();
   for (let number = 0; number < 60; number++) {
     const headers = {
@@ -148,7 +117,7 @@ isolatedTest("a hold removes figures and scans from the cache, and the page outl
   tally("attest", "sheet.toml", "--channel", "photo", "--evidence", "photo.png", ...key("operator", 1), "--yes");
   tally("scan", unit, "--of", "photo.png", "--copy", "copy.png", ...publishers);
   await cluster.settle();
-  const cache = await startCache(t);
+  const cache = await startCache(t, election, folder);
   const precinct = async () => JSON.parse((await cache.ask(`/v1/page/precinct/${unit}`)).text);
   const scan = `/v1/scans/${Buffer.from((await precinct()).scans[0].copy, "base64").toString("hex")}`;
   const shown = async () => [(await precinct()).sheet !== null, (await cache.ask(scan)).status === 200];
@@ -202,7 +171,7 @@ isolatedTest("a precinct's copy from before a certification is not called certif
 
 isolatedTest("the feeds page behind the cache offers what it serves, and says which files are old", async (t) => {
   await cluster.settle();
-  const cache = await startCache(t);
+  const cache = await startCache(t, election, folder);
   const page = await open(browser, `${cache.address}/feeds`, { ignoreHTTPSErrors: true, clock: new Date() });
   await page.waitForLoadState("networkidle");
   const paths = await page.locator('a[href^="/v1/"]').evaluateAll((all) => all.map((one) => one.getAttribute("href")));

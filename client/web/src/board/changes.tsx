@@ -3,7 +3,7 @@ import { disputeWords } from "../words/disputes.ts";
 import { embargoWords } from "../words/embargo.ts";
 import { day, minute, words } from "../words/index.ts";
 import { addressOfUnit, CORRECTIONS, DISPUTES } from "./addresses.ts";
-import { ALL_CORRECTIONS, type Change, type Corrections, pathOf, type Totals, useKnown } from "./documents.ts";
+import { type Change, type Corrections, pathOf, pathOfAllCorrections, type Totals, useKnown } from "./documents.ts";
 import { AllEdits, Edits } from "./edits.tsx";
 import { momentOf } from "./headline.ts";
 import { count } from "./numbers.ts";
@@ -31,7 +31,7 @@ export function NewestChanges({ totals }: { totals: Totals }) {
 }
 
 export function AllChanges({ totals }: { totals: Totals }) {
-  const found = useKnown<Pick<Corrections, "changes">>(ALL_CORRECTIONS, totals);
+  const found = useKnown<Pick<Corrections, "changes">>(pathOfAllCorrections(totals), totals);
   return (
     <>
       <h1>{words.changes}</h1>

@@ -2,8 +2,8 @@
 import { useState } from "preact/hooks";
 import { words } from "../words/index.ts";
 import { addressOfArea } from "./addresses.ts";
-import { type Area, type Counties, type Precincts, pathOf, type Totals, useKnown } from "./documents.ts";
-import { UnitList } from "./lists.tsx";
+import type { Area, Counties, Totals } from "./documents.ts";
+import { UnitList, useFoundUnits } from "./lists.tsx";
 import { count, margin, share } from "./numbers.ts";
 import { colourOf, type DataSet, publishedIn, type Row, rank } from "./ranking.ts";
 import { searchFor } from "./search.ts";
@@ -23,16 +23,10 @@ export function CountyTable({
   const [typed, setTyped] = useState("");
   const [isWhole, setWhole] = useState(false);
   const isSearch = typed.trim() !== "";
-  // The search runs in the page, because a cache cannot keep the answers to free text.
-  const precincts = useKnown<Precincts>(isSearch ? pathOf("precincts") : null, totals);
   const all = [...[...counties].sort((one, other) => other.progress.units - one.progress.units), ...pools];
   const areas = isSearch ? searchFor(typed, all, ({ name }) => name) : all;
   const nameOf = (area: string): string => all.find(({ id }) => id === area)?.name ?? "";
-  const listed = precincts?.units ?? [];
-  // An id has numbers that the reader does not see, so it only counts if no name fits.
-  const named = searchFor(typed, listed, ({ name, area }) => `${name} ${nameOf(area)}`);
-  const units =
-    named.length > 0 ? named : searchFor(typed, listed, ({ id, name, area }) => `${name} ${nameOf(area)} ${id}`);
+  const units = useFoundUnits(typed, totals, nameOf);
   const leaders = rank(totals.groups, totals.whole, set.at)
     .rows.filter(({ value }) => value > 0)
     .slice(0, COLUMNS);
@@ -82,11 +76,9 @@ export function CountyTable({
       )}
       {areas.some(({ progress }) => progress.impossible > 0) && <p class="notes">† {words.aboutImpossible}</p>}
       <div aria-live="polite" id="found">
-        {precincts !== null && <UnitList units={units.slice(0, FOUND)} nameOf={nameOf} />}
-        {precincts !== null && units.length > FOUND && (
-          <p class="notes">{words.moreFound(count(units.length - FOUND))}</p>
-        )}
-        {precincts !== null && units.length + areas.length === 0 && <p>{words.noSuchPlace}</p>}
+        {units !== null && <UnitList units={units.slice(0, FOUND)} nameOf={nameOf} />}
+        {units !== null && units.length > FOUND && <p class="notes">{words.moreFound(count(units.length - FOUND))}</p>}
+        {units !== null && units.length + areas.length === 0 && <p>{words.noSuchPlace}</p>}
       </div>
     </section>
   );

@@ -1,5 +1,7 @@
 /** One county, or one pool of satellites: its candidates beside its precincts. */
+import { contestWords } from "../words/contests.ts";
 import { words } from "../words/index.ts";
+import { addressOfArea, addressOfContest } from "./addresses.ts";
 import { type Area, type Precincts, pathOf, type Totals, useKnown } from "./documents.ts";
 import { headline } from "./headline.ts";
 import { byName, UnitList } from "./lists.tsx";
@@ -12,7 +14,9 @@ export function CountyPage({ totals, area, choice }: { totals: Totals; area: Are
   const units = (precincts?.units ?? []).filter((unit) => unit.area === area.id).sort(byName);
   const scopes = ["all", `county ${area.id}`, ...units.map(({ id }) => `unit ${id}`)];
   const hasFigures = area.values.length > 0;
-  const missing = area.progress.unpublished > 0 ? `${words.nonePublished}.` : words.noFigures;
+  const contests = totals.contests?.filter(({ id }) => area.contests?.includes(id));
+  const none = area.progress.unpublished > 0 ? `${words.nonePublished}.` : words.noFigures;
+  const missing = contests === undefined ? none : contestWords.chooseForCounty;
   return (
     <>
       <h1 class="lead" translate={false}>
@@ -28,7 +32,20 @@ export function CountyPage({ totals, area, choice }: { totals: Totals; area: Are
         {hasFigures ? (
           <Race totals={totals} area={area} choice={choice} />
         ) : (
-          <ProgressBar progress={area.progress} isEmbargoed={totals.embargoed} />
+          <div>
+            <ProgressBar progress={area.progress} isEmbargoed={totals.embargoed} />
+            {contests !== undefined && (
+              <ul class="places">
+                {contests.map(({ id, name }) => (
+                  <li key={id}>
+                    <a href={`${addressOfContest(id)}${addressOfArea(area.id)}`} translate={false}>
+                      {name}
+                    </a>
+                  </li>
+                ))}
+              </ul>
+            )}
+          </div>
         )}
         <section>
           <h2 class="beside-tabs">{words.precincts}</h2>

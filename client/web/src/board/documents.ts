@@ -3,9 +3,12 @@ import { createContext } from "preact";
 import { useContext, useEffect, useRef, useState } from "preact/hooks";
 import { ask, Refused } from "../api.ts";
 import type { components } from "../schema.d.ts";
+import { CONTEST, withContest } from "./addresses.ts";
+import { hasResults } from "./ranking.ts";
 
 type Schemas = components["schemas"];
 export type Totals = Schemas["PageTotals"];
+export type Contest = Schemas["ListedContest"];
 export type Counties = Schemas["PageCounties"];
 export type Area = Schemas["PageArea"];
 export type Progress = Schemas["PageProgress"];
@@ -23,9 +26,21 @@ const archived = document.querySelector<HTMLMetaElement>('meta[name="tally-archi
 /** When the log of this archive ends. Null on every other page. */
 export const ARCHIVED_AT = archived === undefined ? null : new Date(1000 * Number(archived));
 
-export const pathOf = (name: string): string => (ARCHIVED_AT === null ? `/v1/page/${name}` : `results/${name}.json`);
-export const ALL_CORRECTIONS = ARCHIVED_AT === null ? "/v1/timeline" : pathOf("corrections");
-export const PRESS_FILE = ARCHIVED_AT === null ? "/v1/exports/press" : "results/press.csv";
+const folderOf = (contest: string | null): string =>
+  contest === null ? "results" : `results/contest/${encodeURIComponent(contest)}`;
+
+/** The address of a document, by default for the contest of this page. */
+export const pathOf = (name: string, contest = CONTEST): string =>
+  ARCHIVED_AT === null ? withContest(`/v1/page/${name}`, contest) : `${folderOf(contest)}/${name}.json`;
+
+/** The timeline has only the corrections of one contest. */
+export function pathOfAllCorrections({ contests }: Totals): string {
+  if (ARCHIVED_AT !== null) return pathOf("corrections");
+  return contests === undefined && CONTEST === null ? "/v1/timeline" : pathOf("changes");
+}
+
+export const PRESS_FILE =
+  ARCHIVED_AT === null ? withContest("/v1/exports/press", CONTEST) : `${folderOf(CONTEST)}/press.csv`;
 
 /** The time between two requests for a document while results come in. */
 const PAUSE_MS = 15_000;
@@ -90,7 +105,7 @@ export function useDocument<T>(path: string | null, totals: Totals): T | "unknow
   const shown = [
     totals.election,
     totals.embargoed,
-    totals.whole.values.length,
+    hasResults(totals),
     ...totals.withheld.map(({ leaf }) => leaf),
   ].join();
   const isShown = (copy: Copy<T> | null): copy is Copy<T> =>

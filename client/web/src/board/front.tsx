@@ -1,6 +1,8 @@
 /** The front page: the headline, the candidates beside the map, and the counties beside the corrections. */
 import type { Outlook } from "../api.ts";
+import { contestWords } from "../words/contests.ts";
 import { words } from "../words/index.ts";
+import { CONTEST, withContest } from "./addresses.ts";
 import { NewestChanges } from "./changes.tsx";
 import { CountyTable } from "./counties.tsx";
 import { ARCHIVED_AT, type Counties, type Totals, useKnown } from "./documents.ts";
@@ -11,11 +13,11 @@ import { MapOfCounties } from "./map.tsx";
 import { count } from "./numbers.ts";
 import { ProgressBar } from "./progress.tsx";
 import { type Choice, Race } from "./race.tsx";
-import { WRITE_INS } from "./ranking.ts";
+import { isQuestion, WRITE_INS } from "./ranking.ts";
 import { EmbargoLine, Holds } from "./state.tsx";
 
 export function Front({ totals, counties, choice }: { totals: Totals; counties: Counties | null; choice: Choice }) {
-  const outlook = useKnown<Outlook>(ARCHIVED_AT === null ? "/v1/outlook" : null, totals);
+  const outlook = useKnown<Outlook>(ARCHIVED_AT === null ? withContest("/v1/outlook", CONTEST) : null, totals);
   return (
     <>
       <h1 class="lead">{headline(totals)}</h1>
@@ -50,7 +52,7 @@ export function Waiting({ totals }: { totals: Totals }) {
         <ProgressBar progress={totals.whole.progress} isEmbargoed={totals.embargoed} />
         {totals.national > 0 && <p class="notes">{words.atStake(count(totals.national))}</p>}
       </div>
-      <h2>{words.candidates}</h2>
+      <h2>{isQuestion(totals) ? contestWords.answers : words.candidates}</h2>
       <ul class="places">
         {candidates.sort(byName).map(({ id, name, withdrawn }) => (
           <li key={id}>
@@ -73,5 +75,6 @@ export const Method = ({ totals }: { totals: Totals }) => (
         <b>{term}.</b> {meaning}
       </p>
     ))}
+    {(totals.contest ?? totals.contests) != null && <p>{contestWords.oneStanding}</p>}
   </>
 );

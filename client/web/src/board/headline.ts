@@ -1,24 +1,30 @@
 /** The first sentences: who leads and by how much, how official that is, and what is missing. */
 import type { Outlook } from "../api.ts";
+import { contestWords } from "../words/contests.ts";
 import { embargoWords } from "../words/embargo.ts";
 import { date, day, percent, time, words } from "../words/index.ts";
 import type { Area, Totals } from "./documents.ts";
 import { count, margin } from "./numbers.ts";
-import { missingIn, publishedIn, rank, setsOf } from "./ranking.ts";
+import { isQuestion, missingIn, publishedIn, type Ranking, rank, setsOf } from "./ranking.ts";
 
 /** The leader of an area and the lead, in the set that ranks the groups. */
 export function headline(totals: Totals, area: Area = totals.whole): string {
-  const [set] = setsOf(totals);
-  const { leaders, second, lead, sum } = rank(totals.groups, area, 0);
-  const [leader] = leaders;
-  if (set === undefined || leader === undefined) return sum > 0 ? words.onlyWriteIns : words.noVotes;
+  return leadOf(rank(totals.groups, area, 0), setsOf(totals)[0]?.unit ?? 1, isQuestion(totals));
+}
+
+/** Who leads, in a sentence. `unit` is the value that counts as 1. */
+export function leadOf({ leaders, second, lead, sum }: Ranking, unit: number, isAnswer: boolean): string {
+  const [leader, tied] = leaders;
+  if (leader === undefined) return sum > 0 ? words.onlyWriteIns : words.noVotes;
+  if (isAnswer && tied !== undefined) return contestWords.answersTied(leader.name, tied.name);
+  if (isAnswer) return contestWords.answerLeads(leader.name, count(lead));
   const names = leaders.map(({ short }) => short);
   if (names.length > 1) return words.level(names.slice(0, -1).join(", "), names.at(-1) ?? "");
   const name = leader.withdrawn ? words.whoWithdrew(leader.short) : leader.short;
   if (second === undefined) return words.only(name);
-  return set.unit === 1
+  return unit === 1
     ? words.leadsByVotes(name, second.short, count(lead))
-    : words.leads(name, second.short, margin(lead / set.unit));
+    : words.leads(name, second.short, margin(lead / unit));
 }
 
 /** The headline while nothing is published. */
@@ -59,10 +65,12 @@ export function status(totals: Totals, outlook: Outlook | null): string {
 }
 
 /** Whether open precincts can change the lead. Empty unless the outlook is about the leader that the page shows. */
-function prospect({ groups, whole }: Totals, outlook: Outlook | null): string {
+function prospect(totals: Totals, outlook: Outlook | null): string {
+  const { groups, whole } = totals;
   const contest = outlook?.unreleased === false ? outlook.contests.find(({ id }) => id === "state") : undefined;
   const [leader] = rank(groups, whole, 0).leaders;
   if (contest === undefined || leader === undefined || contest.units_open === 0) return "";
   if (![contest.leader, ...(contest.tied ?? [])].includes(leader.id)) return "";
-  return contest.decided ? words.decided : words.canChange;
+  if (!contest.decided) return words.canChange;
+  return isQuestion(totals) ? contestWords.answerDecided : words.decided;
 }

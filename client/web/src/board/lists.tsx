@@ -5,6 +5,7 @@ import { addressOfArea, addressOfUnit } from "./addresses.ts";
 import { type Area, type ListedUnit, type Precincts, pathOf, type Totals, useKnown } from "./documents.ts";
 import { count } from "./numbers.ts";
 import { missingIn } from "./ranking.ts";
+import { searchFor } from "./search.ts";
 
 const alphabet = new Intl.Collator(language, { numeric: true });
 export const byName = (one: { name: string }, other: { name: string }): number =>
@@ -28,6 +29,16 @@ export function UnitList({ units, nameOf }: { units: readonly ListedUnit[]; name
       ))}
     </ul>
   );
+}
+
+/** The precincts that fit the typed words. Null if there are no words, and until the list has arrived. */
+export function useFoundUnits(typed: string, totals: Totals, nameOf: (area: string) => string): ListedUnit[] | null {
+  // The search runs in the page, because a cache cannot keep the answers to free text.
+  const units = useKnown<Precincts>(typed.trim() === "" ? null : pathOf("precincts"), totals)?.units;
+  if (units === undefined) return null;
+  // An id has numbers that the reader does not see, so it only counts if no name fits.
+  const named = searchFor(typed, units, ({ name, area }) => `${name} ${nameOf(area)}`);
+  return named.length > 0 ? named : searchFor(typed, units, ({ id, name, area }) => `${name} ${nameOf(area)} ${id}`);
 }
 
 /** If more precincts are missing, the page lists their counties. */

@@ -6,10 +6,11 @@
  * nodes. A page from there therefore only polls, and never calls a node.
  */
 import { useEffect, useState } from "preact/hooks";
-import { ask } from "../api.ts";
+import { ask, Refused } from "../api.ts";
 import { about, follow, type Stream } from "../stream.ts";
 import { learnNodes } from "../submission/nodes.ts";
 import { showTimesIn } from "../words/language.ts";
+import { CONTEST } from "./addresses.ts";
 import { ARCHIVED_AT, ageOf, confirmedAt, pathOf, type Totals } from "./documents.ts";
 
 export interface Live {
@@ -20,6 +21,8 @@ export interface Live {
   seconds: number;
   /** Whether the page knows no node, so that its figures are always some seconds old. */
   isPolling: boolean;
+  /** True if the election does not have the contest that was asked for. */
+  isUnknown?: boolean;
 }
 
 /** Figures count as old after this many seconds. A page that polls is always some seconds behind. */
@@ -53,7 +56,7 @@ let clockOffsetMs = 0;
 export const serverTime = (): Date => new Date(Date.now() + clockOffsetMs);
 
 /** Passes each new state to `show`. Returns the function that ends this. */
-function watch(show: (live: Live) => void): () => void {
+function watch(contest: string | null, show: (live: Live) => void): () => void {
   let live: Live = { totals: null, at: ARCHIVED_AT ?? new Date(), seconds: 0, isPolling: false };
   let [age, polling] = [agingFrom(0), 0];
   let stream: Stream | null = null;
@@ -69,11 +72,14 @@ function watch(show: (live: Live) => void): () => void {
   const take = (totals: Totals): boolean => {
     if (live.totals?.election === totals.election && live.totals.tree_size > totals.tree_size) return false;
     if (live.totals?.time_zone !== totals.time_zone) showTimesIn(totals.time_zone);
-    change({ totals });
+    change({ totals, isUnknown: false });
     return true;
   };
   const fetchTotals = async (): Promise<void> => {
-    const answer = await ask(pathOf("totals"), {});
+    const answer = await ask(pathOf("totals", contest), {}).catch((error: unknown) => {
+      if (contest !== null && error instanceof Refused && error.status === 404) change({ isUnknown: true });
+      throw error;
+    });
     const [at, ageMs] = [confirmedAt(answer.headers), ageOf(answer.headers)];
     if (at !== null) clockOffsetMs = at.getTime() + ageMs - Date.now();
     if (!take((await answer.json()) as Totals) || ARCHIVED_AT !== null) return;
@@ -109,7 +115,7 @@ function watch(show: (live: Live) => void): () => void {
     if (polling === 0) poll(about(1_000));
   };
   const learn = async (): Promise<void> => {
-    if ((await learnNodes().catch(() => null)) !== null) stream ??= follow(pathOf("events"), events, broken);
+    if ((await learnNodes().catch(() => null)) !== null) stream ??= follow(pathOf("events", contest), events, broken);
     change({ isPolling: stream === null });
   };
   const tick = (): void => {
@@ -135,8 +141,8 @@ function watch(show: (live: Live) => void): () => void {
   };
 }
 
-export function useLive(): Live {
+export function useLive(contest = CONTEST): Live {
   const [live, setLive] = useState<Live>({ totals: null, at: new Date(), seconds: 0, isPolling: false });
-  useEffect(() => watch(setLive), []);
+  useEffect(() => watch(contest, setLive), [contest]);
   return live;
 }

@@ -3,9 +3,10 @@ import { type ComponentChildren, render } from "preact";
 import { useCallback, useEffect, useLayoutEffect, useState } from "preact/hooks";
 import { Frame } from "../frame.tsx";
 import { useRenewal } from "../renewal.ts";
+import { contestWords } from "../words/contests.ts";
 import { disputeWords } from "../words/disputes.ts";
 import { words } from "../words/index.ts";
-import { DISPUTES, METHOD } from "./addresses.ts";
+import { addressOfContest, CONTEST, DISPUTES, METHOD, withContest } from "./addresses.ts";
 import { AllChanges } from "./changes.tsx";
 import { CountyPage } from "./county.tsx";
 import { DisputesPage } from "./disputes.tsx";
@@ -14,20 +15,33 @@ import { Front, Method, Waiting } from "./front.tsx";
 import { isCertified } from "./headline.ts";
 import { OpenUnits } from "./lists.tsx";
 import { useLive } from "./live.ts";
+import { Overview } from "./overview.tsx";
 import { PrecinctPage } from "./precinct.tsx";
-import { setsOf } from "./ranking.ts";
+import { hasResults, setsOf } from "./ranking.ts";
 import { State } from "./state.tsx";
 
-document.documentElement.classList.toggle("wall", new URLSearchParams(location.search).has("wall"));
+const IS_WALL = new URLSearchParams(location.search).has("wall");
+document.documentElement.classList.toggle("wall", IS_WALL);
 
-const LINKS =
-  ARCHIVED_AT === null
-    ? undefined
-    : ([
-        ["#", words.board],
-        ["README.txt", words.checkLog],
-        [PRESS_FILE, words.download],
-      ] as const);
+const FEEDS = withContest("/feeds", CONTEST);
+
+/** A table for download has one contest, so the overview offers none. */
+const hasTable = (totals: Totals | null): boolean => totals?.contests === undefined;
+
+function linksOf(totals: Totals | null): [address: string, name: string][] {
+  if (ARCHIVED_AT === null) {
+    return [
+      ["/", words.board],
+      ["/check", words.checkReceipt],
+      [FEEDS, words.feeds],
+    ];
+  }
+  const links: ReturnType<typeof linksOf> = [
+    [CONTEST === null ? "#" : addressOfContest(null), words.board],
+    ["README.txt", words.checkLog],
+  ];
+  return hasTable(totals) ? [...links, [PRESS_FILE, words.download]] : links;
+}
 
 function ResultsPage() {
   const live = useLive();
@@ -35,9 +49,19 @@ function ResultsPage() {
   const [lags, setLags] = useState<Record<string, Lag | null>>({});
   const tell = useCallback((path: string, lag: Lag | null) => setLags((all) => ({ ...all, [path]: lag })), []);
   useRenewal(() => ARCHIVED_AT === null);
+  // The wall shows one contest: the first, unless its address names another.
+  const first = IS_WALL ? totals?.contests?.[0]?.id : undefined;
+  useEffect(() => {
+    if (first !== undefined) location.replace(addressOfContest(first));
+  }, [first]);
   return (
-    <Frame place={totals} kind="results" links={LINKS} footer={totals !== null && <Footer totals={totals} />}>
-      {totals === null ? (
+    <Frame place={totals} kind="results" links={linksOf(totals)} footer={totals !== null && <Footer totals={totals} />}>
+      {live.isUnknown === true ? (
+        <>
+          <h1>{contestWords.unknown}</h1>
+          <a href={addressOfContest(null)}>{words.allResults}</a>
+        </>
+      ) : totals === null ? (
         <>
           <h1>{words.board}</h1>
           <p role="status">{words.waitingForNode}</p>
@@ -59,19 +83,26 @@ function Part({ totals, state }: { totals: Totals; state: ComponentChildren }) {
   const counties = useKnown<Counties>(pathOf("counties"), totals);
   const areas = counties === null ? [] : [...counties.counties, ...counties.pools];
   const area = areas.find(({ id }) => id === place.get("county"));
-  const title = area?.name ?? totals.title;
+  const contest = totals.contest_name ?? null;
+  const title = [contest, area?.name ?? totals.title].filter(Boolean).join(" – ");
   useEffect(() => {
     if (unit === null) document.title = title;
   }, [title, unit]);
   const sets = setsOf(totals);
   const set = sets.find(({ id }) => id === chosen) ?? sets[0];
   if (set === undefined) return null;
+  const name = contest !== null && (
+    <p class="contest-name" translate={false}>
+      {contest}
+    </p>
+  );
   const inner = (look: string, page: ComponentChildren) => (
     <div class={look}>
       <p class="back quiet">
-        <a href="#results">← {words.allResults}</a>
+        <a href="#results">← {contest ?? words.allResults}</a>
       </p>
       {state}
+      {unit === null && name}
       {page}
     </div>
   );
@@ -84,11 +115,19 @@ function Part({ totals, state }: { totals: Totals; state: ComponentChildren }) {
   if (place.has("counted")) return inner("column", <Method totals={totals} />);
   return (
     <>
+      {contest !== null && (
+        <p class="back quiet">
+          <a href={addressOfContest(null)}>← {contestWords.all}</a>
+        </p>
+      )}
       {state}
-      {totals.whole.values.length === 0 ? (
-        <Waiting totals={totals} />
-      ) : (
+      {name}
+      {totals.contests !== undefined ? (
+        <Overview totals={totals} contests={totals.contests} areas={areas} />
+      ) : hasResults(totals) ? (
         <Front totals={totals} counties={counties} choice={{ set, choose }} />
+      ) : (
+        <Waiting totals={totals} />
       )}
     </>
   );
@@ -108,12 +147,12 @@ const Footer = ({ totals }: { totals: Totals }) => (
       {ARCHIVED_AT === null ? (
         <>
           <a href="/check">{words.checkReceipt}</a>
-          <a href="/feeds">{words.feeds}</a>
+          <a href={FEEDS}>{words.feeds}</a>
         </>
       ) : (
         <a href="README.txt">{words.checkLog}</a>
       )}
-      {!totals.embargoed && (
+      {!totals.embargoed && hasTable(totals) && (
         <a href={PRESS_FILE} download>
           {words.download}
         </a>

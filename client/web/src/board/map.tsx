@@ -1,11 +1,12 @@
 /** The map of counties, shown if their ids are those of the Census Bureau. The table has the same content as text. */
 import maps, { type CountyMap } from "counties:all";
 import { useEffect, useState } from "preact/hooks";
+import { contestWords } from "../words/contests.ts";
 import { words } from "../words/index.ts";
 import { addressOfArea } from "./addresses.ts";
 import type { Area, Totals } from "./documents.ts";
 import { count, share } from "./numbers.ts";
-import { colourOf, type DataSet, publishedIn, type Ranking, rank } from "./ranking.ts";
+import { colourOf, type DataSet, isQuestion, publishedIn, type Ranking, rank } from "./ranking.ts";
 
 /** The number of large counties that are named, and the distance that their names need, in units of the map. */
 const [NAMED, APART_X, APART_Y] = [4, 130, 36];
@@ -44,7 +45,7 @@ export function MapOfCounties({ totals, areas, set }: { totals: Totals; areas: r
   return (
     <figure class="atlas">
       <figcaption>
-        <h2>{words.whoLeads}</h2>
+        <h2>{isQuestion(totals) ? contestWords.answerByCounty : words.whoLeads}</h2>
         <small class="wider quiet">{words.selectCounty}</small>
       </figcaption>
       <div class="sheet" onPointerLeave={(event) => hovered(event, null)}>

@@ -1,20 +1,24 @@
 /** One precinct or satellite with everything behind its figures: the sheet, its checks, and the signed notes. */
+import { Fragment } from "preact";
 import { useEffect } from "preact/hooks";
 import { hexOf } from "../api.ts";
 import { alignmentsOf, isAgainstChance, toElect } from "../caucus/award.ts";
+import { hasContests, partsOf, rowName, wholeCell, wholeGroup } from "../caucus/contests.ts";
 import { nameOf, parseRules, type Rules, sheetFrom, tiesIn } from "../caucus/rules.ts";
 import { kindForPeople } from "../note-kind.ts";
+import { contestWords } from "../words/contests.ts";
 import { findings as meanings } from "../words/findings.ts";
 import { words } from "../words/index.ts";
-import { addressOfArea } from "./addresses.ts";
+import { addressOfArea, addressOfContest } from "./addresses.ts";
 import { Award } from "./award.tsx";
 import { ARCHIVED_AT, type Precinct, type PrecinctSheet, pathOf, type Totals, useDocument } from "./documents.ts";
 import { count, oneDecimal } from "./numbers.ts";
 import { PaperOfPrecinct } from "./paper.tsx";
+import { isYesOrNo } from "./ranking.ts";
 import { EmbargoLine } from "./state.tsx";
 
 export function PrecinctPage({ id, totals }: { id: string; totals: Totals }) {
-  const precinct = useDocument<Precinct>(pathOf(`precinct/${encodeURIComponent(id)}`), totals);
+  const precinct = useDocument<Precinct>(pathOf(`precinct/${encodeURIComponent(id)}`, null), totals);
   const title = precinct === null || precinct === "unknown" ? totals.title : precinct.name;
   useEffect(() => {
     document.title = title;
@@ -45,6 +49,11 @@ export function PrecinctPage({ id, totals }: { id: string; totals: Totals }) {
           </p>
         ))}
       <EmbargoLine totals={totals} />
+      {sheet === null && precinct.contests !== undefined && (
+        <p>
+          {contestWords.onSheet}: <span translate={false}>{precinct.contests.join(" · ")}</span>
+        </p>
+      )}
       {sheet === null && <PaperOfPrecinct precinct={precinct} totals={totals} />}
       {sheet !== null && <Published precinct={precinct} sheet={sheet} totals={totals} />}
       {sheet !== null && ARCHIVED_AT === null && (
@@ -67,6 +76,13 @@ function Published({ precinct, sheet, totals }: { precinct: Precinct; sheet: Pre
   const room = rules.form.room
     .filter(({ name }) => name !== "")
     .map(({ id, name }) => `${name}: ${count(sheet.numbers[id] ?? 0)}.`);
+  // Below several tables, these would seem to be about the last one.
+  const checks = (
+    <>
+      <PaperOfPrecinct precinct={precinct} totals={totals} />
+      <Checks rules={rules} sheet={sheet} isPaperNamed={precinct.paper === "agrees"} />
+    </>
+  );
   return (
     <>
       <p>
@@ -75,10 +91,26 @@ function Published({ precinct, sheet, totals }: { precinct: Precinct; sheet: Pre
           `${words.signedInAndElects(count(alignments.attendees), count(toElect(rules.award, alignments)))} `}
         {room.join(" ")}
       </p>
-      <Figures rules={rules} sheet={sheet} totals={totals} />
+      {hasContests(rules) && checks}
+      {partsOf(rules).map((part) => (
+        <Fragment key={part.contest?.id}>
+          {part.contest !== null && (
+            <h2>
+              <a href={addressOfContest(part.contest.id)} translate={false}>
+                {part.contest.name}
+              </a>
+            </h2>
+          )}
+          <Figures rules={part} sheet={sheet} totals={totals} />
+          {rules.form.each.map(({ id, name }) => (
+            <p key={id} class="notes">
+              {name}: <b>{count(sheet.numbers[nameOf(wholeCell(part, { column: id, group: null }))] ?? 0)}</b>
+            </p>
+          ))}
+        </Fragment>
+      ))}
       {isAgainstChance(rules, figures) && <p class="again">! {words.againstChance}</p>}
-      <PaperOfPrecinct precinct={precinct} totals={totals} />
-      <Checks rules={rules} sheet={sheet} isPaperNamed={precinct.paper === "agrees"} />
+      {!hasContests(rules) && checks}
       {rules.award !== null && alignments !== null && (
         <Award rules={rules.award} groups={rules.groups} sheet={alignments} />
       )}
@@ -96,26 +128,25 @@ function Published({ precinct, sheet, totals }: { precinct: Precinct; sheet: Pre
   );
 }
 
-function Figures({
-  rules: { form, award, groups },
-  sheet,
-  totals,
-}: {
-  rules: Rules;
-  sheet: PrecinctSheet;
-  totals: Totals;
-}) {
-  const number = (group: string, column: string): number => sheet.numbers[nameOf({ column, group })] ?? 0;
+/** The table of one contest, or of an election without contests. */
+function Figures({ rules, sheet, totals }: { rules: Rules; sheet: PrecinctSheet; totals: Totals }) {
+  const { form, award, groups, contest } = rules;
+  const number = (group: string, column: string): number =>
+    sheet.numbers[nameOf(wholeCell(rules, { column, group }))] ?? 0;
+  const hasWithdrawn = (id: string): boolean =>
+    contest === null
+      ? totals.groups.some((group) => group.id === id && group.withdrawn)
+      : sheet.withdrawn?.includes(wholeGroup(rules, id)) === true;
   const weight = (group: string): number => form.result.reduce((sum, column) => sum + number(group, column), 0);
   const rows = groups
-    .filter(({ id }) => form.columns.some((column) => number(id, column.id) > 0))
+    .filter(({ id }) => contest !== null || form.columns.some((column) => number(id, column.id) > 0))
     .sort((one, other) => weight(other.id) - weight(one.id));
   return (
-    <section class="scroll" tabIndex={0} aria-label={words.sheet}>
+    <section class="scroll" tabIndex={0} aria-label={contest?.name ?? words.sheet}>
       <table class="precinct">
         <thead>
           <tr>
-            <th scope="col">{words.candidate}</th>
+            <th scope="col">{contest !== null && isYesOrNo(groups) ? contestWords.answer : words.candidate}</th>
             {form.columns.map(({ id, name }) => (
               <th key={id} scope="col">
                 {name || words.heads[id as keyof typeof words.heads]}
@@ -132,10 +163,7 @@ function Figures({
           {rows.map(({ id, name }) => (
             <tr key={id}>
               <th scope="row">
-                <span translate={false}>{name}</span>{" "}
-                {totals.groups.some((group) => group.id === id && group.withdrawn) && (
-                  <small class="tag">{words.withdrawn}</small>
-                )}
+                <span translate={false}>{name}</span> {hasWithdrawn(id) && <small class="tag">{words.withdrawn}</small>}
               </th>
               {form.columns.map(({ id: column }) => {
                 const byRules = award?.reads.delegates.includes(column) === true ? sheet.by_rules[id] : undefined;
@@ -174,10 +202,9 @@ function Checks({
   const lineOf = (text: string | undefined, word: string): string =>
     new RegExp(`^${word} (.*)$`, "m").exec(text ?? "")?.[1] ?? "";
   const sentenceOf = ({ code, groups }: (typeof findings)[number]): string => {
-    const names = rules.groups
-      .filter(({ id }) => groups.includes(id))
-      .map(({ name }) => name)
-      .join(", ");
+    const candidates = rules.groups.filter(({ id }) => groups.includes(id));
+    const rows = candidates.length > 0 ? candidates.map(({ id }) => id) : groups;
+    const names = rows.flatMap((row) => rowName(rules, row) ?? []).join(", ");
     return `${names === "" ? "" : `${names}: `}${meanings[code] ?? code}`;
   };
   const isOpen = ({ open, settled_by: by }: (typeof findings)[number]): boolean => open && by === null;

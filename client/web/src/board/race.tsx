@@ -1,12 +1,13 @@
 /** The table of candidates for the whole election or for one area, with the tabs for its data sets. */
 import { useState } from "preact/hooks";
+import { contestWords } from "../words/contests.ts";
 import { words } from "../words/index.ts";
 import { METHOD, OPEN } from "./addresses.ts";
 import type { Area, Totals } from "./documents.ts";
 import { count, share } from "./numbers.ts";
 import { CheckedAgainstPaper } from "./paper.tsx";
 import { ProgressBar } from "./progress.tsx";
-import { colourOf, type DataSet, type Row, rank, setsOf } from "./ranking.ts";
+import { colourOf, type DataSet, isQuestion, type Row, rank, setsOf } from "./ranking.ts";
 
 /** The number of candidates on the first screen. */
 const LEADERS = 5;
@@ -31,7 +32,7 @@ export function Race({ totals, area, choice }: { totals: Totals; area: Area; cho
       </div>
       <ProgressBar progress={area.progress} />
       <div class="notes">
-        {isWhole && <CheckedAgainstPaper totals={totals} />}
+        {isWhole && totals.contest == null && <CheckedAgainstPaper totals={totals} />}
         {national.length > 0 && (
           <p>
             <span class="wider">* {words.ofNational(count(totals.national))} </span>
@@ -56,6 +57,7 @@ export function Race({ totals, area, choice }: { totals: Totals; area: Area; cho
         {impossible > 0 && (
           <p>
             † <a href={OPEN}>{words.includesImpossible(impossible)}</a>
+            {totals.contest != null && ` ${contestWords.oneStanding}`}
           </p>
         )}
       </div>
@@ -109,7 +111,7 @@ function Table({ totals, area, set, hasNational }: { totals: Totals; area: Area;
     <table class={isOpen ? "bars open" : "bars"}>
       <thead>
         <tr>
-          <th scope="col">{words.candidate}</th>
+          <th scope="col">{isQuestion(totals) ? contestWords.answer : words.candidate}</th>
           <th scope="col">
             {set.name}
             {area.progress.impossible > 0 && "†"}

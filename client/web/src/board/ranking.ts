@@ -72,4 +72,12 @@ export const colourOf = ({ colour }: Pick<Group, "colour">): string => (colour =
 export const publishedIn = (progress: Progress): number =>
   progress.confirmed + progress.reported_once + progress.under_review;
 
+export const hasResults = ({ whole }: Totals): boolean => publishedIn(whole.progress) > 0;
+
+/** Whether a contest with these groups is a question that people answer with yes or no. */
+export const isYesOrNo = (groups: readonly Pick<Group, "id">[]): boolean =>
+  groups.length === 2 && groups.every(({ id }) => id === "yes" || id === "no");
+
+export const isQuestion = ({ contest, groups }: Totals): boolean => contest != null && isYesOrNo(groups);
+
 export const missingIn = (progress: Progress): number => progress.units - publishedIn(progress) - progress.unpublished;

@@ -4,6 +4,7 @@ import { day, time, words } from "../words/index.ts";
 import { ARCHIVED_AT, type Lag, type Totals } from "./documents.ts";
 import { isCertified } from "./headline.ts";
 import { areOld, type Live, serverTime } from "./live.ts";
+import { hasResults } from "./ranking.ts";
 
 /** The time and the age are those of the oldest document on the page. */
 export function State({ totals, live, lags }: { totals: Totals; live: Live; lags: readonly (Lag | null)[] }) {
@@ -12,7 +13,7 @@ export function State({ totals, live, lags }: { totals: Totals; live: Live; lags
   const { isPolling } = live;
   // A document that is older than the totals may have other figures than the certified ones.
   const certified = lags.some((lag) => lag instanceof Date) ? "copy" : "certified";
-  const tag = totals.whole.values.length === 0 ? "none" : isCertified(totals) ? certified : "unofficial";
+  const tag = !hasResults(totals) ? "none" : isCertified(totals) ? certified : "unofficial";
   const isWithheld = tag === "none" && totals.withheld.some(({ units }) => units > 0);
   const isOld = areOld({ seconds, isPolling });
   return (

@@ -1,14 +1,15 @@
 /** The page for data editors and programs: the results as a table, its columns, and a working example. */
 import { render } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { type NodeStatus, Refused, get } from "../api.ts";
+import python from "../../examples/follow.py";
+import shell from "../../examples/follow.sh";
+import { get, type NodeStatus, Refused } from "../api.ts";
+import { addressOfContest, CONTEST, withContest } from "../board/addresses.ts";
 import { areOld, serverTime, useLive } from "../board/live.ts";
 import { Frame, Says } from "../frame.tsx";
 import { embargoStatus, embargoWords } from "../words/embargo.ts";
 import { findings } from "../words/findings.ts";
 import { day, language, time } from "../words/language.ts";
-import python from "../../examples/follow.py";
-import shell from "../../examples/follow.sh";
 import { en } from "./en.ts";
 import { es } from "./es.ts";
 
@@ -20,61 +21,167 @@ const OF_NODES = /^\/v1\/(feed|results\/events)/;
 /** The paths that nodes refuse under embargo. */
 const CLOSED = /^\/v1\/(feed|exports)/;
 
+/** The paths that answer for one contest. */
+const OF_ONE_CONTEST = /^\/v1\/(feed|results|timeline|exports\/(?!nist))/;
+
 function Feeds() {
   const [node, setNode] = useState<NodeStatus | null>(null);
-  const live = useLive();
+  const live = useLive(null);
   const { totals } = live;
   const [isCache, setCache] = useState(false);
   useEffect(() => {
     // A cache for readers does not answer the first request.
-    void get<NodeStatus>("/v1/status").then(setNode, (error: unknown) => setCache(error instanceof Refused && error.status < 500));
+    void get<NodeStatus>("/v1/status").then(setNode, (error: unknown) =>
+      setCache(error instanceof Refused && error.status < 500),
+    );
   }, []);
+  const [chosen, setChosen] = useState(CONTEST);
+  const contests = totals?.contests ?? [];
+  const contest = (contests.find(({ id }) => id === chosen) ?? contests[0])?.id ?? null;
+  const addressOf = (path: string): string =>
+    withContest(path, OF_ONE_CONTEST.test(path) ? (totals === null ? chosen : contest) : null);
+  const choose = (id: string): void => {
+    setChosen(id);
+    history.replaceState(history.state, "", addressOfContest(id));
+  };
+  const formats = contest === null ? say.formats : [[say.allContests, "/v1/contests"], ...say.formats];
   const isEmbargoed = totals?.embargoed === true;
-  const columns = totals?.sets[0]?.id === "result" ? Object.entries(totals.columns).map(([id, name]) => `${id} (${name})`).join(", ") : null;
+  const columns =
+    totals?.sets[0]?.id === "result"
+      ? Object.entries(totals.columns)
+          .map(([id, name]) => `${id} (${name})`)
+          .join(", ")
+      : null;
   return (
     <Frame place={totals}>
       <h1>{say.title}</h1>
-      {isEmbargoed
-        ? <p class="again"><b>{embargoStatus(totals.first_results, serverTime())}</b> {embargoWords.feeds}</p>
-        : <p>{say.lede} {totals !== null && say.newest(totals.tree_size)}</p>}
+      {isEmbargoed ? (
+        <p class="again">
+          <b>{embargoStatus(totals.first_results, serverTime())}</b> {embargoWords.feeds}
+        </p>
+      ) : (
+        <p>
+          {say.lede} {totals !== null && say.newest(totals.tree_size)}
+        </p>
+      )}
       {totals?.certified?.corrected === false && <p>{say.certified(totals.certified.leaf)}</p>}
       {totals !== null && areOld(live) && <Says what="again">{say.outage(time(live.at), day(live.at))}</Says>}
-      <p>{isEmbargoed ? <button type="button" disabled>{say.press}</button> : <a class="button" href="/v1/exports/press">{say.press}</a>}</p>
+      {contest !== null && (
+        <>
+          <p>{say.aboutContests(contest)}</p>
+          <label for="contest">{say.contest}</label>
+          <p>
+            <select
+              id="contest"
+              translate={false}
+              value={contest}
+              onChange={({ currentTarget }) => choose(currentTarget.value)}
+            >
+              {contests.map(({ id, name }) => (
+                <option key={id} value={id}>
+                  {name}
+                </option>
+              ))}
+            </select>
+          </p>
+        </>
+      )}
+      <p>
+        {isEmbargoed ? (
+          <button type="button" disabled>
+            {say.press}
+          </button>
+        ) : (
+          <a class="button" href={addressOf("/v1/exports/press")}>
+            {say.press}
+          </a>
+        )}
+      </p>
       <p>{say.aboutPress}</p>
       <h2>{say.programs}</h2>
-      <p>{isEmbargoed ? <button class="second" type="button" disabled>{say.wide}</button> : <a class="button second" href="/v1/exports/csv-wide">{say.wide}</a>}</p>
-      <p>{say.aboutWide} {totals?.rehearsal === true && say.rehearsal}</p>
+      <p>
+        {isEmbargoed ? (
+          <button class="second" type="button" disabled>
+            {say.wide}
+          </button>
+        ) : (
+          <a class="button second" href={addressOf("/v1/exports/csv-wide")}>
+            {say.wide}
+          </a>
+        )}
+      </p>
+      <p>
+        {say.aboutWide} {totals?.rehearsal === true && say.rehearsal}
+      </p>
       <h2>{say.columnsTitle}</h2>
       <Pairs rows={[...say.columns, ...(columns === null ? say.awardColumns : [])]} />
       {columns !== null && <p>{say.countColumns(columns)}</p>}
       <p>{say.empty}</p>
       <h2>{say.codesTitle}</h2>
       <Pairs rows={say.codes} />
-      <details><summary>{say.findings}</summary><Pairs rows={Object.entries(findings)} /></details>
+      <details>
+        <summary>{say.findings}</summary>
+        <Pairs rows={Object.entries(findings)} />
+      </details>
       <h2>{say.formatsTitle}</h2>
-      <dl class="pairs">{say.formats.filter(([, path = ""]) => !(isCache && OF_NODES.test(path))).map(([what = "", path = ""]) => <div key={path}><dt>{isEmbargoed && CLOSED.test(path) ? path : <a href={path}>{path}</a>}</dt><dd>{what}</dd></div>)}</dl>
+      <dl class="pairs">
+        {formats
+          .filter(([, path = ""]) => !(isCache && OF_NODES.test(path)))
+          .map(([what = "", path = ""]) => (
+            <div key={path}>
+              <dt>
+                {isEmbargoed && CLOSED.test(path) ? addressOf(path) : <a href={addressOf(path)}>{addressOf(path)}</a>}
+              </dt>
+              <dd>{what}</dd>
+            </div>
+          ))}
+      </dl>
       <h2>{say.followTitle}</h2>
-      {isCache ? <p>{say.poll}</p> : <Follow node={node} />}
+      {isCache ? <p>{say.poll}</p> : <Follow node={node} contest={contest} />}
     </Frame>
   );
 }
 
-function Follow({ node }: { node: NodeStatus | null }) {
+function Follow({ node, contest }: { node: NodeStatus | null; contest: string | null }) {
+  const example = (text: string): string =>
+    contest === null ? text : text.replaceAll("/v1/feed?", `/v1/feed?contest=${contest}&`);
   return (
     <>
       <p>{say.follow}</p>
-      {node !== null && <><p>{say.nodes}</p><ul translate={false}>{node.nodes.map((address) => <li key={address}>https://{address}</li>)}</ul></>}
+      {node !== null && (
+        <>
+          <p>{say.nodes}</p>
+          <ul translate={false}>
+            {node.nodes.map((address) => (
+              <li key={address}>https://{address}</li>
+            ))}
+          </ul>
+        </>
+      )}
       <h3>Python</h3>
-      <pre tabIndex={0} translate={false}>{python}</pre>
+      <pre tabIndex={0} translate={false}>
+        {example(python)}
+      </pre>
       <h3>Shell</h3>
-      <pre tabIndex={0} translate={false}>{shell}</pre>
+      <pre tabIndex={0} translate={false}>
+        {example(shell)}
+      </pre>
     </>
   );
 }
 
 /** Names in a file, each with its meaning. */
 function Pairs({ rows }: { rows: readonly (readonly string[])[] }) {
-  return <dl class="pairs">{rows.map(([name = "", meaning = ""]) => <div key={name}><dt translate={false}>{name}</dt><dd>{meaning}</dd></div>)}</dl>;
+  return (
+    <dl class="pairs">
+      {rows.map(([name = "", meaning = ""]) => (
+        <div key={name}>
+          <dt translate={false}>{name}</dt>
+          <dd>{meaning}</dd>
+        </div>
+      ))}
+    </dl>
+  );
 }
 
 document.title = say.title;

@@ -108,6 +108,7 @@ export const en = {
   edit: {
     add: "Candidate added",
     group: "Candidate’s name",
+    contest: "Contest’s name",
     county: "County’s name",
     unit: "Precinct’s name",
     title: "Title",

@@ -110,6 +110,7 @@ export const es: Words = {
   edit: {
     add: "Candidato añadido",
     group: "Nombre de candidato",
+    contest: "Nombre de contienda",
     county: "Nombre de condado",
     unit: "Nombre de precinto",
     title: "Título",

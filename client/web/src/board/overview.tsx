@@ -1,0 +1,149 @@
+/** The front page of an election with several contests: each with its leader, and a search for contests and places. */
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { contestWords } from "../words/contests.ts";
+import { words } from "../words/index.ts";
+import { addressOfArea, addressOfContest, OPEN } from "./addresses.ts";
+import { NewestChanges } from "./changes.tsx";
+import { ARCHIVED_AT, type Area, type Contest, type Totals } from "./documents.ts";
+import { AllEdits } from "./edits.tsx";
+import { leadOf, status, waitingHeadline } from "./headline.ts";
+import { UnitList, useFoundUnits } from "./lists.tsx";
+import { count, share } from "./numbers.ts";
+import { CheckedAgainstPaper } from "./paper.tsx";
+import { ProgressBar } from "./progress.tsx";
+import { colourOf, hasResults, isYesOrNo, rank } from "./ranking.ts";
+import { searchFor } from "./search.ts";
+import { EmbargoLine, Holds } from "./state.tsx";
+
+/** The number of candidates that a contest shows here, and of precincts that a search shows. */
+const [SHOWN, FOUND] = [3, 20];
+
+interface Props {
+  totals: Totals;
+  contests: readonly Contest[];
+  areas: readonly Area[];
+}
+
+export function Overview({ totals, contests, areas }: Props): JSX.Element {
+  const [typed, setTyped] = useState("");
+  const found = searchFor(typed, contests, ({ name, candidates }) =>
+    [name, ...candidates.map((candidate) => candidate.name)].join(" "),
+  );
+  const { progress } = totals.whole;
+  return (
+    <div class="overview">
+      <Opening totals={totals} contests={contests.length} />
+      <Holds holds={totals.withheld} />
+      <ProgressBar progress={progress} isEmbargoed={totals.embargoed} />
+      <div class="notes">
+        <CheckedAgainstPaper totals={totals} />
+        {progress.impossible > 0 && (
+          <p>
+            † <a href={OPEN}>{words.includesImpossible(progress.impossible)}</a>
+          </p>
+        )}
+      </div>
+      <div class="heading">
+        <h2>{contestWords.contests}</h2>
+        <input
+          id="find"
+          class="quiet"
+          type="search"
+          autocomplete="off"
+          aria-label={contestWords.find}
+          placeholder={contestWords.find}
+          value={typed}
+          onInput={({ currentTarget }) => setTyped(currentTarget.value)}
+        />
+      </div>
+      <ul class="contests">
+        {found.map((contest) => (
+          <ContestCard key={contest.id} contest={contest} />
+        ))}
+      </ul>
+      <div aria-live="polite" class="column">
+        {typed.trim() !== "" && <Places totals={totals} areas={areas} typed={typed} isAlone={found.length === 0} />}
+      </div>
+      <div class="column">{hasResults(totals) ? <NewestChanges totals={totals} /> : <AllEdits totals={totals} />}</div>
+    </div>
+  );
+}
+
+function Opening({ totals, contests }: { totals: Totals; contests: number }): JSX.Element {
+  return hasResults(totals) ? (
+    <>
+      <h1 class="lead">{contestWords.title(contests)}</h1>
+      <p class="status">{status(totals, null)}</p>
+    </>
+  ) : (
+    <>
+      <h1 class="lead">{waitingHeadline(totals, new Date())}</h1>
+      <EmbargoLine totals={totals} />
+      {ARCHIVED_AT === null && <p class="status">{words.updatesItself}</p>}
+    </>
+  );
+}
+
+function ContestCard({ contest }: { contest: Contest }): JSX.Element {
+  const { id, name, candidates, precincts, released_precincts: published } = contest;
+  const groups = candidates.map((candidate) => ({ ...candidate, national: 0 }));
+  const ranking = rank(groups, { values: candidates.map(({ votes }) => [votes]) }, 0);
+  const rows = ranking.sum === 0 ? [] : ranking.rows.slice(0, SHOWN);
+  const more = rows.length === 0 ? 0 : ranking.rows.length - rows.length;
+  return (
+    <li>
+      <h3>
+        <a href={addressOfContest(id)} translate={false}>
+          {name}
+        </a>
+      </h3>
+      <p class="leads">{published === 0 ? words.nonePublished : leadOf(ranking, 1, isYesOrNo(groups))}</p>
+      {rows.map((row) => (
+        <p key={row.id} class="candidate">
+          <span>
+            <span translate={false}>{row.name}</span> {row.withdrawn && <small class="tag">{words.withdrawn}</small>}
+          </span>
+          <small>{count(row.value)}</small>
+          <b>{share(row.value, ranking.sum)}</b>
+          <i class={colourOf(row)} style={{ width: `${(100 * row.value) / ranking.sum}%` }} />
+        </p>
+      ))}
+      <p class="notes">
+        <span>{more > 0 && contestWords.more(more)}</span>
+        <span>{words.precinctsOf(count(published), count(precincts))}</span>
+      </p>
+    </li>
+  );
+}
+
+/** The counties and precincts that a search finds. `isAlone` is true if it has found no contest. */
+function Places({
+  totals,
+  areas,
+  typed,
+  isAlone,
+}: Omit<Props, "contests"> & { typed: string; isAlone: boolean }): JSX.Element | null {
+  const nameOf = (area: string): string => areas.find(({ id }) => id === area)?.name ?? "";
+  const counties = searchFor(typed, areas, ({ name }) => name);
+  const units = useFoundUnits(typed, totals, nameOf);
+  if (units === null) return null;
+  if (counties.length + units.length === 0) return isAlone ? <p>{contestWords.nothingFound}</p> : null;
+  return (
+    <>
+      <h2>{contestWords.places}</h2>
+      <ul class="places">
+        {counties.map(({ id, name }) => (
+          <li key={id}>
+            <a href={addressOfArea(id)} translate={false}>
+              {name}
+            </a>
+            <small>{words.county}</small>
+          </li>
+        ))}
+      </ul>
+      <UnitList units={units.slice(0, FOUND)} nameOf={nameOf} />
+      {units.length > FOUND && <p class="notes">{words.moreFound(count(units.length - FOUND))}</p>}
+    </>
+  );
+}

@@ -1,0 +1,45 @@
+/** What the results page says only in an election with several contests. */
+import { language } from "./language.ts";
+
+const en = {
+  all: "All contests",
+  title: (contests: number): string => `Who leads in ${contests} contests`,
+  find: "Find a contest, candidate or place",
+  nothingFound: "No contest, candidate, county or precinct has that name.",
+  contests: "Contests",
+  places: "Counties and precincts",
+  more: (candidates: number): string => `and ${candidates} more`,
+  chooseForCounty: "Select a contest for its results in this county.",
+  onSheet: "Contests of this precinct",
+  unknown: "This address names no results of this election",
+  answer: "Answer",
+  answers: "Answers",
+  answerLeads: (answer: string, margin: string): string =>
+    `“${answer}” leads by ${margin} ${margin === "1" ? "vote" : "votes"}`,
+  answersTied: (first: string, last: string): string => `“${first}” and “${last}” are tied`,
+  answerByCounty: "Which answer leads in each county",
+  answerDecided: "No precinct that is missing or under review can change which answer leads.",
+  oneStanding: "A precinct is under review, or marked with †, if that applies to any contest of its sheet.",
+};
+
+const es: typeof en = {
+  all: "Todas las contiendas",
+  title: (contests) => `Quién va primero en ${contests} contiendas`,
+  find: "Buscar contienda, candidato o lugar",
+  nothingFound: "Ninguna contienda, candidato, condado o precinto tiene ese nombre.",
+  contests: "Contiendas",
+  places: "Condados y precintos",
+  more: (candidates) => `y ${candidates} más`,
+  chooseForCounty: "Elija una contienda para ver sus resultados en este condado.",
+  onSheet: "Contiendas de este precinto",
+  unknown: "Esta dirección no corresponde a ningún resultado de esta elección",
+  answer: "Respuesta",
+  answers: "Respuestas",
+  answerLeads: (answer, margin) => `«${answer}» va primero por ${margin} ${margin === "1" ? "voto" : "votos"}`,
+  answersTied: (first, last) => `Hay un empate entre «${first}» y «${last}»`,
+  answerByCounty: "Qué respuesta va primero en cada condado",
+  answerDecided: "Ningún precinto que falta o está en revisión puede cambiar qué respuesta va primero.",
+  oneStanding: "Un precinto está en revisión, o marcado con †, si eso vale para alguna contienda de su hoja.",
+};
+
+export const contestWords = language === "es" ? es : en;
