@@ -100,9 +100,14 @@ pub(crate) async fn fetch(connections: &Connections, local: bool) -> Outcome<Can
         .now("ask another node with --nodes, or update this program")
 }
 
-/// How many precincts agree with paper, and whether the others could change who leads.
+/// How many precincts agree with paper, and whether the others could change who leads. Each contest has a line between
+/// these two.
 pub(crate) fn two_lines(canvass: &Canvass) -> String {
-    format!("{}\n{}", canvass.summary, canvass.lead.outlook)
+    let mut lines = vec![canvass.summary.clone()];
+    let contests = canvass.contests.iter();
+    lines.extend(contests.map(|it| format!("  {}: {}", it.contest_name, it.lead.outlook)));
+    lines.push(canvass.lead.outlook.clone());
+    lines.join("\n")
 }
 
 fn words(canvass: &Canvass) -> String {

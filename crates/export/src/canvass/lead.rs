@@ -3,13 +3,14 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Contest, Decision, Dispute, OpenKind, Outlook, Roster, Rules, Standing, UnitId, UnitState,
+    Decision, Dispute, OpenKind, Outlook, OutlookArea, Roster, Rules, Standing, UnitId, UnitState,
+    Worksheet,
 };
 use ledger::{Fault, PaperState, Table};
 use serde::{Deserialize, Serialize};
 
 use super::UnitRecords;
-use super::counts::by_number;
+use super::counts::{PaperCounts, by_number};
 use crate::number::{PLACES, with_commas};
 
 /// Who leads, and whether that can change.
@@ -39,6 +40,23 @@ pub struct DistrictOutlook {
     pub lead: Lead,
 }
 
+/// The outlook of one contest. Paper is checked for a whole unit, and counts for each contest on its sheet.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct CanvassContest {
+    /// Its id.
+    pub contest: String,
+    /// Its name.
+    pub contest_name: String,
+    /// The counts of the units that have it.
+    pub counts: PaperCounts,
+    /// Its outlook.
+    #[serde(flatten)]
+    pub lead: Lead,
+    /// Its outlook in each congressional district.
+    pub districts: Vec<DistrictOutlook>,
+}
+
 /// Why a unit is open, in the order in which a sentence names the causes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Cause {
@@ -50,26 +68,63 @@ enum Cause {
     Chance,
 }
 
-/// The units of one contest.
+/// The units of one area.
 type Units<'u> = BTreeMap<&'u UnitId, &'u UnitRecords>;
 
-/// The outlook of the whole election, and of each district.
+/// The outlook of each contest; none in an election without contests.
 pub(super) fn of_contests(
     rules: &Rules,
     roster: &Roster,
     units: &[UnitRecords],
+) -> Result<Vec<CanvassContest>, Fault> {
+    let parts = rules.parts().filter(|_| rules.has_contests());
+    let parts = parts.filter_map(|part| Some((part, part.contest()?)));
+    let contests = parts.map(|(part, contest)| {
+        let roster = roster.part(rules, part);
+        let own = units
+            .iter()
+            .filter(|it| roster.unit(&it.recorded.unit.id).is_some());
+        let own: Vec<&UnitRecords> = own.collect();
+        let (lead, districts) = of_areas(part, &roster, &own)?;
+        Ok(CanvassContest {
+            contest: contest.id.to_string(),
+            contest_name: contest.name.clone(),
+            counts: own.iter().map(|unit| unit.paper.state).collect(),
+            lead,
+            districts,
+        })
+    });
+    contests.collect()
+}
+
+/// The outlook of one count as a whole, and in each district. `rules` have no contests, or are one of them.
+pub(super) fn of_areas(
+    rules: &Rules,
+    roster: &Roster,
+    units: &[&UnitRecords],
 ) -> Result<(Lead, Vec<DistrictOutlook>), Fault> {
-    let outlooks = caucus::outlook(rules, roster, units.iter().map(state));
+    let sheets = units
+        .iter()
+        .copied()
+        .map(|unit| unit.recorded.worksheet.as_ref()?.part(rules));
+    let sheets: Vec<Option<Worksheet>> = sheets.collect();
+    let states = units.iter().copied().zip(&sheets);
+    let states = states.map(|(unit, sheet)| state(unit, sheet.as_ref()));
+    let outlooks = caucus::outlook(rules, roster, states);
     let outlooks = outlooks.map_err(|_| Fault::Corrupt {
         table: Table::CountyTotal,
         what: "the sums are beyond 64 bits",
     })?;
     let (mut whole, mut districts) = (Lead::none("No candidate can lead."), Vec::new());
     for outlook in &outlooks {
-        let mut own: Units<'_> = units.iter().map(|it| (&it.recorded.unit.id, it)).collect();
+        let mut own: Units<'_> = units
+            .iter()
+            .copied()
+            .map(|it| (&it.recorded.unit.id, it))
+            .collect();
         match &outlook.contest {
-            Contest::Statewide => whole = Lead::new(rules, outlook, &own),
-            Contest::District(id) => {
+            OutlookArea::Statewide => whole = Lead::new(rules, outlook, &own),
+            OutlookArea::District(id) => {
                 own.retain(|_, it| roster.district_of(rules, &it.recorded.unit) == Some(id));
                 districts.push(DistrictOutlook {
                     id: id.to_string(),
@@ -82,11 +137,11 @@ pub(super) fn of_contests(
 }
 
 /// An unchecked unit has the bound of a disputed one: its figures count, and all of them may change.
-fn state(unit: &UnitRecords) -> UnitState<'_> {
+fn state<'u>(unit: &'u UnitRecords, sheet: Option<&'u Worksheet>) -> UnitState<'u> {
     let recorded = &unit.recorded;
     UnitState {
         unit: &recorded.unit,
-        worksheet: recorded.worksheet.as_ref().filter(|_| unit.is_shown),
+        worksheet: sheet.filter(|_| unit.is_shown),
         standing: if unit.is_shown {
             recorded.standing
         } else {
@@ -131,6 +186,23 @@ impl Lead {
             margin,
             decided: outlook.decision == Decision::Decided,
             unbounded: outlook.unbounded,
+        }
+    }
+
+    /// Sums up several contests. It names no leader, and is decided if every contest is.
+    pub(super) fn of_all(contests: &[CanvassContest]) -> Self {
+        let leads = contests.iter().map(|contest| &contest.lead);
+        let open = leads.clone().filter(|lead| !lead.decided).count();
+        let outlook = match (open, contests.len()) {
+            (0, all) => {
+                format!("No open question can change who leads in any of the {all} contests.")
+            }
+            (open, all) => format!("Who leads is not decided in {open} of {all} contests."),
+        };
+        Self {
+            decided: open == 0,
+            unbounded: leads.map(|lead| lead.unbounded).max().unwrap_or(0),
+            ..Self::none(&outlook)
         }
     }
 

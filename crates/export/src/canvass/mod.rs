@@ -14,7 +14,7 @@ use ledger::{Fault, Paper, PaperState, Release, Tables, UnitEvent, UnitView, Vie
 use serde::{Deserialize, Serialize};
 
 pub use self::counts::PaperCounts;
-pub use self::lead::{DistrictOutlook, Lead};
+pub use self::lead::{CanvassContest, DistrictOutlook, Lead};
 pub use self::states::PaperStates;
 use crate::Shown;
 use crate::names::{area_name, as_name, as_text};
@@ -33,11 +33,14 @@ pub struct Canvass {
     pub counts: PaperCounts,
     /// The counts in sentences.
     pub summary: String,
-    /// The outlook of the whole election.
+    /// The outlook of the whole election. With contests it names no leader, and is decided if every contest is.
     #[serde(flatten)]
     pub lead: Lead,
     /// The outlook of each congressional district.
     pub districts: Vec<DistrictOutlook>,
+    /// The outlook of each contest, in the order of the paper. Absent in an election without contests.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub contests: Vec<CanvassContest>,
     /// The counties, followed by the pools of satellites.
     pub counties: Vec<CanvassArea>,
     /// Every unit, ascending by id.
@@ -96,7 +99,12 @@ impl Canvass {
             units.extend(UnitRecords::read(view, unit, shown)?);
         }
         let counts: PaperCounts = units.iter().map(|unit| unit.paper.state).collect();
-        let (lead, districts) = lead::of_contests(&rules, &roster, &units)?;
+        let contests = lead::of_contests(&rules, &roster, &units)?;
+        let (lead, districts) = if rules.has_contests() {
+            (Lead::of_all(&contests), Vec::new())
+        } else {
+            lead::of_areas(&rules, &roster, &Vec::from_iter(&units))?
+        };
         let listed = units.iter().map(|unit| unit.listed(view, &roster, &rules));
         Ok(Some(Self {
             tree_size: view.tree_size()?.get(),
@@ -106,6 +114,7 @@ impl Canvass {
             summary: counts.summary(),
             lead,
             districts,
+            contests,
             counties: areas(&roster, &rules, &units),
             units: listed.collect::<Result<_, _>>()?,
         }))

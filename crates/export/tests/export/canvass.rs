@@ -378,3 +378,35 @@ fn canvass_turns_the_quick_count_of_potosi_into_the_official_count() {
     });
     assert_eq!(votes, [179_874, 119_697]);
 }
+
+#[test]
+fn canvass_decides_each_contest_by_its_own_precincts() {
+    let night = testkit::Night::straw_polls();
+    let mut poll = Poll::empty(night.rules.clone(), night.roster.clone());
+    for report in &night.reports {
+        let unit = report.unit.as_str();
+        poll.submit(unit, report.worksheet.clone());
+        // Cedar has no precinct of house district 13.
+        if !unit.starts_with("cedar") {
+            poll.attest(unit, (Channel::Paper, 1), readable(&report.worksheet));
+        }
+    }
+    let canvass = poll.canvass(Shown::Everything);
+    let contests = canvass.contests.iter();
+    let contests = contests.map(|it| (it.contest.as_str(), it.counts.missing, it.lead.decided));
+    let expected = [
+        ("governor", 4, false),
+        ("house12", 4, false),
+        ("house13", 0, true),
+        ("levy", 4, false),
+    ];
+    assert_eq!(contests.collect::<Vec<_>>(), expected);
+    assert_eq!(canvass.contests[2].lead.leaders, ["Pine"]);
+    assert_eq!((canvass.counts.units, canvass.counts.missing), (12, 4));
+    assert_eq!(
+        canvass.lead.outlook,
+        "Who leads is not decided in 3 of 4 contests."
+    );
+    let unpublished = poll.canvass(Shown::Released).contests;
+    assert!(unpublished.iter().all(|it| it.lead.leaders.is_empty()));
+}
