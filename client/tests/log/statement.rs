@@ -168,6 +168,42 @@ fn statement_refuses_changed_leaf_and_keeps_other_file() {
     assert!(!out.exists());
 }
 
+#[test]
+fn statement_and_verify_show_each_contest_with_its_own_precincts() {
+    let fixture = Fixture::new(Night::straw_polls(), 3, 7);
+    let bundle = fixture.bundle();
+    let mut log = Log::new(&fixture, &bundle);
+    log.close(reason("the night is over"));
+    // Only the four precincts of Alder report. Birch has the fifth of house district 13.
+    let reports = fixture.night.reports.iter();
+    for report in reports.filter(|it| it.unit.as_str().starts_with("alder")) {
+        log.push(&fixture.submission(report));
+    }
+    log.certify();
+    let (first, second) = (log.copy(&[1, 2]), log.copy(&[2, 3]));
+    assert_eq!(statement(&first, "UTC").0, 0);
+    assert_eq!(statement(&second, "Asia/Tokyo").0, 0);
+    assert!(pdf_of(&first) == pdf_of(&second));
+    let text = text_of(&first);
+    for expected in [
+        "Who leads is not decided in 4 of 4 contests.",
+        "Totals: Governor The totals include the reports of 4 of 12 precincts.",
+        "Totals: House district 12 The totals include the reports of 0 of 7 precincts. No precinct has reported.",
+        "Totals: House district 13 The totals include the reports of 4 of 5 precincts.",
+        "Pine leads by 231.",
+        "Governor, Blank or rejected: 0 to 9",
+        "By county: House district 13 (Votes) County Pine Yew Alder 697 466 Birch - - Total",
+    ] {
+        assert!(text.contains(expected), "{expected} in {text}");
+    }
+    let mut tally = Command::new(env!("CARGO_BIN_EXE_tally"));
+    tally.env_clear().args(["log", "verify", "--from", "."]);
+    let (exit, said) = run(tally, first.path());
+    let said = said.split_whitespace().collect::<Vec<_>>().join(" ");
+    let table = "House district 13 (house13) group Votes result pine 697 697 yew 466 466";
+    assert!(exit == 0 && said.contains(table), "{said}");
+}
+
 fn election(units: u64) -> (Fixture, Bundle) {
     let mut roster = "precinct-tally/roster/v1\n".to_owned();
     for name in [

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use auditor::log::folder::{FileError, Folder};
 use auditor::log::packed;
 use auditor::log::verify::{Level, Verified, VerifyError, verify};
+use caucus::{ResultRow, Rules};
 use clap::Args;
 use receipt::{Bundle, Election, Fingerprint};
 use release::Equivalents;
@@ -94,8 +95,8 @@ impl Judged {
             size, root, level, ..
         } = &self.verified;
         let rules = self.election.latest().rules();
-        let row = |row: &caucus::ResultRow| row_json(rules, row);
-        json!({
+        let row = |row: &ResultRow| row_json(rules, row);
+        let mut verdict = json!({
             "holds": true,
             "leaves": size.get(),
             "root": root.to_hex(),
@@ -108,7 +109,16 @@ impl Judged {
             "units_held": self.verified.held,
             "statewide": self.verified.statewide.iter().map(row).collect::<Vec<_>>(),
             "sentences": self.sentences(trust),
-        })
+        });
+        let contests = rules.parts().filter_map(|part| {
+            let contest = part.contest()?;
+            let rows: Value = self.rows_of(part).map(|row| row_json(part, &row)).collect();
+            Some(json!({ "contest": contest.id.as_str(), "contest_name": contest.name, "statewide": rows }))
+        });
+        if let Some(fields) = verdict.as_object_mut().filter(|_| rules.has_contests()) {
+            fields.insert("contests".to_owned(), contests.collect());
+        }
+        verdict
     }
 
     /// The result for people.
@@ -127,13 +137,32 @@ impl Judged {
             self.signers().join(", "),
             verified.reported,
             verified.held,
-            contest_totals(
-                self.election.latest().rules(),
-                &verified.statewide,
-                Equivalents::Published,
-                ToString::to_string
-            ),
+            self.totals(),
         )
+    }
+
+    /// One table, or one for each contest below its name.
+    fn totals(&self) -> String {
+        let tables = self.election.latest().rules().parts().map(|part| {
+            let rows: Vec<ResultRow> = self.rows_of(part).collect();
+            let table = contest_totals(part, &rows, Equivalents::Published, ToString::to_string);
+            match part.contest() {
+                Some(contest) => format!("\n{} ({})\n{table}", contest.name, contest.id),
+                None => table,
+            }
+        });
+        tables.collect::<Vec<_>>().join("\n")
+    }
+
+    /// The totals of one part's candidates, with the ids that they have there.
+    fn rows_of(&self, part: &Rules) -> impl Iterator<Item = ResultRow> {
+        self.verified.statewide.iter().filter_map(|row| {
+            let group = Some(part.part_group(row.group.as_ref()?)?);
+            Some(ResultRow {
+                group,
+                ..row.clone()
+            })
+        })
     }
 
     fn signers(&self) -> Vec<&str> {

@@ -9,7 +9,6 @@ use pdf::statement::{Block, Statement};
 use receipt::{ElectionKind, Fingerprint, Manifest, ShortCode};
 
 use super::{lists, totals};
-use crate::cli::auditor::canvass::two_lines;
 use crate::cli::shared::time::in_words;
 
 /// The facts of a statement. None may come from a clock, a checkpoint or the machine's settings.
@@ -17,7 +16,10 @@ pub(super) struct Document<'v> {
     view: &'v View<'v, Memory>,
     manifest: Manifest,
     fingerprint: Fingerprint,
+    /// The whole election. Its sums mix all contests.
     night: Night,
+    /// One night for each contest, or again the whole election if it has none.
+    parts: Vec<Night>,
     pub(super) canvass: Canvass,
 }
 
@@ -33,11 +35,16 @@ impl<'v> Document<'v> {
             return Ok(None);
         };
         let fingerprint = Fingerprint::of(genesis);
+        let mut parts = Vec::new();
+        for view in view.contests()? {
+            parts.extend(Night::read(&view, Shown::Everything, true)?);
+        }
         Ok(Some(Self {
             view,
             manifest,
             fingerprint,
             night,
+            parts,
             canvass,
         }))
     }
@@ -65,22 +72,18 @@ impl<'v> Document<'v> {
             fingerprint,
             ..
         } = self;
-        let results = night.on(Basis::Reported);
+        let parts = self.parts.iter();
+        let parts = parts.filter_map(|part| Some((part, part.on(Basis::Reported)?)));
         let mut blocks = self.opening();
-        blocks.extend(
-            results
-                .into_iter()
-                .flat_map(|it| totals::overall(night, it)),
-        );
+        for (part, results) in parts.clone() {
+            blocks.extend(self.heading(part));
+            blocks.extend(totals::overall(part, results));
+        }
         blocks.extend(self.certification()?);
         blocks.extend(lists::unsettled(&self.canvass, night));
         blocks.extend(lists::changes_after_close(view, night)?);
         blocks.extend(lists::open_disputes(view, night)?);
-        blocks.extend(
-            results
-                .into_iter()
-                .flat_map(|it| totals::by_county(night, it)),
-        );
+        blocks.extend(parts.flat_map(|(part, results)| totals::by_county(part, results)));
         blocks.extend(self.method());
         let is_draft = night.certification.is_none() || self.is_outdated();
         let banner = match (self.manifest.kind, is_draft) {
@@ -98,7 +101,7 @@ impl<'v> Document<'v> {
 
     fn opening(&self) -> Vec<Block> {
         let (election, fingerprint) = (&self.manifest.header.election, self.fingerprint);
-        let canvass = two_lines(&self.canvass);
+        let canvass = format!("{}\n{}", self.canvass.summary, self.canvass.lead.outlook);
         let caveat = if self.canvass.counts.missing > 0 {
             "\n\"Missing\" means that no signed sheet was typed. The list below says whether a report counts."
         } else {
@@ -113,22 +116,38 @@ impl<'v> Document<'v> {
                 "Election {election}, fingerprint {fingerprint}\n{}",
                 self.status()
             )),
-            Block::Paragraph(self.coverage()),
+            Block::Paragraph(Self::coverage(&self.night)),
             Block::Paragraph(format!("Signed paper sheets: {canvass}{caveat}")),
         ]
     }
 
+    /// What stands above a table of totals. A contest has its own precincts and its own outlook.
+    fn heading(&self, part: &Night) -> Vec<Block> {
+        let Some(contest) = part.rules.contest() else {
+            return vec![Block::Heading("Totals".to_owned())];
+        };
+        let mut contests = self.canvass.contests.iter();
+        let canvass = contests.find(|it| it.contest == contest.id.as_str());
+        let outlook = canvass.map_or("", |it| &it.lead.outlook);
+        vec![
+            Block::Heading(format!("Totals: {}", contest.name)),
+            Block::Paragraph(format!("{}\n{outlook}", Self::coverage(part))),
+        ]
+    }
+
     /// Which reports the totals include.
-    fn coverage(&self) -> String {
-        let units = self.night.units.iter().flatten();
-        let counted =
-            units.filter(|it| !it.row.unit.is_canary() && it.row.report != export::Report::Silent);
+    fn coverage(night: &Night) -> String {
+        let units = night.units.iter().flatten();
+        let units = units.filter(|it| !it.row.unit.is_canary());
+        let counted = units
+            .clone()
+            .filter(|it| it.row.report != export::Report::Silent);
         let held = counted.clone().filter(|it| !it.held_for.is_empty()).count();
         let withheld = counted
             .clone()
             .filter(|it| it.release != Release::Released)
             .count();
-        let [counted, all] = [counted.count(), self.canvass.units.len()].map(|it| with_commas(&it));
+        let [counted, all] = [counted.count(), units.count()].map(|it| with_commas(&it));
         let mut sentences = vec![format!(
             "The totals include the reports of {counted} of {all} precincts."
         )];

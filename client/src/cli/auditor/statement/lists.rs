@@ -109,7 +109,11 @@ fn change_row(
         .unwrap_or_default();
     Ok(Some(vec![
         name_of(night, &recorded.unit),
-        changed_cells(&night.rules, before.as_ref(), after.as_ref()),
+        changed_cells(
+            night.rules.of_unit(&recorded.unit),
+            before.as_ref(),
+            after.as_ref(),
+        ),
         format!("{}, entry {leaf}{reason}", cause(change)),
     ]))
 }
@@ -138,8 +142,8 @@ fn changed_cells(rules: &Rules, before: Option<&Worksheet>, after: Option<&Works
     let line = |cell: Cell| {
         let [before, after] =
             [before, after].map(|sheet| sheet.and_then(|it| it.get(&cell)).unwrap_or(&0));
-        let group = cell.group.as_ref().and_then(|id| rules.group(id));
-        let name = cell_name(rules, cell.column.as_str(), group.map_or("", |it| &it.name));
+        let group = cell.group.as_ref().and_then(|id| rules.row_name(id));
+        let name = cell_name(rules, cell.column.as_str(), group.unwrap_or_default());
         (before != after).then(|| format!("{name}: {before} to {after}"))
     };
     let lines: Vec<String> = rules.cells().filter_map(line).collect();
@@ -176,19 +180,20 @@ pub(super) fn open_disputes(view: &View<'_, Memory>, night: &Night) -> Result<Ve
     Ok(list("Open disputes", columns, rows.collect()))
 }
 
-/// `candidate` is empty for a number about the whole room.
+/// `candidate` is empty for a number about the whole room, and names the contest for a number that each one has.
 fn cell_name(rules: &Rules, column: &str, candidate: &str) -> String {
     let form = rules.form();
     let found = form
         .room()
         .iter()
+        .chain(form.each())
         .chain(form.columns())
         .find(|it| it.id.as_str() == column);
-    let column = found.map_or(column, |it| &it.name);
+    let name = found.map_or(column, |it| &it.name);
     match (candidate, form.columns()) {
-        ("", _) => column.to_owned(),
-        (_, [_]) => candidate.to_owned(),
-        _ => format!("{candidate}, {column}"),
+        ("", _) => name.to_owned(),
+        (_, [only]) if only.id.as_str() == column => candidate.to_owned(),
+        _ => format!("{candidate}, {name}"),
     }
 }
 

@@ -16,6 +16,7 @@ use merkle::{Hash, TreeSize};
 use serde_json::json;
 
 use self::document::Document;
+use super::canvass::two_lines;
 use super::log::read_leaves;
 use super::log::verify::{LogSource, election_of, refusal};
 use crate::cli::shared::args::Trust;
@@ -68,7 +69,7 @@ impl Statement {
             extent.certification.is_some_and(|it| it.is_corrected) || document.is_outdated();
         let (file, hash) = (self.out.display(), merkle::sha256(&pdf).to_hex());
         let (summary, outlook) = (&document.canvass.summary, &document.canvass.lead.outlook);
-        let value = json!({
+        let mut value = json!({
             "file": file.to_string(),
             "sha256": hash,
             "leaves": extent.size.get(),
@@ -77,19 +78,23 @@ impl Statement {
             "summary": summary,
             "outlook": outlook,
         });
+        let contests = &document.canvass.contests;
+        if let Some(fields) = value.as_object_mut().filter(|_| !contests.is_empty()) {
+            fields.insert("contests".to_owned(), json!(contests));
+        }
         output.result("tally.statement/v1", &value, || {
             let since = if is_corrected {
                 "\nTotals have changed since the certification. For a current statement, close and certify again."
             } else {
                 ""
             };
-            let status = document.status();
-            format!("{status}\n{summary}\n{outlook}\nwrote `{file}`, SHA-256 {hash}{since}")
+            let (status, canvass) = (document.status(), two_lines(&document.canvass));
+            format!("{status}\n{canvass}\nwrote `{file}`, SHA-256 {hash}{since}")
         })?;
-        if let Some(now) = extent
-            .canvass
-            .filter(|now| now.units != document.canvass.units || now.lead != document.canvass.lead)
-        {
+        if let Some(now) = extent.canvass.filter(|now| {
+            let then = &document.canvass;
+            now.units != then.units || now.lead != then.lead || now.contests != then.contests
+        }) {
             warn(&format!(
                 "the statement lacks what was recorded after the certification. Now: {} {}",
                 now.summary, now.lead.outlook

@@ -57,10 +57,10 @@ impl<'r> Figure<'r> {
     }
 }
 
-/// The totals of the whole election, the leader first.
+/// The totals of one count, the leader first.
 pub(super) fn overall(night: &Night, results: &Results) -> Vec<Block> {
     let (rules, totals) = (&night.rules, &results.statewide);
-    let mut blocks = vec![Block::Heading("Totals".to_owned())];
+    let mut blocks = Vec::new();
     for figures in Figure::all(rules).chunks(COLUMNS) {
         let rows = ranked(rules, results).into_iter().map(|group| {
             let numbers = figures.iter().map(|it| it.of(rules, totals, group));
@@ -85,7 +85,10 @@ pub(super) fn by_county(night: &Night, results: &Results) -> Vec<Block> {
     let ranked = ranked(rules, results);
     let mut blocks = Vec::new();
     for figure in Figure::all(rules) {
-        blocks.push(Block::Heading(format!("By county: {}", figure.name())));
+        blocks.push(Block::Heading(match rules.contest() {
+            Some(contest) => format!("By county: {} ({})", contest.name, figure.name()),
+            None => format!("By county: {}", figure.name()),
+        }));
         for groups in ranked.chunks(COLUMNS) {
             let rows = areas.iter().map(|(name, rows)| {
                 let numbers = groups.iter().map(|group| figure.of(rules, rows, group));
