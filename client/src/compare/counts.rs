@@ -3,12 +3,12 @@
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{Cell, GroupId, Roster, UnitId};
+use caucus::{Cell, GroupId, Roster, Rules, UnitId};
 use ceremony::import::{RowSubject, UnitFinder};
 use release::Row;
 use serde::Serialize;
 
-use super::headings::Heading;
+use super::headings::{Heading, Headings};
 use super::layout::Layout;
 
 /// A campaign's figures.
@@ -44,6 +44,7 @@ struct Statement {
 
 struct Reader<'a> {
     layout: &'a Layout<'a>,
+    roster: &'a Roster,
     units: BTreeMap<UnitId, BTreeMap<Cell, Statement>>,
     left_out: BTreeMap<String, BTreeSet<u64>>,
 }
@@ -54,6 +55,7 @@ impl Counts {
         let mut finder = UnitFinder::new(layout.table, &layout.places, roster);
         let mut reader = Reader {
             layout,
+            roster,
             units: BTreeMap::new(),
             left_out: BTreeMap::new(),
         };
@@ -78,6 +80,31 @@ impl Counts {
         }
         reader.finish()
     }
+
+    /// The figures of one contest of `rules`, as cells of that part. The room's numbers are compared once: with the first
+    /// contest of a unit that has figures, or else with the first on its sheet. `is_only` gives them to this contest.
+    #[must_use]
+    pub fn part(&self, rules: &Rules, roster: &Roster, part: &Rules, is_only: bool) -> Self {
+        let units = self.units.iter().filter_map(|(id, cells)| {
+            let mut parts = rules.of_unit(roster.unit(id)?).parts();
+            parts.clone().find(|it| it.contest() == part.contest())?;
+            let has_figures = |part: &&Rules| {
+                let mut rows = cells.keys().filter(|cell| cell.group.is_some());
+                rows.any(|cell| part.part_cell(cell).is_some())
+            };
+            let first = parts.clone().find(has_figures).or_else(|| parts.next())?;
+            let has_room = is_only || first.contest() == part.contest();
+            let own = cells
+                .iter()
+                .filter(|(cell, _)| has_room || cell.group.is_some());
+            let own = own.filter_map(|(cell, figure)| Some((part.part_cell(cell)?, *figure)));
+            Some((id.clone(), own.collect::<BTreeMap<_, _>>()))
+        });
+        Self {
+            units: units.filter(|(_, cells)| !cells.is_empty()).collect(),
+            left_out: Vec::new(),
+        }
+    }
 }
 
 /// The columns in which a row has a figure.
@@ -90,11 +117,15 @@ fn filled<'a>(layout: &Layout<'a>, row: Row<'_>) -> impl Iterator<Item = (usize,
         .filter(move |(index, _)| !is_empty(row.cell(*index)))
 }
 
-impl Reader<'_> {
+impl<'a> Reader<'a> {
     fn read_row(&mut self, unit: &UnitId, row: Row<'_>) {
         for (index, heading) in filled(self.layout, row) {
             let line = row.line();
-            match (self.cell_of(heading, row), row.count_at(index)) {
+            let cell = self.cell_at(row, index, heading);
+            match (
+                cell.and_then(|cell| self.on_sheet(unit, cell)),
+                row.count_at(index),
+            ) {
                 (Ok(cell), Ok(figure)) => self.state(
                     unit,
                     cell,
@@ -116,16 +147,71 @@ impl Reader<'_> {
         }
     }
 
+    /// The cell of a row's figure. If the row names a contest, all names are read within that contest.
+    fn cell_at(&self, row: Row<'_>, index: usize, heading: &Heading) -> Result<Cell, String> {
+        let Layout {
+            headings, table, ..
+        } = self.layout;
+        let contest = self
+            .layout
+            .contest_names
+            .map_or("", |index| row.cell(index));
+        if self.layout.contest_names.is_none() {
+            return self.cell_of(headings, heading, row);
+        }
+        let headings = match contest {
+            "" => headings,
+            name => headings.within(name).ok_or_else(|| {
+                format!("`{name}` does not name one contest; write the name as on the results page")
+            })?,
+        };
+        let heading = table
+            .header()
+            .get(index)
+            .and_then(|name| headings.find(name));
+        let heading = heading.ok_or_else(|| {
+            format!(
+                "`{}` does not belong to the row's contest",
+                self.layout.label(index)
+            )
+        })?;
+        self.cell_of(headings, heading, row)
+    }
+
+    /// Refuses the cell of a contest that the unit does not have.
+    fn on_sheet(&self, unit: &UnitId, cell: Cell) -> Result<Cell, String> {
+        let sheet = self
+            .layout
+            .headings
+            .whole
+            .as_ref()
+            .zip(self.roster.unit(unit));
+        match (sheet, &cell.group) {
+            (Some((rules, unit)), Some(row)) if rules.of_unit(unit).row_name(row).is_none() => {
+                Err("figures of a contest that is not on the precinct's sheet".to_owned())
+            }
+            _ => Ok(cell),
+        }
+    }
+
     /// The cell that a heading and its row name together.
-    fn cell_of(&self, heading: &Heading, row: Row<'_>) -> Result<Cell, String> {
+    fn cell_of(
+        &self,
+        headings: &'a Headings,
+        heading: &Heading,
+        row: Row<'_>,
+    ) -> Result<Cell, String> {
         let group = match heading {
             Heading::Cell(cell) => return Ok(cell.clone()),
-            Heading::Column(column) => return Ok(Cell::of(*column, self.group_of(row)?)),
+            Heading::Column(column) => return Ok(Cell::of(*column, self.group_of(headings, row)?)),
             Heading::Group(group) => Ok(group),
-            Heading::Figure | Heading::GroupNames | Heading::ColumnNames => self.group_of(row),
+            Heading::Figure
+            | Heading::GroupNames
+            | Heading::ColumnNames
+            | Heading::ContestNames => self.group_of(headings, row),
         };
         let name = self.layout.column_names.map_or("", |index| row.cell(index));
-        match (self.layout.headings.find(name), self.layout.usual_column) {
+        match (headings.find(name), self.layout.usual_column) {
             (Some(Heading::Column(column)), _) => Ok(Cell::of(*column, group?)),
             (Some(Heading::Cell(cell)), _) if group.is_err() => Ok(cell.clone()),
             (_, Some(column)) if name.is_empty() => Ok(Cell::of(column, group?)),
@@ -135,9 +221,9 @@ impl Reader<'_> {
         }
     }
 
-    fn group_of(&self, row: Row<'_>) -> Result<&GroupId, String> {
+    fn group_of(&self, headings: &'a Headings, row: Row<'_>) -> Result<&'a GroupId, String> {
         let name = self.layout.group_names.map_or("", |index| row.cell(index));
-        match self.layout.headings.find(name) {
+        match headings.find(name) {
             Some(Heading::Group(group)) => Ok(group),
             _ => Err(format!(
                 "`{name}` does not name one candidate; write the name as on the results page"
@@ -146,12 +232,15 @@ impl Reader<'_> {
     }
 
     fn state(&mut self, unit: &UnitId, cell: Cell, new: Statement) {
-        // A table with several rows for a unit repeats the numbers of the room in each.
-        let may_repeat = cell.group.is_none()
+        // A table with several rows for a unit repeats the numbers of the room, or of a contest, in each.
+        let whole = self.layout.headings.whole.as_ref();
+        let is_of_contest = |row| whole.is_some_and(|rules| rules.group(row).is_none());
+        let may_repeat = cell.group.as_ref().is_none_or(is_of_contest)
             && self
                 .layout
                 .group_names
                 .or(self.layout.column_names)
+                .or(self.layout.contest_names)
                 .is_some();
         let first = match self.units.entry(unit.clone()).or_default().entry(cell) {
             Entry::Occupied(entry) => entry.into_mut(),

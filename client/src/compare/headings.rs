@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use caucus::{Cell, Column, ColumnId, Group, GroupId, Rules};
+use caucus::{Cell, Column, ColumnId, ContestId, Group, GroupId, Rules};
 use ceremony::import::{Choice, ColumnKind, Columns};
 use release::{Likeness, ReleaseError, Table};
 
@@ -25,11 +25,45 @@ pub(super) enum Heading {
     GroupNames,
     /// They name the row's column.
     ColumnNames,
+    /// They name the row's contest.
+    ContestNames,
+}
+
+impl Heading {
+    /// The same heading of one contest, with the ids of reports.
+    fn whole(self, part: &Rules) -> Self {
+        match self {
+            Self::Cell(cell) => Self::Cell(part.whole_cell(&cell)),
+            Self::Group(group) => Self::Group(part.whole_group(&group)),
+            Self::Column(_)
+            | Self::Figure
+            | Self::GroupNames
+            | Self::ColumnNames
+            | Self::ContestNames => self,
+        }
+    }
+
+    /// Whether it belongs to one candidate or contest.
+    const fn has_row(&self) -> bool {
+        matches!(
+            self,
+            Self::Group(_) | Self::Cell(Cell { group: Some(_), .. })
+        )
+    }
 }
 
 /// The headings of one election. A name with two meanings, such as a shared last name, has none.
 #[derive(Debug, Default)]
-pub struct Headings(BTreeMap<String, Option<Heading>>);
+pub struct Headings {
+    names: BTreeMap<String, Option<Heading>>,
+    /// The headings within each contest, and the keys of its id and its name.
+    contests: Vec<([String; 2], Self)>,
+    /// The rules, if they have contests.
+    pub(super) whole: Option<Rules>,
+}
+
+/// The headings of a column that names the row's contest.
+const CONTEST_NAMES: [&str; 5] = ["contest", "contest id", "race", "office", "contienda"];
 
 /// Other names of the columns of the built-in nights.
 const SYNONYMS: [(&str, &str); 8] = [
@@ -62,6 +96,54 @@ const GENERAL: [(&str, Heading); 3] = [
 impl Headings {
     /// The headings for these rules. Ids and whole names go before last names.
     pub fn of(rules: &Rules) -> Self {
+        Self::preferring(rules, None)
+    }
+
+    /// As [`Self::of`]. A name that several contests have, such as `Yes`, means that of the `usual` contest.
+    pub fn preferring(rules: &Rules, usual: Option<ContestId>) -> Self {
+        if !rules.has_contests() {
+            return Self::of_count(rules);
+        }
+        let mut headings = Self::default();
+        let mut contests = Vec::new();
+        for (part, contest) in rules.parts().filter_map(|it| Some((it, it.contest()?))) {
+            let keys = [key(contest.id.as_str()), key(&contest.name)];
+            let own = Self::of_contest(part, &keys);
+            if usual == Some(contest.id) {
+                headings.names.clone_from(&own.names);
+            }
+            contests.push((keys, own));
+        }
+        headings.add_meanings(contests.iter().flat_map(|(_, own)| own.names.clone()));
+        headings.add(
+            CONTEST_NAMES
+                .into_iter()
+                .map(|name| (key(name), Heading::ContestNames)),
+        );
+        Self {
+            contests,
+            whole: Some(rules.clone()),
+            ..headings
+        }
+    }
+
+    /// The names of one contest: alone, and behind each of the contest's `keys`.
+    fn of_contest(part: &Rules, keys: &[String; 2]) -> Self {
+        let mut headings = Self::of_count(part);
+        for meaning in headings.names.values_mut() {
+            *meaning = meaning.take().map(|heading| heading.whole(part));
+        }
+        let names = headings.names.clone().into_iter();
+        let names =
+            names.filter_map(|(name, meaning)| Some((name, meaning.filter(Heading::has_row)?)));
+        headings.add(names.flat_map(|(name, heading)| {
+            keys.iter()
+                .map(move |key| (format!("{key}{name}"), heading.clone()))
+        }));
+        headings
+    }
+
+    fn of_count(rules: &Rules) -> Self {
         let mut headings = Self::default();
         let form = rules.form();
         headings.add(
@@ -95,17 +177,39 @@ impl Headings {
 
     /// Adds the names that have no meaning yet.
     fn add(&mut self, names: impl Iterator<Item = (String, Heading)>) {
+        self.add_meanings(names.map(|(key, heading)| (key, Some(heading))));
+    }
+
+    fn add_meanings(&mut self, names: impl Iterator<Item = (String, Option<Heading>)>) {
         let mut added = BTreeMap::new();
-        for (key, heading) in names.filter(|(key, _)| !key.is_empty()) {
-            let known = added.entry(key).or_insert_with(|| Some(heading.clone()));
-            known.take_if(|known| *known != heading);
+        for (key, meaning) in names.filter(|(key, _)| !key.is_empty()) {
+            let known = added.entry(key).or_insert_with(|| meaning.clone());
+            known.take_if(|known| Some(&*known) != meaning.as_ref());
         }
-        added.append(&mut self.0);
-        self.0 = added;
+        added.append(&mut self.names);
+        self.names = added;
     }
 
     pub(super) fn find(&self, name: &str) -> Option<&Heading> {
-        self.0.get(&key(name))?.as_ref()
+        self.names.get(&key(name))?.as_ref()
+    }
+
+    /// What a name means in the first contest that has it.
+    pub(super) fn find_in_any_contest(&self, name: &str) -> Option<&Heading> {
+        self.contests.iter().find_map(|(_, own)| own.find(name))
+    }
+
+    /// The headings within the one contest that has this id or name.
+    pub(super) fn within(&self, contest: &str) -> Option<&Self> {
+        let contest = key(contest);
+        let mut found = self
+            .contests
+            .iter()
+            .filter(|(keys, _)| keys.contains(&contest));
+        found
+            .next()
+            .filter(|_| found.next().is_none())
+            .map(|(_, own)| own)
     }
 
     /// Reads a table of figures. Its header may have two rows: candidates above columns, or columns above candidates.
@@ -150,6 +254,7 @@ impl Headings {
                     Heading::Cell(Cell { group: Some(_), .. })
                         | Heading::GroupNames
                         | Heading::ColumnNames
+                        | Heading::ContestNames
                 )
             })
     }
@@ -157,12 +262,9 @@ impl Headings {
 
 /// A cell's name for people, as in the file for the press: `Joe Biden, final alignment`.
 pub fn cell_name(rules: &Rules, cell: &Cell) -> String {
-    let group = cell.group.as_ref().and_then(|id| rules.group(id));
+    let group = cell.group.as_ref().and_then(|id| rules.row_name(id));
     let column = rules.form().column(cell.column);
-    let names = [
-        group.map(|it| it.name.as_str()),
-        column.map(|it| it.name.as_str()),
-    ];
+    let names = [group, column.map(|it| it.name.as_str())];
     names.into_iter().flatten().collect::<Vec<_>>().join(", ")
 }
 

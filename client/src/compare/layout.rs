@@ -35,6 +35,7 @@ pub struct Layout<'a> {
     pub(super) figures: Vec<(usize, &'a Heading)>,
     pub(super) group_names: Option<usize>,
     pub(super) column_names: Option<usize>,
+    pub(super) contest_names: Option<usize>,
     /// The sheet's column if neither heading nor row names one.
     pub(super) usual_column: Option<ColumnId>,
     is_export: bool,
@@ -59,8 +60,18 @@ impl<'a> Layout<'a> {
         }
         let named = table.header().iter().enumerate();
         let named = named.filter(|(index, _)| !places.uses(*index));
+        let mut meanings = named.clone().filter_map(|(_, name)| headings.find(name));
+        let names_contests = meanings.any(|it| *it == Heading::ContestNames);
+        // If each row names its contest, a heading that several contests have is clear.
+        let of_row = |name| {
+            headings
+                .find_in_any_contest(name)
+                .filter(|_| names_contests)
+        };
         let named: Vec<_> = named
-            .filter_map(|(index, name)| Some((index, headings.find(name)?)))
+            .filter_map(|(index, name)| {
+                Some((index, headings.find(name).or_else(|| of_row(name))?))
+            })
             .collect();
         let index_of = |wanted: Heading| {
             named
@@ -75,6 +86,7 @@ impl<'a> Layout<'a> {
             figures: Vec::new(),
             group_names: index_of(Heading::GroupNames),
             column_names: index_of(Heading::ColumnNames),
+            contest_names: index_of(Heading::ContestNames),
             usual_column: usual_column(headings, rules, choices)?,
             is_export: export.is_some(),
         };
@@ -95,7 +107,7 @@ impl<'a> Layout<'a> {
             Heading::Group(_) => has_column,
             Heading::Column(_) => self.group_names.is_some(),
             Heading::Figure => has_column && self.group_names.is_some(),
-            Heading::GroupNames | Heading::ColumnNames => false,
+            Heading::GroupNames | Heading::ColumnNames | Heading::ContestNames => false,
         }
     }
 
@@ -153,7 +165,7 @@ impl<'a> Layout<'a> {
     pub fn unread_columns(&self) -> Vec<String> {
         let is_read = |index: usize| {
             self.places.uses(index)
-                || [self.group_names, self.column_names].contains(&Some(index))
+                || [self.group_names, self.column_names, self.contest_names].contains(&Some(index))
                 || self.figures.iter().any(|(read, _)| *read == index)
         };
         let has_values = |index: usize| self.table.rows().any(|row| !row.cell(index).is_empty());
@@ -167,10 +179,12 @@ impl<'a> Layout<'a> {
 fn place_columns(table: &Table, headings: &Headings, chosen: &[Choice]) -> Result<Columns, String> {
     let guessed = Columns::among(PLACE_KINDS, table, chosen)?;
     let has_figures = |index: &usize| {
-        table
-            .header()
-            .get(*index)
-            .is_some_and(|name| headings.find(name).is_some())
+        table.header().get(*index).is_some_and(|name| {
+            headings
+                .find(name)
+                .or_else(|| headings.find_in_any_contest(name))
+                .is_some()
+        })
     };
     let wrong = PLACE_KINDS
         .iter()

@@ -5,6 +5,9 @@
 //! a node's results ─► PublishedSheets ─────────────────┴─► Comparison, with an Effect for each unit
 //! ```
 //!
+//! With contests, headings and counts have the cells of whole reports. [`Counts::part`] gives one contest's share, and
+//! each contest has its own published sheets and its own comparison.
+//!
 //! An empty cell is no figure. Every other row, column or cell that is not compared is named.
 
 mod comparison;
@@ -21,4 +24,4 @@ pub use effect::{Effect, Lead, Shift};
 pub use headings::{Headings, PLACE_KINDS, cell_name};
 pub use layout::{Choices, Layout};
 pub use published::PublishedSheets;
-pub use template::template;
+pub use template::{template, template_of};

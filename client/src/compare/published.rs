@@ -44,6 +44,7 @@ impl PublishedSheets {
                 *size = Some(row.elects);
             }
             let cells = rules
+                .of_unit(unit)
                 .cells()
                 .map(|cell| figure(row, &cell).map(|figure| (cell, figure)));
             let cells = cells.collect::<Option<Vec<_>>>().ok_or_else(unfit)?;
@@ -69,6 +70,22 @@ impl PublishedSheets {
             sheets,
             withheld,
         })
+    }
+
+    /// The units and sheets of one contest.
+    #[must_use]
+    pub fn part(&self, part: &Rules) -> Self {
+        let roster = self.roster.part(&self.rules, part);
+        let sheets = self.sheets.iter();
+        let sheets = sheets.filter_map(|(id, sheet)| Some((id.clone(), sheet.part(part)?)));
+        let withheld = self.withheld.iter().filter(|id| roster.unit(id).is_some());
+        Self {
+            rules: part.clone(),
+            sheets: sheets.collect(),
+            withheld: withheld.cloned().collect(),
+            withheld_attendance: self.withheld_attendance.clone(),
+            roster,
+        }
     }
 
     /// Each published unit with its sheet.

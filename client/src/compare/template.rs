@@ -1,6 +1,6 @@
 //! An empty table for a campaign's figures.
 
-use caucus::{Roster, Rules};
+use caucus::{Cell, Roster, Rules};
 use export::page::area_name;
 use export::{as_name, as_text};
 
@@ -9,10 +9,21 @@ use super::headings::cell_name;
 /// A CSV file with one row for each unit and one column for each cell, in the order of the paper sheet. It begins with
 /// a byte order mark, without which Excel misreads accents.
 pub fn template(rules: &Rules, roster: &Roster) -> Result<Vec<u8>, csv::Error> {
+    write(rules, roster, &rules.cells().collect::<Vec<_>>())
+}
+
+/// As [`template`], with only the units and cells of one contest. Its headings name the contest.
+pub fn template_of(rules: &Rules, roster: &Roster, part: &Rules) -> Result<Vec<u8>, csv::Error> {
+    let cells: Vec<Cell> = part.cells().map(|cell| part.whole_cell(&cell)).collect();
+    write(rules, &roster.part(rules, part), &cells)
+}
+
+/// A cell that is not on a unit's sheet has `n/a`.
+fn write(rules: &Rules, roster: &Roster, cells: &[Cell]) -> Result<Vec<u8>, csv::Error> {
     let mut table = csv::Writer::from_writer(Vec::from("\u{feff}"));
-    let cells = rules.cells().map(|cell| as_text(&cell_name(rules, &cell)));
+    let names = cells.iter().map(|cell| as_text(&cell_name(rules, cell)));
     let places = ["Precinct ID", "County", "Precinct name"].map(str::to_owned);
-    table.write_record(places.into_iter().chain(cells))?;
+    table.write_record(places.into_iter().chain(names))?;
     let mut units: Vec<_> = roster.units().filter(|unit| !unit.id.is_canary()).collect();
     units.sort_by_key(|unit| area_name(roster, rules, unit));
     for unit in units {
@@ -21,11 +32,12 @@ pub fn template(rules: &Rules, roster: &Roster) -> Result<Vec<u8>, csv::Error> {
             as_name("County", area_name(roster, rules, unit)),
             as_name("Precinct", &unit.name),
         ];
-        table.write_record(
-            places
-                .into_iter()
-                .chain(rules.cells().map(|_| String::new())),
-        )?;
+        let sheet = rules.of_unit(unit);
+        let figures = cells.iter().map(|cell| match &cell.group {
+            Some(row) if sheet.row_name(row).is_none() => "n/a".to_owned(),
+            Some(_) | None => String::new(),
+        });
+        table.write_record(places.into_iter().chain(figures))?;
     }
     Ok(table
         .into_inner()

@@ -2,6 +2,7 @@
 
 #![cfg(test)]
 
+mod contests;
 mod effects;
 mod planted;
 mod tables;

@@ -3,7 +3,7 @@
 //! A key repeats no claim that is still open, or that it has made about the same report. The log shows what was sent
 //! from any computer, and the outbox what has not arrived yet.
 
-use caucus::{Difference, UnitId};
+use caucus::{Difference, Unit, UnitId};
 use client_core::connection::Connections;
 use futures::future::try_join_all;
 use merkle::leaf_hash;
@@ -18,7 +18,6 @@ use crate::cli::shared::current_report::{self, CurrentReport};
 use crate::cli::shared::output::counted;
 use crate::cli::shared::send::SendResult;
 use crate::cli::shared::{Exit, OrFail, Outcome, Output, SigningSession, describe};
-use crate::compare::DifferingUnit;
 
 /// How many calls are under way at the same time. A node takes eight acts of one source at once.
 const AT_ONCE: usize = 6;
@@ -42,7 +41,7 @@ pub(super) async fn raise(
     listing: &Listing<'_>,
     reason: &StatedReason,
 ) -> Outcome {
-    let plan = Plan::make(session, connections, listing.listed, reason).await?;
+    let plan = Plan::make(session, connections, &listing.differences(), reason).await?;
     let signers = plan
         .disputes
         .first()
@@ -100,7 +99,7 @@ impl Plan {
     async fn make(
         session: &SigningSession,
         connections: &Connections,
-        listed: &[DifferingUnit<'_>],
+        listed: &[(&Unit, Vec<Difference>)],
         reason: &StatedReason,
     ) -> Outcome<Self> {
         let entries = session
@@ -115,10 +114,8 @@ impl Plan {
         for units in listed.chunks(AT_ONCE) {
             let reports = units
                 .iter()
-                .map(|it| current_report::find(connections, &it.unit.id));
-            for (DifferingUnit { unit, cells, .. }, report) in
-                units.iter().zip(try_join_all(reports).await?)
-            {
+                .map(|(unit, _)| current_report::find(connections, &unit.id));
+            for ((unit, cells), report) in units.iter().zip(try_join_all(reports).await?) {
                 let Some(report) = report.filter(|report| is_as_compared(report, cells)) else {
                     plan.changed.push(unit.id.to_string());
                     continue;

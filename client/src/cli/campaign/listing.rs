@@ -1,5 +1,7 @@
 //! A comparison as text and as JSON. The text shortens long lists of what was not compared; the JSON has all.
 
+use std::collections::BTreeMap;
+
 use caucus::{Difference, GroupId, Rules, Sde, Unit};
 use export::page::area_name;
 use serde_json::{Value, json};
@@ -16,17 +18,132 @@ const MOST_LINES: usize = 5;
 
 /// Everything that the command shows.
 pub(super) struct Listing<'a> {
-    pub(super) published: &'a PublishedSheets,
     pub(super) tree_size: u64,
     pub(super) layout: &'a Layout<'a>,
     pub(super) left_out: &'a [LeftOut],
+    /// One for each contest that the file has; only one in an election without contests.
+    pub(super) parts: Vec<PartListing<'a>>,
+}
+
+/// The comparison of one count.
+pub(super) struct PartListing<'a> {
+    pub(super) published: &'a PublishedSheets,
     pub(super) comparison: &'a Comparison<'a>,
     /// The differing units that `--top` leaves.
     pub(super) listed: &'a [DifferingUnit<'a>],
 }
 
-impl Listing<'_> {
+impl<'a> Listing<'a> {
+    /// The facts of a single comparison stand at the top level. Those of contests are also in `contests`.
     pub(super) fn facts(&self) -> Facts {
+        let mut facts = Facts::default().with("tree_size", self.tree_size);
+        if let [only] = self.parts.as_slice() {
+            facts = only.add_to(facts);
+        }
+        let contests = self
+            .parts
+            .iter()
+            .filter(|it| it.rules().contest().is_some());
+        let contests: Vec<Facts> = contests.map(|it| it.add_to(Facts::default())).collect();
+        if !contests.is_empty() {
+            facts = facts.with_each("contests", contests);
+        }
+        facts
+            .with("unread_columns", self.layout.unread_columns())
+            .with("left_out", self.left_out)
+    }
+
+    /// The listed differences of each unit in all its contests, with the cells of its report.
+    pub(super) fn differences(&self) -> Vec<(&'a Unit, Vec<Difference>)> {
+        let mut units: Vec<(&Unit, Vec<Difference>)> = Vec::new();
+        for part in &self.parts {
+            for DifferingUnit { unit, cells, .. } in part.listed {
+                let cells = cells.iter().map(|it| Difference {
+                    cell: part.rules().whole_cell(&it.cell),
+                    ..*it
+                });
+                match units.iter_mut().find(|(known, _)| known.id == unit.id) {
+                    Some((_, known)) => known.extend(cells),
+                    None => units.push((unit, cells.collect())),
+                }
+            }
+        }
+        units
+    }
+
+    pub(super) fn words_with_next_step(&self) -> String {
+        if self.parts.iter().all(|it| it.listed.is_empty()) {
+            return self.words();
+        }
+        format!(
+            "{}\nTo dispute them, add `--dispute REASON --key FILE`. --top and --unit choose precincts.",
+            self.words()
+        )
+    }
+
+    /// The summary is last, where it stays on the screen.
+    pub(super) fn words(&self) -> String {
+        let units = self.parts.iter();
+        let units = units.flat_map(|part| part.listed.iter().map(|it| part.unit_lines(it)));
+        let places = self.layout.place_columns().join("`, `");
+        let parts = units
+            .chain([self.omissions()])
+            .chain(self.parts.iter().map(|part| part.summary(&places)))
+            .filter(|lines| !lines.is_empty());
+        parts
+            .map(|lines| lines.join("\n"))
+            .collect::<Vec<_>>()
+            .join("\n\n")
+    }
+
+    fn omissions(&self) -> Vec<String> {
+        let mut lines = Vec::new();
+        for (state, units) in [
+            ("reported, but not published", self.units(|it| &it.withheld)),
+            ("without a report", self.units(|it| &it.unreported)),
+        ] {
+            if !units.is_empty() {
+                let names = units
+                    .iter()
+                    .map(|unit| format!("{} ({})", unit.name, unit.id));
+                lines.push(format!(
+                    "{} {state}: {}",
+                    counted(units.len(), "precinct"),
+                    first(names, MOST_NAMED).join(", ")
+                ));
+            }
+        }
+        let columns = self.layout.unread_columns();
+        if !columns.is_empty() {
+            lines.push(format!(
+                "{} that no cell of the sheet fits: `{}`",
+                counted(columns.len(), "column"),
+                columns.join("`, `")
+            ));
+        }
+        lines.extend(left_out(self.left_out));
+        let heading = lines.first().map(|_| "Not compared:".to_owned());
+        heading
+            .into_iter()
+            .chain(lines.iter().map(|line| format!("  {line}")))
+            .collect()
+    }
+
+    /// The units that any comparison has in one of its lists, ascending by id.
+    fn units(&self, list: for<'c> fn(&'c Comparison<'a>) -> &'c Vec<&'a Unit>) -> Vec<&'a Unit> {
+        let units = self.parts.iter().flat_map(|part| list(part.comparison));
+        let units: BTreeMap<_, _> = units.map(|unit| (&unit.id, *unit)).collect();
+        units.into_values().collect()
+    }
+}
+
+impl PartListing<'_> {
+    fn add_to(&self, mut facts: Facts) -> Facts {
+        if let Some(contest) = self.rules().contest() {
+            facts = facts
+                .with("contest", contest.id.as_str())
+                .with("contest_name", &contest.name);
+        }
         let comparison = self.comparison;
         let ids = |units: &[&Unit]| {
             units
@@ -39,8 +156,7 @@ impl Listing<'_> {
             json!({ "leaders": leaders, "margin": self.amount(&lead.margin) })
         };
         let differences: Vec<Value> = self.listed.iter().map(|it| self.unit_facts(it)).collect();
-        Facts::default()
-            .with("tree_size", self.tree_size)
+        facts
             .with("units_compared", comparison.units)
             .with("cells_compared", comparison.cells)
             .with("units_differing", comparison.differing.len())
@@ -50,8 +166,6 @@ impl Listing<'_> {
             .with("differences", differences)
             .with("withheld", ids(&comparison.withheld))
             .with("unreported", ids(&comparison.unreported))
-            .with("unread_columns", self.layout.unread_columns())
-            .with("left_out", self.left_out)
     }
 
     fn unit_facts(&self, differing: &DifferingUnit<'_>) -> Value {
@@ -76,32 +190,12 @@ impl Listing<'_> {
         })
     }
 
-    pub(super) fn words_with_next_step(&self) -> String {
-        if self.listed.is_empty() {
-            return self.words();
-        }
-        format!(
-            "{}\nTo dispute them, add `--dispute REASON --key FILE`. --top and --unit choose precincts.",
-            self.words()
-        )
-    }
-
-    /// The summary is last, where it stays on the screen.
-    pub(super) fn words(&self) -> String {
-        let units = self.listed.iter().map(|it| self.unit_lines(it));
-        let parts = units
-            .chain([self.omissions(), self.summary()])
-            .filter(|lines| !lines.is_empty());
-        parts
-            .map(|lines| lines.join("\n"))
-            .collect::<Vec<_>>()
-            .join("\n\n")
-    }
-
     fn unit_lines(&self, differing: &DifferingUnit<'_>) -> Vec<String> {
         let (unit, effect) = (differing.unit, &differing.effect);
         let area = area_name(&self.published.roster, self.rules(), unit);
-        let mut lines = vec![format!("{}, {area} ({})", unit.name, unit.id)];
+        let contest = self.rules().contest().map(|it| format!(": {}", it.name));
+        let contest = contest.unwrap_or_default();
+        let mut lines = vec![format!("{}, {area} ({}){contest}", unit.name, unit.id)];
         lines.extend(
             differing
                 .cells
@@ -146,40 +240,16 @@ impl Listing<'_> {
         }
     }
 
-    fn omissions(&self) -> Vec<String> {
-        let mut lines = Vec::new();
-        for (state, units) in [
-            ("reported, but not published", &self.comparison.withheld),
-            ("without a report", &self.comparison.unreported),
-        ] {
-            if !units.is_empty() {
-                let names = units
-                    .iter()
-                    .map(|unit| format!("{} ({})", unit.name, unit.id));
-                lines.push(format!(
-                    "{} {state}: {}",
-                    counted(units.len(), "precinct"),
-                    first(names, MOST_NAMED).join(", ")
-                ));
-            }
-        }
-        let columns = self.layout.unread_columns();
-        if !columns.is_empty() {
-            lines.push(format!(
-                "{} that no cell of the sheet fits: `{}`",
-                counted(columns.len(), "column"),
-                columns.join("`, `")
-            ));
-        }
-        lines.extend(left_out(self.left_out));
-        let heading = lines.first().map(|_| "Not compared:".to_owned());
-        heading
-            .into_iter()
-            .chain(lines.iter().map(|line| format!("  {line}")))
-            .collect()
+    /// `places` names the columns by which precincts were found.
+    fn summary(&self, places: &str) -> Vec<String> {
+        let heading = self
+            .rules()
+            .contest()
+            .map(|it| format!("{} ({})", it.name, it.id));
+        heading.into_iter().chain(self.sentences(places)).collect()
     }
 
-    fn summary(&self) -> Vec<String> {
+    fn sentences(&self, places: &str) -> Vec<String> {
         let Comparison {
             units,
             cells,
@@ -198,7 +268,6 @@ impl Listing<'_> {
                 counted(units, "precinct")
             )
         };
-        let places = self.layout.place_columns().join("`, `");
         let compared = format!(
             "Compared: {}, found by `{places}`.",
             figures(*cells, *units)

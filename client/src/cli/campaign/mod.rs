@@ -6,7 +6,7 @@ mod listing;
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
 
-use caucus::{Roster, UnitId};
+use caucus::{ContestId, Roster, Rules, UnitId};
 use ceremony::import::Choice;
 use clap::Args;
 use client_core::connection::Connections;
@@ -22,8 +22,9 @@ use super::shared::{
 };
 use crate::compare::{
     Choices, Comparison, Counts, Headings, Layout, PLACE_KINDS, PublishedSheets, template,
+    template_of,
 };
-use listing::Listing;
+use listing::{Listing, PartListing};
 
 /// Compare a campaign's own figures with the published results.
 #[derive(Debug, Args)]
@@ -32,6 +33,9 @@ The file names precincts by id, or by county and name, and has headings such as 
 may have only some precincts, candidates or columns. An empty cell is not compared; write 0 for
 zero. The precincts with the largest effect on the result come first. Comparing needs no key, and
 ends with 0 also if figures differ.
+
+If the election has several contests, all that the file has are compared. Name them in the headings,
+as in the template, or in a column `contest`. --top then applies to each.
 
 Examples:
   tally compare counts.csv --template                 # writes an empty table
@@ -44,6 +48,9 @@ pub(crate) struct Compare {
     /// Write an empty table with all precincts to this new CSV file, and compare nothing.
     #[arg(long, conflicts_with_all = ["dispute", "units", "top"])]
     template: bool,
+    /// If the election has several contests: only this one. Headings then need not name it.
+    #[arg(long, value_name = "ID")]
+    contest: Option<String>,
     /// The sheet of a workbook.
     #[arg(long, value_name = "NAME")]
     sheet: Option<String>,
@@ -86,15 +93,16 @@ const SCHEMA: &str = "tally.compared/v1";
 impl Compare {
     pub(crate) async fn run(mut self, output: Output) -> Outcome {
         let session = self.open(output).await?;
+        let only = self.only(session.rules())?;
         if self.template {
-            return self.write_template(&session);
+            return self.write_template(&session, only);
         }
         let connections = session.reached().ok_or_else(|| {
             Failure::new(Exit::NoAnswer, "no node of this election responds")
                 .now("check --nodes and the fingerprint; `tally status` shows each node")
         })?;
         let (published, tree_size) = fetch(connections, &session.election).await?;
-        let headings = Headings::of(&published.rules);
+        let headings = Headings::preferring(&published.rules, only.and_then(id_of));
         let table = headings.open(&self.file, self.sheet.as_deref(), &self.columns);
         let table = checked_list(table, &self.file, "figures")?;
         let choices = Choices {
@@ -104,19 +112,32 @@ impl Compare {
         let layout = Layout::of(&table, &headings, &published.rules, &choices)
             .map_err(|why| self.unusable().why(why))?;
         let counts = self.counts(&layout, &published.roster)?;
-        let comparison = Comparison::of(&counts, &published)
+        let parts = self.parts(&counts, &published, only)?;
+        let comparisons = parts
+            .iter()
+            .map(|(counts, published)| Comparison::of(counts, published));
+        let comparisons = comparisons
+            .collect::<Result<Vec<_>, _>>()
             .or_fail(Exit::Usage, "the figures are too large to add up")
             .now("look for a column of other numbers under a candidate's heading")?;
-        let top = self
-            .top
-            .and_then(|top| comparison.differing.get(..top.get()));
+        let parts = parts
+            .iter()
+            .zip(&comparisons)
+            .map(|((_, published), comparison)| {
+                let top = self
+                    .top
+                    .and_then(|top| comparison.differing.get(..top.get()));
+                PartListing {
+                    published,
+                    comparison,
+                    listed: top.unwrap_or(&comparison.differing),
+                }
+            });
         let listing = Listing {
-            published: &published,
             tree_size,
             layout: &layout,
             left_out: &counts.left_out,
-            comparison: &comparison,
-            listed: top.unwrap_or(&comparison.differing),
+            parts: parts.collect(),
         };
         match &self.dispute {
             Some(reason) => disputes::raise(&session, connections, &listing, reason).await,
@@ -154,7 +175,52 @@ impl Compare {
         .await
     }
 
-    fn write_template(&self, session: &SigningSession) -> Outcome {
+    /// The contest that `--contest` names.
+    fn only<'r>(&self, rules: &'r Rules) -> Outcome<Option<&'r Rules>> {
+        let Some(written) = &self.contest else {
+            return Ok(None);
+        };
+        if !rules.has_contests() {
+            return Err(
+                Failure::new(Exit::Usage, "this election has only one list of candidates")
+                    .now("leave out --contest"),
+            );
+        }
+        let part = ContestId::parse(written).and_then(|id| rules.part(id));
+        let known: Vec<String> = rules
+            .parts()
+            .filter_map(id_of)
+            .map(|id| id.to_string())
+            .collect();
+        part.map(|part| Some(part.as_ref()))
+            .ok_or_else(|| Failure::unknown("contest", written, known.iter()))
+    }
+
+    /// The campaign's and the published figures of each contest that the file has, or of the election if it has none.
+    fn parts(
+        &self,
+        counts: &Counts,
+        published: &PublishedSheets,
+        only: Option<&Rules>,
+    ) -> Outcome<Vec<(Counts, PublishedSheets)>> {
+        let PublishedSheets { rules, roster, .. } = published;
+        let chosen = rules
+            .parts()
+            .filter(|part| only.is_none_or(|only| id_of(only) == id_of(part)));
+        let parts = chosen.filter_map(|part| {
+            let counts = counts.part(rules, roster, part, only.is_some());
+            (!counts.units.is_empty()).then(|| (counts, published.part(part)))
+        });
+        let parts: Vec<_> = parts.collect();
+        if parts.is_empty() {
+            let why =
+                "it has no figures of this contest; without --contest the others are compared";
+            return Err(self.unusable().why(why));
+        }
+        Ok(parts)
+    }
+
+    fn write_template(&self, session: &SigningSession, only: Option<&Rules>) -> Outcome {
         if !self
             .file
             .extension()
@@ -168,8 +234,12 @@ impl Compare {
             &self.file,
             "give a new name, or leave out --template to compare this file",
         )?;
-        let bytes = template(session.rules(), session.election.latest().roster())
-            .or_unwritable(&self.file)?;
+        let (rules, roster) = (session.rules(), session.election.latest().roster());
+        let bytes = match only {
+            Some(part) => template_of(rules, roster, part),
+            None => template(rules, roster),
+        };
+        let bytes = bytes.or_unwritable(&self.file)?;
         files::write_new(&self.file, &bytes)?;
         session.output.files(&[self.file.display().to_string()])
     }
@@ -217,19 +287,25 @@ impl Compare {
     }
 }
 
+fn id_of(part: &Rules) -> Option<ContestId> {
+    part.contest().map(|contest| contest.id)
+}
+
 /// Fetches the published sheets, and the size of the log that they are from.
 async fn fetch(connections: &Connections, election: &Election) -> Outcome<(PublishedSheets, u64)> {
     let request = v1::GetResultsRequest {
         units: true,
         local: false,
         unreleased: false,
+        contest: String::new(),
+        all_contests: true,
     };
     // All units take a node as long as a file does.
-    let results = connections.any_file(|channel| async move {
+    let results = connections.any_file(|channel| async {
         let client = v1::results_client::ResultsClient::new(channel);
         client
             .max_decoding_message_size(LARGEST)
-            .get_results(request)
+            .get_results(request.clone())
             .await
     });
     let results = results
