@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use caucus::{Roster, Standing, UnitId};
+use export::Shown;
 use ledger::{Fault, Preview, Release, Tables, View};
 use merkle::{LeafIndex, sha256};
 use note::UnixSeconds;
@@ -83,6 +84,10 @@ fn of<T: Tables>(tables: &T, leaf: Option<&Leaf>) -> Result<ActEffect, Fault> {
                 (leaf, leaf.unit())
             {
                 totals::compare(&mut effect, unit, &view, &after)?;
+            } else if decision(leaf).is_some() {
+                totals::list_contests(&mut effect, Shown::Released, &view, &after)?;
+            } else if matches!(leaf, Leaf::Close(close) if close.certified().is_none()) {
+                totals::list_contests(&mut effect, Shown::Everything, &view, &after)?;
             }
         }
         Preview::Refused(refusal) => effect.refusal = refusal.to_string(),

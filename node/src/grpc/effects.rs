@@ -21,7 +21,7 @@ impl Effects for Service {
         let access = Access::of(&request)?;
         let leaf =
             effect::parse(&request.into_inner().text).map_err(|why| status::invalid(&why))?;
-        // The effects of these acts depend on no figure. The authority and `tally outbox send` have no key that reads.
+        // The effects of these acts need no figure. The authority and `tally outbox send` have no key that reads.
         if !matches!(
             leaf,
             None | Some(Leaf::Amend(_) | Leaf::Enrol(_) | Leaf::Publish(_) | Leaf::Hold(_))
@@ -29,7 +29,12 @@ impl Effects for Service {
             access.check_all()?;
         }
         confirm(&self.core, false).await?;
-        let effect = effect::read(&self.core, ReadFor::Public, leaf).await?;
+        let mut effect = effect::read(&self.core, ReadFor::Public, leaf).await?;
+        // With contests the effect of a publish has the totals that the embargo still hides.
+        if access.check_all().is_err() {
+            effect.totals.clear();
+            effect.leads.clear();
+        }
         Ok(Response::new(effect))
     }
 }

@@ -1,7 +1,7 @@
 //! `tally certify`: two publishers certify the results. They sign the totals in the log, and the command shows them the
 //! figures.
 
-use caucus::Rules;
+use caucus::{ContestId, GroupId, Rules};
 use clap::Args;
 use client_core::connection::Connections;
 use merkle::{LeafIndex, leaf_hash};
@@ -14,7 +14,7 @@ use crate::cli::auditor::results::{self, Snapshot};
 use crate::cli::shared::args::LARGEST;
 use crate::cli::shared::settle::close_first;
 use crate::cli::shared::{
-    Act, Exit, Failure, Outcome, SigningSession, current_report, trust, warn,
+    Act, Exit, Failure, Outcome, SigningSession, current_report, effect, trust, warn,
 };
 
 /// Certify the results; two publishers sign.
@@ -40,6 +40,8 @@ pub(crate) struct Certify {}
 /// How many entries are requested from a node at a time.
 const ENTRIES: u64 = 256;
 
+const CHANGED: &str = "the results have changed since the last totals in the log";
+
 impl Act for Certify {
     const QUESTION: &'static str = "Certify these results?";
 
@@ -48,7 +50,7 @@ impl Act for Certify {
             Failure::new(Exit::Usage, "no nodes were given to fetch the results from")
                 .now("give --nodes host:port,… or set TALLY_NODES")
         })?;
-        let results = results(connections).await?;
+        let results = results(connections, None).await?;
         let named = newest_totals(connections, results.tree_size).await?;
         show(session, connections, &named, results).await?;
         Ok(Leaf::Close(Close {
@@ -66,7 +68,7 @@ pub(super) async fn show_certified(session: &SigningSession, leaf: &Leaf) -> Out
     match (close.certified(), &session.connections) {
         (None, _) => Ok(()),
         (Some(named), Some(connections)) => {
-            let results = results(connections).await?;
+            let results = results(connections, None).await?;
             show(session, connections, &named, results).await
         }
         (Some(_), None) => {
@@ -76,12 +78,18 @@ pub(super) async fn show_certified(session: &SigningSession, leaf: &Leaf) -> Out
     }
 }
 
-/// Fetches all recorded results, also those that are not released, because the totals include them.
-async fn results(connections: &Connections) -> Outcome<v1::ResultsSnapshot> {
+/// Fetches all recorded results, also those that are not released, because the totals include them. Without `contest`
+/// they have the rows of all contests.
+async fn results(
+    connections: &Connections,
+    contest: Option<ContestId>,
+) -> Outcome<v1::ResultsSnapshot> {
     let request = v1::GetResultsRequest {
         units: false,
         local: false,
         unreleased: true,
+        contest: contest.map(|id| id.to_string()).unwrap_or_default(),
+        all_contests: contest.is_none(),
     };
     results::fetch(connections, request).await
 }
@@ -161,10 +169,9 @@ async fn show(
         .iter()
         .all(|row| is_as_now(rules, row, &results.statewide))
     {
-        return Err(close_first(
-            "the results have changed since the last totals in the log",
-        ));
+        return Err(close_first(CHANGED));
     }
+    let contests = contests(session, connections, named, &totals).await?;
     let results = results::without_canary(results);
     let missing = results.units_total.saturating_sub(results.units_reported);
     if missing > 0 || results.units_held > 0 {
@@ -179,7 +186,9 @@ async fn show(
             results.units_disputed
         ));
     }
-    session.aloud().say(&Snapshot::from(results).words(false));
+    session
+        .aloud()
+        .say(&contests.unwrap_or_else(|| Snapshot::from(results).words(false)));
     match canvass::fetch(connections, false).await {
         Ok(canvass) if canvass.has_paper => session.aloud().say(&canvass::two_lines(&canvass)),
         Ok(_) => {}
@@ -187,6 +196,68 @@ async fn show(
         Err(_) => warn("cannot show which precincts agree with paper; `tally canvass` says why"),
     }
     Ok(())
+}
+
+/// The results of every contest in words, if each matches the totals. `None` in an election without contests.
+async fn contests(
+    session: &SigningSession,
+    connections: &Connections,
+    named: &CertifiedTotals,
+    totals: &DerivedTotals,
+) -> Outcome<Option<String>> {
+    let mut shown = Vec::new();
+    for part in session.rules().parts() {
+        let Some(contest) = part.contest() else {
+            return Ok(None);
+        };
+        let results = results(connections, Some(contest.id)).await?;
+        let mut rows = totals.rows.iter().filter_map(|row| {
+            let group = Some(part.part_group(row.group.as_ref()?)?);
+            Some(TotalsRow {
+                group,
+                ..row.clone()
+            })
+        });
+        if !rows.all(|row| is_as_now(part, &row, &results.statewide)) {
+            return Err(close_first(CHANGED));
+        }
+        let lead = lead(&results.statewide);
+        shown.push(format!(
+            "{}\n{lead}\n",
+            Snapshot::from(results::without_canary(results)).words(false)
+        ));
+    }
+    // The leaf has no rows for ballots and other numbers of the room. Only the hash of the results file covers them.
+    let close = Leaf::Close(Close {
+        header: session.header(),
+        reason: named.reason(),
+    });
+    match effect::fetch(connections, &close.text()).await {
+        Some(effect) if effect.totals_outdated => return Err(close_first(CHANGED)),
+        Some(_) => {}
+        None => warn(
+            "only the candidates' totals were compared with the log, because no node answered about the rest",
+        ),
+    }
+    Ok(Some(shown.join("\n")))
+}
+
+/// Who leads in the rows of one contest.
+fn lead(rows: &[v1::GroupResult]) -> String {
+    let can_lead =
+        |row: &&v1::GroupResult| GroupId::parse(&row.group).is_ok_and(|id| !id.is_write_ins());
+    let candidates = rows.iter().filter(can_lead).filter(|row| row.result > 0);
+    let most = candidates.clone().map(|row| row.result).max();
+    let leaders = candidates.filter(|row| Some(row.result) == most);
+    match leaders
+        .map(|row| row.name.as_str())
+        .collect::<Vec<_>>()
+        .as_slice()
+    {
+        [] => "no candidate has a vote".to_owned(),
+        [leader] => format!("in the lead: {leader}"),
+        tied => format!("{} are tied", tied.join(" and ")),
+    }
 }
 
 /// Whether a row of the totals equals the current results.

@@ -8,7 +8,7 @@ use client_core::connection::Connections;
 use note::UnixSeconds;
 use proto::v1::{self, ActEffect, EarlyReport, Exception, NightState, UnitEffect};
 use receipt::Leaf;
-use receipt::leaf::{Amendment, Gate, Role, Scope};
+use receipt::leaf::{Amendment, Close, Gate, Role, Scope};
 
 use super::describe::row;
 use super::{Output, warn};
@@ -30,6 +30,15 @@ pub(crate) async fn fetch(connections: &Connections, text: &str) -> Option<ActEf
         client.get_effect(connections.request(request)).await
     });
     answer.await.ok()
+}
+
+/// Makes later requests carry the reading key's signature, if `leaf` publishes or withholds. Under an embargo nodes
+/// answer about these acts without it, but leave out the totals. Requests are signed only after a refusal, and the effect
+/// of a close is refused.
+pub(crate) async fn sign_in(connections: &Connections, leaf: &Leaf) {
+    if let Some(Gate { header, reason, .. }) = gate(leaf).cloned() {
+        fetch(connections, &Leaf::Close(Close { header, reason }).text()).await;
+    }
 }
 
 /// Prints the state after acts that were signed earlier, and warns of the scopes that each has left as they were.
@@ -105,8 +114,16 @@ impl<'e> Effect<'e> {
             rows.push(row("published", format!("stays at {}", published(&after))));
         }
         rows.extend(self.unit_rows());
-        rows.extend(answer.totals.iter().map(total_row));
-        rows.extend(answer.leads.iter().map(lead_row));
+        // The nodes add up one act. With others that are signed together, its totals would not be the published ones.
+        if !answer.exceptions.iter().any(|it| self.is_covered(it)) {
+            rows.extend(answer.totals.iter().map(total_row));
+            rows.extend(answer.leads.iter().map(lead_row));
+        } else if !answer.totals.is_empty() {
+            rows.push(row(
+                "total",
+                "not computed for several acts; `tally results` shows them afterwards",
+            ));
+        }
         if rows.is_empty() {
             rows.push(row("results", "no figure changes"));
         }
@@ -331,6 +348,9 @@ pub(crate) fn exception(exception: &Exception) -> String {
 fn total_row(total: &v1::TotalEffect) -> String {
     let (name, before, after) = (&total.name, &total.before, &total.after);
     let national = match (total.national_before, total.national_after) {
+        (old, new) if old == new && before == after => {
+            return row("total", format!("{name} {after}"));
+        }
         (before, after) if before == after => String::new(),
         (before, after) => format!("; national delegates {after} instead of {before}"),
     };
@@ -342,6 +362,13 @@ fn total_row(total: &v1::TotalEffect) -> String {
 
 fn lead_row(lead: &v1::LeadEffect) -> String {
     let (before, after) = (lead.before.join(" and "), lead.after.join(" and "));
+    // Only publishers' acts list a lead that stays, begins or ends. Each name has its contest.
+    if before == after || before.is_empty() {
+        return row("lead", after);
+    }
+    if after.is_empty() {
+        return row("lead", format!("no candidate instead of {before}"));
+    }
     let area = if lead.area.is_empty() {
         "the election"
     } else {

@@ -55,7 +55,11 @@ impl Acts {
 impl SigningSession {
     /// Asks the nodes for the effect of an act.
     pub(crate) async fn effect_of(&self, leaf: &Leaf) -> Option<ActEffect> {
-        effect::fetch(self.reached()?, &leaf.text()).await
+        let (connections, rules) = (self.reached()?, self.rules());
+        if rules.has_contests() && rules.embargo().is_some() {
+            effect::sign_in(connections, leaf).await;
+        }
+        effect::fetch(connections, &leaf.text()).await
     }
 
     /// Describes acts and their effect, asks, signs and sends them, and prints the outcome with the state.

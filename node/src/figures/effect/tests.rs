@@ -16,7 +16,10 @@ struct Night {
 impl Night {
     /// All twenty units have reported.
     fn reported() -> Self {
-        let fixture = Fixture::small();
+        Self::of(Fixture::small())
+    }
+
+    fn of(fixture: Fixture) -> Self {
         let (mut state, now) = (Memory::new(), UnixMillis::new(1));
         let manifest = Command::manifest(now, fixture.manifest.bytes(), fixture.files.clone());
         let reports = fixture.night.reports.iter();
@@ -272,4 +275,57 @@ fn effect_of_a_correction_has_the_totals_and_the_broken_rules() {
     assert_eq!(effect.leads[0].after, ["Andrew Yang"]);
     let is_over = |rule: &String| rule.starts_with("E_over_awarded");
     assert!(effect.broken_rules.iter().any(is_over), "{effect:?}");
+}
+
+#[test]
+fn effect_ranks_candidates_within_each_contest() {
+    let mut night = Night::of(Fixture::new(testkit::Night::straw_polls(), 3, 1));
+    let unit = UnitId::parse("alder-001").unwrap();
+    let leads = |effect: &ActEffect| -> Vec<String> {
+        let leads = effect.leads.iter();
+        leads
+            .map(|it| format!("{}>{}", it.before.concat(), it.after.concat()))
+            .collect()
+    };
+    let effect = night.publish(Scope::Unit(unit.clone()));
+    let levy = ">Shall the library levy be renewed?: Yes";
+    assert_eq!(
+        leads(&effect),
+        [">Governor: Ash", ">House district 13: Pine", levy]
+    );
+    let first = &effect.totals[0];
+    assert_eq!(
+        [&first.name, &first.before, &first.after],
+        ["Governor: Ash", "0", "291"]
+    );
+    let close = night.close(None);
+    let effect = night.effect(&close);
+    assert_eq!((effect.totals.len(), effect.leads.len()), (8, 4));
+
+    let sheet = View::new(&night.state)
+        .unit(&unit)
+        .unwrap()
+        .unwrap()
+        .worksheet
+        .unwrap();
+    let yew = Cell::of(
+        ColumnId::parse("votes").unwrap(),
+        &GroupId::parse("house13.yew").unwrap(),
+    );
+    let Gate { header, reason, .. } = night.gate(Scope::All);
+    let effect = night.effect(&Leaf::Recanvass(Box::new(CountAgain {
+        header,
+        unit,
+        figures: Figures {
+            worksheet: sheet.with([(yew, 600)]),
+            evidence: Vec::new(),
+        },
+        adopt: Answered::Yes,
+        reason,
+    })));
+    assert_eq!(effect.totals.len(), 1);
+    assert_eq!(
+        leads(&effect),
+        ["House district 13: Pine>House district 13: Yew"; 2]
+    );
 }
