@@ -17,8 +17,17 @@ export function CanvassLines() {
   return (
     <p class={canvass.counts.checked === canvass.counts.units ? "done" : "again"}>
       <b>{say.summary(canvass)}</b>
-      <br />
-      {say.outlook(canvass)}
+      {canvass.contests?.map((contest) => (
+        <span key={contest.contest}>
+          <br />
+          <b>{contest.contest_name}</b> – {say.outlook({ ...canvass, ...contest })}
+        </span>
+      )) ?? (
+        <>
+          <br />
+          {say.outlook(canvass)}
+        </>
+      )}
     </p>
   );
 }

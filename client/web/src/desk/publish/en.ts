@@ -41,6 +41,15 @@ export const en = {
   corrects:
     "To correct a precinct: withhold it, let a reviewer open it in “All sheets” and correct it, then show it again.",
   reason: "Why? Everybody can read it.",
+  recorded: "Results on record",
+  included: (reported: string, all: string) => `Precincts included: ${reported} of ${all}.`,
+  lead: (names: readonly string[]): string =>
+    names.length > 1
+      ? `Tied: ${names.join(", ")}.`
+      : names.length === 1
+        ? `“${names[0]}” leads.`
+        : "No votes are shown.",
+  leadChanges: (now: string, afterwards: string) => `Now: ${now} Afterwards: ${afterwards}`,
   changes: "What changes",
   now: "now",
   precincts: (before: string, after: string, reported: string) =>

@@ -43,6 +43,15 @@ export const es: PublishWords = {
   corrects:
     "Para corregir un precinto: reténgalo, deje que un revisor lo abra en la lista de hojas y lo corrija, y muéstrelo de nuevo.",
   reason: "¿Por qué? Todos pueden leerlo.",
+  recorded: "Resultados registrados",
+  included: (reported, all) => `Precintos incluidos: ${reported} de ${all}.`,
+  lead: (names) =>
+    names.length > 1
+      ? `Empate: ${names.join(", ")}.`
+      : names.length === 1
+        ? `«${names[0]}» va primero.`
+        : "No se muestran votos.",
+  leadChanges: (now, afterwards) => `Ahora: ${now} Después: ${afterwards}`,
   changes: "Lo que cambia",
   now: "ahora",
   precincts: (before, after, reported) =>

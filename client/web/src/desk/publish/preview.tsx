@@ -10,8 +10,11 @@ import { words } from "../../words/index.ts";
 import { type Effect, effectOf, REFRESH_MS } from "../act-effect.ts";
 import { type Act, previewOf } from "./act.ts";
 import { CanvassLines } from "./canvass.tsx";
+import { ContestLines, labelOf, partsOf } from "./contests.tsx";
 import { Remarks } from "./effect.tsx";
 import { say } from "./words.ts";
+
+const ALL_ON_RECORD = previewOf({ kind: "publish", scope: { of: "all" } }, true);
 
 /** The totals at an address. Null until a node has answered for this very address, so that nobody signs other figures. */
 export function useTotalsAt(address: string | null, version: unknown = null): Totals | null {
@@ -50,7 +53,10 @@ export function Preview({
     <>
       <Remarks kind={act.kind} effect={effect} named={named} />
       {act.kind === "close" ? (
-        <p>{say.closes}</p>
+        <>
+          <p>{say.closes}</p>
+          {now.each_contest !== undefined && <Recorded />}
+        </>
       ) : act.kind === "certify" ? (
         <Official key={text} text={text} />
       ) : (
@@ -64,24 +70,55 @@ export function Preview({
 function Official({ text }: { text: string }) {
   const [totals, setTotals] = useState<Totals | null>(null);
   const look = async (): Promise<void> => {
-    const found = await get<Totals>(previewOf({ kind: "publish", scope: { of: "all" } }, true), "no-cache");
+    const found = await get<Totals>(ALL_ON_RECORD, "no-cache");
     // The check comes second, so it notices every change that these figures include.
     if (!(await effectOf(text)).totals_outdated) setTotals(found);
   };
   useRepeated(() => void look().catch(() => undefined), REFRESH_MS);
   if (totals === null) return <p role="status">{words.waitingForNode}</p>;
-  const sets = setsOf(totals);
-  const rows = totals.groups
-    .map((group, row) => ({ ...group, values: totals.whole.values[row] ?? [] }))
-    .sort((one, other) => (other.values[0] ?? 0) - (one.values[0] ?? 0));
   return (
     <section class="scroll" tabIndex={0} aria-label={say.official}>
       {totals.paper != null && <CanvassLines />}
       <Impossible totals={totals} />
+      <Tables totals={totals} heading={say.official} />
+      <National totals={totals} before={totals} />
+    </section>
+  );
+}
+
+/** With contests: everything on record, of which a close writes the totals into the log. */
+function Recorded() {
+  const totals = useTotalsAt(ALL_ON_RECORD);
+  if (totals === null) return <p role="status">{words.waitingForNode}</p>;
+  return (
+    <section class="scroll" tabIndex={0} aria-label={say.recorded}>
+      <Tables totals={totals} heading={say.recorded} />
+    </section>
+  );
+}
+
+const Tables = ({ totals, heading }: { totals: Totals; heading: string }) => (
+  <>
+    {partsOf(totals).map((part) => (
+      <Table key={part.contest} totals={part} heading={heading} />
+    ))}
+  </>
+);
+
+function Table({ totals, heading }: { totals: Totals; heading: string }) {
+  const sets = setsOf(totals);
+  const rows = totals.groups
+    .map((group, row) => ({ ...group, values: totals.whole.values[row] ?? [] }))
+    .sort((one, other) => (other.values[0] ?? 0) - (one.values[0] ?? 0));
+  const { progress } = totals.whole;
+  const precincts = say.included(count(publishedIn(progress)), count(progress.units));
+  return (
+    <>
+      <ContestLines totals={totals} before={totals} precincts={precincts} />
       <table class="changes">
         <thead>
           <tr>
-            <th scope="col">{say.official}</th>
+            <th scope="col">{heading}</th>
             {sets.map(({ id, name }) => (
               <th key={id} scope="col">
                 {name}
@@ -100,8 +137,7 @@ function Official({ text }: { text: string }) {
           ))}
         </tbody>
       </table>
-      <National totals={totals} before={totals} />
-    </section>
+    </>
   );
 }
 
@@ -125,43 +161,78 @@ const Impossible = ({ totals: { whole } }: { totals: Totals }) =>
 function Change({ act, withNamed, now }: { act: Act; withNamed: boolean; now: Totals }) {
   // Another act changes both columns, so the preview is fetched again with the current figures.
   const next = useTotalsAt(previewOf(act, withNamed), publishedIn(now.whole.progress));
-  const [set] = setsOf(now);
-  if (next === null || set === undefined) return <p role="status">{words.waitingForNode}</p>;
-  const [before, after] = [publishedIn(now.whole.progress), publishedIn(next.whole.progress)];
-  const old = new Map(rank(now.groups, now.whole, 0).rows.map(({ id, value }) => [id, value]));
-  const { rows } = rank(next.groups, next.whole, 0);
-  rows.sort((one, other) => other.value - one.value || (old.get(other.id) ?? 0) - (old.get(one.id) ?? 0));
-  if (before === after && rows.every(({ id, value }) => old.get(id) === value))
-    return <Says what="again">{say.changesNothing}</Says>;
+  if (next === null) return <p role="status">{words.waitingForNode}</p>;
+  const parts = partsOf(next).map((part, at) => ({ next: part, now: partsOf(now)[at] ?? part }));
+  if (parts.every(isSame)) return <Says what="again">{say.changesNothing}</Says>;
   return (
     <>
       <p>
-        <strong>{say.precincts(count(before), count(after), count(after + next.whole.progress.unpublished))}</strong>
+        <strong>{precinctsOf({ now, next })}</strong>
       </p>
       <Impossible totals={next} />
-      <section class="scroll" tabIndex={0} aria-label={say.changes}>
-        <table class="changes">
-          <thead>
-            <tr>
-              <th scope="col">{set.name}</th>
-              <th scope="col">{say.now}</th>
-              <th scope="col">{say.afterwards}</th>
-            </tr>
-          </thead>
-          <tbody>
-            {rows
-              .filter(({ id, value }) => value > 0 || old.get(id) !== 0)
-              .map(({ id, name, value }) => (
+      {parts.map((part) => (
+        <PartChange key={part.next.contest} {...part} />
+      ))}
+      <National totals={next} before={now} />
+    </>
+  );
+}
+
+/** One count before and after an act. */
+interface Pair {
+  now: Totals;
+  next: Totals;
+}
+
+function isSame({ now, next }: Pair): boolean {
+  const old = valuesOf(now);
+  return (
+    publishedIn(now.whole.progress) === publishedIn(next.whole.progress) &&
+    [...valuesOf(next)].every(([id, value]) => old.get(id) === value)
+  );
+}
+
+const valuesOf = ({ groups, whole }: Totals): Map<string, number> =>
+  new Map(rank(groups, whole, 0).rows.map(({ id, value }) => [id, value]));
+
+function precinctsOf({ now, next }: Pair): string {
+  const [before, after] = [publishedIn(now.whole.progress), publishedIn(next.whole.progress)];
+  return say.precincts(count(before), count(after), count(after + next.whole.progress.unpublished));
+}
+
+function PartChange({ now, next }: Pair) {
+  const [set] = setsOf(now);
+  if (set === undefined) return null;
+  const old = valuesOf(now);
+  const { rows } = rank(next.groups, next.whole, 0);
+  rows.sort((one, other) => other.value - one.value || (old.get(other.id) ?? 0) - (old.get(one.id) ?? 0));
+  const shown = rows.filter(({ id, value }) => value > 0 || old.get(id) !== 0);
+  const name = next.contest_name;
+  return (
+    <>
+      <ContestLines totals={next} before={now} precincts={precinctsOf({ now, next })} />
+      {(name == null || shown.length > 0) && (
+        <section class="scroll" tabIndex={0} aria-label={labelOf(say.changes, next)}>
+          <table class="changes">
+            <thead>
+              <tr>
+                <th scope="col">{set.name}</th>
+                <th scope="col">{say.now}</th>
+                <th scope="col">{say.afterwards}</th>
+              </tr>
+            </thead>
+            <tbody>
+              {shown.map(({ id, name, value }) => (
                 <tr key={id}>
                   <th scope="row">{name}</th>
                   <td>{set.format(old.get(id) ?? 0)}</td>
                   <td>{old.get(id) === value ? set.format(value) : <strong>{set.format(value)}</strong>}</td>
                 </tr>
               ))}
-          </tbody>
-        </table>
-      </section>
-      <National totals={next} before={now} />
+            </tbody>
+          </table>
+        </section>
+      )}
     </>
   );
 }

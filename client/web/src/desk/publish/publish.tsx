@@ -44,7 +44,11 @@ export function Publish({ desk, own, does }: Pick<Publisher, "desk" | "own" | "d
     const sentence = `${time(new Date())}, ${say.kinds[actIn(note)?.kind ?? "publish"]}: ${say.ownRecorded}`;
     setDone(isRecorded ? { sentence, note } : null);
   });
-  const now = useTotalsAt("/v1/page/totals", proposals.length);
+  const shown = useTotalsAt("/v1/page/totals", proposals.length);
+  // With contests the results page has only their leaders, and publishers need every total.
+  const hasContests = shown?.contests !== undefined;
+  const all = useTotalsAt(hasContests ? "/v1/headquarters/published" : null, proposals.length);
+  const now = hasContests ? all : shown;
   const sawEmbargo = useRef(false);
   sawEmbargo.current ||= now?.embargoed === true;
   // A warning is about a proposal that has gone. It would be misread after a newer one, or after the release.
