@@ -36,6 +36,30 @@ pub enum Error {
         /// How many columns fit.
         fit: usize,
     },
+    /// The contests of one sheet do not fit into a note.
+    #[error(
+        "a report for {sheet} could have {bytes} bytes, and a note has at most {}; use shorter ids for its \
+         contests and candidates, or put fewer on one sheet",
+        Limits::NOTE.bytes
+    )]
+    ContestsTooLarge {
+        /// The sheet, in words.
+        sheet: String,
+        /// Bytes of the largest note.
+        bytes: usize,
+    },
+    /// The totals of all contests do not fit into a leaf, so results could not be published.
+    #[error(
+        "the totals of all {groups} candidates could have {bytes} bytes, and the log takes at most {}; use \
+         shorter ids or fewer columns, or hold several elections",
+        Limits::MANIFEST.bytes
+    )]
+    TotalsTooLarge {
+        /// Groups of all contests.
+        groups: usize,
+        /// Bytes of the longest totals.
+        bytes: usize,
+    },
     /// A key's name would be too long, or have a character that names may not have.
     #[error("`{0}` cannot be the name of a key")]
     BadKeyName(String),

@@ -56,8 +56,21 @@ pub(super) fn check_bytes(units: usize, bytes: usize) -> Result<(), Error> {
     )))
 }
 
-/// Refuses a contest in which some sheet could not be sent.
+/// The greatest number that a cell can have.
+const ANY_COUNT: u64 = 1 << 53;
+
+/// With contests, room is kept for this number in every cell. No precinct has more voters, and room for
+/// [`ANY_COUNT`] would cost a sheet a quarter of its cells.
+const PRECINCT_COUNT: u64 = 9_999_999;
+
+/// With contests, room is kept for sums of this many digits: a hundred times the people of the world.
+const SUM_DIGITS: usize = 12;
+
+/// Refuses an election in which some sheet could not be sent, or the totals could not be published.
 pub fn check_size(rules: &Rules) -> Result<(), Error> {
+    if rules.has_contests() {
+        return check_sheets(rules).and_then(|()| check_totals(rules));
+    }
     let columns = rules.form().columns().len();
     let (bytes, lines) = longest_note(rules, columns);
     if is_short((bytes, lines)) {
@@ -77,6 +90,39 @@ pub fn check_size(rules: &Rules) -> Result<(), Error> {
     }
 }
 
+fn check_sheets(rules: &Rules) -> Result<(), Error> {
+    let named = rules
+        .sheets()
+        .map(|(id, sheet)| (format!("the sheet `{id}`"), sheet));
+    let only = rules.sheets().next().is_none();
+    let only = only.then(|| ("all contests".to_owned(), rules));
+    for (sheet, rules) in named.chain(only) {
+        let (bytes, lines) = longest_note(rules, rules.form().columns().len());
+        if !is_short((bytes, lines)) {
+            return Err(Error::ContestsTooLarge { sheet, bytes });
+        }
+    }
+    Ok(())
+}
+
+/// A totals leaf has the limits of a manifest. It has fewer lines than that allows, however many groups there are.
+fn check_totals(rules: &Rules) -> Result<(), Error> {
+    // First line, election, genesis, leaf index and the hash of the results.
+    const HEAD: usize = 25 + (10 + caucus::TOKEN_MAX) + (9 + 44) + (4 + 16) + (9 + 44);
+    // `row <group> <sum>… <sum>/1`
+    let sums = (rules.form().columns().len() + 1) * (1 + SUM_DIGITS);
+    let rows = rules.groups().iter();
+    let bytes = HEAD
+        + rows
+            .map(|group| 4 + group.id.as_str().len() + sums + 3)
+            .sum::<usize>();
+    if bytes <= Limits::MANIFEST.bytes {
+        return Ok(());
+    }
+    let groups = rules.groups().len();
+    Err(Error::TotalsTooLarge { groups, bytes })
+}
+
 fn is_short((bytes, lines): (usize, usize)) -> bool {
     bytes <= Limits::NOTE.bytes && lines <= Limits::NOTE.lines
 }
@@ -85,7 +131,11 @@ fn is_short((bytes, lines): (usize, usize)) -> bool {
 /// `columns` columns. Every count has its greatest length, all ties are between all groups, and there is
 /// all possible evidence.
 fn longest_note(rules: &Rules, columns: usize) -> (usize, usize) {
-    const COUNT: u64 = 1 << 53;
+    let count = if rules.has_contests() {
+        PRECINCT_COUNT
+    } else {
+        ANY_COUNT
+    };
     let left_out: Vec<_> = rules
         .form()
         .columns()
@@ -99,11 +149,11 @@ fn longest_note(rules: &Rules, columns: usize) -> (usize, usize) {
     let evidence = MediaType::parse("image/of-a-sheet-by-mail").map(|media_type| Evidence {
         hash: merkle::sha256(b""),
         media_type,
-        bytes: COUNT,
+        bytes: ANY_COUNT,
     });
     let figures = Figures {
         worksheet: Worksheet::new(
-            cells.map(|cell| (cell, COUNT)),
+            cells.map(|cell| (cell, count)),
             longest_tie(rules)
                 .into_iter()
                 .cycle()
@@ -117,7 +167,7 @@ fn longest_note(rules: &Rules, columns: usize) -> (usize, usize) {
     (bytes + figures.len(), lines + figures.lines().count())
 }
 
-/// The longest game of chance, between all groups. A contest that only counts votes has none.
+/// The longest game of chance, between all groups. An election that only counts votes has none.
 fn longest_tie(rules: &Rules) -> Option<Tie> {
     rules.award()?;
     let groups: Vec<GroupId> = rules
@@ -155,6 +205,47 @@ mod tests {
         assert!((4..8).contains(&fit), "{error}");
         check_size(&rules(fit)).unwrap();
         assert!(check_size(&rules(fit + 1)).is_err());
+    }
+
+    /// Contests of two candidates whose ids end in `suffix`, and a sheet for every `on_sheet` of them.
+    fn contests(count: usize, columns: usize, suffix: &str, on_sheet: usize) -> Rules {
+        let mut lines = vec!["precinct-tally/rules/v1\ntitle Many".to_owned()];
+        lines.extend((0..columns).map(|column| format!("column votes{column} Votes {column}")));
+        lines.push("result votes0".to_owned());
+        let ids: Vec<String> = (0..count).map(|number| format!("c{number}")).collect();
+        for id in &ids {
+            lines.push(format!("contest {id} {id}"));
+            lines.extend(["ash", "elm"].map(|name| format!("group {name}{suffix} {name}")));
+        }
+        let sheets = (100..)
+            .zip(ids.chunks(on_sheet))
+            .filter(|_| on_sheet < count);
+        lines.extend(sheets.map(|(number, ids)| format!("sheet s{number} {}", ids.join(" "))));
+        Rules::parse(&(lines.join("\n") + "\n")).unwrap()
+    }
+
+    #[test]
+    fn check_size_takes_100_contests_and_names_a_sheet_that_is_too_long() {
+        let long = "x".repeat(24);
+        check_size(&contests(100, 1, "", 100)).unwrap();
+        check_size(&contests(100, 1, &long, 20)).unwrap();
+        for (on_sheet, sheet) in [(100, "all contests"), (90, "the sheet `s100`")] {
+            let error = check_size(&contests(100, 1, &long, on_sheet)).unwrap_err();
+            assert!(error.to_string().contains(sheet), "{error}");
+        }
+    }
+
+    #[test]
+    fn check_size_refuses_totals_that_no_leaf_can_take() {
+        let long = "x".repeat(24);
+        let text = contests(128, 8, &long, 2).to_string();
+        check_size(&Rules::parse(&text).unwrap()).unwrap();
+        let wider = text.replace(" elm\n", &format!(" elm\ngroup fir{long} fir\n"));
+        let error = check_size(&Rules::parse(&wider).unwrap()).unwrap_err();
+        assert!(
+            matches!(error, Error::TotalsTooLarge { groups: 384, .. }),
+            "{error}"
+        );
     }
 
     #[test]
