@@ -1,6 +1,8 @@
-//! A small contest for a desk, with enough counties, precincts and satellites to show every rule.
+//! A small election for a desk, with enough counties, precincts and satellites to show every rule.
 
-use caucus::{County, CountyId, CountyWorth, Delegates, Kind, PoolId, Roster, Rules, Unit, UnitId};
+use caucus::{
+    County, CountyId, CountyWorth, Delegates, Kind, PoolId, Roster, Rules, SheetId, Unit, UnitId,
+};
 
 /// Convention and state delegates of the three counties, modelled on three of Iowa's: a small, a medium
 /// and a large one.
@@ -41,9 +43,10 @@ pub fn small_roster(units: u32, rules: &Rules) -> Result<Roster, String> {
     } else {
         VOTERS
     };
+    let mut sheets = rules.sheets().map(|(id, _)| id).cycle();
     let unit = |number: u32| match &pool {
         Some(pool) if number.is_multiple_of(8) => satellite(number, pool.clone()),
-        Some(_) | None => precinct(number, sizes),
+        Some(_) | None => precinct(number, sizes, sheets.next().cloned()),
     };
     Roster::new(
         counties.collect::<Result<Vec<_>, String>>()?,
@@ -59,7 +62,7 @@ fn satellite(number: u32, pool: PoolId) -> Result<Unit, String> {
     })
 }
 
-fn precinct(number: u32, sizes: [u64; 6]) -> Result<Unit, String> {
+fn precinct(number: u32, sizes: [u64; 6], sheet: Option<SheetId>) -> Result<Unit, String> {
     let place = usize::try_from(number).map_err(|error| error.to_string())?;
     let (county, name, ..) = COUNTIES
         .into_iter()
@@ -72,6 +75,7 @@ fn precinct(number: u32, sizes: [u64; 6]) -> Result<Unit, String> {
         kind: Kind::Precinct {
             county: CountyId::parse(county).map_err(|error| error.to_string())?,
             size,
+            sheet,
         },
         name: format!("{name} {number}"),
     })

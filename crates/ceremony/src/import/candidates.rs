@@ -1,8 +1,8 @@
 //! Makes the groups of a rule file from the names of candidates.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{Group, GroupId, TOKEN_MAX};
+use caucus::{ContestId, Group, GroupId, TOKEN_MAX};
 use text::words;
 
 use super::ids::short;
@@ -74,12 +74,60 @@ pub fn is_write_ins(name: &str) -> bool {
     )
 }
 
+/// Whether these are the answers to a question, such as `Yes` and `No`.
+pub(super) fn is_question(names: &[String]) -> bool {
+    const ANSWERS: [&str; 12] = [
+        "yes",
+        "no",
+        "si",
+        "for",
+        "against",
+        "approve",
+        "reject",
+        "abstain",
+        "abstention",
+        "abstencion",
+        "a favor",
+        "en contra",
+    ];
+    let is_answer = |name: &String| {
+        let name = words(name);
+        ANSWERS
+            .iter()
+            .any(|answer| name.starts_with(&words(answer)))
+    };
+    names.len() > 1 && names.iter().all(is_answer)
+}
+
+/// Shortens the ids so that they fit behind the contest's id. If two would be equal, all get numbers in front.
+pub(super) fn fit_into(contest: ContestId, groups: &mut [Group]) -> Result<(), String> {
+    let short = groups.iter().map(|group| fitted(contest, &group.id));
+    if short.collect::<BTreeSet<_>>().len() < groups.len() {
+        number(groups)?;
+    }
+    for group in groups {
+        group.id = fitted(contest, &group.id);
+    }
+    Ok(())
+}
+
+/// As much of a candidate's id as fits behind the contest's id and a dot.
+pub fn fitted(contest: ContestId, id: &GroupId) -> GroupId {
+    let room = (TOKEN_MAX - 1).saturating_sub(contest.as_str().len());
+    let start: String = id.as_str().chars().take(room).collect();
+    GroupId::parse(start.trim_end_matches('-')).unwrap_or_else(|_| id.clone())
+}
+
 /// Makes the ids ascend in the given order, because rules and sheets list groups by id. If they do not already, each
 /// candidate's id gets a number in front: `01-ruiz`. Groups that exports know by their ids keep them, and come last.
 pub(super) fn keep_order(groups: &mut [Group]) -> Result<(), String> {
     if groups.is_sorted_by_key(|group| &group.id) {
         return Ok(());
     }
+    number(groups)
+}
+
+fn number(groups: &mut [Group]) -> Result<(), String> {
     let people = groups.iter_mut().filter(|group| is_person(&group.id));
     for (number, group) in (1..).zip(people) {
         group.id = with_prefix(&format!("{number:02}"), &group.id)?;

@@ -33,6 +33,8 @@ pub enum ColumnKind {
     Phone,
     /// When its caucus should have ended.
     Ends,
+    /// The contests on its sheet.
+    Contests,
 }
 
 impl ColumnKind {
@@ -126,6 +128,7 @@ impl ColumnKind {
                 "caucus ends, end time, ends at, ends, hora de fin, hora final, termina",
                 "end, until, fin, hasta",
             ],
+            Self::Contests => ["contests, contest, contiendas, contienda", "races, offices"],
         }
     }
 

@@ -27,7 +27,13 @@ const LONGEST_HEADER: usize = 6;
 impl Choice {
     /// Parses `voters=Active Voters`, or `voters=` if no column has it.
     pub fn parse(text: &str) -> Result<Self, String> {
-        Self::among(ColumnKind::OF_PRECINCTS, text)
+        Self::among(&[ColumnKind::Contests], text)
+            .or_else(|_| Self::among(ColumnKind::OF_PRECINCTS, text))
+    }
+
+    /// What its column contains.
+    pub const fn kind(&self) -> ColumnKind {
+        self.kind
     }
 
     /// The same for a list with columns of these kinds.
@@ -62,7 +68,7 @@ impl Choice {
             Err(_)
                 if matches!(
                     self.kind,
-                    ColumnKind::Name | ColumnKind::Id | ColumnKind::County
+                    ColumnKind::Name | ColumnKind::Id | ColumnKind::County | ColumnKind::Contests
                 ) =>
             {
                 chosen.split('+').map(place).collect()
@@ -136,6 +142,11 @@ impl Columns {
 
     pub(super) fn set(&mut self, kind: ColumnKind, places: Vec<usize>) {
         self.0.insert(kind, places);
+    }
+
+    /// Stops reading the columns of this kind, and returns their places.
+    pub fn remove(&mut self, kind: ColumnKind) -> Vec<usize> {
+        self.0.remove(&kind).unwrap_or_default()
     }
 
     /// The kind that tells the precincts of a county apart.

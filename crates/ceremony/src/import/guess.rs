@@ -3,7 +3,7 @@
 
 use release::Table;
 
-use super::column_kind::ColumnKind::{self, County, Id, Name, Phone};
+use super::column_kind::ColumnKind::{self, Contests, County, Id, Name, Phone};
 use super::columns::{Choice, Columns};
 use super::night::Night;
 use super::profile::Profile;
@@ -14,14 +14,14 @@ impl Columns {
     pub fn guess(table: &Table, night: Night, chosen: &[Choice]) -> Result<Self, String> {
         let useless = chosen
             .iter()
-            .find(|choice| !night.columns().contains(&choice.kind));
+            .find(|choice| choice.kind != Contests && !night.columns().contains(&choice.kind));
         if let Some(choice) = useless {
             let (night, kind) = (night.as_str(), choice.kind);
             return Err(format!(
                 "a night of the kind `{night}` has no use for `{kind}`"
             ));
         }
-        Self::among(night.columns(), table, chosen)
+        Self::among(&[night.columns(), &[Contests]].concat(), table, chosen)
     }
 
     /// The same for a list with columns of these kinds.
@@ -33,6 +33,7 @@ impl Columns {
             open: kinds.iter().copied().filter(is_open).collect(),
             columns: Self::chosen(table, chosen)?,
         };
+        guess.reserve_contests();
         guess.by_names();
         guess.by_values();
         // A list of chairs may have several rows for a precinct, so its repeats prove less.
@@ -50,6 +51,17 @@ struct Guess<'a> {
 }
 
 impl<'a> Guess<'a> {
+    /// Takes every column with such a name before other kinds can, because a lost one changes what chairs are asked.
+    fn reserve_contests(&mut self) {
+        let named = self.unused().filter(|it| it.fit(Contests).is_some());
+        let places: Vec<usize> = named.map(|column| column.place).collect();
+        if !places.is_empty()
+            && let Some(columns) = self.revised(Contests, places)
+        {
+            self.columns = columns;
+        }
+    }
+
     fn by_names(&mut self) {
         let mut fits = Vec::new();
         for kind in &self.open {

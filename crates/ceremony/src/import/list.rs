@@ -1,6 +1,6 @@
 //! Reads the rows of a list as precincts, and separates the rows that are sums of others.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use release::{Row, Table};
 use text::{DecimalMark, whole_digits};
@@ -107,16 +107,23 @@ fn fault(
 }
 
 /// Keeps one row of each precinct, if the list has a row for each part of a split precinct and no numbers to add.
-/// Returns how many rows were removed.
+/// It has the contests of all parts. Returns how many rows were removed.
 fn join_splits(table: &Table, precincts: &mut Vec<Precinct>) -> usize {
     let rows = precincts.len();
     let mut words = table.header().iter().flat_map(|name| header_words(name));
     if words.any(|word| word == "split") {
-        let mut seen = BTreeSet::new();
-        precincts.retain(|it| {
-            it.size.is_some()
-                || seen.insert([&it.county, &it.code, &it.name, &it.district].map(String::clone))
-        });
+        let mut places = BTreeMap::new();
+        for part in std::mem::take(precincts) {
+            let key = [&part.county, &part.code, &part.name, &part.district].map(String::clone);
+            let place = match part.size {
+                Some(_) => precincts.len(),
+                None => *places.entry(key).or_insert(precincts.len()),
+            };
+            match precincts.get_mut(place) {
+                Some(whole) => whole.contests.extend([";", &part.contests]),
+                None => precincts.push(part),
+            }
+        }
     }
     rows.saturating_sub(precincts.len())
 }
@@ -135,7 +142,10 @@ fn with_numbers(
     } else {
         ColumnKind::Voters
     };
+    let contests = columns.places(ColumnKind::Contests).iter();
+    let contests: Vec<&str> = contests.map(|place| row.cell(*place)).collect();
     Ok(Precinct {
+        contests: contests.join(";"),
         size: number(row, columns, size)?,
         convention: number(row, columns, ColumnKind::Convention)?,
         state_delegates: number(row, columns, ColumnKind::StateDelegates)?,

@@ -4,6 +4,7 @@
 //! ```text
 //! Table ─► Columns::guess ─► list ─► roster ─► Roster
 //! names, Ballot ─► Night::rules ─► Rules            each kind of night has its template in nights/
+//! Table ─► contests ─► assign_sheets ─► Night::rules_of_contests
 //! Roster ─► staff                                   the people whom headquarters needs
 //! Table, Roster ─► chairs                           whom headquarters can call
 //! ```
@@ -15,6 +16,9 @@ mod candidates;
 mod chairs;
 mod column_kind;
 mod columns;
+mod contest_columns;
+mod contest_ids;
+mod contests;
 mod damage;
 mod guess;
 mod ids;
@@ -27,20 +31,24 @@ mod precinct;
 mod precinct_reader;
 mod profile;
 mod roster;
+mod sheets;
 mod staff;
 mod sums;
 mod unit_finder;
 
-pub use candidates::{added_id, groups, heading, is_write_ins};
+pub use candidates::{added_id, fitted, groups, heading, is_write_ins};
 pub use chairs::{Clock, chairs};
 pub use column_kind::ColumnKind;
 pub use columns::{Choice, Columns};
+pub use contest_columns::ContestColumns;
+pub use contests::{Contest, contests};
 pub use ids::unusable_code;
 pub use list::{List, list};
 pub use night::{Ballot, Night};
 pub use phone::numbers as phone_numbers;
 pub use precinct::Precinct;
 pub use roster::{WHOLE, roster, with_canary};
+pub use sheets::{SheetProblems, Sheets, assign_sheets, overlooked_contests, with_canary_sheet};
 pub use staff::staff;
 pub use sums::SumLine;
 pub use unit_finder::{RowSubject, UnitFinder};

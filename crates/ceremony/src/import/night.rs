@@ -1,9 +1,11 @@
 //! Kinds of night, each with a template of its rule file.
 
-use caucus::{Group, GroupId, Rules};
+use caucus::{ContestId, Group, GroupId, MAX_GROUPS, Rules};
 
-use super::candidates::{groups, is_write_ins, keep_order};
+use super::candidates::{fit_into, groups, is_question, is_write_ins, keep_order};
 use super::column_kind::ColumnKind;
+use super::contests::Contest;
+use super::sheets::Sheets;
 use crate::size::check_size;
 
 /// What the precincts report.
@@ -23,6 +25,7 @@ pub enum Night {
 
 /// What a party chooses about its sheet, apart from the candidates.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a choice of its own")]
 pub struct Ballot {
     /// The title of pages and guides, in place of the template's.
     pub title: Option<String>,
@@ -32,6 +35,8 @@ pub struct Ballot {
     pub write_ins: bool,
     /// Whether candidates stay in the given order. Otherwise they are sorted by last name.
     pub keeps_order: bool,
+    /// Whether a count leaves out the numbers of ballots, and the checks that need them.
+    pub has_votes_only: bool,
 }
 
 impl Night {
@@ -115,6 +120,7 @@ impl Night {
         let adds_blank = ballot.blank && matches!(self, Self::Vote | Self::EarlyVote);
         let line = |line: &str| match (line.split_once(' '), &ballot.title) {
             (Some(("title", _)), Some(title)) => format!("title {title}\n"),
+            (Some(("room" | "must" | "should", _)), _) if ballot.has_votes_only => String::new(),
             (Some(("room", _)), _) if adds_blank => {
                 format!("{line}\nroom rejected Blank or rejected ballots\n")
             }
@@ -126,34 +132,104 @@ impl Night {
         self.template().lines().map(line).collect()
     }
 
+    /// The form for several contests. A ballot may be blank in one of them, so such ballots are counted for each.
+    /// If they are not counted, a contest may have fewer votes than ballots.
+    fn form_of_contests(self, ballot: &Ballot) -> String {
+        let line = |line: &str| {
+            if line.starts_with("room rejected ") {
+                "each rejected Blank or rejected ballots\n".to_owned()
+            } else if line.starts_with("must ") && !line.contains("rejected") {
+                format!("{}\n", line.replace(" = ", " <= "))
+            } else {
+                format!("{line}\n")
+            }
+        };
+        self.form(ballot).lines().map(line).collect()
+    }
+
     /// The rules for these candidates. People at a caucus may be uncommitted, so rules that award delegates
     /// have that group too.
     pub fn rules(self, candidates: &[String], ballot: &Ballot) -> Result<Rules, String> {
+        let groups = self.groups(candidates, ballot.write_ins, ballot.keeps_order)?;
+        let text = self.form(ballot) + &group_lines(groups);
+        let rules = Rules::parse(&text).map_err(|error| error.what)?;
+        check_size(&rules).map_err(|error| error.to_string())?;
+        Ok(rules)
+    }
+
+    /// The rules of a count with these contests. A question has no write-ins, unless it lists them.
+    pub fn rules_of_contests(
+        self,
+        contests: &[Contest],
+        sheets: &Sheets,
+        ballot: &Ballot,
+    ) -> Result<Rules, String> {
+        let mut lines = vec![self.form_of_contests(ballot)];
+        for Contest {
+            id,
+            name,
+            candidates,
+            ..
+        } in contests
+        {
+            let write_ins = candidates.iter().any(|name| is_write_ins(name))
+                || ballot.write_ins && !is_question(candidates);
+            let mut groups = self.groups(candidates, write_ins, ballot.keeps_order)?;
+            if groups.len() > MAX_GROUPS {
+                return Err(format!(
+                    "`{name}` has more than {MAX_GROUPS} candidates with its write-ins"
+                ));
+            }
+            fit_into(*id, &mut groups)?;
+            lines.push(format!("contest {id} {name}\n{}", group_lines(groups)));
+        }
+        for (id, contests) in sheets {
+            let contests: Vec<&str> = contests.iter().map(ContestId::as_str).collect();
+            lines.push(format!("sheet {id} {}\n", contests.join(" ")));
+        }
+        let text = lines.concat();
+        let rules = Rules::parse(&text).map_err(|error| {
+            let line = (1..)
+                .zip(text.lines())
+                .find(|(number, _)| *number == error.line);
+            format!("{}, at `{}`", error.what, line.map_or("", |(_, line)| line))
+        })?;
+        check_size(&rules).map_err(|error| error.to_string())?;
+        Ok(rules)
+    }
+
+    /// The groups, in the order in which the sheet lists them.
+    fn groups(
+        self,
+        candidates: &[String],
+        has_write_ins: bool,
+        keeps_order: bool,
+    ) -> Result<Vec<Group>, String> {
         let names = candidates.iter().cloned();
         let (write_ins, people): (Vec<_>, Vec<_>) =
-            names.partition(|name| ballot.write_ins && is_write_ins(name));
+            names.partition(|name| has_write_ins && is_write_ins(name));
         let mut groups = groups(&people)?;
         if self.awards() && groups.iter().all(|group| group.id.as_str() != UNCOMMITTED) {
             groups.push(group(UNCOMMITTED, "Uncommitted")?);
         }
-        if ballot.write_ins {
+        if has_write_ins {
             groups.push(group(
                 "write-ins",
                 write_ins.first().map_or("Write-ins", String::as_str),
             )?);
         }
-        if ballot.keeps_order {
+        if keeps_order {
             keep_order(&mut groups)?;
         }
         groups.sort_by(|one, other| one.id.cmp(&other.id));
-        let lines = groups
-            .iter()
-            .map(|group| format!("group {} {}\n", group.id, group.name));
-        let text: String = std::iter::once(self.form(ballot)).chain(lines).collect();
-        let rules = Rules::parse(&text).map_err(|error| error.what)?;
-        check_size(&rules).map_err(|error| error.to_string())?;
-        Ok(rules)
+        Ok(groups)
     }
+}
+
+fn group_lines(mut groups: Vec<Group>) -> String {
+    groups.sort_by(|one, other| one.id.cmp(&other.id));
+    let line = |group: &Group| format!("group {} {}\n", group.id, group.name);
+    groups.iter().map(line).collect::<Vec<_>>().concat()
 }
 
 fn group(id: &str, name: &str) -> Result<Group, String> {

@@ -1,5 +1,7 @@
 //! A precinct in a list.
 
+use caucus::SheetId;
+
 /// One row.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Precinct {
@@ -20,4 +22,8 @@ pub struct Precinct {
     pub(crate) state_delegates: Option<u64>,
     /// Its congressional district; empty if it has none.
     pub(crate) district: String,
+    /// Its contests as the list names them; empty if it names none.
+    pub(crate) contests: String,
+    /// Its sheet, once the contests are known and if not all precincts have the same.
+    pub(crate) sheet: Option<SheetId>,
 }

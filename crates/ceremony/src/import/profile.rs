@@ -67,6 +67,7 @@ impl<'a> Profile<'a> {
             }
             ColumnKind::Delegates
             | ColumnKind::District
+            | ColumnKind::Contests
             | ColumnKind::Chair
             | ColumnKind::Surname
             | ColumnKind::Phone

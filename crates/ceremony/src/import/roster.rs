@@ -227,6 +227,7 @@ impl<'a> Area<'a> {
             kind: Kind::Precinct {
                 county: county.id.clone(),
                 size: precinct.size,
+                sheet: precinct.sheet.clone(),
             },
             name,
         }
@@ -274,6 +275,7 @@ mod tests {
                 convention: None,
                 state_delegates: cells[4].parse().ok(),
                 district: cells[5].to_owned(),
+                ..Precinct::default()
             }
         });
         let roster = roster(&rows.collect::<Vec<_>>(), night, None);

@@ -1,0 +1,72 @@
+//! Makes the ids of contests from their codes or names.
+
+use caucus::ContestId;
+use text::words;
+
+use super::contests::Listed;
+
+/// The most bytes of a contest's id.
+const LONGEST: usize = 16;
+
+/// Words that tell no contests apart.
+const IDLE: [&str; 10] = [
+    "the", "of", "for", "district", "de", "del", "la", "distrito", "shall", "should",
+];
+
+/// What is equal in all spellings of a contest: `U.S. House, 1` and `US house 1`.
+pub(super) fn key(text: &str) -> Vec<String> {
+    let mut plain = String::new();
+    for sign in text.chars() {
+        if sign != '.' || !plain.ends_with(char::is_alphabetic) {
+            plain.push(sign);
+        }
+    }
+    words(&plain)
+}
+
+/// A different id for each contest. A code that is an id stays as it is.
+pub(super) fn ids(contests: &[Listed]) -> Vec<ContestId> {
+    let written = |contest: &Listed| ContestId::parse(&contest.code);
+    let mut taken: Vec<ContestId> = contests.iter().filter_map(written).collect();
+    let ids = contests.iter().filter_map(|contest| {
+        written(contest).or_else(|| {
+            let id = made(contest, &taken)?;
+            taken.push(id);
+            Some(id)
+        })
+    });
+    ids.collect()
+}
+
+fn made(contest: &Listed, taken: &[ContestId]) -> Option<ContestId> {
+    let stems = [&contest.code, &contest.name].map(|text| shortened(text));
+    let stem = stems.iter().find(|it| ContestId::parse(it).is_some());
+    let stem = stem.map_or("contest", String::as_str);
+    // There are more numbers than ids that are taken, so one of them is free.
+    let numbered = (2..taken.len().saturating_add(3)).map(|number| {
+        let start: String = stem.chars().take(LONGEST - 4).collect();
+        format!("{}-{number}", start.trim_end_matches('-'))
+    });
+    let all = std::iter::once(stem.to_owned()).chain(numbered);
+    all.filter_map(|id| ContestId::parse(&id))
+        .find(|id| !taken.contains(id))
+}
+
+/// `state-house-12` for `State House, district 12`. Numbers stay, because they tell contests apart.
+fn shortened(text: &str) -> String {
+    let mut all = key(text);
+    all.retain(|word| word.is_ascii() && !IDLE.contains(&word.as_str()));
+    let is_number = |word: &&String| word.contains(|sign: char| sign.is_ascii_digit());
+    let whole = all.join("-");
+    if whole.len() <= LONGEST {
+        return whole;
+    }
+    let cut = |letters: usize| {
+        let first = all.iter().filter(|word| !is_number(word)).take(2);
+        let first = first.map(|word| word.chars().take(letters).collect::<String>());
+        let numbers = all.iter().filter(is_number).take(2).cloned();
+        first.chain(numbers).collect::<Vec<_>>().join("-")
+    };
+    let mut fitting = (1..=LONGEST).rev().map(cut);
+    fitting.find(|id| id.len() <= LONGEST).unwrap_or_default()
+}

@@ -1,0 +1,233 @@
+//! Reads a table with a row for each candidate as the contests of an election.
+//!
+//! ```text
+//! contest,name,candidate        Office,District,Candidate
+//! governor,Governor,Ann Ash     Governor,,Ann Ash
+//! governor,Governor,Eli Elm     ,,Eli Elm
+//! q1,Question 1,Yes/No          State House,12,Fay Fir
+//! ```
+
+use caucus::{ContestId, MAX_CONTESTS, MAX_GROUPS};
+use release::Table;
+use text::words;
+
+use super::Problem;
+use super::candidates::{groups, is_question, is_write_ins};
+use super::contest_columns::{ContestColumns, ContestRow};
+use super::contest_ids::{ids, key};
+use super::damage::damage;
+
+/// One contest of the table.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Contest {
+    /// Its first line in an editor.
+    pub(super) line: u64,
+    pub(super) id: ContestId,
+    /// What the table has in place of an id; empty if it has only a name.
+    pub(super) code: String,
+    pub(super) name: String,
+    /// In the order of the table.
+    pub(super) candidates: Vec<String>,
+}
+
+/// A contest that has no id yet.
+pub(super) struct Listed {
+    line: u64,
+    pub(super) code: String,
+    pub(super) name: String,
+    candidates: Vec<(u64, String)>,
+}
+
+/// The contests in the order of their first rows. `name_fault` says why a name cannot be used in an election.
+pub fn contests(
+    table: &Table,
+    columns: &ContestColumns,
+    name_fault: impl Fn(&str) -> Option<String>,
+) -> Result<Vec<Contest>, Vec<Problem>> {
+    let (mut listed, mut problems) = (Vec::new(), Vec::new());
+    for row in columns.rows(table) {
+        let added = check_cells(&row, &name_fault).and_then(|()| add(&mut listed, &row));
+        problems.extend(added.err().map(|what| Problem::new(row.line, what)));
+    }
+    // A refused row would cause further problems that are not the table's.
+    if problems.is_empty() {
+        problems.extend(listed.iter().filter_map(check_candidates));
+        problems.extend(check_all(&listed));
+    }
+    if !problems.is_empty() {
+        problems.sort_by_key(|problem| problem.line);
+        return Err(problems);
+    }
+    let ids = ids(&listed);
+    let contests = listed.into_iter().zip(ids).map(|(it, id)| Contest {
+        line: it.line,
+        id,
+        code: it.code,
+        name: it.name,
+        candidates: it.candidates.into_iter().map(|(_, name)| name).collect(),
+    });
+    Ok(contests.collect())
+}
+
+fn check_cells(
+    row: &ContestRow,
+    name_fault: impl Fn(&str) -> Option<String>,
+) -> Result<(), String> {
+    if !matches!(row.seats.as_str(), "" | "1" | "1.0" | "1,0") {
+        return Err(format!(
+            "it has `{}` seats, and only contests with one seat can be counted; write 1, or leave the contest out",
+            row.seats
+        ));
+    }
+    if row.lacks_district {
+        return Err(format!(
+            "it may belong to `{}` or to no district; write its district, or `at large`",
+            row.name
+        ));
+    }
+    let cells = [&row.code, &row.name, &row.candidate];
+    for cell in cells.into_iter().filter(|cell| !cell.is_empty()) {
+        if let Some((first, _)) = cell.split_once('\n') {
+            return Err(format!(
+                "`{first}` goes on after a line break; remove the break, or close the quotation mark"
+            ));
+        }
+        if let Some(fault) = damage(cell).or_else(|| name_fault(cell)) {
+            return Err(fault);
+        }
+        if caucus::parse_name(cell).is_none() {
+            return Err(format!(
+                "`{cell}` is too long or has an invisible character; write at most 120 letters"
+            ));
+        }
+    }
+    Ok(())
+}
+
+fn add(listed: &mut Vec<Listed>, row: &ContestRow) -> Result<(), String> {
+    let candidates = candidates_in(&row.candidate)?;
+    let place = place_of(listed, row)?;
+    if place == listed.len() {
+        let name = if row.name.is_empty() {
+            &row.code
+        } else {
+            &row.name
+        };
+        listed.push(Listed {
+            line: row.line,
+            code: row.code.clone(),
+            name: name.clone(),
+            candidates: Vec::new(),
+        });
+    }
+    if let Some(contest) = listed.get_mut(place) {
+        let candidates = candidates.into_iter().map(|name| (row.line, name));
+        contest.candidates.extend(candidates);
+    }
+    Ok(())
+}
+
+/// The place of a row's contest; after the last one if it is new.
+fn place_of(listed: &[Listed], row: &ContestRow) -> Result<usize, String> {
+    let ContestRow { code, name, .. } = row;
+    if code.is_empty() && name.is_empty() {
+        return Err(format!(
+            "`{}` has no contest; write the contest into this row",
+            row.candidate
+        ));
+    }
+    let find = |wanted: &str, own: fn(&Listed) -> &String| {
+        let (wanted, mut all) = (key(wanted), listed.iter().enumerate());
+        all.find(|(_, it)| !own(it).is_empty() && key(own(it)) == wanted)
+    };
+    let shown = if name.is_empty() { code } else { name };
+    match (find(code, |it| &it.code), find(shown, |it| &it.name)) {
+        (Some((_, it)), _) if !name.is_empty() && key(name) != key(&it.name) => Err(format!(
+            "`{code}` is called `{name}` here and `{}` in line {}; write one name, or give each contest its own id",
+            it.name, it.line
+        )),
+        (None, Some((_, it))) if !code.is_empty() => Err(format!(
+            "`{shown}` is the name of another contest in line {}; give each contest one id and its own name",
+            it.line
+        )),
+        (Some((place, _)), _) | (None, Some((place, _))) => Ok(place),
+        (None, None) => Ok(listed.len()),
+    }
+}
+
+/// A cell has one candidate, or all answers to a question: `Yes/No`. A row without one is a heading.
+fn candidates_in(cell: &str) -> Result<Vec<String>, String> {
+    let parts = cell.replace(" or ", "/").replace(" o ", "/");
+    let parts = parts.split(['/', ',', ';']).map(text::name);
+    let parts: Vec<String> = parts.filter(|part| !part.is_empty()).collect();
+    if parts.is_empty() || is_question(&parts) {
+        return Ok(parts);
+    }
+    if cell.contains(';') {
+        return Err(format!(
+            "`{cell}` looks like several candidates; write each into a row of its own"
+        ));
+    }
+    Ok(vec![cell.to_owned()])
+}
+
+fn check_candidates(contest: &Listed) -> Option<Problem> {
+    let (name, all) = (&contest.name, &contest.candidates);
+    let people = all.iter().filter(|(_, name)| !is_write_ins(name));
+    let people: Vec<String> = people.map(|(_, name)| name.clone()).collect();
+    if people.is_empty() || all.len() > MAX_GROUPS {
+        let what = if people.is_empty() {
+            "has no candidate; add a row for each, or write `Yes/No` for a question".to_owned()
+        } else {
+            format!("has more than {MAX_GROUPS} candidates; check the contest in its rows")
+        };
+        return Some(Problem::new(contest.line, format!("`{name}` {what}")));
+    }
+    let twice = all.iter().find_map(|(line, candidate)| {
+        let mut earlier = all.iter().take_while(|(other, _)| other < line);
+        let (first, _) = earlier.find(|(_, other)| words(other) == words(candidate))?;
+        let what = format!(
+            "`{candidate}` is a candidate for `{name}` in line {first}, too; delete one line, or correct its contest"
+        );
+        Some(Problem::new(*line, what))
+    });
+    twice.or_else(|| {
+        let what = groups(&people).err()?;
+        Some(Problem::new(contest.line, format!("in `{name}`, {what}")))
+    })
+}
+
+fn check_all(listed: &[Listed]) -> Option<Problem> {
+    if let Some(extra) = listed.get(MAX_CONTESTS) {
+        let what = format!(
+            "an election has at most {MAX_CONTESTS} contests; hold a second one for `{}` and those below",
+            extra.name
+        );
+        return Some(Problem::new(extra.line, what));
+    }
+    let has_one_row = |it: &Listed| it.candidates.iter().all(|(line, _)| *line == it.line);
+    let unopposed = listed.iter().find(|it| it.candidates.len() == 1);
+    match (listed, unopposed) {
+        ([], _) => Some(Problem::new(
+            1,
+            "the file has no contest; add a row for each candidate",
+        )),
+        ([only], _) => Some(Problem::new(
+            only.line,
+            format!(
+                "`{}` is the only contest; add the others, or give its candidates with --candidates instead",
+                only.name
+            ),
+        )),
+        // The other candidates may be in the same cell, or in further columns.
+        (_, Some(first)) if listed.iter().all(has_one_row) => Some(Problem::new(
+            first.line,
+            format!(
+                "every contest has one row, so `{}` would have one candidate; write each candidate into a row of its \
+                 own, or add a row `Write-ins` if there is no opponent",
+                first.name
+            ),
+        )),
+        _ => None,
+    }
+}
