@@ -3,6 +3,7 @@
 
 mod ballot;
 mod candidates;
+mod contests;
 mod precincts;
 mod questions;
 mod written;
@@ -10,13 +11,14 @@ mod written;
 use std::path::{Path, PathBuf};
 
 use caucus::{Rules, Telephone};
-use ceremony::import::{self, Night};
+use ceremony::import::{self, Night, Sheets};
 use ceremony::size;
 use clap::Args;
 use jiff::tz::TimeZone;
 
 use self::ballot::BallotOptions;
 pub(crate) use self::ballot::Defaults;
+use self::contests::ContestFile;
 use self::precincts::PrecinctOptions;
 pub(crate) use self::written::ImportResult;
 use super::embargo::{EmbargoOptions, Offer, Opening};
@@ -41,15 +43,21 @@ corrects it. Use one of these words for WHAT:
   state-delegates  how many delegates its county sends to the state convention
   convention       how many delegates its county's convention has [default: those that its precincts elect]
   district         its congressional district
+  contests         with --contests, the ids or names of its contests, or `all`; without it it has all
 
 Use `--column voters=` if no column has it, `--column name=Ward+Precinct` for several, and
 `--column 'name=column B'` for one without a name. Rows of totals are skipped and listed.
+
+For several contests give --contests with a table that has a row for each candidate, in the order
+of the paper. Its columns are `contest` (an id or a name), `name` (optional) and `candidate`. A blank
+cell repeats the contest above it. For a question write `Yes/No` as the candidate.
 
 Without --yes the command also chooses --canary, --order given and, where ballots are cast,
 --blank-ballots and --write-ins. With --yes it adds only what the options say.
 
 Examples:
   tally election import precincts.xlsx
+  tally election import precincts.csv --contests contests.csv
   tally election import corrected.xlsx --keep-ids caucus --out corrected
   tally election import precincts.csv --night vote --candidate 'Ana Ruiz' --candidate 'Jo Park' --yes
   tally election import precincts.csv --night iowa-2020 --candidates candidates.txt --column 'id=Precinct No.'")]
@@ -79,6 +87,9 @@ pub(crate) struct ListOptions {
         conflicts_with = "candidates"
     )]
     candidates_file: Option<PathBuf>,
+    /// A table of several contests, with the columns `contest`, `name` and `candidate`.
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["candidates", "candidates_file"])]
+    contests: Option<PathBuf>,
     /// The telephone number of headquarters for chairs. The command asks if it is missing.
     #[arg(long, value_name = "NUMBER", value_parser = args::telephone)]
     telephone: Option<Telephone>,
@@ -109,7 +120,8 @@ impl ImportPrecincts {
             .with_embargo(made.rules, offer, &opening, output)?;
         opening.say_embargo(output, &made.rules);
         made.write(&self.out).inspect_err(|_| folder.clear())?;
-        made.tell(output, &self.list, &self.out)
+        let contests = self.options.contests.as_deref();
+        made.tell(output, &self.list, contests, &self.out)
     }
 }
 
@@ -119,7 +131,10 @@ impl ListOptions {
         let mut options = self.clone();
         options.yes = true;
         options.night.get_or_insert(Night::Vote);
-        if options.candidates.is_empty() && options.candidates_file.is_none() {
+        if options.candidates.is_empty()
+            && options.candidates_file.is_none()
+            && options.contests.is_none()
+        {
             options.candidates = ["Ana Ruiz", "Jo Park", "Sam Okafor"]
                 .map(str::to_owned)
                 .into();
@@ -152,12 +167,17 @@ impl ListOptions {
         defaults: Defaults,
         output: Output,
     ) -> Outcome<ImportResult> {
-        let night = match self.night {
-            Some(night) => night,
-            None => questions::night(output)?,
-        };
+        let night = self.night(output)?;
         self.ballot.check(night)?;
-        let (list, mut roster) = self.precincts.read(file, night, self.yes, output)?;
+        let contests = self
+            .contests
+            .as_deref()
+            .map(ContestFile::read)
+            .transpose()?;
+        let contests = contests.as_ref();
+        let (list, mut roster, sheets) = self
+            .precincts
+            .read(file, night, contests, self.yes, output)?;
         if self.ballot.has_canary(defaults) {
             roster = import::with_canary(&roster, night).map_err(|why| {
                 Failure::new(Exit::Usage, "cannot add the canary")
@@ -167,8 +187,16 @@ impl ListOptions {
         }
         size::check_units(&roster, USUAL_NAME, USUAL_VOUCHERS)
             .or_fail(Exit::Usage, "the list is too long for one election")?;
-        let rules = self.rules(night, defaults, output)?;
-        if defaults == Defaults::Recommended {
+        let rules = match contests {
+            Some(file) => self.rules_of_contests(night, file, &sheets, defaults, output)?,
+            None => self.rules(night, defaults, output)?,
+        };
+        let rules = self.with_telephone(rules, output)?;
+        if rules.has_contests() {
+            roster = import::with_canary_sheet(&roster, &rules)
+                .map_err(|why| Failure::new(Exit::Usage, "cannot add the canary").why(why))?;
+            questions::contests(output, &rules);
+        } else if defaults == Defaults::Recommended {
             questions::sheet(output, &rules);
         }
         Ok(ImportResult {
@@ -176,6 +204,46 @@ impl ListOptions {
             list,
             roster,
             rules,
+        })
+    }
+
+    fn night(&self, output: Output) -> Outcome<Night> {
+        match (self.night, &self.contests) {
+            (Some(night), Some(_)) if night.awards() => {
+                let what = format!(
+                    "a night of the kind `{}` elects delegates, and cannot have several contests",
+                    night.as_str()
+                );
+                Err(Failure::new(Exit::Usage, what).now(
+                    "give --night vote to count votes, or hold the caucus as an election of its own with --candidates",
+                ))
+            }
+            (Some(night), _) => Ok(night),
+            (None, Some(_)) if self.yes || !output.can_ask() => Ok(Night::Vote),
+            (None, contests) => {
+                let mut nights = Night::ALL.to_vec();
+                nights.retain(|night| contests.is_none() || !night.awards());
+                questions::night(output, &nights)
+            }
+        }
+    }
+
+    fn rules_of_contests(
+        &self,
+        night: Night,
+        file: &ContestFile<'_>,
+        sheets: &Sheets,
+        defaults: Defaults,
+        output: Output,
+    ) -> Outcome<Rules> {
+        let dialogue = (!self.yes).then_some(output);
+        let ballot = self.ballot.ballot(night, &[], defaults, dialogue)?;
+        let rules = night.rules_of_contests(&file.contests, sheets, &ballot);
+        rules.map_err(|why| {
+            Failure::new(Exit::Usage, "cannot make a rule file").why(why).now(
+                "give each precinct only its own contests in a column `contests`, or save lines with \
+                 --no-write-ins and --no-blank-ballots",
+            )
         })
     }
 
@@ -187,6 +255,10 @@ impl ListOptions {
             .ballot(night, &names, defaults, (!self.yes).then_some(output))?;
         let rules = night.rules(&names, &ballot).map_err(wrong)?;
         names::rules(&rules.to_string()).map_err(|error| wrong(error.what))?;
+        Ok(rules)
+    }
+
+    fn with_telephone(&self, rules: Rules, output: Output) -> Outcome<Rules> {
         let telephone = match &self.telephone {
             None if !self.yes => questions::telephone(output)?,
             telephone => telephone.clone(),

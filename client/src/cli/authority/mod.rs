@@ -2,6 +2,7 @@
 //! bundles.
 
 mod amend;
+pub(crate) mod contests;
 mod drafts;
 pub(crate) mod embargo;
 mod fixed_files;
@@ -428,7 +429,8 @@ impl ShowElection {
                 "groups",
                 groups.map(|group| group.id.as_str()).collect::<Vec<_>>(),
             )
-            .with("candidates", candidates(latest.rules()))
+            .with("candidates", contests::candidates(latest.rules()));
+        facts = contests::with_contests(facts, latest.rules(), latest.roster())
             .with_any("embargo", embargo::in_words(latest.rules()))
             .with_any("amended", edits.collect::<Vec<_>>())
             .with("units", latest.roster().unit_count())
@@ -439,14 +441,6 @@ impl ShowElection {
         }
         output.facts("tally.election-shown/v1", "", &facts)
     }
-}
-
-/// Each candidate's name and id, for proofreading.
-fn candidates(rules: &Rules) -> Vec<String> {
-    let groups = rules.groups().iter();
-    groups
-        .map(|group| format!("{} ({})", group.name, group.id))
-        .collect()
 }
 
 /// The roles to list. Most elections cannot have readers.

@@ -37,6 +37,9 @@ pub(super) struct BallotOptions {
     /// Add no line for blank or rejected ballots.
     #[arg(long)]
     no_blank_ballots: bool,
+    /// Ask for votes only, and not for the number of ballots. No check can then find a mistyped number.
+    #[arg(long, conflicts_with = "blank_ballots")]
+    votes_only: bool,
     /// Add a line for write-ins, which never lead.
     #[arg(long, overrides_with = "no_write_ins")]
     write_ins: bool,
@@ -68,6 +71,11 @@ impl BallotOptions {
             (
                 "has no ballots",
                 "leave out --blank-ballots and --write-ins",
+            )
+        } else if self.votes_only && (night.awards() || night == Night::Observers) {
+            (
+                "needs more than the votes",
+                "leave out --votes-only, or give --night vote",
             )
         } else if night == Night::Observers && self.no_blank_ballots {
             (
@@ -109,6 +117,7 @@ impl BallotOptions {
             title,
             blank: defaults.choose(self.blank_ballots, self.no_blank_ballots),
             write_ins,
+            has_votes_only: self.votes_only,
             keeps_order: defaults.choose(
                 self.order == Some(Order::Given),
                 self.order == Some(Order::Surname),

@@ -3,10 +3,11 @@
 use std::path::{Path, PathBuf};
 
 use caucus::Roster;
-use ceremony::import::{self, Choice, ColumnKind, Columns, List, Night, Problem};
+use ceremony::import::{self, Choice, ColumnKind, Columns, List, Night, Problem, Sheets};
 use clap::Args;
 use release::Table;
 
+use super::contests::ContestFile;
 use super::questions;
 use super::written::{ROSTER, RULES};
 use crate::cli::shared::guessed_columns::{GuessedColumns, known_columns, read_list, unusable};
@@ -34,9 +35,10 @@ impl PrecinctOptions {
         &self,
         file: &Path,
         night: Night,
+        contests: Option<&ContestFile<'_>>,
         yes: bool,
         output: Output,
-    ) -> Outcome<(List, Roster)> {
+    ) -> Outcome<(List, Roster, Sheets)> {
         // Without this check a roster would pass for a list with one column.
         ExpectedFileKind::Precincts.check(file)?;
         let earlier = self.keep_ids.as_deref().map(earlier_roster).transpose()?;
@@ -46,13 +48,18 @@ impl PrecinctOptions {
             ("precincts", ColumnKind::OF_PRECINCTS),
             &self.columns,
         )?;
-        let columns = self.columns(&table, night)?;
-        let guess = GuessedColumns::of(&table, &columns, night.columns());
+        let mut columns = self.columns(&table, night)?;
+        self.check_contests(&table, &mut columns, contests)?;
+        let mut kinds = night.columns().to_vec();
+        kinds.extend(contests.map(|_| ColumnKind::Contests));
+        let guess = GuessedColumns::of(&table, &columns, &kinds);
         if yes || output.can_ask() {
             guess.show(output);
         }
-        let list = import::list(&table, &columns, night, names::printed)
+        let mut list = import::list(&table, &columns, night, names::printed)
             .map_err(|problems| wrong_lines(file, &problems))?;
+        let sheets = contests.map(|contests| contests.assign_sheets(file, &mut list, &columns));
+        let sheets = sheets.transpose()?.unwrap_or_default();
         let roster =
             import::roster(&list.precincts, night, earlier.as_ref()).map_err(|problems| {
                 if problems.len() > NAMED && columns.repeats_too_often(&table) {
@@ -77,7 +84,34 @@ impl PrecinctOptions {
         if !yes {
             guess.confirm(output)?;
         }
-        Ok((list, roster))
+        Ok((list, roster, sheets))
+    }
+
+    /// Makes sure that no column with contests is left out without a word.
+    fn check_contests(
+        &self,
+        table: &Table,
+        columns: &mut Columns,
+        contests: Option<&ContestFile<'_>>,
+    ) -> Outcome<()> {
+        let is_chosen = self
+            .columns
+            .iter()
+            .any(|choice| choice.kind() == ColumnKind::Contests);
+        if let Some(contests) = contests {
+            return if is_chosen {
+                Ok(())
+            } else {
+                contests.check_columns(table, columns)
+            };
+        }
+        if let Some(place) = columns.remove(ColumnKind::Contests).first() {
+            warn(&format!(
+                "the column `{}` is not used, so every precinct gets the same candidates; to use it, give --contests FILE",
+                Columns::label(table, *place)
+            ));
+        }
+        Ok(())
     }
 
     /// Whether the rules beside the roster of `--keep-ids` have an embargo. A roster may come without rules.

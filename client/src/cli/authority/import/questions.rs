@@ -20,21 +20,23 @@ pub(super) fn night_parser() -> impl TypedValueParser<Value = Night> {
     })
 }
 
-/// Asks for the kind of night.
-pub(super) fn night(output: Output) -> Outcome<Night> {
-    let words = Night::ALL.map(Night::as_str);
+/// Asks for one of these kinds of night.
+pub(super) fn night(output: Output, nights: &[Night]) -> Outcome<Night> {
+    let words: Vec<&str> = nights.iter().map(|night| night.as_str()).collect();
     if !output.can_ask() {
         return Err(Failure::new(Exit::Usage, "the kind of night was not given")
             .now(format!("give --night with one of {}", words.join(", "))));
     }
-    let choices = Night::ALL.map(|night| format!("{:<12} {}", night.as_str(), night.about()));
+    let choices = nights
+        .iter()
+        .map(|night| format!("{:<12} {}", night.as_str(), night.about()));
     let place = Select::new()
         .with_prompt("What the precincts report")
-        .items(&choices)
+        .items(choices)
         .default(0)
         .interact()
         .or_fail(Exit::Interrupted, STOPPED)?;
-    let night = Night::ALL.get(place).copied();
+    let night = nights.get(place).copied();
     night.ok_or_else(|| Failure::new(Exit::Usage, "no kind of night was chosen"))
 }
 
@@ -93,6 +95,22 @@ pub(super) fn sheet(output: Output, rules: &Rules) {
         rules.title(),
         lines.join("; ")
     ));
+}
+
+/// Shows the lines of each contest.
+pub(super) fn contests(output: Output, rules: &Rules) {
+    let form = rules.form();
+    let room: Vec<&str> = form.room().iter().map(|it| it.name.as_str()).collect();
+    let mut lines = vec![format!("the sheets of `{}` have:", rules.title())];
+    lines.extend((!room.is_empty()).then(|| room.join("; ")));
+    lines.extend(rules.parts().filter_map(|part| {
+        let groups = part.groups().iter().map(|group| group.name.as_str());
+        let names: Vec<&str> = groups
+            .chain(form.each().iter().map(|it| it.name.as_str()))
+            .collect();
+        Some(format!("{}: {}", part.contest()?.name, names.join("; ")))
+    }));
+    output.say(&lines.join("\n  "));
 }
 
 /// Asks for headquarters' telephone number, which cards and the chairs' pages show.

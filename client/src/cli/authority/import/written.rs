@@ -7,6 +7,7 @@ use caucus::{Roster, Rules};
 use ceremony::import::{List, Night, staff};
 use client_core::shell;
 
+use crate::cli::authority::contests::{sheets, with_contests};
 use crate::cli::shared::{Exit, Facts, Outcome, Output, files};
 
 /// The result of an import.
@@ -34,8 +35,22 @@ impl ImportResult {
         Ok(())
     }
 
+    /// Shows each sheet with its number of precincts, if there are contests.
+    pub(crate) fn say_sheets(&self, output: Output) {
+        if self.rules.has_contests() {
+            let sheets = sheets(&self.rules, &self.roster).join("\n  ");
+            output.say(&format!("sheets:\n  {sheets}"));
+        }
+    }
+
     /// Prints the files that were written, and the commands to run next.
-    pub(super) fn tell(&self, output: Output, list: &Path, folder: &Path) -> Outcome {
+    pub(super) fn tell(
+        &self,
+        output: Output,
+        list: &Path,
+        contests: Option<&Path>,
+        folder: &Path,
+    ) -> Outcome {
         let groups = self.rules.groups().iter().map(|group| group.id.as_str());
         let left_out = self.list.sums.iter().map(|sum| sum.line);
         let precincts = self.roster.units().filter(|unit| !unit.id.is_canary());
@@ -44,13 +59,15 @@ impl ImportResult {
             .with("night", self.night.as_str())
             .with("precincts", self.list.precincts.len())
             .with("counties", counties.len())
-            .with("groups", groups.collect::<Vec<_>>())
+            .with("groups", groups.collect::<Vec<_>>());
+        let facts = with_contests(facts, &self.rules, &self.roster)
             .with_any("lines_left_out", left_out.collect::<Vec<_>>())
             .with("roster", folder.join(ROSTER))
             .with("rules", folder.join(RULES))
             .with("staff", folder.join(STAFF));
         output.facts("tally.election-import/v1", "", &facts)?;
-        let list = shell::path(list);
+        let contests = contests.map(|file| format!(" --contests {}", shell::path(file)));
+        let list = format!("{}{}", shell::path(list), contests.unwrap_or_default());
         let embargo = self.rules.embargo().map_or("", |_| " --embargo");
         output.say(&format!(
             "next (add this command's other options, except --out):\n  \

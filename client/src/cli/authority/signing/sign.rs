@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use caucus::{Rules, Telephone};
+use caucus::{Roster, Rules, Telephone};
 use clap::Args;
 use client_core::disk::folder_of;
 use note::{SignerKey, VerifierKey, b64};
@@ -11,8 +11,9 @@ use receipt::{ElectionKind, Fingerprint, Manifest};
 
 use super::version_files::VersionFiles;
 use super::{check_signed, joined, names};
+use crate::cli::authority::contests::{candidates, with_contests};
 use crate::cli::authority::manifest::{ReadManifest, manifest_of, read_manifest};
-use crate::cli::authority::{candidates, embargo, facts_of, fixed_files, roles};
+use crate::cli::authority::{embargo, facts_of, fixed_files, roles};
 use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, Passphrases, files};
 
 /// Show a manifest and add one signature of the authority.
@@ -78,8 +79,10 @@ impl SignManifest {
         check_key(by, key.verifier(), &read)?;
         let mut says = says(&manifest, before.as_ref(), &read.text);
         // Later versions cannot change these, and an amendment may have outdated the file.
-        if before.is_none() {
-            says.extend(around.rules(&manifest).iter().flat_map(to_proofread));
+        if before.is_none()
+            && let Some((rules, roster)) = around.rules(&manifest).zip(around.roster(&manifest))
+        {
+            says.extend(to_proofread(&rules, &roster));
         }
         output.say(&says.join("\n"));
         if !self.yes && !output.ask("Sign this?")? {
@@ -167,7 +170,7 @@ fn says(manifest: &Manifest, before: Option<&Manifest>, text: &str) -> Vec<Strin
 }
 
 /// The texts that chairs and the public will read.
-fn to_proofread(rules: &Rules) -> Vec<String> {
+fn to_proofread(rules: &Rules, roster: &Roster) -> Vec<String> {
     const NO_EMBARGO: &str =
         "none, and it cannot be added later: anybody can read each report at once";
     let embargo = embargo::in_words(rules);
@@ -177,7 +180,8 @@ fn to_proofread(rules: &Rules) -> Vec<String> {
             "telephone",
             rules.telephone().map_or("none", Telephone::as_str),
         )
-        .with("candidates", candidates(rules))
+        .with("candidates", candidates(rules));
+    let facts = with_contests(facts, rules, roster)
         .with("embargo", embargo.as_deref().unwrap_or(NO_EMBARGO));
     let lines = facts.lines().into_iter().map(|line| format!("  {line}"));
     let heading = "Proofread what chairs and the public will read:".to_owned();

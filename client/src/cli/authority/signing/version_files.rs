@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use caucus::Rules;
+use caucus::{Roster, Rules};
 use client_core::bundle;
 use client_core::disk::folder_of;
 use merkle::Hash;
@@ -78,6 +78,12 @@ impl VersionFiles {
     pub(super) fn rules(&self, manifest: &Manifest) -> Option<Rules> {
         let file = self.bundle.files.get(&manifest.rules)?;
         Rules::parse(std::str::from_utf8(file).ok()?).ok()
+    }
+
+    /// The roster that a manifest names.
+    pub(super) fn roster(&self, manifest: &Manifest) -> Option<Roster> {
+        let file = self.bundle.files.get(&manifest.roster.hash)?;
+        Roster::parse(std::str::from_utf8(file).ok()?).ok()
     }
 
     /// Adds a version, and removes any partly signed copy of it.

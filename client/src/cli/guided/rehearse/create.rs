@@ -31,6 +31,7 @@ impl Rehearse {
         let opens = self.given_opening()?;
         let opens = opens.unwrap_or_else(|| SystemClock::start().unix());
         let imported = self.import(output, opens, None)?;
+        imported.say_sheets(output);
         output.say("making the keys");
         self.fill(output, folder, &imported, ports)
             .inspect_err(|_| room.clear())

@@ -44,6 +44,7 @@ Examples:
   tally rehearse --embargo --drill
   tally rehearse precincts.xlsx
   tally rehearse precincts.xlsx --night vote --candidate 'Ana Ruiz' --candidate 'Jo Park' --yes
+  tally rehearse precincts.csv --contests contests.csv
   tally rehearse rehearsal --lan
   tally rehearse rehearsal --reset")]
 pub(crate) struct Rehearse {

@@ -137,6 +137,7 @@ impl Setup {
             let imported = self
                 .list
                 .read(&self.source, Defaults::Recommended, output)?;
+            imported.say_sheets(output);
             return Ok(Some((
                 imported.roster,
                 imported.rules,

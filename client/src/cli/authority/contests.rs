@@ -1,0 +1,52 @@
+//! Describes an election's candidates, contests and sheets for the people who proofread them.
+
+use std::collections::BTreeMap;
+
+use caucus::{Roster, Rules, SheetId};
+
+use crate::cli::shared::Facts;
+
+/// Each candidate's name and id, in the order of the paper.
+pub(super) fn candidates(rules: &Rules) -> Vec<String> {
+    let ids = rules.parts().flat_map(|part| {
+        let groups = part.groups().iter();
+        groups.map(|group| part.whole_group(&group.id))
+    });
+    ids.filter_map(|id| rules.group(&id))
+        .map(|group| format!("{} ({})", group.name, group.id))
+        .collect()
+}
+
+/// Adds the contests and the sheets, if the election has any.
+pub(super) fn with_contests(facts: Facts, rules: &Rules, roster: &Roster) -> Facts {
+    if !rules.has_contests() {
+        return facts;
+    }
+    let contests = rules.parts().filter_map(Rules::contest);
+    let contests = contests.map(|contest| format!("{} ({})", contest.name, contest.id));
+    facts
+        .with("contests", contests.collect::<Vec<_>>())
+        .with("sheets", sheets(rules, roster))
+}
+
+/// Each sheet with its number of precincts and its contests. The canary is not counted.
+pub(crate) fn sheets(rules: &Rules, roster: &Roster) -> Vec<String> {
+    let mut counts: BTreeMap<Option<&SheetId>, usize> = BTreeMap::new();
+    for unit in roster.units().filter(|unit| !unit.id.is_canary()) {
+        let count = counts.entry(unit.sheet()).or_default();
+        *count = count.saturating_add(1);
+    }
+    let precincts = |id| match counts.get(&id).copied().unwrap_or_default() {
+        1 => "1 precinct".to_owned(),
+        count => format!("{count} precincts"),
+    };
+    if rules.sheets().next().is_none() {
+        return vec![format!("one sheet with all contests ({})", precincts(None))];
+    }
+    let lines = rules.sheets().map(|(id, sheet)| {
+        let contests = sheet.parts().filter_map(Rules::contest);
+        let contests: Vec<&str> = contests.map(|contest| contest.id.as_str()).collect();
+        format!("{id} ({}): {}", precincts(Some(id)), contests.join(", "))
+    });
+    lines.collect()
+}
