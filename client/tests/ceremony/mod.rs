@@ -3,6 +3,8 @@
 #[cfg(test)]
 mod calendar;
 #[cfg(test)]
+mod contests;
+#[cfg(test)]
 mod installed;
 #[cfg(test)]
 mod pasted;

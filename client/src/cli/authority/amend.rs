@@ -1,6 +1,6 @@
 //! `tally election amend`: corrects names, the title or the telephone number, or adds a candidate.
 
-use caucus::{Edit, EditSubject, Group, GroupId, Roster, Rules, Telephone, UnitId};
+use caucus::{ContestId, Edit, EditSubject, Group, GroupId, Roster, Rules, Telephone, UnitId};
 use clap::{ArgGroup, Args};
 use receipt::leaf::Amend;
 use receipt::{Election, Leaf};
@@ -19,6 +19,7 @@ fingerprint and signed successors stay valid, and the results page lists every c
 Names can be corrected at any time. OLD is an id or the current name. No candidate can get a name
 that another has or had. A candidate can be added only while no precinct has a report; the canary
 and voided reports do not count. `tally roster` adds precincts and withdraws candidates.
+If the election has several contests, --contest says in which one a candidate is added or renamed.
 
 Examples:
   tally election amend --rename-candidate 'Ana Pena=Ana Peña' --reason misspelt --key A1.key --key A2.key
@@ -28,6 +29,9 @@ pub(crate) struct AmendElection {
     /// Correct a candidate's name. Repeat it for each.
     #[arg(long, value_name = "OLD=NEW", value_parser = renaming, group = "edits")]
     rename_candidate: Vec<Renaming>,
+    /// Correct a contest's name. Repeat it for each.
+    #[arg(long, value_name = "OLD=NEW", value_parser = renaming, group = "edits")]
+    rename_contest: Vec<Renaming>,
     /// Correct a precinct's name. Repeat it for each.
     #[arg(long, value_name = "OLD=NEW", value_parser = renaming, group = "edits")]
     rename_precinct: Vec<Renaming>,
@@ -37,6 +41,9 @@ pub(crate) struct AmendElection {
     /// Add a candidate. The id is made from the name, unless you give ID=NAME. Repeat it for each.
     #[arg(long, value_name = "NAME", group = "edits")]
     add_candidate: Vec<String>,
+    /// The contest of the added or renamed candidates, by its id or name.
+    #[arg(long, value_name = "ID")]
+    contest: Option<String>,
     /// The election's new title.
     #[arg(long, value_name = "TEXT", group = "edits")]
     title: Option<String>,
@@ -74,10 +81,19 @@ impl AmendElection {
     /// The edits for which the bundle has all ids.
     fn edits(&self, rules: &Rules, roster: &Roster) -> Outcome<Vec<Edit>> {
         let mut edits = Vec::new();
+        let contest = self
+            .contest
+            .as_deref()
+            .map(|written| contest(rules, written));
+        let contest = contest.transpose()?;
         for Renaming { old, new } in &self.rename_candidate {
-            let known = rules.groups().iter().map(|it| (&it.id, &it.name));
+            let id = candidate(rules, contest, old)?;
+            let name = without_contest(rules, &id, new);
+            edits.push(edit(EditSubject::Group(id), name)?);
+        }
+        for Renaming { old, new } in &self.rename_contest {
             edits.push(edit(
-                EditSubject::Group(find("candidate", old, known)?),
+                EditSubject::Group(self::contest(rules, old)?.row()),
                 new,
             )?);
         }
@@ -85,12 +101,7 @@ impl AmendElection {
             let known = roster.counties().map(|it| (&it.id, &it.name));
             edits.push(edit(EditSubject::County(find("county", old, known)?), new)?);
         }
-        let mut groups = rules.groups().to_vec();
-        for written in &self.add_candidate {
-            let group = new_group(written, &groups)?;
-            edits.push(edit(EditSubject::NewGroup(group.id.clone()), &group.name)?);
-            groups.push(group);
-        }
+        edits.extend(self.additions(rules, contest)?);
         if let Some(title) = &self.title {
             edits.push(edit(EditSubject::Title, title)?);
         }
@@ -99,6 +110,81 @@ impl AmendElection {
         }
         Ok(edits)
     }
+
+    fn additions(&self, rules: &Rules, contest: Option<ContestId>) -> Outcome<Vec<Edit>> {
+        let part = contest.and_then(|id| rules.part(id));
+        let part = part.map_or(rules, AsRef::as_ref);
+        let (mut groups, mut edits) = (part.groups().to_vec(), Vec::new());
+        for written in &self.add_candidate {
+            if part.has_contests() {
+                let what = format!("the contest of `{written}` was not given");
+                let now = format!("give --contest with one of {}", contest_ids(rules));
+                return Err(Failure::new(Exit::Usage, what).now(now));
+            }
+            let mut group = new_group(written, &groups)?;
+            if let Some(contest) = contest {
+                let own = part.part_group(&group.id).unwrap_or(group.id);
+                group.id = ceremony::import::fitted(contest, &own);
+            }
+            let id = part.whole_group(&group.id);
+            edits.push(edit(EditSubject::NewGroup(id), &group.name)?);
+            groups.push(group);
+        }
+        Ok(edits)
+    }
+}
+
+/// Finds a contest by its id or name.
+fn contest(rules: &Rules, written: &str) -> Outcome<ContestId> {
+    if !rules.has_contests() {
+        return Err(
+            Failure::new(Exit::Usage, "this election has one list of candidates")
+                .now("leave out --contest and --rename-contest; --title changes the title"),
+        );
+    }
+    let known = rules.parts().filter_map(Rules::contest);
+    find("contest", written, known.map(|it| (&it.id, &it.name)))
+        .map_err(|failure| failure.now(format!("choose one of {}", contest_ids(rules))))
+}
+
+fn contest_ids(rules: &Rules) -> String {
+    let contests = rules.parts().filter_map(Rules::contest);
+    let ids: Vec<&str> = contests.map(|it| it.id.as_str()).collect();
+    ids.join(", ")
+}
+
+/// Finds a candidate by id or name, each with or without the contest in front.
+fn candidate(rules: &Rules, contest: Option<ContestId>, written: &str) -> Outcome<GroupId> {
+    let is_meant = |part: &&Rules| contest.is_none() || part.contest().map(|it| it.id) == contest;
+    let mut known = Vec::new();
+    for part in rules.parts().filter(is_meant) {
+        for group in part.groups() {
+            let id = part.whole_group(&group.id);
+            let whole = rules.group(&id).map_or(&group.name, |whole| &whole.name);
+            // `find` sees one name of each candidate: the one that the person may have meant.
+            let name = if group.id.as_str() == written && rules.has_contests() {
+                written
+            } else if text::words(whole) == text::words(written) {
+                whole
+            } else {
+                &group.name
+            };
+            known.push((id, name.to_owned()));
+        }
+    }
+    find(
+        "candidate",
+        written,
+        known.iter().map(|(id, name)| (id, name)),
+    )
+}
+
+/// `Ash` for `Governor: Ash`, which is how `tally election show` lists a candidate.
+fn without_contest<'n>(rules: &Rules, id: &GroupId, name: &'n str) -> &'n str {
+    let own = rules.parts().find(|part| part.part_group(id).is_some());
+    own.and_then(Rules::contest)
+        .and_then(|contest| name.trim().strip_prefix(&contest.name)?.strip_prefix(':'))
+        .unwrap_or(name)
 }
 
 /// An edit with a name as a person has typed it.
@@ -202,8 +288,9 @@ fn check_effect(edits: &[Edit], election: &Election) -> Outcome<()> {
     for edit in edits {
         if let Some(owner) = edit.other_owner(&rules, &earlier, text::words) {
             let name = edit.text();
+            let kind = rules.group(owner).map_or("contest", |_| "candidate");
             return Err(impossible(format!(
-                "`{name}` is or was the name of candidate `{owner}`"
+                "`{name}` is or was the name of {kind} `{owner}`"
             )));
         }
         if !matches!(edit.subject(), EditSubject::Unit(id) if roster.unit(id).is_none()) {

@@ -1,11 +1,12 @@
 //! `tally roster`: changes the roster on the night.
 
-use caucus::{Delegates, GroupId, Kind, MAX_DELEGATES, PoolId, Unit, UnitId};
+use caucus::{Delegates, GroupId, Kind, MAX_DELEGATES, PoolId, SheetId, Unit, UnitId};
 use clap::{Args, Subcommand};
 use receipt::Leaf;
 use receipt::leaf::{Amendment, RosterChange};
 
 use super::key::added_unit::AddedUnitCards;
+use crate::cli::authority::contests::sheets;
 use crate::cli::on_network;
 use crate::cli::shared::{
     Act, Exit, Failure, Outcome, Output, ReasonFlag, SignedAct, SigningSession, names,
@@ -56,6 +57,9 @@ pub(crate) struct AddUnit {
         conflicts_with = "delegates"
     )]
     voters: Option<u64>,
+    /// The precinct's sheet, if precincts have different contests. `tally election show` lists the sheets.
+    #[arg(long, value_name = "ID", requires = "county", conflicts_with = "pool")]
+    sheet: Option<SheetId>,
     /// The pool of a satellite. Its delegates depend on its attendance.
     #[arg(long, value_name = "ID", required_unless_present = "county")]
     pool: Option<PoolId>,
@@ -108,7 +112,7 @@ Example:
   tally roster withdraw yang --reason 'announced at 18:20' \\
       --key registrar-1.key --key registrar-2.key")]
 pub(crate) struct Withdraw {
-    /// The group.
+    /// The group; with several contests CONTEST.GROUP, such as `governor.ash`.
     group: GroupId,
     #[command(flatten)]
     why: ReasonFlag,
@@ -151,11 +155,29 @@ impl Act for AddUnit {
 }
 
 impl AddUnit {
+    fn checked_sheet(&self, session: &SigningSession) -> Outcome<Option<SheetId>> {
+        let rules = session.rules();
+        let what = match (&self.sheet, rules.sheets().next()) {
+            (None, None) => return Ok(None),
+            (Some(id), _) if rules.sheet(id).is_some() => return Ok(Some(id.clone())),
+            (Some(_), None) => {
+                let what = "all precincts of this election have the same sheet";
+                return Err(Failure::new(Exit::Usage, what).now("leave --sheet out"));
+            }
+            (Some(id), Some(_)) => format!("there is no sheet `{id}`"),
+            (None, Some(_)) => "the precinct's sheet was not given".to_owned(),
+        };
+        Err(Failure::new(Exit::Usage, what)
+            .why_each(sheets(rules, session.election.latest().roster()))
+            .now("give --sheet with the one of these that has the precinct's contests"))
+    }
+
     fn checked_unit(&self, session: &SigningSession) -> Outcome<Unit> {
         let kind = match (&self.county, self.pool.clone()) {
             (Some(county), _) => Kind::Precinct {
                 county: super::publish::county(session, county)?,
                 size: size(session, self.delegates, self.voters)?,
+                sheet: self.checked_sheet(session)?,
             },
             (None, Some(pool)) => Kind::Satellite { pool },
             (None, None) => {
@@ -226,6 +248,7 @@ impl Act for Merge {
         }
         session.check_unit(&self.from);
         session.check_unit(&self.into);
+        self.check_sheets(session).await?;
         let size = size(session, self.delegates, self.voters)?.unwrap_or_default();
         let merge = Amendment::Merge {
             from: self.from,
@@ -233,6 +256,33 @@ impl Act for Merge {
             delegates: Delegates::new(size).unwrap_or_default(),
         };
         Ok(change(session, self.why, merge))
+    }
+}
+
+impl Merge {
+    async fn check_sheets(&self, session: &SigningSession) -> Outcome<()> {
+        if session.rules().sheets().next().is_none() {
+            return Ok(());
+        }
+        let (from, into) = (
+            session.unit(&self.from).await,
+            session.unit(&self.into).await,
+        );
+        match (
+            from.as_ref().and_then(Unit::sheet),
+            into.as_ref().and_then(Unit::sheet),
+        ) {
+            (Some(one), Some(other)) if one != other => Err(Failure::new(
+                Exit::Usage,
+                "precincts with different contests cannot be merged",
+            )
+            .why(format!(
+                "`{}` has the sheet `{one}`, and `{}` has `{other}`",
+                self.from, self.into
+            ))
+            .now("let each report its own sheet, even if they meet in one room")),
+            _ => Ok(()),
+        }
     }
 }
 
