@@ -65,6 +65,8 @@ struct Places {
     telephone: String,
     /// The planned end of the embargo, if there is one.
     embargo: Option<Zoned>,
+    /// Whether a sheet has several contests.
+    has_contests: bool,
 }
 
 impl Guide {
@@ -81,6 +83,7 @@ impl Guide {
                 .telephone()
                 .map_or_else(|| "_".repeat(20), ToString::to_string),
             embargo: rules.embargo().and_then(time::zoned),
+            has_contests: rules.has_contests(),
         };
         let sheets = match self.reader {
             Reader::Chairs => chairs::sheets(&places),
@@ -114,6 +117,17 @@ fn with_embargo(mut sheets: [Sheet; 2], places: &Places, advice: [&str; 2]) -> [
             sheet
                 .facts
                 .extend(facts([("Embargo", advice), (name, &planned)]));
+        }
+    }
+    sheets
+}
+
+/// Adds this advice to the English and the Spanish sheet, if the election has contests.
+fn with_contests(mut sheets: [Sheet; 2], places: &Places, advice: [&str; 2]) -> [Sheet; 2] {
+    if places.has_contests {
+        let facts_of_both = ["Contests", "Contiendas"].into_iter().zip(advice);
+        for (sheet, fact) in sheets.iter_mut().zip(facts_of_both) {
+            sheet.facts.extend(facts([fact]));
         }
     }
     sheets

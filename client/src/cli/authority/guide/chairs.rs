@@ -1,13 +1,18 @@
 //! The instructions for chairs. The messages quoted here must match the chairs' page; a test compares them.
 
-use super::{Places, Section, Sheet, answers, facts, steps, with_embargo};
+use super::{Places, Section, Sheet, answers, facts, steps, with_contests, with_embargo};
 
 pub(super) fn sheets(places: &Places) -> [Sheet; 2] {
     const EMBARGO: [&str; 2] = [
         "Share no numbers and no receipt until the results page shows figures.",
         "No comparta números ni recibos hasta que se publiquen los resultados.",
     ];
-    with_embargo([english(places), spanish(places)], places, EMBARGO)
+    const CONTESTS: [&str; 2] = [
+        "Copy every contest on your paper sheet. Sign and send them together.",
+        "Copie todas las contiendas de su hoja. Fírmelas y envíelas juntas.",
+    ];
+    let sheets = with_contests([english(places), spanish(places)], places, CONTESTS);
+    with_embargo(sheets, places, EMBARGO)
 }
 
 fn english(places: &Places) -> Sheet {
@@ -223,6 +228,7 @@ mod tests {
             report: String::new(),
             desk: String::new(),
             telephone: String::new(),
+            has_contests: false,
         };
         let pages = [
             include_str!("../../../../web/src/words/report/en.ts"),

@@ -1,13 +1,18 @@
 //! The instructions for volunteers at headquarters.
 
-use super::{Places, Sheet, facts, steps, with_embargo};
+use super::{Places, Sheet, facts, steps, with_contests, with_embargo};
 
 pub(super) fn sheets(places: &Places) -> [Sheet; 2] {
     const EMBARGO: [&str; 2] = [
         "No figure leaves headquarters until the results page shows figures.",
         "Ninguna cifra sale de la sede hasta que se publiquen los resultados.",
     ];
-    with_embargo([english(places), spanish(places)], places, EMBARGO)
+    const CONTESTS: [&str; 2] = [
+        "Name each contest before its figures. One call reports all of them.",
+        "Nombre cada contienda antes de sus cifras. Una llamada reporta todas.",
+    ];
+    let sheets = with_contests([english(places), spanish(places)], places, CONTESTS);
+    with_embargo(sheets, places, EMBARGO)
 }
 
 fn english(places: &Places) -> Sheet {
