@@ -26,6 +26,7 @@ async fn a_follower_sees_each_report_with_its_unit() {
         let request = WatchResultsRequest {
             units: true,
             unreleased: true,
+            ..WatchResultsRequest::default()
         };
         ResultsClient::new(channel).watch_results(request).await
     };

@@ -267,6 +267,7 @@ async fn piece(channel: Channel, junk: &Junk, n: usize) -> Result<Taken, tonic::
                 units: true,
                 local: true,
                 unreleased: true,
+                ..v1::GetResultsRequest::default()
             };
             unread(channel, "/tally.v1.Results/GetResults", request).await
         }

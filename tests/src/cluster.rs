@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use admin::cluster::Start;
 use anyhow::{Context, bail, ensure};
-use caucus::{ElectionId, Roster, Rules};
+use caucus::{ContestId, ElectionId, Roster, Rules};
 use ceremony::{Keys, Made, NodePlan, Plan, WitnessPlan, Written};
 use client_core::clock::{Clock, SystemClock};
 use client_core::connection::{Connections, NodeAddress};
@@ -395,19 +395,44 @@ impl Cluster {
         self.results_from(ordinal, false).await
     }
 
+    /// The results of one contest as one node has them.
+    pub async fn contest_results(
+        &self,
+        ordinal: u64,
+        contest: Option<ContestId>,
+    ) -> anyhow::Result<v1::ResultsSnapshot> {
+        let request = v1::GetResultsRequest {
+            local: true,
+            contest: contest.map(|id| id.to_string()).unwrap_or_default(),
+            ..v1::GetResultsRequest::default()
+        };
+        self.all_units(ordinal, request).await
+    }
+
     async fn results_from(&self, ordinal: u64, local: bool) -> anyhow::Result<v1::ResultsSnapshot> {
+        let request = v1::GetResultsRequest {
+            local,
+            all_contests: true,
+            ..v1::GetResultsRequest::default()
+        };
+        self.all_units(ordinal, request).await
+    }
+
+    /// Asks one node for results with every unit, released or not.
+    async fn all_units(
+        &self,
+        ordinal: u64,
+        mut request: v1::GetResultsRequest,
+    ) -> anyhow::Result<v1::ResultsSnapshot> {
         let index = usize::try_from(ordinal)?
             .checked_sub(1)
             .context("ordinals begin at 1")?;
-        let request = v1::GetResultsRequest {
-            units: true,
-            local,
-            unreleased: true,
-        };
+        (request.units, request.unreleased) = (true, true);
+        let request = &request;
         let ask = |channel| async move {
             ResultsClient::new(channel)
                 .max_decoding_message_size(64 << 20)
-                .get_results(request)
+                .get_results(request.clone())
                 .await
         };
         let answer = self.connections.one(index, PATIENCE, ask).await;

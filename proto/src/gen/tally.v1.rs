@@ -799,7 +799,7 @@ pub mod receipts_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetResultsRequest {
     /// Also list every unit that has a report.
     #[prost(bool, tag = "1")]
@@ -811,14 +811,24 @@ pub struct GetResultsRequest {
     /// Show everything that is recorded, including results that the publishers have not released.
     #[prost(bool, tag = "3")]
     pub unreleased: bool,
+    /// The id of a contest, if the election has several. By default the first.
+    #[prost(string, tag = "4")]
+    pub contest: ::prost::alloc::string::String,
+    /// The rows of all contests instead of one, with ids as in reports: `governor.ash`. Rows of different contests must
+    /// not be ranked against each other. It has no effect if the election has one contest.
+    #[prost(bool, tag = "5")]
+    pub all_contests: bool,
 }
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct WatchResultsRequest {
     #[prost(bool, tag = "1")]
     pub units: bool,
     /// Show everything that is recorded, including results that the publishers have not released.
     #[prost(bool, tag = "2")]
     pub unreleased: bool,
+    /// The id of a contest, if the election has several. By default the first.
+    #[prost(string, tag = "3")]
+    pub contest: ::prost::alloc::string::String,
 }
 #[derive(serde::Serialize)]
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -917,6 +927,27 @@ pub struct ResultsSnapshot {
     #[prost(bool, tag = "29")]
     #[serde(skip_serializing_if = "::std::ops::Not::not")]
     pub embargoed: bool,
+    /// If the election has several contests: the id of the one that these figures are about.
+    #[prost(string, tag = "30")]
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub contest: ::prost::alloc::string::String,
+    /// The name of that contest.
+    #[prost(string, tag = "31")]
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub contest_name: ::prost::alloc::string::String,
+    /// The election's other contests, in the order of the paper.
+    #[prost(message, repeated, tag = "32")]
+    #[serde(skip)]
+    pub other_contests: ::prost::alloc::vec::Vec<ContestName>,
+}
+/// One of several contests of an election.
+#[derive(serde::Serialize)]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ContestName {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
 }
 /// Two publishers have signed that the figures of a totals leaf are the results.
 #[derive(serde::Serialize)]
@@ -1071,7 +1102,7 @@ pub struct UnitResult {
     #[prost(uint64, tag = "14")]
     pub elects: u64,
 }
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetOutlookRequest {
     /// Read from this node's own state without asking the majority.
     #[prost(bool, tag = "1")]
@@ -1079,6 +1110,9 @@ pub struct GetOutlookRequest {
     /// The most units to list for each contest total; 50 if zero.
     #[prost(uint32, tag = "2")]
     pub units: u32,
+    /// The id of a contest, if the election has several. By default the first.
+    #[prost(string, tag = "3")]
+    pub contest: ::prost::alloc::string::String,
 }
 #[derive(serde::Serialize)]
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -1089,11 +1123,24 @@ pub struct Outlook {
     #[prost(bool, tag = "2")]
     #[serde(rename = "confirmed_by_majority")]
     pub linearizable: bool,
+    /// One entry for each area with a total of its own: the state, and each district.
     #[prost(message, repeated, tag = "3")]
     pub contests: ::prost::alloc::vec::Vec<ContestOutlook>,
     /// True if everything recorded counts. False if only released units count and all others are open.
     #[prost(bool, tag = "4")]
     pub unreleased: bool,
+    /// If the election has several contests: the id of the one that these figures are about.
+    #[prost(string, tag = "5")]
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub contest: ::prost::alloc::string::String,
+    /// The name of that contest.
+    #[prost(string, tag = "6")]
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub contest_name: ::prost::alloc::string::String,
+    /// The election's other contests, in the order of the paper.
+    #[prost(message, repeated, tag = "7")]
+    #[serde(skip)]
+    pub other_contests: ::prost::alloc::vec::Vec<ContestName>,
 }
 /// One contest total: who leads, by how much, and how much is still open.
 #[derive(serde::Serialize)]
@@ -1632,6 +1679,9 @@ pub struct GetUnitRequest {
     /// Read from this node's own state without asking the majority.
     #[prost(bool, tag = "2")]
     pub local: bool,
+    /// Show only this contest's figures. By default all contests of the unit, with ids as in reports: `governor.ash`.
+    #[prost(string, tag = "3")]
+    pub contest: ::prost::alloc::string::String,
 }
 #[derive(serde::Serialize)]
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -1701,6 +1751,18 @@ pub struct UnitTrace {
     /// versions.
     #[prost(string, tag = "23")]
     pub paper: ::prost::alloc::string::String,
+    /// If the request named a contest: its id.
+    #[prost(string, tag = "24")]
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub contest: ::prost::alloc::string::String,
+    /// The name of that contest.
+    #[prost(string, tag = "25")]
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub contest_name: ::prost::alloc::string::String,
+    /// If the election has several contests: those on the unit's sheet, in the order of the paper.
+    #[prost(message, repeated, tag = "26")]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub contests: ::prost::alloc::vec::Vec<ContestName>,
 }
 /// One finding about a unit, from the rules, from other units or from the record.
 #[derive(serde::Serialize)]
@@ -2554,16 +2616,22 @@ pub struct GetExportRequest {
     /// Read from this node's own state without asking the majority.
     #[prost(bool, tag = "2")]
     pub local: bool,
+    /// The id of a contest, if the election has several. By default the first. The file `nist` always has all contests.
+    #[prost(string, tag = "3")]
+    pub contest: ::prost::alloc::string::String,
+    /// Send one file for each contest, all from the same size of the log.
+    #[prost(bool, tag = "4")]
+    pub all_contests: bool,
 }
-/// A piece of the file, in order. The first piece also has the head.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+/// A piece of a file, in order. The first piece of each file also has its head.
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ExportChunk {
     #[prost(bytes = "bytes", tag = "1")]
     pub data: ::prost::bytes::Bytes,
     #[prost(message, optional, tag = "2")]
     pub head: ::core::option::Option<ExportHead>,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ExportHead {
     #[prost(string, tag = "1")]
     pub file_name: ::prost::alloc::string::String,
@@ -2581,8 +2649,17 @@ pub struct ExportHead {
     pub root: ::prost::bytes::Bytes,
     #[prost(bool, tag = "7")]
     pub linearizable: bool,
+    /// If the election has several contests: the id of the one that this file is about. Empty for `nist`.
+    #[prost(string, tag = "8")]
+    pub contest: ::prost::alloc::string::String,
+    /// The name of that contest.
+    #[prost(string, tag = "9")]
+    pub contest_name: ::prost::alloc::string::String,
+    /// The election's other contests, in the order of the paper.
+    #[prost(message, repeated, tag = "10")]
+    pub other_contests: ::prost::alloc::vec::Vec<ContestName>,
 }
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetFeedRequest {
     /// The first leaf to look at: zero at first, then the cursor of the previous page.
     #[prost(uint64, tag = "1")]
@@ -2590,6 +2667,9 @@ pub struct GetFeedRequest {
     /// The most leaves to look at: 500 if zero, and never more.
     #[prost(uint32, tag = "2")]
     pub limit: u32,
+    /// The id of a contest, if the election has several. By default the first.
+    #[prost(string, tag = "3")]
+    pub contest: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct FeedPage {

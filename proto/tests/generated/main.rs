@@ -28,7 +28,8 @@ const FILES: [&str; 14] = [
 ];
 
 /// Messages of `tally.v1` that are shown as JSON. Their fields keep their names, except those in [`FIELDS`].
-const SHOWN: [&str; 23] = [
+const SHOWN: [&str; 24] = [
+    "ContestName",
     "ActEffect",
     "NightState",
     "UnitEffect",
@@ -57,12 +58,22 @@ const SHOWN: [&str; 23] = [
 const HEX: &str = r#"serialize_with = "crate::json::hex""#;
 const CONFIRMED: &str = r#"rename = "confirmed_by_majority""#;
 const UNLESS_EMPTY: &str = r#"skip_serializing_if = "Vec::is_empty""#;
+const UNLESS_BLANK: &str = r#"skip_serializing_if = "String::is_empty""#;
 const UNLESS_ZERO: &str = r#"skip_serializing_if = "crate::json::is_zero""#;
 const IF_TRUE: &str = r#"skip_serializing_if = "::std::ops::Not::not""#;
 const IF_ANY: &str = r#"skip_serializing_if = "Option::is_none""#;
 
 /// Fields of these messages that serde writes differently.
-const FIELDS: [(&str, &str); 32] = [
+const FIELDS: [(&str, &str); 41] = [
+    ("ResultsSnapshot.contest", UNLESS_BLANK),
+    ("ResultsSnapshot.contest_name", UNLESS_BLANK),
+    ("Outlook.contest", UNLESS_BLANK),
+    ("Outlook.contest_name", UNLESS_BLANK),
+    ("UnitTrace.contest", UNLESS_BLANK),
+    ("UnitTrace.contest_name", UNLESS_BLANK),
+    ("ResultsSnapshot.other_contests", "skip"),
+    ("Outlook.other_contests", "skip"),
+    ("UnitTrace.contests", UNLESS_EMPTY),
     ("ResultsSnapshot.root", HEX),
     ("ResultsSnapshot.linearizable", CONFIRMED),
     ("ResultsSnapshot.national", UNLESS_EMPTY),
