@@ -151,7 +151,7 @@ pub(crate) fn rows<'a>(
         Level::District => results.districts.get(&DistrictId::parse(id).ok()?),
         Level::County => results.counties.get(&CountyId::parse(id).ok()?),
         Level::Pool => results.pools.get(&PoolId::parse(id).ok()?),
-        Level::Whole | Level::Unit | Level::National | Level::Group => None,
+        Level::Whole | Level::Unit | Level::National | Level::Group | Level::Contest => None,
     };
     rows.map(Vec::as_slice)
 }

@@ -24,11 +24,12 @@ struct Sum {
 
 type Sums<'a> = BTreeMap<(Place<'a>, Basis, Option<&'a GroupId>), Sum>;
 
-/// The rows of an area: one for each group, and in a count one for the room.
+/// The rows of an area: one for each group, and in a count one for the room. A whole election with contests has
+/// none for the room.
 fn keys(rules: &Rules) -> impl Iterator<Item = (Option<&GroupId>, &[caucus::Column])> {
     let form = rules.form();
     let groups = rules.groups().iter();
-    let room = rules.award().is_none() && !form.room().is_empty();
+    let room = rules.award().is_none() && !rules.has_contests() && !form.room().is_empty();
     groups
         .map(|group| (Some(&group.id), form.columns()))
         .chain(room.then(|| (None, form.room())))
@@ -89,7 +90,8 @@ fn sums(publication: &Publication) -> Sums<'_> {
                     Basis::Verified => row.standing == Standing::Verified,
                 };
                 if counts {
-                    add(publication, &mut sums, place, basis, figures);
+                    let rules = publication.rules.of_unit(unit);
+                    add(rules, &mut sums, place, basis, figures);
                 }
             }
         }
@@ -98,17 +100,17 @@ fn sums(publication: &Publication) -> Sums<'_> {
 }
 
 fn add<'a>(
-    publication: &'a Publication,
+    rules: &'a Rules,
     sums: &mut Sums<'a>,
     place: Place<'a>,
     basis: Basis,
     figures: &Figures,
 ) {
-    for (group, columns) in keys(&publication.rules) {
+    for (group, columns) in keys(rules) {
         let sum = sums.entry((place, basis, group)).or_default();
         sum.numbers.resize(columns.len(), 0);
         for (sum, column) in sum.numbers.iter_mut().zip(columns) {
-            let number = figures.number(&publication.rules, basis, column.id, group);
+            let number = figures.number(rules, basis, column.id, group);
             *sum += u128::from(number);
         }
         let worth = match basis {
@@ -139,7 +141,9 @@ fn area_is_sum(
         .iter()
         .map(|row| row.group.as_ref())
         .eq(keys(rules).map(|(group, _)| group));
-    if !listed.is_empty() && !all {
+    // With contests an area has only the groups of its own.
+    let some = rules.has_contests() && listed.is_sorted_by(|one, next| one.group < next.group);
+    if !listed.is_empty() && !all && !some {
         let column = Column::Fact(Fact::Units);
         let what = format!("the {basis} rows are not those of the groups, ascending");
         return Err(broken(format, Key { place, column }, &what));

@@ -4,6 +4,9 @@ use crate::fault::ExportFault;
 use crate::press::{self, PressFault};
 use crate::{Format, Publication};
 
+/// Why most formats refuse the publication of a whole election with contests.
+pub(crate) const ONE_CONTEST: &str = "this format has one contest, but the publication has several";
+
 /// A file of results.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Download {
@@ -42,12 +45,17 @@ impl Download {
         }
     }
 
+    /// Whether one file has all contests of an election. It is then made from the publication of the whole election.
+    /// Each other file has one contest.
+    pub const fn has_all_contests(self) -> bool {
+        matches!(self, Self::Data(Format::Nist))
+    }
+
     /// The name of the file, which contains the size of the log from which it was made.
     pub fn file_name(self, publication: &Publication) -> String {
-        let (election, size) = (&publication.election, publication.log.size);
         match self {
             Self::Data(format) => format.file_name(publication),
-            Self::Press => format!("{election}-{size}.press.csv"),
+            Self::Press => format!("{}.press.csv", publication.file_stem()),
         }
     }
 

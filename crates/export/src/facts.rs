@@ -9,7 +9,7 @@ use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::fmt;
 
-use caucus::{Basis, ColumnId, GroupId, Kind, Sde, Unit, words};
+use caucus::{Basis, ColumnId, GroupId, Kind, Rules, Sde, Unit, words};
 
 use crate::Format;
 use crate::areas::{Area, areas, rows};
@@ -20,10 +20,16 @@ use crate::publication::{Figures, Publication, UnitRow};
 words! {
     /// A fact that is not a group's figure.
     pub(crate) Fact {
-        /// The contest.
+        /// The election.
         Election "election",
-        /// The title of the contest.
+        /// The title of the election.
         Title "title",
+        /// One of several contests. No column can have this word or the next two, because they have a space.
+        Contest "id of the contest",
+        /// Its name.
+        ContestName "name of the contest",
+        /// The ids of the units that have a contest.
+        ContestUnits "units of the contest",
         /// The publisher.
         Issuer "issuer",
         /// Live or rehearsal.
@@ -157,7 +163,8 @@ impl<'a> ExpectedFacts<'a> {
         for (unit, row) in publication.listed() {
             expected.unit(unit, row);
             if let Some(figures) = row.report.figures() {
-                expected.figures(Level::Unit.of(row.unit.as_str()), publication, figures);
+                let rules = publication.rules.of_unit(unit);
+                expected.figures(Level::Unit.of(row.unit.as_str()), rules, figures);
             }
         }
         for area in areas(publication) {
@@ -206,16 +213,47 @@ impl<'a> ExpectedFacts<'a> {
         if let Some(certified) = publication.certified {
             self.fact(whole, Fact::CertifiedAt, certified.at.to_string());
         }
-        for group in publication.rules.groups() {
-            self.fact(
-                Level::Group.of(group.id.as_str()),
-                Fact::Name,
-                group.name.as_str(),
-            );
+        let rules = &publication.rules;
+        if let Some(contest) = rules.contest() {
+            self.fact(whole, Fact::Contest, contest.id.as_str());
+            self.fact(whole, Fact::ContestName, contest.name.as_str());
+        }
+        if rules.has_contests() {
+            for part in rules.parts() {
+                self.contest(publication, part);
+            }
+        } else {
+            for group in rules.groups() {
+                let place = Level::Group.of(group.id.as_str());
+                self.fact(place, Fact::Name, group.name.as_str());
+            }
         }
         for group in &publication.withdrawn {
             let group = Level::Group.of(group.as_str());
             self.fact(group, Fact::Candidacy, "withdrawn");
+        }
+    }
+
+    /// One contest of a whole election, and its groups.
+    fn contest(&mut self, publication: &'a Publication, part: &'a Rules) {
+        let Some(contest) = part.contest() else {
+            return;
+        };
+        let place = Level::Contest.of(contest.id.as_str());
+        let units: Vec<&UnitRow> = publication.units_of(part).collect();
+        let reported = units.iter().filter(|row| row.report.figures().is_some());
+        self.fact(place, Fact::Name, contest.name.as_str());
+        self.fact(place, Fact::Units, units.len().to_string());
+        self.fact(place, Fact::Reported, reported.count().to_string());
+        if units.len() < publication.units.len() {
+            let ids = joined(units.iter().map(|row| &row.unit));
+            self.fact(place, Fact::ContestUnits, ids);
+        }
+        for group in part.groups() {
+            if let Some(whole) = publication.rules.group(&part.whole_group(&group.id)) {
+                let place = Level::Group.of(whole.id.as_str());
+                self.fact(place, Fact::Name, group.name.as_str());
+            }
         }
     }
 
@@ -243,14 +281,13 @@ impl<'a> ExpectedFacts<'a> {
         }
     }
 
-    fn figures(&mut self, place: Place<'a>, publication: &'a Publication, figures: &'a Figures) {
+    fn figures(&mut self, place: Place<'a>, rules: &'a Rules, figures: &'a Figures) {
         let Figures {
             worksheet,
             sde,
             recomputed,
             recomputed_sde,
         } = figures;
-        let rules = &publication.rules;
         let award = rules.award().is_some();
         for (cell, number) in worksheet.cells() {
             let group = cell.group.as_ref().map_or("", GroupId::as_str);
@@ -454,6 +491,8 @@ fn in_nist(place: Place<'_>, column: Column<'_>) -> bool {
         Column::Fact(fact) => !matches!(
             fact,
             Fact::Findings
+                | Fact::Contest
+                | Fact::ContestName
                 | Fact::ResultStatus
                 | Fact::CertifiedAt
                 | Fact::Undecided

@@ -3,6 +3,7 @@
 //! ```text
 //! schema        "precinct-tally/feed/v1"
 //! election mode
+//! contest contest_name   only if the election has several contests: the one whose units and figures are shown
 //! from next     the page covers the leaves from `from` on, up to but not including `next`; request
 //!               `next` to continue
 //! log           { size, root }: the log whose figures are shown; the feed ends if `next` is its size
@@ -208,6 +209,8 @@ impl<'a> Page<'a> {
         PageJson {
             schema: SCHEMA,
             election: self.publication.election.as_str(),
+            contest: rules.contest().map(|it| it.id.as_str()),
+            contest_name: rules.contest().map(|it| it.name.as_str()),
             mode: self.publication.mode.as_str(),
             from: self.from.get(),
             next: self.next.get(),
@@ -248,6 +251,12 @@ fn pools_moved<'a>(
 struct PageJson<'a> {
     schema: &'static str,
     election: &'a str,
+    /// If the election has several contests: the id of the one that is shown.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    contest: Option<&'a str>,
+    /// The name of that contest.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    contest_name: Option<&'a str>,
     /// `live` or `rehearsal`.
     mode: &'static str,
     /// The first leaf that the page covers.

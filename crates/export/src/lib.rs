@@ -78,7 +78,7 @@ words! {
 }
 
 impl Format {
-    /// The name of the file, which contains the size of the log from which it was made.
+    /// The name of the file, which contains the contest and the size of the log from which it was made.
     pub fn file_name(self, publication: &Publication) -> String {
         let ending = match self {
             Self::CsvTidy => "csv",
@@ -86,11 +86,7 @@ impl Format {
             Self::Json => "json",
             Self::Nist => "nist.json",
         };
-        format!(
-            "{}-{}.{ending}",
-            publication.election,
-            publication.log.size.get()
-        )
+        format!("{}.{ending}", publication.file_stem())
     }
 
     /// The media type for HTTP.
@@ -104,6 +100,10 @@ impl Format {
 
 /// Writes the file of a publication, reads it back and checks that it contains exactly what was published.
 pub fn checked(format: Format, publication: &Publication) -> Result<Vec<u8>, ExportFault> {
+    if publication.rules.has_contests() && !Download::Data(format).has_all_contests() {
+        let what = Difference::Broken(download::ONE_CONTEST.to_owned());
+        return Err(ExportFault::whole(format, what));
+    }
     consistency::sound(publication, format)?;
     let bytes = write(format, publication)?;
     reimport(format, publication, &bytes)?;

@@ -160,9 +160,11 @@ impl NightUnit {
         let sheet = recorded.worksheet.zip(recorded.recomputed);
         let figures = sheet.filter(|_| may_show).map(|(worksheet, recomputed)| {
             let by_rules = worth.by_rules(&worksheet, &recomputed);
+            let rules = worth.rules.of_unit(&unit);
+            let of = |sheet| caucus::unit_sdes(&unit, sheet, &worth.totals, &worth.roster, rules);
             Box::new(Figures {
-                sde: worth.of(&unit, &worksheet),
-                recomputed_sde: worth.of(&unit, &by_rules),
+                sde: of(&worksheet),
+                recomputed_sde: of(&by_rules),
                 worksheet,
                 recomputed,
             })

@@ -23,6 +23,8 @@ words! {
         National "national",
         /// A preference group.
         Group "group",
+        /// One of several contests, and the units that have it.
+        Contest "contest",
     }
 }
 

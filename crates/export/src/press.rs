@@ -6,6 +6,7 @@
 //!
 //! The first row is the total, then come the counties and pools, then the precincts. Cells of unpublished figures are
 //! empty. The canary has no row. The file is CSV in UTF-8 with a byte order mark, without which Excel misreads accents.
+//! If the election has several contests, a last column `Contest` names the one of the file.
 
 use std::collections::BTreeMap;
 
@@ -28,6 +29,7 @@ const FIRST_HEADINGS: [&str; 6] = [
     "Precincts",
 ];
 const LAST_HEADINGS: [&str; 4] = ["Note", "Election", "Results", "As of"];
+const CONTEST: &str = "Contest";
 
 /// Why the file is not offered.
 #[derive(Debug, thiserror::Error)]
@@ -38,6 +40,9 @@ pub enum PressFault {
     /// A cell differs from the publication, or a sum from its precincts.
     #[error("the press file differs from the results in `{0}`")]
     Differs(String),
+    /// The publication is that of a whole election with contests.
+    #[error("{}", crate::download::ONE_CONTEST)]
+    SeveralContests,
 }
 
 /// A column of figures.
@@ -51,6 +56,9 @@ type Listed<'a> = (&'a Unit, &'a UnitRow);
 
 /// Writes the file, reads it back, and compares its figures with the sheets.
 pub(crate) fn checked(publication: &Publication) -> Result<Vec<u8>, PressFault> {
+    if publication.rules.has_contests() {
+        return Err(PressFault::SeveralContests);
+    }
     let bytes = write(publication)?;
     check(publication, &bytes)?;
     Ok(bytes)
@@ -61,7 +69,8 @@ fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     let mut table = crate::csv_table();
     let headings = columns.iter().map(|column| column.heading.as_str());
     let headings = FIRST_HEADINGS.into_iter().chain(headings);
-    table.write_record(headings.chain(LAST_HEADINGS))?;
+    let contest = publication.rules.contest().map(|_| CONTEST);
+    table.write_record(headings.chain(LAST_HEADINGS).chain(contest))?;
     let units: Vec<Listed<'_>> = listed(publication).collect();
     let mut areas: BTreeMap<(&str, Place<'_>), Vec<Listed<'_>>> = BTreeMap::new();
     for (unit, row) in &units {
@@ -241,18 +250,21 @@ fn is_impossible(row: &UnitRow) -> bool {
 }
 
 /// The cells that every row repeats, so that a row that was copied still says what it is.
-fn edition(publication: &Publication) -> [String; 3] {
+fn edition(publication: &Publication) -> impl Iterator<Item = String> {
     let status = match (publication.mode, publication.status()) {
         (Mode::Rehearsal, _) => "Rehearsal: do not publish",
         (Mode::Live, ResultStatus::Unofficial) => "Unofficial",
         (Mode::Live, ResultStatus::Certified) => "Certified",
         (Mode::Live, ResultStatus::Corrected) => "Corrected after certification",
     };
+    let contest = publication.rules.contest();
     [
         as_name("Election", &publication.title),
         status.to_owned(),
         publication.generated.to_string(),
     ]
+    .into_iter()
+    .chain(contest.map(|contest| as_name(CONTEST, &contest.name)))
 }
 
 /// Adds up every column of whole numbers, for each level of rows. Each sum must be that of the published sheets.
@@ -260,6 +272,15 @@ fn check(publication: &Publication, bytes: &[u8]) -> Result<(), PressFault> {
     let mut table = csv::Reader::from_reader(bytes);
     let headings = table.headers()?.clone();
     let records: Vec<csv::StringRecord> = table.records().collect::<Result<_, _>>()?;
+    if let Some(contest) = publication.rules.contest() {
+        let name = as_name(CONTEST, &contest.name);
+        if records
+            .iter()
+            .any(|it| it.iter().next_back() != Some(&name))
+        {
+            return Err(PressFault::Differs(CONTEST.to_owned()));
+        }
+    }
     let sheets = listed(publication).filter_map(|(_, row)| row.report.figures());
     let sheets: Vec<_> = sheets.map(|figures| &figures.worksheet).collect();
     let columns = figure_columns(publication);

@@ -15,12 +15,13 @@ use merkle::{Hash, LeafHash, LeafIndex, TreeSize};
 
 use crate::day::{Day, Moment};
 
-/// Everything that is published about one contest at one size of the log.
+/// Everything that is published about one contest at one size of the log. For NIST's file it may also be about a whole
+/// election with contests: its `rules` say which.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Publication {
-    /// The contest.
+    /// The election.
     pub election: ElectionId,
-    /// The title of the contest.
+    /// The title of the election.
     pub title: String,
     /// Whether this is the real election or a rehearsal.
     pub mode: Mode,
@@ -219,6 +220,25 @@ impl Publication {
             Some(certified) if certified.is_corrected => ResultStatus::Corrected,
             Some(_) => ResultStatus::Certified,
         }
+    }
+
+    /// The name of its files, without their ending: the election, the contest if it is one of several, and the size of
+    /// the log.
+    pub(crate) fn file_stem(&self) -> String {
+        let (election, size) = (&self.election, self.log.size);
+        match self.rules.contest() {
+            Some(contest) => format!("{election}-{}-{size}", contest.id),
+            None => format!("{election}-{size}"),
+        }
+    }
+
+    /// The rows of the units that have this part of the rules on their sheet.
+    pub(crate) fn units_of<'a>(&'a self, part: &'a Rules) -> impl Iterator<Item = &'a UnitRow> {
+        let contest = part.contest().filter(|_| self.rules.has_contests());
+        let listed = self.listed().filter(move |(unit, _)| {
+            contest.is_none_or(|contest| self.rules.of_unit(unit).part(contest.id).is_some())
+        });
+        listed.map(|(_, row)| row)
     }
 
     /// The units with their rows, ascending by id.

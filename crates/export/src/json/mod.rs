@@ -6,6 +6,7 @@
 //!               other; within v1 nothing is renamed, taken away or given another meaning, and readers
 //!               ignore members that they do not know
 //! election title issuer day generated build rules_hash
+//! contest contest_name   only if the election has several contests: the one of this file
 //! mode          "live" or "rehearsal"
 //! log           { size, root }: the log this was read from
 //! result_status "unofficial", "certified" by two publishers, or "corrected" since

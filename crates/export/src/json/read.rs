@@ -52,6 +52,8 @@ pub(crate) fn read(expected: &ExpectedFacts<'_>, bytes: &[u8]) -> Result<(), Exp
     for (name, value) in &document.0 {
         match *name {
             "schema" if [SCHEMA, COUNT_SCHEMA].contains(&parse::<&str>(value)?) => {}
+            "contest" => meet.fact(Place::WHOLE, Fact::Contest.as_str(), value)?,
+            "contest_name" => meet.fact(Place::WHOLE, Fact::ContestName.as_str(), value)?,
             "log" => {
                 for (name, value) in parse::<Object<'_>>(value)?.0 {
                     meet.fact(Place::WHOLE, &format!("log_{name}"), value)?;

@@ -17,6 +17,12 @@ struct SnapshotFile<'a> {
     schema: &'static str,
     election: &'a str,
     title: &'a str,
+    /// If the election has several contests: the id of the one that is shown.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    contest: Option<&'a str>,
+    /// The name of that contest.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    contest_name: Option<&'a str>,
     issuer: &'a str,
     mode: &'static str,
     day: String,
@@ -183,6 +189,8 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
         },
         election: publication.election.as_str(),
         title: &publication.title,
+        contest: publication.rules.contest().map(|it| it.id.as_str()),
+        contest_name: publication.rules.contest().map(|it| it.name.as_str()),
         issuer: &publication.issuer.name,
         mode: publication.mode.as_str(),
         day: publication.day.to_string(),

@@ -162,6 +162,8 @@ pub(super) struct Contest<'a> {
     #[serde(rename = "@id", borrow)]
     pub(super) id: Word<'a>,
     #[serde(borrow, default)]
+    pub(super) name: Word<'a>,
+    #[serde(borrow, default)]
     pub(super) election_district_id: Word<'a>,
     pub(super) sub_units_reported: Option<u64>,
     pub(super) total_sub_units: Option<u64>,
@@ -176,6 +178,9 @@ pub(super) struct Selection<'a> {
     pub(super) id: Word<'a>,
     #[serde(default)]
     pub(super) candidate_ids: Vec<Word<'a>>,
+    /// The answer to a ballot measure.
+    #[serde(rename = "Selection")]
+    pub(super) answer: Option<Text<'a>>,
     #[serde(default)]
     pub(super) vote_counts: Vec<VoteCounts<'a>>,
 }

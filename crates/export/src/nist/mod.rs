@@ -26,6 +26,16 @@
 //!               unit was recounted or corrected, else unofficial-complete
 //! ```
 //!
+//! The file of an election with contests has all of them:
+//!
+//! ```text
+//! Contest       contest-<id>, with cand-<id>.<group> and sel-<id>.<group>. If its groups are `no` and `yes`,
+//!               it is a BallotMeasureContest and has no candidates
+//! GpUnit        a contest that only some units have has the district gp-contest-<id>, with these units
+//!               as parts. It is no part of gp-state, and has the sums of only that contest
+//! BallotCounts  a number that each contest has is of Type other, with the OtherType <id>.<column>
+//! ```
+//!
 //! In an award nothing has the Type `total`, so that no reader takes one of the sets for *the* vote. The
 //! figures are the reported ones; the standard has no place for the other bases. The file is only a view. It
 //! contains the receipts' hashes with the units and the log's root with the whole, and the evidence is in the
@@ -36,6 +46,7 @@
 //! that much, and no difference for whole numbers.
 
 mod check;
+mod contests;
 mod file;
 mod output;
 mod read;
@@ -63,6 +74,7 @@ const ELECTION: &str = "election-id";
 const ATTENDEES: &str = "attendees";
 const SATELLITE: &str = "satellite-caucus";
 const POOL: &str = "satellite-pool";
+const CONTEST_DISTRICT: &str = "contest-district";
 const REHEARSAL: &str = "REHEARSAL: ";
 
 /// The columns that have a special name as an `OtherType`. All others use their id.

@@ -136,7 +136,7 @@ pub(super) struct OutputElection<'a> {
     pub(super) external_identifier: [OutputIdentifier<'a>; 1],
     pub(super) candidate: Vec<OutputCandidate<'a>>,
     pub(super) ballot_counts: Vec<OutputBallotCounts>,
-    pub(super) contest: [OutputContest<'a>; 1],
+    pub(super) contest: Vec<OutputContest<'a>>,
 }
 
 #[derive(Serialize)]
@@ -173,36 +173,38 @@ pub(super) struct OutputBallotCounts {
 }
 
 #[derive(Serialize)]
-#[serde(
-    tag = "@type",
-    rename = "ElectionResults.CandidateContest",
-    rename_all = "PascalCase"
-)]
+#[serde(rename_all = "PascalCase")]
 pub(super) struct OutputContest<'a> {
+    #[serde(rename = "@type")]
+    pub(super) class: &'static str,
     #[serde(rename = "@id")]
-    pub(super) id: &'static str,
+    pub(super) id: String,
     pub(super) name: &'a str,
-    pub(super) election_district_id: &'static str,
-    pub(super) votes_allowed: u64,
+    pub(super) election_district_id: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) votes_allowed: Option<u64>,
     pub(super) vote_variation: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) other_vote_variation: Option<&'static str>,
-    pub(super) primary_party_ids: [&'static str; 1],
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) primary_party_ids: Option<[&'static str; 1]>,
     pub(super) sub_units_reported: u64,
     pub(super) total_sub_units: u64,
-    pub(super) contest_selection: Vec<OutputSelection>,
+    pub(super) contest_selection: Vec<OutputSelection<'a>>,
 }
 
 #[derive(Serialize)]
-#[serde(
-    tag = "@type",
-    rename = "ElectionResults.CandidateSelection",
-    rename_all = "PascalCase"
-)]
-pub(super) struct OutputSelection {
+#[serde(rename_all = "PascalCase")]
+pub(super) struct OutputSelection<'a> {
+    #[serde(rename = "@type")]
+    pub(super) class: &'static str,
     #[serde(rename = "@id")]
     pub(super) id: String,
-    pub(super) candidate_ids: [String; 1],
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) candidate_ids: Option<[String; 1]>,
+    /// The answer to a yes-or-no question.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) selection: Option<OutputText<'a>>,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(super) is_write_in: bool,
     pub(super) vote_counts: Vec<OutputVoteCounts>,

@@ -3,8 +3,8 @@
 
 use caucus::{Basis, ColumnId};
 
-use super::file::{Contest, Election, File, GpUnit, Status, identified};
-use super::{BALLOTS, EARLY, REGISTERED, REJECTED};
+use super::file::{Contest, Election, File, GpUnit, Selection, Status, identified};
+use super::{BALLOTS, CONTEST_DISTRICT, EARLY, REGISTERED, REJECTED};
 use super::{
     ELECTION, LEAF, LOG_ROOT, LOG_SIZE, POOL, RECEIPT, REHEARSAL, SATELLITE, SEQ, column_of,
 };
@@ -85,6 +85,9 @@ impl NistFacts<'_, '_> {
     }
 
     fn gp_unit(&self, gp_unit: &GpUnit<'_>) -> Result<(), ExportFault> {
+        if let Some(contest) = gp_unit.id.strip_prefix(OF_CONTEST) {
+            return self.district(Level::Contest.of(contest), gp_unit);
+        }
         let place = named(&gp_unit.id)?;
         self.fact(place, Fact::Name, gp_unit.name.content())?;
         let level = match (gp_unit.r#type.as_ref(), gp_unit.other_type.as_ref()) {
@@ -105,6 +108,19 @@ impl NistFacts<'_, '_> {
         }
         self.maybe(place, Fact::Units, gp_unit.total_sub_units)?;
         self.maybe(place, Fact::Reported, gp_unit.sub_units_reported)
+    }
+
+    /// The district of a contest. The checker compares its numbers of units with its parts.
+    fn district(&self, contest: Place<'_>, gp_unit: &GpUnit<'_>) -> Result<(), ExportFault> {
+        if gp_unit.other_type != CONTEST_DISTRICT {
+            return Err(stranger(&gp_unit.other_type));
+        }
+        let name = gp_unit.name.content();
+        self.0.repeat(contest, Column::Fact(Fact::Name), name)?;
+        let units = gp_unit.composing_gp_unit_ids.iter();
+        let units = units.map(|id| id.strip_prefix("gp-unit-").ok_or_else(|| stranger(id)));
+        let units = joined(units.collect::<Result<Vec<_>, _>>()?);
+        self.fact(contest, Fact::ContestUnits, &units)
     }
 
     fn unit(&self, place: Place<'_>, gp_unit: &GpUnit<'_>) -> Result<(), ExportFault> {
@@ -164,25 +180,64 @@ impl NistFacts<'_, '_> {
                 (cast, ballots.ballots_cast),
                 (REJECTED, ballots.ballots_rejected),
             ] {
-                let column = of_room(name)?;
+                let column = match name.split_once('.') {
+                    Some((contest, column)) => of_row(contest, column)?,
+                    None => of_room(name)?,
+                };
                 // The numbers of areas are sums. The checker adds them up.
                 if let (Level::Unit, Some(number)) = (place.level, number) {
                     self.0.repeat(place, column, number.get())?;
                 }
             }
         }
-        election
-            .contest
-            .iter()
-            .try_for_each(|contest| self.contest(contest))
+        for contest in &election.contest {
+            // The only contest of an election has no facts of its own.
+            if election.contest.len() > 1 {
+                self.heading(contest)?;
+            }
+            self.contest(contest)?;
+        }
+        Ok(())
+    }
+
+    fn heading(&self, contest: &Contest<'_>) -> Result<(), ExportFault> {
+        let id = contest.id.strip_prefix("contest-");
+        let place = Level::Contest.of(id.ok_or_else(|| stranger(&contest.id))?);
+        self.0
+            .repeat(place, Column::Fact(Fact::Name), &contest.name)?;
+        self.maybe(place, Fact::Units, contest.total_sub_units)?;
+        self.maybe(place, Fact::Reported, contest.sub_units_reported)?;
+        let district = contest.election_district_id.as_ref();
+        if district != "gp-state" && district.strip_prefix(OF_CONTEST) != Some(place.id) {
+            return Err(stranger(district));
+        }
+        let is_own = |selection: &&Selection<'_>| {
+            let group = selection.id.strip_prefix("sel-");
+            let named = group.and_then(|group| group.split_once('.'));
+            let mut candidates = selection.candidate_ids.iter();
+            named.is_some_and(|(contest, _)| contest == place.id)
+                && candidates.all(|id| id.strip_prefix("cand-") == group)
+        };
+        let misplaced = contest.contest_selection.iter().find(|it| !is_own(it));
+        misplaced.map_or(Ok(()), |selection| Err(stranger(&selection.id)))
+    }
+
+    /// The group of a selection. An answer to a ballot measure has its name here, not with the candidates.
+    fn group<'s>(&self, selection: &'s Selection<'_>) -> Result<&'s str, ExportFault> {
+        let own = selection.id.strip_prefix("sel-");
+        match (selection.candidate_ids.as_slice(), &selection.answer, own) {
+            ([candidate], None, _) => group_of(candidate),
+            ([], Some(answer), Some(group)) => {
+                self.fact(Level::Group.of(group), Fact::Name, answer.content())?;
+                Ok(group)
+            }
+            _ => Err(stranger(&selection.id)),
+        }
     }
 
     fn contest(&self, contest: &Contest<'_>) -> Result<(), ExportFault> {
         for selection in &contest.contest_selection {
-            let [candidate] = selection.candidate_ids.as_slice() else {
-                return Err(stranger(&selection.id));
-            };
-            let group = group_of(candidate)?;
+            let group = self.group(selection)?;
             for cell in &selection.vote_counts {
                 let column = if cell.r#type == "total" {
                     Column::Total(group)
@@ -195,8 +250,13 @@ impl NistFacts<'_, '_> {
                     let column = column_of(name).ok_or_else(|| stranger(name))?;
                     Column::Cell(Basis::Reported, column, group)
                 };
-                self.0
-                    .meet(named(&cell.gp_unit_id)?, column, cell.count.get())?;
+                let (at, count) = (&cell.gp_unit_id, cell.count.get());
+                // The sums of a contest's district are those of the state, which come before them.
+                if at.starts_with(OF_CONTEST) && *at == contest.election_district_id {
+                    self.0.repeat(Place::STATE, column, count)?;
+                } else {
+                    self.0.meet(named(at)?, column, count)?;
+                }
             }
         }
         Ok(())
@@ -205,9 +265,17 @@ impl NistFacts<'_, '_> {
 
 /// A number of the room.
 fn of_room(name: &str) -> Result<Column<'static>, ExportFault> {
-    let column = ColumnId::parse(name).ok_or_else(|| stranger(name))?;
-    Ok(Column::Cell(Basis::Reported, column, ""))
+    of_row("", name)
 }
+
+/// A number in the row of a contest.
+fn of_row<'a>(row: &'a str, name: &str) -> Result<Column<'a>, ExportFault> {
+    let column = ColumnId::parse(name).ok_or_else(|| stranger(name))?;
+    Ok(Column::Cell(Basis::Reported, column, row))
+}
+
+/// How the id of a contest's district begins.
+const OF_CONTEST: &str = "gp-contest-";
 
 /// The people counted at a unit of Iowa 2020.
 const ATTENDED: Column<'_> = Column::Cell(Basis::Reported, ColumnId::ATTENDEES, "");

@@ -4,29 +4,27 @@ use std::borrow::Cow;
 
 use std::collections::BTreeMap;
 
-use caucus::{Basis, ColumnId, GroupId, Kind, Rules, Standing, Unit};
+use caucus::{Cell, ColumnId, Kind, Rules, Standing, Unit};
 
+use super::contests::Contest;
 use super::output::{
-    OutputBallotCounts, OutputCandidate, OutputContest, OutputElection, OutputGpUnit,
-    OutputIdentifier, OutputReport, OutputSelection, OutputStatus, OutputText, OutputVoteCounts,
-    OutputWords, Party,
+    OutputBallotCounts, OutputElection, OutputGpUnit, OutputIdentifier, OutputReport, OutputStatus,
+    OutputText, OutputWords, Party,
 };
 use super::{BALLOTS, EARLY, REGISTERED, REJECTED};
 use super::{
     ELECTION, LEAF, LOG_ROOT, LOG_SIZE, POOL, RECEIPT, REHEARSAL, SATELLITE, SEQ, other_type,
 };
-use crate::areas::{Area, areas, places_of, rows};
-use crate::cells::{Cell, of_area, of_unit};
-use crate::number::Decimal;
+use crate::areas::{Area, areas, places_of};
 use crate::place::{Level, Place};
 use crate::publication::{Mark, Mode, Publication, Published, ResultStatus, UnitRow};
 
-const STATE: &str = "gp-state";
-const PARTY: &str = "party";
+pub(super) const STATE: &str = "gp-state";
+pub(super) const PARTY: &str = "party";
 
 /// The document's bytes.
 pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Error> {
-    let areas = areas(publication);
+    let (areas, contests) = (areas(publication), Contest::all(publication));
     let whole = areas.first().map(|area| area.counts).unwrap_or_default();
     let registered = BTreeMap::from_iter(of_room(publication, &areas, REGISTERED));
     let (prefix, test_type) = match publication.mode {
@@ -59,6 +57,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
         gp_unit: areas
             .iter()
             .map(|area| area_unit(publication, &areas, area))
+            .chain(contests.iter().filter_map(Contest::district))
             .chain(units)
             .map(|unit| OutputGpUnit {
                 voters_registered: registered.get(&unit.id).copied(),
@@ -69,7 +68,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
             id: PARTY,
             name: text(&publication.issuer.name),
         }],
-        election: [election(publication, &areas)],
+        election: [election(publication, &areas, &contests)],
     };
     serde_json::to_vec(&report)
 }
@@ -126,7 +125,7 @@ fn other<'a>(kind: &'static str, value: impl Into<Cow<'a, str>>) -> OutputIdenti
     }
 }
 
-fn identifier<'a>(kind: &'static str, value: &'a str) -> OutputIdentifier<'a> {
+pub(super) fn identifier<'a>(kind: &'static str, value: &'a str) -> OutputIdentifier<'a> {
     OutputIdentifier {
         r#type: kind,
         other_type: None,
@@ -134,7 +133,7 @@ fn identifier<'a>(kind: &'static str, value: &'a str) -> OutputIdentifier<'a> {
     }
 }
 
-fn text(content: &str) -> OutputText<'_> {
+pub(super) fn text(content: &str) -> OutputText<'_> {
     let words = OutputWords {
         content,
         language: "en",
@@ -143,7 +142,7 @@ fn text(content: &str) -> OutputText<'_> {
 }
 
 /// An id that is also valid in the standard's XML, because it begins with a letter.
-fn gp_id(place: Place<'_>) -> String {
+pub(super) fn gp_id(place: Place<'_>) -> String {
     match place.id {
         "" => STATE.to_owned(),
         id => format!("gp-{}-{id}", place.level),
@@ -165,9 +164,12 @@ fn area_unit<'a>(
             ("county", None, id(kind))
         }
         Level::Pool => ("other", Some(POOL), id("state-level")),
-        Level::State | Level::Whole | Level::Unit | Level::National | Level::Group => {
-            ("state", None, Vec::new())
-        }
+        Level::State
+        | Level::Whole
+        | Level::Unit
+        | Level::National
+        | Level::Group
+        | Level::Contest => ("state", None, Vec::new()),
     };
     let parts = areas.iter().filter(|part| part.is_part_of(place));
     let units = publication.roster.units().filter(|unit| match &unit.kind {
@@ -208,7 +210,7 @@ fn unit<'a>(rules: &Rules, unit: &'a Unit, row: &'a UnitRow) -> OutputGpUnit<'a>
         other_type,
         name: text(&unit.name),
         voters_participated: row.report.figures().and_then(|figures| {
-            let attendees = caucus::Cell::total(ColumnId::ATTENDEES);
+            let attendees = Cell::total(ColumnId::ATTENDEES);
             figures.worksheet.get(&attendees).copied()
         }),
         count_status: statuses(rules, row),
@@ -261,10 +263,11 @@ fn statuses(rules: &Rules, row: &UnitRow) -> Vec<OutputStatus> {
     statuses.into_iter().map(status).collect()
 }
 
-fn election<'a>(publication: &'a Publication, areas: &[Area<'a>]) -> OutputElection<'a> {
-    let whole = areas.first().map(|area| area.counts).unwrap_or_default();
-    let groups = publication.rules.groups().iter();
-    let award = publication.rules.award();
+fn election<'a>(
+    publication: &'a Publication,
+    areas: &[Area<'a>],
+    contests: &[Contest<'a>],
+) -> OutputElection<'a> {
     let day = publication.day.to_string();
     OutputElection {
         name: text(&publication.title),
@@ -274,35 +277,9 @@ fn election<'a>(publication: &'a Publication, areas: &[Area<'a>]) -> OutputElect
         other_type: "caucus",
         election_scope_id: STATE,
         external_identifier: [other(ELECTION, publication.election.as_str())],
-        candidate: groups
-            .clone()
-            .map(|group| OutputCandidate {
-                id: format!("cand-{}", group.id),
-                ballot_name: text(&group.name),
-                // These groups are not people, so they are no party's candidates.
-                party_id: (!matches!(group.id.as_str(), "other" | "uncommitted" | "write-ins"))
-                    .then_some(PARTY),
-                pre_election_status: publication
-                    .withdrawn
-                    .contains(&group.id)
-                    .then_some("withdrawn"),
-            })
-            .collect(),
+        candidate: contests.iter().flat_map(Contest::candidates).collect(),
         ballot_counts: ballots(publication, areas),
-        contest: [OutputContest {
-            id: "contest-preference",
-            name: publication.rules.title(),
-            election_district_id: STATE,
-            votes_allowed: 1,
-            vote_variation: award.map_or("plurality", |_| "other"),
-            other_vote_variation: award.map(|_| "caucus-alignment-viability"),
-            primary_party_ids: [PARTY],
-            sub_units_reported: whole.reported,
-            total_sub_units: whole.units,
-            contest_selection: groups
-                .map(|group| selection(publication, areas, &group.id))
-                .collect(),
-        }],
+        contest: contests.iter().map(|it| it.output(areas)).collect(),
     }
 }
 
@@ -328,9 +305,11 @@ fn ballots(publication: &Publication, areas: &[Area<'_>]) -> Vec<OutputBallotCou
     let room = publication.rules.form().room().iter();
     let others = room.map(|column| column.id.as_str());
     let others = others.filter(|name| ![BALLOTS, REJECTED, REGISTERED].contains(name));
-    let others = others.flat_map(|name| {
-        numbers(name).into_iter().map(move |(gp_unit_id, cast)| {
-            let (r#type, other_type) = count_type(name);
+    let others = others.map(|name| (name.to_owned(), numbers(name)));
+    let others = others.chain(of_contests(publication, areas));
+    let others = others.flat_map(|(name, numbers)| {
+        numbers.into_iter().map(move |(gp_unit_id, cast)| {
+            let (r#type, other_type) = count_type(&name);
             OutputBallotCounts {
                 gp_unit_id,
                 r#type,
@@ -343,8 +322,21 @@ fn ballots(publication: &Publication, areas: &[Area<'_>]) -> Vec<OutputBallotCou
     totals.chain(others).collect()
 }
 
+/// The numbers that each contest has, under names such as `governor.rejected`.
+fn of_contests(publication: &Publication, areas: &[Area<'_>]) -> Vec<(String, Vec<(String, u64)>)> {
+    let rules = &publication.rules;
+    let mut all = Vec::new();
+    for contest in rules.parts().filter_map(Rules::contest) {
+        for column in rules.form().each() {
+            let numbers = of_cell(publication, areas, &Cell::of(column.id, &contest.id.row()));
+            all.push((format!("{}.{}", contest.id, column.id), numbers));
+        }
+    }
+    all
+}
+
 /// The `Type` and `OtherType` of a column.
-fn count_type(name: &str) -> (&'static str, Option<String>) {
+pub(super) fn count_type(name: &str) -> (&'static str, Option<String>) {
     if name == EARLY {
         (EARLY, None)
     } else {
@@ -363,79 +355,25 @@ fn of_room(publication: &Publication, areas: &[Area<'_>], name: &str) -> Vec<(St
     let Some(column) = room.find(|column| column.as_str() == name) else {
         return Vec::new();
     };
-    let mut sums: Vec<(String, Place<'_>, u64)> = areas
-        .iter()
-        .filter(|area| area.counts.reported > 0)
-        .map(|area| (gp_id(area.place), area.place, 0))
-        .collect();
-    let mut units = Vec::new();
-    for (unit, row) in publication.listed() {
-        let Some(figures) = row.report.figures() else {
-            continue;
-        };
-        let number = figures.worksheet.number(column, None);
-        units.push((gp_id(Level::Unit.of(row.unit.as_str())), number));
-        let places = places_of(publication, unit);
-        for (.., sum) in sums
-            .iter_mut()
-            .filter(|(_, place, _)| places.contains(place))
-        {
-            *sum = sum.saturating_add(number);
-        }
-    }
-    let sums = sums.into_iter().map(|(id, _, sum)| (id, sum));
-    sums.chain(units).collect()
+    of_cell(publication, areas, &Cell::total(column))
 }
 
-fn selection(publication: &Publication, areas: &[Area<'_>], group: &GroupId) -> OutputSelection {
-    let mut vote_counts = Vec::new();
-    let mut add = |place, cells: Vec<Cell>, result: Option<String>| {
-        let reported = cells
-            .into_iter()
-            .filter(|(basis, ..)| *basis == Basis::Reported);
-        vote_counts.extend(reported.map(|(_, column, count)| {
-            let (r#type, other_type) = count_type(other_type(&column));
-            OutputVoteCounts {
-                gp_unit_id: gp_id(place),
-                r#type,
-                other_type,
-                round: match column {
-                    ColumnId::FIRST => Some(1),
-                    ColumnId::FINAL => Some(2),
-                    _ => None,
-                },
-                count: Decimal(count),
-            }
-        }));
-        vote_counts.extend(result.map(|count| OutputVoteCounts {
-            gp_unit_id: gp_id(place),
-            r#type: "total",
-            other_type: None,
-            round: None,
-            count: Decimal(count),
-        }));
-    };
-    let rules = &publication.rules;
-    let is_count = rules.award().is_none();
-    for area in areas {
-        let listed = rows(publication, Basis::Reported, area.place).unwrap_or_default();
-        if let Some(row) = listed.iter().find(|row| row.group.as_ref() == Some(group)) {
-            let result = is_count.then(|| row.sde.decimal(0));
-            add(area.place, of_area(rules, Basis::Reported, row), result);
+/// A cell for the released units that have it, and its sums for their areas, by their ids.
+fn of_cell(publication: &Publication, areas: &[Area<'_>], cell: &Cell) -> Vec<(String, u64)> {
+    let mut sums: BTreeMap<Place<'_>, u64> = BTreeMap::new();
+    let mut units = Vec::new();
+    for (unit, row) in publication.listed() {
+        let figures = row.report.figures();
+        let Some(number) = figures.and_then(|figures| figures.worksheet.get(cell)) else {
+            continue;
+        };
+        units.push((gp_id(Level::Unit.of(row.unit.as_str())), *number));
+        for place in places_of(publication, unit) {
+            let sum = sums.entry(place).or_default();
+            *sum = sum.saturating_add(*number);
         }
     }
-    for row in &publication.units {
-        if let Some(figures) = row.report.figures() {
-            let place = Level::Unit.of(row.unit.as_str());
-            let result = figures.worksheet.of_group(rules.form().result(), group);
-            let result = is_count.then(|| result.to_string());
-            add(place, of_unit(rules, figures, group), result);
-        }
-    }
-    OutputSelection {
-        id: format!("sel-{group}"),
-        candidate_ids: [format!("cand-{group}")],
-        is_write_in: group.is_write_ins(),
-        vote_counts,
-    }
+    let areas = areas.iter();
+    let sums = areas.filter_map(|area| Some((gp_id(area.place), *sums.get(&area.place)?)));
+    sums.chain(units).collect()
 }

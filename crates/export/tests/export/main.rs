@@ -9,10 +9,12 @@
 mod canvass;
 mod changed;
 mod common;
+mod contests;
 mod disputes;
 mod feed;
 mod formats;
 mod golden;
 mod nist;
 mod page;
+mod page_contests;
 mod poll;

@@ -11,7 +11,7 @@ use testkit::{Night, Scale, shared_data};
 use crate::common::{Stage, mixed, publication, whole};
 
 /// The official schema.
-fn schema() -> jsonschema::Validator {
+pub(crate) fn schema() -> jsonschema::Validator {
     let folder = shared_data("nist-schema").unwrap();
     let path = folder.join("NIST_V2_election_results_reporting.json");
     let schema: Value = serde_json::from_slice(&fs::read(path).unwrap()).unwrap();
@@ -22,7 +22,7 @@ fn schema() -> jsonschema::Validator {
     validator.unwrap()
 }
 
-fn valid(schema: &jsonschema::Validator, publication: &Publication) {
+pub(crate) fn valid(schema: &jsonschema::Validator, publication: &Publication) {
     let bytes = checked(Format::Nist, publication).unwrap();
     let file: Value = serde_json::from_slice(&bytes).unwrap();
     let errors = schema.iter_errors(&file).take(3);

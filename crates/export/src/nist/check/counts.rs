@@ -100,8 +100,8 @@ pub(super) fn ballots(tree: &Tree<'_>, election: &Election<'_>, problems: &mut V
             );
         }
     }
-    add_up(tree, "BallotCounts", &cells, problems);
-    add_up(tree, "BallotsRejected", &rejected, problems);
+    add_up(tree, "BallotCounts", None, &cells, problems);
+    add_up(tree, "BallotsRejected", None, &rejected, problems);
     for unit in tree.units() {
         let Some(participated) = unit.voters_participated else {
             continue;
@@ -128,15 +128,16 @@ pub(super) fn votes(tree: &Tree<'_>, contest: &Contest<'_>, problems: &mut Vec<P
         .flat_map(|(_, cells)| cells.0.keys())
         .map(|(unit, kind, _)| (*unit, *kind))
         .collect();
+    let district = contest.election_district_id.as_ref();
     for (selection, cells) in &selections {
         for (unit, kind) in all.iter().filter(|(unit, kind)| !cells.has(unit, *kind)) {
             let place = format!("{} at {unit}", selection.id);
             let what = format!("has no {} where others have", kind.1);
             problems.push(Problem::new(ProblemKind::MissingCell, place, what));
         }
-        add_up(tree, &selection.id, cells, problems);
+        add_up(tree, &selection.id, Some(district), cells, problems);
     }
-    complete(tree, &all, problems);
+    complete(tree, district, &all, problems);
 }
 
 fn cells_of<'a>(selection: &'a Selection<'_>, problems: &mut Vec<Problem>) -> Cells<'a> {
@@ -185,15 +186,26 @@ fn name((r#type, other): Kind<'_>) -> &str {
     if other.is_empty() { r#type } else { other }
 }
 
-/// Checks that each unit with parts has the sum of its parts.
-fn add_up(tree: &Tree<'_>, of: &str, cells: &Cells<'_>, problems: &mut Vec<Problem>) {
+/// Checks that each unit with parts has the sum of its parts. Of the contests' districts only `district` must
+/// have one.
+fn add_up(
+    tree: &Tree<'_>,
+    of: &str,
+    district: Option<&str>,
+    cells: &Cells<'_>,
+    problems: &mut Vec<Problem>,
+) {
     let sets: Vec<_> = cells
         .kinds()
         .into_iter()
         .map(|kind| (kind, cells.parts(kind)))
         .collect();
     for parent in tree.units() {
+        let is_optional = tree.is_only_district(&parent.id) && district != Some(&parent.id);
         for (kind, parts) in &sets {
+            if is_optional && !cells.has(&parent.id, *kind) {
+                continue;
+            }
             let children: Vec<&str> = tree
                 .parts(parent)
                 .filter(|child| cells.has(child, *kind))
@@ -246,14 +258,23 @@ fn decimal(count: TenThousandths) -> String {
     format!("{}.{:04}", count / 10_000, count % 10_000)
 }
 
-/// Checks that a completed unit has every set, and that a unit that is not processed has none.
-fn complete(tree: &Tree<'_>, all: &BTreeSet<(&str, Kind<'_>)>, problems: &mut Vec<Problem>) {
+/// Checks that a completed unit of the district has every set, and that a unit that is not processed has none.
+fn complete(
+    tree: &Tree<'_>,
+    district: &str,
+    all: &BTreeSet<(&str, Kind<'_>)>,
+    problems: &mut Vec<Problem>,
+) {
     let kinds: BTreeSet<Kind<'_>> = all.iter().map(|(_, kind)| *kind).collect();
+    let within = tree.leaves(district).unwrap_or_default();
     for unit in tree.units().filter(|unit| tree.is_leaf(unit)) {
+        let is_asked = within.contains(unit.id.as_ref());
         for kind in &kinds {
             let has = all.contains(&(unit.id.as_ref(), *kind));
             let problem = match total_status(unit) {
-                Some("completed") if !has => (ProblemKind::MissingCell, "is completed and has no"),
+                Some("completed") if is_asked && !has => {
+                    (ProblemKind::MissingCell, "is completed and has no")
+                }
                 Some("not-processed") if has => {
                     (ProblemKind::StrayCell, "is not processed and has")
                 }

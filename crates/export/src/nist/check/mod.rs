@@ -11,8 +11,8 @@
 //!   without parts, `SubUnitsReported` the number of those whose `total` is completed; a contest has the
 //!   numbers of its district; `Status` says correctly whether the report is partial or complete;
 //! - there is one cell for each selection, unit, `Type` and `OtherType`, or one for each round and class of
-//!   devices; every selection has the same sets; a completed unit has all sets of the contest, and a unit
-//!   that is not processed has none;
+//!   devices; every selection has the same sets; a completed unit of the contest's district has all its
+//!   sets, and a unit that is not processed has none;
 //! - people and delegates are whole numbers, equivalents have at most four decimals, and nothing is negative;
 //! - each parent's cell is the sum of its children's cells, in every set: exactly for whole numbers, and for
 //!   equivalents within half a ten-thousandth for each child and for the parent. Rounds and devices are added
@@ -138,7 +138,7 @@ pub fn check(bytes: &[u8]) -> Vec<Problem> {
 
 fn contents(file: &File<'_>, problems: &mut Vec<Problem>) {
     head(file, problems);
-    let tree = Tree::of(&file.gp_unit);
+    let tree = Tree::of(file);
     tree.check(file, problems);
     for election in &file.election {
         counts::ballots(&tree, election, problems);

@@ -8,17 +8,35 @@ use crate::nist::file::{File, GpUnit};
 /// All reporting units by id.
 pub(super) struct Tree<'a> {
     units: BTreeMap<&'a str, &'a GpUnit<'a>>,
+    /// The districts of contests that are neither the scope of an election nor a part of another unit.
+    districts: BTreeSet<&'a str>,
 }
 
 impl<'a> Tree<'a> {
     /// Devices are left out, because they count votes for units but are not units.
-    pub(super) fn of(units: &'a [GpUnit<'a>]) -> Self {
-        let units = units
+    pub(super) fn of(file: &'a File<'a>) -> Self {
+        let contests = file.election.iter().flat_map(|it| &it.contest);
+        let mut districts: BTreeSet<&str> = contests
+            .map(|contest| contest.election_district_id.as_ref())
+            .collect();
+        let scopes = file.election.iter().map(|it| &it.election_scope_id);
+        let parts = file.gp_unit.iter().flat_map(|it| &it.composing_gp_unit_ids);
+        for id in scopes.chain(parts) {
+            districts.remove(id.as_ref());
+        }
+        let units = file
+            .gp_unit
             .iter()
             .filter(|unit| !unit.class.ends_with("ReportingDevice"));
         Self {
             units: units.map(|unit| (unit.id.as_ref(), unit)).collect(),
+            districts,
         }
+    }
+
+    /// Whether a unit exists only as the district of a contest. It then needs no counts of other contests.
+    pub(super) fn is_only_district(&self, id: &str) -> bool {
+        self.districts.contains(id)
     }
 
     /// The units, ascending by id.
@@ -42,7 +60,7 @@ impl<'a> Tree<'a> {
     }
 
     /// The units without parts that belong to a unit. Returns an error if a unit occurs twice.
-    fn leaves(&self, id: &str) -> Result<BTreeSet<&'a str>, String> {
+    pub(super) fn leaves(&self, id: &str) -> Result<BTreeSet<&'a str>, String> {
         let mut leaves = BTreeSet::new();
         let mut met = BTreeSet::new();
         let mut open = vec![id];
@@ -78,13 +96,21 @@ impl<'a> Tree<'a> {
                     "is not part of the election's scope",
                 )
             }));
+            let mut contested = BTreeSet::new();
             for contest in &election.contest {
                 let leaves = self
                     .leaves(&contest.election_district_id)
                     .unwrap_or_default();
                 let said = (contest.sub_units_reported, contest.total_sub_units);
                 self.said(&contest.id, said, &leaves, problems);
-                status(file, self.completed(&leaves) == leaves.len(), problems);
+                contested.extend(leaves);
+            }
+            if !election.contest.is_empty() {
+                status(
+                    file,
+                    self.completed(&contested) == contested.len(),
+                    problems,
+                );
             }
         }
     }

@@ -1,0 +1,212 @@
+//! The contests of the document, with their candidates and districts. An election without contests has one.
+
+use caucus::{Basis, ColumnId, ContestHeading, Group, GroupId, Rules};
+
+use super::output::{
+    OutputCandidate, OutputContest, OutputGpUnit, OutputSelection, OutputVoteCounts,
+};
+use super::write::{PARTY, STATE, count_type, gp_id, identifier, text};
+use super::{CONTEST_DISTRICT, other_type};
+use crate::areas::{Area, rows};
+use crate::cells::{Cell, of_area, of_unit};
+use crate::number::Decimal;
+use crate::place::{Level, Place};
+use crate::publication::{Publication, UnitRow};
+
+/// One contest of a publication.
+pub(super) struct Contest<'a> {
+    publication: &'a Publication,
+    part: &'a Rules,
+    /// The units whose sheet has it.
+    units: Vec<&'a UnitRow>,
+}
+
+impl<'a> Contest<'a> {
+    /// The contests in the order of the paper.
+    pub(super) fn all(publication: &'a Publication) -> Vec<Self> {
+        let contest = |part| Self {
+            publication,
+            part,
+            units: publication.units_of(part).collect(),
+        };
+        publication.rules.parts().map(contest).collect()
+    }
+
+    /// The heading, if the publication has several contests.
+    fn heading(&self) -> Option<&'a ContestHeading> {
+        let has_several = self.publication.rules.has_contests();
+        self.part.contest().filter(|_| has_several)
+    }
+
+    /// The place of its own district, if some units do not have it.
+    fn own_district(&self) -> Option<Place<'a>> {
+        let is_partial = self.units.len() < self.publication.units.len();
+        let heading = self.heading().filter(|_| is_partial)?;
+        Some(Level::Contest.of(heading.id.as_str()))
+    }
+
+    /// The id that a group has in the publication.
+    fn id_of(&self, group: &Group) -> GroupId {
+        match self.heading() {
+            Some(_) => self.part.whole_group(&group.id),
+            None => group.id.clone(),
+        }
+    }
+
+    fn has_withdrawn(&self, group: &Group) -> bool {
+        self.publication.withdrawn.contains(&self.id_of(group))
+    }
+
+    /// Whether it is a yes-or-no question. Only a candidate can be marked as withdrawn.
+    fn is_ballot_measure(&self) -> bool {
+        let groups = self.part.groups().iter();
+        let answers = groups.clone().map(|group| group.id.as_str());
+        self.heading().is_some()
+            && answers.eq(["no", "yes"])
+            && !groups.clone().any(|group| self.has_withdrawn(group))
+    }
+
+    /// How many of its units have figures, and how many it has.
+    fn progress(&self) -> (u64, u64) {
+        let reported = self.units.iter().filter(|it| it.report.figures().is_some());
+        let count = |units: usize| u64::try_from(units).unwrap_or(u64::MAX);
+        (count(reported.count()), count(self.units.len()))
+    }
+
+    /// Its own district, if it needs one.
+    pub(super) fn district(&self) -> Option<OutputGpUnit<'a>> {
+        let (place, (reported, total)) = (self.own_district()?, self.progress());
+        let units = self.units.iter();
+        let units = units.map(|row| gp_id(Level::Unit.of(row.unit.as_str())));
+        Some(OutputGpUnit {
+            id: gp_id(place),
+            r#type: "other",
+            other_type: Some(CONTEST_DISTRICT),
+            name: text(&self.heading()?.name),
+            composing_gp_unit_ids: units.collect(),
+            sub_units_reported: Some(reported),
+            total_sub_units: Some(total),
+            external_identifier: vec![identifier("state-level", place.id)],
+            ..OutputGpUnit::default()
+        })
+    }
+
+    pub(super) fn candidates(&self) -> Vec<OutputCandidate<'a>> {
+        if self.is_ballot_measure() {
+            return Vec::new();
+        }
+        let candidate = |group: &'a Group| OutputCandidate {
+            id: format!("cand-{}", self.id_of(group)),
+            ballot_name: text(&group.name),
+            // These groups are not people, so they are no party's candidates.
+            party_id: (!matches!(group.id.as_str(), "other" | "uncommitted" | "write-ins"))
+                .then_some(PARTY),
+            pre_election_status: self.has_withdrawn(group).then_some("withdrawn"),
+        };
+        self.part.groups().iter().map(candidate).collect()
+    }
+
+    pub(super) fn output(&self, areas: &[Area<'_>]) -> OutputContest<'a> {
+        let (award, (reported, total)) = (self.part.award(), self.progress());
+        let has_candidates = !self.is_ballot_measure();
+        let groups = self.part.groups().iter();
+        OutputContest {
+            class: if has_candidates {
+                "ElectionResults.CandidateContest"
+            } else {
+                "ElectionResults.BallotMeasureContest"
+            },
+            id: match self.heading() {
+                Some(heading) => format!("contest-{}", heading.id),
+                None => "contest-preference".to_owned(),
+            },
+            name: self
+                .part
+                .contest()
+                .map_or_else(|| self.part.title(), |it| &it.name),
+            election_district_id: self.own_district().map_or_else(|| STATE.to_owned(), gp_id),
+            votes_allowed: has_candidates.then_some(1),
+            vote_variation: award.map_or("plurality", |_| "other"),
+            other_vote_variation: award.map(|_| "caucus-alignment-viability"),
+            primary_party_ids: has_candidates.then_some([PARTY]),
+            sub_units_reported: reported,
+            total_sub_units: total,
+            contest_selection: groups.map(|group| self.selection(areas, group)).collect(),
+        }
+    }
+
+    fn selection(&self, areas: &[Area<'_>], group: &'a Group) -> OutputSelection<'a> {
+        let (id, is_answer) = (self.id_of(group), self.is_ballot_measure());
+        OutputSelection {
+            class: if is_answer {
+                "ElectionResults.BallotMeasureSelection"
+            } else {
+                "ElectionResults.CandidateSelection"
+            },
+            id: format!("sel-{id}"),
+            candidate_ids: (!is_answer).then(|| [format!("cand-{id}")]),
+            selection: is_answer.then(|| text(&group.name)),
+            is_write_in: group.id.is_write_ins(),
+            vote_counts: self.votes(areas, &id),
+        }
+    }
+
+    fn votes(&self, areas: &[Area<'_>], group: &GroupId) -> Vec<OutputVoteCounts> {
+        let mut counts = Vec::new();
+        let rules = &self.publication.rules;
+        let is_count = rules.award().is_none();
+        let areas = areas.iter().map(|area| (area.place, area.place));
+        // The contest's district has all its units, so it has the sums of the state.
+        let district = self.own_district().map(|own| (own, Place::STATE));
+        for (place, summed) in areas.chain(district) {
+            let listed = rows(self.publication, Basis::Reported, summed).unwrap_or_default();
+            if let Some(row) = listed.iter().find(|row| row.group.as_ref() == Some(group)) {
+                let result = is_count.then(|| row.sde.decimal(0));
+                let cells = of_area(rules, Basis::Reported, row);
+                counts.extend(vote_counts(place, cells, result));
+            }
+        }
+        for row in &self.units {
+            if let Some(figures) = row.report.figures() {
+                let place = Level::Unit.of(row.unit.as_str());
+                let result = figures.worksheet.of_group(rules.form().result(), group);
+                let result = is_count.then(|| result.to_string());
+                counts.extend(vote_counts(place, of_unit(rules, figures, group), result));
+            }
+        }
+        counts
+    }
+}
+
+/// One group's cells at one place, and in a count its result.
+fn vote_counts(
+    place: Place<'_>,
+    cells: Vec<Cell>,
+    result: Option<String>,
+) -> impl Iterator<Item = OutputVoteCounts> {
+    let total = result.map(|count| OutputVoteCounts {
+        gp_unit_id: gp_id(place),
+        r#type: "total",
+        other_type: None,
+        round: None,
+        count: Decimal(count),
+    });
+    let reported = cells
+        .into_iter()
+        .filter(|(basis, ..)| *basis == Basis::Reported);
+    let reported = reported.map(move |(_, column, count)| {
+        let (r#type, other_type) = count_type(other_type(&column));
+        OutputVoteCounts {
+            gp_unit_id: gp_id(place),
+            r#type,
+            other_type,
+            round: match column {
+                ColumnId::FIRST => Some(1),
+                ColumnId::FINAL => Some(2),
+                _ => None,
+            },
+            count: Decimal(count),
+        }
+    });
+    reported.chain(total)
+}
