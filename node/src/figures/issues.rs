@@ -1,4 +1,5 @@
-//! Results as files and as a feed. A publication is computed once for each size of the log. Each of its files is
+//! Results as files and as a feed. A publication is computed once for each size of the log and each
+//! contest that a caller asks for. Each of its files is
 //! written and checked once, for all callers and protocols.
 //!
 //! A file that fails its check is not offered. The failure counts in a metric, and the log names the place in the file.
@@ -9,14 +10,16 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bytes::Bytes;
+use caucus::ContestId;
 use export::feed::Page;
 use export::{Download, DownloadFault, Edition, Format, Issuer, Moment, Publication};
-use ledger::{Fault, Tables, View};
+use ledger::{Fault, LeafChange, Tables, View};
 use merkle::LeafIndex;
 use telemetry::ExportFormat;
 
 use crate::config::Publisher;
 use crate::figures::Compressed;
+use crate::figures::contest::{self, ContestNames};
 use crate::figures::newest::Newest;
 use crate::process::lock;
 use crate::{Core, ReadError};
@@ -24,11 +27,17 @@ use crate::{Core, ReadError};
 /// The largest number of leaves on one page of the feed. It is also the default.
 const PAGE: u64 = 500;
 
-/// The publications, with the newest one cached.
+/// The number of contests whose publication and files are kept. Each has a copy of its precincts.
+const KEPT_CONTESTS: usize = 32;
+
+/// The publications, with the newest ones cached.
 #[derive(Debug)]
 pub(crate) struct Issues {
     core: Arc<Core>,
-    newest: Newest<(), Issue>,
+    /// Under `None` the publication of the whole election.
+    newest: Newest<Option<ContestId>, Issue>,
+    /// One publication for each contest, all from one size of the log.
+    together: Newest<(), Vec<Arc<Issue>>>,
     /// Only one file is written at a time, because checking the largest takes a hundred megabytes of memory.
     writing: tokio::sync::Mutex<()>,
 }
@@ -37,6 +46,7 @@ pub(crate) struct Issues {
 #[derive(Debug)]
 pub(crate) struct Issue {
     pub(crate) publication: Publication,
+    pub(crate) contests: ContestNames,
     files: Mutex<BTreeMap<Download, Compressed>>,
 }
 
@@ -78,27 +88,57 @@ impl Issues {
     pub(crate) fn new(core: Arc<Core>) -> Self {
         Self {
             core,
-            newest: Newest::default(),
+            newest: Newest::at_most(KEPT_CONTESTS),
+            together: Newest::default(),
             writing: tokio::sync::Mutex::default(),
         }
     }
 
-    /// The publication of the current state.
-    pub(crate) async fn newest(&self) -> Result<Arc<Issue>, NotIssued> {
+    /// The current publication from which this contest's file is made.
+    pub(crate) async fn for_file(
+        &self,
+        format: Download,
+        contest: Option<ContestId>,
+    ) -> Result<Arc<Issue>, NotIssued> {
+        self.newest(contest.filter(|_| !format.has_all_contests()))
+            .await
+    }
+
+    /// The current publication of one contest, or of the whole election.
+    async fn newest(&self, contest: Option<ContestId>) -> Result<Arc<Issue>, NotIssued> {
         let make = async || {
-            #[expect(
-                clippy::redundant_closure,
-                reason = "the function alone is not general enough over the borrow of the view"
-            )]
             let made = self
                 .core
-                .read_for_caller(|core, view| publication(core, view));
-            let publication = made.await?.ok_or(NotIssued::Undated)?;
-            let files = Mutex::default();
-            Ok((publication.log.size.get(), Issue { publication, files }))
+                .read_for_caller(move |core, view| Issue::read(core, &view.of_contest(contest)));
+            let issue = made.await?.ok_or(NotIssued::Undated)?;
+            Ok((issue.publication.log.size.get(), issue))
         };
         let size = self.core.applied_size().get();
-        self.newest.get((), size, Duration::ZERO, make).await
+        self.newest.get(contest, size, Duration::ZERO, make).await
+    }
+
+    /// The current publications from which the files of all contests are made. They are read from one state.
+    pub(crate) async fn for_all_files(
+        &self,
+        format: Download,
+    ) -> Result<Vec<Arc<Issue>>, NotIssued> {
+        if format.has_all_contests() {
+            return Ok(vec![self.newest(None).await?]);
+        }
+        let make = async || {
+            let made = self.core.read_for_caller(|core, view| {
+                let views = view.contests()?;
+                let issues = views.iter().map(|view| Issue::read(core, view));
+                let issues: Option<Vec<Issue>> = issues.collect::<Result<_, _>>()?;
+                Ok((view.tree_size()?.get(), issues))
+            });
+            let (size, issues) = made.await?;
+            let issues = issues.ok_or(NotIssued::Undated)?.into_iter();
+            Ok::<_, NotIssued>((size, issues.map(Arc::new).collect()))
+        };
+        let size = self.core.applied_size().get();
+        let issues = self.together.get((), size, Duration::ZERO, make).await?;
+        Ok(Vec::clone(&issues))
     }
 
     /// A file of an issue. It is written and checked when it is first requested.
@@ -123,10 +163,15 @@ impl Issues {
         Ok(file)
     }
 
-    /// The changes from leaf `cursor` on, for at most `limit` leaves. 0 means the largest page.
-    pub(crate) async fn page(&self, cursor: u64, limit: u64) -> Result<FeedPage, NotIssued> {
+    /// The changes of a contest's units from leaf `cursor` on, for at most `limit` leaves. 0 means the largest page.
+    pub(crate) async fn page(
+        &self,
+        contest: Option<ContestId>,
+        cursor: u64,
+        limit: u64,
+    ) -> Result<FeedPage, NotIssued> {
         let limit = if limit == 0 { PAGE } else { limit.min(PAGE) };
-        let issue = self.newest().await?;
+        let issue = self.newest(contest).await?;
         let size = issue.publication.log.size.get();
         if cursor > size {
             return Err(NotIssued::BeyondLog);
@@ -136,7 +181,7 @@ impl Issues {
         let from = LeafIndex::new(cursor);
         let changes = self
             .core
-            .read_for_caller(move |_, view| view.changes(from, leaves))
+            .read_for_caller(move |_, view| within(view, contest, view.changes(from, leaves)?))
             .await?;
         let publication = &issue.publication;
         let logged = export::logged(&changes, &publication.roster);
@@ -167,7 +212,35 @@ impl Issues {
     }
 }
 
+/// Leaves out the changes of units that do not have the contest.
+fn within<T: Tables>(
+    view: &View<'_, T>,
+    contest: Option<ContestId>,
+    mut changes: Vec<LeafChange>,
+) -> Result<Vec<LeafChange>, Fault> {
+    let Some(contest) = contest else {
+        return Ok(changes);
+    };
+    for change in &mut changes {
+        for unit in std::mem::take(&mut change.units) {
+            if contest::of_unit(view, &unit.unit)?.contains(&contest) {
+                change.units.push(unit);
+            }
+        }
+    }
+    Ok(changes)
+}
+
 impl Issue {
+    fn read<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Option<Self>, Fault> {
+        let contests = ContestNames::read(view)?;
+        Ok(publication(core, view)?.map(|publication| Self {
+            publication,
+            contests,
+            files: Mutex::default(),
+        }))
+    }
+
     fn written(&self, format: Download) -> Option<Compressed> {
         let files = lock(&self.files);
         files.get(&format).cloned()

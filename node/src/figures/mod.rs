@@ -1,6 +1,7 @@
 //! The state as the public API shows it. The ledger's values are converted to messages, each from one consistent view,
 //! and all callers share the newest result.
 
+pub(crate) mod contest;
 mod early;
 pub(crate) mod effect;
 pub(crate) mod embargo;
@@ -49,6 +50,9 @@ impl Compressed {
         })
     }
 }
+
+/// The number of snapshots of the results that one cache keeps: two for each of the most contests.
+pub(crate) const KEPT_SNAPSHOTS: usize = 2 * caucus::MAX_CONTESTS;
 
 /// Decimals of a state delegate equivalent, as in the party's published results.
 pub(crate) const PLACES: u8 = 4;

@@ -18,9 +18,16 @@ pub(crate) const PACE: Duration = Duration::from_millis(100);
 /// take the cores that chairs need.
 const SHARE: u32 = 4;
 
-/// The newest response of type `T` for each `K`.
+/// The number of kinds that are kept by default. It allows eight for each of the most contests.
+const KINDS: usize = 8 * caucus::MAX_CONTESTS;
+
+/// The newest response of type `T` for each `K` that a caller has asked for.
 #[derive(Debug)]
-pub(crate) struct Newest<K, T>(std::sync::Mutex<BTreeMap<K, Last<T>>>);
+pub(crate) struct Newest<K, T> {
+    /// Each kind with the time of its last request.
+    kinds: std::sync::Mutex<BTreeMap<K, (Instant, Last<T>)>>,
+    most_kinds: usize,
+}
 
 /// The last response. It is locked while the next one is computed.
 type Last<T> = Arc<Mutex<Option<CachedValue<T>>>>;
@@ -35,6 +42,16 @@ struct CachedValue<T> {
     answer: Arc<T>,
 }
 
+impl<K, T> Newest<K, T> {
+    /// Keeps at most this many kinds. The one that was not requested for the longest time is dropped first.
+    pub(crate) const fn at_most(most_kinds: usize) -> Self {
+        Self {
+            kinds: std::sync::Mutex::new(BTreeMap::new()),
+            most_kinds,
+        }
+    }
+}
+
 impl<K: Ord, T> Newest<K, T> {
     /// A response from a tree of at least `size` leaves, or one that is younger than `max_age`. This is the last
     /// response, or one that is being computed for another caller, or the result of `make`. `make` also returns the
@@ -46,10 +63,7 @@ impl<K: Ord, T> Newest<K, T> {
         max_age: Duration,
         make: impl AsyncFnOnce() -> Result<(u64, T), E>,
     ) -> Result<Arc<T>, E> {
-        let of_kind = {
-            let mut kinds = lock(&self.0);
-            Arc::clone(kinds.entry(kind).or_default())
-        };
+        let of_kind = self.last(kind);
         // The caller that computes a response keeps this lock. Callers that wait for it then find the result.
         let mut made = of_kind.lock().await;
         if let Some(made) = made.as_ref() {
@@ -70,11 +84,23 @@ impl<K: Ord, T> Newest<K, T> {
         });
         Ok(answer)
     }
+
+    fn last(&self, kind: K) -> Last<T> {
+        let mut kinds = lock(&self.kinds);
+        if kinds.len() >= self.most_kinds && !kinds.contains_key(&kind) {
+            let oldest = kinds.values().map(|(asked, _)| *asked).min();
+            kinds.retain(|_, (asked, _)| Some(*asked) != oldest);
+        }
+        let now = Instant::now();
+        let (asked, last) = kinds.entry(kind).or_insert_with(|| (now, Last::default()));
+        *asked = now;
+        Arc::clone(last)
+    }
 }
 
 impl<K, T> Default for Newest<K, T> {
     fn default() -> Self {
-        Self(std::sync::Mutex::default())
+        Self::at_most(KINDS)
     }
 }
 
@@ -143,6 +169,20 @@ mod tests {
         }
         let least = long * SHARE * (tree.made.get() - 1);
         assert!(begun.elapsed() >= least, "{:?}", begun.elapsed());
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn at_most_drops_the_kind_that_was_not_requested_for_the_longest_time() {
+        let (newest, mut made) = (Newest::at_most(2), Vec::new());
+        for kind in ["a", "b", "a", "c", "a", "b"] {
+            let make = async || {
+                made.push(kind);
+                Ok::<_, Infallible>((1, ()))
+            };
+            let Ok(_) = newest.get(kind, 1, Duration::ZERO, make).await;
+            tokio::time::advance(SHORT).await;
+        }
+        assert_eq!(made, ["a", "b", "c", "b"]);
     }
 
     #[tokio::test(start_paused = true)]

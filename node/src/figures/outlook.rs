@@ -4,13 +4,14 @@
 use std::collections::BTreeSet;
 
 use caucus::{
-    Contest, Decision, Dispute, OpenKind, Outlook, Roster, Rules, Standing, UnitId, UnitState,
+    Decision, Dispute, OpenKind, Outlook, OutlookArea, Roster, Rules, Standing, UnitId, UnitState,
 };
 use export::Shown;
 use ledger::{Fault, Release, Table, Tables, UnitView, View};
 use proto::v1;
 
 use super::PLACES;
+use super::contest::ContestNames;
 
 /// The open questions to list.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -21,14 +22,18 @@ pub(crate) enum Questions {
     Held,
 }
 
-/// The outlook of every contest, each with at most `listed` units.
+/// The outlook of the view's contest for every area, each with at most `listed` units.
 pub(crate) fn of<T: Tables>(
     view: &View<'_, T>,
     shown: Shown,
     questions: Questions,
     listed: usize,
 ) -> Result<v1::Outlook, Fault> {
+    let ContestNames { own, others } = ContestNames::read(view)?;
     let mut answer = v1::Outlook {
+        contest: own.id,
+        contest_name: own.name,
+        other_contests: others,
         tree_size: view.tree_size()?.get(),
         unreleased: shown == Shown::Everything,
         ..v1::Outlook::default()
@@ -79,8 +84,11 @@ fn contest(
     withheld: &BTreeSet<UnitId>,
 ) -> v1::ContestOutlook {
     let (id, name) = match &outlook.contest {
-        Contest::Statewide => ("state".to_owned(), rules.title().to_owned()),
-        Contest::District(district) => (
+        OutlookArea::Statewide => {
+            let name = rules.contest().map_or_else(|| rules.title(), |it| &it.name);
+            ("state".to_owned(), name.to_owned())
+        }
+        OutlookArea::District(district) => (
             district.to_string(),
             format!("Congressional district {district}"),
         ),

@@ -1,5 +1,5 @@
 //! Rows of figures: one for each group, in the order of the rules. Except for the form of Iowa 2020, there is also one
-//! for the whole room.
+//! for the whole room. A sheet with several contests also has one for each contest's `each` numbers.
 
 use std::collections::BTreeMap;
 
@@ -18,13 +18,15 @@ fn of_row(rules: &Rules, row: &ResultRow) -> GroupResult {
     let mut shown = GroupResult {
         group: group.map(ToString::to_string).unwrap_or_default(),
         name: group
-            .and_then(|group| rules.group(group))
-            .map(|group| group.name.clone())
-            .unwrap_or_default(),
+            .and_then(|group| rules.row_name(group))
+            .unwrap_or_default()
+            .to_owned(),
         ..GroupResult::default()
     };
+    let is_of_contest = rules.has_contests() && group.is_some_and(|id| rules.group(id).is_none());
     if form.column(ColumnId::ATTENDEES).is_none() {
         let columns = match group {
+            Some(_) if is_of_contest => form.each(),
             Some(_) => form.columns(),
             None => form.room(),
         }
@@ -40,8 +42,8 @@ fn of_row(rules: &Rules, row: &ResultRow) -> GroupResult {
             shown.sde_exact = row.sde.exact();
             shown.sde = row.sde.decimal(PLACES);
         }
-        (None, Some(_)) => shown.result = row.of(rules, form.result()),
-        (None, None) => {}
+        (None, Some(_)) if !is_of_contest => shown.result = row.of(rules, form.result()),
+        (None, Some(_) | None) => {}
     }
     shown
 }
@@ -64,10 +66,18 @@ pub(crate) fn of_sheet(
             .cloned()
             .unwrap_or_default(),
     };
-    let groups = rules.groups().iter();
-    let groups = groups.map(|group| row(Some(&group.id), form.columns()));
+    let mut rows = Vec::new();
+    for part in rules.parts() {
+        let is_whole = rules.has_contests();
+        for group in part.groups() {
+            let whole = is_whole.then(|| part.whole_group(&group.id));
+            rows.push(row(whole.as_ref().or(Some(&group.id)), form.columns()));
+        }
+        let each = part.contest().filter(|_| !form.each().is_empty());
+        rows.extend(each.map(|contest| row(Some(&contest.id.row()), form.each())));
+    }
     // A sheet of Iowa 2020 has a separate field for the number of people present.
     let room = form.column(ColumnId::ATTENDEES).is_none() && !form.room().is_empty();
-    let room = room.then(|| row(None, form.room()));
-    of_area(rules, &groups.chain(room).collect::<Vec<_>>())
+    rows.extend(room.then(|| row(None, form.room())));
+    of_area(rules, &rows)
 }

@@ -8,10 +8,11 @@ use export::{Night, Shown};
 use ledger::{Coverage, Fault, Release, Tables, UnitSummary, View};
 use proto::v1::{AreaResult, Certification, GroupResult, NationalResult, ResultsSnapshot};
 
+use super::contest::ContestNames;
 use super::{Detail, rows, unit};
 use crate::Core;
 
-/// The results at the requested level of detail.
+/// The results of the view's contest at the requested level of detail. A whole view gives the rows of all contests.
 pub(crate) fn read<T: Tables>(
     core: &Core,
     view: &View<'_, T>,
@@ -21,7 +22,11 @@ pub(crate) fn read<T: Tables>(
     let size = view.tree_size()?;
     let active = core.manifests.at(view, size)?;
     let night = Night::read(view, shown, detail == Detail::Units)?;
+    let ContestNames { own, others } = ContestNames::read(view)?;
     let mut snapshot = ResultsSnapshot {
+        contest: own.id,
+        contest_name: own.name,
+        other_contests: others,
         withdrawn: view
             .withdrawn_groups()?
             .iter()

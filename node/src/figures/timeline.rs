@@ -2,8 +2,9 @@
 //! changed since. It is computed from the log's history, which is read once, and is the same on every node.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
-use caucus::{Standing, UnitId};
+use caucus::{ContestId, Standing, UnitId};
 use export::page::{Change, CorrectionLog, DisputeLog};
 use ledger::{Fault, Tables, UnitChange, View};
 use merkle::{LeafIndex, TreeSize};
@@ -11,6 +12,8 @@ use note::{KeyName, SignedNote, UnixSeconds};
 use receipt::Leaf;
 use receipt::leaf::Channel;
 use serde::Serialize;
+
+use super::contest::{self, ContestNames};
 
 /// The largest number of moments that are kept. A line across a screen can show no more.
 const MOMENTS: usize = 360;
@@ -23,6 +26,8 @@ const LATELY: u64 = 30 * 60;
 pub(crate) struct Timeline {
     size: TreeSize,
     moments: Vec<Moment>,
+    /// The progress of each contest, by the time of the moment. Empty in an election without contests.
+    contests: BTreeMap<u64, Arc<BTreeMap<ContestId, Moment>>>,
     /// Seconds between two moments, as a power of two.
     spacing: u32,
     corrections: CorrectionLog,
@@ -58,6 +63,12 @@ struct Moment {
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Timeline"))]
 pub(crate) struct TimelineJson {
     tree_size: u64,
+    /// If the election has several contests: the id of the one whose precincts are counted.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    contest: Option<String>,
+    /// The name of that contest.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    contest_name: Option<String>,
     /// In ascending order of time.
     moments: Vec<Moment>,
     /// The newest change first.
@@ -116,6 +127,7 @@ impl Timeline {
         let mut moment = self.moments.last().copied().unwrap_or_default();
         // The time never decreases, even if a new leader's clock is behind.
         moment.time = moment.time.max(time.get());
+        let mut contests = self.contests.values().next_back().cloned();
         for leaf in (self.size.get()..size.get()).map(LeafIndex::new) {
             let changes = view.unit_changes(leaf)?;
             if !changes.is_empty() {
@@ -123,6 +135,10 @@ impl Timeline {
             }
             for change in changes {
                 moment.count(&change);
+                for id in contest::of_unit(view, &change.unit)? {
+                    let all = Arc::make_mut(contests.get_or_insert_default());
+                    all.entry(id).or_default().count(&change);
+                }
                 if (change.before.standing, change.before.head)
                     != (change.after.standing, change.after.head)
                 {
@@ -137,6 +153,12 @@ impl Timeline {
         }
         self.size = size;
         self.add(moment);
+        if let Some(contests) = contests {
+            self.contests.insert(moment.time, contests);
+            let moments = &self.moments;
+            self.contests
+                .retain(|time, _| moments.binary_search_by_key(time, |it| it.time).is_ok());
+        }
         Ok(())
     }
 
@@ -183,11 +205,25 @@ impl Timeline {
         }
     }
 
-    /// The timeline for clients, with names and figures from the current state.
+    /// The timeline of the view's contest for clients, with names and figures from the current state.
     pub(crate) fn to_json<T: Tables>(&self, view: &View<'_, T>) -> Result<TimelineJson, Fault> {
+        let moments = self.moments.iter().map(|whole| {
+            let Some(contest) = view.contest() else {
+                return *whole;
+            };
+            let all = self.contests.get(&whole.time);
+            let own = all.and_then(|all| all.get(&contest)).copied();
+            Moment {
+                time: whole.time,
+                ..own.unwrap_or_default()
+            }
+        });
+        let own = ContestNames::read(view)?.own;
         Ok(TimelineJson {
             tree_size: self.size.get(),
-            moments: self.moments.clone(),
+            contest: view.contest().map(|_| own.id),
+            contest_name: view.contest().map(|_| own.name),
+            moments: moments.collect(),
             changes: self.corrections.newest(view, usize::MAX)?.changes,
         })
     }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use caucus::{FindingCode, Kind, UnitId};
+use caucus::{ContestId, FindingCode, Kind, Rules, Unit, UnitId};
 use export::{NightUnit, Shown};
 use ledger::{
     AttestStanding, CountAgainView, CountKind, DisputeView, Fault, FindingState, HeadOrigin,
@@ -13,21 +13,23 @@ use proto::v1;
 use receipt::Leaf;
 use receipt::leaf::{Answered, ClaimedCell};
 
-use super::{rows, unit};
+use super::{contest, rows, unit};
 use crate::{Core, ReadError};
 
 /// The largest number of leaves in one response. If a unit has more, the newest are sent. On an ordinary night a unit
 /// has a handful. The log itself has all of them.
 const LONGEST_TRAIL: usize = 256;
 
-/// Reads all records of a unit; `None` if the roster never had it.
+/// Reads all records of a unit, with the figures of one contest or of all. `None` if the roster never had the unit, or
+/// if the unit does not have that contest.
 pub(crate) async fn read(
     core: &Arc<Core>,
     id: UnitId,
+    contest: Option<ContestId>,
     reach: Reach,
 ) -> Result<Option<v1::UnitTrace>, ReadError> {
     core.read_for_caller(move |core, view| {
-        let trace = of(core, view, &id)?;
+        let trace = of(core, &view.of_contest(contest), &id)?;
         trace.map(|trace| narrowed(trace, view, &reach)).transpose()
     })
     .await
@@ -101,7 +103,7 @@ fn of<T: Tables>(
         witnesses: recorded.witnesses.iter().map(|leaf| leaf.get()).collect(),
         beside: other_reports(view, &recorded)?,
         paper: view.paper(of)?.state.to_string(),
-        ..v1::UnitTrace::default()
+        ..with_contests(view, of)?
     };
     if let Some(head) = recorded.head {
         trace.head = Some(head.into());
@@ -115,7 +117,7 @@ fn of<T: Tables>(
         trace.figures_leaf = source.figures.get();
     }
     if let Some(sheet) = &recorded.worksheet {
-        trace.worked = caucus::worked(&worth.rules, &recorded.unit, sheet);
+        trace.worked = caucus::worked(worth.rules.of_unit(of), of, sheet);
     }
     for dispute in &recorded.disputes {
         trace.disputes.push(disputed(view, dispute)?);
@@ -135,6 +137,22 @@ fn of<T: Tables>(
     let shown = NightUnit::of(recorded, worth, Shown::Everything);
     trace.result = Some(unit::result(&unit, &shown, &worth.rules));
     Ok(Some(trace))
+}
+
+/// An empty trace with the names of the unit's contests and of the one that `view` shows.
+fn with_contests<T: Tables>(view: &View<'_, T>, unit: &Unit) -> Result<v1::UnitTrace, Fault> {
+    let own = contest::ContestNames::read(view)?.own;
+    let whole = view.of_contest(None).shared_rules()?;
+    let parts = whole.iter().flat_map(|whole| whole.of_unit(unit).parts());
+    Ok(v1::UnitTrace {
+        contest: own.id,
+        contest_name: own.name,
+        contests: parts
+            .filter_map(Rules::contest)
+            .map(contest::name)
+            .collect(),
+        ..v1::UnitTrace::default()
+    })
 }
 
 fn finding(found: &UnitFinding) -> v1::Finding {
@@ -242,7 +260,7 @@ fn counted_again(count: &CountAgainView, recorded: &UnitView, worth: &Worth) -> 
         adopted: count.adopted == Answered::Yes,
         attendees: worth.rules.attendees(sheet).get(),
         groups: rows::of_sheet(
-            &worth.rules,
+            worth.rules.of_unit(&recorded.unit),
             |column, group| sheet.number(column, group),
             &worth.of(&recorded.unit, sheet),
         ),

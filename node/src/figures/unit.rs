@@ -12,7 +12,7 @@ use super::rows;
 /// change with the attendance of its whole pool. Figures that must not be shown are omitted.
 pub(crate) fn result(unit: &Unit, shown: &NightUnit, rules: &Rules) -> UnitResult {
     let NightUnit { row, release, .. } = shown;
-    let head = row.report.head();
+    let (head, rules) = (row.report.head(), rules.of_unit(unit));
     let mut result = UnitResult {
         unit: unit.id.to_string(),
         name: unit.name.clone(),

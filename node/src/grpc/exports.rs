@@ -11,6 +11,8 @@ use tonic::{Request, Response, Status};
 
 use super::Service;
 use super::results::confirm;
+use crate::figures::contest::{self, ContestNames};
+use crate::figures::issues::Issue;
 use crate::grpc::status;
 
 /// The number of file bytes in one message.
@@ -25,33 +27,30 @@ impl Exports for Service {
         &self,
         request: Request<GetExportRequest>,
     ) -> Result<Response<Self::GetExportStream>, Status> {
-        let GetExportRequest { format, local } = request.into_inner();
+        let GetExportRequest {
+            format,
+            local,
+            contest,
+            all_contests,
+        } = request.into_inner();
         let format = Download::parse(&format).ok_or_else(|| status::invalid(Download::CHOICES))?;
+        status::one_or_all(&contest, all_contests)?;
         confirm(&self.core, local).await?;
-        let issue = self.issues.newest().await?;
-        let file = self.issues.file(&issue, format).await?.plain;
-        let log = issue.publication.log;
-        let head = ExportHead {
-            file_name: format.file_name(&issue.publication),
-            media_type: format.media_type().to_owned(),
-            bytes: u64::try_from(file.len()).unwrap_or(u64::MAX),
-            sha256: merkle::sha256(&file).as_bytes().to_vec().into(),
-            tree_size: log.size.get(),
-            root: log.root.as_bytes().to_vec().into(),
-            linearizable: !local,
+        let contest = contest::choose(&self.core, &contest)?;
+        let issues = if all_contests {
+            self.issues.for_all_files(format).await?
+        } else {
+            vec![self.issues.for_file(format, contest).await?]
         };
-        let first = ExportChunk {
-            data: Bytes::new(),
-            head: Some(head),
-        };
-        let pieces = (0..file.len()).step_by(CHUNK).map(move |from| {
-            let to = from.saturating_add(CHUNK).min(file.len());
-            ExportChunk {
-                data: file.slice(from..to),
-                head: None,
-            }
-        });
-        let all = std::iter::once(first).chain(pieces).map(Ok);
+        let mut all = Vec::new();
+        for issue in issues {
+            let file = self.issues.file(&issue, format).await?.plain;
+            let head = ExportHead {
+                linearizable: !local,
+                ..head(&issue, format, &file)
+            };
+            all.extend(chunks(head, file).map(Ok));
+        }
         Ok(Response::new(Box::pin(futures::stream::iter(all))))
     }
 
@@ -59,12 +58,50 @@ impl Exports for Service {
         &self,
         request: Request<GetFeedRequest>,
     ) -> Result<Response<FeedPage>, Status> {
-        let GetFeedRequest { cursor, limit } = request.into_inner();
-        let page = self.issues.page(cursor, limit.into()).await?;
+        let GetFeedRequest {
+            cursor,
+            limit,
+            contest,
+        } = request.into_inner();
+        let contest = contest::choose(&self.core, &contest)?;
+        let page = self.issues.page(contest, cursor, limit.into()).await?;
         Ok(Response::new(FeedPage {
             page: page.json,
             cursor: page.next,
             tree_size: page.size,
         }))
     }
+}
+
+fn head(issue: &Issue, format: Download, file: &[u8]) -> ExportHead {
+    let log = issue.publication.log;
+    let ContestNames { own, others } = issue.contests.clone();
+    ExportHead {
+        file_name: format.file_name(&issue.publication),
+        media_type: format.media_type().to_owned(),
+        bytes: u64::try_from(file.len()).unwrap_or(u64::MAX),
+        sha256: merkle::sha256(file).as_bytes().to_vec().into(),
+        tree_size: log.size.get(),
+        root: log.root.as_bytes().to_vec().into(),
+        linearizable: false,
+        contest: own.id,
+        contest_name: own.name,
+        other_contests: others,
+    }
+}
+
+/// The messages of one file. They share its bytes.
+fn chunks(head: ExportHead, file: Bytes) -> impl Iterator<Item = ExportChunk> {
+    let first = ExportChunk {
+        data: Bytes::new(),
+        head: Some(head),
+    };
+    let pieces = (0..file.len()).step_by(CHUNK).map(move |from| {
+        let to = from.saturating_add(CHUNK).min(file.len());
+        ExportChunk {
+            data: file.slice(from..to),
+            head: None,
+        }
+    });
+    std::iter::once(first).chain(pieces)
 }

@@ -10,6 +10,7 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use bytes::Bytes;
+use caucus::ContestId;
 use export::Shown;
 use futures::future::BoxFuture;
 use prost::Message;
@@ -26,15 +27,14 @@ use tonic_prost::ProstCodec;
 use tower::service_fn;
 
 use super::shared_answer::{SharedAnswer, SharedCodec};
-use crate::figures::Detail;
 use crate::figures::newest::{Newest, PACE};
 use crate::figures::outlook::{self, Questions};
-use crate::figures::snapshot;
+use crate::figures::{Detail, KEPT_SNAPSHOTS, contest, snapshot};
 use crate::front::access::Access;
 use crate::grpc::status;
 use crate::{Core, ReadError};
 
-/// The number of units that are listed for each contest: the default and the maximum.
+/// The number of units that are listed for each area: the default and the maximum.
 const OPEN_UNITS: usize = 50;
 const MOST_OPEN_UNITS: usize = 2_000;
 
@@ -48,8 +48,8 @@ pub(crate) struct ResultsService {
     newest: Arc<Newest<Kind, Bytes>>,
 }
 
-/// A kind of snapshot: its level of detail, and which reports it contains.
-type Kind = (Detail, Shown);
+/// A kind of snapshot: its level of detail, which reports it contains, and its contest or `None` for all.
+type Kind = (Detail, Shown, Option<ContestId>);
 
 /// The pause between two snapshots for one client grows by this for each client. All clients together therefore get at
 /// most a thousand snapshots a second, which takes a small part of one core.
@@ -59,24 +59,24 @@ impl ResultsService {
     pub(crate) fn new(core: Arc<Core>) -> Self {
         Self {
             core,
-            newest: Arc::default(),
+            newest: Arc::new(Newest::at_most(KEPT_SNAPSHOTS)),
         }
     }
 
     async fn snapshot(
         &self,
-        (detail, shown): Kind,
+        (detail, shown, contest): Kind,
         linearizable: bool,
     ) -> Result<Snapshot, ReadError> {
         let make = async || {
             let reading = self.core.read_for_caller(move |core, view| {
-                let made = snapshot::read(core, view, detail, shown)?;
+                let made = snapshot::read(core, &view.of_contest(contest), detail, shown)?;
                 Ok((made.tree_size, Bytes::from(made.encode_to_vec())))
             });
             reading.await
         };
         let size = self.core.applied_size().get();
-        let kind = (detail, shown);
+        let kind = (detail, shown, contest);
         let common = self.newest.get(kind, size, Duration::ZERO, make).await?;
         Ok(Snapshot {
             common: Bytes::clone(&common),
@@ -89,9 +89,14 @@ impl ResultsService {
     }
 }
 
-fn kind(access: &Access, units: bool, unreleased: bool) -> Result<Kind, Status> {
+fn kind(
+    access: &Access,
+    units: bool,
+    unreleased: bool,
+    contest: Option<ContestId>,
+) -> Result<Kind, Status> {
     let detail = if units { Detail::Units } else { Detail::Areas };
-    Ok((detail, access.shown(unreleased)?))
+    Ok((detail, access.shown(unreleased)?, contest))
 }
 
 /// Lets a majority confirm that this node's state is current, unless the caller asked for local data.
@@ -154,8 +159,12 @@ impl ResultsService {
             units,
             local,
             unreleased,
+            contest,
+            all_contests,
         } = request.into_inner();
-        let kind = kind(&access, units, unreleased)?;
+        status::one_or_all(&contest, all_contests)?;
+        let contest = contest::choose(&self.core, &contest)?.filter(|_| !all_contests);
+        let kind = kind(&access, units, unreleased, contest)?;
         confirm(&self.core, local).await?;
         let snapshot = self.snapshot(kind, !local).await?;
         Ok(Response::new(snapshot))
@@ -165,7 +174,12 @@ impl ResultsService {
         &self,
         request: Request<GetOutlookRequest>,
     ) -> Result<Response<Outlook>, Status> {
-        let GetOutlookRequest { local, units } = request.into_inner();
+        let GetOutlookRequest {
+            local,
+            units,
+            contest,
+        } = request.into_inner();
+        let contest = contest::choose(&self.core, &contest)?;
         confirm(&self.core, local).await?;
         let listed = match usize::try_from(units).unwrap_or(MOST_OPEN_UNITS) {
             0 => OPEN_UNITS,
@@ -174,7 +188,12 @@ impl ResultsService {
         let mut outlook = self
             .core
             .read_for_caller(move |_, view| {
-                outlook::of(view, Shown::Everything, Questions::All, listed)
+                outlook::of(
+                    &view.of_contest(contest),
+                    Shown::Everything,
+                    Questions::All,
+                    listed,
+                )
             })
             .await?;
         outlook.linearizable = !local;
@@ -186,8 +205,13 @@ impl ResultsService {
         request: Request<WatchResultsRequest>,
     ) -> Result<Response<ReceiverStream<Result<Snapshot, Status>>>, Status> {
         let access = Access::of(&request)?;
-        let WatchResultsRequest { units, unreleased } = request.into_inner();
-        let (service, kind) = (self.clone(), kind(&access, units, unreleased)?);
+        let WatchResultsRequest {
+            units,
+            unreleased,
+            contest,
+        } = request.into_inner();
+        let contest = contest::choose(&self.core, &contest)?;
+        let (service, kind) = (self.clone(), kind(&access, units, unreleased, contest)?);
         // The channel holds one snapshot for a slow reader. The next one is made after that has been taken.
         let (sender, receiver) = tokio::sync::mpsc::channel(1);
         // The task ends when its reader disconnects or the node drains.

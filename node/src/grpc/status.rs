@@ -18,6 +18,7 @@ use tonic::Status;
 use tonic::metadata::MetadataValue;
 
 use crate::ReadError;
+use crate::figures::contest::NotChosen;
 use crate::figures::issues::NotIssued;
 use crate::front::{SOON, TurnedAway, retry_after};
 use crate::headquarters::images::NotTaken;
@@ -58,6 +59,14 @@ pub(crate) fn invalid(what: &str) -> Status {
     Status::invalid_argument(what)
 }
 
+/// Refuses a request that names one contest and asks for all.
+pub(crate) fn one_or_all(contest: &str, all_contests: bool) -> Result<(), Status> {
+    if all_contests && !contest.is_empty() {
+        return Err(invalid("set `contest` or `all_contests`, not both"));
+    }
+    Ok(())
+}
+
 impl From<TurnedAway> for Status {
     fn from(reason: TurnedAway) -> Self {
         match reason {
@@ -72,6 +81,16 @@ impl From<TurnedAway> for Status {
             TurnedAway::ForeignPage => Self::permission_denied(
                 "the request comes from a web page that is not this election's",
             ),
+        }
+    }
+}
+
+impl From<NotChosen> for Status {
+    fn from(error: NotChosen) -> Self {
+        let sentence = error.to_string();
+        match error {
+            NotChosen::Read(error) => error.into(),
+            NotChosen::Unknown { .. } | NotChosen::OnlyOne { .. } => Self::not_found(sentence),
         }
     }
 }

@@ -7,7 +7,7 @@ use tonic::{Request, Response, Status};
 
 use super::Service;
 use super::results::confirm;
-use crate::figures::trace;
+use crate::figures::{contest, trace};
 use crate::front::access::Access;
 use crate::grpc::status;
 
@@ -18,14 +18,22 @@ impl Trace for Service {
         request: Request<GetUnitRequest>,
     ) -> Result<Response<UnitTrace>, Status> {
         let access = Access::of(&request)?;
-        let GetUnitRequest { unit, local } = request.into_inner();
+        let GetUnitRequest {
+            unit,
+            local,
+            contest,
+        } = request.into_inner();
         let id = UnitId::parse(&unit)
             .map_err(|_| status::invalid("a unit's id has letters, digits, `.`, `_` and `-`"))?;
         access.check_unit(&id)?;
         confirm(&self.core, local).await?;
-        let mut trace = trace::read(&self.core, id, access.reach().clone())
+        let contest = contest::choose_if_named(&self.core, &contest)?;
+        let mut trace = trace::read(&self.core, id, contest, access.reach().clone())
             .await?
-            .ok_or_else(|| Status::not_found("the roster has no such unit"))?;
+            .ok_or_else(|| match contest {
+                None => Status::not_found("the roster has no such unit"),
+                Some(id) => Status::not_found(format!("the contest `{id}` has no such unit")),
+            })?;
         trace.linearizable = !local;
         Ok(Response::new(trace))
     }

@@ -8,6 +8,7 @@ use axum::http::{HeaderMap, HeaderName, HeaderValue, header};
 use axum::response::{IntoResponse, Response};
 use export::Download;
 
+use super::contest::ChosenContest;
 use super::packed::smaller;
 use crate::caching::Published;
 use crate::figures::issues::Issues;
@@ -18,10 +19,11 @@ use crate::front::problem::Problem;
 /// The size of the log that a file was made from.
 const TREE_SIZE: HeaderName = HeaderName::from_static("tally-tree-size");
 
-/// `GET /v1/feed?cursor=&limit=`
+/// `GET /v1/feed?contest=&cursor=&limit=`
 pub(super) async fn page(
     State(issues): State<Arc<Issues>>,
     Query(query): Query<BTreeMap<String, String>>,
+    ChosenContest(contest): ChosenContest,
     published: Published,
 ) -> Result<Response, Problem> {
     let number = |name: &str| match query.get(name) {
@@ -29,19 +31,22 @@ pub(super) async fn page(
         Some(text) => note::parse_decimal(text)
             .ok_or_else(|| Problem::bad(format!("`{name}` is a number, from 0"))),
     };
-    let page = issues.page(number("cursor")?, number("limit")?).await?;
+    let page = issues
+        .page(contest, number("cursor")?, number("limit")?)
+        .await?;
     Ok(([(header::CONTENT_TYPE, JSON)], published, page.json).into_response())
 }
 
-/// `GET /v1/exports/{format}`
+/// `GET /v1/exports/{format}?contest=`
 pub(super) async fn file(
     State(issues): State<Arc<Issues>>,
     Path(format): Path<String>,
+    ChosenContest(contest): ChosenContest,
     published: Published,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let format = Download::parse(&format).ok_or_else(|| Problem::not_found(Download::CHOICES))?;
-    let issue = issues.newest().await?;
+    let issue = issues.for_file(format, contest).await?;
     let file = issues.file(&issue, format).await?;
     let name = format.file_name(&issue.publication);
     let named = HeaderValue::try_from(format!("attachment; filename=\"{name}\""));

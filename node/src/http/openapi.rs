@@ -61,7 +61,8 @@ fn document_without_schemas() -> Value {
         let operation = &mut file["get"];
         operation["operationId"] = format!("get_exports_{}", format.replace('-', "_")).into();
         operation["summary"] = summary.into();
-        operation["parameters"] = json!([]);
+        let parameters = operation["parameters"].as_array_mut().unwrap();
+        parameters.retain(|parameter| parameter["in"] == "query");
         operation["responses"]["200"]["content"] =
             json!({ "text/csv": { "schema": schema(Schema::Text) } });
         paths.insert(format!("/v1/exports/{format}"), file);

@@ -7,17 +7,19 @@ use std::time::Duration;
 use axum::extract::{Extension, Query, State};
 use axum::http::HeaderMap;
 use axum::response::{IntoResponse, Response};
+use caucus::ContestId;
 use export::Shown;
 use export::canvass::Canvass;
 
+use super::contest::ChosenContest;
 use super::packed::PackedJson;
 use crate::Core;
 use crate::caching::Published;
-use crate::figures::Detail;
 use crate::figures::newest::Newest;
 use crate::figures::outlook::{self, Questions};
 use crate::figures::snapshot::{self, published};
 use crate::figures::timeline_reader::TimelineReader;
+use crate::figures::{Detail, KEPT_SNAPSHOTS};
 use crate::front::access::Access;
 use crate::front::problem::Problem;
 
@@ -25,27 +27,39 @@ use crate::front::problem::Problem;
 /// must be visible within five.
 const FRESH_ENOUGH: Duration = Duration::from_secs(1);
 
-/// The number of units listed for each contest.
+/// The number of units listed for each area.
 const OPEN_UNITS: usize = 20;
 
 /// The number of units listed for reviewers. They settle fewer between two updates.
 const HELD_UNITS: usize = 200;
 
 /// The last responses.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub(super) struct ResultsCache {
-    results: Newest<(Detail, Shown), PackedJson>,
-    outlook: Newest<(Questions, Shown), PackedJson>,
+    results: Newest<(Detail, Shown, Option<ContestId>), PackedJson>,
+    outlook: Newest<(Questions, Shown, Option<ContestId>), PackedJson>,
     canvass: Newest<Shown, PackedJson>,
-    timeline: Newest<(), PackedJson>,
+    timeline: Newest<Option<ContestId>, PackedJson>,
 }
 
-/// `GET /v1/results?areas=&units=&unreleased=`
+impl Default for ResultsCache {
+    fn default() -> Self {
+        Self {
+            results: Newest::at_most(KEPT_SNAPSHOTS),
+            outlook: Newest::default(),
+            canvass: Newest::default(),
+            timeline: Newest::default(),
+        }
+    }
+}
+
+/// `GET /v1/results?contest=&areas=&units=&unreleased=`
 pub(super) async fn results(
     State(core): State<Arc<Core>>,
     State(cache): State<Arc<ResultsCache>>,
     Extension(access): Extension<Access>,
     Query(query): Query<BTreeMap<String, String>>,
+    ChosenContest(contest): ChosenContest,
     marks: Published,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
@@ -59,13 +73,15 @@ pub(super) async fn results(
     let shown = shown(&access, &query)?;
     let make = async || {
         let read = PackedJson::read(&core, move |core, view| {
-            let made = snapshot::read(core, view, detail, shown)?;
+            let made = snapshot::read(core, &view.of_contest(contest), detail, shown)?;
             Ok((made.tree_size, published(&made)))
         });
         read.await
     };
     let size = core.applied_size().get();
-    let newest = cache.results.get((detail, shown), size, FRESH_ENOUGH, make);
+    let newest = cache
+        .results
+        .get((detail, shown, contest), size, FRESH_ENOUGH, make);
     let answer = newest.await?.answer(&headers);
     Ok((marks.only_if(shown == Shown::Released), answer).into_response())
 }
@@ -76,6 +92,7 @@ pub(super) async fn outlook(
     State(cache): State<Arc<ResultsCache>>,
     Extension(access): Extension<Access>,
     Query(query): Query<BTreeMap<String, String>>,
+    ChosenContest(contest): ChosenContest,
     marks: Published,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
@@ -91,7 +108,7 @@ pub(super) async fn outlook(
     };
     let make = async || {
         let read = PackedJson::read(&core, move |_, view| {
-            let made = outlook::of(view, shown, questions, listed)?;
+            let made = outlook::of(&view.of_contest(contest), shown, questions, listed)?;
             Ok((made.tree_size, made))
         });
         read.await
@@ -99,7 +116,7 @@ pub(super) async fn outlook(
     let size = core.applied_size().get();
     let newest = cache
         .outlook
-        .get((questions, shown), size, FRESH_ENOUGH, make);
+        .get((questions, shown, contest), size, FRESH_ENOUGH, make);
     let answer = newest.await?.answer(&headers);
     Ok((marks.only_if(shown == Shown::Released), answer).into_response())
 }
@@ -131,18 +148,22 @@ pub(super) async fn timeline(
     State(core): State<Arc<Core>>,
     State(cache): State<Arc<ResultsCache>>,
     State(reader): State<Arc<TimelineReader>>,
+    ChosenContest(contest): ChosenContest,
     marks: Published,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let make = async || {
         let timeline = reader.read(&core).await?;
         let read = PackedJson::read(&core, move |_, view| {
-            Ok((timeline.size().get(), timeline.to_json(view)?))
+            Ok((
+                timeline.size().get(),
+                timeline.to_json(&view.of_contest(contest))?,
+            ))
         });
         read.await
     };
     let size = core.applied_size().get();
-    let newest = cache.timeline.get((), size, FRESH_ENOUGH, make);
+    let newest = cache.timeline.get(contest, size, FRESH_ENOUGH, make);
     Ok((marks, newest.await?.answer(&headers)).into_response())
 }
 

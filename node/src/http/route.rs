@@ -126,6 +126,12 @@ impl Route {
         self
     }
 
+    /// Adds the parameter that `ChosenContest` reads.
+    pub(super) fn of_contest(self) -> Self {
+        let meaning = "The id of a contest, if the election has several; by default the first";
+        self.query("contest", Schema::Text, meaning)
+    }
+
     /// Makes the parameter that was added last a required one.
     pub(super) fn required(mut self) -> Self {
         if let Some(last) = self.query.last_mut() {

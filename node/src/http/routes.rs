@@ -3,6 +3,7 @@
 
 use headquarters::COPY_MEDIA_TYPES;
 
+use super::contest::NamedContest;
 use super::page::Document;
 use super::route::Schema::{AnyOf, Bytes, Flag, Named, Number, Object, Text, Words};
 use super::route::{BYTES, Route, TEXT};
@@ -21,6 +22,8 @@ use crate::headquarters::http::{
 
 const EVENTS_SUMMARY: &str = "Server-sent events: `results` with the statewide figures after each change, and \
     `alive`. The id is the number of leaves";
+const PAGE_CONTEST: &str =
+    "The id of a contest, if the election has several; by default the whole election";
 const UNRELEASED: &str = "true: also figures that the publishers have not released";
 /// A call without a session gets 401.
 const SIGNED_IN: &[Option<&str>] = &[Some("session")];
@@ -82,6 +85,7 @@ fn results() -> Vec<Route> {
     vec![
         Route::get("/v1/results", PUBLIC_RESULTS.showing(Released), results::results)
             .summary("The results of the night on each basis, by district, county and pool")
+            .of_contest()
             .query(
                 "areas",
                 Flag,
@@ -92,10 +96,12 @@ fn results() -> Vec<Route> {
             .json("ResultsSnapshot"),
         Route::get("/v1/results/events", EVENTS.showing(Released), events::results)
             .summary(EVENTS_SUMMARY)
+            .of_contest()
             .query("unreleased", Flag, UNRELEASED)
             .returns(&[200], "text/event-stream", Text),
         Route::get("/v1/outlook", PUBLIC_RESULTS, results::outlook)
             .summary("The results that can still change: each margin with the open questions")
+            .of_contest()
             .query(
                 "question",
                 Words(&["held"]),
@@ -111,9 +117,11 @@ fn results() -> Vec<Route> {
             .summary(
                 "The course of the night: reported units by time, and changes of recorded figures",
             )
+            .of_contest()
             .json("Timeline"),
         Route::get("/v1/feed", PUBLIC_RESULTS, feed::page)
             .summary("The changes since a leaf: `precinct-tally/feed/v1`")
+            .of_contest()
             .query(
                 "cursor",
                 Number,
@@ -126,7 +134,8 @@ fn results() -> Vec<Route> {
             )
             .json("FeedPage"),
         Route::get("/v1/exports/{format}", PUBLIC_RESULTS, feed::file)
-            .summary("The results as a file")
+            .summary("The results as a file; `nist` has all contests, the others have one")
+            .of_contest()
             .returns(&[200], JSON, Object)
             .returns(&[200], "text/csv", Text),
     ]
@@ -135,22 +144,34 @@ fn results() -> Vec<Route> {
 /// The documents of the results page.
 fn results_page() -> Vec<Route> {
     let document = |path, document| {
-        Route::get(path, PUBLIC_RESULTS.showing(Released), move |parts| {
-            page::document(document, parts)
-        })
+        let handler = move |NamedContest(contest), parts| page::document(document, contest, parts);
+        Route::get(path, PUBLIC_RESULTS.showing(Released), handler).query(
+            "contest",
+            Text,
+            PAGE_CONTEST,
+        )
     };
     vec![
+        Route::get("/v1/contests", PUBLIC_RESULTS.showing(Released), |parts| {
+            page::document(Document::Contests, None, parts)
+        })
+        .summary("The contests of the election, each with its precincts and its leader by the published figures")
+        .json("Contests"),
         document("/v1/page/totals", Document::Totals)
             .summary("For the results page: the published totals, and how many precincts are in")
             .json("PageTotals"),
         Route::get("/v1/page/events", EVENTS.showing(Released), events::page)
             .summary("For the results page: the totals as server-sent events")
+            .query("contest", Text, PAGE_CONTEST)
             .returns(&[200], "text/event-stream", Text),
         document("/v1/page/counties", Document::Counties)
             .summary("For the results page: the published totals of each county")
             .json("PageCounties"),
         document("/v1/page/corrections", Document::Corrections)
             .summary("For the results page: the newest corrections")
+            .json("PageCorrections"),
+        document("/v1/page/changes", Document::AllCorrections)
+            .summary("For the results page: all corrections")
             .json("PageCorrections"),
         document("/v1/page/disputes", Document::Disputes)
             .summary("For the results page: all disputes with their answers, and all reviews")
@@ -185,6 +206,7 @@ fn units() -> Vec<Route> {
                 "All units with this standing",
             )
             .query("search", Text, "Words in its name, id or county")
+            .query("contest", Text, "Only units that have this contest")
             .list("UnitRow"),
         Route::get(
             "/v1/units/{unit}",
@@ -192,6 +214,11 @@ fn units() -> Vec<Route> {
             units::unit,
         )
         .summary("All records of one unit, with the signed notes behind them")
+        .query(
+            "contest",
+            Text,
+            "Only the figures of this contest; by default all, with ids such as `governor.ash`",
+        )
         .json("Unit"),
         Route::get("/v1/scans/{image}", PUBLIC_RESULTS, scans::scan)
             .summary("A released copy of a paper sheet, on which names are covered")
@@ -305,6 +332,7 @@ fn previews() -> Vec<Route> {
             preview::preview,
         ))
         .summary("The results as they would be after an act of the publishers")
+        .of_contest()
         .json("ResultsSnapshot"),
         of_act(Route::get("/v1/headquarters/page", DESK, preview::page))
             .summary("The totals of the results page as they would be after such an act")

@@ -12,6 +12,7 @@ use proto::convert::answer::read_head;
 use proto::v1::{UnitResult, UnitTrace};
 use serde::Serialize;
 
+use super::contest::NamedContest;
 use super::receipts::HeadJson;
 use super::unit_search::UnitSearch;
 use crate::figures::trace;
@@ -27,11 +28,12 @@ use crate::{Core, ReadFor};
 /// through a longer list.
 const MOST_LISTED: usize = 200;
 
-/// `GET /v1/units?county=&search=&standing=`: the units of a county, those whose name, id or county contains all words
+/// `GET /v1/units?contest=&county=&search=&standing=`: the units of a county, those whose name, id or county contains all words
 /// (the best matches first), or all with one standing.
 pub(super) async fn list(
     State(core): State<Arc<Core>>,
     Query(query): Query<BTreeMap<String, String>>,
+    NamedContest(contest): NamedContest,
 ) -> Result<Response, Problem> {
     let wanted = query.get("county").cloned();
     let search = query.get("search").map(|text| UnitSearch::new(text));
@@ -42,7 +44,7 @@ pub(super) async fn list(
     let standing = standing.transpose()?;
     let most = standing.map_or(MOST_LISTED, |_| usize::MAX);
     let listed = core.read_for_caller(move |_, view| {
-        let Some(roster) = view.shared_roster()? else {
+        let Some(roster) = view.of_contest(contest).shared_roster()? else {
             return Ok(Vec::new());
         };
         let named = roster.units().filter_map(|unit| {
@@ -93,11 +95,15 @@ pub(super) async fn unit(
     State(core): State<Arc<Core>>,
     Extension(access): Extension<Access>,
     Path(unit): Path<String>,
+    NamedContest(contest): NamedContest,
 ) -> Result<Response, Problem> {
     let id = unit_id(&unit)?;
     access.check_unit(&id)?;
-    let traced = trace::read(&core, id.clone(), access.reach().clone()).await?;
-    let mut trace = traced.ok_or_else(|| unknown(&unit))?;
+    let traced = trace::read(&core, id.clone(), contest, access.reach().clone()).await?;
+    let mut trace = traced.ok_or_else(|| match contest {
+        None => unknown(&unit),
+        Some(id) => Problem::not_found(format!("the contest `{id}` has no unit `{unit}`")),
+    })?;
     let head = trace
         .head
         .take()
@@ -195,7 +201,7 @@ pub(super) async fn sheet(
             county: county_name(&roster, unit),
             delegates: size.filter(|_| has_award),
             voters: size.filter(|_| !has_award),
-            rules: rules.to_string(),
+            rules: rules.of_unit(unit).to_string(),
             head: view.head(&id)?.map(HeadJson::from),
             settled: view.is_settled(unit)?,
             certified: view.has_certification()?,

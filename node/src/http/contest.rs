@@ -1,0 +1,60 @@
+//! Reads `?contest=ID` for a handler. An unknown id gets 404 with the known ones.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use axum::extract::{FromRef, FromRequestParts, Query};
+use axum::http::request::Parts;
+use caucus::ContestId;
+
+use crate::Core;
+use crate::figures::contest::{self, NotChosen};
+use crate::front::problem::Problem;
+
+/// The contest that the query names, by default the first. `None` in an election without contests.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct ChosenContest(pub(crate) Option<ContestId>);
+
+/// The contest that the query names. `None` if it names none, which means all contests.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct NamedContest(pub(crate) Option<ContestId>);
+
+impl<S: Sync> FromRequestParts<S> for ChosenContest
+where
+    Arc<Core>: FromRef<S>,
+{
+    type Rejection = Problem;
+
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
+        let core = Arc::<Core>::from_ref(state);
+        Ok(Self(contest::choose(&core, &asked(parts)?)?))
+    }
+}
+
+impl<S: Sync> FromRequestParts<S> for NamedContest
+where
+    Arc<Core>: FromRef<S>,
+{
+    type Rejection = Problem;
+
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
+        let core = Arc::<Core>::from_ref(state);
+        Ok(Self(contest::choose_if_named(&core, &asked(parts)?)?))
+    }
+}
+
+fn asked(parts: &Parts) -> Result<String, Problem> {
+    let query = Query::<BTreeMap<String, String>>::try_from_uri(&parts.uri);
+    let Query(mut query) = query.map_err(|error| Problem::bad(error.body_text()))?;
+    Ok(query.remove("contest").unwrap_or_default())
+}
+
+impl From<NotChosen> for Problem {
+    fn from(error: NotChosen) -> Self {
+        let sentence = error.to_string();
+        match error {
+            NotChosen::Read(error) => error.into(),
+            NotChosen::Unknown { .. } | NotChosen::OnlyOne { .. } => Self::not_found(sentence),
+        }
+    }
+}
