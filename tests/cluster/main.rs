@@ -10,6 +10,7 @@ mod certificates;
 #[cfg(test)]
 mod clocks;
 #[cfg(test)]
+mod contests;
 mod cosigning;
 #[cfg(test)]
 mod damage;

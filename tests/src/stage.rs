@@ -126,6 +126,11 @@ impl Stage {
         Self::prepare_night(night, 3, witnesses, None, LogKeys::Shared)
     }
 
+    /// Prepares nodes for this night. Starts none of them.
+    pub fn prepare_night_of(night: Night, nodes: u64) -> anyhow::Result<Self> {
+        Self::prepare_night(night, nodes, Vec::new(), None, LogKeys::Shared)
+    }
+
     fn prepare_night(
         night: Night,
         nodes: u64,

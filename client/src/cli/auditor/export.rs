@@ -1,29 +1,30 @@
 //! `tally export`, `tally check-export` and `tally feed`: results in formats for other programs.
 
 use std::io::IsTerminal as _;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
 use client_core::connection::Connections;
 use export::Download;
 use proto::v1;
-use serde_json::json;
+use serde_json::{Value, json};
 
+use super::contest::{self, ContestFlag};
 use crate::cli::shared::args::Network;
 use crate::cli::shared::output::print_bytes;
-use crate::cli::shared::{
-    Exit, Failure, Outcome, Output, ReadKeyFlag, files, names, print, trust, warn,
-};
+use crate::cli::shared::{Exit, Failure, Outcome, Output, ReadKeyFlag, files, names, print, warn};
 
 /// Fetch the published results as a file: CSV, JSON or NIST SP 1500-100.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 A node offers a file only after it has read it back and compared every figure. This command checks
-the file's hash, and a NIST file also against the rules of its format.
+the file's hash, and a NIST file also against the rules of its format. If the election has several
+contests, a NIST file has all of them, and every other file has one.
 
 Examples:
   tally export --format press --out results.csv
   tally export --format csv > results.csv
+  tally export --format csv --all-contests --out results
   tally export --format nist --out results.json
   tally export --format json | jq '.units[0]'")]
 pub(crate) struct ExportResults {
@@ -33,6 +34,11 @@ pub(crate) struct ExportResults {
     /// The file to write; it must not exist. Without it the file is printed to standard output.
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
+    #[command(flatten)]
+    contest: ContestFlag,
+    /// Write one file for each contest into the folder given with --out, all from the same size of the log.
+    #[arg(long, requires = "out", conflicts_with = "contest")]
+    all_contests: bool,
     /// Ask one node, without a majority that confirms that its results are the newest.
     #[arg(long)]
     local: bool,
@@ -90,6 +96,8 @@ pub(crate) struct Feed {
     #[arg(long)]
     one: bool,
     #[command(flatten)]
+    contest: ContestFlag,
+    #[command(flatten)]
     network: Network,
     #[command(flatten)]
     reader: ReadKeyFlag,
@@ -107,15 +115,52 @@ impl Format {
     }
 }
 
+/// A file as a node has sent it.
+pub(in crate::cli) type Downloaded = (v1::ExportHead, Vec<u8>);
+
 impl ExportResults {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.reader.connect(output, &self.network)?;
         let request = v1::GetExportRequest {
             format: self.format.of_export().as_str().to_owned(),
             local: self.local,
+            contest: self.contest.id(),
+            all_contests: self.all_contests,
         };
-        let (head, bytes) = download(&connections, request).await?;
-        let found = merkle::sha256(&bytes);
+        let all = download_all(&connections, request).await?;
+        for file in &all {
+            self.check(file)?;
+        }
+        if matches!(self.format, Format::Csv | Format::CsvWide) {
+            let bytes = all.iter().flat_map(|(_, bytes)| bytes).copied();
+            names::warn_of_formulas(&String::from_utf8_lossy(&bytes.collect::<Vec<_>>()));
+        }
+        if self.reader.reads_secrets(&self.network).await {
+            warn(
+                "exports have no figures until the embargo ends; `tally results --unreleased` shows them",
+            );
+        }
+        if let (true, Some(folder)) = (self.all_contests, &self.out) {
+            return save_all(output, folder, &all);
+        }
+        let (head, bytes) = only(all)?;
+        if let Some(hint) = self.contest.hint(&head.contest, &head.other_contests) {
+            output.say(&format!("{hint}\nFor all, add --all-contests --out DIR."));
+        }
+        let Some(path) = &self.out else {
+            if std::io::stdout().is_terminal() {
+                return print(&String::from_utf8_lossy(&bytes));
+            }
+            return print_bytes(&bytes);
+        };
+        files::write_new(path, &bytes)?;
+        output.result("tally.exported/v1", &described(path, &head), || {
+            format!("{}\n{}", file_words(path, &head), log_words(&head))
+        })
+    }
+
+    fn check(&self, (head, bytes): &Downloaded) -> Outcome<()> {
+        let found = merkle::sha256(bytes);
         if found.as_bytes().as_slice() != head.sha256.as_ref() {
             return Err(Failure::new(
                 Exit::Invalid,
@@ -125,56 +170,97 @@ impl ExportResults {
             .now("try again, or ask another node with --nodes"));
         }
         if self.format == Format::Nist
-            && let Some(problem) = export::check_nist(&bytes).first()
+            && let Some(problem) = export::check_nist(bytes).first()
         {
             return Err(
                 Failure::new(Exit::Invalid, "the file breaks a rule of its format")
                     .why(problem.to_string()),
             );
         }
-        if matches!(self.format, Format::Csv | Format::CsvWide) {
-            names::warn_of_formulas(&String::from_utf8_lossy(&bytes));
-        }
-        if self.reader.reads_secrets(&self.network).await {
-            warn(
-                "exports have no figures until the embargo ends; `tally results --unreleased` shows them",
-            );
-        }
-        let Some(path) = &self.out else {
-            if std::io::stdout().is_terminal() {
-                return print(&String::from_utf8_lossy(&bytes));
-            }
-            return print_bytes(&bytes);
-        };
-        files::write_new(path, &bytes)?;
-        let file = path.display().to_string();
-        let (bytes, leaves, hash) = (head.bytes, head.tree_size, found.to_hex());
-        let root = merkle::Hash::from_slice(&head.root);
-        let exported = json!({
-            "file": file,
-            "media_type": head.media_type,
-            "bytes": bytes,
-            "sha256": hash,
-            "tree_size": leaves,
-            "root": root.map_or_else(String::new, |root| root.to_hex()),
-            "confirmed_by_majority": head.linearizable,
-        });
-        output.result("tally.exported/v1", &exported, || {
-            let sure = if head.linearizable {
-                "confirmed by a majority"
-            } else {
-                "from one node, not confirmed"
-            };
-            format!("{file}: {bytes} bytes, SHA-256 {hash}\nresults at {leaves} leaves, {sure}")
-        })
+        Ok(())
     }
 }
 
-/// Fetches an export from the first node that answers.
-pub(in crate::cli) async fn download(
+/// Writes the files under the names that the node gave them. It writes none if one of them exists.
+fn save_all(output: Output, folder: &Path, all: &[Downloaded]) -> Outcome {
+    let mut named = Vec::new();
+    for (head, bytes) in all {
+        // A name must not lead out of the folder.
+        let name = Path::new(&head.file_name);
+        if name.file_name() != Some(name.as_os_str()) {
+            let what = format!("the node sent the file name `{}`", head.file_name);
+            return Err(Failure::new(Exit::Invalid, what).now("ask another node with --nodes"));
+        }
+        let path = folder.join(name);
+        files::expect_absent(&path, "give another folder with --out")?;
+        named.push((path, head, bytes));
+    }
+    files::make_folder(folder)?;
+    for (path, _, bytes) in &named {
+        files::write_new(path, bytes)?;
+    }
+    let listed = named.iter().map(|(path, head, _)| described(path, head));
+    let listed = json!({ "files": listed.collect::<Vec<_>>() });
+    output.result("tally.exported-all/v1", &listed, || {
+        let lines = named.iter().map(|(path, head, _)| file_words(path, head));
+        let log = all.first().map(|(head, _)| log_words(head));
+        lines.chain(log).collect::<Vec<_>>().join("\n")
+    })
+}
+
+fn described(path: &Path, head: &v1::ExportHead) -> Value {
+    let mut described = json!({
+        "file": path.display().to_string(),
+        "media_type": head.media_type,
+        "bytes": head.bytes,
+        "sha256": hex(&head.sha256),
+        "tree_size": head.tree_size,
+        "root": hex(&head.root),
+        "confirmed_by_majority": head.linearizable,
+    });
+    if let Some(fields) = described
+        .as_object_mut()
+        .filter(|_| !head.contest.is_empty())
+    {
+        fields.insert("contest".to_owned(), json!(head.contest));
+        fields.insert("contest_name".to_owned(), json!(head.contest_name));
+    }
+    described
+}
+
+fn hex(hash: &[u8]) -> String {
+    merkle::Hash::from_slice(hash).map_or_else(String::new, |hash| hash.to_hex())
+}
+
+fn file_words(path: &Path, head: &v1::ExportHead) -> String {
+    let contest = match head.contest_name.as_str() {
+        "" => String::new(),
+        name => format!(" ({name})"),
+    };
+    let (file, bytes, hash) = (path.display(), head.bytes, hex(&head.sha256));
+    format!("{file}{contest}: {bytes} bytes, SHA-256 {hash}")
+}
+
+fn log_words(head: &v1::ExportHead) -> String {
+    let sure = if head.linearizable {
+        "confirmed by a majority"
+    } else {
+        "from one node, not confirmed"
+    };
+    format!("results at {} leaves, {sure}", head.tree_size)
+}
+
+fn only(all: Vec<Downloaded>) -> Outcome<Downloaded> {
+    let [file] = <[Downloaded; 1]>::try_from(all)
+        .map_err(|_| incomplete("the node sent several files instead of one"))?;
+    Ok(file)
+}
+
+/// Fetches the files of a request from the first node that answers. There is at least one.
+pub(in crate::cli) async fn download_all(
     connections: &Connections,
     request: v1::GetExportRequest,
-) -> Outcome<(v1::ExportHead, Vec<u8>)> {
+) -> Outcome<Vec<Downloaded>> {
     let mut stream = connections
         .any_file(|channel| async {
             v1::exports_client::ExportsClient::new(channel)
@@ -182,19 +268,26 @@ pub(in crate::cli) async fn download(
                 .await
         })
         .await
-        .map_err(|error| trust::no_answer("fetch the export", &error))?;
-    let broken = |why: &str| Failure::new(Exit::NoAnswer, "the file is incomplete").why(why);
-    let (mut head, mut bytes) = (None, Vec::new());
+        .map_err(|error| contest::no_answer("fetch the export", &error))?;
+    let mut all: Vec<Downloaded> = Vec::new();
     while let Some(chunk) = stream
         .message()
         .await
-        .map_err(|status| broken(status.message()))?
+        .map_err(|status| incomplete(status.message()))?
     {
-        head = head.or(chunk.head);
-        bytes.extend_from_slice(&chunk.data);
+        all.extend(chunk.head.map(|head| (head, Vec::new())));
+        if let Some((_, bytes)) = all.last_mut() {
+            bytes.extend_from_slice(&chunk.data);
+        }
     }
-    let head = head.ok_or_else(|| broken("the node sent no file"))?;
-    Ok((head, bytes))
+    if all.is_empty() {
+        return Err(incomplete("the node sent no file"));
+    }
+    Ok(all)
+}
+
+fn incomplete(why: &str) -> Failure {
+    Failure::new(Exit::NoAnswer, "the file is incomplete").why(why)
 }
 
 impl CheckExport {
@@ -220,16 +313,20 @@ impl Feed {
         let connections = &self.reader.connect(output, &self.network)?;
         let mut cursor = self.cursor;
         loop {
-            let request = v1::GetFeedRequest { cursor, limit: 0 };
+            let request = v1::GetFeedRequest {
+                cursor,
+                limit: 0,
+                contest: self.contest.id(),
+            };
             let page = connections
-                .any_file(|channel| async move {
+                .any_file(|channel| async {
                     v1::exports_client::ExportsClient::new(channel)
                         .max_decoding_message_size(LARGEST)
-                        .get_feed(connections.request(request))
+                        .get_feed(connections.request(request.clone()))
                         .await
                 })
                 .await
-                .map_err(|error| trust::no_answer("fetch the feed", &error))?;
+                .map_err(|error| contest::no_answer("fetch the feed", &error))?;
             print(&String::from_utf8_lossy(&page.page))?;
             if self.one || page.cursor >= page.tree_size || page.cursor <= cursor {
                 output.say(&format!("the next cursor is {}", page.cursor));

@@ -2,6 +2,7 @@
 
 pub(crate) mod audit;
 pub(crate) mod canvass;
+mod contest;
 pub(crate) mod export;
 pub(crate) mod import;
 pub(crate) mod log;

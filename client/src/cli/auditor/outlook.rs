@@ -3,8 +3,9 @@
 use clap::Args;
 use proto::v1;
 
+use super::contest::{self, ContestFlag};
 use crate::cli::shared::args::Network;
-use crate::cli::shared::{Outcome, Output, ReadKeyFlag, table, trust};
+use crate::cli::shared::{Outcome, Output, ReadKeyFlag, table};
 
 /// Show whether open questions can still change who leads, for each total.
 #[derive(Debug, Args)]
@@ -26,6 +27,8 @@ pub(crate) struct Outlook {
     #[arg(long)]
     local: bool,
     #[command(flatten)]
+    contest: ContestFlag,
+    #[command(flatten)]
     network: Network,
     #[command(flatten)]
     reader: ReadKeyFlag,
@@ -37,16 +40,20 @@ impl Outlook {
         let request = v1::GetOutlookRequest {
             local: self.local,
             units: self.units,
+            contest: self.contest.id(),
         };
         let outlook = connections
-            .any(|channel| async move {
+            .any(|channel| async {
                 v1::results_client::ResultsClient::new(channel)
-                    .get_outlook(connections.request(request))
+                    .get_outlook(connections.request(request.clone()))
                     .await
             })
             .await
-            .map_err(|error| trust::no_answer("fetch the outlook", &error))?;
-        output.result("tally.outlook/v1", &outlook, || words(&outlook))
+            .map_err(|error| contest::no_answer("fetch the outlook", &error))?;
+        output.result("tally.outlook/v1", &outlook, || {
+            self.contest
+                .with_hint(words(&outlook), &outlook.contest, &outlook.other_contests)
+        })
     }
 }
 

@@ -9,8 +9,9 @@ use release::Equivalents;
 use serde::Serialize;
 use serde_json::{Value, json};
 
+use super::contest::{self, ContestFlag};
 use crate::cli::shared::args::{LARGEST, Network};
-use crate::cli::shared::{Outcome, Output, ReadKeyFlag, table, trust, without_nulls};
+use crate::cli::shared::{Outcome, Output, ReadKeyFlag, table, without_nulls};
 
 /// Show the results: every candidate's votes or delegates.
 #[derive(Debug, Args)]
@@ -22,6 +23,7 @@ for verified units only. The figures are those that the publishers have released
 Examples:
   tally results
   tally results --areas
+  tally results --contest governor
   tally results --unreleased
   tally results --units --json | jq '.units[] | select(.standing == \"held\")'")]
 #[expect(
@@ -41,6 +43,8 @@ pub(crate) struct Results {
     /// Ask one node, without a majority that confirms that its results are the newest.
     #[arg(long)]
     local: bool,
+    #[command(flatten)]
+    contest: ContestFlag,
     #[command(flatten)]
     network: Network,
     #[command(flatten)]
@@ -63,10 +67,14 @@ impl Results {
             units: self.units,
             local: self.local,
             unreleased: self.unreleased,
+            contest: self.contest.id(),
+            all_contests: false,
         };
         let snapshot = Snapshot::from(fetch(&connections, request).await?);
         output.result("tally.results/v1", &snapshot, || {
-            snapshot.for_people().words(self.areas)
+            let (wire, words) = (&snapshot.wire, snapshot.for_people().words(self.areas));
+            self.contest
+                .with_hint(words, &wire.contest, &wire.other_contests)
         })
     }
 }
@@ -77,14 +85,14 @@ pub(crate) async fn fetch(
     request: v1::GetResultsRequest,
 ) -> Outcome<v1::ResultsSnapshot> {
     connections
-        .any(|channel| async move {
+        .any(|channel| async {
             v1::results_client::ResultsClient::new(channel)
                 .max_decoding_message_size(LARGEST)
-                .get_results(connections.request(request))
+                .get_results(connections.request(request.clone()))
                 .await
         })
         .await
-        .map_err(|error| trust::no_answer("fetch the results", &error))
+        .map_err(|error| contest::no_answer("fetch the results", &error))
 }
 
 /// Takes the test line out of the counts that people read, as the pages do. Programs get the nodes' counts.
@@ -212,8 +220,12 @@ impl Snapshot {
         } else {
             format!("figures of the {} released", self.wire.units_released)
         };
+        let contest = match self.wire.contest_name.as_str() {
+            "" => String::new(),
+            name => format!(", {name}"),
+        };
         format!(
-            "{rehearsal}{}: {} of {} units reported ({} %), {} verified ({} %), {} under review, {} disputed\n\
+            "{rehearsal}{}{contest}: {} of {} units reported ({} %), {} verified ({} %), {} under review, {} disputed\n\
              {}{shown}; log of {} leaves, {sure}",
             self.wire.election,
             self.wire.units_reported,

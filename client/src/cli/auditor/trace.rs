@@ -9,6 +9,7 @@ use proto::v1;
 use receipt::{Election, Leaf};
 use serde::Serialize;
 
+use super::contest;
 use super::results::has_figures;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt};
@@ -27,6 +28,9 @@ Examples:
 pub(crate) struct Trace {
     /// The unit.
     unit: String,
+    /// Show only the figures of this contest, if the election has several. By default all of the unit.
+    #[arg(long, value_name = "ID")]
+    contest: Option<String>,
     /// Write the unit's notes and the receipt of its current report to this folder.
     #[arg(long, value_name = "DIR")]
     save: Option<PathBuf>,
@@ -109,6 +113,7 @@ impl Trace {
         let request = v1::GetUnitRequest {
             unit: self.unit.clone(),
             local: self.local,
+            contest: self.contest.clone().unwrap_or_default(),
         };
         let answer = connections.any(|channel| async {
             v1::trace_client::TraceClient::new(channel)
@@ -117,7 +122,7 @@ impl Trace {
                 .await
         });
         answer.await.map_err(|error| {
-            trust::no_answer(&format!("fetch the trace of `{}`", self.unit), &error)
+            contest::no_answer(&format!("fetch the trace of `{}`", self.unit), &error)
         })
     }
 }
@@ -189,8 +194,7 @@ impl TracedUnit {
                 finding.state, finding.for_headquarters, finding.code
             )
         };
-        let beside =
-            |beside: &v1::Beside| format!("leaf {}: {}", beside.leaf_index, beside.standing);
+        let beside = |it: &v1::Beside| format!("leaf {}: {}", it.leaf_index, it.standing);
         let dispute = |dispute: &v1::Dispute| {
             format!(
                 "leaf {} ({}): {}; {}",
@@ -228,6 +232,7 @@ impl TracedUnit {
         };
         let parts = [
             Some(self.heading()),
+            self.contests(),
             Some(self.figures()),
             section("The award, step by step", &wire.worked, String::clone),
             section("Findings", &wire.findings, finding),
@@ -239,6 +244,17 @@ impl TracedUnit {
             Some(self.receipt.words()),
         ];
         parts.into_iter().flatten().collect::<Vec<_>>().join("\n\n")
+    }
+
+    /// The contests on the unit's sheet, and which of them are shown.
+    fn contests(&self) -> Option<String> {
+        let title = match self.wire.contest.as_str() {
+            "" => "Contests".to_owned(),
+            id => format!("Contests; only the figures of `{id}` are shown"),
+        };
+        section(&title, &self.wire.contests, |contest| {
+            format!("{}: {}", contest.id, contest.name)
+        })
     }
 
     fn paper(&self) -> Option<String> {
@@ -288,7 +304,12 @@ impl TracedUnit {
             // The room first, then the groups.
             let (room, groups): (Vec<_>, Vec<_>) =
                 unit.groups.iter().partition(|row| row.group.is_empty());
-            let groups = groups.into_iter().filter(|row| has_figures(row));
+            // A contest's own row has numbers, but no result.
+            let is_contest = |id: &str| self.wire.contests.iter().any(|it| it.id == id);
+            let is_whole = self.wire.contest.is_empty();
+            let groups = groups.into_iter();
+            let groups =
+                groups.filter(|row| has_figures(row) || is_whole && is_contest(&row.group));
             let rows = room.into_iter().chain(groups).map(counted);
             return format!(
                 "Figures of leaf {} ({}, number {})\n  {}",

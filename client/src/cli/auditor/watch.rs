@@ -6,9 +6,10 @@ use clap::Args;
 use client_core::connection::{Connections, Error};
 use proto::v1;
 
+use super::contest::{self, ContestFlag};
 use super::results::Snapshot;
 use crate::cli::shared::args::{LARGEST, Network};
-use crate::cli::shared::{Exit, Outcome, Output, ReadKeyFlag, trust};
+use crate::cli::shared::{Exit, Outcome, Output, ReadKeyFlag};
 
 /// Follow the results: one line, or one JSON object, for every change.
 #[derive(Debug, Args)]
@@ -28,6 +29,8 @@ pub(crate) struct Watch {
     /// Stop after this many changes.
     #[arg(long, value_name = "NUMBER")]
     changes: Option<u64>,
+    #[command(flatten)]
+    contest: ContestFlag,
     #[command(flatten)]
     network: Network,
     #[command(flatten)]
@@ -51,7 +54,9 @@ impl Watch {
             match self.follow(output, &connections, &mut seen).await {
                 Ok(End::Enough) => return Ok(Exit::Done),
                 Ok(End::Broken) => tries = 0,
-                Err(failure) if tries >= TRIES || failure.exit == Exit::Refused => {
+                Err(failure)
+                    if tries >= TRIES || matches!(failure.exit, Exit::Refused | Exit::Usage) =>
+                {
                     return Err(failure);
                 }
                 Err(_) => tries = tries.saturating_add(1),
@@ -71,16 +76,17 @@ impl Watch {
         let request = v1::WatchResultsRequest {
             units: self.units,
             unreleased: self.unreleased,
+            contest: self.contest.id(),
         };
         let mut stream = connections
-            .any(|channel| async move {
+            .any(|channel| async {
                 v1::results_client::ResultsClient::new(channel)
                     .max_decoding_message_size(LARGEST)
-                    .watch_results(connections.request(request))
+                    .watch_results(connections.request(request.clone()))
                     .await
             })
             .await
-            .map_err(|error: Error| trust::no_answer("follow the results", &error))?;
+            .map_err(|error: Error| contest::no_answer("follow the results", &error))?;
         while self.changes.is_none_or(|changes| seen.changes < changes) {
             let Ok(Some(wire)) = stream.message().await else {
                 return Ok(End::Broken);
@@ -88,6 +94,11 @@ impl Watch {
             // After a change to a node that is behind, older results are not shown.
             if wire.tree_size < seen.tree_size {
                 continue;
+            }
+            if seen.changes == 0
+                && let Some(hint) = self.contest.hint(&wire.contest, &wire.other_contests)
+            {
+                output.say(&hint);
             }
             seen.tree_size = wire.tree_size;
             seen.changes = seen.changes.saturating_add(1);

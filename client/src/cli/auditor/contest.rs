@@ -1,0 +1,67 @@
+//! `--contest`, and what people are told about the contests that they do not see.
+
+use clap::Args;
+use client_core::answer::Trouble;
+use client_core::connection::Error;
+use proto::v1::ContestName;
+
+use crate::cli::shared::{Exit, Failure, trust};
+
+/// The choice of a contest.
+#[derive(Debug, Args)]
+pub(crate) struct ContestFlag {
+    /// The id of a contest, if the election has several. By default the first.
+    #[arg(long, value_name = "ID")]
+    contest: Option<String>,
+}
+
+impl ContestFlag {
+    /// The field of a request.
+    pub(crate) fn id(&self) -> String {
+        self.contest.clone().unwrap_or_default()
+    }
+
+    /// Names the contest that is shown and lists the others. `None` if the user has chosen it or there are no others.
+    pub(crate) fn hint(&self, shown: &str, others: &[ContestName]) -> Option<String> {
+        if self.contest.is_some() || shown.is_empty() {
+            return None;
+        }
+        let width = others.iter().map(|it| it.id.len()).max()?;
+        let others = others.iter();
+        let others: Vec<String> = others
+            .map(|ContestName { id, name }| format!("  {id:width$}  {name}"))
+            .collect();
+        Some(format!(
+            "This is the contest `{shown}`. For another one, add --contest ID:\n{}",
+            others.join("\n")
+        ))
+    }
+
+    /// `words`, followed by the [hint](Self::hint).
+    pub(crate) fn with_hint(&self, words: String, shown: &str, others: &[ContestName]) -> String {
+        match self.hint(shown, others) {
+            Some(hint) => format!("{words}\n\n{hint}"),
+            None => words,
+        }
+    }
+}
+
+/// How a node begins its answer if the contest does not exist, or does not have the unit.
+const REFUSALS: [&str; 2] = ["the election has no contest `", "the contest `"];
+
+/// Like [`trust::no_answer`], but a wrong contest is an error in the command line.
+pub(crate) fn no_answer(doing: &str, error: &Error) -> Failure {
+    let Error::AllFailed(troubles) = error else {
+        return trust::no_answer(doing, error);
+    };
+    for (_, trouble) in troubles {
+        if let Trouble::Misbehaved(why) = trouble
+            && REFUSALS.iter().any(|start| why.starts_with(start))
+        {
+            return Failure::new(Exit::Usage, format!("cannot {doing}"))
+                .why(why)
+                .now("give another id with --contest, or leave the option out");
+        }
+    }
+    trust::no_answer(doing, error)
+}

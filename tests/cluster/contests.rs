@@ -1,0 +1,171 @@
+//! Routes and commands answer for the contest that the caller names.
+
+use std::time::Duration;
+
+use receipt::leaf::Role;
+use reqwest::{Method, StatusCode};
+use serde_json::{Value, json};
+use testkit::Night;
+use tests::program;
+use tests::stage::Stage;
+
+use crate::http_client::HttpClient;
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn routes_and_commands_answer_for_the_named_contest() {
+    let stage = Stage::prepare_night_of(Night::straw_polls(), 1).unwrap();
+    let stage = stage.run().await.unwrap();
+    for n in 0..stage.night.reports.len() {
+        stage.report(n).await.unwrap();
+    }
+    let publishers = stage.people(Role::Publisher).unwrap();
+    stage.desk.publish_all(publishers).await.unwrap();
+    let node = HttpClient::of(&stage, 1);
+    check_results(&node).await;
+    check_units(&node).await;
+    check_files(&node).await;
+    check_timeline(&stage, &node).await;
+    check_commands(&stage);
+    check_export_of_all(&stage);
+}
+
+/// One field of each object in a list.
+fn column(list: &Value, field: &str) -> Value {
+    let all = list.as_array().unwrap().iter();
+    all.map(|one| one[field].clone()).collect()
+}
+
+async fn check_results(node: &HttpClient) {
+    let first = node.get("/v1/results").await;
+    let tag = [("if-none-match", first.header("etag"))];
+    let path = "/v1/results?contest=house13";
+    let house = node.ask(Method::GET, path, &tag, b"").await;
+    assert_eq!(house.status, StatusCode::OK);
+    let (first, house) = (first.json(), house.json());
+    assert_eq!(first["contest"], "governor");
+    assert_eq!(first["units_reported"], 12);
+    assert_eq!(house["contest_name"], "House district 13");
+    assert_eq!(house["units_total"], 5);
+    assert_eq!(house["units_reported"], 5);
+    assert_eq!(
+        column(&house["statewide"], "result"),
+        json!([784, 524, null])
+    );
+    assert_eq!(column(&house["counties"], "id"), json!(["alder", "birch"]));
+
+    for (query, leader) in [("", "ash"), ("?contest=levy", "yes")] {
+        let outlook = node.get(&format!("/v1/outlook{query}")).await.json();
+        assert_eq!(outlook["contests"][0]["leader"], leader);
+    }
+    for route in [
+        "results",
+        "outlook",
+        "timeline",
+        "feed",
+        "units",
+        "exports/csv",
+    ] {
+        let unknown = node.get(&format!("/v1/{route}?contest=mayor")).await;
+        unknown.refused(StatusCode::NOT_FOUND, "governor, house12, house13, levy");
+    }
+}
+
+async fn check_units(node: &HttpClient) {
+    let listed = node.get("/v1/units?contest=house12").await.json();
+    assert_eq!(listed.as_array().unwrap().len(), 7);
+    let whole = node.get("/v1/units/alder-001").await.json();
+    let rows = &whole["result"]["groups"];
+    let ids = "governor.ash,governor.elm,governor,house13.pine,house13.yew,house13,levy.no,levy.yes,levy,";
+    assert_eq!(column(rows, "group"), ids.split(',').collect::<Value>());
+    assert_eq!(rows[2]["numbers"], json!({ "rejected": 9 }));
+    let levy = node.get("/v1/units/alder-001?contest=levy").await.json();
+    let rows = &levy["result"]["groups"];
+    assert_eq!(column(rows, "result"), json!([158, 405, null]));
+    assert_eq!(rows[2]["numbers"], json!({ "ballots": 570, "rejected": 7 }));
+    let lacking = node.get("/v1/units/alder-001?contest=house12").await;
+    lacking.refused(StatusCode::NOT_FOUND, "`house12` has no unit");
+}
+
+async fn check_files(node: &HttpClient) {
+    let feed = node.get("/v1/feed?contest=house13").await.json();
+    assert_eq!(feed["contest"], "house13");
+    assert_eq!(feed["rows"].as_array().unwrap().len(), 5);
+    for (contest, group) in [("house12", ",oak,"), ("levy", ",yes,")] {
+        let file = node
+            .get(&format!("/v1/exports/csv?contest={contest}"))
+            .await;
+        assert!(file.header("content-disposition").contains(contest));
+        assert!(file.text().contains(group));
+    }
+    let nist = node.get("/v1/exports/nist?contest=levy").await.json();
+    assert_eq!(nist["Election"][0]["Contest"].as_array().unwrap().len(), 4);
+}
+
+async fn check_timeline(stage: &Stage, node: &HttpClient) {
+    let size = node.get("/v1/results").await.json()["tree_size"].clone();
+    for (contest, units) in [("governor", 12), ("house12", 7), ("house13", 5)] {
+        let is_complete = async || {
+            let timeline = node.get(&format!("/v1/timeline?contest={contest}")).await;
+            Some(timeline.json()).filter(|timeline| timeline["tree_size"] == size)
+        };
+        let waiting = stage
+            .cluster
+            .wait("the timeline", Duration::from_secs(30), is_complete);
+        let timeline = waiting.await.unwrap();
+        assert_eq!(timeline["contest"], contest);
+        let newest = timeline["moments"].as_array().unwrap().last().unwrap();
+        assert_eq!(newest["units_reported"], units);
+    }
+}
+
+/// Runs a command that must end with this code, and returns all that it prints.
+#[track_caller]
+fn tally(stage: &Stage, line: &str, code: i32) -> String {
+    let mut command = program::for_election_of(&stage.cluster).unwrap();
+    command.current_dir(stage.folder()).args(line.split(' '));
+    let output = command.output().unwrap();
+    let printed = String::from_utf8([output.stderr, output.stdout].concat()).unwrap();
+    assert_eq!(output.status.code(), Some(code), "tally {line}: {printed}");
+    printed
+}
+
+fn check_commands(stage: &Stage) {
+    let others = "house13  House district 13";
+    for (line, shown) in [
+        ("results", "Governor: 12 of 12 units"),
+        ("outlook", "Governor: ash leads"),
+        ("watch --changes 1", "Governor: 12 of 12 units"),
+        ("export --format press", ",Governor\r\n"),
+    ] {
+        let first = tally(stage, line, 0);
+        assert!(first.contains(shown) && first.contains(others), "{first}");
+        let named = tally(stage, &format!("{line} --contest house12"), 0);
+        assert!(named.contains("House district 12"), "{named}");
+        assert!(!named.contains(others), "{named}");
+        let unknown = tally(stage, &format!("{line} --contest mayor"), 2);
+        assert!(unknown.contains("governor, house12"), "{unknown}");
+    }
+    let whole = tally(stage, "trace alder-001", 0);
+    assert!(whole.contains("governor: rejected 9"), "{whole}");
+    assert!(whole.contains("levy.yes: votes 405"), "{whole}");
+    let levy = tally(stage, "trace alder-001 --contest levy", 0);
+    assert!(
+        levy.contains("  yes: votes 405") && !levy.contains("291,"),
+        "{levy}"
+    );
+    tally(stage, "trace alder-001 --contest house12", 2);
+}
+
+fn check_export_of_all(stage: &Stage) {
+    let line = "export --format json --all-contests --out all --json";
+    let written: Value = serde_json::from_str(&tally(stage, line, 0)).unwrap();
+    let contests = json!(["governor", "house12", "house13", "levy"]);
+    assert_eq!(column(&written["files"], "contest"), contests);
+    for listed in written["files"].as_array().unwrap() {
+        let path = stage.folder().join(listed["file"].as_str().unwrap());
+        let file: Value = serde_json::from_slice(&std::fs::read(path).unwrap()).unwrap();
+        assert_eq!(file["contest"], listed["contest"]);
+        assert_eq!(file["log"]["size"], written["files"][0]["tree_size"]);
+    }
+    assert!(tally(stage, line, 2).contains("exists"));
+}
