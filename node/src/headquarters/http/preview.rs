@@ -9,7 +9,6 @@ use axum::http::StatusCode;
 use axum::response::Response;
 use caucus::{CountyId, UnitId};
 use export::Shown;
-use export::page::Colours;
 use ledger::{Fault, Overlay, Release, Tables, View, as_if_each_decided};
 use note::b64;
 use receipt::leaf::Scope;
@@ -21,17 +20,20 @@ use crate::figures::snapshot::published;
 use crate::figures::{Detail, effect, snapshot};
 use crate::front::answer;
 use crate::front::problem::Problem;
+use crate::http::contest::ChosenContest;
 use crate::{Core, ReadFor};
 
-/// `GET /v1/headquarters/preview?act=&county=&unit=&named=`
+/// `GET /v1/headquarters/preview?act=&county=&unit=&named=&contest=`
 pub(crate) async fn preview(
     State(core): State<Arc<Core>>,
+    ChosenContest(contest): ChosenContest,
     Query(query): Query<BTreeMap<String, String>>,
 ) -> Result<Response, Problem> {
     let decision = Decision::of(&query)?;
     let reading = core.read_tables(ReadFor::Chair, move |core, tables| {
         let then = decision.applied_to(tables)?;
-        snapshot::read(core, &View::new(&then), Detail::Areas, Shown::Released)
+        let view = View::new(&then).of_contest(contest);
+        snapshot::read(core, &view, Detail::Areas, Shown::Released)
     });
     Ok(answer::json(StatusCode::OK, &published(&reading.await?)))
 }
@@ -45,7 +47,7 @@ pub(crate) async fn page(
     let decision = Decision::of(&query)?;
     let reading = core.read_tables(ReadFor::Chair, move |_, tables| {
         let then = decision.applied_to(tables)?;
-        let mut totals = export::page::Totals::read(&View::new(&then), &Colours::default())?;
+        let mut totals = export::page::Totals::for_publishers(&View::new(&then))?;
         if let Some(totals) = &mut totals {
             totals.paper = papers.read(&View::new(tables))?.counts();
         }
@@ -57,7 +59,7 @@ pub(crate) async fn page(
 /// `GET /v1/headquarters/published`: the totals of the results page, with the reasons that an embargo hides there.
 pub(crate) async fn with_reasons(State(core): State<Arc<Core>>) -> Result<Response, Problem> {
     let reading = core.read_as(ReadFor::Chair, |_, view| {
-        let mut totals = export::page::Totals::read(view, &Colours::default())?;
+        let mut totals = export::page::Totals::for_publishers(view)?;
         if let Some(totals) = &mut totals {
             totals.add_reasons(view)?;
         }
