@@ -3,6 +3,7 @@
  * this phone can be empty or older.
  */
 import type { SheetOfUnit } from "../api.ts";
+import { rowName } from "../caucus/contests.ts";
 import { type Cell, cellsOf, nameOf, type Rules } from "../caucus/rules.ts";
 import { count, words } from "../words/report/index.ts";
 import { addressOf, go } from "./address.ts";
@@ -38,11 +39,12 @@ export function Changes({ unit, room }: { unit: SheetOfUnit; room: Room }) {
   );
 }
 
-function labelOf({ form, groups }: Rules, { column, group }: Cell): string {
-  const ofGroups = form.columns.find(({ id }) => id === column);
-  if (group === null || ofGroups === undefined)
+function labelOf(rules: Rules, { column, group }: Cell): string {
+  const { form } = rules;
+  const ofRows = [...form.columns, ...form.each].find(({ id }) => id === column);
+  if (group === null || ofRows === undefined)
     return form.room.find(({ id }) => id === column)?.name || words.report.peopleHere;
-  return `${groups.find(({ id }) => id === group)?.name ?? group}, ${titleOf(ofGroups)}`;
+  return `${rowName(rules, group) ?? group}, ${titleOf(ofRows)}`;
 }
 
 /** Opens the whole sheet, with the recorded figures in the cells that the chair has not typed. */

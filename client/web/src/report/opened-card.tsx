@@ -2,6 +2,7 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import type { SheetOfUnit } from "../api.ts";
+import { hasContests } from "../caucus/contests.ts";
 import { Says } from "../frame.tsx";
 import { words } from "../words/report/index.ts";
 import { go } from "./address.ts";
@@ -56,7 +57,10 @@ export function useReadiness({ held, unit }: OpenedCard): Readiness {
   return { isOnline, isStored, isOther };
 }
 
-export const practiceOf = ({ rules }: Room): string => `?practice${rules.award === null ? "=count" : ""}`;
+export function practiceOf({ rules }: Room): string {
+  if (hasContests(rules)) return "?practice=contests";
+  return rules.award === null ? "?practice=count" : "?practice";
+}
 
 /** The first question. If there is a warning that the night has not begun, "Yes" is not the primary button. */
 export function IsThisYours({

@@ -6,6 +6,7 @@
  */
 import { useEffect, useState } from "preact/hooks";
 import type { SheetOfUnit } from "../api.ts";
+import { partCell } from "../caucus/contests.ts";
 import { type Rules, type Sheet, cellsOf, nameOf, parseRules, sheetFrom } from "../caucus/rules.ts";
 import { Frame, Says } from "../frame.tsx";
 import { count, language } from "../words/report/index.ts";
@@ -14,7 +15,7 @@ import { isSecretary } from "./card.ts";
 import { en, es } from "./practice-words.ts";
 import { tellProgress } from "./progress.ts";
 import { Questions, firstOf, stepAt, useAwarding } from "./questions.tsx";
-import { Figures, type Room, type Step, sheetOf } from "./steps.tsx";
+import { Figures, type Room, type Step, cellsAsked, sheetOf } from "./steps.tsx";
 import { type Draft, kept, keys } from "./storage.ts";
 
 const say = language === "es" ? es : en;
@@ -24,7 +25,7 @@ const GROUPS = "group ash Ash\ngroup birch Birch\ngroup cedar Cedar\ngroup elm E
 /** An invented precinct and its paper sheet. `size` has the same meaning as in `Room`. */
 interface Practised { rules: Rules; size: number; paper: Record<string, number> }
 
-const SHEETS: Record<"award" | "count", Practised> = {
+const SHEETS: Record<"award" | "count" | "contests", Practised> = {
   award: {
     rules: parseRules(`viability 1 whole-room\nviability 2 1/4\nviability 3 1/6\nviability 4 15/100\nrounding up\nhalf up\n${GROUPS}`),
     size: 4,
@@ -39,6 +40,15 @@ const SHEETS: Record<"award" | "count", Practised> = {
     size: 300,
     paper: { ballots: 48, "ash votes": 20, "birch votes": 15, "cedar votes": 9, "elm votes": 4 },
   },
+  contests: {
+    rules: parseRules(`room ballots Ballots\neach blank Blank\ncolumn votes Votes\nresult votes\nmust votes + blank = ballots
+contest mayor Mayor\n${GROUPS}contest library A new library\ngroup no No\ngroup yes Yes\n`),
+    size: 300,
+    paper: {
+      ballots: 48, "mayor.ash votes": 20, "mayor.birch votes": 15, "mayor.cedar votes": 8, "mayor.elm votes": 4, "mayor blank": 1,
+      "library.no votes": 17, "library.yes votes": 26, "library blank": 5,
+    },
+  },
 };
 
 const EMPTY: Draft = { cells: {}, ties: [] };
@@ -47,7 +57,8 @@ const EMPTY: Draft = { cells: {}, ties: [] };
 const NO_CODE = "PRACTICE";
 
 export function Practice() {
-  const kind = new URLSearchParams(location.search).get("practice") === "count" ? "count" : "award";
+  const asked = new URLSearchParams(location.search).get("practice");
+  const kind = asked === "count" || asked === "contests" ? asked : "award";
   const { rules, size, paper } = SHEETS[kind];
   const [draft, setDraft] = useState(EMPTY);
   const [isOver, setOver] = useState(false);
@@ -68,7 +79,7 @@ export function Practice() {
     go("");
     void tellPractised().then(setTold);
   };
-  const other = kind === "count" ? "award" : "count";
+  const other = kind === "award" ? "count" : "award";
   const header = <div class="practised"><strong>{say.saved}</strong><Paper rules={rules} sheet={sheet} step={step} /></div>;
   return (
     <Frame place={null} banner={say.banner} kind="calm">
@@ -91,9 +102,11 @@ export function Practice() {
 
 /** The numbers on the practice sheet for the current question. */
 function Paper({ rules, sheet, step }: { rules: Rules; sheet: Sheet; step: Step | null }) {
-  const names = new Map(rules.groups.map(({ id, name }) => [id, name]));
-  const asked = cellsOf(rules).filter(({ column, group }) => (step?.asks === "column" ? step.column.id === column : step?.asks === "room" && group === null));
-  const numbers = asked.map((cell) => `${cell.group === null ? "" : `${names.get(cell.group) ?? ""} `}${count(sheet.numbers.get(nameOf(cell)) ?? 0)}`);
+  const part = step?.asks === "contest" ? step.part : rules;
+  const numbers = (step === null ? [] : cellsAsked(rules, step)).map((cell) => {
+    const row = part.groups.find(({ id }) => id === partCell(part, cell)?.group) ?? rules.form.each.find(({ id }) => id === cell.column);
+    return `${row === undefined ? "" : `${row.name} `}${count(sheet.numbers.get(nameOf(cell)) ?? 0)}`;
+  });
   if (step?.asks === "check") return <details><summary>{say.paper}</summary><Figures rules={rules} sheet={sheet} /></details>;
   return <span>{say.onPaper} <span translate={false}>{numbers.join(", ")}</span></span>;
 }

@@ -4,6 +4,7 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import { Says } from "../frame.tsx";
 import { words } from "../words/report/index.ts";
 import { addressOf, go, readAddress } from "./address.ts";
+import { Contest } from "./contest.tsx";
 import { useLoaded } from "./loaded.ts";
 import { Check, Counted, People, type Room, type Step, isReadable, stepsOf } from "./steps.tsx";
 
@@ -67,6 +68,7 @@ export function Questions({ room, address, step, awarding, header, footer = say.
 
 function Question({ step, room, awarding, isCorrection }: { step: Step; room: Room; awarding: Awarding | null; isCorrection: boolean }) {
   if (step.asks === "room") return <People room={room} />;
+  if (step.asks === "contest") return <Contest room={room} step={step} />;
   if (step.asks !== "column") return <Check room={room} isCorrection={isCorrection} />;
   const { award } = room.rules;
   const { column } = step;

@@ -1,9 +1,10 @@
-/** The questions in the order of the evening: the room, each column, and the whole sheet for comparison. */
+/** The questions in the order of the evening: the room, each column or contest, and the whole sheet for comparison. */
 import type { ComponentChildren } from "preact";
 import { useId } from "preact/hooks";
 import { isAgainstChance, isCountedOnce } from "../caucus/award.ts";
+import { type Contest, hasContests, partCell, rowName } from "../caucus/contests.ts";
 import { type Finding, findings, isError } from "../caucus/findings.ts";
-import { type Column, type Rules, type Sheet, cellsOf, isOfIowa, nameOf, sheetFrom, total } from "../caucus/rules.ts";
+import { type Cell, type Column, type Rules, type Sheet, cellsOf, isOfIowa, nameOf, partSheet, sheetFrom, total } from "../caucus/rules.ts";
 import { Says } from "../frame.tsx";
 import { count, sayFinding, words } from "../words/report/index.ts";
 import { addressOf } from "./address.ts";
@@ -11,7 +12,7 @@ import { countIn, readCount } from "./count.ts";
 import type { Draft } from "./storage.ts";
 
 /** A question. `name` is also its address. If `isAsked` is false, only the whole sheet has a link to it. */
-export type Step = { name: string; isAsked: boolean } & ({ asks: "room" | "check" } | {
+export type Step = { name: string; isAsked: boolean } & ({ asks: "room" | "check" } | { asks: "contest"; contest: Contest; part: Rules } | {
   asks: "column"; column: Column;
   /** Whether people could change groups after the previous column. */
   isAfterMoving: boolean;
@@ -19,7 +20,7 @@ export type Step = { name: string; isAsked: boolean } & ({ asks: "room" | "check
 
 /**
  * `size` comes from the list of precincts. It is the number of delegates that the precinct elects, or in a count the
- * number of people who may vote there.
+ * number of people who may vote there. With contests `rules` has only those of the precinct.
  */
 export interface Room { rules: Rules; size: number | null; draft: Draft; change: (edit: (draft: Draft) => Draft) => void }
 
@@ -27,11 +28,12 @@ const say = words.report;
 
 /** All questions for an election. */
 export function stepsOf(room: Pick<Room, "rules" | "size">): Step[] {
-  const { form, award } = room.rules;
+  const { form, award, parts } = room.rules;
   const final = form.columns.find(({ id }) => award?.reads.final.includes(id) === true);
   return [
     ...(form.room.length === 0 ? [] : [{ name: "people", isAsked: true, asks: "room" } as const]),
-    ...form.columns.map((column): Step => (
+    ...parts.flatMap((part): Step[] => (part.contest === null ? [] : [{ name: `contest-${part.contest.id}`, isAsked: true, asks: "contest", contest: part.contest, part }])),
+    ...(hasContests(room.rules) ? [] : form.columns).map((column): Step => (
       { name: `column-${column.id}`, isAsked: column !== final || !isCountedOnce(room), asks: "column", column, isAfterMoving: column === final && !isCountedOnce(room) })),
     { name: "check", isAsked: true, asks: "check" },
   ];
@@ -44,10 +46,15 @@ const numberIn = (draft: Draft, cell: string): number => countIn(typedIn(draft, 
 /** The sheet with the current figures. */
 export const sheetOf = ({ rules, size, draft }: Room): Sheet => sheetFrom(rules, size, draft.ties, (cell) => numberIn(draft, nameOf(cell)));
 
+/** The cells of a question, in the order of the paper. */
+export const cellsAsked = (rules: Rules, step: Step): Cell[] => cellsOf(rules).filter((cell) => {
+  if (step.asks === "contest") return cell.group !== null && partCell(step.part, cell) !== null;
+  return step.asks === "column" ? step.column.id === cell.column : step.asks === "room" && cell.group === null;
+});
+
 /** Whether every cell of a question contains a valid number. Numbers of the whole room must not be empty. */
 export function isReadable({ draft, rules }: Room, step: Step): boolean {
-  const asked = cellsOf(rules).filter(({ column, group }) => (step.asks === "room" ? group === null : step.asks === "column" && step.column.id === column));
-  return asked.map(nameOf).every((cell) => "count" in readCount(typedIn(draft, cell))
+  return cellsAsked(rules, step).map(nameOf).every((cell) => "count" in readCount(typedIn(draft, cell))
     && (step.asks !== "room" || (isOfIowa(rules) ? numberIn(draft, cell) > 0 : typedIn(draft, cell).trim() !== "")));
 }
 
@@ -62,10 +69,12 @@ const ALLOWED = ["W_totals_differ", "W_zero_to_viable", "W_nonviable_remainder",
 
 /** Shows findings. The paper may really contain these numbers, so none is called wrong. */
 export function Found({ rules, says, hasNames = false }: { rules: Rules; says: readonly Finding[]; hasNames?: boolean }) {
+  // A check of the room alone fails in every contest.
+  const isRepeated = (finding: Finding): boolean => isOfColumn(finding) && finding.contest?.id !== rules.parts[0]?.contest?.id;
   return (
     <>
-      {says.map((finding) => {
-        const about = hasNames ? [...new Set(finding.cells.flatMap(({ group }) => (group === null ? [] : [rules.groups.find(({ id }) => id === group)?.name ?? group])))] : [];
+      {says.filter((finding) => !isRepeated(finding)).map((finding) => {
+        const about = hasNames ? [...new Set(finding.cells.flatMap(({ group }) => (group === null ? [] : [rowName(rules, group) ?? group])))] : [];
         const key = `${finding.code} ${finding.cells.map(nameOf).join()}`;
         const sentence = <>{about.length > 0 && <strong>{about.join(", ")}: </strong>}{sayFinding(rules, finding)}</>;
         // This finding also names the first column if more people were counted at the end. The rules don't allow that.
@@ -216,26 +225,49 @@ export function Sum(props: { children: ComponentChildren } | { part: number; all
 /** If a sheet has more columns than this, the column heads are numbers, because the names do not fit on a phone. */
 const MOST_NAMED = 3;
 
-/** A sheet in the layout of the paper. If `isOpen` is set, each column has a link to its question. */
+/** A sheet in the layout of the paper. If `isOpen` is set, each column or contest has a link to its question. */
 export function Figures({ rules, sheet, isOpen = false }: { rules: Rules; sheet: Sheet; isOpen?: boolean }) {
-  const { form, groups } = rules;
-  const numberOf = (column: string, group: string | null): string => count(sheet.numbers.get(nameOf({ column, group })) ?? 0);
-  const isNumbered = form.columns.length > MOST_NAMED;
-  const change = (name: string) => (isOpen ? <a href={addressOf(name, true)}>{say.change}</a> : null);
+  const { room, each } = rules.form;
+  const line = ({ id, name }: Column, group: string | null) =>
+    <p key={id}>{name === "" ? say.peopleHere : <Name>{name}</Name>}: <strong>{numberAt(sheet, id, group)}</strong> {isOpen && group === null && <Change step="people" />}</p>;
   return (
     <>
-      {form.room.map(({ id, name }) => <p key={id}>{name === "" ? say.peopleHere : <Name>{name}</Name>}: <strong>{numberOf(id, null)}</strong> {change("people")}</p>)}
+      {room.map((column) => line(column, null))}
+      {!hasContests(rules) && <Table rules={rules} sheet={sheet} isOpen={isOpen} />}
+      {rules.parts.map((part) => part.contest !== null && (
+        <section key={part.contest.id}>
+          <p class="row contest"><strong translate={false}>{part.contest.name}</strong>{isOpen && <Change step={`contest-${part.contest.id}`} of={part.contest.name} />}</p>
+          <Table rules={part} sheet={partSheet(part, sheet)} isOpen={false} />
+          {each.map((column) => line(column, part.contest?.id ?? null))}
+        </section>
+      ))}
+    </>
+  );
+}
+
+const numberAt = ({ numbers }: Sheet, column: string, group: string | null): string => count(numbers.get(nameOf({ column, group })) ?? 0);
+
+/** A link from the whole sheet to a question. `of` tells several such links apart for screen readers. */
+const Change = ({ step, of }: { step: string; of?: string }) => <a href={addressOf(step, true)} aria-label={of && `${say.change}: ${of}`}>{say.change}</a>;
+
+/** The groups of a sheet without contests, or of one contest. */
+function Table({ rules, sheet, isOpen }: { rules: Rules; sheet: Sheet; isOpen: boolean }) {
+  const { form, groups } = rules;
+  const isNumbered = form.columns.length > MOST_NAMED;
+  const change = (name: string) => isOpen && <Change step={name} />;
+  return (
+    <>
       {isNumbered && <ol>{form.columns.map((column) => <li key={column.id}>{titleOf(column)} {change(`column-${column.id}`)}</li>)}</ol>}
-      <div class="scroll" tabIndex={0} role="region" aria-label={words.sheet}>
+      <div class="scroll" tabIndex={0} role="region" aria-label={rules.contest?.name ?? words.sheet}>
         <table>
           <thead>
             <tr>
-              <th>{rules.award === null ? words.candidate : words.group}</th>
+              <th>{rules.contest !== null ? words.choice : rules.award === null ? words.candidate : words.group}</th>
               {form.columns.map((column, at) => <th key={column.id}>{isNumbered ? at + 1 : <>{titleOf(column)}{isOpen && <br />}{change(`column-${column.id}`)}</>}</th>)}
             </tr>
           </thead>
           <tbody>
-            {groups.map(({ id, name }) => <tr key={id}><th scope="row"><Name>{name}</Name></th>{form.columns.map((column) => <td key={column.id}>{numberOf(column.id, id)}</td>)}</tr>)}
+            {groups.map(({ id, name }) => <tr key={id}><th scope="row"><Name>{name}</Name></th>{form.columns.map((column) => <td key={column.id}>{numberAt(sheet, column.id, id)}</td>)}</tr>)}
             <tr><th scope="row"><strong>{say.total}</strong></th>{form.columns.map((column) => <td key={column.id}><strong>{count(total(rules, sheet, [column.id]))}</strong></td>)}</tr>
           </tbody>
         </table>

@@ -22,6 +22,8 @@ export const en = {
   sheet: "The sheet",
   group: "Group",
   candidate: "Candidate",
+  /** A contest may be a question, whose rows are answers. */
+  choice: "Choice",
   againstChance: "The delegates contradict the coin toss or draw in this report.",
   workedAward: "How the delegates follow from the count",
 

@@ -22,6 +22,7 @@ export const es: Words = {
   sheet: "La hoja",
   group: "Grupo",
   candidate: "Candidato",
+  choice: "Opción",
   againstChance: "Los delegados contradicen el sorteo que consta en este reporte.",
   workedAward: "Cómo se calculan los delegados",
 
