@@ -4,10 +4,13 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { fingerprintOf, isShort, parseFingerprint, pins } from "../../../verifier/src/code.ts";
 import type { Figures } from "../../../verifier/src/figures.ts";
 import type { Unit } from "../api.ts";
+import { partGroup, wholeGroup } from "../caucus/contests.ts";
 import type { Column, Rules } from "../caucus/rules.ts";
 import { Says } from "../frame.tsx";
 import { count, day, time } from "../words/language.ts";
+import { words } from "../words/report/index.ts";
 import { Certified } from "./certification.tsx";
+import { ByContest } from "./contests.tsx";
 import type { Told } from "./en.ts";
 import type { Checked, Judgement } from "./judge.ts";
 import { type UnderEmbargo, type UnitNow, countingIn, useNow, whichCounts } from "./now.ts";
@@ -115,19 +118,38 @@ function sentenceOf(type: string, isChairs: boolean, name: string): string {
 function Numbers({ figures, rules }: { figures: Figures; rules: Rules }) {
   const numbers = new Map(figures.cells.map(({ column, group, count: number }) => [`${column} ${group}`, Number(number)]));
   const of = (column: string, group: string): number => numbers.get(`${column} ${group}`) ?? 0;
-  const { room, columns } = rules.form;
-  const nameOf = ({ id, name }: Column): string => (name === "" ? (say.columns[id] ?? id) : name);
-  // A stored election may lack a candidate who was added later. That row has its id as its name.
-  const unnamed = new Set(figures.cells.map(({ group }) => group).filter((group) => group !== "-" && !rules.groups.some(({ id }) => id === group)));
-  const groups = [...rules.groups, ...[...unnamed].map((id) => ({ id, name: id }))];
-  const rows = groups.filter(({ id }) => columns.some((column) => of(column.id, id) > 0));
+  const rows = [...new Set(figures.cells.map(({ group }) => group))].filter((group) => group !== "-");
+  const lines = (columns: Column[], row: string) => columns.map(({ id, name }) => <p key={id} class="room"><span>{name === "" ? say.people : name}</span> <strong>{count(of(id, row))}</strong></p>);
   return (
     <>
-      {room.map(({ id, name }) => <p key={id} class="room"><span>{name === "" ? say.people : name}</span> <strong>{count(of(id, "-"))}</strong></p>)}
+      {lines(rules.form.room, "-")}
+      <ByContest rules={rules} rows={rows} as="h2">
+        {(part) => (
+          <Groups part={part} listed={rows.flatMap((row) => partGroup(part, row) ?? [])} of={(column, group) => of(column, wholeGroup(part, group))}>
+            {lines(rules.form.each, part.contest?.id ?? "")}
+          </Groups>
+        )}
+      </ByContest>
+    </>
+  );
+}
+
+/** The groups of one contest, or all if there are no contests. `listed` are those in the signed text. */
+function Groups({ part, listed, of, children }: { part: Rules; listed: string[]; of: (column: string, group: string) => number; children: ComponentChildren }) {
+  const { columns } = part.form;
+  const nameOf = ({ id, name }: Column): string => (name === "" ? (say.columns[id] ?? id) : name);
+  // A stored election may lack a candidate who was added later. That row has its id as its name.
+  const unnamed = listed.filter((group) => !part.groups.some(({ id }) => id === group));
+  const groups = [...part.groups, ...unnamed.map((id) => ({ id, name: id }))];
+  // A contest without votes would be an empty table.
+  const rows = groups.filter(({ id }) => (part.contest !== null && listed.includes(id)) || columns.some((column) => of(column.id, id) > 0));
+  return (
+    <>
       <table class={`numbers ${columns.length > 3 ? "many" : ""}`}>
-        <thead><tr><th scope="col">{say.group}</th>{columns.map((column) => <th key={column.id} scope="col">{nameOf(column)}</th>)}</tr></thead>
+        <thead><tr><th scope="col">{part.contest === null ? say.group : words.choice}</th>{columns.map((column) => <th key={column.id} scope="col">{nameOf(column)}</th>)}</tr></thead>
         <tbody>{rows.map(({ id, name }) => <tr key={id}><th scope="row" translate={false}>{name}</th>{columns.map((column) => <td key={column.id} data-column={nameOf(column)}>{count(of(column.id, id))}</td>)}</tr>)}</tbody>
       </table>
+      {children}
       {rows.length < groups.length && <p class="soft">{say.othersZero}</p>}
     </>
   );

@@ -3,7 +3,9 @@ import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import type { Rules } from "../caucus/rules.ts";
 import { Says } from "../frame.tsx";
-import { type Certification, fourDecimals, type GroupTotals, grouped, totalsIn } from "./certified.ts";
+import { words } from "../words/report/index.ts";
+import { type Certification, fourDecimals, type GroupTotals, grouped, rowsOf, totalsIn } from "./certified.ts";
+import { ByContest } from "./contests.tsx";
 import { type Judgement, judgeText } from "./judge.ts";
 import { say } from "./words.ts";
 
@@ -31,8 +33,14 @@ function VerifiedTotals({ judgement }: { judgement: Judgement }): JSX.Element {
   if (judgement.kind === "embargoed") return <Says what="again">{say.embargo.closed}</Says>;
   if (judgement.kind === "checked") {
     const { verdict, leaf } = judgement.found;
-    if (verdict.kind === "recorded" && verdict.lost === null && leaf?.type === "totals")
-      return <Table rows={totalsIn(leaf)} rules={judgement.opened.rules} />;
+    if (verdict.kind === "recorded" && verdict.lost === null && leaf?.type === "totals") {
+      const rows = totalsIn(leaf);
+      return (
+        <ByContest rules={judgement.opened.rules} rows={rows.map(({ group }) => group)} as="h3">
+          {(part) => <Table rows={rowsOf(part, rows)} rules={part} />}
+        </ByContest>
+      );
+    }
   }
   return <Says what="again">{say.certification.unverified}</Says>;
 }
@@ -51,10 +59,10 @@ function Table({ rows, rules }: { rows: readonly GroupTotals[]; rules: Rules }):
   else if (form.result.length > 1)
     columns.push({ id: "", name: say.certification.result, of: ({ above }) => grouped(above) });
   return (
-    <table class="numbers many">
+    <table class={rules.contest === null || columns.length > 1 ? "numbers many" : "numbers"}>
       <thead>
         <tr>
-          <th scope="col">{say.group}</th>
+          <th scope="col">{rules.contest === null ? say.group : words.choice}</th>
           {columns.map(({ id, name }) => (
             <th key={id} scope="col">
               {name}

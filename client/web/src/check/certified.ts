@@ -2,6 +2,8 @@
 import { fromHash, hex } from "../../../verifier/src/bytes.ts";
 import { type Leaf, parseEntry } from "../../../verifier/src/leaf.ts";
 import type { Receipt } from "../../../verifier/src/receipt.ts";
+import { partGroup } from "../caucus/contests.ts";
+import type { Rules } from "../caucus/rules.ts";
 
 export interface Certification {
   /** The names of the keys that signed it. */
@@ -37,6 +39,13 @@ export const totalsIn = ({ text }: Pick<Leaf, "text">): GroupTotals[] =>
       below: BigInt(below),
     }))
     .sort((one, other) => Number(other.above * one.below - one.above * other.below));
+
+/** The rows of one contest, in the same order and with the ids that they have in it. */
+export const rowsOf = (part: Rules, rows: readonly GroupTotals[]): GroupTotals[] =>
+  rows.flatMap((row) => {
+    const group = partGroup(part, row.group);
+    return group === null ? [] : [{ ...row, group }];
+  });
 
 export const grouped = (number: bigint): string => number.toLocaleString("en-US");
 
