@@ -18,10 +18,11 @@ export function sentencesOf(unit: Unit): Sentence[] {
   return [...all.values()];
 }
 
-/** The names of the groups to which a finding refers. */
-function groupsOf(cells: readonly string[], { result }: Unit): string {
-  const named = result.groups.filter(({ group }) => cells.some((cell) => cell.startsWith(`${group} `)));
-  return named.map(({ name }) => name).join(", ");
+/** The names of the groups or the contest to which a finding refers. */
+function groupsOf(cells: readonly string[], { result, contests = [] }: Unit): string {
+  const rows = [...result.groups.map(({ group, name }) => ({ id: group, name })), ...contests];
+  const named = rows.filter(({ id }) => cells.some((cell) => cell.startsWith(`${id} `)));
+  return [...new Set(named.map(({ name }) => name))].join(", ");
 }
 
 /** The findings that keep the unit under review. */
