@@ -36,7 +36,7 @@ impl Sheet {
             Some(unit) => unit.clone(),
             None => on_network(self.added_unit(output))?,
         };
-        let text = client_core::sheet::Sheet::blank(&unit.id, version.rules());
+        let text = client_core::sheet::Sheet::blank(&unit.id, version.rules().of_unit(&unit));
         let blank = Facts::default()
             .with("unit", unit.id.as_str())
             .with("name", &unit.name)

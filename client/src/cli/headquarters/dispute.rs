@@ -1,6 +1,6 @@
 //! `tally dispute` and `tally answer`: a campaign disputes figures, and a reviewer answers.
 
-use caucus::{Cell, Column, ColumnId, GroupId, UnitId, parse_number};
+use caucus::{Cell, Column, ColumnId, GroupId, Rules, UnitId, parse_number};
 use clap::Args;
 use receipt::Leaf;
 use receipt::leaf::{Answered, ClaimedCell};
@@ -52,27 +52,15 @@ pub(crate) struct AnswerDispute {
 impl Act for Dispute {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         session.check_unit(&self.unit);
-        for group in self
-            .cells
-            .iter()
-            .filter_map(|claim| claim.cell.group.as_ref())
-        {
+        let rules = session.rules();
+        let rows = self.cells.iter().filter_map(|it| it.cell.group.as_ref());
+        for group in rows.filter(|row| rules.row_name(row).is_none()) {
             session.check_group(group)?;
         }
-        let rules = session.rules();
+        let unit = session.election.latest().roster().unit(&self.unit);
+        let rules = unit.map_or(rules, |unit| rules.of_unit(unit));
         if let Some(claim) = self.cells.iter().find(|claim| !rules.has(&claim.cell)) {
-            let names = |columns: &[Column]| {
-                let names = columns.iter().map(|column| format!("`{}`", column.id));
-                names.collect::<Vec<_>>().join(", ")
-            };
-            let unknown = format!("the sheet has no cell `{}`", claim.cell);
-            let mut failure = Failure::new(Exit::Usage, unknown)
-                .why(format!("each group has {}", names(rules.form().columns())))
-                .now("give a group, a column and a number; numbers of the room have no group");
-            if !rules.form().room().is_empty() {
-                failure = failure.why(format!("the room has {}", names(rules.form().room())));
-            }
-            return Err(failure);
+            return Err(unknown_cell(rules, &claim.cell));
         }
         let (of, standing) = self.of.find(session, &self.unit).await?;
         if let Some(standing) = &standing {
@@ -114,6 +102,29 @@ impl Act for AnswerDispute {
             reason: self.why.reason,
         }))
     }
+}
+
+/// The failure for a cell that the unit's sheet does not have.
+fn unknown_cell(rules: &Rules, cell: &Cell) -> Failure {
+    let names = |columns: &[Column]| {
+        let names = columns.iter().map(|column| format!("`{}`", column.id));
+        names.collect::<Vec<_>>().join(", ")
+    };
+    let form = rules.form();
+    let mut failure = Failure::new(Exit::Usage, format!("the sheet has no cell `{cell}`"))
+        .why(format!("each group has {}", names(form.columns())))
+        .now("give a group, a column and a number; numbers of the room have no group");
+    for (row, columns) in [("the room", form.room()), ("each contest", form.each())] {
+        if !columns.is_empty() {
+            failure = failure.why(format!("{row} has {}", names(columns)));
+        }
+    }
+    if rules.has_contests() {
+        let contests = rules.parts().filter_map(Rules::contest);
+        let ids: Vec<String> = contests.map(|it| format!("`{}`", it.id)).collect();
+        failure = failure.why(format!("this precinct has the contests {}", ids.join(", ")));
+    }
+    failure
 }
 
 /// Refuses a claim that equals the current figure, because it must be a typing error.

@@ -104,7 +104,13 @@ async fn read_entry(session: &SigningSession, entry: &LeafName) -> Outcome<(Unit
             .now("give --nodes host:port,… or name the entry by its receipt")
     })?;
     let worksheet = leaf.worksheet();
-    let Some(worksheet) = worksheet.filter(|it| it.lists_cells_of(session.rules())) else {
+    let known = match leaf.unit() {
+        Some(id) => session.unit(id).await,
+        None => None,
+    };
+    let rules = session.rules();
+    let rules = known.as_ref().map_or(rules, |unit| rules.of_unit(unit));
+    let Some(worksheet) = worksheet.filter(|it| it.lists_cells_of(rules)) else {
         let why = if matches!(leaf, Leaf::Attest(_) | Leaf::Submission(_)) {
             "a cell is unreadable or missing".to_owned()
         } else {
@@ -114,7 +120,10 @@ async fn read_entry(session: &SigningSession, entry: &LeafName) -> Outcome<(Unit
             .why(why)
             .now("check the number with `tally canvass`, or give the sheet as a file"));
     };
-    let unit = sheet_file::unit_to_ask(session, leaf.unit().cloned()).await?;
+    let unit = match known {
+        Some(unit) => unit,
+        None => sheet_file::unit_to_ask(session, leaf.unit().cloned()).await?,
+    };
     Ok((unit, worksheet))
 }
 

@@ -134,7 +134,7 @@ impl Reporter<'_> {
     /// Sends the empty sheet as a correction of the previous one, and waits for the receipt.
     async fn report(&self) -> Outcome<ReceiptedReport> {
         let election = self.client.election();
-        let rules = election.latest().rules();
+        let rules = election.latest().rules().of_unit(&self.unit);
         let standing = current_report::find(self.client.connections(), &self.unit.id).await?;
         if let Some(standing) = &standing
             && !standing.worksheet.is_zero()

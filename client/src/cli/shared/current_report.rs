@@ -39,6 +39,7 @@ pub(crate) async fn find(
     let request = v1::GetUnitRequest {
         unit: unit.to_string(),
         local: false,
+        ..v1::GetUnitRequest::default()
     };
     let trace = connections
         .any(|channel| async {
@@ -86,6 +87,7 @@ pub(crate) async fn unit(connections: &Connections, id: &UnitId) -> Option<Unit>
         let request = v1::GetUnitRequest {
             unit: id.to_string(),
             local: true,
+            ..v1::GetUnitRequest::default()
         };
         let client = v1::trace_client::TraceClient::new(channel);
         let mut client = client.max_decoding_message_size(LARGEST);
@@ -190,6 +192,9 @@ pub(crate) fn changes(rules: &Rules, before: &Worksheet, after: &Worksheet) -> V
     });
     let ties = (before.ties != after.ties).then(|| "games of chance".to_owned());
     let added = before.missing_groups(rules).into_iter();
+    // Contests that the unit does not have are missing from both sheets.
+    let absent = after.missing_groups(rules);
+    let added = added.filter(|group| !(rules.has_contests() && absent.contains(group)));
     let added = added.map(|group| format!("{group}: the row was missing"));
     added.chain(changes).chain(ties).collect()
 }

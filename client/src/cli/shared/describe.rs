@@ -4,7 +4,9 @@
 
 mod amend;
 
-use caucus::{Cell, ColumnId, FindingCode, GroupId, Rules, Tie, TieKind, Unit, UnitId, Worksheet};
+use caucus::{
+    Cell, Column, ColumnId, FindingCode, GroupId, Rules, Tie, TieKind, Unit, UnitId, Worksheet,
+};
 use merkle::LeafHash;
 use receipt::leaf::{
     Amendment, Answered, Attest, AttestedFigures, Channel, ClaimedCell, CountAgain, Decision,
@@ -54,7 +56,9 @@ pub(crate) fn columns(rules: &Rules, worksheet: &Worksheet) -> Vec<String> {
 pub(crate) fn cell(rules: &Rules, cell: &Cell) -> String {
     let column = rules.form().column(cell.column);
     let column = column.map_or(cell.column.as_str(), |column| &column.name);
+    let named = |row| rules.row_name(row).filter(|_| rules.has_contests());
     match &cell.group {
+        Some(row) if let Some(name) = named(row) => format!("{name}, {column}"),
         Some(group) => format!("{group} {column}"),
         None => column.to_owned(),
     }
@@ -120,22 +124,27 @@ pub(crate) fn game(tie: &Tie) -> String {
 fn attested_columns(rules: &Rules, figures: &AttestedFigures) -> Vec<String> {
     let shown =
         |cell: &Option<u64>| cell.map_or_else(|| "?".to_owned(), |number| number.to_string());
-    let sheet = &figures.worksheet;
-    let room = rules.form().room().iter().map(|column| {
+    let single = |sheet: &Worksheet<_>, column: &Column| {
         let number = sheet.get(&Cell::total(column.id)).map(shown);
         row(&column.name, number.unwrap_or_default())
-    });
-    let columns = rules.form().columns().iter().map(|column| {
-        let cells = sheet.column(column.id).iter();
-        let cells = cells.filter(|(_, number)| *number != Some(0));
-        let cells = cells.filter_map(|(cell, number)| {
-            let group = cell.group.as_ref()?;
-            Some(format!("{group} {}", shown(number)))
-        });
-        row(&column.name, cells.collect::<Vec<_>>().join("  "))
-    });
-    let ties = sheet.ties.iter().map(|tie| row("chance", game(tie)));
-    room.chain(columns).chain(ties).collect()
+    };
+    let (whole, form) = (&figures.worksheet, rules.form());
+    let mut lines: Vec<String> = form.room().iter().map(|it| single(whole, it)).collect();
+    for (part, sheet) in rules.parts().filter_map(|it| Some((it, whole.part(it)?))) {
+        lines.extend(part.contest().map(|contest| contest.name.clone()));
+        lines.extend(form.columns().iter().map(|column| {
+            let cells = sheet.column(column.id).iter();
+            let cells = cells.filter(|(_, number)| *number != Some(0));
+            let cells = cells.filter_map(|(cell, number)| {
+                let group = cell.group.as_ref()?;
+                Some(format!("{group} {}", shown(number)))
+            });
+            row(&column.name, cells.collect::<Vec<_>>().join("  "))
+        }));
+        lines.extend(form.each().iter().map(|column| single(&sheet, column)));
+    }
+    lines.extend(whole.ties.iter().map(|tie| row("chance", game(tie))));
+    lines
 }
 
 /// Describes leaves with the election's names of units and groups.

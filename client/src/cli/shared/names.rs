@@ -23,8 +23,10 @@ pub(crate) fn roster(text: &str) -> Result<Roster, LineError> {
 pub(crate) fn rules(text: &str) -> Result<Rules, LineError> {
     in_one_direction(text)?;
     let rules = Rules::parse(text)?;
-    let groups = rules.groups().iter().map(|group| group.name.as_str());
-    of_lines(text, groups, fault)?;
+    let groups = rules.parts().flat_map(Rules::groups);
+    of_lines(text, groups.map(|group| group.name.as_str()), fault)?;
+    let contests = rules.parts().filter_map(Rules::contest);
+    of_lines(text, contests.map(|it| it.name.as_str()), fault)?;
     of_lines(
         text,
         rules.pools().iter().map(|pool| pool.name.as_str()),

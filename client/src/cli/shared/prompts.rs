@@ -6,7 +6,7 @@ use caucus::{
     Alignments, Award, AwardRules, Chance, Column, People, RawRow, RawTie, RawWorksheet, Rules,
     TieToBreak, Unit, Worksheet,
 };
-use client_core::attested::{AttestedRow, AttestedSheet, Cell, Dash};
+use client_core::attested::{AttestedSheet, Cell, Dash};
 use client_core::typed::whole_number;
 use dialoguer::{Input, Select};
 
@@ -45,6 +45,9 @@ pub(crate) fn sheet(
         raw.room.insert(column.id.to_string(), number);
         keep(&raw)?;
     }
+    if rules.has_contests() {
+        return contests(asked, rules.of_unit(unit), raw, keep);
+    }
     // The delegates are asked for last, after the award has been calculated from the counts.
     let is_given =
         |column: &&Column| rules.award().is_some() && form.result().columns().eq([column.id]);
@@ -76,6 +79,35 @@ pub(crate) fn sheet(
             } else {
                 ask(asked, &mut raw, group, column)?;
             }
+            keep(&raw)?;
+        }
+    }
+    Ok(raw)
+}
+
+/// Asks for the cells of each contest of a unit's sheet.
+fn contests(
+    asked: &mut impl Questions,
+    rules: &Rules,
+    mut raw: RawWorksheet,
+    mut keep: impl FnMut(&RawWorksheet) -> Outcome<()>,
+) -> Outcome<RawWorksheet> {
+    for part in rules.parts() {
+        let Some(contest) = part.contest() else {
+            continue;
+        };
+        asked.say(&contest.name);
+        for column in rules.form().columns() {
+            for group in part.groups() {
+                let (id, name) = (part.whole_group(&group.id), group.name.clone());
+                ask(asked, &mut raw, &caucus::Group { id, name }, column)?;
+                keep(&raw)?;
+            }
+        }
+        let (id, name) = (contest.id.row(), contest.name.clone());
+        let own_row = caucus::Group { id, name };
+        for column in rules.form().each() {
+            ask(asked, &mut raw, &own_row, column)?;
             keep(&raw)?;
         }
     }
@@ -231,13 +263,23 @@ pub(crate) fn attested(
         let cell = asked.cell(&column.name)?;
         sheet.room.insert(column.id.to_string(), cell);
     }
-    for group in rules.groups() {
-        let mut row = AttestedRow::new();
-        for column in rules.form().columns() {
-            let cell = asked.cell(&format!("{}, {}", column.name, group.name))?;
-            row.insert(column.id.to_string(), cell);
+    let form = rules.form();
+    for part in rules.of_unit(unit).parts() {
+        if let Some(contest) = part.contest() {
+            asked.say(&contest.name);
         }
-        sheet.groups.insert(group.id.to_string(), row);
+        let groups = part.groups().iter();
+        let groups = groups.map(|it| (part.whole_group(&it.id), &it.name, form.columns()));
+        let own_row = part
+            .contest()
+            .map(|it| (it.id.row(), &it.name, form.each()));
+        for (id, name, columns) in groups.chain(own_row) {
+            for column in columns {
+                let cell = asked.cell(&format!("{}, {name}", column.name))?;
+                let row = sheet.groups.entry(id.to_string()).or_default();
+                row.insert(column.id.to_string(), cell);
+            }
+        }
     }
     Ok(sheet)
 }

@@ -172,3 +172,45 @@ fn a_second_record_is_asked_for_without_any_comparison() {
     assert_eq!(sheet.groups["biden"]["delegates"], Cell::Number(3));
     assert_eq!(script.said.len(), 1);
 }
+
+#[test]
+fn sheet_and_attested_ask_for_the_contests_of_the_unit_in_the_order_of_the_paper() {
+    let rules = Rules::parse(
+        "precinct-tally/rules/v1\ntitle Polls\nroom ballots Ballots\neach blank Blank\ncolumn votes Votes\n\
+         result votes\ncontest mayor Mayor\ngroup ash Ash\ncontest clerk Clerk\ngroup elm Elm\n\
+         contest dues Dues\ngroup yes Yes\nsheet a mayor clerk\nsheet b mayor dues\n",
+    )
+    .unwrap();
+    let unit = Unit::parse_line("unit P-1 precinct C/b - One").unwrap();
+    let script = || Script {
+        numbers: vec![
+            ("Ballots", 9),
+            ("Votes, Ash", 9),
+            ("Votes, Yes", 7),
+            ("Blank, Dues", 2),
+        ],
+        ..Script::default()
+    };
+    let (mut first, mut second) = (script(), script());
+    let raw = sheet(&mut first, &unit, &rules, RawWorksheet::default(), |_| {
+        Ok(())
+    });
+    let report = raw.unwrap().check(&unit, &rules).unwrap();
+    let entry = attested(&mut second, &unit, &rules).unwrap();
+    let entry = entry.check(&unit, &rules, Vec::new()).unwrap();
+    let questions = [
+        "Ballots",
+        "Votes, Ash",
+        "Blank, Mayor",
+        "Votes, Yes",
+        "Blank, Dues",
+    ];
+    assert_eq!(first.asked, questions);
+    assert_eq!(second.asked, questions);
+    assert_eq!(entry.as_worksheet().as_ref(), Some(&report));
+    let summary = describe::summary(&rules, &unit, &report);
+    assert_eq!(
+        summary.split_whitespace().collect::<Vec<_>>().join(" "),
+        "One (P-1) Ballots 9 Mayor Votes ash 9 Blank 0 Dues Votes yes 7 Blank 2"
+    );
+}
