@@ -39,7 +39,7 @@ pub enum EditSubject {
     Unit(UnitId),
 }
 
-/// An edit with the text that it has replaced. It is displayed as a sentence for people.
+/// An edit with the text that it has replaced.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AppliedEdit {
     /// The edit.
@@ -187,12 +187,18 @@ impl fmt::Display for EditSubject {
     }
 }
 
-impl fmt::Display for AppliedEdit {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl AppliedEdit {
+    /// A sentence for people. The rules say whether a renamed row is a candidate or a contest.
+    pub fn words(&self, rules: &Rules) -> String {
         let Edit { subject, text } = &self.edit;
+        let is_contest = |row| rules.group(row).is_none() && rules.row_name(row).is_some();
+        let subject = match subject.group() {
+            Some(row) if is_contest(row) => format!("contest {row}"),
+            Some(_) | None => subject.to_string(),
+        };
         match &self.before {
-            Some(before) => write!(f, "{subject}: `{before}` becomes `{text}`"),
-            None => write!(f, "{subject}: `{text}`"),
+            Some(before) => format!("{subject}: `{before}` becomes `{text}`"),
+            None => format!("{subject}: `{text}`"),
         }
     }
 }

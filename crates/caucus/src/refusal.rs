@@ -187,7 +187,7 @@ refusals! {
         "stop sending and call headquarters: two reports for this unit contradict each other";
     /// The sheet does not list exactly the contest's groups.
     WrongGroups, Unfit, "wrong_groups",
-        "the sheet does not list exactly the groups of this contest",
+        "the sheet does not list exactly the candidates of this precinct",
         "fetch the election's files again and fill in every group, 0 where there is nobody";
     /// A report from paper or a photograph names no evidence.
     EvidenceMissing, Unfit, "evidence_missing",

@@ -402,8 +402,8 @@ impl ShowFingerprint {
 impl ShowElection {
     fn run(self, output: Output) -> Outcome {
         let election = amended::open(&self.remote)?;
-        let edits = election.edits().iter().map(ToString::to_string);
         let latest = election.latest();
+        let edits = election.edits().iter().map(|it| it.words(latest.rules()));
         let groups = latest.rules().groups().iter();
         let versions = election.versions().iter().map(|version| {
             let manifest = version.manifest();

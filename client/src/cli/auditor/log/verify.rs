@@ -183,6 +183,7 @@ impl Judged {
             format!("\u{2713} Their root was cosigned by {by}, as of manifest {manifest}."),
         ];
         let edits = self.verified.edits.iter();
+        let edits = edits.map(|edit| edit.words(self.election.latest().rules()));
         sentences.extend(edits.map(|edit| format!("\u{2013} Amended by the authority, {edit}.")));
         if trust.fingerprint.is_none() {
             let unpinned = "\u{2013} No fingerprint was given: whether this is the election you mean was not checked.";

@@ -13,7 +13,7 @@ pub(super) fn says(amend: &Amend, election: &Election) -> Vec<String> {
         let applied = edit.apply(&mut rules, &mut roster, &[]);
         let before = applied.ok().and_then(|applied| applied.before);
         let edit = edit.clone();
-        lines.push(format!("  {}", AppliedEdit { edit, before }));
+        lines.push(format!("  {}", AppliedEdit { edit, before }.words(&rules)));
     }
     lines.extend(
         amend
