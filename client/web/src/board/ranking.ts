@@ -74,9 +74,9 @@ export const publishedIn = (progress: Progress): number =>
 
 export const hasResults = ({ whole }: Totals): boolean => publishedIn(whole.progress) > 0;
 
-/** Whether a contest with these groups is a question that people answer with yes or no. */
+/** Whether a contest with these groups is a question that people answer with yes or no. Ids may begin with a place: `01-yes`. */
 export const isYesOrNo = (groups: readonly Pick<Group, "id">[]): boolean =>
-  groups.length === 2 && groups.every(({ id }) => id === "yes" || id === "no");
+  groups.length === 2 && groups.every(({ id }) => /^(\d+-)?(yes|no)$/.test(id));
 
 export const isQuestion = ({ contest, groups }: Totals): boolean => contest != null && isYesOrNo(groups);
 

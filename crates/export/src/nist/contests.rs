@@ -60,9 +60,13 @@ impl<'a> Contest<'a> {
     /// Whether it is a yes-or-no question. Only a candidate can be marked as withdrawn.
     fn is_ballot_measure(&self) -> bool {
         let groups = self.part.groups().iter();
-        let answers = groups.clone().map(|group| group.id.as_str());
+        // Ids may begin with their place on the paper: `01-yes`.
+        let is_place = |sign: char| sign.is_ascii_digit() || sign == '-';
+        let ids = groups.clone().map(|group| group.id.as_str());
+        let mut answers: Vec<&str> = ids.map(|id| id.trim_start_matches(is_place)).collect();
+        answers.sort_unstable();
         self.heading().is_some()
-            && answers.eq(["no", "yes"])
+            && answers == ["no", "yes"]
             && !groups.clone().any(|group| self.has_withdrawn(group))
     }
 
