@@ -11,6 +11,7 @@ mod certificates;
 mod clocks;
 #[cfg(test)]
 mod contests;
+#[cfg(test)]
 mod cosigning;
 #[cfg(test)]
 mod damage;
