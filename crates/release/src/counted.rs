@@ -261,7 +261,11 @@ impl PlaceNames {
         });
         let units = self.precincts.into_iter().map(|(id, (county, name))| {
             let size = registered.get(&id).copied();
-            let kind = Kind::Precinct { county, size };
+            let kind = Kind::Precinct {
+                county,
+                size,
+                sheet: None,
+            };
             Unit { id, kind, name }
         });
         let roster = Roster::new(counties, units).map_err(made)?;
@@ -331,11 +335,11 @@ fn rules(
     Rules::parse(&text).map_err(|error| made(error.to_string()))
 }
 
-fn made(what: String) -> ReleaseError {
+pub(crate) fn made(what: String) -> ReleaseError {
     ReleaseError::NotMade { what }
 }
 
-fn name(row: Row<'_>, field: &str) -> Result<String, ReleaseError> {
+pub(crate) fn name(row: Row<'_>, field: &str) -> Result<String, ReleaseError> {
     row.parse(
         field,
         |text| caucus::parse_name(&row.unwrapped(text)),

@@ -247,6 +247,12 @@ pub enum Wrong {
     /// A number of delegates outside what a unit or county may have.
     #[error("`{0}` is not a possible number of delegates")]
     NotDelegates(String),
+    /// The text is not the id of a contest.
+    #[error("`{0}` is not the id of a contest")]
+    NotAContest(String),
+    /// The precinct was not asked this contest.
+    #[error("this precinct does not have the contest `{0}`")]
+    NotOnSheet(String),
     /// A stamp that is not a time in February 2020.
     #[error("`{0}` is not a time in February 2020")]
     NotAStamp(String),
@@ -296,6 +302,10 @@ impl Wrong {
             Self::NotAnId(_) => "write at most 64 letters, digits, `.`, `_` or `-`",
             Self::NotAName(_) => "write 1 to 120 characters, none of them invisible",
             Self::NotDelegates(_) => "compare the number with the list of delegates",
+            Self::NotAContest(_) => {
+                "write the id from contests.csv: at most 16 lower-case letters, digits or `-`"
+            }
+            Self::NotOnSheet(_) => "compare it with the column `contests` of precincts.csv",
             Self::NotAStamp(_) => "write it as 2020-02-04T21:00:25",
         }
     }

@@ -18,12 +18,14 @@
 //! the nearest whole number of delegates is used. Coin tosses were not published at all, so sheets with ties lack their
 //! records.
 //!
-//! Other nights were simple counts. [`NightCount`] reads the files that remain of them.
+//! Other nights were simple counts. [`NightCount`] reads the files that remain of them, also of a night with
+//! several contests.
 //!
 //! This crate does not judge sheets; `caucus` does. It calculates with no floating-point numbers.
 
 mod arrivals;
 mod audit;
+mod contests;
 mod counted;
 mod error;
 mod places;
@@ -38,6 +40,7 @@ mod table;
 
 pub use arrivals::{Arrival, arrivals};
 pub use audit::{Audit, Part, PlacedFinding, Population, Reproduction, Subject, Worth};
+pub use contests::has_contests;
 pub use counted::{NightCount, State, has_votes, is_counted};
 pub use error::{Place, ReleaseError, SkippedLines, WorkbookError, Wrong};
 pub use places::{Places, UnitLabel};

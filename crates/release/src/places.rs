@@ -164,7 +164,11 @@ fn precinct(row: Row<'_>, counties: &BTreeMap<CountyId, County>) -> Result<Kind,
         return Err(row.wrong("delegates", Wrong::NotDelegates(text)));
     }
     let size = Some(delegates.get());
-    Ok(Kind::Precinct { county, size })
+    Ok(Kind::Precinct {
+        county,
+        size,
+        sheet: None,
+    })
 }
 
 fn satellite(row: Row<'_>, rules: &Rules, field: &str, pool: &str) -> Result<Kind, ReleaseError> {

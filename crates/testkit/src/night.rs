@@ -7,7 +7,8 @@ use caucus::{Roster, Rules, Unit, UnitId, Worksheet};
 use drill::Random;
 use drill::sheets::{Slip, slip};
 use release::{
-    NightCount, Places, Published, ReleaseError, Sheets, Snapshot, arrivals, is_counted, numbered,
+    NightCount, Places, Published, ReleaseError, Sheets, Snapshot, arrivals, has_contests,
+    is_counted, numbered,
 };
 
 use crate::contest::Contest;
@@ -120,9 +121,20 @@ impl Night {
         })
     }
 
-    /// A real night, from a folder of either form.
+    /// The folder of [`Self::straw_polls`].
+    pub const STRAW_POLLS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/data/straw-polls");
+
+    /// A night of 12 precincts with contests. All have `governor` and the question `levy`, and each has `house12` or
+    /// `house13`. Every sheet has `ballots`, and `rejected` for each contest, and adds up.
+    pub fn straw_polls() -> Self {
+        Self::read(Path::new(Self::STRAW_POLLS)).expect("the files of this crate are valid")
+    }
+
+    /// A real night, from a folder of any form.
     pub fn read(folder: &Path) -> Result<Self, ReleaseError> {
-        if is_counted(folder) {
+        if has_contests(folder) {
+            NightCount::of_contests(folder).map(Self::of_count)
+        } else if is_counted(folder) {
             Self::counted(folder)
         } else {
             Self::from_release(folder)
@@ -138,12 +150,16 @@ impl Night {
     /// A real night that was a simple count. A unit's first sheet is its report. A different sheet in a later
     /// state is a correction.
     pub fn counted(folder: &Path) -> Result<Self, ReleaseError> {
+        NightCount::read(folder).map(Self::of_count)
+    }
+
+    fn of_count(count: NightCount) -> Self {
         let NightCount {
             rules,
             roster,
             states,
             others,
-        } = NightCount::read(folder)?;
+        } = count;
         let mut remarks: Vec<String> = others
             .into_iter()
             .map(|name| format!("{name} is another vote, which is an election of its own"))
@@ -178,14 +194,14 @@ impl Night {
             }
             corrections.push(corrected);
         }
-        Ok(Self {
+        Self {
             rules,
             roster,
             reports,
             corrections,
             remarks,
             published: BTreeMap::new(),
-        })
+        }
     }
 
     /// The unit of a report.

@@ -86,6 +86,7 @@ pub(crate) fn generate(seed: u64, scale: &Scale) -> Places {
                 kind: Kind::Precinct {
                     county: county.id.clone(),
                     size: Some(elect),
+                    sheet: None,
                 },
                 name: format!("{} {number}", county.name),
             };

@@ -31,6 +31,7 @@ fn found(ballots: u64, rejected: u64, votes: [u64; 3]) -> Vec<FindingCode> {
         kind: Kind::Precinct {
             county: CountyId::parse("potosi").unwrap(),
             size: Some(224),
+            sheet: None,
         },
         name: "Table 1".to_owned(),
     };

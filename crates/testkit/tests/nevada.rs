@@ -89,6 +89,7 @@ fn precincts(folder: &Path, rules: &Rules) -> Vec<Precinct> {
         let kind = Kind::Precinct {
             county: CountyId::parse("nevada").unwrap(),
             size: Some(given),
+            sheet: None,
         };
         (given >= 2 && counted > 0).then(|| Precinct {
             unit: Unit {

@@ -1,0 +1,270 @@
+//! Reads a night with several contests on one sheet.
+//!
+//! ```text
+//! contests.csv    contest, name, candidate                    in the order of the paper
+//! precincts.csv   county, precinct_id, precinct, [contests]   ids with spaces between them; all contests if empty
+//! votes.csv       precinct_id, contest, candidate, votes
+//! turnout.csv     precinct_id, contest, ballots, rejected     optional; `ballots` is the same in a precinct's rows
+//! ```
+//!
+//! A precinct without rows has not reported. Any other missing figure is 0.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Write as _;
+use std::path::Path;
+
+use caucus::{
+    Cell, ColumnId, ContestId, County, CountyId, CountyWorth, GroupId, Kind, Roster, Rules,
+    SheetId, TOKEN_MAX, Unit, UnitId, Worksheet,
+};
+
+use crate::counted::{NightCount, State, made, name};
+use crate::error::{ReleaseError, Wrong};
+use crate::table::{Row, Table, table_in};
+
+/// Whether a folder contains files of this kind.
+pub fn has_contests(folder: &Path) -> bool {
+    table_in(folder, "contests").exists()
+}
+
+impl NightCount {
+    /// Reads a folder with contests. The count has one state.
+    pub fn of_contests(folder: &Path) -> Result<Self, ReleaseError> {
+        let read = |name, columns: &[&str]| Table::read(&table_in(folder, name), columns);
+        let contests = contests(&read("contests", &["contest", "name", "candidate"])?)?;
+        let precincts = read("precincts", &["county", "precinct_id", "precinct"])?;
+        let (roster, sheets) = roster(&precincts, &contests)?;
+        let turnout = table_in(folder, "turnout").exists();
+        let turnout = turnout
+            .then(|| {
+                read(
+                    "turnout",
+                    &["precinct_id", "contest", "ballots", "rejected"],
+                )
+            })
+            .transpose()?;
+        let rules = rules(&contests, &sheets, turnout.is_some())?;
+        let mut figures = Figures {
+            rules: &rules,
+            roster: &roster,
+            units: BTreeMap::new(),
+        };
+        let votes = read("votes", &["precinct_id", "contest", "candidate", "votes"])?;
+        votes.rows().try_for_each(|row| figures.add_votes(row))?;
+        for row in turnout.iter().flat_map(Table::rows) {
+            figures.add_turnout(row)?;
+        }
+        let state = State {
+            name: "votes".to_owned(),
+            sheets: figures.into_sheets(),
+            warnings: Vec::new(),
+        };
+        Ok(Self {
+            rules,
+            roster,
+            states: vec![state],
+            others: Vec::new(),
+        })
+    }
+}
+
+struct ListedContest {
+    id: ContestId,
+    name: String,
+    /// The candidates' names by their ids.
+    groups: BTreeMap<String, String>,
+}
+
+fn contests(table: &Table) -> Result<Vec<ListedContest>, ReleaseError> {
+    let mut contests: Vec<ListedContest> = Vec::new();
+    for row in table.rows() {
+        let id = row.parse("contest", ContestId::parse, Wrong::NotAContest)?;
+        if contests.iter().all(|contest| contest.id != id) {
+            let (name, groups) = (name(row, "name")?, BTreeMap::new());
+            contests.push(ListedContest { id, name, groups });
+        }
+        let candidate = name(row, "candidate")?;
+        for contest in contests.iter_mut().filter(|contest| contest.id == id) {
+            if contest.groups.values().any(|known| *known == candidate) {
+                return Err(row.wrong("candidate", Wrong::Twice(candidate)));
+            }
+            let room = TOKEN_MAX.saturating_sub(id.as_str().len() + 1);
+            let group = new_id(&candidate, room, |id| contest.groups.contains_key(id));
+            contest.groups.insert(group, candidate.clone());
+        }
+    }
+    Ok(contests)
+}
+
+/// An id of at most `room` bytes for a name. It ends in a number if the name alone gives none that is free.
+fn new_id(name: &str, room: usize, is_taken: impl Fn(&str) -> bool) -> String {
+    let plain = text::words(name).join("-");
+    let with_ending = |ending: String| -> String {
+        let letters = plain.chars().filter(char::is_ascii);
+        let letters = letters.take(room.saturating_sub(ending.len()));
+        letters.chain(ending.chars()).collect()
+    };
+    let numbers = (2..=u16::MAX).map(|number| format!("_{number}"));
+    let mut ids = std::iter::once(String::new())
+        .chain(numbers)
+        .map(with_ending);
+    ids.find(|id| !id.is_empty() && !is_taken(id))
+        .unwrap_or_default()
+}
+
+/// Each kind of sheet, by the places of its contests on the paper.
+type Sheets = BTreeMap<BTreeSet<usize>, SheetId>;
+
+fn roster(table: &Table, contests: &[ListedContest]) -> Result<(Roster, Sheets), ReleaseError> {
+    let asked = table.rows().map(|row| contests_of(row, contests));
+    let asked: Vec<BTreeSet<usize>> = asked.collect::<Result<_, _>>()?;
+    let mut sheets = Sheets::new();
+    if asked.iter().any(|asked| asked.len() < contests.len()) {
+        for (asked, number) in asked.iter().collect::<BTreeSet<_>>().into_iter().zip(1..) {
+            let id = SheetId::parse(&format!("s{number}")).map_err(|it| made(it.to_string()))?;
+            sheets.insert(asked.clone(), id);
+        }
+    }
+    let mut counties: BTreeMap<String, CountyId> = BTreeMap::new();
+    let mut units = BTreeMap::new();
+    for (row, asked) in table.rows().zip(&asked) {
+        let county = name(row, "county")?;
+        let is_taken = |id: &str| counties.values().any(|known| known.as_str() == id);
+        let id = counties.get(&county).cloned();
+        let id = id.or_else(|| CountyId::parse(&new_id(&county, TOKEN_MAX, is_taken)).ok());
+        let id = row.parse("county", |_| id, Wrong::NotAName)?;
+        counties.insert(county, id.clone());
+        let unit = Unit {
+            id: row.parse("precinct_id", UnitId::parse, Wrong::NotAnId)?,
+            kind: Kind::Precinct {
+                county: id,
+                size: None,
+                sheet: sheets.get(asked).cloned(),
+            },
+            name: name(row, "precinct")?,
+        };
+        if let Some(earlier) = units.insert(unit.id.clone(), unit) {
+            return Err(row.wrong("precinct_id", Wrong::Twice(earlier.id.to_string())));
+        }
+    }
+    let counties = counties.into_iter().map(|(name, id)| County {
+        id,
+        worth: CountyWorth::Votes,
+        district: None,
+        name,
+    });
+    let roster = Roster::new(counties, units.into_values()).map_err(made)?;
+    Ok((roster, sheets))
+}
+
+fn contests_of(row: Row<'_>, contests: &[ListedContest]) -> Result<BTreeSet<usize>, ReleaseError> {
+    let listed = row.text("contests");
+    if listed.is_empty() {
+        return Ok((0..contests.len()).collect());
+    }
+    let place = |id: &str| {
+        let place = contests.iter().position(|it| it.id.as_str() == id);
+        place.ok_or_else(|| row.wrong("contests", Wrong::NotAContest(id.to_owned())))
+    };
+    listed.split_whitespace().map(place).collect()
+}
+
+fn rules(
+    contests: &[ListedContest],
+    sheets: &Sheets,
+    has_turnout: bool,
+) -> Result<Rules, ReleaseError> {
+    let (room, check) = if has_turnout {
+        (
+            "room ballots Ballots cast\neach rejected Blank or rejected\n",
+            "must votes + rejected = ballots\n",
+        )
+    } else {
+        ("", "")
+    };
+    let head = "precinct-tally/rules/v1\ntitle A night that was counted before\n";
+    let mut text = format!("{head}{room}column votes Votes\nresult votes\n{check}");
+    for contest in contests {
+        let _ = writeln!(text, "contest {} {}", contest.id, contest.name);
+        for (id, name) in &contest.groups {
+            let _ = writeln!(text, "group {id} {name}");
+        }
+    }
+    let by_id: BTreeMap<_, _> = sheets.iter().map(|(asked, id)| (id, asked)).collect();
+    for (id, asked) in by_id {
+        let asked = asked.iter().filter_map(|place| contests.get(*place));
+        let asked: Vec<&str> = asked.map(|contest| contest.id.as_str()).collect();
+        let _ = writeln!(text, "sheet {id} {}", asked.join(" "));
+    }
+    Rules::parse(&text).map_err(|error| made(error.to_string()))
+}
+
+/// The cells that the files have given so far.
+struct Figures<'a> {
+    rules: &'a Rules,
+    roster: &'a Roster,
+    units: BTreeMap<&'a UnitId, BTreeMap<Cell, u64>>,
+}
+
+impl<'a> Figures<'a> {
+    fn add_votes(&mut self, row: Row<'_>) -> Result<(), ReleaseError> {
+        let (unit, part) = self.subject(row)?;
+        let candidate = name(row, "candidate")?;
+        let group = part.groups().iter().find(|group| group.name == candidate);
+        let group = row.parse("candidate", |_| group, Wrong::UnknownGroup)?;
+        match self.put(row, (unit, part), "votes", Some(&group.id))? {
+            Some(_) => Err(row.wrong("candidate", Wrong::GroupTwice(candidate))),
+            None => Ok(()),
+        }
+    }
+
+    fn add_turnout(&mut self, row: Row<'_>) -> Result<(), ReleaseError> {
+        let subject = self.subject(row)?;
+        if self.put(row, subject, "rejected", None)?.is_some() {
+            let contest = row.text("contest").to_owned();
+            return Err(row.wrong("contest", Wrong::GroupTwice(contest)));
+        }
+        let here = row.count("ballots")?;
+        match self.put(row, subject, "ballots", None)? {
+            Some(before) if before != here => {
+                let (here, before) = (here.to_string(), before.to_string());
+                Err(row.wrong("ballots", Wrong::OtherAttendance { here, before }))
+            }
+            Some(_) | None => Ok(()),
+        }
+    }
+
+    /// A row's precinct and contest.
+    fn subject(&self, row: Row<'_>) -> Result<(&'a UnitId, &'a Rules), ReleaseError> {
+        let unit = |id| self.roster.unit(&UnitId::parse(id).ok()?);
+        let unit = row.parse("precinct_id", unit, Wrong::UnknownUnit)?;
+        let part = |id| self.rules.of_unit(unit).part(ContestId::parse(id)?);
+        let part = row.parse("contest", part, Wrong::NotOnSheet)?;
+        Ok((&unit.id, part.as_ref()))
+    }
+
+    /// Stores the figure of a field in the column of the same name. Returns the cell's earlier figure.
+    fn put(
+        &mut self,
+        row: Row<'_>,
+        (unit, part): (&'a UnitId, &Rules),
+        field: &str,
+        group: Option<&GroupId>,
+    ) -> Result<Option<u64>, ReleaseError> {
+        let column = row.parse(field, |_| ColumnId::parse(field), Wrong::NotAnId)?;
+        let group = group.cloned();
+        let cell = part.whole_cell(&Cell { column, group });
+        let cells = self.units.entry(unit).or_default();
+        Ok(cells.insert(cell, row.count(field)?))
+    }
+
+    fn into_sheets(mut self) -> BTreeMap<UnitId, Worksheet> {
+        let sheets = self.roster.units().filter_map(|unit| {
+            let given = self.units.remove(&unit.id)?;
+            let zeros = self.rules.of_unit(unit).cells().map(|cell| (cell, 0));
+            let sheet = Worksheet::new(zeros, Vec::new()).with(given);
+            Some((unit.id.clone(), sheet))
+        });
+        sheets.collect()
+    }
+}
