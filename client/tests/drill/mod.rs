@@ -2,6 +2,7 @@
 
 #![cfg(test)]
 
+mod contests;
 mod plans;
 mod scores;
 

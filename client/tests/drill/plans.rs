@@ -24,9 +24,12 @@ fn form(lines: &str) -> Rules {
 }
 
 /// Every true sheet follows the rules, every mistake is what its name says, and headquarters can learn the truth.
-fn check(rules: &Rules, plan: &Plan) {
+pub(super) fn check(rules: &Rules, plan: &Plan) {
     for part in &plan.units {
-        assert!(part.paper.lists_cells_of(rules), "{part:?}");
+        assert!(
+            part.paper.lists_cells_of(rules.of_unit(&part.unit)),
+            "{part:?}"
+        );
         assert_eq!(
             first_error(&part.unit, rules, &part.paper),
             None,

@@ -1,6 +1,6 @@
 //! Scores of a plan that is played against a ledger in memory.
 
-use caucus::{Slot, Standing};
+use caucus::{ContestId, Slot, Standing};
 use drill::score::{MissState, ReceiptsCheck, Records, Score, Task, TotalsCheck, Verdict};
 use drill::{Action, Event, Journal, JournalEntry, Mistake, Plan, StepResult};
 use drill_client::{leaf_of, read_records};
@@ -22,7 +22,11 @@ struct Played {
 
 impl Played {
     fn of(contest: Contest) -> Self {
-        let fixture = Fixture::new(Night::of(contest, 1, &Scale::units(90)), 3, 1);
+        Self::of_night(Night::of(contest, 1, &Scale::units(90)))
+    }
+
+    fn of_night(night: Night) -> Self {
+        let fixture = Fixture::new(night, 3, 1);
         let Night { rules, roster, .. } = &fixture.night;
         let plan = plan_of(1, rules, &generated(1, rules, roster), true);
         let gate = |words, scope| Gate {
@@ -94,7 +98,7 @@ impl Played {
         )
     }
 
-    fn export(&self) -> String {
+    fn export(&self, contest: Option<ContestId>) -> String {
         let generated = Moment::parse("2028-01-31T21:00:00Z").unwrap();
         let [name, abbreviation, state, build] = ["x"; 4].map(str::to_owned);
         let edition = Edition {
@@ -107,7 +111,7 @@ impl Played {
             generated,
             build,
         };
-        let publication = Publication::of(&View::new(&self.state), edition)
+        let publication = Publication::of(&View::new(&self.state).of_contest(contest), edition)
             .unwrap()
             .unwrap();
         String::from_utf8(export::checked(Format::CsvTidy, &publication).unwrap()).unwrap()
@@ -208,7 +212,7 @@ fn score_of_an_unfinished_drill_passes_nothing_and_names_no_later_mistake() {
 fn totals_check_finds_missing_sums_and_a_withheld_unit_that_counts() {
     for contest in CONTESTS {
         let mut played = Played::of(contest);
-        let export = played.export();
+        let export = played.export(None);
         let differences =
             |records: &Records, csv: &str| TotalsCheck::of(records, csv.as_bytes()).differences;
         assert_eq!(differences(&played.records, &export), [""; 0]);
@@ -224,6 +228,44 @@ fn totals_check_finds_missing_sums_and_a_withheld_unit_that_counts() {
         shown.unwrap().is_published = false;
         assert!(!differences(&played.records, &export).is_empty());
     }
+}
+
+#[test]
+fn score_with_contests_checks_the_totals_and_the_leader_of_each() {
+    let mut played = Played::of_night(super::contests::night());
+    assert_eq!(played.score().system, Verdict::Passed);
+    let ids = ["governor", "house12", "house13", "levy"].map(ContestId::parse);
+    let exports = ids.map(|id| played.export(id));
+    let wrong_totals = |records: &Records| {
+        let checks = ids.iter().zip(&exports);
+        let checks = checks.map(|(id, csv)| TotalsCheck::of_contest(records, *id, csv.as_bytes()));
+        checks.reduce(TotalsCheck::and).unwrap().differences
+    };
+    assert_eq!(wrong_totals(&played.records), [""; 0]);
+
+    let before = played.score().contests;
+    let loser = if before[3].current_leaders == ["No"] {
+        "Yes"
+    } else {
+        "No"
+    };
+    let row = format!("levy.{}", loser.to_lowercase()).parse().unwrap();
+    let cell = caucus::Cell::of(caucus::ColumnId::parse("votes").unwrap(), &row);
+    let mut units = played.records.units.values_mut();
+    let unit = units.find(|it| it.is_published && it.current().is_some());
+    let figures = &mut unit.unwrap().versions.last_mut().unwrap().figures;
+    *figures = figures.take().map(|sheet| sheet.with([(cell, 900_000)]));
+    let after = played.score().contests;
+    assert_eq!(after[..3], before[..3]);
+    assert_eq!(after[3].current_leaders, [loser]);
+    assert_eq!(after[3].true_leaders, before[3].true_leaders);
+    let wrong = wrong_totals(&played.records);
+    assert_eq!(wrong.len(), 2, "{wrong:?}");
+    assert!(
+        wrong
+            .iter()
+            .all(|it| it.starts_with("Shall the library levy"))
+    );
 }
 
 #[test]

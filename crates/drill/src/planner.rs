@@ -139,7 +139,7 @@ fn needs_player(unit: &UnitPlan) -> bool {
 struct Casting<'a> {
     planner: &'a Planner<'a>,
     sheets: &'a [(Unit, Worksheet)],
-    race: Option<Race<'a>>,
+    races: Vec<Race<'a>>,
     random: Random,
     /// In random order, each with its index in `sheets`.
     free: Vec<(usize, &'a (Unit, Worksheet))>,
@@ -153,11 +153,11 @@ impl<'a> Casting<'a> {
         let mut random = Random::fork(planner.seed, "parts");
         let mut free: Vec<_> = sheets.iter().enumerate().collect();
         random.shuffle(&mut free);
-        let race = Race::of(planner.rules, sheets);
+        let races = Race::all(planner.rules, sheets);
         Self {
             planner,
             sheets,
-            race,
+            races,
             random,
             free,
             impossible: Vec::new(),
@@ -199,12 +199,19 @@ impl<'a> Casting<'a> {
             Mistake::Contradiction => self.contradict(unit, paper)?,
             // All swaps harm the leader, so that they do not cancel out.
             Mistake::Swapped => self
-                .race
-                .as_ref()
-                .filter(|race| race.lead(paper) > 0)?
+                .races_from(index)
+                .find(|race| race.lead(paper) > 0)?
                 .swapped(paper),
-            Mistake::Correction => self.race.as_ref()?.swapped(paper),
-            Mistake::WrongPrecinct => self.sheets.get(index + 1)?.1.clone(),
+            Mistake::Correction => self
+                .races_from(index)
+                .map(|race| race.swapped(paper))
+                .find(|typed| typed != paper)?,
+            Mistake::WrongPrecinct => {
+                let mut next = self.sheets.iter().skip(index + 1);
+                next.find(|(other, _)| other.sheet() == unit.sheet())?
+                    .1
+                    .clone()
+            }
         };
         let second_entry = mistake.needs_review() && (!can_photograph || self.random.chance(500));
         (typed != *paper).then_some(Channel::Page {
@@ -213,17 +220,29 @@ impl<'a> Casting<'a> {
         })
     }
 
-    /// One of the slips of 2020. If the form checks none of them, a figure gets two more digits.
+    /// All races. Each unit begins with another one, so that every contest gets mistakes.
+    fn races_from(&self, index: usize) -> impl Iterator<Item = &Race<'a>> {
+        self.races.iter().cycle().skip(index).take(self.races.len())
+    }
+
+    /// One of the slips of 2020. If the form checks none of them, a figure gets two more digits. With contests it is
+    /// always a figure of one contest.
     fn contradict(&mut self, unit: &Unit, paper: &Worksheet) -> Option<Worksheet> {
         let rules = self.planner.rules;
         let mut slipped = paper.clone();
-        slip(&mut self.random, rules, unit, &mut slipped);
+        let mut cells = paper.cells().to_vec();
+        if rules.has_contests() {
+            cells.retain(|(cell, _)| cell.group.is_some());
+            self.random.shuffle(&mut cells);
+        } else {
+            slip(&mut self.random, rules, unit, &mut slipped);
+        }
         let longer = |(cell, number): &(Cell, u64)| {
             paper
                 .clone()
                 .with([(cell.clone(), number.saturating_mul(100))])
         };
-        let mut tries = std::iter::once(slipped).chain(paper.cells().iter().map(longer));
+        let mut tries = std::iter::once(slipped).chain(cells.iter().map(longer));
         tries.find(|sheet| {
             first_error(unit, rules, sheet).is_some()
                 && sheet

@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
+pub use self::leaders::ContestLeaders;
 use self::leaders::leaders;
 pub use self::records::{Records, UnitRecord, UnitVersion};
 pub use self::totals::TotalsCheck;
@@ -52,10 +53,13 @@ pub struct Score {
     pub right_but_under_review: usize,
     /// The units that are wrong or missing, the most harmful first.
     pub misses: Vec<Miss>,
-    /// Who leads on the true sheets of the played units.
+    /// Who leads on the true sheets of the played units. With contests, in the first one.
     pub true_leaders: Vec<String>,
     /// Who leads on their current reports.
     pub current_leaders: Vec<String>,
+    /// The leaders of each contest, if the election has contests.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub contests: Vec<ContestLeaders>,
 }
 
 /// One of the two verdicts.
@@ -125,6 +129,7 @@ impl Score {
             .filter(|step| !left_out.contains(step.unit.as_str()));
         let ids = plan.units.iter().map(|part| &part.unit.id);
         let unflagged = units.iter().filter(|unit| unit.has_passed_the_rules());
+        let first = records.rules.parts().next().unwrap_or(&records.rules);
         let mut score = Self {
             system: Verdict::Unfinished,
             headquarters: Verdict::Unfinished,
@@ -149,8 +154,9 @@ impl Score {
             flagged_without_mistake: count(|it| it.part.mistake.is_none() && it.was_flagged()),
             right_but_under_review: count(|it| it.is_under_review() && it.miss().is_none()),
             misses: units.iter().filter_map(PlayedUnit::miss).collect(),
-            true_leaders: leaders(records, &papers),
-            current_leaders: leaders(records, &reports),
+            true_leaders: leaders(records, first, &papers),
+            current_leaders: leaders(records, first, &reports),
+            contests: ContestLeaders::all(records, &papers, &reports),
         };
         score.misses.sort_by_key(|miss| miss.state);
         score.judge();

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{GroupId, Kind};
+use caucus::{ContestId, GroupId, Kind, Rules};
 use serde::{Deserialize, Serialize};
 
 use super::records::Records;
@@ -34,17 +34,39 @@ type Sums = BTreeMap<[String; 4], u128>;
 impl TotalsCheck {
     /// `records` and `export` must be of the same size of the log.
     pub fn of(records: &Records, export: &[u8]) -> Self {
-        let (reports, sums) = add(records);
-        let differences = compare(sums, export)
+        Self::of_contest(records, None, export)
+    }
+
+    /// The same for the export of one contest. As in exports, the default is the first.
+    pub fn of_contest(records: &Records, contest: Option<ContestId>, export: &[u8]) -> Self {
+        let rules = &records.rules;
+        let part = contest.and_then(|id| rules.part(id)).map(AsRef::as_ref);
+        let part = part.or_else(|| rules.parts().next()).unwrap_or(rules);
+        let (reports, sums) = add(records, part);
+        let mut differences = compare(sums, export)
             .unwrap_or_else(|error| vec![format!("the export cannot be read: {error}")]);
+        if let Some(contest) = part.contest() {
+            for difference in &mut differences {
+                *difference = format!("{}: {difference}", contest.name);
+            }
+        }
         Self {
             reports,
             differences,
         }
     }
+
+    /// Adds the check of another contest.
+    #[must_use]
+    pub fn and(mut self, other: Self) -> Self {
+        self.reports = self.reports.max(other.reports);
+        self.differences.extend(other.differences);
+        self
+    }
 }
 
-fn add(records: &Records) -> (usize, Sums) {
+/// The number of all published reports, and their sums in one contest.
+fn add(records: &Records, part: &Rules) -> (usize, Sums) {
     let (mut reports, mut sums) = (0, Sums::new());
     for unit in records.roster.units() {
         let record = records
@@ -55,6 +77,9 @@ fn add(records: &Records) -> (usize, Sums) {
             continue;
         };
         reports += usize::from(!unit.id.is_canary());
+        let Some(sheet) = sheet.part(part) else {
+            continue;
+        };
         let level = match unit.kind {
             Kind::Precinct { .. } => "county",
             Kind::Satellite { .. } => "pool",

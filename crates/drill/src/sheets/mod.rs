@@ -1,6 +1,7 @@
 //! Generates sheets for any rules, and puts contradictions into them.
 
 mod checks;
+mod contests;
 mod race;
 mod rooms;
 mod slips;

@@ -4,40 +4,48 @@ use std::cmp::Reverse;
 
 use caucus::{Cell, GroupId, Rules, Unit, Worksheet};
 
-/// The first and the second group.
+/// The first and the second group of one contest, by their ids in reports.
 pub(crate) struct Race<'r> {
     rules: &'r Rules,
-    first: &'r GroupId,
-    second: &'r GroupId,
+    first: GroupId,
+    second: GroupId,
 }
 
 impl<'r> Race<'r> {
-    /// `None` if the rules have only one candidate.
-    pub(crate) fn of(rules: &'r Rules, sheets: &[(Unit, Worksheet)]) -> Option<Self> {
+    /// The race of each contest that has two candidates.
+    pub(crate) fn all(rules: &'r Rules, sheets: &[(Unit, Worksheet)]) -> Vec<Self> {
+        let parts = rules.parts();
+        parts.filter_map(|part| Self::of(part, sheets)).collect()
+    }
+
+    fn of(rules: &'r Rules, sheets: &[(Unit, Worksheet)]) -> Option<Self> {
         let groups = rules.groups().iter().map(|group| &group.id);
-        let mut groups: Vec<&GroupId> = groups.filter(|id| !id.is_write_ins()).collect();
+        let groups = groups.filter(|id| !id.is_write_ins());
+        let mut groups: Vec<GroupId> = groups.map(|id| rules.whole_group(id)).collect();
         groups.sort_by_cached_key(|group| {
             Reverse(votes(rules, sheets.iter().map(|(_, sheet)| sheet), group))
         });
         Some(Self {
             rules,
-            first: groups.first()?,
-            second: groups.get(1)?,
+            first: groups.first()?.clone(),
+            second: groups.get(1)?.clone(),
         })
     }
 
     /// How far the first group is ahead on one sheet.
     pub(crate) fn lead(&self, sheet: &Worksheet) -> i128 {
-        votes(self.rules, [sheet], self.first) - votes(self.rules, [sheet], self.second)
+        votes(self.rules, [sheet], &self.first) - votes(self.rules, [sheet], &self.second)
     }
 
-    /// The sheet with the rows of the two exchanged. It passes the same checks.
+    /// The sheet with the rows of the two exchanged. It passes the same checks. A sheet without this contest stays as it is.
     pub(crate) fn swapped(&self, sheet: &Worksheet) -> Worksheet {
         let cells = self.rules.form().columns().iter().flat_map(|column| {
-            [(self.first, self.second), (self.second, self.first)]
+            [(&self.first, &self.second), (&self.second, &self.first)]
                 .map(|(to, from)| (Cell::of(column.id, to), sheet.number(column.id, Some(from))))
         });
-        sheet.clone().with(cells)
+        sheet
+            .clone()
+            .with(cells.filter(|(cell, _)| sheet.get(cell).is_some()))
     }
 
     /// Exchanges their rows on some sheets, until the totals are close but not equal.

@@ -2,9 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{Cell, Kind, People, Prints, Rules, Unit, Worksheet};
+use caucus::{Cell, ContestId, Kind, People, Prints, Rules, Unit, Worksheet, findings};
 
 use super::checks::satisfy;
+use super::contests::{folded, shared_cells, whole_cells};
 use super::race::Race;
 use super::rooms::{Strengths, cast_votes, hold_caucus};
 use super::slips::first_error;
@@ -25,14 +26,17 @@ pub struct Unsatisfiable {
     finding: String,
 }
 
-/// A sheet without errors for each unit. In a count, the first two candidates are close.
+/// A sheet without errors for each unit. In a count, the first two candidates of each contest are close.
 pub fn generate(
     seed: u64,
     rules: &Rules,
     units: Vec<Unit>,
 ) -> Result<Vec<(Unit, Worksheet)>, Unsatisfiable> {
     let mut random = Random::fork(seed, "sheets");
-    let strengths = strengths(&mut random, rules);
+    let strengths = rules
+        .parts()
+        .map(|part| (contest_of(part), strengths(&mut random, part)));
+    let strengths = strengths.collect();
     let mut generator = Generator {
         random,
         rules,
@@ -43,14 +47,39 @@ pub fn generate(
         .into_iter()
         .map(|unit| generator.sheet(&unit).map(|sheet| (unit, sheet)));
     let mut sheets = sheets.collect::<Result<Vec<_>, _>>()?;
-    if let Some(race) = Race::of(rules, &sheets).filter(|_| rules.award().is_none()) {
-        race.make_close(&mut sheets);
+    if rules.award().is_none() {
+        for race in Race::all(rules, &sheets) {
+            race.make_close(&mut sheets);
+        }
     }
     Ok(sheets)
 }
 
 /// A whole sheet with the given cells. A missing number of the room follows from the rules; any other missing cell is 0.
+/// With contests the rules must be those of the sheet's unit.
 pub fn complete(rules: &Rules, given: &BTreeMap<Cell, u64>) -> Worksheet {
+    if !rules.has_contests() {
+        return complete_part(rules, given);
+    }
+    let of_part = |part: &Rules, given: &BTreeMap<Cell, u64>| {
+        let cells = given.iter();
+        let own = cells.filter_map(|(cell, number)| Some((part.part_cell(cell)?, *number)));
+        complete_part(part, &own.collect())
+    };
+    // The room must be large enough for every contest.
+    let mut with_room = given.clone();
+    for part in rules.parts() {
+        for (cell, number) in shared_cells(part, &of_part(part, given)) {
+            let largest = with_room.entry(cell).or_default();
+            *largest = number.max(*largest);
+        }
+    }
+    let parts = rules.parts();
+    let cells = parts.flat_map(|part| whole_cells(part, &of_part(part, &with_room)));
+    Worksheet::new(cells, Vec::new())
+}
+
+fn complete_part(rules: &Rules, given: &BTreeMap<Cell, u64>) -> Worksheet {
     let mut sheet = Worksheet::new(
         rules.cells().map(|cell| (cell, 0)).chain(given.clone()),
         Vec::new(),
@@ -94,10 +123,14 @@ fn strengths(random: &mut Random, rules: &Rules) -> Strengths {
     weigh.collect()
 }
 
+fn contest_of(part: &Rules) -> Option<ContestId> {
+    part.contest().map(|contest| contest.id)
+}
+
 struct Generator<'r> {
     random: Random,
     rules: &'r Rules,
-    strengths: Strengths,
+    strengths: BTreeMap<Option<ContestId>, Strengths>,
     seen: BTreeSet<String>,
 }
 
@@ -111,7 +144,7 @@ impl Generator<'_> {
             if let Some(error) = first_error(unit, self.rules, &sheet) {
                 finding = format!("{}: {}", error.code, error.figures);
             } else if ties.is_empty()
-                && Prints::of(self.rules, &sheet)
+                && Prints::of(self.rules.of_unit(unit), &sheet)
                     .all
                     .is_none_or(|print| self.seen.insert(print))
             {
@@ -127,13 +160,41 @@ impl Generator<'_> {
     }
 
     fn draw(&mut self, unit: &Unit) -> Worksheet {
-        let (people, rules) = (self.turnout(unit), self.rules);
+        let (people, rules) = (self.turnout(unit), self.rules.of_unit(unit));
+        let mut parts = rules.parts();
+        let first = parts.next().unwrap_or(rules);
+        let model = self.draw_part(unit, first, people, &[]);
+        let (mut cells, room) = (whole_cells(first, &model), shared_cells(first, &model));
+        for part in parts {
+            // Some people skip a contest, if the form allows that.
+            let fewer = People::of_sum(people.get() - self.random.below(people.get() / 15));
+            let drawn = [fewer, people].into_iter().find_map(|people| {
+                let sheet = self.draw_part(unit, part, people, &room);
+                findings(unit, part, &sheet).is_empty().then_some(sheet)
+            });
+            let sheet = drawn.unwrap_or_else(|| folded(part, &model));
+            cells.extend(whole_cells(part, &sheet));
+        }
+        Worksheet::new(cells, model.ties)
+    }
+
+    /// The sheet of one contest. `room` has the numbers that an earlier contest has fixed.
+    fn draw_part(
+        &mut self,
+        unit: &Unit,
+        rules: &Rules,
+        people: People,
+        room: &[(Cell, u64)],
+    ) -> Worksheet {
+        let strengths = self.strengths.get(&contest_of(rules));
+        let strengths = &strengths.cloned().unwrap_or_default();
         let counted = if rules.award().is_some() {
-            let room = hold_caucus(&mut self.random, rules, &self.strengths, unit, people);
+            let room = hold_caucus(&mut self.random, rules, strengths, unit, people);
             let percent_early = self.random.below(70);
             written(rules, &room, |number| number * percent_early / 100)
         } else {
-            self.count(people)
+            self.count(rules, strengths, people)
+                .with(room.iter().cloned())
         };
         let free: Vec<Cell> = rules
             .cells()
@@ -175,10 +236,10 @@ impl Generator<'_> {
     }
 
     /// Each group's votes, spread over the columns of the result.
-    fn count(&mut self, people: People) -> Worksheet {
+    fn count(&mut self, rules: &Rules, strengths: &Strengths, people: People) -> Worksheet {
         let mut cells = Vec::new();
-        for (group, mut rest) in cast_votes(&mut self.random, self.rules, &self.strengths, people) {
-            let mut columns = self.rules.form().result().columns().peekable();
+        for (group, mut rest) in cast_votes(&mut self.random, rules, strengths, people) {
+            let mut columns = rules.form().result().columns().peekable();
             while let Some(column) = columns.next() {
                 let part = columns.peek().map_or(rest, |_| self.random.below(rest));
                 rest -= part;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use caucus::{Roster, Rules, Worksheet};
+use caucus::{GroupId, Roster, Rules, Worksheet};
 use drill::score::Task;
 use drill::{Channel, Mistake, Player, UnitPlan};
 use pdf::statement::{Block, Column, Statement};
@@ -209,40 +209,51 @@ impl Handouts<'_> {
                 .zip(codes)
                 .map(|(number, code)| Block::Heading(format!("Telephone code {number}: {code}"))),
         );
-        blocks.extend(self.figures(&part.paper));
+        blocks.extend(figures(self.rules.of_unit(&part.unit), &part.paper));
         blocks
     }
+}
 
-    fn figures(&self, paper: &Worksheet) -> impl Iterator<Item = Block> {
-        let form = self.rules.form();
-        let room = form.room().iter().map(|column| {
-            Block::Paragraph(format!(
-                "{}: {}",
-                column.name,
-                paper.number(column.id, None)
-            ))
-        });
-        let columns = form
+/// A unit's figures in the order of the paper.
+fn figures(rules: &Rules, paper: &Worksheet) -> Vec<Block> {
+    let line = |column: &caucus::Column, row: Option<&GroupId>| {
+        Block::Paragraph(format!("{}: {}", column.name, paper.number(column.id, row)))
+    };
+    let form = rules.form();
+    let mut blocks: Vec<Block> = form.room().iter().map(|it| line(it, None)).collect();
+    for part in rules.parts() {
+        let contest = part.contest();
+        blocks.extend(contest.map(|contest| Block::Heading(contest.name.clone())));
+        blocks.push(candidates(part, paper));
+        let row = contest.map(|contest| contest.id.row());
+        blocks.extend(form.each().iter().map(|it| line(it, row.as_ref())));
+    }
+    blocks
+}
+
+fn candidates(part: &Rules, paper: &Worksheet) -> Block {
+    let form = part.form();
+    let columns = form
+        .columns()
+        .iter()
+        .map(|column| Column::Numbers(column.name.clone()));
+    let rows = part.groups().iter().map(|group| {
+        let row = part.whole_group(&group.id);
+        let numbers = form
             .columns()
             .iter()
-            .map(|column| Column::Numbers(column.name.clone()));
-        let rows = self.rules.groups().iter().map(|group| {
-            let numbers = form
-                .columns()
-                .iter()
-                .map(|column| paper.number(column.id, Some(&group.id)).to_string());
-            std::iter::once(group.name.clone()).chain(numbers).collect()
-        });
-        // An empty column keeps one or two figures close to their name.
-        let filler = (form.columns().len() < 3).then(|| Column::Text(String::new(), 4));
-        let columns = std::iter::once(Column::Text("Candidate".to_owned(), 2))
-            .chain(columns)
-            .chain(filler)
-            .collect();
-        room.chain([Block::Table {
-            columns,
-            rows: rows.collect(),
-        }])
+            .map(|column| paper.number(column.id, Some(&row)).to_string());
+        std::iter::once(group.name.clone()).chain(numbers).collect()
+    });
+    // An empty column keeps one or two figures close to their name.
+    let filler = (form.columns().len() < 3).then(|| Column::Text(String::new(), 4));
+    let columns = std::iter::once(Column::Text("Candidate".to_owned(), 2))
+        .chain(columns)
+        .chain(filler)
+        .collect();
+    Block::Table {
+        columns,
+        rows: rows.collect(),
     }
 }
 

@@ -136,7 +136,10 @@ pub(super) fn sheets(
     Ok(counts
         .units
         .into_iter()
-        .map(|(unit, given)| (unit, complete(rules, &given)))
+        .filter_map(|(id, given)| {
+            let sheet = complete(rules.of_unit(roster.unit(&id)?), &given);
+            Some((id, sheet))
+        })
         .collect())
 }
 

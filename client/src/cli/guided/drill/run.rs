@@ -238,7 +238,7 @@ fn check_log(log: &VerifiedLog<'_>, drill: &Drill) -> Outcome<()> {
         .plan
         .units
         .iter()
-        .all(|part| part.paper.lists_cells_of(&rules))
+        .all(|part| part.paper.lists_cells_of(rules.of_unit(&part.unit)))
     {
         return Err(outdated("a candidate was added since it was made"));
     }

@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
+use caucus::ContestId;
 use clap::Args;
 use client_core::outbox::Entry;
 use drill::Journal;
@@ -15,7 +16,7 @@ use proto::v1;
 use super::log::{self, UNREADABLE, VerifiedLog, present};
 use super::saved::Drill;
 use super::score_page::{SCORE, ScorePage};
-use crate::cli::auditor::export::download;
+use crate::cli::auditor::export::download_all;
 use crate::cli::auditor::log::read_leaves;
 use crate::cli::auditor::log::verify::LogSource;
 use crate::cli::guided::folder::Folder;
@@ -53,7 +54,8 @@ const PAUSE: Duration = Duration::from_millis(500);
 struct Evidence {
     journal: Journal,
     outbox: Vec<Entry>,
-    export: Option<(v1::ExportHead, Vec<u8>)>,
+    /// One file for each contest, all of one size of the log. Empty if the log is a copy.
+    exports: Vec<(v1::ExportHead, Vec<u8>)>,
 }
 
 impl ScoreDrill {
@@ -72,7 +74,7 @@ impl ScoreDrill {
             let evidence = Evidence {
                 journal,
                 outbox,
-                export: self.export(output).await?,
+                exports: self.exports(output).await?,
             };
             let (score, records) = &self.score(output, drill, &evidence).await?;
             let page = ScorePage {
@@ -92,21 +94,22 @@ impl ScoreDrill {
         })
     }
 
-    async fn export(&self, output: Output) -> Outcome<Option<(v1::ExportHead, Vec<u8>)>> {
+    async fn exports(&self, output: Output) -> Outcome<Vec<(v1::ExportHead, Vec<u8>)>> {
         if self.source.from.is_some() {
-            return Ok(None);
+            return Ok(Vec::new());
         }
         let request = v1::GetExportRequest {
             format: Download::Data(Format::CsvTidy).as_str().to_owned(),
-            local: false,
+            all_contests: true,
+            ..v1::GetExportRequest::default()
         };
         let connections = self
             .source
             .reader
             .connect(output, &self.source.remote.network)?;
-        match download(&connections, request).await {
+        match download_all(&connections, request).await {
             Err(failure) if failure.exit == Exit::Refused => Err(failure),
-            other => other.map(Some).now("the nodes must run: on a laptop, continue `tally rehearse` first; otherwise see `tally status`"),
+            other => other.now("the nodes must run: on a laptop, continue `tally rehearse` first; otherwise see `tally status`"),
         }
     }
 
@@ -146,11 +149,11 @@ impl Evidence {
             .or_fail(Exit::Failed, UNREADABLE)?
             .get();
         let mut records = present(read_records(&log.view))?;
-        let totals = match &self.export {
+        let totals = match self.exports.first() {
             None => None,
             Some((head, _)) if head.tree_size > size => return Ok(None),
-            Some((head, csv)) if head.tree_size == size => Some(TotalsCheck::of(&records, csv)),
-            Some((head, csv)) => Some(TotalsCheck::of(&records_at(log, head.tree_size)?, csv)),
+            Some((head, _)) if head.tree_size == size => self.totals(&records),
+            Some((head, _)) => self.totals(&records_at(log, head.tree_size)?),
         };
         // Headquarters cannot know which of two chairs has the true sheet, so such units are not scored.
         let others = reported_by_others(
@@ -181,6 +184,17 @@ impl Evidence {
             Score::of(&drill.saved.plan, &self.journal, &records, receipts, totals),
             records,
         )))
+    }
+
+    /// Checks every contest. If its file is missing, all its sums are missing.
+    fn totals(&self, records: &Records) -> Option<TotalsCheck> {
+        let checks = records.rules.parts().map(|part| {
+            let contest = part.contest().map(|contest| contest.id);
+            let mut files = self.exports.iter();
+            let file = files.find(|(head, _)| ContestId::parse(&head.contest) == contest);
+            TotalsCheck::of_contest(records, contest, file.map_or(&[], |(_, csv)| csv))
+        });
+        checks.reduce(TotalsCheck::and)
     }
 }
 

@@ -255,13 +255,7 @@ impl ScorePage<'_> {
     }
 
     fn headquarters(&self) -> (String, Vec<String>) {
-        let Score {
-            units,
-            misses,
-            true_leaders,
-            current_leaders,
-            ..
-        } = self.score;
+        let Score { units, misses, .. } = self.score;
         let missing = misses
             .iter()
             .filter(|miss| miss.state == MissState::Missing)
@@ -272,18 +266,7 @@ impl ScorePage<'_> {
                 units - misses.len(),
                 misses.len() - missing
             ),
-            if true_leaders == current_leaders {
-                format!(
-                    "In these precincts {}, as on the true sheets.",
-                    lead(current_leaders)
-                )
-            } else {
-                format!(
-                    "In these precincts {}, but on the true sheets {}.",
-                    lead(current_leaders),
-                    lead(true_leaders)
-                )
-            },
+            self.leaders(),
         ];
         let remarks = [
             (
@@ -304,6 +287,43 @@ impl ScorePage<'_> {
         (
             format!("Headquarters: {}", verdict(self.score.headquarters)),
             sentences,
+        )
+    }
+
+    /// With contests, it names only those whose leader is wrong.
+    fn leaders(&self) -> String {
+        let Score {
+            true_leaders,
+            current_leaders,
+            contests,
+            ..
+        } = self.score;
+        if contests.is_empty() {
+            return format!(
+                "In these precincts {}.",
+                compared(current_leaders, true_leaders)
+            );
+        }
+        let wrong = contests
+            .iter()
+            .filter(|it| it.true_leaders != it.current_leaders);
+        let wrong = wrong.map(|it| {
+            format!(
+                "{}: {}",
+                it.contest_name,
+                compared(&it.current_leaders, &it.true_leaders)
+            )
+        });
+        let wrong: Vec<String> = wrong.collect();
+        if wrong.is_empty() {
+            return "In these precincts every contest has the same leader as on the true sheets."
+                .to_owned();
+        }
+        format!(
+            "In these precincts the leader is wrong in {} of {} contests. {}.",
+            wrong.len(),
+            contests.len(),
+            some(&wrong)
         )
     }
 
@@ -363,6 +383,18 @@ const fn verdict(verdict: Verdict) -> &'static str {
         Verdict::Passed => "PASSED",
         Verdict::Failed => "NOT PASSED",
         Verdict::Unfinished => "NOT FINISHED",
+    }
+}
+
+fn compared(current: &[String], on_paper: &[String]) -> String {
+    if current == on_paper {
+        format!("{}, as on the true sheets", lead(current))
+    } else {
+        format!(
+            "{}, but on the true sheets {}",
+            lead(current),
+            lead(on_paper)
+        )
     }
 }
 

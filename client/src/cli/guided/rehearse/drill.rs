@@ -63,7 +63,10 @@ impl Rehearsal {
         let shown = on_network(async {
             results::fetch(
                 &cluster.network()?.connect()?,
-                proto::v1::GetResultsRequest::default(),
+                proto::v1::GetResultsRequest {
+                    all_contests: true,
+                    ..Default::default()
+                },
             )
             .await
         })?;

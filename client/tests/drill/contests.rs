@@ -1,0 +1,90 @@
+//! Plans for elections with several contests.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use caucus::{Cell, ColumnId, Roster, Rules, Worksheet};
+use drill::sheets::{complete, first_error};
+use drill::{Channel, Mistake};
+use testkit::Night;
+
+use super::plans::check;
+use super::{generated, plan_of};
+
+/// The rules of the straw polls, with 120 precincts on their two sheets.
+pub(super) fn night() -> Night {
+    let mut night = Night::straw_polls();
+    let copies = (0..10).flat_map(|copy| {
+        night.roster.units().cloned().map(move |mut unit| {
+            unit.id = format!("{}-{copy}", unit.id).parse().unwrap();
+            unit
+        })
+    });
+    night.roster = Roster::new(night.roster.counties().cloned(), copies).unwrap();
+    night.reports.clear();
+    night
+}
+
+#[test]
+fn plan_with_contests_has_every_kind_of_mistake_and_each_in_one_contest() {
+    let Night { rules, roster, .. } = night();
+    let plan = plan_of(3, &rules, &generated(3, &rules, &roster), true);
+    check(&rules, &plan);
+    for kind in Mistake::ALL {
+        assert!(
+            plan.units.iter().any(|it| it.mistake == Some(kind)),
+            "{kind:?}"
+        );
+    }
+    let mut with_mistakes = BTreeSet::new();
+    for unit in &plan.units {
+        let (Channel::Page { typed, .. }, Some(mistake)) = (&unit.channel, unit.mistake) else {
+            continue;
+        };
+        assert!(typed.lists_cells_of(rules.of_unit(&unit.unit)), "{unit:?}");
+        if mistake != Mistake::WrongPrecinct {
+            let wrong = rules
+                .parts()
+                .filter(|it| typed.part(it) != unit.paper.part(it));
+            let wrong: Vec<_> = wrong.map(|it| it.contest().unwrap().id).collect();
+            assert_eq!(wrong.len(), 1, "{unit:?}");
+            with_mistakes.extend(wrong);
+        }
+    }
+    assert!(with_mistakes.len() >= 3, "{with_mistakes:?}");
+}
+
+#[test]
+fn generate_satisfies_each_form_in_every_contest() {
+    let Night { rules, roster, .. } = night();
+    let text = rules.to_string();
+    let (_, contests) = text.split_at(text.find("contest ").unwrap());
+    for form in [
+        "column votes Votes\nresult votes",
+        "room ballots Ballots\ncolumn votes Votes\nresult votes\nmust votes = ballots",
+        "each valid Valid\ncolumn votes Votes\nresult votes\nmust votes = valid",
+        "room mailed Mailed\nroom present Present\ncolumn early Early\ncolumn hall Hall\nresult early + hall\n\
+         must early = mailed\nmust hall = present",
+    ] {
+        let text = format!("precinct-tally/rules/v1\ntitle Vote\n{form}\n{contests}");
+        let rules = Rules::parse(&text).unwrap();
+        for (unit, sheet) in generated(1, &rules, &roster) {
+            assert!(sheet.lists_cells_of(rules.of_unit(&unit)), "{form}");
+            assert_eq!(first_error(&unit, &rules, &sheet), None, "{form}");
+        }
+    }
+}
+
+#[test]
+fn complete_takes_the_ballots_from_the_contest_with_the_most_votes() {
+    let night = Night::straw_polls();
+    let unit = night.unit(&night.reports[0]);
+    let cell =
+        |column, row: &str| Cell::of(ColumnId::parse(column).unwrap(), &row.parse().unwrap());
+    let given = [("governor.ash", 7), ("house13.yew", 9), ("levy.no", 4)];
+    let given = BTreeMap::from(given.map(|(row, votes)| (cell("votes", row), votes)));
+    let sheet: Worksheet = complete(night.rules.of_unit(unit), &given);
+    assert!(sheet.lists_cells_of(night.rules.of_unit(unit)));
+    assert_eq!(first_error(unit, &night.rules, &sheet), None);
+    let rejected = ["governor", "house13", "levy"].map(|row| sheet.get(&cell("rejected", row)));
+    assert_eq!(rejected, [Some(&2), Some(&0), Some(&5)]);
+}

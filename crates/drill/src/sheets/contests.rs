@@ -1,0 +1,37 @@
+//! Puts a sheet together from the sheets of its contests, which share the numbers of the room.
+
+use std::collections::BTreeMap;
+
+use caucus::{Cell, Rules, Worksheet};
+
+/// The cells of one contest's sheet, as a report names them.
+pub(super) fn whole_cells(part: &Rules, sheet: &Worksheet) -> Vec<(Cell, u64)> {
+    let cells = sheet.cells().iter();
+    cells
+        .map(|(cell, number)| (part.whole_cell(cell), *number))
+        .collect()
+}
+
+/// The numbers on one contest's sheet that all contests share.
+pub(super) fn shared_cells(part: &Rules, sheet: &Worksheet) -> Vec<(Cell, u64)> {
+    let mut cells = whole_cells(part, sheet);
+    cells.retain(|(cell, _)| cell.group.is_none());
+    cells
+}
+
+/// A sheet of `part` with the room and the column totals of `model`, the sheet of another contest. Each of its rows is a
+/// sum of the model's rows, so it passes the same checks.
+pub(super) fn folded(part: &Rules, model: &Worksheet) -> Worksheet {
+    let room = part.cells().map(|cell| {
+        let number = model.get(&cell).filter(|_| cell.group.is_none());
+        (cell, number.copied().unwrap_or_default())
+    });
+    let mut cells: BTreeMap<Cell, u64> = room.collect();
+    for column in part.form().columns() {
+        let groups = part.groups().iter().cycle();
+        for ((_, number), group) in model.column(column.id).iter().zip(groups) {
+            *cells.entry(Cell::of(column.id, &group.id)).or_default() += number;
+        }
+    }
+    Worksheet::new(cells, Vec::new())
+}
