@@ -9,3 +9,4 @@ mod log;
 mod night;
 mod released_paths;
 mod releases;
+mod several_contests;

@@ -1,0 +1,137 @@
+//! Whole nights with several contests, played against a ledger in memory and read from its exports.
+
+#![cfg(test)]
+
+mod files;
+mod iowa_2018;
+mod straw_polls;
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+
+use caucus::{ContestId, UnitId, Worksheet};
+use export::{Download, Edition, Issuer, Moment, Publication};
+use ledger::{
+    Act, Command, Fault, Memory, Outcome, Shared, Table, Tables, UnitView, UnixMillis, Value, View,
+    Visit,
+};
+use merkle::{Hash, LeafHash};
+use note::SignedNote;
+use receipt::Leaf;
+use receipt::leaf::{Gate, Role, Scope, StatedReason};
+use testkit::{Fixture, Night, Person};
+
+/// An election whose results are published as they come in.
+struct Ledger {
+    fixture: Fixture,
+    state: State,
+    /// The sequence number and hash of each unit's current report.
+    heads: BTreeMap<UnitId, (u64, LeafHash)>,
+}
+
+/// Tables that keep what they have parsed, as those of a node do. Otherwise every read parses the rules again.
+struct State {
+    memory: Memory,
+    parsed: RefCell<BTreeMap<Hash, Shared>>,
+}
+
+impl Tables for State {
+    fn read(&self, table: Table, key: &[u8]) -> Result<Option<Value>, Fault> {
+        self.memory.read(table, key)
+    }
+
+    fn scan(&self, table: Table, prefix: &[u8], visit: Visit<'_>) -> Result<(), Fault> {
+        self.memory.scan(table, prefix, visit)
+    }
+
+    fn recall(&self, hash: &Hash) -> Option<Shared> {
+        self.parsed.borrow().get(hash).cloned()
+    }
+
+    fn remember(&self, hash: &Hash, said: &Shared) {
+        self.parsed.borrow_mut().insert(*hash, Shared::clone(said));
+    }
+}
+
+impl Ledger {
+    /// Records the night's reports.
+    fn of(night: Night) -> Self {
+        let fixture = Fixture::new(night, 3, 1);
+        let memory = ledger::replay([fixture.manifest.bytes()], &fixture.bundle().files).unwrap();
+        let publish = Leaf::Publish(Gate {
+            header: fixture.header("show"),
+            scope: Scope::All,
+            reason: StatedReason::parse("show").unwrap(),
+        });
+        let publish = fixture.sign(&publish, &[1, 2].map(|n| Person::Of(Role::Publisher, n)));
+        let mut ledger = Self {
+            fixture,
+            state: State {
+                memory,
+                parsed: RefCell::default(),
+            },
+            heads: BTreeMap::new(),
+        };
+        assert!(ledger.apply(&publish).leaf().is_some());
+        for report in ledger.fixture.night.reports.clone() {
+            let outcome = ledger.report(&report.unit, report.worksheet);
+            assert!(outcome.leaf().is_some(), "{outcome:?}");
+        }
+        ledger
+    }
+
+    /// Sends a unit's first report, or a correction.
+    fn report(&mut self, unit: &UnitId, sheet: Worksheet) -> Outcome {
+        let head = self.heads.get(unit).copied();
+        let seq = head.map_or(1, |(seq, _)| seq + 1);
+        let note = self
+            .fixture
+            .report(unit, sheet, seq, head.map(|(_, hash)| hash));
+        let outcome = self.apply(&note);
+        if outcome.leaf().is_some() {
+            self.heads.insert(unit.clone(), (seq, note.leaf_hash()));
+        }
+        outcome
+    }
+
+    fn apply(&mut self, note: &SignedNote) -> Outcome {
+        let bytes = note.bytes().to_vec();
+        let command = Command {
+            at: UnixMillis::new(1),
+            act: Act::Note { bytes },
+        };
+        let (outcome, changes) = ledger::apply(&self.state, &command).unwrap();
+        self.state.memory.absorb(changes);
+        outcome
+    }
+
+    fn whole(&self) -> View<'_, State> {
+        View::new(&self.state)
+    }
+
+    fn contest(&self, id: &str) -> View<'_, State> {
+        self.whole().of_contest(Some(ContestId::parse(id).unwrap()))
+    }
+
+    fn unit(&self, id: &str) -> UnitView {
+        self.whole().unit(&id.parse().unwrap()).unwrap().unwrap()
+    }
+}
+
+/// The file that a node offers for this view.
+fn file(view: &View<'_, State>, download: Download) -> Vec<u8> {
+    let generated = Moment::parse("2028-01-31T21:00:00Z").unwrap();
+    let [name, abbreviation, state, build] = ["x"; 4].map(str::to_owned);
+    let edition = Edition {
+        issuer: Issuer {
+            name,
+            abbreviation,
+            state,
+        },
+        day: generated.day(),
+        generated,
+        build,
+    };
+    let publication = Publication::of(view, edition).unwrap().unwrap();
+    download.checked(&publication).unwrap()
+}
