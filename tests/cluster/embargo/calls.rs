@@ -12,7 +12,7 @@ use super::marks::Marks;
 
 const FORMATS: [&str; 5] = ["press", "csv", "csv-wide", "json", "nist"];
 
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(super) struct Call {
     pub(super) shows: &'static str,
     pub(super) route: &'static str,
@@ -59,6 +59,41 @@ impl Targets<'_> {
                     message,
                 };
                 calls.extend(messages.iter().cloned().map(call));
+            }
+        }
+        calls
+    }
+
+    /// The calls that can have figures, and the same calls for each of these contests.
+    pub(super) fn calls_for_contests(&self, contests: &[&str]) -> Vec<Call> {
+        let mut plain = self.calls();
+        plain.retain(|call| call.shows != "NoFigures" && !call.url.contains("contest="));
+        let mut calls = plain.clone();
+        for (contest, call) in contests
+            .iter()
+            .flat_map(|id| plain.iter().map(move |it| (id, it)))
+        {
+            let mut call = call.clone();
+            if call.method == "grpc" {
+                let field = if call.route.ends_with("/GetResults") {
+                    4
+                } else {
+                    3
+                };
+                string::encode(field, &(*contest).to_owned(), &mut call.message);
+            } else {
+                let mut url: Url = call.url.parse().unwrap();
+                url.query_pairs_mut().append_pair("contest", contest);
+                call.url = url.into();
+            }
+            calls.push(call);
+        }
+        // The field `all_contests`.
+        for (method, field) in [("/GetResults", 5), ("/GetExport", 4)] {
+            for call in plain.iter().filter(|call| call.route.ends_with(method)) {
+                let mut call = call.clone();
+                prost::encoding::bool::encode(field, &true, &mut call.message);
+                calls.push(call);
             }
         }
         calls
@@ -123,6 +158,8 @@ impl Targets<'_> {
             "standing" | "question" => &["held"],
             "level" => &["final"],
             "act" => &["publish"],
+            // `calls_for_contests` adds it.
+            "contest" => &[],
             other => panic!("give values for the parameter `{other}`"),
         };
         fixed.iter().map(ToString::to_string).collect()

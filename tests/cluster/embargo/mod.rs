@@ -2,6 +2,7 @@
 
 mod cache;
 mod calls;
+mod contests;
 mod marked_night;
 mod marks;
 mod night;

@@ -59,7 +59,7 @@ async fn outsiders(stage: &Stage) -> [(&'static str, Option<String>); 5] {
 }
 
 /// The routes that show a mark to a caller. It also checks that a call is refused as its decision says.
-async fn walk(
+pub(super) async fn walk(
     stage: &Stage,
     calls: &[Call],
     marks: &Marks,

@@ -1,0 +1,110 @@
+//! An embargo covers every contest, on every route that names one.
+
+use std::time::Duration;
+
+use caucus::{Cell, ColumnId};
+use receipt::leaf::Role;
+use testkit::Night;
+use tests::stage::Stage;
+
+use super::calls::Targets;
+use super::marks::Marks;
+use super::walk::walk;
+use super::{record, signed_request, tally};
+use crate::http_client::HttpClient;
+
+/// Marked votes in the first contest, in one that only some precincts have, and in the last.
+const VOTES: [(&str, u64); 3] = [
+    ("governor.elm", 731_947),
+    ("house13.yew", 618_203),
+    ("levy.no", 845_519),
+];
+
+/// The straw polls with one report, in which every contest has a mark.
+fn marked_night() -> Night {
+    let mut night = Night::straw_polls();
+    night.reports.truncate(1);
+    let column = |id| ColumnId::parse(id).unwrap();
+    let sheet = &mut night.reports[0].worksheet;
+    let zeros: Vec<_> = sheet
+        .cells()
+        .iter()
+        .map(|(cell, _)| (cell.clone(), 0))
+        .collect();
+    let ballots = 900_001;
+    let marked = VOTES.into_iter().flat_map(|(row, votes)| {
+        let contest = row.split_once('.').unwrap().0.parse().unwrap();
+        [
+            (Cell::of(column("votes"), &row.parse().unwrap()), votes),
+            (Cell::of(column("rejected"), &contest), ballots - votes),
+            (Cell::total(column("ballots")), ballots),
+        ]
+    });
+    *sheet = sheet.clone().with(zeros).with(marked);
+    night
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn no_contest_shows_a_figure_before_the_embargo_ends() {
+    let stage = Stage::prepare_embargoed(marked_night(), Vec::new()).unwrap();
+    let stage = &stage.run().await.unwrap();
+    let (unit, sheet) = stage.unit(0).unwrap();
+    let figures = sheet.cells().iter().map(|(_, number)| *number);
+    let marks = Marks(figures.filter(|number| *number > 0).collect());
+    let receipt = stage.report(0).await.unwrap().receipt;
+    stage.cluster.settled(2).await.unwrap();
+    let targets = Targets {
+        stage,
+        units: vec![unit.to_string()],
+        receipts: vec![receipt],
+        image: merkle::sha256(b"none").to_hex(),
+        size: 2,
+    };
+    let calls = targets.calls_for_contests(&["house13", "levy"]);
+
+    // This shows that the search finds the figures, and it fills the node's caches with them.
+    let reader = signed_request(stage, &stage.people(Role::Reader).unwrap()[0], 0);
+    let found = walk(stage, &calls, &marks, Some(&reader), true).await;
+    for route in [
+        "/v1/results",
+        "/v1/units/{unit}",
+        "/tally.v1.Results/GetResults",
+    ] {
+        assert!(found.contains(route), "{route} is not in {found:?}");
+    }
+    let observer = signed_request(stage, &stage.people(Role::Observer).unwrap()[0], 0);
+    for authorization in [None, Some(observer.as_str())] {
+        let found = walk(stage, &calls, &marks, authorization, false).await;
+        assert!(found.is_empty(), "{found:?}");
+    }
+    overview_and_log_open_when_the_embargo_ends(stage, &marks).await;
+}
+
+async fn overview_and_log_open_when_the_embargo_ends(stage: &Stage, marks: &Marks) {
+    let node = HttpClient::of(stage, 1);
+    // Who leads is a result too.
+    let has_leaders = async || {
+        let overview = node.get("/v1/contests").await.json();
+        [0, 2, 3].map(|index| !overview["contests"][index]["leader"].is_null())
+    };
+    assert_eq!(has_leaders().await, [false; 3]);
+    tally(stage, "log verify", 4);
+
+    record(
+        stage,
+        Role::Publisher,
+        "publish",
+        "scope all\nreason the polls have closed",
+    )
+    .await;
+    stage.cluster.settled(4).await.unwrap();
+    let is_open = async || (has_leaders().await == [true; 3]).then_some(());
+    let patience = Duration::from_secs(30);
+    stage
+        .cluster
+        .wait("the leaders", patience, is_open)
+        .await
+        .unwrap();
+    assert!(marks.are_in(&node.get("/v1/results?contest=house13").await.body));
+    tally(stage, "log verify", 0);
+}
