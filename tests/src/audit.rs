@@ -144,14 +144,18 @@ pub struct Recomputed {
 
 /// Whether a node shows exactly the recomputed results, in every row of every area and on each basis.
 pub fn same_results(shown: &v1::ResultsSnapshot, computed: &Recomputed) -> anyhow::Result<bool> {
-    let Recomputed {
-        reported,
-        recomputed,
-        verified,
-        tables,
-    } = computed;
-    let rules = ledger::View::new(tables).rules()?;
-    let rules = rules.context("the log has no manifest")?;
+    same_as_view(shown, &ledger::View::new(&computed.tables))
+}
+
+/// The same for a view of the recomputed state, which may be that of one contest.
+pub fn same_as_view(
+    shown: &v1::ResultsSnapshot,
+    view: &ledger::View<'_, ledger::Memory>,
+) -> anyhow::Result<bool> {
+    let on = |basis| view.results(basis)?.context("the log has no manifest");
+    let (reported, recomputed) = (&on(Basis::Reported)?, &on(Basis::Recomputed)?);
+    let verified = &on(Basis::Verified)?;
+    let rules = view.rules()?.context("the log has no manifest")?;
     let same_rows = |shown: &[v1::GroupResult], of: &Results, computed: &[ResultRow]| {
         if of.basis == Basis::Recomputed && rules.award().is_none() {
             // The rules of a count award no delegates.

@@ -2,7 +2,8 @@
 //! from the log.
 
 use anyhow::{Context, ensure};
-use export::{Day, Edition, Format, Issuer, Moment, Publication};
+use caucus::ContestId;
+use export::{Day, Download, Edition, Format, Issuer, Moment, Publication};
 use ledger::{Tables, View};
 use proto::v1;
 use proto::v1::exports_client::ExportsClient;
@@ -10,11 +11,20 @@ use serde_json::Value;
 
 use crate::cluster::Cluster;
 
-/// Fetches a file from the first node.
+/// Fetches a file from the first node. With contests it is that of the first one.
 pub async fn fetch(cluster: &Cluster, format: Format) -> anyhow::Result<Vec<u8>> {
+    fetch_contest(cluster, format, None).await
+}
+
+async fn fetch_contest(
+    cluster: &Cluster,
+    format: Format,
+    contest: Option<ContestId>,
+) -> anyhow::Result<Vec<u8>> {
     let request = v1::GetExportRequest {
         format: format.as_str().to_owned(),
-        local: false,
+        contest: contest.map(|id| id.to_string()).unwrap_or_default(),
+        ..v1::GetExportRequest::default()
     };
     let ask = |channel| {
         let request = request.clone();
@@ -34,38 +44,62 @@ pub async fn fetch(cluster: &Cluster, format: Format) -> anyhow::Result<Vec<u8>>
     Ok(file)
 }
 
-/// Checks all formats against these tables. Returns the formats that match, or an error that names the first cell that
-/// differs.
+/// Checks all formats of all contests against these tables. Returns the formats that match, or an error that names the
+/// first cell that differs.
 pub async fn check<T: Tables>(cluster: &Cluster, tables: &T) -> anyhow::Result<Vec<&'static str>> {
-    let written = fetch(cluster, Format::Json).await?;
-    let json: Value = serde_json::from_slice(&written)?;
-    // The issuer and the time of publication are in no leaf, so they are taken from the file.
+    let (whole, mut checked) = (View::new(tables), Vec::new());
+    let edition = edition_of(&fetch(cluster, Format::Json).await?)?;
+    for format in Format::ALL {
+        let views = if Download::Data(format).has_all_contests() {
+            vec![View::new(tables)]
+        } else {
+            whole.contests()?
+        };
+        for view in views {
+            let file = fetch_contest(cluster, format, view.contest()).await?;
+            let edition = match format {
+                Format::Json => edition_of(&file)?,
+                Format::Nist => Edition {
+                    generated: generated_in_nist(&file)?,
+                    ..edition.clone()
+                },
+                Format::CsvTidy | Format::CsvWide => edition.clone(),
+            };
+            let publication = Publication::of(&view, edition)?;
+            let publication = publication.context("the log has no manifest")?;
+            export::reimport(format, &publication, &file)?;
+        }
+        checked.push(format.as_str());
+    }
+    Ok(checked)
+}
+
+/// The file of all contests is made at another moment than that of the first.
+fn generated_in_nist(file: &[u8]) -> anyhow::Result<Moment> {
+    let json: Value = serde_json::from_slice(file)?;
+    let generated = json.get("GeneratedDate").and_then(Value::as_str);
+    generated
+        .and_then(Moment::parse)
+        .context("the file has no `GeneratedDate`")
+}
+
+/// The issuer and the time of publication are in no leaf, so they are taken from the JSON file.
+fn edition_of(file: &[u8]) -> anyhow::Result<Edition> {
+    let json: Value = serde_json::from_slice(file)?;
     let word = |name: &str| {
         json.get(name)
             .and_then(Value::as_str)
             .with_context(|| format!("the file has no `{name}`"))
     };
-    let mut checked = Vec::new();
-    for format in Format::ALL {
-        let file = match format {
-            Format::Json => written.clone(),
-            Format::CsvTidy | Format::CsvWide | Format::Nist => fetch(cluster, format).await?,
-        };
-        let edition = Edition {
-            issuer: Issuer {
-                name: word("issuer")?.to_owned(),
-                // No publisher is configured here, so the file has the election's own name and title.
-                abbreviation: word("election")?.to_owned(),
-                state: word("title")?.to_owned(),
-            },
-            day: Day::parse(word("day")?).context("a day")?,
-            generated: Moment::parse(word("generated")?).context("a moment")?,
-            build: word("build")?.to_owned(),
-        };
-        let publication = Publication::of(&View::new(tables), edition)?;
-        let publication = publication.context("the log has no manifest")?;
-        export::reimport(format, &publication, &file)?;
-        checked.push(format.as_str());
-    }
-    Ok(checked)
+    Ok(Edition {
+        issuer: Issuer {
+            name: word("issuer")?.to_owned(),
+            // No publisher is configured here, so the file has the election's own name and title.
+            abbreviation: word("election")?.to_owned(),
+            state: word("title")?.to_owned(),
+        },
+        day: Day::parse(word("day")?).context("a day")?,
+        generated: Moment::parse(word("generated")?).context("a moment")?,
+        build: word("build")?.to_owned(),
+    })
 }

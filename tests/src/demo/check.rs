@@ -3,11 +3,13 @@
 use std::path::Path;
 
 use anyhow::{Context, ensure};
+use caucus::{Basis, Rules};
+use ledger::{Memory, View};
 use proto::v1;
 use testkit::Night;
 
 use super::night::Course;
-use crate::audit::{Log, Receipts, same_results, verify_receipts};
+use crate::audit::{Log, Receipts, same_as_view, verify_receipts};
 use crate::cluster::Cluster;
 use crate::exports;
 use crate::process::NodeProcess;
@@ -28,14 +30,46 @@ pub(super) struct CheckResults {
     pub totals_equal_recomputed: bool,
     /// The export formats whose files match the leaves exactly.
     pub exports: Vec<&'static str>,
-    /// The results computed from the leaves.
-    pub results: caucus::Results,
-    /// The results of one node, with every unit.
-    pub shown: v1::ResultsSnapshot,
+    /// The results of each contest, or the only ones of an election without contests.
+    pub parts: Vec<PartResults>,
+    /// Number of units under review.
+    pub units_held: u64,
     /// The status of each node.
     pub statuses: Vec<v1::NodeStatus>,
     /// Memory of each node at rest, in KiB.
     pub resident_kib: Vec<u64>,
+}
+
+/// The results of one contest.
+#[derive(Debug)]
+pub(super) struct PartResults {
+    /// Its rules.
+    pub rules: Rules,
+    /// The results computed from the leaves.
+    pub results: caucus::Results,
+    /// The results of one node, with every unit.
+    pub shown: v1::ResultsSnapshot,
+    /// Whether every node shows the results computed from the leaves.
+    is_same_on_all_nodes: bool,
+}
+
+impl PartResults {
+    async fn fetch(cluster: &Cluster, view: &View<'_, Memory>) -> anyhow::Result<Self> {
+        let (mut is_same_on_all_nodes, mut shown) = (true, None);
+        for ordinal in cluster.ordinals() {
+            let answer = cluster.contest_results(ordinal, view.contest()).await?;
+            is_same_on_all_nodes &= same_as_view(&answer, view)?;
+            shown.get_or_insert(answer);
+        }
+        let computed = view.rules()?.zip(view.results(Basis::Reported)?);
+        let (rules, results) = computed.context("the log has no manifest")?;
+        Ok(Self {
+            rules,
+            results,
+            shown: shown.context("there are no nodes")?,
+            is_same_on_all_nodes,
+        })
+    }
 }
 
 /// Checks the night as an outside auditor would: with the receipts from the chairs' disks and the
@@ -74,12 +108,9 @@ pub(super) async fn after_the_night(
     ensure!(!log.entries.is_empty(), "the log is empty");
 
     let recomputed = log.recompute(&cluster.made.bundle)?;
-    let mut totals_equal_recomputed = true;
-    let mut shown = None;
-    for ordinal in cluster.ordinals() {
-        let answer = cluster.results(ordinal).await?;
-        totals_equal_recomputed &= same_results(&answer, &recomputed)?;
-        shown.get_or_insert(answer);
+    let (whole, mut parts) = (View::new(&recomputed.tables), Vec::new());
+    for view in whole.contests()? {
+        parts.push(PartResults::fetch(cluster, &view).await?);
     }
     let resident_kib = cluster
         .ordinals()
@@ -94,10 +125,10 @@ pub(super) async fn after_the_night(
         lost,
         duplicates: log.duplicates()?,
         roots_equal,
-        totals_equal_recomputed,
+        totals_equal_recomputed: parts.iter().all(|part| part.is_same_on_all_nodes),
         exports,
-        results: recomputed.reported,
-        shown: shown.context("there are no nodes")?,
+        parts,
+        units_held: whole.counts()?.held,
         statuses,
         resident_kib,
     })

@@ -1,14 +1,14 @@
 //! Replays a real count, and compares its totals with the files. It also lists the mistakes in the files.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use anyhow::Context;
-use caucus::{Cell, FindingCode, Severity, UnitId, Worksheet, findings};
+use caucus::{Cell, FindingCode, Group, Rules, Severity, UnitId, Worksheet, findings};
 use serde::Serialize;
 use testkit::{Night, Report};
 
-use super::check::CheckResults;
+use super::check::{CheckResults, PartResults};
 
 /// A figure of the cluster and the published one.
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -71,42 +71,44 @@ impl CountComparison {
             last.insert(&report.unit, &report.worksheet);
             counted.look_for_mistakes(night, report);
         }
-        let units = checked.shown.units.iter();
-        let shown: BTreeMap<&str, _> = units.map(|unit| (unit.unit.as_str(), unit)).collect();
-        for (id, sheet) in &last {
-            let unit = shown.get(id.as_str());
-            let unit = unit.with_context(|| format!("no node shows unit `{id}`"))?;
-            let says = |(cell, number): &(Cell, u64)| {
-                let group = cell.group.as_ref().map_or("", |group| group.as_str());
-                let row = unit.groups.iter().find(|row| row.group == group);
-                row.and_then(|row| row.numbers.get(cell.column.as_str())) == Some(number)
-            };
-            counted.units_equal += usize::from(sheet.cells().iter().all(says));
-        }
-        let result = night.rules.form().result();
-        for row in checked
-            .shown
-            .statewide
-            .iter()
-            .filter(|row| !row.group.is_empty())
-        {
-            let group = night
-                .rules
-                .groups()
+        let mut unequal = BTreeSet::new();
+        for part in &checked.parts {
+            let sheets = last
                 .iter()
-                .find(|group| group.id.as_str() == row.group);
-            let group = group.with_context(|| format!("`{}` is no candidate", row.group))?;
-            let published = last
-                .values()
-                .map(|sheet| sheet.of_group(result, &group.id))
-                .sum();
-            let pair = Pair {
-                here: row.result,
-                published,
-            };
-            counted.votes.insert(group.name.clone(), pair);
+                .filter_map(|(id, sheet)| Some((*id, sheet.part(&part.rules)?)));
+            let sheets: BTreeMap<&UnitId, Worksheet> = sheets.collect();
+            unequal.extend(unequal_units(part, &sheets)?);
+            counted.add_votes(&night.rules, part, &sheets)?;
         }
+        counted.units_equal = last.len() - unequal.len();
         Ok(counted)
+    }
+
+    fn add_votes(
+        &mut self,
+        whole: &Rules,
+        part: &PartResults,
+        sheets: &BTreeMap<&UnitId, Worksheet>,
+    ) -> anyhow::Result<()> {
+        let result = part.rules.form().result();
+        for Group { id, .. } in part.rules.groups() {
+            let row = part
+                .shown
+                .statewide
+                .iter()
+                .find(|row| row.group == id.as_str());
+            let name = whole.row_name(&part.rules.whole_group(id));
+            let pair = Pair {
+                here: row.map_or(0, |row| row.result),
+                published: sheets
+                    .values()
+                    .map(|sheet| sheet.of_group(result, id))
+                    .sum(),
+            };
+            let name = name.with_context(|| format!("`{id}` is no candidate"))?;
+            self.votes.insert(name.to_owned(), pair);
+        }
+        Ok(())
     }
 
     fn look_for_mistakes(&mut self, night: &Night, report: &Report) {
@@ -134,6 +136,29 @@ impl CountComparison {
             }
         }
     }
+}
+
+/// The units for which a node shows other figures than these sheets of one contest.
+fn unequal_units<'u>(
+    part: &PartResults,
+    sheets: &BTreeMap<&'u UnitId, Worksheet>,
+) -> anyhow::Result<Vec<&'u UnitId>> {
+    let units = part.shown.units.iter();
+    let shown: BTreeMap<&str, _> = units.map(|unit| (unit.unit.as_str(), unit)).collect();
+    let mut unequal = Vec::new();
+    for (id, sheet) in sheets {
+        let unit = shown.get(id.as_str());
+        let unit = unit.with_context(|| format!("no node shows unit `{id}`"))?;
+        let says = |(cell, number): &(Cell, u64)| {
+            let group = cell.group.as_ref().map_or("", |group| group.as_str());
+            let row = unit.groups.iter().find(|row| row.group == group);
+            row.and_then(|row| row.numbers.get(cell.column.as_str())) == Some(number)
+        };
+        if !sheet.cells().iter().all(says) {
+            unequal.push(*id);
+        }
+    }
+    Ok(unequal)
 }
 
 impl fmt::Display for CountComparison {

@@ -8,7 +8,7 @@ use caucus::GroupId;
 use serde::Serialize;
 use testkit::{Night, Published};
 
-use super::check::CheckResults;
+use super::check::{CheckResults, PartResults};
 use super::counted::{CountComparison, Pair};
 use crate::audit::alignments;
 
@@ -28,7 +28,8 @@ impl Fed {
         if night.published.is_empty() {
             return CountComparison::of(night, checked).map(Self::Count);
         }
-        compare(night, checked).map(Self::Release)
+        let only = checked.parts.first().context("there are no results")?;
+        compare(night, only).map(Self::Release)
     }
 
     /// Whether there are no differences.
@@ -73,7 +74,7 @@ impl FeedComparison {
     }
 }
 
-fn compare(night: &Night, checked: &CheckResults) -> anyhow::Result<FeedComparison> {
+fn compare(night: &Night, checked: &PartResults) -> anyhow::Result<FeedComparison> {
     let mut compared = FeedComparison {
         units: night.published.len(),
         ..FeedComparison::default()

@@ -194,10 +194,12 @@ async fn kill_and_restart(
     counted
         .wait_for(|done| done * 100 >= units * RESTART_AT_PERCENT)
         .await?;
+    // In a small night, all receipts may have come before the kill.
     let second = cluster
-        .leader()
-        .await
-        .context("no node leads after the kill")?;
+        .wait("a leader after the kill", PATIENT.budget, async || {
+            cluster.leader().await
+        })
+        .await?;
     cluster.start_node(first)?;
     bar.set_message(format!("n{second} leads, n{first} was started again"));
     Ok(Fault {

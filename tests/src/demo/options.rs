@@ -36,8 +36,8 @@ pub struct DemoOptions {
     /// The kind of results of the generated night
     #[arg(long, value_enum, default_value_t, conflicts_with = "feed")]
     pub kind: Kind,
-    /// Replay a real night: Iowa's releases of 2020 (precincts.csv, counties.csv, snapshots/), or the states of another
-    /// count (votes-STATE.csv, turnout-STATE.csv)
+    /// Replay a real night: Iowa's releases of 2020 (precincts.csv, counties.csv, snapshots/), the states of another
+    /// count (votes-STATE.csv, turnout-STATE.csv), or several contests (precincts.csv, contests.csv, votes.csv, turnout.csv)
     #[arg(long, value_name = "DIR")]
     pub feed: Option<PathBuf>,
     /// Keep the names of 2020 in a generated night, as the tests of the pages expect

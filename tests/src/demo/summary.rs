@@ -3,12 +3,11 @@
 use std::fmt;
 use std::time::Duration;
 
-use caucus::Rules;
 use hdrhistogram::Histogram;
 use serde::Serialize;
 use testkit::Night;
 
-use super::check::CheckResults;
+use super::check::{CheckResults, PartResults};
 use super::feed::Fed;
 use super::headquarters::SignInLinks;
 use super::night::{Course, millis};
@@ -40,7 +39,10 @@ pub struct Summary {
     root: String,
     node_memory_mib: Vec<u64>,
     units_held: u64,
+    /// With contests, those of the first one.
     results: Vec<GroupRow>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    contests: Vec<ContestTotals>,
     #[serde(skip_serializing_if = "Option::is_none")]
     feed: Option<Fed>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -57,6 +59,27 @@ struct Latency {
     p50: f64,
     p99: f64,
     max: f64,
+}
+
+/// The final figures of one contest.
+#[derive(Debug, Serialize)]
+struct ContestTotals {
+    contest: String,
+    contest_name: String,
+    units: u64,
+    results: Vec<GroupRow>,
+}
+
+impl ContestTotals {
+    fn of(part: &PartResults) -> Option<Self> {
+        let contest = part.rules.contest()?;
+        Some(Self {
+            contest: contest.id.to_string(),
+            contest_name: contest.name.clone(),
+            units: part.shown.units_total,
+            results: results(part),
+        })
+    }
 }
 
 /// One group's final figures.
@@ -137,8 +160,9 @@ impl Summary {
                 .iter()
                 .map(|kib| kib.div_ceil(1024))
                 .collect(),
-            units_held: checked.shown.units_held,
-            results: results(&checked, &night.rules),
+            units_held: checked.units_held,
+            results: checked.parts.first().map(results).unwrap_or_default(),
+            contests: checked.parts.iter().filter_map(ContestTotals::of).collect(),
             feed,
             observed: None,
             elapsed_ms: 0,
@@ -167,8 +191,9 @@ impl Summary {
 }
 
 /// The rows of the groups, the largest first.
-fn results(checked: &CheckResults, rules: &Rules) -> Vec<GroupRow> {
-    let rows = checked.results.statewide.iter().filter_map(|row| {
+fn results(part: &PartResults) -> Vec<GroupRow> {
+    let rules = &part.rules;
+    let rows = part.results.statewide.iter().filter_map(|row| {
         let group = rules.group(row.group.as_ref()?)?;
         let result = row.of(rules, rules.form().result());
         let (first, figures) = if rules.award().is_some() {
@@ -319,22 +344,32 @@ impl Summary {
     }
 
     fn write_results(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let heads = match self.results.first().map(|row| &row.figures) {
+        if self.contests.is_empty() {
+            return Self::write_rows(f, "", &self.results);
+        }
+        let mut contests = self.contests.iter();
+        contests.try_for_each(|it| Self::write_rows(f, &it.contest_name, &it.results))
+    }
+
+    fn write_rows(f: &mut fmt::Formatter<'_>, title: &str, rows: &[GroupRow]) -> fmt::Result {
+        // The longest names of contests and their candidates fit.
+        let width = if title.is_empty() { 18 } else { 36 };
+        let heads = match rows.first().map(|row| &row.figures) {
             Some(GroupFigures::Count { .. }) => format!("{:>16}", "votes"),
             Some(GroupFigures::Award { .. }) | None => format!(
                 "{:>16} {:>16} {:>26}",
                 "first alignment", "final alignment", "state delegate equivalents"
             ),
         };
-        writeln!(f, "\n  {:<18} {heads}", "")?;
-        for GroupRow { group, figures } in &self.results {
+        writeln!(f, "\n  {title:<width$} {heads}")?;
+        for GroupRow { group, figures } in rows {
             match figures {
                 GroupFigures::Award {
                     first_alignment: first,
                     final_alignment: last,
                     sde,
-                } => writeln!(f, "  {group:<18} {first:>16} {last:>16} {sde:>26}")?,
-                GroupFigures::Count { votes } => writeln!(f, "  {group:<18} {votes:>16}")?,
+                } => writeln!(f, "  {group:<width$} {first:>16} {last:>16} {sde:>26}")?,
+                GroupFigures::Count { votes } => writeln!(f, "  {group:<width$} {votes:>16}")?,
             }
         }
         Ok(())
