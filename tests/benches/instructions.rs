@@ -18,6 +18,7 @@
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
+use std::fmt::Write as _;
 use std::fs;
 use std::hint::black_box;
 use std::path::Path;
@@ -25,14 +26,14 @@ use std::process::{Command as Process, ExitCode};
 use std::sync::Arc;
 
 use auditor::log::hashes::Hashes;
-use caucus::{ColumnId, award, findings};
+use caucus::{ColumnId, Roster, Rules, Worksheet, award, findings};
 use ledger::{
     Command, Effect, Fault, Memory, Outcome, Shared, Table, Tables, UnixMillis, Value, Visit, apply,
 };
 use merkle::{Hash, LeafIndex, leaf_hash, prove_inclusion};
 use note::{SignatureLine, VerifierKey};
 use receipt::{Election, Leaf, UnverifiedReceipt};
-use testkit::{Fixture, Night};
+use testkit::{Fixture, Night, Report};
 
 /// The recorded counts, one step on each line.
 const RECORD: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/load/instructions.csv");
@@ -54,16 +55,25 @@ enum Step {
     Verify,
     /// Apply a correction: sums, standing, tree and digest. The signature counts as already verified.
     Apply,
+    /// The same in an election with 2 contests, which are both on the sheet.
+    TwoOfTwo,
+    /// The same sheet in an election with 100 contests.
+    TwoOfHundred,
+    /// A sheet with 10 of these contests.
+    TenOfHundred,
     /// Parse and verify a receipt with all its signatures.
     Receipt,
 }
 
 impl Step {
-    const ALL: [Self; 5] = [
+    const ALL: [Self; 8] = [
         Self::Judge,
         Self::Read,
         Self::Verify,
         Self::Apply,
+        Self::TwoOfTwo,
+        Self::TwoOfHundred,
+        Self::TenOfHundred,
         Self::Receipt,
     ];
 
@@ -73,13 +83,27 @@ impl Step {
             Self::Read => "read a report",
             Self::Verify => "verify a signature",
             Self::Apply => "apply a correction",
+            Self::TwoOfTwo => "correct 2 of 2 contests",
+            Self::TwoOfHundred => "correct 2 of 100 contests",
+            Self::TenOfHundred => "correct 10 of 100 contests",
             Self::Receipt => "verify a receipt",
+        }
+    }
+
+    fn night(self) -> Night {
+        match self {
+            Self::TwoOfTwo => night_with_contests(2, 2),
+            Self::TwoOfHundred => night_with_contests(100, 2),
+            Self::TenOfHundred => night_with_contests(100, 10),
+            Self::Judge | Self::Read | Self::Verify | Self::Apply | Self::Receipt => {
+                Night::small(UNITS)
+            }
         }
     }
 
     /// Creates the night, and takes the step `rounds` times.
     fn take(self, rounds: u64) {
-        let fixture = Fixture::new(Night::small(UNITS), 3, 7);
+        let fixture = Fixture::new(self.night(), 3, 7);
         let night = &fixture.night;
         let report = night.reports.first().unwrap();
         let note = fixture.submission(report);
@@ -100,11 +124,9 @@ impl Step {
                     assert!(key.verifier().verifies(note.text(), line));
                 });
             }
-            Self::Apply => {
+            Self::Apply | Self::TwoOfTwo | Self::TwoOfHundred | Self::TenOfHundred => {
                 let state = reported(&fixture);
-                let last = report.worksheet.column(ColumnId::FINAL).iter();
-                let nobody = last.map(|(cell, _)| (cell.clone(), 0));
-                let sheet = report.worksheet.clone().with(nobody);
+                let sheet = corrected(&night.rules, &report.worksheet);
                 let head = note.leaf_hash();
                 let correction = fixture.report(&report.unit, sheet, 2, Some(head));
                 let command = Command::note(UnixMillis::default(), correction.bytes().to_vec());
@@ -124,6 +146,63 @@ impl Step {
             }
         }
     }
+}
+
+/// A night whose precincts have the first contest and `on_sheet - 1` others, each with two candidates.
+fn night_with_contests(contests: u64, on_sheet: u64) -> Night {
+    let mut rules =
+        "precinct-tally/rules/v1\ntitle Polls\ncolumn votes Votes\nresult votes\n".to_owned();
+    for id in 0..contests {
+        writeln!(rules, "contest c{id:02} Office {id}\ngroup a A\ngroup b B").unwrap();
+    }
+    let sheets = (contests - 1) / (on_sheet - 1);
+    for sheet in 0..sheets {
+        write!(rules, "sheet s{sheet:02} c00").unwrap();
+        for place in 1..on_sheet {
+            write!(rules, " c{:02}", sheet * (on_sheet - 1) + place).unwrap();
+        }
+        rules.push('\n');
+    }
+    let mut roster = "precinct-tally/roster/v1\ncounty C - - - County\n".to_owned();
+    for id in 0..UNITS {
+        writeln!(
+            roster,
+            "unit P-{id:04} precinct C/s{:02} - Precinct {id}",
+            id % sheets
+        )
+        .unwrap();
+    }
+    let (rules, roster) = (
+        Rules::parse(&rules).unwrap(),
+        Roster::parse(&roster).unwrap(),
+    );
+    let reports = roster.units().zip(100..).map(|(unit, votes)| Report {
+        unit: unit.id.clone(),
+        worksheet: Worksheet::new(rules.of_unit(unit).cells().zip(votes..), Vec::new()),
+        arrival_ms: 0,
+        slip: None,
+    });
+    Night {
+        reports: reports.collect(),
+        rules,
+        roster,
+        corrections: Vec::new(),
+        remarks: Vec::new(),
+        published: BTreeMap::new(),
+    }
+}
+
+/// A sheet that moves all sums: with contests each number is doubled, otherwise the final alignment is empty.
+fn corrected(rules: &Rules, sheet: &Worksheet) -> Worksheet {
+    let (cells, factor) = if rules.has_contests() {
+        (sheet.cells(), 2)
+    } else {
+        (sheet.column(ColumnId::FINAL), 0)
+    };
+    let cells = cells
+        .iter()
+        .map(|(cell, number)| (cell.clone(), number * factor));
+    sheet.clone().with(cells)
 }
 
 #[inline(never)]
@@ -262,7 +341,7 @@ fn main() -> ExitCode {
             "differs: fix it, or record it with --write"
         };
         println!(
-            "{:20} {count:>9} instructions, {expected:>9} on record: {verdict}",
+            "{:26} {count:>9} instructions, {expected:>9} on record: {verdict}",
             step.name()
         );
         if !within {
