@@ -9,7 +9,7 @@ use anyhow::{Context, ensure};
 
 /// Most words on a page, without blocks of code and generated parts. A page that needs more answers
 /// two questions.
-const LONGEST: [(&str, usize); 34] = [
+const LONGEST: [(&str, usize); 35] = [
     ("docs/amendments.md", 400),
     ("docs/api.md", 900),
     ("docs/architecture.md", 1_300),
@@ -18,6 +18,7 @@ const LONGEST: [(&str, usize); 34] = [
     ("docs/chairs.md", 500),
     ("docs/concepts.md", 800),
     ("docs/configuration.md", 900),
+    ("docs/contests.md", 650),
     ("docs/decisions.md", 1_800),
     ("docs/drill.md", 650),
     ("docs/election.md", 1_300),
