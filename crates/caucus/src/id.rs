@@ -12,11 +12,12 @@ use core::cmp::Ordering;
 use core::fmt;
 use core::str::FromStr;
 
-use crate::column::ColumnId;
-
 /// The longest token, in bytes. A sheet names every group three times within one note of 8,192 bytes, and a key's name
 /// contains two tokens within 64 bytes.
 pub const TOKEN_MAX: usize = 32;
+
+/// The longest id of a contest, in bytes. It leaves room for a dot and a group within one token.
+const CONTEST_MAX: usize = 16;
 
 /// Text that is not a token of one to [`TOKEN_MAX`] letters, digits, `.`, `_` and `-`.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -152,8 +153,10 @@ pub struct ContestId(Token);
 impl ContestId {
     /// Reads 1 to 16 lower-case letters, digits and `-` that begin with a letter.
     pub fn parse(text: &str) -> Option<Self> {
-        ColumnId::parse(text)?;
-        Token::parse(text).map(Self)
+        let is_allowed = |byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-');
+        let has_letter = text.starts_with(|first: char| first.is_ascii_lowercase());
+        let is_id = has_letter && text.len() <= CONTEST_MAX && text.bytes().all(is_allowed);
+        Token::parse(text).filter(|_| is_id).map(Self)
     }
 
     /// The id as it was read.

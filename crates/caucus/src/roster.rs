@@ -447,6 +447,13 @@ impl Unit {
     }
 }
 
+impl Rules {
+    /// The rules with only the contests on this unit's sheet.
+    pub fn of_unit(&self, unit: &Unit) -> &Self {
+        unit.sheet().and_then(|id| self.sheet(id)).unwrap_or(self)
+    }
+}
+
 /// The canonical text: [`Roster::parse`] of it gives the same roster.
 impl fmt::Display for Roster {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

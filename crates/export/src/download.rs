@@ -4,9 +4,6 @@ use crate::fault::ExportFault;
 use crate::press::{self, PressFault};
 use crate::{Format, Publication};
 
-/// Why most formats refuse the publication of a whole election with contests.
-pub(crate) const ONE_CONTEST: &str = "this format has one contest, but the publication has several";
-
 /// A file of results.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Download {

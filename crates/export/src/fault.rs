@@ -2,6 +2,9 @@
 
 use crate::Format;
 
+/// Why most formats refuse the publication of a whole election with contests.
+pub(crate) const ONE_CONTEST: &str = "this format has one contest, but the publication has several";
+
 /// A file does not contain exactly what was published, so it is not offered. The ledger never waits for an
 /// export, so reports are still collected.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -101,7 +101,7 @@ impl Format {
 /// Writes the file of a publication, reads it back and checks that it contains exactly what was published.
 pub fn checked(format: Format, publication: &Publication) -> Result<Vec<u8>, ExportFault> {
     if publication.rules.has_contests() && !Download::Data(format).has_all_contests() {
-        let what = Difference::Broken(download::ONE_CONTEST.to_owned());
+        let what = Difference::Broken(fault::ONE_CONTEST.to_owned());
         return Err(ExportFault::whole(format, what));
     }
     consistency::sound(publication, format)?;

@@ -41,7 +41,7 @@ pub enum PressFault {
     #[error("the press file differs from the results in `{0}`")]
     Differs(String),
     /// The publication is that of a whole election with contests.
-    #[error("{}", crate::download::ONE_CONTEST)]
+    #[error("{}", crate::fault::ONE_CONTEST)]
     SeveralContests,
 }
 

@@ -2,6 +2,7 @@
 //! and all callers share the newest result.
 
 pub(crate) mod contest;
+pub(crate) mod contest_query;
 mod early;
 pub(crate) mod effect;
 pub(crate) mod embargo;

@@ -19,11 +19,11 @@ use replica::Progress;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, sleep_until};
 
-use super::contest::{ChosenContest, NamedContest};
 use super::page::PageCache;
 use super::results::shown;
 use crate::Core;
 use crate::figures::Detail;
+use crate::figures::contest_query::{ChosenContest, NamedContest};
 use crate::figures::newest::Newest;
 use crate::figures::snapshot::{self, published};
 use crate::front::access::Access;

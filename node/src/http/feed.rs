@@ -8,9 +8,9 @@ use axum::http::{HeaderMap, HeaderName, HeaderValue, header};
 use axum::response::{IntoResponse, Response};
 use export::Download;
 
-use super::contest::ChosenContest;
 use super::packed::smaller;
 use crate::caching::Published;
+use crate::figures::contest_query::ChosenContest;
 use crate::figures::issues::Issues;
 use crate::figures::issues::NotIssued;
 use crate::front::answer::{JSON, NOW, TaggedContent};

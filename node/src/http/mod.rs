@@ -3,7 +3,6 @@
 //! of the public log are those of c2sp.org/tlog-tiles, tlog-proof and tlog-witness.
 
 mod checklist;
-pub(crate) mod contest;
 mod election;
 mod events;
 mod feed;

@@ -11,10 +11,10 @@ use caucus::ContestId;
 use export::Shown;
 use export::canvass::Canvass;
 
-use super::contest::ChosenContest;
 use super::packed::PackedJson;
 use crate::Core;
 use crate::caching::Published;
+use crate::figures::contest_query::ChosenContest;
 use crate::figures::newest::Newest;
 use crate::figures::outlook::{self, Questions};
 use crate::figures::snapshot::{self, published};

@@ -3,7 +3,6 @@
 
 use headquarters::COPY_MEDIA_TYPES;
 
-use super::contest::NamedContest;
 use super::page::Document;
 use super::route::Schema::{AnyOf, Bytes, Flag, Named, Number, Object, Text, Words};
 use super::route::{BYTES, Route, TEXT};
@@ -11,6 +10,7 @@ use super::{
     OPENAPI, checklist, election, events, feed, log, node_status, page, receipts, results, submit,
     units,
 };
+use crate::figures::contest_query::NamedContest;
 use crate::front::answer::{self, JSON};
 use crate::front::policy::Shows::{OneUnit, Released};
 use crate::front::policy::{

@@ -12,9 +12,9 @@ use proto::convert::answer::read_head;
 use proto::v1::{UnitResult, UnitTrace};
 use serde::Serialize;
 
-use super::contest::NamedContest;
 use super::receipts::HeadJson;
 use super::unit_search::UnitSearch;
+use crate::figures::contest_query::NamedContest;
 use crate::figures::trace;
 use crate::figures::unit::{UnitRow, county_name};
 use crate::front::access::Access;

@@ -2,7 +2,6 @@
 //! bundles.
 
 mod amend;
-pub(crate) mod contests;
 mod drafts;
 pub(crate) mod embargo;
 mod fixed_files;
@@ -37,7 +36,7 @@ use crate::cli::shared::calendar::Calendar;
 use crate::cli::shared::time::{WrittenTime, hours_in_words};
 use crate::cli::shared::{
     Advise, Exit, Facts, Failure, Network, OrFail, Outcome, Output, Progress, Remote, SignedAct,
-    Trust,
+    Trust, contests,
 };
 
 #[derive(Debug, Subcommand)]

@@ -6,8 +6,8 @@ use receipt::Leaf;
 use receipt::leaf::{Amendment, RosterChange};
 
 use super::key::added_unit::AddedUnitCards;
-use crate::cli::authority::contests::sheets;
 use crate::cli::on_network;
+use crate::cli::shared::contests::sheets;
 use crate::cli::shared::{
     Act, Exit, Failure, Outcome, Output, ReasonFlag, SignedAct, SigningSession, names,
 };

@@ -5,6 +5,7 @@ pub(crate) mod amended;
 pub(crate) mod args;
 pub(crate) mod calendar;
 pub(crate) mod chosen_report;
+pub(crate) mod contests;
 pub(crate) mod current_report;
 pub(crate) mod describe;
 pub(crate) mod effect;

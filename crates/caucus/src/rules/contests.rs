@@ -18,7 +18,6 @@ use core::fmt;
 use super::{Group, Rules};
 use crate::column::Cell;
 use crate::id::{ContestId, GroupId, SheetId};
-use crate::roster::Unit;
 
 /// The most contests of an election.
 pub const MAX_CONTESTS: usize = 128;
@@ -123,11 +122,6 @@ impl Rules {
             Extent::Several { sheets, .. } => Some(sheets),
             Extent::Single | Extent::Part { .. } => None,
         }
-    }
-
-    /// The rules with only the contests on this unit's sheet.
-    pub fn of_unit(&self, unit: &Unit) -> &Self {
-        unit.sheet().and_then(|id| self.sheet(id)).unwrap_or(self)
     }
 
     /// The name of a group, or of the contest whose row this is.

@@ -3,8 +3,6 @@
 use caucus::ContestId;
 use text::words;
 
-use super::contests::Listed;
-
 /// The most bytes of a contest's id.
 const LONGEST: usize = 16;
 
@@ -24,13 +22,13 @@ pub(super) fn key(text: &str) -> Vec<String> {
     words(&plain)
 }
 
-/// A different id for each contest. A code that is an id stays as it is.
-pub(super) fn ids(contests: &[Listed]) -> Vec<ContestId> {
-    let written = |contest: &Listed| ContestId::parse(&contest.code);
+/// A different id for each code and name. A code that is an id stays as it is.
+pub(super) fn ids(contests: &[(&str, &str)]) -> Vec<ContestId> {
+    let written = |(code, _): &(&str, &str)| ContestId::parse(code);
     let mut taken: Vec<ContestId> = contests.iter().filter_map(written).collect();
     let ids = contests.iter().filter_map(|contest| {
         written(contest).or_else(|| {
-            let id = made(contest, &taken)?;
+            let id = made(*contest, &taken)?;
             taken.push(id);
             Some(id)
         })
@@ -38,8 +36,8 @@ pub(super) fn ids(contests: &[Listed]) -> Vec<ContestId> {
     ids.collect()
 }
 
-fn made(contest: &Listed, taken: &[ContestId]) -> Option<ContestId> {
-    let stems = [&contest.code, &contest.name].map(|text| shortened(text));
+fn made((code, name): (&str, &str), taken: &[ContestId]) -> Option<ContestId> {
+    let stems = [code, name].map(shortened);
     let stem = stems.iter().find(|it| ContestId::parse(it).is_some());
     let stem = stem.map_or("contest", String::as_str);
     // There are more numbers than ids that are taken, so one of them is free.

@@ -7,34 +7,22 @@
 //! q1,Question 1,Yes/No          State House,12,Fay Fir
 //! ```
 
-use caucus::{ContestId, MAX_CONTESTS, MAX_GROUPS};
+use caucus::{MAX_CONTESTS, MAX_GROUPS};
 use release::Table;
 use text::words;
 
 use super::Problem;
 use super::candidates::{groups, is_question, is_write_ins};
+use super::contest::Contest;
 use super::contest_columns::{ContestColumns, ContestRow};
 use super::contest_ids::{ids, key};
 use super::damage::damage;
 
-/// One contest of the table.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Contest {
-    /// Its first line in an editor.
-    pub(super) line: u64,
-    pub(super) id: ContestId,
-    /// What the table has in place of an id; empty if it has only a name.
-    pub(super) code: String,
-    pub(super) name: String,
-    /// In the order of the table.
-    pub(super) candidates: Vec<String>,
-}
-
 /// A contest that has no id yet.
-pub(super) struct Listed {
+struct Listed {
     line: u64,
-    pub(super) code: String,
-    pub(super) name: String,
+    code: String,
+    name: String,
     candidates: Vec<(u64, String)>,
 }
 
@@ -58,7 +46,8 @@ pub fn contests(
         problems.sort_by_key(|problem| problem.line);
         return Err(problems);
     }
-    let ids = ids(&listed);
+    let headings = listed.iter().map(|it| (it.code.as_str(), it.name.as_str()));
+    let ids = ids(&headings.collect::<Vec<_>>());
     let contests = listed.into_iter().zip(ids).map(|(it, id)| Contest {
         line: it.line,
         id,

@@ -4,8 +4,7 @@ use caucus::{ContestId, Group, GroupId, MAX_GROUPS, Rules};
 
 use super::candidates::{fit_into, groups, is_question, is_write_ins, keep_order};
 use super::column_kind::ColumnKind;
-use super::contests::Contest;
-use super::sheets::Sheets;
+use super::contest::{Contest, Sheets};
 use crate::size::check_size;
 
 /// What the precincts report.

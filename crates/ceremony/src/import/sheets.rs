@@ -8,12 +8,9 @@ use release::Table;
 use super::Problem;
 use super::column_kind::ColumnKind;
 use super::columns::Columns;
+use super::contest::{Contest, Sheets};
 use super::contest_ids::key;
-use super::contests::Contest;
 use super::precinct::Precinct;
-
-/// The contests on each kind of sheet, in the order of the paper. Empty if every precinct has every contest.
-pub type Sheets = BTreeMap<SheetId, Vec<ContestId>>;
 
 /// Why the precincts cannot get their sheets.
 #[derive(Debug, Clone, PartialEq, Eq)]

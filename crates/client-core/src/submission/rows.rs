@@ -8,7 +8,14 @@ use serde::Deserialize;
 use serde::de::value::MapAccessDeserializer;
 use serde::de::{Deserializer, Error, IntoDeserializer, MapAccess, Visitor};
 
-use super::sheet::{Row, Written};
+/// One group's row, or the room's: cells by column. Missing cells are left out.
+pub type Row<N = i64> = BTreeMap<String, N>;
+
+/// A value that a cell of a file can have.
+pub trait Written: Sized {
+    /// Reads a cell; `None` if it is empty.
+    fn read<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Self>, D::Error>;
+}
 
 /// The rows by their ids, without empty cells. The id of an inner row is that of the outer one, a dot, and its key.
 pub(super) struct Rows<N>(pub(super) BTreeMap<String, Row<N>>);

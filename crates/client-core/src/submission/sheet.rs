@@ -36,6 +36,7 @@ use serde::de::{DeserializeOwned, Deserializer, Error as _, MapAccess, Visitor};
 use serde::{Deserialize, Serialize};
 
 use super::rows::Rows;
+pub use super::rows::{Row, Written};
 use crate::typed;
 
 /// Why a text is not a sheet: the parser's message, with its line.
@@ -67,15 +68,6 @@ impl<N> Default for Sheet<N> {
             ties: Vec::new(),
         }
     }
-}
-
-/// One group's row, or the room's: cells by column. Missing cells are left out.
-pub type Row<N = i64> = BTreeMap<String, N>;
-
-/// A value that a cell of a file can have.
-pub trait Written: Sized {
-    /// Reads a cell; `None` if it is empty.
-    fn read<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Self>, D::Error>;
 }
 
 impl Written for i64 {

@@ -5,7 +5,7 @@ use caucus::{Basis, ColumnId, ContestHeading, Group, GroupId, Rules};
 use super::output::{
     OutputCandidate, OutputContest, OutputGpUnit, OutputSelection, OutputVoteCounts,
 };
-use super::write::{PARTY, STATE, count_type, gp_id, identifier, text};
+use super::values::{PARTY, STATE, count_type, gp_id, identifier, text};
 use super::{CONTEST_DISTRICT, other_type};
 use crate::areas::{Area, rows};
 use crate::cells::{Cell, of_area, of_unit};

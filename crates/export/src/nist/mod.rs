@@ -50,6 +50,7 @@ mod contests;
 mod file;
 mod output;
 mod read;
+mod values;
 mod walk;
 mod write;
 

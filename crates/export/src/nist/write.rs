@@ -9,18 +9,16 @@ use caucus::{Cell, ColumnId, Kind, Rules, Standing, Unit};
 use super::contests::Contest;
 use super::output::{
     OutputBallotCounts, OutputElection, OutputGpUnit, OutputIdentifier, OutputReport, OutputStatus,
-    OutputText, OutputWords, Party,
+    Party,
 };
-use super::{BALLOTS, EARLY, REGISTERED, REJECTED};
+use super::values::{PARTY, STATE, count_type, gp_id, identifier, text};
+use super::{BALLOTS, REGISTERED, REJECTED};
 use super::{
     ELECTION, LEAF, LOG_ROOT, LOG_SIZE, POOL, RECEIPT, REHEARSAL, SATELLITE, SEQ, other_type,
 };
 use crate::areas::{Area, areas, places_of};
 use crate::place::{Level, Place};
 use crate::publication::{Mark, Mode, Publication, Published, ResultStatus, UnitRow};
-
-pub(super) const STATE: &str = "gp-state";
-pub(super) const PARTY: &str = "party";
 
 /// The document's bytes.
 pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Error> {
@@ -122,30 +120,6 @@ fn other<'a>(kind: &'static str, value: impl Into<Cow<'a, str>>) -> OutputIdenti
         r#type: "other",
         other_type: Some(kind),
         value: value.into(),
-    }
-}
-
-pub(super) fn identifier<'a>(kind: &'static str, value: &'a str) -> OutputIdentifier<'a> {
-    OutputIdentifier {
-        r#type: kind,
-        other_type: None,
-        value: Cow::Borrowed(value),
-    }
-}
-
-pub(super) fn text(content: &str) -> OutputText<'_> {
-    let words = OutputWords {
-        content,
-        language: "en",
-    };
-    OutputText { text: [words] }
-}
-
-/// An id that is also valid in the standard's XML, because it begins with a letter.
-pub(super) fn gp_id(place: Place<'_>) -> String {
-    match place.id {
-        "" => STATE.to_owned(),
-        id => format!("gp-{}-{id}", place.level),
     }
 }
 
@@ -333,15 +307,6 @@ fn of_contests(publication: &Publication, areas: &[Area<'_>]) -> Vec<(String, Ve
         }
     }
     all
-}
-
-/// The `Type` and `OtherType` of a column.
-pub(super) fn count_type(name: &str) -> (&'static str, Option<String>) {
-    if name == EARLY {
-        (EARLY, None)
-    } else {
-        ("other", Some(name.to_owned()))
-    }
 }
 
 /// A number of the room for areas and units, by their ids. Empty if the form does not have it.

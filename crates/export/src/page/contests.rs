@@ -8,7 +8,7 @@ use ledger::{Fault, Tables, UnitSummary, View};
 use serde::Serialize;
 
 use super::colours::Colours;
-use super::totals::{is_published, summaries};
+use super::units::{is_published, summaries};
 
 /// The contests of an election.
 #[derive(Debug, Clone, Serialize)]

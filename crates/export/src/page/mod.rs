@@ -23,6 +23,7 @@ mod edits;
 mod precinct;
 mod sets;
 mod totals;
+mod units;
 
 pub use colours::Colours;
 pub use contests::Contests;

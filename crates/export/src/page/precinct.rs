@@ -7,7 +7,7 @@ use ledger::{Fault, FindingState, Release, Tables, UnitView, View, Worth};
 use receipt::leaf::Scope;
 use serde::Serialize;
 
-use super::totals::{is_published, summaries};
+use super::units::{is_published, summaries};
 use crate::canvass::overruled_because;
 use crate::names::area_name;
 use crate::number::PLACES;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{Basis, ColumnId, Delegates, ResultRow, Results, Roster, Rules, Standing};
+use caucus::{Basis, ColumnId, Delegates, ResultRow, Results, Rules, Standing};
 use ledger::{Fault, Release, Tables, UnitSummary, View};
 use merkle::LeafIndex;
 use receipt::ElectionKind;
@@ -12,6 +12,7 @@ use serde::Serialize;
 use super::colours::Colours;
 use super::contests::{self, ListedContest};
 use super::sets::{self, DataSet};
+use super::units::{is_published, summaries};
 use crate::canvass::PaperCounts;
 
 /// The first screen of the results page. For a whole election with contests it has `contests` instead of `groups`,
@@ -274,16 +275,6 @@ fn ranked_results<T: Tables>(view: &View<'_, T>, rules: &Rules) -> Result<Option
     Ok(view.released_results(Basis::Reported)?.map(|it| it.results))
 }
 
-/// All units but the canary.
-pub(super) fn summaries<'r, T: Tables>(
-    view: &View<'_, T>,
-    roster: &'r Roster,
-) -> Result<Vec<UnitSummary<'r>>, Fault> {
-    let mut units = view.unit_summaries(roster)?;
-    units.retain(|summary| !summary.unit.id.is_canary());
-    Ok(units)
-}
-
 impl Area {
     fn new(
         rules: &Rules,
@@ -305,10 +296,6 @@ impl Area {
             contests: BTreeSet::new(),
         }
     }
-}
-
-pub(super) fn is_published(unit: &UnitSummary<'_>) -> bool {
-    unit.standing != Standing::Silent && unit.release == Release::Released
 }
 
 impl Progress {

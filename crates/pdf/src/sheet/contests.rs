@@ -1,47 +1,16 @@
-//! The table of a sheet with contests. Its rows have one height, and readers of photographs count them in this order:
-//!
-//! ```text
-//! for each contest   its name
-//!                    a row for each candidate
-//!                    the totals, if the form has a check
-//!                    a row for each `each` number, which is in the last column
-//! ```
-//! One spare row follows the last contest.
+//! Draws the table of a sheet with contests.
 
-use caucus::{Column, ContestHeading, Group, Rules};
+use caucus::{Column, ContestHeading, Rules};
 
 use super::canvas::{BLACK, Canvas};
 use super::layout::{Area, count};
+use super::rows::{Row, rows};
 use super::table::{PADDING, draw_number};
 use super::{SheetPage, words};
 use crate::fonts::Type;
 
 /// The shade behind a contest's name. It is darker than a stripe, and too light to be taken for a corner mark.
 const HEADING: f32 = 0.8;
-
-/// One row of the table. The rules are those of its contest.
-#[derive(Debug, Clone, Copy)]
-pub(super) enum Row<'r> {
-    Heading(&'r ContestHeading),
-    Candidate(&'r Rules, &'r Group),
-    Totals(&'r Rules),
-    Each(&'r ContestHeading, &'r Column),
-}
-
-/// The rows of all pages. Empty without contests.
-pub(super) fn rows(rules: &Rules) -> Vec<Row<'_>> {
-    let (form, mut rows) = (rules.form(), Vec::new());
-    for part in rules.parts() {
-        let Some(contest) = part.contest() else {
-            continue;
-        };
-        rows.push(Row::Heading(contest));
-        rows.extend(part.groups().iter().map(|it| Row::Candidate(part, it)));
-        rows.extend((!form.checks().is_empty()).then_some(Row::Totals(part)));
-        rows.extend(form.each().iter().map(|it| Row::Each(contest, it)));
-    }
-    rows
-}
 
 impl SheetPage<'_> {
     pub(super) fn draw_contests(&self, canvas: &mut Canvas<'_>) {

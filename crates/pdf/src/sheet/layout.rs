@@ -6,7 +6,7 @@
 
 use caucus::Rules;
 
-use super::contests::{self, Row};
+use super::rows::{Row, rows};
 
 /// The distances between the centres of the corner marks. They leave 10 mm at the edges of both A4 and Letter.
 pub(super) const WIDTH: u16 = 520;
@@ -160,7 +160,7 @@ pub(super) fn room_cell(place: u16) -> Area {
 /// Breaks the table into as few pages as possible, and then makes its rows as high as possible.
 pub(super) fn grids(rules: &Rules, notes_height: u16) -> Vec<Grid> {
     let foot = notes_height + rules.award().map_or(0, |_| CHANCE);
-    let rows = contests::rows(rules);
+    let rows = rows(rules);
     let choices = (LOWEST_ROW..=HIGHEST_ROW)
         .rev()
         .map(|pitch| paginate(rules, &rows, foot, pitch));

@@ -15,12 +15,12 @@ use receipt::leaf::Scope;
 use serde::Serialize;
 
 use crate::consensus::barrier;
+use crate::figures::contest_query::ChosenContest;
 use crate::figures::papers::PaperCache;
 use crate::figures::snapshot::published;
 use crate::figures::{Detail, effect, snapshot};
 use crate::front::answer;
 use crate::front::problem::Problem;
-use crate::http::contest::ChosenContest;
 use crate::{Core, ReadFor};
 
 /// `GET /v1/headquarters/preview?act=&county=&unit=&named=&contest=`

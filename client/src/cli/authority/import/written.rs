@@ -7,7 +7,7 @@ use caucus::{Roster, Rules};
 use ceremony::import::{List, Night, staff};
 use client_core::shell;
 
-use crate::cli::authority::contests::{sheets, with_contests};
+use crate::cli::shared::contests::{sheets, with_contests};
 use crate::cli::shared::{Exit, Facts, Outcome, Output, files};
 
 /// The result of an import.

@@ -11,9 +11,9 @@ use receipt::{ElectionKind, Fingerprint, Manifest};
 
 use super::version_files::VersionFiles;
 use super::{check_signed, joined, names};
-use crate::cli::authority::contests::{candidates, with_contests};
 use crate::cli::authority::manifest::{ReadManifest, manifest_of, read_manifest};
 use crate::cli::authority::{embargo, facts_of, fixed_files, roles};
+use crate::cli::shared::contests::{candidates, with_contests};
 use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, Passphrases, files};
 
 /// Show a manifest and add one signature of the authority.

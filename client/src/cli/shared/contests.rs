@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use caucus::{Roster, Rules, SheetId};
 
-use crate::cli::shared::Facts;
+use super::Facts;
 
 /// Each candidate's name and id, in the order of the paper.
-pub(super) fn candidates(rules: &Rules) -> Vec<String> {
+pub(crate) fn candidates(rules: &Rules) -> Vec<String> {
     let ids = rules.parts().flat_map(|part| {
         let groups = part.groups().iter();
         groups.map(|group| part.whole_group(&group.id))
@@ -18,7 +18,7 @@ pub(super) fn candidates(rules: &Rules) -> Vec<String> {
 }
 
 /// Adds the contests and the sheets, if the election has any.
-pub(super) fn with_contests(facts: Facts, rules: &Rules, roster: &Roster) -> Facts {
+pub(crate) fn with_contests(facts: Facts, rules: &Rules, roster: &Roster) -> Facts {
     if !rules.has_contests() {
         return facts;
     }

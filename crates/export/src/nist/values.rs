@@ -1,0 +1,43 @@
+//! Ids, texts and types as the document writes them.
+
+use std::borrow::Cow;
+
+use super::EARLY;
+use super::output::{OutputIdentifier, OutputText, OutputWords};
+use crate::place::Place;
+
+pub(super) const STATE: &str = "gp-state";
+pub(super) const PARTY: &str = "party";
+
+pub(super) fn identifier<'a>(kind: &'static str, value: &'a str) -> OutputIdentifier<'a> {
+    OutputIdentifier {
+        r#type: kind,
+        other_type: None,
+        value: Cow::Borrowed(value),
+    }
+}
+
+pub(super) fn text(content: &str) -> OutputText<'_> {
+    let words = OutputWords {
+        content,
+        language: "en",
+    };
+    OutputText { text: [words] }
+}
+
+/// An id that is also valid in the standard's XML, because it begins with a letter.
+pub(super) fn gp_id(place: Place<'_>) -> String {
+    match place.id {
+        "" => STATE.to_owned(),
+        id => format!("gp-{}-{id}", place.level),
+    }
+}
+
+/// The `Type` and `OtherType` of a column.
+pub(super) fn count_type(name: &str) -> (&'static str, Option<String>) {
+    if name == EARLY {
+        (EARLY, None)
+    } else {
+        ("other", Some(name.to_owned()))
+    }
+}

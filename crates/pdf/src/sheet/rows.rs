@@ -1,0 +1,35 @@
+//! The rows of a sheet with contests. They have one height, and readers of photographs count them in this order:
+//!
+//! ```text
+//! for each contest   its name
+//!                    a row for each candidate
+//!                    the totals, if the form has a check
+//!                    a row for each `each` number, which is in the last column
+//! ```
+//! One spare row follows the last contest.
+
+use caucus::{Column, ContestHeading, Group, Rules};
+
+/// One row of the table. The rules are those of its contest.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Row<'r> {
+    Heading(&'r ContestHeading),
+    Candidate(&'r Rules, &'r Group),
+    Totals(&'r Rules),
+    Each(&'r ContestHeading, &'r Column),
+}
+
+/// The rows of all pages. Empty without contests.
+pub(super) fn rows(rules: &Rules) -> Vec<Row<'_>> {
+    let (form, mut rows) = (rules.form(), Vec::new());
+    for part in rules.parts() {
+        let Some(contest) = part.contest() else {
+            continue;
+        };
+        rows.push(Row::Heading(contest));
+        rows.extend(part.groups().iter().map(|it| Row::Candidate(part, it)));
+        rows.extend((!form.checks().is_empty()).then_some(Row::Totals(part)));
+        rows.extend(form.each().iter().map(|it| Row::Each(contest, it)));
+    }
+    rows
+}
