@@ -6,16 +6,12 @@ mod files;
 mod iowa_2018;
 mod straw_polls;
 
-use std::cell::RefCell;
 use std::collections::BTreeMap;
 
 use caucus::{ContestId, UnitId, Worksheet};
 use export::{Download, Edition, Issuer, Moment, Publication};
-use ledger::{
-    Act, Command, Fault, Memory, Outcome, Shared, Table, Tables, UnitView, UnixMillis, Value, View,
-    Visit,
-};
-use merkle::{Hash, LeafHash};
+use ledger::{Act, Command, Memory, Outcome, UnitView, UnixMillis, View};
+use merkle::LeafHash;
 use note::SignedNote;
 use receipt::Leaf;
 use receipt::leaf::{Gate, Role, Scope, StatedReason};
@@ -24,33 +20,9 @@ use testkit::{Fixture, Night, Person};
 /// An election whose results are published as they come in.
 struct Ledger {
     fixture: Fixture,
-    state: State,
+    state: Memory,
     /// The sequence number and hash of each unit's current report.
     heads: BTreeMap<UnitId, (u64, LeafHash)>,
-}
-
-/// Tables that keep what they have parsed, as those of a node do. Otherwise every read parses the rules again.
-struct State {
-    memory: Memory,
-    parsed: RefCell<BTreeMap<Hash, Shared>>,
-}
-
-impl Tables for State {
-    fn read(&self, table: Table, key: &[u8]) -> Result<Option<Value>, Fault> {
-        self.memory.read(table, key)
-    }
-
-    fn scan(&self, table: Table, prefix: &[u8], visit: Visit<'_>) -> Result<(), Fault> {
-        self.memory.scan(table, prefix, visit)
-    }
-
-    fn recall(&self, hash: &Hash) -> Option<Shared> {
-        self.parsed.borrow().get(hash).cloned()
-    }
-
-    fn remember(&self, hash: &Hash, said: &Shared) {
-        self.parsed.borrow_mut().insert(*hash, Shared::clone(said));
-    }
 }
 
 impl Ledger {
@@ -66,10 +38,7 @@ impl Ledger {
         let publish = fixture.sign(&publish, &[1, 2].map(|n| Person::Of(Role::Publisher, n)));
         let mut ledger = Self {
             fixture,
-            state: State {
-                memory,
-                parsed: RefCell::default(),
-            },
+            state: memory,
             heads: BTreeMap::new(),
         };
         assert!(ledger.apply(&publish).leaf().is_some());
@@ -101,15 +70,15 @@ impl Ledger {
             act: Act::Note { bytes },
         };
         let (outcome, changes) = ledger::apply(&self.state, &command).unwrap();
-        self.state.memory.absorb(changes);
+        self.state.absorb(changes);
         outcome
     }
 
-    fn whole(&self) -> View<'_, State> {
+    fn whole(&self) -> View<'_, Memory> {
         View::new(&self.state)
     }
 
-    fn contest(&self, id: &str) -> View<'_, State> {
+    fn contest(&self, id: &str) -> View<'_, Memory> {
         self.whole().of_contest(Some(ContestId::parse(id).unwrap()))
     }
 
@@ -119,7 +88,7 @@ impl Ledger {
 }
 
 /// The file that a node offers for this view.
-fn file(view: &View<'_, State>, download: Download) -> Vec<u8> {
+fn file(view: &View<'_, Memory>, download: Download) -> Vec<u8> {
     let generated = Moment::parse("2028-01-31T21:00:00Z").unwrap();
     let [name, abbreviation, state, build] = ["x"; 4].map(str::to_owned);
     let edition = Edition {

@@ -1,17 +1,23 @@
 //! The state in memory, for tests, replays and audits of the public log.
 
 use alloc::collections::BTreeMap;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::ops::Bound;
 
+use caucus::Rules;
+use merkle::Hash;
+
 use crate::changes::{Changes, Row};
-use crate::tables::{Fault, Table, Tables, Visit};
-use crate::value::Value;
+use crate::tables::{Fault, Table, Tables, Visit, read_rules};
+use crate::value::{Shared, Value};
 
 /// All tables in ordered maps. Two are equal if they have the same rows.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Memory {
     tables: BTreeMap<Table, BTreeMap<Vec<u8>, Value>>,
+    /// The files that are rules, by their keys. Nearly every read needs them, and parsing grows with the contests.
+    rules: BTreeMap<Vec<u8>, Arc<Rules>>,
 }
 
 impl Memory {
@@ -29,6 +35,14 @@ impl Memory {
 
     /// Writes one row.
     pub fn write(&mut self, row: Row) {
+        if row.table == Table::File {
+            let file = row.value.as_deref();
+            let file = file.filter(|file| file.starts_with(b"precinct-tally/rules/"));
+            match file.and_then(|file| read_rules(file).ok()) {
+                Some(rules) => self.rules.insert(row.key.clone(), Arc::new(rules)),
+                None => self.rules.remove(&row.key),
+            };
+        }
         let rows = self.tables.entry(row.table).or_default();
         match row.value {
             Some(value) => {
@@ -69,5 +83,10 @@ impl Tables for Memory {
             }
         }
         Ok(())
+    }
+
+    fn recall(&self, hash: &Hash) -> Option<Shared> {
+        let rules = self.rules.get(hash.as_bytes().as_slice())?;
+        Some(Arc::<Rules>::clone(rules))
     }
 }

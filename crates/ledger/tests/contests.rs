@@ -1,6 +1,7 @@
 //! Elections with several contests. `Night` replays the leaves and checks all sums after every command.
 
 use std::fmt::Write as _;
+use std::sync::Arc;
 
 use caucus::{Basis, ContestId, FindingCode, Rules, UnitId, Worksheet};
 use ledger::{Memory, Outcome, RuleLevel, UnitView, View, apply};
@@ -279,6 +280,15 @@ fn added_candidate_is_missed_only_on_sheets_with_her_contest() {
     );
     assert_eq!(stage.unit("", "P-2").unwrap().held_for, []);
     assert_eq!(stage.totals("house12"), [0, 20, 30, 57, 7]);
+}
+
+#[test]
+fn memory_parses_the_rules_once_and_follows_an_amendment() {
+    let mut stage = Stage::new();
+    let rules = |stage: &Stage| stage.view("").shared_rules().unwrap().unwrap();
+    assert!(Arc::ptr_eq(&rules(&stage), &rules(&stage)));
+    stage.act("amend", "edit group dues Fees");
+    assert!(rules(&stage).to_string().contains("contest dues Fees\n"));
 }
 
 #[test]

@@ -5,8 +5,8 @@
 use std::collections::{BTreeMap, HashMap};
 use std::ops::ControlFlow;
 
-use ledger::{Absorb, Changes, Fault, Memory, Row, Table, Tables, Value, Visit};
-use merkle::{EntryBundle, Nodes as _, TILE_WIDTH, TreeSize, leaf_hash};
+use ledger::{Absorb, Changes, Fault, Memory, Row, Shared, Table, Tables, Value, Visit};
+use merkle::{EntryBundle, Hash, Nodes as _, TILE_WIDTH, TreeSize, leaf_hash};
 
 use super::folder::Folder;
 use super::hashes::Hashes;
@@ -181,6 +181,10 @@ impl Tables for State<'_> {
             return Ok(());
         }
         self.memory.scan(table, prefix, visit)
+    }
+
+    fn recall(&self, hash: &Hash) -> Option<Shared> {
+        self.memory.recall(hash)
     }
 }
 
