@@ -109,6 +109,11 @@ function ContestCard({ contest }: { contest: Contest }): JSX.Element {
           <i class={colourOf(row)} style={{ width: `${(100 * row.value) / ranking.sum}%` }} />
         </p>
       ))}
+      {contest.impossible > 0 && (
+        <p class="notes">
+          <a href={OPEN}>† {words.includesImpossible(contest.impossible)}</a>
+        </p>
+      )}
       <p class="notes">
         <span>{more > 0 && contestWords.more(more)}</span>
         <span>{words.precinctsOf(count(published), count(precincts))}</span>

@@ -33,6 +33,8 @@ pub(super) struct ListedContest {
     precincts: u64,
     /// How many of them have published figures.
     released_precincts: u64,
+    /// How many of these have figures in this contest that contradict each other.
+    impossible: u64,
     /// The id of the candidate with the most votes. Null in a tie, and while no candidate has a vote. Write-ins never
     /// lead.
     leader: Option<String>,
@@ -63,6 +65,7 @@ struct Candidate {
 struct Coverage {
     precincts: u64,
     released: u64,
+    impossible: u64,
 }
 
 impl Contests {
@@ -95,6 +98,10 @@ pub(super) fn list<T: Tables>(
             let coverage = covered.entry(id).or_default();
             coverage.precincts += 1;
             coverage.released += u64::from(is_published(summary));
+            if summary.is_impossible && is_published(summary) {
+                let view = view.of_contest(Some(id));
+                coverage.impossible += u64::from(view.has_impossible_cells(summary.unit)?);
+            }
         }
     }
     let mut listed = Vec::new();
@@ -111,6 +118,7 @@ pub(super) fn list<T: Tables>(
             name: heading.name.clone(),
             precincts: coverage.precincts,
             released_precincts: coverage.released,
+            impossible: coverage.impossible,
             leader: (leaders.len() == 1).then(|| leaders.pop()).flatten(),
             tied: leaders,
             candidates,

@@ -155,6 +155,19 @@ fn contests_have_only_published_figures() {
 }
 
 #[test]
+fn impossible_figures_mark_only_their_own_contest() {
+    let mut poll = published();
+    report(&mut poll, "b2", [10, 5, 5, 0, 0, 1, 2, 500]);
+    let marked = pick(&contests(&poll), &["impossible"]);
+    assert_eq!(marked, json!([[0], [0], [1]]));
+    for (contest, units) in [("", 1), ("governor", 0), ("dues", 1)] {
+        let progress = &totals(&poll, contest)["whole"]["progress"];
+        assert_eq!(progress["impossible"], units, "{contest}");
+        assert_eq!(progress["under_review"], 1, "{contest}");
+    }
+}
+
+#[test]
 fn totals_of_a_contest_count_only_its_precincts_and_its_cells() {
     let mut poll = published();
     report(&mut poll, "b2", [10, 5, 5, 0, 0, 1, 2, 500]);

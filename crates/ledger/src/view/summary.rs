@@ -22,7 +22,8 @@ pub struct UnitSummary<'r> {
     pub release: Release,
     /// The publish or hold that decides this, with its scope. `None` before the first one.
     pub decided_by: Option<(Scope, LeafIndex)>,
-    /// Whether its figures contradict each other, even if reviewers have accepted them.
+    /// Whether its figures contradict each other, even if reviewers have accepted them. In the view of a contest: its
+    /// figures of that contest.
     pub is_impossible: bool,
 }
 
@@ -47,15 +48,26 @@ impl<T: Tables> View<'_, T> {
             let sheet = rows::sheet(self.tables, &unit.id)?;
             let settled = sheet.settled.iter().map(|(code, _)| code);
             let mut errors = sheet.held_for.iter().chain(settled);
+            let is_impossible = errors.any(|code| code.is_impossible());
             Ok(UnitSummary {
                 unit,
                 standing: sheet.standing(),
                 release: gate.map_or(Release::Withheld, |(_, row)| row.release),
                 decided_by: gate.map(|(scope, row)| (scope.clone(), row.by)),
-                is_impossible: errors.any(|code| code.is_impossible()),
+                is_impossible: is_impossible && self.has_impossible_cells(unit)?,
             })
         });
         summaries.collect()
+    }
+
+    /// Whether the contradictions of an [impossible](UnitSummary::is_impossible) unit concern this view's contest.
+    pub fn has_impossible_cells(&self, unit: &Unit) -> Result<bool, Fault> {
+        if self.contest.is_none() {
+            return Ok(true);
+        }
+        // Findings about other contests have no cells here.
+        let mut findings = self.findings(&unit.id)?.into_iter();
+        Ok(findings.any(|it| it.finding.code.is_impossible() && !it.finding.cells.is_empty()))
     }
 
     /// The groups that have withdrawn, ascending.
