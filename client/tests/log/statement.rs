@@ -186,7 +186,7 @@ fn statement_and_verify_show_each_contest_with_its_own_precincts() {
     assert!(pdf_of(&first) == pdf_of(&second));
     let text = text_of(&first);
     for expected in [
-        "Who leads is not decided in 4 of 4 contests.",
+        "Unchecked paper or open questions could change who leads in 4 of 4 contests.",
         "Totals: Governor The totals include the reports of 4 of 12 precincts.",
         "Totals: House district 12 The totals include the reports of 0 of 7 precincts. No precinct has reported.",
         "Totals: House district 13 The totals include the reports of 4 of 5 precincts.",

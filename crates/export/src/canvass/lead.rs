@@ -197,7 +197,9 @@ impl Lead {
             (0, all) => {
                 format!("No open question can change who leads in any of the {all} contests.")
             }
-            (open, all) => format!("Who leads is not decided in {open} of {all} contests."),
+            (open, all) => format!(
+                "Unchecked paper or open questions could change who leads in {open} of {all} contests."
+            ),
         };
         Self {
             decided: open == 0,

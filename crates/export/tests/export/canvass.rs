@@ -405,7 +405,7 @@ fn canvass_decides_each_contest_by_its_own_precincts() {
     assert_eq!((canvass.counts.units, canvass.counts.missing), (12, 4));
     assert_eq!(
         canvass.lead.outlook,
-        "Who leads is not decided in 3 of 4 contests."
+        "Unchecked paper or open questions could change who leads in 3 of 4 contests."
     );
     let unpublished = poll.canvass(Shown::Released).contests;
     assert!(unpublished.iter().all(|it| it.lead.leaders.is_empty()));
