@@ -364,7 +364,7 @@ fn lead_row(lead: &v1::LeadEffect) -> String {
     let (before, after) = (lead.before.join(" and "), lead.after.join(" and "));
     // Only publishers' acts list a lead that stays, begins or ends. Each name has its contest.
     if before == after || before.is_empty() {
-        return row("lead", after);
+        return row(if lead.after.len() > 1 { "tied" } else { "lead" }, after);
     }
     if after.is_empty() {
         return row("lead", format!("no candidate instead of {before}"));
