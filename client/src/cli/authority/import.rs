@@ -43,14 +43,15 @@ corrects it. Use one of these words for WHAT:
   state-delegates  how many delegates its county sends to the state convention
   convention       how many delegates its county's convention has [default: those that its precincts elect]
   district         its congressional district
-  contests         with --contests, the ids or names of its contests, or `all`; without it it has all
+  contests         with --contests, the ids or names of its contests [default: all]
 
 Use `--column voters=` if no column has it, `--column name=Ward+Precinct` for several, and
 `--column 'name=column B'` for one without a name. Rows of totals are skipped and listed.
 
 For several contests give --contests with a table that has a row for each candidate, in the order
-of the paper. Its columns are `contest` (an id or a name), `name` (optional) and `candidate`. A blank
-cell repeats the contest above it. For a question write `Yes/No` as the candidate.
+of the paper. Its columns are `contest` (an id or a name), `name` (optional) and `candidate`. A
+blank cell repeats the contest above it. For a question write `Yes/No` as the candidate. In place
+of `contests`, LIST may have a column with a contest's name, and `x` or `yes` where it is asked.
 
 Without --yes the command also chooses --canary, --order given and, where ballots are cast,
 --blank-ballots and --write-ins. With --yes it adds only what the options say.

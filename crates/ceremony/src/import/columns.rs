@@ -144,6 +144,13 @@ impl Columns {
         self.0.insert(kind, places);
     }
 
+    /// Reads these columns as this kind, and no longer as the kinds that were guessed.
+    pub(super) fn reassign(&mut self, kind: ColumnKind, places: Vec<usize>) {
+        self.0
+            .retain(|_, own| !own.iter().any(|place| places.contains(place)));
+        self.set(kind, places);
+    }
+
     /// Stops reading the columns of this kind, and returns their places.
     pub fn remove(&mut self, kind: ColumnKind) -> Vec<usize> {
         self.0.remove(&kind).unwrap_or_default()

@@ -1,5 +1,7 @@
 //! Finds the columns of a table of contests, and fills the cells that people leave blank to repeat the row above.
 
+use std::collections::BTreeSet;
+
 use release::{Likeness, Row, Table};
 use text::words;
 
@@ -49,6 +51,20 @@ impl ContestColumns {
         let mut lists = [CONTEST, NAME, CANDIDATE].into_iter();
         let is_known = lists.any(|names| rank(names, cell).is_some());
         is_known.then_some(Likeness::Exact)
+    }
+
+    /// The name of a column that puts the candidates of a table into different contests.
+    pub fn dividing(table: &Table) -> Option<String> {
+        let mut headings = table.header().iter().enumerate();
+        let (place, _) = headings.find(|(place, heading)| {
+            let cells = table.rows().map(|row| key(row.cell(*place)));
+            let contests: BTreeSet<_> = cells.filter(|cell| !cell.is_empty()).collect();
+            rank(CONTEST, heading)
+                .or_else(|| rank(NAME, heading))
+                .is_some()
+                && contests.len() > 1
+        })?;
+        Some(Columns::label(table, place))
     }
 
     /// The columns, or which one is missing.

@@ -10,6 +10,7 @@ use super::column_kind::ColumnKind;
 use super::columns::Columns;
 use super::contest::{Contest, Sheets};
 use super::contest_ids::key;
+use super::contest_marks::ContestMarks;
 use super::precinct::Precinct;
 
 /// Why the precincts cannot get their sheets.
@@ -28,12 +29,13 @@ const NAMED: usize = 24;
 pub fn assign_sheets(
     precincts: &mut [Precinct],
     columns: &Columns,
+    marks: &ContestMarks,
     contests: &[Contest],
 ) -> Result<Sheets, SheetProblems> {
     if columns.place(ColumnKind::Contests).is_none() {
         return Ok(Sheets::new());
     }
-    let lists = contests_of(precincts, contests).map_err(SheetProblems::OfPrecincts)?;
+    let lists = contests_of(precincts, marks, contests).map_err(SheetProblems::OfPrecincts)?;
     let kinds: BTreeSet<&Vec<ContestId>> = lists.iter().collect();
     let unused = contests
         .iter()
@@ -61,14 +63,16 @@ pub fn assign_sheets(
 
 fn contests_of(
     precincts: &[Precinct],
+    marks: &ContestMarks,
     contests: &[Contest],
 ) -> Result<Vec<Vec<ContestId>>, Vec<Problem>> {
     let (mut lists, mut problems) = (Vec::new(), Vec::new());
     let names = Names::of(contests);
     for precinct in precincts {
-        let what = match names.read(&precinct.contests) {
+        let marked = marks.read(&precinct.contests, contests);
+        let what = match marked.map_or_else(|| names.read(&precinct.contests), Ok) {
             Ok(list) if list.is_empty() => format!(
-                "`{}` has no contest; write its contests, or `all`",
+                "`{}` has no contest; name or mark its contests",
                 precinct.name
             ),
             Ok(list) => {

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use ceremony::import::heading;
+use ceremony::import::{ContestColumns, heading};
 use release::{Likeness, Table};
 use text::NotText;
 
@@ -50,6 +50,12 @@ fn read(file: &Path) -> Outcome<Vec<String>> {
         )
         .now("write `Candidate` above them"));
     }
+    if let Some(column) = ContestColumns::dividing(&table) {
+        let what = format!("the column `{column}` puts the candidates into several contests");
+        return Err(Failure::new(Exit::Usage, what).now(
+            "give this file with --contests instead of --candidates; if all run against each other, delete the column",
+        ));
+    }
     let columns = table.header().iter().enumerate();
     let column = columns
         .filter_map(|(place, name)| Some((heading(name)?, place)))
@@ -83,6 +89,20 @@ mod tests {
             };
             let names = names(output, &[], Some(&file)).unwrap();
             assert_eq!(names, ["Ana Ruiz", "O’Malley, Jo"], "{text}");
+        }
+    }
+
+    #[test]
+    fn read_refuses_candidates_for_different_offices() {
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("candidates.csv");
+        for (office, is_read) in [("Clerk", false), ("mayor", true), ("", true)] {
+            std::fs::write(
+                &file,
+                format!("Office,Candidate\nMayor,Ash\n{office},Elm\n"),
+            )
+            .unwrap();
+            assert_eq!(read(&file).is_ok(), is_read, "{office}");
         }
     }
 }

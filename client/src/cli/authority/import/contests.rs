@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use ceremony::import::{
-    self, Columns, Contest, ContestColumns, List, Problem, SheetProblems, Sheets,
+    self, Columns, Contest, ContestColumns, ContestMarks, List, Problem, SheetProblems, Sheets,
 };
 use release::{ReleaseError, Table, WorkbookError};
 
@@ -59,6 +59,7 @@ impl<'f> ContestFile<'f> {
         );
         Err(Failure::new(Exit::Usage, what).now(format!(
             "if its cells name contests, give --column 'contests={column}'; join several columns with `+`\n\
+             if it is one contest's column, write only `x` or `yes` where a precinct has that contest\n\
              otherwise list each precinct's contests in one column `contests`, and give --column contests=contests\n\
              if every precinct has every contest, give --column contests="
         )))
@@ -69,13 +70,14 @@ impl<'f> ContestFile<'f> {
         list_file: &Path,
         list: &mut List,
         columns: &Columns,
+        marks: &ContestMarks,
     ) -> Outcome<Sheets> {
-        import::assign_sheets(&mut list.precincts, columns, &self.contests).map_err(|problems| {
-            match problems {
+        import::assign_sheets(&mut list.precincts, columns, marks, &self.contests).map_err(
+            |problems| match problems {
                 SheetProblems::OfPrecincts(problems) => wrong_lines(list_file, &problems),
                 SheetProblems::OfContests(problems) => wrong_lines(self.file, &problems),
-            }
-        })
+            },
+        )
     }
 }
 

@@ -3,7 +3,9 @@
 use std::path::{Path, PathBuf};
 
 use caucus::Roster;
-use ceremony::import::{self, Choice, ColumnKind, Columns, List, Night, Problem, Sheets};
+use ceremony::import::{
+    self, Choice, ColumnKind, Columns, ContestMarks, List, Night, Problem, Sheets,
+};
 use clap::Args;
 use release::Table;
 
@@ -49,7 +51,7 @@ impl PrecinctOptions {
             &self.columns,
         )?;
         let mut columns = self.columns(&table, night)?;
-        self.check_contests(&table, &mut columns, contests)?;
+        let marks = self.check_contests(&table, &mut columns, contests)?;
         let mut kinds = night.columns().to_vec();
         kinds.extend(contests.map(|_| ColumnKind::Contests));
         let guess = GuessedColumns::of(&table, &columns, &kinds);
@@ -58,7 +60,8 @@ impl PrecinctOptions {
         }
         let mut list = import::list(&table, &columns, night, names::printed)
             .map_err(|problems| wrong_lines(file, &problems))?;
-        let sheets = contests.map(|contests| contests.assign_sheets(file, &mut list, &columns));
+        let sheets =
+            contests.map(|contests| contests.assign_sheets(file, &mut list, &columns, &marks));
         let sheets = sheets.transpose()?.unwrap_or_default();
         let roster =
             import::roster(&list.precincts, night, earlier.as_ref()).map_err(|problems| {
@@ -87,23 +90,26 @@ impl PrecinctOptions {
         Ok((list, roster, sheets))
     }
 
-    /// Makes sure that no column with contests is left out without a word.
+    /// Makes sure that no column with contests is left out without a word, and finds those that have marks.
     fn check_contests(
         &self,
         table: &Table,
         columns: &mut Columns,
         contests: Option<&ContestFile<'_>>,
-    ) -> Outcome<()> {
+    ) -> Outcome<ContestMarks> {
         let is_chosen = self
             .columns
             .iter()
             .any(|choice| choice.kind() == ColumnKind::Contests);
         if let Some(contests) = contests {
-            return if is_chosen {
-                Ok(())
-            } else {
-                contests.check_columns(table, columns)
-            };
+            if is_chosen && columns.place(ColumnKind::Contests).is_none() {
+                return Ok(ContestMarks::default());
+            }
+            let marks = ContestMarks::find(table, columns, &contests.contests);
+            if !is_chosen {
+                contests.check_columns(table, columns)?;
+            }
+            return Ok(marks);
         }
         if let Some(place) = columns.remove(ColumnKind::Contests).first() {
             warn(&format!(
@@ -111,7 +117,7 @@ impl PrecinctOptions {
                 Columns::label(table, *place)
             ));
         }
-        Ok(())
+        Ok(ContestMarks::default())
     }
 
     /// Whether the rules beside the roster of `--keep-ids` have an embargo. A roster may come without rules.
