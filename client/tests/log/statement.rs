@@ -78,7 +78,7 @@ fn statement_of_iowa_2012_names_corrected_and_lost_precincts() {
     let text = text_of(&copy);
     for expected in [
         "1,766 of 1,774 precincts agree with paper. 8 are missing.",
-        "Santorum leads by 34. The missing precincts could change who leads.",
+        "Santorum leads by 34. The missing paper sheets could change who leads.",
         "Santorum 29,839 Romney 29,805 Paul 26,036",
         "Precincts without agreeing paper: 8 ",
         "Changes after the close: 139 ",

@@ -244,7 +244,7 @@ fn causes(outlook: &Outlook, units: &Units<'_>) -> Vec<String> {
             *counts.entry(Cause::of(unit, question.kind)).or_default() += 1;
         }
     }
-    // Missing precincts are unchecked too, so one word is enough for both.
+    // Precincts without paper are unchecked too, so one word is enough for both.
     if counts.contains_key(&Cause::Unchecked) {
         let missing = counts.remove(&Cause::Missing).unwrap_or_default();
         *counts.entry(Cause::Unchecked).or_default() += missing;
@@ -268,7 +268,7 @@ impl Cause {
 
     const fn words(self, count: u64) -> &'static str {
         let (one, many) = match self {
-            Self::Missing => ("missing precinct", "missing precincts"),
+            Self::Missing => ("missing paper sheet", "missing paper sheets"),
             Self::Unchecked => ("unchecked precinct", "unchecked precincts"),
             Self::Unpublished => ("unpublished precinct", "unpublished precincts"),
             Self::Review => ("open review", "open reviews"),

@@ -223,7 +223,7 @@ fn canvass_has_no_margin_and_no_reason_of_withheld_units() {
     assert_eq!(reasons(&poll), 0);
     assert_eq!(
         poll.outlook(),
-        "José Núñez leads by 18. The missing precincts and unpublished precinct could change who leads."
+        "José Núñez leads by 18. The missing paper sheets and unpublished precinct could change who leads."
     );
     poll.decide(Leaf::Hold, Scope::All);
     assert_eq!(poll.outlook(), "No figures are published.");
@@ -293,7 +293,7 @@ fn canvass_keeps_a_voided_unit_open_by_its_number_of_voters() {
         assert_eq!(summary, "1 of 2 precincts agrees with paper. 1 is missing.");
         assert_eq!(
             poll.outlook(),
-            format!("Ada leads by 1,034. The missing precinct {verdict}")
+            format!("Ada leads by 1,034. The missing paper sheet {verdict}")
         );
     }
 }
