@@ -54,6 +54,11 @@ fn made((code, name): (&str, &str), taken: &[ContestId]) -> Option<ContestId> {
 fn shortened(text: &str) -> String {
     let mut all = key(text);
     all.retain(|word| word.is_ascii() && !IDLE.contains(&word.as_str()));
+    // An id begins with a letter: `District 4 Delegate` gives `delegate-4`.
+    let first_word = all
+        .iter()
+        .position(|word| word.starts_with(char::is_alphabetic));
+    all.rotate_left(first_word.unwrap_or_default());
     let is_number = |word: &&String| word.contains(|sign: char| sign.is_ascii_digit());
     let whole = all.join("-");
     if whole.len() <= LONGEST {
