@@ -118,6 +118,13 @@ impl<'e> Effect<'e> {
         if !answer.exceptions.iter().any(|it| self.is_covered(it)) {
             rows.extend(answer.totals.iter().map(total_row));
             rows.extend(answer.leads.iter().map(lead_row));
+            if gate(self.leaf).is_some() && !answer.leads.is_empty() && after.under_review > 0 {
+                let units = format!("{} of all units", after.under_review);
+                rows.push(row(
+                    "under review",
+                    units + "; if published, they count above",
+                ));
+            }
         } else if !answer.totals.is_empty() {
             rows.push(row(
                 "total",
