@@ -7,6 +7,7 @@ import { UnitList, useFoundUnits } from "./lists.tsx";
 import { count, margin, share } from "./numbers.ts";
 import { colourOf, type DataSet, publishedIn, type Row, rank } from "./ranking.ts";
 import { searchFor } from "./search.ts";
+import { SearchHeading } from "./search-heading.tsx";
 
 /** The number of counties that are shown at first, of candidates with a column, and of precincts that a search shows. */
 const [FIRST, COLUMNS, FOUND] = [7, 4, 50];
@@ -33,19 +34,7 @@ export function CountyTable({
   const isCut = !isWhole && !isSearch && all.length > FIRST + 1;
   return (
     <section>
-      <div class="heading">
-        <h2>{words.counties}</h2>
-        <input
-          id="find"
-          class="quiet"
-          type="search"
-          autocomplete="off"
-          aria-label={words.find}
-          placeholder={words.find}
-          value={typed}
-          onInput={({ currentTarget }) => setTyped(currentTarget.value)}
-        />
-      </div>
+      <SearchHeading title={words.counties} label={words.find} typed={typed} setTyped={setTyped} />
       {areas.length > 0 && (
         <table class={isCut ? "counties" : "counties open"}>
           <thead>

@@ -14,6 +14,7 @@ import { CheckedAgainstPaper } from "./paper.tsx";
 import { ProgressBar } from "./progress.tsx";
 import { colourOf, hasResults, isYesOrNo, rank } from "./ranking.ts";
 import { searchFor } from "./search.ts";
+import { SearchHeading } from "./search-heading.tsx";
 import { EmbargoLine, Holds } from "./state.tsx";
 
 /** The number of candidates that a contest shows here, and of precincts that a search shows. */
@@ -44,19 +45,7 @@ export function Overview({ totals, contests, areas }: Props): JSX.Element {
           </p>
         )}
       </div>
-      <div class="heading">
-        <h2>{contestWords.contests}</h2>
-        <input
-          id="find"
-          class="quiet"
-          type="search"
-          autocomplete="off"
-          aria-label={contestWords.find}
-          placeholder={contestWords.find}
-          value={typed}
-          onInput={({ currentTarget }) => setTyped(currentTarget.value)}
-        />
-      </div>
+      <SearchHeading title={contestWords.contests} label={contestWords.find} typed={typed} setTyped={setTyped} />
       <ul class="contests">
         {found.map((contest) => (
           <ContestCard key={contest.id} contest={contest} />
