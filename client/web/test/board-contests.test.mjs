@@ -1,7 +1,7 @@
 // The results page of an election with contests: from a node, behind the cache, and from an archive.
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { extname } from "node:path";
 import { after, before, test } from "node:test";
@@ -14,22 +14,12 @@ const LEVY = "Shall the <b>library</b> levy be renewed?";
 const TYPES = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css" };
 
 const night = new NewElection();
-const key = (role, number) => `--key night/keys/${role}/${readdirSync(night.path(`night/keys/${role}`))[number]}`;
-const both = (role) => `${key(role, 0)} ${key(role, 1)} --yes`;
 let browser;
 
 before(async () => {
   [browser] = await Promise.all([launch(), night.start(RULES, ROSTER)]);
 });
 after(() => Promise.all([browser?.close(), night.remove()]));
-
-/** `numbers` are the ballots, then for each contest the votes and the rejected ballots. */
-function send(command, unit, numbers) {
-  const { toml } = JSON.parse(night.tally(`sheet ${unit} --json`));
-  const typed = toml.replaceAll(/^([^#\n]* = )\d+/gm, (_, start) => `${start}${numbers.shift()}`);
-  writeFileSync(night.path("sheet.toml"), typed);
-  night.tally(`${command} sheet.toml --key night/chairs/${unit}.key --yes`);
-}
 
 const heading = (page, name) => page.getByRole("heading", { name, exact: true }).waitFor();
 const follow = (page, name) => page.getByRole("link", { name, exact: true }).first().click();
@@ -38,18 +28,18 @@ const card = (page, name) => page.locator(".contests > li", { hasText: name });
 async function overviewFollowsReports(page) {
   await heading(page, "No precinct has reported yet");
   await card(page, "House district 1").getByText("0 of 1 precinct").waitFor();
-  send("submit", "P-1", [50, 30, 19, 1, 20, 28, 2, 25, 25, 0]);
+  night.send("submit", "P-1", [50, 30, 19, 1, 20, 28, 2, 25, 25, 0]);
   await heading(page, "Precincts are reporting. No results are published yet");
   assert.equal(await page.locator(".candidate").count(), 0);
-  night.tally(`publish --all --reason first ${both("publisher")}`);
+  night.tally(`publish --all --reason first ${night.both("publisher")}`);
   await card(page, "Governor").getByText("Ash leads Elm by 11 votes").waitFor();
   await card(page, LEVY).getByText("“Yes” leads by 8 votes").waitFor();
   await card(page, "House district 1").getByText("Fir and Oak are tied").waitFor();
   await card(page, "House district 2").getByText("No published results").waitFor();
-  send("submit", "P-2", [40, 5, 35, 0, 30, 10, 0, 1, 38, 1]);
-  send("correct", "P-2", [40, 5, 35, 0, 30, 10, 0, 2, 38, 0]);
+  night.send("submit", "P-2", [40, 5, 35, 0, 30, 10, 0, 1, 38, 1]);
+  night.send("correct", "P-2", [40, 5, 35, 0, 30, 10, 0, 2, 38, 0]);
   await card(page, "Governor").getByText("Elm leads Ash by 19 votes").waitFor();
-  night.tally(`election amend --rename-contest house-2=Southside --reason proofread ${both("authority")}`);
+  night.tally(`election amend --rename-contest house-2=Southside --reason proofread ${night.both("authority")}`);
   await card(page, "Southside").waitFor();
   await page.reload();
   await page.getByText("House district 2", { exact: true }).waitFor();

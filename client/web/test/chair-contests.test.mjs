@@ -17,8 +17,6 @@ const LEVY = "Shall the <b>library</b> levy be renewed?";
 
 const night = new NewElection();
 const tally = night.tally.bind(night);
-const key = (role, number) => `--key night/keys/${role}/${readdirSync(night.path(`night/keys/${role}`))[number]}`;
-const both = (role) => `${key(role, 0)} ${key(role, 1)} --yes`;
 let browser;
 
 before(async () => {
@@ -35,7 +33,7 @@ const textOf = async (page) => (await page.locator("main").innerText()).replaceA
 /** Enrols a key for this card, and returns its file. */
 function newKey(unit, slot) {
   const file = `${unit}-${slot}.key`;
-  tally(`key replace --unit ${unit} --slot ${slot} --out ${file} --reason missing ${both("registrar")}`);
+  tally(`key replace --unit ${unit} --slot ${slot} --out ${file} --reason missing ${night.both("registrar")}`);
   return file;
 }
 
@@ -67,7 +65,7 @@ async function reportWithMistake() {
   await type(page, "Governor", [20, 25, 1]);
   await page.getByText("Votes + Blank or rejected 46, Ballots cast 50: they must be equal.").waitFor();
   await hold(page, "contests-step");
-  tally(`election amend --contest governor --add-candidate 'Zoë Box' --reason late ${both("authority")}`);
+  tally(`election amend --contest governor --add-candidate 'Zoë Box' --reason late ${night.both("authority")}`);
   await page.reload();
   await page.getByText(chair.addedSinceBegun("Governor: Zoë Box")).waitFor();
   assert.equal(await page.getByRole("textbox", { name: "Elm" }).inputValue(), "25");
@@ -114,7 +112,7 @@ async function enterAsSecretary() {
 
 /** Its chair reads Spanish, and leaves one contest empty. */
 async function reportAddedPrecinct() {
-  tally(`roster add P-9 --name East --county alder --sheet s2 --reason split ${both("registrar")}`);
+  tally(`roster add P-9 --name East --county alder --sheet s2 --reason split ${night.both("registrar")}`);
   const page = await begin(newKey("P-9", "a"), { language: "es" }, es.report);
   const questions = [
     [es.report.roomTitle, 9],
@@ -130,7 +128,7 @@ async function reportAddedPrecinct() {
 }
 
 async function checkReceipts(code) {
-  tally(`election amend --rename-contest 'Governor=Governor of Iowa' --reason proofread ${both("authority")}`);
+  tally(`election amend --rename-contest 'Governor=Governor of Iowa' --reason proofread ${night.both("authority")}`);
   const page = await visit(`/check#code=${code}`);
   await page.getByRole("heading", { name: check.genuine }).waitFor();
   const report = await textOf(page);
@@ -142,8 +140,8 @@ async function checkReceipts(code) {
   );
   await hold(page, "contests-receipt");
 
-  for (const act of ["publish --all --reason first", "close --reason done"]) tally(`${act} ${both("publisher")}`);
-  const { code: certification } = JSON.parse(tally(`certify --json ${both("publisher")} 2>/dev/null`));
+  for (const act of ["publish --all --reason first", "close --reason done"]) tally(`${act} ${night.both("publisher")}`);
+  const { code: certification } = JSON.parse(tally(`certify --json ${night.both("publisher")} 2>/dev/null`));
   await page.goto(`${night.pages}/check#code=${certification.replaceAll(/\W/g, "")}`);
   await page.getByRole("heading", { name: "House district 2" }).waitFor();
   const ranked = await page

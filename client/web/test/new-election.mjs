@@ -69,6 +69,24 @@ export class NewElection {
     return stderr + stdout;
   }
 
+  /** The option for a key of a role. `number` counts from 0. */
+  key(role, number) {
+    return `--key night/keys/${role}/${readdirSync(this.path(`night/keys/${role}`))[number]}`;
+  }
+
+  /** The options with which two people of a role sign. */
+  both(role) {
+    return `${this.key(role, 0)} ${this.key(role, 1)} --yes`;
+  }
+
+  /** Sends a chair's sheet with `submit` or `correct`. `numbers` are in the order of `tally sheet`. */
+  send(command, unit, numbers) {
+    const { toml } = JSON.parse(this.tally(`sheet ${unit} --json`));
+    const typed = toml.replaceAll(/^([^#\n]* = )\d+/gm, (_, start) => `${start}${numbers.shift()}`);
+    writeFileSync(this.path("sheet.toml"), typed);
+    this.tally(`${command} sheet.toml --key night/chairs/${unit}.key --yes`);
+  }
+
   async stop() {
     for (const { child } of this.nodes) child.kill("SIGKILL");
     await Promise.all(this.nodes.map(({ ended }) => ended));

@@ -1,7 +1,7 @@
 // An election with contests under embargo: what publishers and campaigns see, from the release to the certification.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { readdirSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { connect } from "node:http2";
 import { text as textOf } from "node:stream/consumers";
 import { after, before, test } from "node:test";
@@ -13,8 +13,6 @@ import { NewElection } from "./new-election.mjs";
 
 const { say } = await load('export { en as say } from "./desk/publish/en.ts";');
 const night = new NewElection();
-const key = (role, number) => `--key night/keys/${role}/${readdirSync(night.path(`night/keys/${role}`))[number]}`;
-const both = (role) => `${key(role, 0)} ${key(role, 1)} --yes`;
 let browser;
 
 before(async () => {
@@ -23,14 +21,6 @@ before(async () => {
 });
 after(() => Promise.all([browser?.close(), night.remove()]));
 
-/** `numbers` are the ballots, then for each contest the votes and the rejected ballots. */
-function send(command, unit, numbers) {
-  const { toml } = JSON.parse(night.tally(`sheet ${unit} --json`));
-  const typed = toml.replaceAll(/^([^#\n]* = )\d+/gm, (_, start) => `${start}${numbers.shift()}`);
-  writeFileSync(night.path("sheet.toml"), typed);
-  night.tally(`${command} sheet.toml --key night/chairs/${unit}.key --yes`);
-}
-
 function check(words, expected, exit = 0) {
   const said = night.tally(words, exit).replace(/\s+/g, " ");
   for (const text of expected) assert.ok(said.includes(text), `${text} in ${said}`);
@@ -38,7 +28,7 @@ function check(words, expected, exit = 0) {
 
 async function signIn() {
   writeFileSync(night.path("people.csv"), "name,role\nPaula,publisher\n");
-  night.tally(`headquarters cards people.csv --out cards.pdf --pages ${night.pages} ${both("registrar")}`);
+  night.tally(`headquarters cards people.csv --out cards.pdf --pages ${night.pages} ${night.both("registrar")}`);
   const cards = execFileSync("pdftotext", [night.path("cards.pdf"), "-"], { encoding: "utf8" });
   const address = `${night.pages}/desk#card=${cards.match(/^(\w{4}-){4}\w\w$/m)[0]}`;
   const page = await open(browser, address, { ignoreHTTPSErrors: true, size: DESK });
@@ -60,18 +50,18 @@ async function effectWithoutKey(act) {
 const lines = (page, contest, text) => page.locator(".contest-lines", { hasText: contest }).getByText(text).waitFor();
 
 test("publishers see every contest before they sign, and a campaign disputes two contests at once", async () => {
-  send("submit", "P-1", [50, 30, 19, 1, 20, 28, 2, 25, 25, 0]);
-  send("submit", "P-2", [40, 5, 35, 0, 30, 10, 0, 1, 38, 1]);
+  night.send("submit", "P-1", [50, 30, 19, 1, 20, 28, 2, 25, 25, 0]);
+  night.send("submit", "P-2", [40, 5, 35, 0, 30, 10, 0, 1, 38, 1]);
   const page = await signIn();
   await lines(page, "Governor", say.lead(["Elm"]));
   await lines(page, "House district 1", say.lead(["Fir", "Oak"]));
 
   // The effect of a publish can be read without a key, and must then have no figure.
   const publish = "publish --all --reason first";
-  check(`${publish} --sign-only publish.note ${key("publisher", 0)} --yes`, ["Governor: Elm 54 instead of 0"]);
+  check(`${publish} --sign-only publish.note ${night.key("publisher", 0)} --yes`, ["Governor: Elm 54 instead of 0"]);
   const effect = await effectWithoutKey(`${night.text("publish.note").split("\n\n")[0]}\n`);
   assert.ok(effect.includes("publisher") && !effect.includes("Elm"), effect);
-  check(`${publish} ${both("publisher")}`, ["Governor: Elm 54 instead of 0", "lead House district 2: Yew"]);
+  check(`${publish} ${night.both("publisher")}`, ["Governor: Elm 54 instead of 0", "lead House district 2: Yew"]);
   await page.getByLabel(say.kinds.hold, { exact: true }).check();
   await page.getByLabel(say.scopes.unit, { exact: true }).check();
   await page.getByPlaceholder(atDesk.findPrecinct).fill("P-2");
@@ -82,18 +72,23 @@ test("publishers see every contest before they sign, and a campaign disputes two
   writeFileSync(night.path("ours.csv"), "id,Governor Ash,Yes,Governor rejected,Yew\nP-1,50,28,0,\nP-2,5,11,0,37\n");
   check("compare ours.csv --contest levy", ["South, Alder (P-2): Shall", "Yes, Votes: published 10, yours 11"]);
   check("compare ours.csv --contest mayor", ["no contest `mayor`", "`house-2`"], 2);
-  const dispute = `compare ours.csv --dispute copied ${key("observer", 0)} --yes`;
+  const dispute = `compare ours.csv --dispute copied ${night.key("observer", 0)} --yes`;
   check(dispute, ["Elm leads by 19. With your figures: Ash leads by 1.", "Recorded: 2 of 2 disputes"]);
   check(dispute, ["Left out: 4 figures that this key has disputed already"]);
 
-  check(`close --reason over ${both("publisher")}`, ["total Governor: Elm 54", "lead Governor: Elm"]);
+  check(`close --reason over ${night.both("publisher")}`, ["total Governor: Elm 54", "lead Governor: Elm"]);
   // Only the number of ballots and of rejected ballots changes. The totals leaf has no row for these.
-  send("correct", "P-2", [41, 5, 35, 1, 30, 10, 1, 1, 38, 2]);
-  check(`certify ${both("publisher")}`, ["the results have changed"], 2);
-  night.tally(`close --reason again ${both("publisher")}`);
+  night.send("correct", "P-2", [41, 5, 35, 1, 30, 10, 1, 1, 38, 2]);
+  check(`certify ${night.both("publisher")}`, ["the results have changed"], 2);
+  night.tally(`close --reason again ${night.both("publisher")}`);
   await page.getByLabel(say.kinds.certify, { exact: true }).check();
   await page.getByRole("columnheader", { name: say.official }).nth(3).waitFor();
   await lines(page, "House district 2", say.included("1", "1"));
   await hold(page, "contests-certify");
-  check(`certify ${both("publisher")}`, ["Governor: 2 of 2 units", "lead: Elm", "Fir and Oak are tied", "lead: Yew"]);
+  check(`certify ${night.both("publisher")}`, [
+    "Governor: 2 of 2 units",
+    "lead: Elm",
+    "Fir and Oak are tied",
+    "lead: Yew",
+  ]);
 });
