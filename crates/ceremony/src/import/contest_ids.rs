@@ -11,7 +11,7 @@ const IDLE: [&str; 10] = [
     "the", "of", "for", "district", "de", "del", "la", "distrito", "shall", "should",
 ];
 
-/// What is equal in all spellings of a contest: `U.S. House, 1` and `US house 1`.
+/// The words that all spellings of a contest share: `U.S. House, 1` and `US house 1`.
 pub(super) fn key(text: &str) -> Vec<String> {
     let mut plain = String::new();
     for sign in text.chars() {

@@ -139,8 +139,8 @@ impl CorrectionLog {
 }
 
 impl FigureChange {
-    /// Whether the view's contest lists this change. If the unit is withheld, all its contests do, so that nobody
-    /// learns which figures have changed.
+    /// Whether the view's contest lists this change. If the unit is withheld, all its contests do, so that readers
+    /// cannot tell which figures have changed.
     fn concerns<T: Tables>(
         &self,
         view: &View<'_, T>,

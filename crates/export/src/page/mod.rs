@@ -2,8 +2,8 @@
 //!
 //! They contain only published figures, so anybody may keep a copy. The canary is in none of them.
 //!
-//! With contests, the view chooses one of them, or the whole election. Documents of the whole election rank nobody
-//! across contests. A precinct's document always has its whole sheet.
+//! With contests, the view chooses one of them, or the whole election. Candidates are ranked only within
+//! their contest. A precinct's document always has its whole sheet.
 //!
 //! ```text
 //! Contests      each contest with its precincts and its leader

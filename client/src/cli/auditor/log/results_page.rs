@@ -105,7 +105,7 @@ fn write_documents<T: Tables>(
     write_tables(folder, "", first, as_of)
 }
 
-/// What is read from all leaves, once for all contests.
+/// The data that needs a pass over all leaves. All contests share one pass.
 struct History {
     colours: Colours,
     paper: Option<PaperCounts>,

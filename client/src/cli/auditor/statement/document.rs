@@ -121,7 +121,7 @@ impl<'v> Document<'v> {
         ]
     }
 
-    /// What stands above a table of totals. A contest has its own precincts and its own outlook.
+    /// The heading and sentences above a table of totals. A contest has its own precincts and its own outlook.
     fn heading(&self, part: &Night) -> Vec<Block> {
         let Some(contest) = part.rules.contest() else {
             return vec![Block::Heading("Totals".to_owned())];
