@@ -314,17 +314,18 @@ async fn new_node_keeps_the_embargo(stage: &Stage) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "runs with ./ops/test --only ops"]
-async fn previous_release_refuses_a_bundle_with_an_embargo() {
+async fn released_and_current_nodes_keep_one_embargo() {
     let stage = prepare();
-    stage
-        .cluster
-        .start_program(1, &released_node::newest())
-        .unwrap();
-    stage.cluster.start_node(2).unwrap();
-    stage.cluster.start_node(3).unwrap();
-    stage.cluster.answering().await.unwrap();
-    let refused = format!("{:#}", stage.cluster.initialize().await.unwrap_err());
-    assert!(refused.contains("manifest"), "{refused}");
-    let old = stage.cluster.statuses().await.remove(0).unwrap();
-    assert_eq!((old.admitted, old.tree_size), (false, 0));
+    let cluster = &stage.cluster;
+    cluster.start_program(1, &released_node::newest()).unwrap();
+    cluster.start_node(2).unwrap();
+    cluster.start_node(3).unwrap();
+    cluster.initialize().await.unwrap();
+    let size = stage.report(0).await.unwrap().receipt.index().get() + 1;
+    cluster.settled(size).await.unwrap();
+    for node in 0..3 {
+        let log = auditor::log::fetch::fetch_log(&cluster.connections, node).await;
+        let trouble = log.unwrap_err();
+        assert!(trouble.embargo().is_some(), "node {node}: {trouble}");
+    }
 }
