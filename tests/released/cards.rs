@@ -23,7 +23,7 @@ const STATION: &str = "desk 9";
 #[serde(deny_unknown_fields)]
 pub(super) struct Cards {
     pub(super) chair: ChairCard,
-    /// Empty for the first release, which had no headquarters.
+    /// Empty for rehearsals, and for the first release, which had no headquarters.
     pub(super) staff: Vec<StaffCard>,
     /// The number of waiting items in each queue.
     pub(super) waiting: BTreeMap<Queue, u64>,

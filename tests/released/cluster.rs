@@ -8,7 +8,7 @@ use std::ffi::OsString;
 use std::fs;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::{Command, Output};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
@@ -47,7 +47,8 @@ pub(super) struct StoredCluster {
 impl StoredCluster {
     /// Starts every node and waits until the cluster is healthy.
     pub(super) async fn start(night: StoredNight) -> anyhow::Result<Self> {
-        let folders = entries(&night.path("election/nodes"))?;
+        let mut folders = entries(&night.path("election/nodes"))?;
+        folders.retain(|folder| folder.join("node.toml").exists());
         renew_certificates(&night, &folders)?;
         compile_port_library(&night.path("ports.so"))?;
         let listeners = folders.iter().map(|folder| listeners_of(folder));
@@ -76,19 +77,16 @@ impl StoredCluster {
         Ok(self.with_free_ports(self.night.tally()?))
     }
 
-    /// The output of a `tally` command that only reads. It is repeated while no node can answer, because the leader of
-    /// a busy machine changes at any time.
+    /// The output of a `tally` command that only reads.
     pub(super) fn read(&self, words: &str) -> anyhow::Result<String> {
-        let deadline = Instant::now() + PATIENCE;
+        let output = repeat_until_answered(self.tally()?.args(words.split(' ')))?;
+        printed_by(&format!("tally {words}"), output)
+    }
+
+    /// Runs such a command as the public does, who has no reader's key.
+    pub(super) fn read_without_key(&self, words: &str) -> anyhow::Result<Output> {
         let mut tally = self.tally()?;
-        tally.args(words.split(' '));
-        loop {
-            let output = tally.output()?;
-            if output.status.code() != Some(NO_ANSWER) || Instant::now() > deadline {
-                return printed_by(&format!("tally {words}"), output);
-            }
-            std::thread::sleep(PAUSE);
-        }
+        repeat_until_answered(tally.env_remove("TALLY_READ_KEY").args(words.split(' ')))
     }
 
     /// The API addresses that [`tally`](Self::tally) takes.
@@ -155,6 +153,18 @@ impl StoredCluster {
             .env("LD_PRELOAD", libraries)
             .env("TALLY_TEST_PORTS", pairs.collect::<Vec<_>>().join(" "));
         command
+    }
+}
+
+/// Repeats a `tally` command while no node can answer, because the leader of a busy machine changes at any time.
+fn repeat_until_answered(tally: &mut Command) -> anyhow::Result<Output> {
+    let deadline = Instant::now() + PATIENCE;
+    loop {
+        let output = tally.output()?;
+        if output.status.code() != Some(NO_ANSWER) || Instant::now() > deadline {
+            return Ok(output);
+        }
+        std::thread::sleep(PAUSE);
     }
 }
 

@@ -4,7 +4,7 @@
 //! ```text
 //! data/COMMIT/surface.json       commands, flags, exit codes, variables, settings, wire fields, metrics
 //! data/COMMIT/openapi.json       the HTTP routes, if the release described them
-//! data/COMMIT/KIND/              a short night of that release:
+//! data/COMMIT/NIGHT/             a short night of that release's demo, or of a rehearsal with contests:
 //!     night.tar.xz               the election's folder with three stopped nodes, and the chairs' outbox
 //!     backup.tar                 a backup of its log
 //!     answers.json               what `tally --json` printed, by command
@@ -21,6 +21,8 @@
 mod cards;
 #[cfg(test)]
 mod cluster;
+#[cfg(test)]
+mod embargo;
 #[cfg(test)]
 mod help;
 #[cfg(test)]

@@ -11,6 +11,9 @@ use tests::cluster::beside_this_program;
 
 use super::release::files_below;
 
+/// A rehearsal with an embargo has this key.
+const READER_KEY: &str = "election/keys/reader/reader-1.key";
+
 /// A copy of a night that a test may change.
 #[derive(Debug)]
 pub(super) struct StoredNight {
@@ -42,9 +45,7 @@ impl StoredNight {
     }
 
     pub(super) fn election(&self) -> anyhow::Result<Election> {
-        let bundle = client_core::bundle::read_folder(&self.path("election/bundle"))?;
-        let fingerprint = Fingerprint::parse(&self.fingerprint)?;
-        Ok(Election::open(&bundle, fingerprint)?)
+        election_in(self.copy.path())
     }
 
     /// The receipts in the outboxes of chairs and publishers.
@@ -60,7 +61,14 @@ impl StoredNight {
     }
 }
 
-/// The program `tally`, set up for the election below `folder`.
+/// The election below `folder`.
+pub(super) fn election_in(folder: &Path) -> anyhow::Result<Election> {
+    let bundle = client_core::bundle::read_folder(&folder.join("election/bundle"))?;
+    let fingerprint = Fingerprint::parse(&variable(folder, "TALLY_FINGERPRINT")?)?;
+    Ok(Election::open(&bundle, fingerprint)?)
+}
+
+/// The program `tally`, set up for the election below `folder`. It reads with the reader's key, if there is one.
 pub(super) fn tally_in(folder: &Path) -> anyhow::Result<Command> {
     let mut command = Command::new(beside_this_program("tally")?);
     for name in ["TALLY_NODES", "TALLY_FINGERPRINT"] {
@@ -71,7 +79,11 @@ pub(super) fn tally_in(folder: &Path) -> anyhow::Result<Command> {
         .env("TALLY_BUNDLE", "election/bundle")
         .env("TALLY_CA", "election/ca.crt")
         .env("TALLY_OUTBOX", "election/outbox")
-        .env_remove("TALLY_KEY");
+        .env_remove("TALLY_KEY")
+        .env_remove("TALLY_READ_KEY");
+    if folder.join(READER_KEY).exists() {
+        command.env("TALLY_READ_KEY", READER_KEY);
+    }
     Ok(command)
 }
 

@@ -1,5 +1,5 @@
 //! The nodes of every release's nights restart with this build. They show the same figures, serve the same routes and
-//! metrics, accept the stored cards and take new reports.
+//! metrics, keep an embargo, accept the stored cards and take new reports.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -11,6 +11,7 @@ use serde_json::Value;
 
 use super::cards::Cards;
 use super::cluster::StoredCluster;
+use super::embargo;
 use super::night::{StoredNight, json_of, output_of};
 use super::release::{Release, read_json};
 use super::surface::{Surface, check_kept, metric_names, route_names};
@@ -18,17 +19,8 @@ use super::surface::{Surface, check_kept, metric_names, route_names};
 /// Fields of an answer that describe the answering node, not the election.
 const FIELDS_OF_NODE: [&str; 3] = ["node", "leader_heard_ms_ago", "confirmed_by_majority"];
 
-/// Routes of the first release, which had no `openapi.json`. Every stored log has at least 243 leaves.
-const FIRST_ROUTES: [&str; 8] = [
-    "/checkpoint",
-    "/tile/0/000.p/243",
-    "/tile/entries/000.p/243",
-    "/v1/consistency?from=10&to=243",
-    "/v1/manifests",
-    "/v1/manifests/1",
-    "/v1/units/c01-001/head",
-    "/livez",
-];
+/// The logs of the demo have at least this many leaves, and those of rehearsals have fewer.
+const DEMO_LEAVES: u64 = 243;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn nodes_of_every_release_restart_with_same_figures_and_take_reports() -> anyhow::Result<()> {
@@ -51,6 +43,8 @@ async fn check_night(release: &Release, source: &Path) -> anyhow::Result<()> {
     let mut cluster = StoredCluster::start(StoredNight::unpack(source)?).await?;
     check_answers(&cluster)?;
     check_export(&cluster)?;
+    embargo::check_and_end(&cluster, &cards.chair.unit).await?;
+    check_first_routes(&cluster, &cards.chair.unit).await?;
     check_routes(release, &cluster).await?;
     cards.check_headquarters(&cluster).await?;
     check_metrics(release, &cluster).await?;
@@ -123,10 +117,27 @@ fn check_export(cluster: &StoredCluster) -> anyhow::Result<()> {
     Ok(())
 }
 
-async fn check_routes(release: &Release, cluster: &StoredCluster) -> anyhow::Result<()> {
-    for route in FIRST_ROUTES {
+/// The routes of the first release, which had no `openapi.json`.
+async fn check_first_routes(cluster: &StoredCluster, unit: &str) -> anyhow::Result<()> {
+    let answers: Value = read_json(&cluster.night.source.join("answers.json"))?;
+    let size = answers["results"]["tree_size"].as_u64();
+    let size = size.context("read the tree size")?.min(DEMO_LEAVES);
+    for route in [
+        "/checkpoint",
+        &format!("/tile/0/000.p/{size}"),
+        &format!("/tile/entries/000.p/{size}"),
+        &format!("/v1/consistency?from=10&to={size}"),
+        "/v1/manifests",
+        "/v1/manifests/1",
+        &format!("/v1/units/{unit}/head"),
+        "/livez",
+    ] {
         cluster.get("api", route).await?;
     }
+    Ok(())
+}
+
+async fn check_routes(release: &Release, cluster: &StoredCluster) -> anyhow::Result<()> {
     let file = release.folder.join("openapi.json");
     if file.exists() {
         let current = serde_json::from_slice(&cluster.get("pages", "/v1/openapi.json").await?)?;

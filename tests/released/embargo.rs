@@ -1,0 +1,97 @@
+//! The embargo of a stored night still holds with this build, until the stored keys of two publishers end it.
+
+use std::collections::BTreeMap;
+use std::process::Command;
+
+use anyhow::{Context, ensure};
+use reqwest::StatusCode;
+use serde_json::Value;
+
+use super::cluster::StoredCluster;
+use super::night::json_of;
+use super::release::read_json;
+
+/// The exit code of `tally` if the nodes refuse.
+const REFUSED: i32 = 4;
+
+/// The stored answers with figures are those of a reader to these commands, one for each contest.
+const READERS_RESULTS: &str = "results --unreleased ";
+
+/// Does nothing unless the release said that the night is under embargo. Otherwise the embargo has ended afterwards.
+pub(super) async fn check_and_end(cluster: &StoredCluster, unit: &str) -> anyhow::Result<()> {
+    let answers: BTreeMap<String, Value> = read_json(&cluster.night.source.join("answers.json"))?;
+    if answers["results"]["embargoed"] != true {
+        return Ok(());
+    }
+    let contests = answers.iter().filter_map(|(words, answer)| {
+        let option = words.strip_prefix(READERS_RESULTS)?;
+        Some((format!("results {option}"), votes(answer)))
+    });
+    let contests: Vec<_> = contests.collect();
+    ensure!(!contests.is_empty(), "the night has no stored figures");
+    for node in cluster.stored_api_addresses() {
+        for words in ["results --unreleased", &format!("trace {unit}")] {
+            check_refused(cluster, &format!("{words} --nodes {node}"))?;
+        }
+    }
+    check_refused(cluster, "export --format csv")?;
+    check_log_is_closed(cluster, &answers["results"]["first_results"]).await?;
+    for (words, _) in &contests {
+        let shown = public_votes(cluster, words)?;
+        let is_blank = !shown.is_empty() && shown.iter().all(|votes| *votes == 0);
+        ensure!(is_blank, "`tally {words}` shows {shown:?} under embargo");
+    }
+    publish_all(cluster.tally()?)?;
+    for (words, stored) in &contests {
+        let shown = public_votes(cluster, words)?;
+        ensure!(
+            shown == *stored,
+            "after the embargo, `tally {words}` shows {shown:?} instead of {stored:?}"
+        );
+    }
+    Ok(())
+}
+
+/// Two publishers of a rehearsal publish every precinct.
+pub(super) fn publish_all(mut tally: Command) -> anyhow::Result<()> {
+    tally
+        .args(["publish", "--all", "--yes", "--reason", "polls have closed"])
+        .args(["--key", "election/keys/publisher/publisher-1.key"])
+        .args(["--key", "election/keys/publisher/publisher-2.key"]);
+    json_of(&mut tally).map(drop)
+}
+
+fn check_refused(cluster: &StoredCluster, words: &str) -> anyhow::Result<()> {
+    let output = cluster.read_without_key(words)?;
+    let said = String::from_utf8_lossy(&output.stderr);
+    ensure!(
+        output.status.code() == Some(REFUSED) && said.contains("embargo"),
+        "`tally {words}` is not refused under embargo: {output:?}"
+    );
+    Ok(())
+}
+
+async fn check_log_is_closed(cluster: &StoredCluster, planned: &Value) -> anyhow::Result<()> {
+    let url = cluster.url("api", "/tile/entries/000.p/10");
+    let answer = cluster.http_client()?.get(url).send().await?;
+    let header = answer.headers().get("tally-embargo");
+    let is_planned = header.is_some_and(|time| planned.as_str() == time.to_str().ok());
+    ensure!(
+        answer.status() == StatusCode::FORBIDDEN && is_planned,
+        "the log is not closed until {planned}: {answer:?}"
+    );
+    Ok(())
+}
+
+fn public_votes(cluster: &StoredCluster, words: &str) -> anyhow::Result<Vec<u64>> {
+    let output = cluster.read_without_key(&format!("{words} --json"))?;
+    let answer = serde_json::from_slice(&output.stdout).context("read the results")?;
+    Ok(votes(&answer))
+}
+
+/// The statewide votes of each candidate.
+fn votes(results: &Value) -> Vec<u64> {
+    let rows = results["statewide"].as_array().into_iter().flatten();
+    rows.filter_map(|row| row["numbers"]["votes"].as_u64())
+        .collect()
+}
