@@ -1,14 +1,12 @@
 #!/usr/bin/env bash
-# Adds the current commit to tests/released: two short nights, its commands, routes and metrics, and the public paths
-# of its libraries. docs/releases.md says what a release promises.
+# Adds the current commit to tests/released: short nights, its commands, routes and metrics, and the paths and
+# signatures of its libraries. docs/releases.md says what a release promises.
 #
 #   ops/dev/add-release.sh          writes into tests/released; the work tree must be clean
 #   ops/dev/add-release.sh FOLDER   a trial: writes into a copy of tests/released at FOLDER, which must not exist
 set -euo pipefail
 trial=${1:+$(realpath -m -- "$1")}
 cd "$(dirname "$0")/../.."
-
-libraries=(caucus merkle note receipt witness ledger export client proto)
 
 usage() { sed -n '2,6s/^# \{0,1\}//p' ops/dev/add-release.sh; }
 
@@ -17,28 +15,12 @@ fail() {
     exit 64
 }
 
-# Prints the public paths of a library from its documentation. Each public module has an index, with one link for each
-# item and one anchor for each re-export. The index of a private module only redirects.
-public_paths() {
-    local index module
-    find "$1" -name index.html | while read -r index; do
-        if grep -q 'http-equiv="refresh"' "$index"; then continue; fi
-        module=${index%/index.html}
-        module=${module//\//::}
-        {
-            grep -oE '<dt[^>]*><a class="[a-z]+" href="[a-z]+\.[A-Za-z0-9_]+\.html"' "$index" || true
-            grep -oE 'id="reexport\.[A-Za-z0-9_]+"' "$index" || true
-        } | cut -d. -f2 | tr -d '"' | sed "s/^/$module::/"
-        if [ "$module" != "$1" ]; then printf '%s\n' "$module"; fi
-    done
-}
-
 case "${1:-}" in
     -h | --help) usage && exit 0 ;;
     -*) fail "$(usage)" ;;
 esac
 commit=$(git rev-parse HEAD | cut -c1-7)
-if grep -qxF "$commit" tests/released/releases.txt; then fail "$commit is already a release"; fi
+if grep -q "^$commit" tests/released/releases.txt; then fail "$commit is already a release"; fi
 if [ -n "$trial" ]; then
     if [ -e "$trial" ]; then fail "$trial exists: name a new folder"; fi
 elif [ -n "$(git status --porcelain)" ]; then
@@ -51,15 +33,13 @@ eval "$environment"
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 
-ops/lint documentation
-for library in "${libraries[@]}"; do
-    paths=$(cd "${CARGO_TARGET_DIR:-target}/doc" && public_paths "$library")
-    grep -q '::[A-Z]' <<<"$paths" || fail "no types found in the documentation of $library: adapt public_paths"
-    awk -v commit="$commit" '{ print "use " $0 " as _; // " commit }' <<<"$paths" >>"$scratch/new.rs"
-done
+mkdir "$scratch/json"
+TALLY_RUSTDOC_JSON=$scratch/json ops/lint signatures
+python3 -B ops/dev/signatures paths "$scratch/json" | sed "s|.*|use & as _; // $commit|" >"$scratch/new.rs"
 
 cargo build --locked --workspace --bins --tests --examples
 TALLY_RECORD_FOLDER=$scratch/data cargo test --locked --quiet --workspace --test released -- --ignored record_release
+python3 -B ops/dev/signatures record "$scratch/json" >"$scratch/data/signatures.txt"
 
 # Nothing is added before every step has passed. A path keeps the first release that had it.
 if [ -n "$trial" ]; then mkdir -p "$trial" && cp -r tests/released/. "$trial"; fi

@@ -4,6 +4,7 @@
 //! ```text
 //! data/COMMIT/surface.json       commands, flags, exit codes, variables, settings, wire fields, metrics
 //! data/COMMIT/openapi.json       the HTTP routes, if the release described them
+//! data/COMMIT/signatures.txt     the libraries' signatures, since 2055c55a, for `./ops/lint signatures`
 //! data/COMMIT/NIGHT/             a short night of that release's demo, or of a rehearsal with contests:
 //!     night.tar.xz               the election's folder with three stopped nodes, and the chairs' outbox
 //!     backup.tar                 a backup of its log

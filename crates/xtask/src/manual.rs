@@ -36,7 +36,7 @@ const LONGEST: [(&str, usize); 35] = [
     ("docs/readers.md", 650),
     ("docs/readiness.md", 500),
     ("docs/recovery.md", 800),
-    ("docs/releases.md", 450),
+    ("docs/releases.md", 1_000),
     ("docs/results.md", 650),
     ("docs/testing.md", 2_200),
     ("docs/verifying.md", 800),

@@ -1,0 +1,48 @@
+"""Records what the released libraries offer, and checks that a build still offers it.
+
+    python3 -B ops/dev/signatures paths DOCS           prints the public paths
+    python3 -B ops/dev/signatures record DOCS          prints the signatures
+    python3 -B ops/dev/signatures check DOCS FILE...   ends with 1 if a change breaks a program for recorded signatures
+
+DOCS is a folder with rustdoc's JSON of every crate. `./ops/lint signatures` writes it and runs the check.
+"""
+
+import sys
+from pathlib import Path
+
+from breaks import find_breaks
+from interface import describe
+from listing import format_listing, parse_listing
+from workspace import Workspace
+
+LIBRARIES = ["caucus", "merkle", "note", "receipt", "witness", "ledger", "export", "proto", "client"]
+
+
+def main() -> None:
+    match sys.argv[1:]:
+        case ["paths", docs]:
+            print("\n".join(sorted({path for path, _ in Workspace(Path(docs), LIBRARIES).released})))
+        case ["record", docs]:
+            print(format_listing(describe(Workspace(Path(docs), LIBRARIES))), end="")
+        case ["check", docs, *files] if files:
+            check(Workspace(Path(docs), LIBRARIES), files)
+        case _:
+            sys.exit(__doc__)
+
+
+def check(workspace: Workspace, files: list[str]) -> None:
+    current = describe(workspace)
+    has_breaks = False
+    for file in files:
+        released = parse_listing(Path(file).read_text(encoding="utf-8"))
+        if not released:
+            sys.exit(f"`{file}` lists no signatures")
+        breaks = find_breaks(released, current, workspace.current_name)
+        print(f"{file}: {len(released)} lines, {len(breaks)} broken", *breaks, sep="\n  ")
+        has_breaks = has_breaks or bool(breaks)
+    if has_breaks:
+        sys.exit("released programs would no longer compile: see `Change a library` in docs/releases.md")
+
+
+if __name__ == "__main__":
+    main()
