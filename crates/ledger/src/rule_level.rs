@@ -35,9 +35,22 @@ impl RuleLevel {
     pub const fn get(self) -> u32 {
         self.0
     }
+
+    /// Whether the rules of this level apply to the next entry.
+    pub fn holds<T: Tables>(self, tables: &T) -> Result<bool, Fault> {
+        Ok(rows::rule_level(tables)? >= self.0)
+    }
 }
 
-/// A change of the rules for entries.
+impl From<RuleChange> for RuleLevel {
+    fn from(change: RuleChange) -> Self {
+        change.level()
+    }
+}
+
+/// A change of the rules for entries, up to level 2.
+///
+/// Released programs match every variant, so a later change is a named constant of [`RuleLevel`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum RuleChange {
     /// Acts of people at headquarters carry a proof that every node checks.
@@ -103,7 +116,7 @@ impl RuleChange {
 
     /// Whether it applies to the next entry.
     pub fn holds<T: Tables>(self, tables: &T) -> Result<bool, Fault> {
-        Ok(rows::rule_level(tables)? >= self.level().get())
+        self.level().holds(tables)
     }
 }
 
@@ -132,6 +145,15 @@ mod tests {
             state.absorb(raise_rule_level(&state, RuleLevel::new(level)).unwrap());
             let refusal = premature(&state, b"precinct-tally/vouchers/v1\n").unwrap();
             assert_eq!(refusal.is_some(), is_early);
+        }
+    }
+
+    #[test]
+    fn level_without_a_rule_change_holds_once_it_is_reached() {
+        let (mut state, later) = (Memory::new(), RuleLevel::new(7));
+        for (level, holds) in [(6, false), (7, true), (8, true)] {
+            state.absorb(raise_rule_level(&state, RuleLevel::new(level)).unwrap());
+            assert_eq!(later.holds(&state).unwrap(), holds, "level {level}");
         }
     }
 

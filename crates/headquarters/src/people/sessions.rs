@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ledger::{Fault, RuleChange, Tables};
+use ledger::{Fault, RuleChange, RuleLevel, Tables};
 
 use crate::answer::{Answer, Refusal};
 use crate::people::pin;
@@ -132,7 +132,7 @@ impl<'a, T: Tables> Rows<'a, T> {
     }
 
     /// Refuses a command that needs a rule change, in the same way as earlier releases, until the change is in force.
-    pub(crate) fn require(&self, change: RuleChange) -> Result<(), Stop> {
+    pub(crate) fn require(&self, change: impl Into<RuleLevel>) -> Result<(), Stop> {
         if self.follows(change)? {
             Ok(())
         } else {

@@ -3,7 +3,7 @@
 use std::marker::PhantomData;
 use std::ops::ControlFlow;
 
-use ledger::{Changes, Fault, Overlay, Row, RuleChange, Table, Tables, View};
+use ledger::{Changes, Fault, Overlay, Row, RuleLevel, Table, Tables, View};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -109,8 +109,8 @@ impl<'a, T: Tables> Rows<'a, T> {
         View::new(&self.overlay)
     }
 
-    pub(crate) fn follows(&self, change: RuleChange) -> Result<bool, Fault> {
-        self.ledger().follows(change)
+    pub(crate) fn follows(&self, change: impl Into<RuleLevel>) -> Result<bool, Fault> {
+        change.into().holds(&self.overlay)
     }
 
     pub(crate) fn into_changes(self) -> Changes {
