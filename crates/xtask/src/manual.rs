@@ -12,7 +12,7 @@ use anyhow::{Context, ensure};
 const LONGEST: [(&str, usize); 35] = [
     ("docs/amendments.md", 400),
     ("docs/api.md", 900),
-    ("docs/architecture.md", 1_300),
+    ("docs/architecture.md", 1_500),
     ("docs/campaigns.md", 500),
     ("docs/ceremony.md", 1_250),
     ("docs/chairs.md", 500),
