@@ -33,13 +33,14 @@ pub struct ReplicaConfig {
     /// Receives the duration of each apply step and the events for a trace.
     pub observer: Arc<dyn Observer>,
 
-    /// How often a leader sends heartbeats, and how long each may take. At least four times the
-    /// slowest usual round trip, scheduling included.
+    /// How often a leader sends heartbeats. At least four times the slowest usual round trip,
+    /// scheduling included.
     pub heartbeat: Duration,
     /// The shortest time without a leader after which a follower stands for election, and how long
     /// a vote may take. At least three times (fsync + round trip).
     pub election_min: Duration,
-    /// The longest such time. Also how long a leader may lead without hearing from a majority.
+    /// The longest such time. Also how long a heartbeat may take, and how long a leader may lead
+    /// without hearing from a majority.
     pub election_max: Duration,
     /// A leader without a majority alternates between silence and probing, this long each.
     /// Otherwise a follower that it still reaches would never stand for election, although it may
@@ -128,8 +129,8 @@ impl ReplicaConfig {
             max_payload_entries: self.append_entries,
             max_append_entries: Some(4096),
             api_channel_size: Some(self.queue),
-            api_batch_capacity: 4096,
-            api_batch_linger_ms: 0,
+            api_batch_capacity: Some(4096),
+            api_batch_linger_ms: Some(0),
             snapshot_policy: SnapshotPolicy::LogsSinceLast(self.snapshot_every),
             max_in_snapshot_log_to_keep: self.keep_entries,
             // openraft uses this only while it waits for a learner, which this crate never
@@ -138,7 +139,7 @@ impl ReplicaConfig {
             // Purging less than a sixteenth of the kept entries at a time is not worth the
             // rewriting.
             purge_batch_size: self.keep_entries.div_ceil(16).min(1024),
-            backoff: "20ms ..200ms".to_owned(),
+            backoff: Some("20ms ..200ms".to_owned()),
             // A node that cannot win must not disturb the leader with repeated elections.
             enable_pre_vote: Some(true),
             // A restarted leader whose state lags must not answer as if it still led.

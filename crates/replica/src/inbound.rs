@@ -7,13 +7,11 @@
 mod snapshots;
 
 use std::fmt::Display;
-use std::pin::pin;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use futures::SinkExt;
-use futures::channel::mpsc;
 use futures::stream::{self, BoxStream, Stream, StreamExt};
+use openraft::async_runtime::WatchReceiver;
 
 use proto::raft;
 
@@ -25,7 +23,6 @@ use crate::machine::Raft;
 use crate::membership;
 use crate::seams::State;
 use crate::seeds::Seeds;
-use crate::timer::LeaderContact;
 use crate::torn_log::TornLogRecovery;
 use crate::types::{AppendEntries, LogId, Payload, Vote};
 use crate::watermark::DurableWatermark;
@@ -41,7 +38,6 @@ pub struct Inbound<S: State> {
     seeds: Arc<Seeds>,
     torn_log: Arc<TornLogRecovery>,
     watermark: Arc<DurableWatermark>,
-    contact: Arc<LeaderContact>,
     ordinal: u64,
     blocking: BlockingExecutor,
     snapshot_deadline: Duration,
@@ -56,7 +52,6 @@ impl<S: State> Clone for Inbound<S> {
             seeds: Arc::clone(&self.seeds),
             torn_log: Arc::clone(&self.torn_log),
             watermark: Arc::clone(&self.watermark),
-            contact: Arc::clone(&self.contact),
             ordinal: self.ordinal,
             blocking: self.blocking,
             snapshot_deadline: self.snapshot_deadline,
@@ -72,7 +67,6 @@ impl<S: State> Inbound<S> {
         seeds: &Arc<Seeds>,
         torn_log: Arc<TornLogRecovery>,
         watermark: &Arc<DurableWatermark>,
-        contact: Arc<LeaderContact>,
         config: &ReplicaConfig,
     ) -> Self {
         Self {
@@ -81,7 +75,6 @@ impl<S: State> Inbound<S> {
             seeds: Arc::clone(seeds),
             torn_log,
             watermark: Arc::clone(watermark),
-            contact,
             ordinal: config.ordinal,
             blocking: config.blocking,
             snapshot_deadline: config.snapshot_deadline,
@@ -100,7 +93,7 @@ impl<S: State> Inbound<S> {
         from: u64,
         request: raft::VoteRequest,
     ) -> Result<raft::VoteResponse, RefusedMessage> {
-        let request = wire::vote_request_in(request).map_err(unreadable)?;
+        let request = wire::vote_request_in(request, || self.own_vote()).map_err(unreadable)?;
         self.check_candidate(from, &request.vote)?;
         let answer = self.seeds.scope(self.raft.vote(request)).await;
         let answer = answer.map_err(|_| RefusedMessage::Stopped)?;
@@ -113,11 +106,15 @@ impl<S: State> Inbound<S> {
         from: u64,
         request: raft::VoteRequest,
     ) -> Result<raft::VoteResponse, RefusedMessage> {
-        let request = wire::vote_request_in(request).map_err(unreadable)?;
+        let request = wire::vote_request_in(request, || self.own_vote()).map_err(unreadable)?;
         self.check_candidate(from, &request.vote)?;
         let answer = self.seeds.scope(self.raft.pre_vote(request)).await;
         let answer = answer.map_err(|_| RefusedMessage::Stopped)?;
         Ok(wire::vote_response_out(&answer))
+    }
+
+    fn own_vote(&self) -> Vote {
+        self.raft.metrics().borrow_watched().vote
     }
 
     fn check_candidate(&self, from: u64, vote: &Vote) -> Result<(), RefusedMessage> {
@@ -179,31 +176,19 @@ impl<S: State> Inbound<S> {
             .boxed()
     }
 
-    /// openraft's answers to `requests`. They borrow openraft's handle, so the handle moves into
-    /// the stream: one half of the stream drives openraft's stream and passes each answer to the
-    /// other half.
+    /// openraft's answers to `requests`.
     fn answers(
         &self,
         requests: impl Stream<Item = AppendEntries> + Send + 'static,
     ) -> impl Stream<Item = Result<raft::AppendResponse, RefusedMessage>> + Send + 'static {
-        let (raft, contact) = (self.raft.clone(), Arc::clone(&self.contact));
-        let (mut sender, receiver) = mpsc::channel(0);
-        let driving = self.seeds.scope(async move {
-            let mut answers = pin!(raft.stream_append(requests));
-            while let Some(answer) = answers.next().await {
-                if matches!(answer, Ok(Ok(_))) {
-                    contact.renew();
-                }
-                let answer = answer
-                    .map(|answer| wire::appended_out(&answer))
-                    .map_err(|_| RefusedMessage::Stopped);
-                if sender.send(answer).await.is_err() {
-                    return;
-                }
-            }
-        });
-        let driving = stream::once(driving).filter_map(|()| futures::future::ready(None));
-        stream::select(receiver, driving)
+        let raft = self.raft.clone();
+        let opening = async move { raft.stream_append(requests).boxed() };
+        let opening = self.seeds.scope(opening);
+        stream::once(opening).flatten().map(|answer| {
+            answer
+                .map(|answer| wire::appended_out(&answer))
+                .map_err(|_| RefusedMessage::Stopped)
+        })
     }
 
     /// Handles the leader's offer of leadership to this node, or its notice that it was offered to

@@ -40,7 +40,6 @@ mod snapshot;
 mod status;
 #[cfg(test)]
 mod suite;
-mod timer;
 mod torn_log;
 mod types;
 mod verified_lines;
@@ -110,7 +109,7 @@ struct Inner<S: State> {
     inbound: Inbound<S>,
     status: watch::Receiver<ReplicaStatus>,
     barriers: CoalescedReadIndex<Result<(), Error>>,
-    /// Background tasks that end with consensus: the status reporter, the timer, the task that saves
+    /// Background tasks that end with consensus: the status reporter, the task that saves
     /// the members in the log and, while the log is torn, its recovery.
     tasks: Mutex<Vec<JoinHandle<()>>>,
     /// Set by [`Replica::shutdown`], so that the end of consensus does not count as a failure.
@@ -166,8 +165,7 @@ impl<S: State> Replica<S> {
         let raft = raft.map_err(Error::fatal)?;
         let (status, reporter) = status::report(&raft, Arc::clone(&config.observer));
         let remembering = fetch::remember_members(raft.clone(), Arc::clone(&log));
-        let (contact, timing) = timer::start(&raft, &seeds, &config);
-        let mut tasks = vec![reporter, tokio::spawn(remembering), timing];
+        let mut tasks = vec![reporter, tokio::spawn(remembering)];
         if torn_log.is_torn() {
             let (raft, config, torn_log) = (raft.clone(), config.clone(), Arc::clone(&torn_log));
             let recovering = torn_log::recover(raft, log, transport, config, torn_log);
@@ -175,9 +173,7 @@ impl<S: State> Replica<S> {
         }
         Ok(Self {
             inner: Arc::new(Inner {
-                inbound: Inbound::new(
-                    &raft, &state, &seeds, torn_log, &watermark, contact, &config,
-                ),
+                inbound: Inbound::new(&raft, &state, &seeds, torn_log, &watermark, &config),
                 raft,
                 runtime: Handle::current(),
                 state,
@@ -418,7 +414,7 @@ impl<S: State> Replica<S> {
     /// recorded.
     pub async fn shutdown(&self) {
         self.inner.leaving.store(true, Ordering::Release);
-        if self.inner.raft.shutdown().await.is_err() {
+        if self.inner.raft.try_shutdown().await.is_err() {
             tracing::error!("consensus ended in a panic");
         }
         let tasks = {

@@ -1,7 +1,7 @@
 //! openraft's network over the [`Transport`] seam, with the deadlines.
 //!
-//! openraft limits how long a vote may take, but not an append stream. Over a connection that drops
-//! packets, such a stream would wait for hours until the kernel closes it. So a stream with pending
+//! openraft waits for every call until it ends. Over a connection that drops packets, a call would
+//! wait for hours until the kernel closes it. So each call has a deadline, and a stream with pending
 //! requests must make progress, or it is closed and opened again.
 //!
 //! A follower answers a snapshot only when all of it is on its disk. The leader can then rely on the answer as on that
@@ -52,6 +52,7 @@ use crate::wire::{self, Unreadable};
 struct Terms {
     from: u64,
     append_progress: Duration,
+    heartbeat_deadline: Duration,
     transfer_deadline: Duration,
     blocking: BlockingExecutor,
 }
@@ -73,6 +74,7 @@ impl<T, S> Network<T, S> {
             terms: Terms {
                 from: config.ordinal,
                 append_progress: config.append_progress,
+                heartbeat_deadline: config.election_max,
                 transfer_deadline: config.transfer_deadline,
                 blocking: config.blocking,
             },
@@ -237,7 +239,13 @@ impl<P: Peer, S: State> NetStreamAppend<TypeConfig> for PeerLink<P, S> {
             let Some(heartbeats) = &link.heartbeats else {
                 return link.follower.append(&link.stream, input).await;
             };
-            let send = |heartbeat| heartbeats.send(&link.follower, &link.stream, heartbeat);
+            // openraft sends the next heartbeat only after this one has ended.
+            let send = move |heartbeat| async move {
+                let limit = link.terms.heartbeat_deadline;
+                let sending = heartbeats.send(&link.follower, &link.stream, heartbeat);
+                let answer = timeout(limit, sending).await;
+                answer.unwrap_or_else(|_| Err(link.too_late(limit, RPCTypes::AppendEntries)))
+            };
             Ok(input.then(send).boxed())
         };
         Box::pin(opening)

@@ -29,15 +29,15 @@ pub(crate) type LeaderId = leader_id_adv::LeaderId<u64, u64>;
 pub(crate) type LogId = openraft::LogId<LeaderId>;
 pub(crate) type Vote = openraft::Vote<LeaderId>;
 pub(crate) type Membership = openraft::Membership<u64, PeerNode>;
-pub(crate) type StoredMembership = openraft::StoredMembership<LeaderId, u64, PeerNode>;
-pub(crate) type Payload = openraft::EntryPayload<CommandBytes, u64, PeerNode>;
+pub(crate) type StoredMembership = openraft::StoredMembership<LeaderId, Membership>;
+pub(crate) type Payload = openraft::EntryPayload<CommandBytes, Membership>;
 pub(crate) type Entry = openraft::Entry<LeaderId, Payload>;
-pub(crate) type SnapshotMeta = openraft::SnapshotMeta<LeaderId, u64, PeerNode>;
-pub(crate) type Snapshot<I> = openraft::Snapshot<LeaderId, u64, PeerNode, I>;
+pub(crate) type SnapshotMeta = openraft::SnapshotMeta<LeaderId, Membership>;
+pub(crate) type Snapshot<I> = openraft::Snapshot<LeaderId, Membership, I>;
 pub(crate) type Metrics = openraft::RaftMetrics<TypeConfig>;
 pub(crate) type RpcError = openraft::errors::RPCError<TypeConfig>;
 pub(crate) type AppendEntries = openraft::raft::AppendEntriesRequest<TypeConfig>;
-pub(crate) type Appended = openraft::raft::StreamAppendResult<TypeConfig>;
+pub(crate) type Appended = openraft::raft::AppendResult<TypeConfig>;
 
 /// One encoded `tally.log.v1.Command`. The same buffer goes to the log, to the peers and to
 /// `apply`.

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 use openraft::raft::{
-    StreamAppendError, TransferLeaderError, TransferLeaderRequest, VoteRequest, VoteResponse,
+    AppendError, TransferLeaderError, TransferLeaderRequest, VoteRequest, VoteResponse,
 };
 use prost::Message;
 
@@ -262,10 +262,10 @@ pub(crate) fn appended_out(result: &Appended) -> raft::AppendResponse {
         Ok(log_id) => Wire::Success(raft::LogIdOption {
             log_id: log_id.map(log_id_out),
         }),
-        Err(StreamAppendError::Conflict(previous)) => Wire::Conflict(raft::Conflict {
-            previous: Some(log_id_out(previous)),
+        Err(AppendError::Conflict { log_id, .. }) => Wire::Conflict(raft::Conflict {
+            previous: Some(log_id_out(log_id)),
         }),
-        Err(StreamAppendError::HigherVote(vote)) => Wire::HigherVote(vote_out(&vote)),
+        Err(AppendError::HigherVote(vote)) => Wire::HigherVote(vote_out(&vote)),
     };
     raft::AppendResponse {
         result: Some(result),
@@ -280,25 +280,42 @@ pub(crate) fn appended_in(response: raft::AppendResponse) -> Read<Appended> {
             let previous = conflict
                 .previous
                 .ok_or(Unreadable("a conflict without position"))?;
-            Err(StreamAppendError::Conflict(log_id_in(previous)?))
+            Err(conflict_at(log_id_in(previous)?))
         }
-        Wire::HigherVote(vote) => Err(StreamAppendError::HigherVote(vote_in(Some(vote))?)),
+        Wire::HigherVote(vote) => Err(AppendError::HigherVote(vote_in(Some(vote))?)),
     })
+}
+
+/// The wire carries no hint, so the leader searches for the last entry that matches.
+pub(crate) fn conflict_at(log_id: LogId) -> AppendError<TypeConfig> {
+    AppendError::Conflict { log_id, hint: None }
 }
 
 pub(crate) fn vote_request_out(request: &VoteRequest<TypeConfig>) -> raft::VoteRequest {
     raft::VoteRequest {
         vote: Some(vote_out(&request.vote)),
         last_log_id: request.last_log_id.map(log_id_out),
-        leader_transfer: request.leadership_transfer,
+        leader_transfer: request.leadership_transfer_from.is_some(),
+        transfer_from: request.leadership_transfer_from.as_ref().map(vote_out),
     }
 }
 
-pub(crate) fn vote_request_in(request: raft::VoteRequest) -> Read<VoteRequest<TypeConfig>> {
+/// Reads a request for a vote. `own` returns the receiver's vote. An earlier release says that a
+/// leader hands over, but not which: it is the leader of the term before the candidate's.
+pub(crate) fn vote_request_in(
+    request: raft::VoteRequest,
+    own: impl FnOnce() -> Vote,
+) -> Read<VoteRequest<TypeConfig>> {
+    let vote = vote_in(request.vote)?;
+    let precedes = |own: &Vote| own.leader_id.term.checked_add(1) == Some(vote.leader_id.term);
+    let leadership_transfer_from = match request.transfer_from {
+        Some(from) => Some(vote_in(Some(from))?),
+        None => request.leader_transfer.then(own).filter(precedes),
+    };
     Ok(VoteRequest {
-        vote: vote_in(request.vote)?,
+        vote,
         last_log_id: optional_log_id_in(request.last_log_id)?,
-        leadership_transfer: request.leader_transfer,
+        leadership_transfer_from,
     })
 }
 
@@ -472,9 +489,9 @@ mod tests {
         fn an_answer_comes_back(log_id in proptest::option::of(log_ids()), vote in votes()) {
             let mut answers: Vec<Appended> = vec![
                 Ok(log_id),
-                Err(StreamAppendError::HigherVote(vote)),
+                Err(AppendError::HigherVote(vote)),
             ];
-            answers.extend(log_id.map(|log_id| Err(StreamAppendError::Conflict(log_id))));
+            answers.extend(log_id.map(|log_id| Err(conflict_at(log_id))));
             for answer in answers {
                 prop_assert_eq!(appended_in(appended_out(&answer)).unwrap(), answer);
             }
@@ -493,6 +510,27 @@ mod tests {
                 let _ = appended_in(response);
             }
         }
+    }
+
+    #[test]
+    fn vote_request_in_completes_the_hand_over_of_an_earlier_release() {
+        let own = Vote::new_committed(4, 1);
+        let from = |term, leader_transfer| {
+            let request = raft::VoteRequest {
+                vote: Some(vote_out(&Vote::new(term, 2))),
+                leader_transfer,
+                ..raft::VoteRequest::default()
+            };
+            let request = vote_request_in(request, || own).unwrap();
+            assert_eq!(
+                vote_request_out(&request).leader_transfer,
+                request.leadership_transfer_from.is_some()
+            );
+            request.leadership_transfer_from
+        };
+        assert_eq!(from(5, true), Some(own));
+        assert_eq!(from(5, false), None);
+        assert_eq!(from(4, true), None, "an older leader handed over");
     }
 
     /// The position of an empty state can be stored, too.

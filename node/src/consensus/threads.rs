@@ -26,9 +26,6 @@ impl Consensus {
     pub(crate) fn start() -> Result<Self, StartError> {
         let (first, unnamed) = (AtomicBool::new(true), AtomicBool::new(true));
         tokio::runtime::Builder::new_multi_thread()
-            // Safety depends on one worker, which also polls the streams to the other nodes. This openraft checks that
-            // a stream's leader still leads, and then reads the commit. With a second worker a later leader's commit
-            // could come between them (openraft issue 2245).
             .worker_threads(1)
             .max_blocking_threads(8)
             .thread_name_fn(move || {
@@ -69,16 +66,5 @@ impl Drop for Consensus {
         if let Some(runtime) = self.runtime.take() {
             runtime.shutdown_background();
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn consensus_has_one_worker() {
-        let consensus = Consensus::start().unwrap();
-        assert_eq!(consensus.handle.metrics().num_workers(), 1);
     }
 }

@@ -140,6 +140,9 @@ pub struct VoteRequest {
     /// Set when the leader hands over leadership on purpose.
     #[prost(bool, tag = "3")]
     pub leader_transfer: bool,
+    /// The vote of that leader. Earlier releases send and read only `leader_transfer`.
+    #[prost(message, optional, tag = "4")]
+    pub transfer_from: ::core::option::Option<Vote>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct VoteResponse {

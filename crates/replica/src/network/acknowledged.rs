@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
-use openraft::raft::StreamAppendError;
+use openraft::raft::AppendError;
 
 use super::unreachable;
 use crate::types::{Appended, LeaderId, LogId, RpcError};
@@ -33,8 +33,8 @@ impl Acknowledged {
     ) -> Result<Appended, RpcError> {
         match &answer {
             Ok(Some(log_id)) => self.raise(node, leader, *log_id),
-            Ok(None) | Err(StreamAppendError::HigherVote(_)) => {}
-            Err(StreamAppendError::Conflict(at)) => {
+            Ok(None) | Err(AppendError::HigherVote(_)) => {}
+            Err(AppendError::Conflict { log_id: at, .. }) => {
                 if self.is_regression(node, leader, *at) {
                     return Err(unreachable("it has lost entries that it acknowledged"));
                 }
@@ -80,10 +80,9 @@ impl Acknowledged {
 
 #[cfg(test)]
 mod tests {
-    use openraft::raft::StreamAppendError;
-
     use super::Acknowledged;
     use crate::types::{LeaderId, LogId};
+    use crate::wire::conflict_at;
 
     const LEADER: LeaderId = LeaderId {
         term: 2,
@@ -97,7 +96,7 @@ mod tests {
     #[test]
     fn a_node_that_takes_an_acknowledgement_back_counts_as_unreachable() {
         let acknowledged = Acknowledged::default();
-        let conflict = |index| Err(StreamAppendError::Conflict(at(index)));
+        let conflict = |index| Err(conflict_at(at(index)));
         // Conflicts are normal while a leader finds out where a follower's log ends.
         assert!(
             acknowledged

@@ -15,7 +15,7 @@ use crate::types::{AppendEntries, Appended, RpcError};
 
 /// The stream between two heartbeats.
 // INVARIANT: every request in the stream has been answered, so the next answer belongs to the next
-// request. A heartbeat takes the stream out. If openraft stops waiting, the stream is dropped.
+// request. A heartbeat takes the stream out. At its deadline, the stream is dropped.
 #[derive(Default, derive_more::Debug)]
 #[debug("Heartbeats")]
 pub(super) struct Heartbeats(Mutex<Option<OpenStream>>);

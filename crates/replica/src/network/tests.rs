@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use ledger::{Command, UnixMillis};
-use tokio::time::{sleep, timeout};
+use tokio::runtime::Handle;
+use tokio::time::{Instant, sleep, timeout};
 
 use crate::Replica;
 use crate::suite::joined::JoinedNodes;
@@ -107,4 +108,29 @@ async fn heartbeats_share_one_stream_and_open_another_after_a_failure() {
     joined.heal(inbound);
     sleep(Duration::from_millis(100)).await;
     assert!(answers_lately());
+}
+
+/// With a paused clock, the runtime parks once for each moment at which a timer fires.
+#[tokio::test(start_paused = true)]
+async fn idle_nodes_wake_only_for_their_messages() {
+    let joined = JoinedNodes::default();
+    let _nodes = joined.start_all().await;
+    let parks = || Handle::current().metrics().worker_park_count(0);
+    let before = parks();
+    sleep(Duration::from_secs(10)).await;
+    let a_second = (parks() - before) / 10;
+    assert!((25..125).contains(&a_second), "{a_second}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn silent_leader_is_replaced_after_lease_and_election_timeout() {
+    let joined = JoinedNodes::default();
+    let [leader, second, _third] = joined.start_all().await;
+    assert_eq!(second.status().leader, Some(1));
+    leader.shutdown().await;
+    let silent = Instant::now();
+    second.reached(|status| status.leader > Some(1)).await;
+    // 280 to 320 ms after the last heartbeat, which was up to 40 ms ago.
+    let waited = silent.elapsed().as_millis();
+    assert!((240..340).contains(&waited), "{waited} ms");
 }

@@ -60,8 +60,8 @@ pub struct RocksState {
 
 impl RocksState {
     /// Opens the state in `directory`, or makes an empty one. Images of an earlier run are deleted,
-    /// so openraft makes a new one at the start if the log was purged. It would keep an old image,
-    /// even one that ends before the log begins, and a follower could not catch up from that.
+    /// because a crash may have left them incomplete. openraft makes a new one at the start if the log
+    /// was purged.
     pub fn open(directory: &DataDir) -> Result<Self, store::Error> {
         let mut tables: Vec<&'static str> = Table::ALL.iter().map(|table| table.name()).collect();
         tables.push(REPLICA);

@@ -40,7 +40,7 @@ fn candidate(term: u64) -> raft::VoteRequest {
     raft::VoteRequest {
         vote: Some(wire::vote_out(&Vote::new(term, 1))),
         last_log_id: Some(wire::log_id_out(at(term, 9))),
-        leader_transfer: false,
+        ..raft::VoteRequest::default()
     }
 }
 
