@@ -127,6 +127,10 @@ impl Peer for Damaging {
         self.inner.transfer_leader(request).await
     }
 
+    async fn probe(&self, report: raft::LinkReport) -> Result<raft::LinkReport, PeerFailure> {
+        self.inner.probe(report).await
+    }
+
     async fn fetch_snapshot(
         &self,
         request: raft::FetchSnapshotRequest,

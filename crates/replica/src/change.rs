@@ -94,7 +94,7 @@ impl<S: State> Replica<S> {
     /// Sets whether this node stands for election when it has no leader. Turn this off before you
     /// stop the node.
     pub fn stand_for_election(&self, stands: bool) {
-        self.inner.raft.runtime_config().elect(stands);
+        self.inner.candidacy.set_drained(!stands);
     }
 
     async fn change(

@@ -37,7 +37,7 @@ pub struct ReplicaConfig {
     /// scheduling included.
     pub heartbeat: Duration,
     /// The shortest time without a leader after which a follower stands for election, and how long
-    /// a vote may take. At least three times (fsync + round trip).
+    /// a pre-vote may take. At least three round trips. Slower flushes only delay an election.
     pub election_min: Duration,
     /// The longest such time. Also how long a heartbeat may take, and how long a leader may lead
     /// without hearing from a majority.
@@ -47,14 +47,21 @@ pub struct ReplicaConfig {
     /// reach a majority. At least twice `election_max`. With `None` the leader is never silent; the
     /// simulation uses that to show that the silence is needed.
     pub quorum_loss_probe: Option<Duration>,
-    /// An append stream with pending requests must make progress within this time.
+    /// How long a vote may take: three flushes of a slow disk. A node with a torn log waits as long at
+    /// its start, so this must be the same on all nodes.
+    pub vote_deadline: Duration,
+    /// How often each other member is probed, and how long a probe may take. Three failures in a row
+    /// break a link.
+    pub probe_period: Duration,
+    /// An append stream with pending requests must make progress within this time, plus the time that
+    /// the follower's disk needs.
     pub append_progress: Duration,
     /// A proposal without an outcome after this time is reported as unavailable. It may still be
     /// recorded.
     pub proposal_deadline: Duration,
     /// How long a whole snapshot may take, sending and installing.
     pub snapshot_deadline: Duration,
-    /// How long a transfer of leadership may take.
+    /// How long a transfer of leadership may take: an election on slow disks.
     pub transfer_deadline: Duration,
     /// How long a change of the membership may take, both its entries included.
     pub membership_deadline: Duration,
@@ -96,10 +103,12 @@ impl ReplicaConfig {
             election_min: Duration::from_millis(120),
             election_max: Duration::from_millis(160),
             quorum_loss_probe: Some(Duration::from_millis(480)),
+            vote_deadline: Duration::from_secs(3),
+            probe_period: Duration::from_secs(1),
             append_progress: Duration::from_millis(320),
             proposal_deadline: Duration::from_secs(5),
             snapshot_deadline: Duration::from_mins(2),
-            transfer_deadline: Duration::from_millis(500),
+            transfer_deadline: Duration::from_secs(5),
             membership_deadline: Duration::from_secs(10),
             append_entries: 1024,
             append_bytes: 1024 * 1024,

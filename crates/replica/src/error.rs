@@ -74,6 +74,9 @@ pub enum RefusedMessage {
     /// leader.
     #[error("this node is recovering its log and does not vote")]
     TornLog,
+    /// The caller has no whole links to a majority, and other nodes can lead.
+    #[error("this node does not follow a node that is cut off from the majority")]
+    CutOff,
     /// The requested snapshot goes further than this node has applied.
     #[error("this node has not applied the log that far")]
     Behind,

@@ -19,6 +19,7 @@ use self::snapshots::IncomingSnapshots;
 use crate::codec::MAX_COMMAND_BYTES;
 use crate::config::{BlockingExecutor, ReplicaConfig};
 use crate::error::RefusedMessage;
+use crate::links::{self, Links};
 use crate::machine::Raft;
 use crate::membership;
 use crate::seams::State;
@@ -38,6 +39,7 @@ pub struct Inbound<S: State> {
     seeds: Arc<Seeds>,
     torn_log: Arc<TornLogRecovery>,
     watermark: Arc<DurableWatermark>,
+    links: Arc<Links>,
     ordinal: u64,
     blocking: BlockingExecutor,
     snapshot_deadline: Duration,
@@ -52,6 +54,7 @@ impl<S: State> Clone for Inbound<S> {
             seeds: Arc::clone(&self.seeds),
             torn_log: Arc::clone(&self.torn_log),
             watermark: Arc::clone(&self.watermark),
+            links: Arc::clone(&self.links),
             ordinal: self.ordinal,
             blocking: self.blocking,
             snapshot_deadline: self.snapshot_deadline,
@@ -67,6 +70,7 @@ impl<S: State> Inbound<S> {
         seeds: &Arc<Seeds>,
         torn_log: Arc<TornLogRecovery>,
         watermark: &Arc<DurableWatermark>,
+        links: &Arc<Links>,
         config: &ReplicaConfig,
     ) -> Self {
         Self {
@@ -75,6 +79,7 @@ impl<S: State> Inbound<S> {
             seeds: Arc::clone(seeds),
             torn_log,
             watermark: Arc::clone(watermark),
+            links: Arc::clone(links),
             ordinal: config.ordinal,
             blocking: config.blocking,
             snapshot_deadline: config.snapshot_deadline,
@@ -95,6 +100,7 @@ impl<S: State> Inbound<S> {
     ) -> Result<raft::VoteResponse, RefusedMessage> {
         let request = wire::vote_request_in(request, || self.own_vote()).map_err(unreadable)?;
         self.check_candidate(from, &request.vote)?;
+        self.check_links(&request.vote)?;
         let answer = self.seeds.scope(self.raft.vote(request)).await;
         let answer = answer.map_err(|_| RefusedMessage::Stopped)?;
         Ok(wire::vote_response_out(&answer))
@@ -109,8 +115,28 @@ impl<S: State> Inbound<S> {
         let request = wire::vote_request_in(request, || self.own_vote()).map_err(unreadable)?;
         self.check_candidate(from, &request.vote)?;
         let answer = self.seeds.scope(self.raft.pre_vote(request)).await;
-        let answer = answer.map_err(|_| RefusedMessage::Stopped)?;
+        let mut answer = answer.map_err(|_| RefusedMessage::Stopped)?;
+        // The caller still gets an answer, because a node with a torn log needs it before it can be probed.
+        answer.vote_granted &= !self.links.ignores(from);
         Ok(wire::vote_response_out(&answer))
+    }
+
+    /// Handles a probe, and answers with this node's report.
+    pub fn probe(&self, from: u64, report: raft::LinkReport) -> raft::LinkReport {
+        if from != self.ordinal {
+            self.links.called_by(from, wire::report_in(report));
+        }
+        links::message(&self.links, &self.raft)
+    }
+
+    /// Refuses a leader or candidate that is cut off. One that was already replaced is let through, so
+    /// that the answer tells it.
+    fn check_links(&self, vote: &Vote) -> Result<(), RefusedMessage> {
+        let caller = vote.leader_id;
+        if self.links.ignores(caller.node_id) && caller >= self.own_vote().leader_id {
+            return Err(RefusedMessage::CutOff);
+        }
+        Ok(())
     }
 
     fn own_vote(&self) -> Vote {
@@ -147,14 +173,15 @@ impl<S: State> Inbound<S> {
             return stream::iter([refused]).boxed();
         }
         let refused = Arc::new(Mutex::new(None));
-        let refusal = Arc::clone(&refused);
+        let (refusal, inbound) = (Arc::clone(&refused), self.clone());
         let checked = requests
             .map(move |request| {
                 let Ok(request) = request else {
                     // The connection has ended, which the caller notices itself.
                     return None;
                 };
-                match check_append(from, request) {
+                let request = check_append(from, request);
+                match request.and_then(|it| inbound.check_links(&it.vote).map(|()| it)) {
                     Ok(request) => Some(request),
                     Err(why) => {
                         *refusal.lock().unwrap_or_else(PoisonError::into_inner) = Some(why);

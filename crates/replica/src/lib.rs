@@ -5,6 +5,7 @@
 //!   propose ─► openraft ─► log.rs ──────────► Log        (rocks.rs)      one fsync for a group
 //!                 │  ▲
 //!                 │  └── inbound.rs ◄──────── peers       (grpc.rs)       checked at the door
+//!                 │        ▲ links.rs ◄─────► peers       (grpc.rs)       a large probe each second
 //!                 ├────► network.rs ────────► Transport   (grpc.rs)       a deadline on each call
 //!                 └────► machine.rs ────────► State       (rocks.rs)      one write for a step
 //! ```
@@ -21,11 +22,15 @@
 #[cfg(test)]
 extern crate self as replica;
 
+mod candidacy;
 mod change;
 mod config;
 mod error;
 mod fetch;
+mod flush_times;
+mod hand_over;
 mod inbound;
+mod links;
 mod log;
 mod machine;
 mod membership;
@@ -57,6 +62,7 @@ pub use config::{BlockingExecutor, Observer, ReplicaConfig};
 pub use error::{Error, RefusedMessage};
 pub use fetch::{fetch_missing_state, other_members};
 pub use inbound::Inbound;
+pub use links::LinkMap;
 pub use membership::Members;
 pub use peer_node::PeerNode;
 pub use propose::deadline_for;
@@ -80,6 +86,8 @@ use tokio::time::timeout;
 
 use merkle::{Hash, TreeSize};
 
+use crate::candidacy::Candidacy;
+use crate::links::Links;
 use crate::log::LogStore;
 use crate::machine::{Machine, Raft};
 use crate::network::Network;
@@ -105,11 +113,14 @@ struct Inner<S: State> {
     watermark: Arc<DurableWatermark>,
     digests: Arc<RecentDigests>,
     seeds: Arc<Seeds>,
+    links: Arc<Links>,
+    candidacy: Arc<Candidacy>,
     config: ReplicaConfig,
     inbound: Inbound<S>,
     status: watch::Receiver<ReplicaStatus>,
     barriers: CoalescedReadIndex<Result<(), Error>>,
-    /// Background tasks that end with consensus: the status reporter, the task that saves
+    /// Background tasks that end with consensus: the status reporter, the probes, the switch for
+    /// elections, the task that saves
     /// the members in the log and, while the log is torn, its recovery.
     tasks: Mutex<Vec<JoinHandle<()>>>,
     /// Set by [`Replica::shutdown`], so that the end of consensus does not count as a failure.
@@ -149,37 +160,45 @@ impl<S: State> Replica<S> {
         let seeds = Arc::new(Seeds::new(config.seed));
         let machine = Machine::new(Arc::clone(&state), Arc::clone(&watermark), &config);
         let digests = machine.digests();
-        let mut store = LogStore::new(
-            Arc::clone(&log),
-            Arc::clone(&watermark),
-            Arc::clone(&torn_log),
-            config.append_bytes,
-            Arc::clone(&config.observer),
-        );
+        let mut store = LogStore::new(&log, &watermark, &torn_log, &config);
         let found = store.get_log_state().await.map_err(Error::fatal)?;
         torn_log.flushed(found.last_log_id);
-        let network = Network::<T, S>::new(Arc::clone(&transport), &config);
+        let candidacy = Arc::clone(&store.candidacy);
+        let flushes = Arc::clone(&store.flushes);
+        let links = Arc::new(Links::new(&config, flushes, Arc::clone(&torn_log)));
+        let network = Network::<T, S>::new(Arc::clone(&transport), &links, &config);
         let raft_config = Arc::new(raft_config);
         let building = Raft::new(config.ordinal, raft_config, network, store, machine);
         let raft = seeds.scope(Box::pin(building)).await;
         let raft = raft.map_err(Error::fatal)?;
         let (status, reporter) = status::report(&raft, Arc::clone(&config.observer));
-        let remembering = fetch::remember_members(raft.clone(), Arc::clone(&log));
-        let mut tasks = vec![reporter, tokio::spawn(remembering)];
+        let mut tasks = vec![
+            reporter,
+            tokio::spawn(fetch::remember_members(raft.clone(), Arc::clone(&log))),
+            tokio::spawn(Arc::clone(&candidacy).run(raft.clone())),
+            tokio::spawn(links::run(
+                Arc::clone(&links),
+                raft.clone(),
+                Arc::clone(&transport),
+            )),
+        ];
         if torn_log.is_torn() {
             let (raft, config, torn_log) = (raft.clone(), config.clone(), Arc::clone(&torn_log));
-            let recovering = torn_log::recover(raft, log, transport, config, torn_log);
+            let candidacy = Arc::clone(&candidacy);
+            let recovering = torn_log::recover(raft, log, transport, config, torn_log, candidacy);
             tasks.push(tokio::spawn(recovering));
         }
         Ok(Self {
             inner: Arc::new(Inner {
-                inbound: Inbound::new(&raft, &state, &seeds, torn_log, &watermark, &config),
+                inbound: Inbound::new(&raft, &state, &seeds, torn_log, &watermark, &links, &config),
                 raft,
                 runtime: Handle::current(),
                 state,
                 watermark,
                 digests,
                 seeds,
+                links,
+                candidacy,
                 config,
                 status,
                 barriers: CoalescedReadIndex::default(),
@@ -342,46 +361,9 @@ impl<S: State> Replica<S> {
         self.inner.seeds.scope(cutting).await.map_err(Error::fatal)
     }
 
-    /// Transfers leadership to the voter with the longest log, and waits until another node leads.
-    /// Among equal logs, the voter that answered last takes over. Does nothing if this node does
-    /// not lead.
-    pub async fn transfer_leadership(&self) -> Result<(), Error> {
-        let status = self.status();
-        if status.role != Role::Leader {
-            return Ok(());
-        }
-        match transfer_target(&status) {
-            Some(target) => self.transfer_leadership_to(target).await,
-            None => Err(Error::Unavailable {
-                what: "no other voter answers",
-            }),
-        }
-    }
-
-    /// Transfers leadership to this voter, and waits until another node leads. Only the leader can
-    /// do this.
-    pub async fn transfer_leadership_to(&self, target: u64) -> Result<(), Error> {
-        let status = self.status();
-        if status.role != Role::Leader {
-            let others = |leader: &u64| *leader != status.ordinal;
-            return Err(Error::NotLeader {
-                hint: status.leader.filter(others),
-            });
-        }
-        let trigger = self.inner.raft.trigger();
-        let handing = self.inner.seeds.scope(trigger.transfer_leader(target));
-        handing.await.map_err(Error::fatal)?;
-        let mut watch = self.watch();
-        let led_by_another = watch.wait_for(|status| {
-            status.role != Role::Leader && status.leader != Some(status.ordinal)
-        });
-        match timeout(self.inner.config.transfer_deadline, led_by_another).await {
-            Ok(Ok(_)) => Ok(()),
-            Ok(Err(_)) => Err(Error::fatal("the replica has stopped")),
-            Err(_) => Err(Error::Unavailable {
-                what: "no other node took over leadership in time",
-            }),
-        }
+    /// The links between the members, as far as this node knows them.
+    pub fn links(&self) -> Arc<LinkMap> {
+        self.inner.links.map()
     }
 
     /// Resolves when the replica has failed, with the reason: the process then ends. Never
@@ -487,22 +469,4 @@ async fn watermark_at_start<L: Log, S: State>(
     let (applied, last) = (durable.log_index, bounds.last.map(|last| last.index));
     config.observer.happened(&Event::Started { applied, last });
     Ok(DurableWatermark::new(durable, last))
-}
-
-/// The voter that leadership is transferred to: the one with the longest log among those that
-/// answer and, if logs are equal, the one that answered last.
-fn transfer_target(status: &ReplicaStatus) -> Option<u64> {
-    status
-        .members
-        .voters
-        .iter()
-        .copied()
-        .filter(|voter| *voter != status.ordinal)
-        .filter_map(|voter| {
-            let matched = status.matched.get(&voter).copied().flatten()?;
-            let silent = status.answered_ms_ago.get(&voter).copied().flatten()?;
-            Some((matched, std::cmp::Reverse(silent), voter))
-        })
-        .max()
-        .map(|(_, _, voter)| voter)
 }

@@ -11,7 +11,9 @@ use std::sync::Arc;
 use futures::stream::{self, Stream, TryStreamExt};
 use openraft::storage::{IOFlushed, LogState, RaftLogReader, RaftLogStorage};
 
-use crate::config::Observer;
+use crate::candidacy::Candidacy;
+use crate::config::{Observer, ReplicaConfig};
+use crate::flush_times::FlushTimes;
 use crate::seams::{Fact, Log, Position, Record};
 use crate::torn_log::TornLogRecovery;
 use crate::trace::Event;
@@ -25,6 +27,8 @@ pub(crate) struct LogStore<L> {
     log: Arc<L>,
     watermark: Arc<DurableWatermark>,
     torn_log: Arc<TornLogRecovery>,
+    pub(crate) flushes: Arc<FlushTimes>,
+    pub(crate) candidacy: Arc<Candidacy>,
     /// Most bytes read for one append request.
     append_bytes: usize,
     observer: Arc<dyn Observer>,
@@ -36,6 +40,8 @@ impl<L> Clone for LogStore<L> {
             log: Arc::clone(&self.log),
             watermark: Arc::clone(&self.watermark),
             torn_log: Arc::clone(&self.torn_log),
+            flushes: Arc::clone(&self.flushes),
+            candidacy: Arc::clone(&self.candidacy),
             append_bytes: self.append_bytes,
             observer: Arc::clone(&self.observer),
         }
@@ -44,18 +50,19 @@ impl<L> Clone for LogStore<L> {
 
 impl<L: Log> LogStore<L> {
     pub(crate) fn new(
-        log: Arc<L>,
-        watermark: Arc<DurableWatermark>,
-        torn_log: Arc<TornLogRecovery>,
-        append_bytes: usize,
-        observer: Arc<dyn Observer>,
+        log: &Arc<L>,
+        watermark: &Arc<DurableWatermark>,
+        torn_log: &Arc<TornLogRecovery>,
+        config: &ReplicaConfig,
     ) -> Self {
         Self {
-            log,
-            watermark,
-            torn_log,
-            append_bytes,
-            observer,
+            log: Arc::clone(log),
+            watermark: Arc::clone(watermark),
+            torn_log: Arc::clone(torn_log),
+            flushes: Arc::default(),
+            candidacy: Arc::new(Candidacy::new(config, torn_log.is_torn())),
+            append_bytes: config.append_bytes,
+            observer: Arc::clone(&config.observer),
         }
     }
 
@@ -192,7 +199,10 @@ impl<L: Log> RaftLogStorage<TypeConfig> for LogStore<L> {
     }
 
     async fn save_vote(&mut self, vote: &Vote) -> io::Result<()> {
-        self.log.save(Fact::Vote, wire::vote_to_bytes(vote)).await?;
+        self.flushes.begin();
+        let saving = self.log.save(Fact::Vote, wire::vote_to_bytes(vote));
+        self.candidacy.while_saving(vote, saving).await?;
+        self.flushes.end();
         self.observer.happened(&Event::Voted {
             term: vote.leader_id.term,
             node: vote.leader_id.node_id,
@@ -245,7 +255,10 @@ impl<L: Log> RaftLogStorage<TypeConfig> for LogStore<L> {
                 term: last.leader_id.term,
             });
         }
+        let flushes = Arc::clone(&self.flushes);
+        flushes.begin();
         let done = move |result: io::Result<()>| {
+            flushes.end();
             if let (Ok(()), Some(last)) = (&result, last) {
                 observer.happened(&Event::Flushed {
                     index: last.index,

@@ -12,7 +12,6 @@ mod backoff;
 mod follower;
 mod heartbeats;
 mod progress;
-mod reachability;
 
 use std::fmt::Display;
 use std::future::Future;
@@ -39,8 +38,8 @@ use self::acknowledged::Acknowledged;
 use self::backoff::SnapshotBackoff;
 use self::follower::Follower;
 use self::heartbeats::Heartbeats;
-use self::reachability::Reachability;
 use crate::config::{BlockingExecutor, ReplicaConfig};
+use crate::links::Links;
 use crate::peer_node::PeerNode;
 use crate::seams::{Lane, Peer, PeerFailure, State, Transport};
 use crate::snapshot::{self, Failure};
@@ -53,7 +52,7 @@ struct Terms {
     from: u64,
     append_progress: Duration,
     heartbeat_deadline: Duration,
-    transfer_deadline: Duration,
+    vote_deadline: Duration,
     blocking: BlockingExecutor,
 }
 
@@ -63,23 +62,23 @@ pub(crate) struct Network<T, S> {
     transport: Arc<T>,
     terms: Terms,
     acknowledged: Arc<Acknowledged>,
-    reachability: Arc<Reachability>,
+    links: Arc<Links>,
     state: PhantomData<fn() -> S>,
 }
 
 impl<T, S> Network<T, S> {
-    pub(crate) fn new(transport: Arc<T>, config: &ReplicaConfig) -> Self {
+    pub(crate) fn new(transport: Arc<T>, links: &Arc<Links>, config: &ReplicaConfig) -> Self {
         Self {
             transport,
             terms: Terms {
                 from: config.ordinal,
                 append_progress: config.append_progress,
                 heartbeat_deadline: config.election_max,
-                transfer_deadline: config.transfer_deadline,
+                vote_deadline: config.vote_deadline,
                 blocking: config.blocking,
             },
             acknowledged: Arc::default(),
-            reachability: Arc::default(),
+            links: Arc::clone(links),
             state: PhantomData,
         }
     }
@@ -92,10 +91,9 @@ impl<T: Transport, S: State> Network<T, S> {
             stream: self.transport.peer(to, node, lane),
             follower: Follower {
                 ordinal: to,
-                address: node.peer_address.as_str().into(),
                 patience: self.terms.append_progress,
                 acknowledged: Arc::clone(&self.acknowledged),
-                reachability: Arc::clone(&self.reachability),
+                links: Arc::clone(&self.links),
             },
             heartbeats: (lane == Lane::Control).then(Heartbeats::default),
             backoff: (lane == Lane::Bulk).then(SnapshotBackoff::default),
@@ -180,9 +178,9 @@ impl<P: Peer, S: State> NetVote<TypeConfig> for PeerLink<P, S> {
     async fn vote(
         &mut self,
         request: VoteRequest<TypeConfig>,
-        option: RPCOption,
+        _option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, RpcError> {
-        let (asked, limit) = (Instant::now(), option.hard_ttl());
+        let (asked, limit) = (Instant::now(), self.terms.vote_deadline);
         let answer = self.control.vote(wire::vote_request_out(&request));
         let answer = self.ask(limit, RPCTypes::Vote, answer).await?;
         // A process that was suspended takes an answer before it looks at the time. By then the
@@ -209,9 +207,9 @@ impl<P: Peer, S: State> NetTransferLeader<TypeConfig> for PeerLink<P, S> {
     async fn transfer_leader(
         &mut self,
         request: TransferLeaderRequest<TypeConfig>,
-        option: RPCOption,
+        _option: RPCOption,
     ) -> Result<TransferLeaderResponse<TypeConfig>, RpcError> {
-        let limit = self.terms.transfer_deadline.min(option.hard_ttl());
+        let limit = self.terms.vote_deadline;
         let answer = self.control.transfer_leader(wire::transfer_out(&request));
         let answer = self.ask(limit, RPCTypes::TransferLeader, answer).await?;
         wire::transferred_in(answer).map_err(|error| unreadable(&error))

@@ -192,6 +192,8 @@ pub enum Lane {
     Append,
     /// Snapshots.
     Bulk,
+    /// Probes, which must not wait behind other messages, nor delay them.
+    Probe,
     /// Calls between nodes outside consensus. The replica itself does not use it.
     Aside,
 }
@@ -263,6 +265,12 @@ pub trait Peer: Send + Sync + 'static {
         &self,
         request: raft::TransferLeaderRequest,
     ) -> impl Future<Output = Result<raft::TransferLeaderResponse, PeerFailure>> + Send;
+
+    /// Exchanges reports about the links. A node of an earlier release gives an empty one.
+    fn probe(
+        &self,
+        report: raft::LinkReport,
+    ) -> impl Future<Output = Result<raft::LinkReport, PeerFailure>> + Send;
 
     /// Asks for a snapshot.
     fn fetch_snapshot(

@@ -106,10 +106,7 @@ fn stores<L: Log, S: State>(log: L, state: S) -> Stores<L, S> {
     let config = ReplicaConfig::new(0, 1);
     let machine = Machine::new(Arc::new(state), Arc::clone(&watermark), &config);
     let log = Arc::new(BegunAnywhere(log, Mutex::default()));
-    (
-        LogStore::new(log, watermark, torn_log, 1 << 20, config.observer),
-        machine,
-    )
+    (LogStore::new(&log, &watermark, &torn_log, &config), machine)
 }
 
 struct Simulated;

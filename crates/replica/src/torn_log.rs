@@ -26,6 +26,7 @@ use openraft::raft::{VoteRequest, VoteResponse};
 use tokio::sync::watch;
 use tokio::time::timeout;
 
+use crate::candidacy::Candidacy;
 use crate::config::ReplicaConfig;
 use crate::machine::Raft;
 use crate::peer_node::PeerNode;
@@ -85,6 +86,7 @@ pub(crate) async fn recover<S: State, L: Log, T: Transport>(
     transport: Arc<T>,
     config: ReplicaConfig,
     torn_log: Arc<TornLogRecovery>,
+    candidacy: Arc<Candidacy>,
 ) {
     tracing::warn!("a power cut tore the log; this node does not vote until it has caught up");
     let Some(last) = end_of_leaders_log(&raft, &*transport, &config).await else {
@@ -96,7 +98,7 @@ pub(crate) async fn recover<S: State, L: Log, T: Transport>(
         return;
     }
     torn_log.repaired();
-    raft.runtime_config().elect(true);
+    candidacy.repaired();
     tracing::info!("the log has caught up with the leader; this node votes again");
 }
 
@@ -145,7 +147,7 @@ async fn ask<T: Transport>(
     let question = VoteRequest::new(Vote::new(0, config.ordinal), None);
     let peer = transport.peer(member, node, Lane::Control);
     let asking = peer.pre_vote(wire::vote_request_out(&question));
-    match timeout(config.transfer_deadline, asking).await {
+    match timeout(config.probe_period, asking).await {
         Ok(Ok(answer)) => wire::vote_response_in(answer).map_err(|error| error.to_string()),
         Ok(Err(lost)) => Err(lost.to_string()),
         Err(_) => Err("no answer in time".to_owned()),

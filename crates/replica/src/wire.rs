@@ -5,6 +5,7 @@
 //! `inbound.rs` checks whether a complete message is *allowed*.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use bytes::Bytes;
 use openraft::raft::{
@@ -14,6 +15,8 @@ use prost::Message;
 
 use proto::raft;
 
+use crate::links::Report;
+use crate::membership::MAX_NODES;
 use crate::peer_node::PeerNode;
 use crate::types::{
     AppendEntries, Appended, CommandBytes, Entry, LeaderId, LogId, Membership, Payload,
@@ -391,6 +394,27 @@ pub(crate) fn transferred_in(
             actual: optional_log_id_in(behind.actual)?,
         }),
     })
+}
+
+pub(crate) fn report_out(report: &Report, padding: Bytes) -> raft::LinkReport {
+    raft::LinkReport {
+        unreached: report.unreached.iter().copied().collect(),
+        unreached_by: report.unreached_by.iter().copied().collect(),
+        torn_log: report.is_torn,
+        flush_ms: u64::try_from(report.flush.as_millis()).unwrap_or(u64::MAX),
+        vote: report.vote.as_ref().map(vote_out),
+        padding,
+    }
+}
+
+pub(crate) fn report_in(report: raft::LinkReport) -> Report {
+    Report {
+        unreached: report.unreached.into_iter().take(MAX_NODES).collect(),
+        unreached_by: report.unreached_by.into_iter().take(MAX_NODES).collect(),
+        is_torn: report.torn_log,
+        flush: Duration::from_millis(report.flush_ms),
+        vote: vote_in(report.vote).ok(),
+    }
 }
 
 #[cfg(test)]

@@ -147,20 +147,18 @@ impl Node {
             ),
             certificate_names(ELECTION),
         );
-        let service = RaftService::new(replica.inbound(), guard).into_server();
+        let service = RaftService::new(replica.inbound(), guard);
         let listener = TcpListener::bind(&self.members[&self.ordinal].peer_address)
             .await
             .unwrap();
         let (stop, stopped) = oneshot::channel::<()>();
         let serving = secured(replica::grpc::server(), &self.tls)
-            .add_service(service)
-            .serve_with_incoming(TcpListenerStream::new(listener));
-        let server = tokio::spawn(async move {
-            tokio::select! {
-                served = serving => served.unwrap(),
-                _ = stopped => {}
-            }
-        });
+            .add_service(service.links_server())
+            .add_service(service.into_server())
+            .serve_with_incoming_shutdown(TcpListenerStream::new(listener), async {
+                drop(stopped.await);
+            });
+        let server = tokio::spawn(async move { serving.await.unwrap() });
         self.running = Some(Running {
             replica,
             log,

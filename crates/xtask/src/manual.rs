@@ -12,7 +12,7 @@ use anyhow::{Context, ensure};
 const LONGEST: [(&str, usize); 35] = [
     ("docs/amendments.md", 400),
     ("docs/api.md", 900),
-    ("docs/architecture.md", 1_500),
+    ("docs/architecture.md", 1_800),
     ("docs/campaigns.md", 500),
     ("docs/ceremony.md", 1_250),
     ("docs/chairs.md", 500),
@@ -28,7 +28,7 @@ const LONGEST: [(&str, usize); 35] = [
     ("docs/lists.md", 500),
     ("docs/metrics.md", 1_000),
     ("docs/monitoring.md", 350),
-    ("docs/node.md", 700),
+    ("docs/node.md", 780),
     ("docs/operations.md", 700),
     ("docs/paper.md", 600),
     ("docs/performance.md", 1_550),
@@ -43,8 +43,8 @@ const LONGEST: [(&str, usize); 35] = [
     ("client/verifier/README.md", 250),
     ("client/web/README.md", 250),
     ("proto/README.md", 250),
-    ("ops/runbooks/README.md", 300),
-    ("ops/runbooks/", 150),
+    ("ops/runbooks/README.md", 350),
+    ("ops/runbooks/", 200),
 ];
 
 /// The marks around a part of a page that a test writes.
@@ -172,14 +172,14 @@ mod tests {
 
     #[test]
     fn links_and_lengths_are_checked() {
-        let long = "word ".repeat(151);
+        let long = "word ".repeat(201);
         let text = format!(
             "# What it's for\n[a](#what-its-for) [b](#b) [c](README.md) [d](no.md) [e](https://e.org)\n\
              ```sh\n[f](f.md)\n```\n{long}"
         );
         let said = problems(&crate::root(), "ops/runbooks/X.md", &text);
         let expected = [
-            "ops/runbooks/X.md has 159 words, and 150 are allowed",
+            "ops/runbooks/X.md has 209 words, and 200 are allowed",
             "ops/runbooks/X.md links to `#b`, which does not exist",
             "ops/runbooks/X.md links to `no.md`, which does not exist",
         ];

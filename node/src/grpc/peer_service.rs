@@ -63,6 +63,7 @@ pub(crate) async fn serve(
         .http2_max_header_list_size(Some(HEADERS))
         .http2_keepalive_interval(Some(ASK))
         .http2_keepalive_timeout(Some(ANSWER))
+        .add_service(raft.links_server())
         .add_service(raft.into_server())
         .add_service(peer.max_decoding_message_size(MAX_MESSAGE_BYTES))
         .serve_with_incoming_shutdown(incoming, stopping.cancelled_owned())

@@ -118,7 +118,7 @@ fn members(core: &Core, status: &ReplicaStatus, lines: Option<&ManifestMembers>)
             ..Member::default()
         }];
     }
-    let observed = core.observed();
+    let (observed, links) = (core.observed(), core.replica.links());
     let member = |(ordinal, node): (&u64, &PeerNode)| Member {
         ordinal: *ordinal,
         name: node.name.clone(),
@@ -129,6 +129,10 @@ fn members(core: &Core, status: &ReplicaStatus, lines: Option<&ManifestMembers>)
         answered_ms_ago: status.answered_ms_ago.get(ordinal).copied().flatten(),
         line: lines.map_or("", |lines| lines.word(*ordinal)).to_owned(),
         excluded: observed.is_excluded(*ordinal),
+        unreached: links.fails(status.ordinal, *ordinal),
+        cut_off: links.is_cut_off(*ordinal)
+            && links.is_ignored(*ordinal)
+            && links.is_heard(*ordinal),
     };
     status.members.nodes.iter().map(member).collect()
 }

@@ -499,6 +499,8 @@ fn settings(
     // The other settings are derived from these, in the same proportions as the defaults.
     settings.quorum_loss_probe = Some(settings.election_max.saturating_mul(3));
     settings.append_progress = settings.heartbeat.saturating_mul(8);
+    settings.probe_period = settings.probe_period.max(settings.election_min);
+    settings.vote_deadline = settings.vote_deadline.max(settings.election_max);
     settings.snapshot_every = config.raft.keep_entries;
     settings.keep_entries = config.raft.keep_entries;
     if crate::is_mutant("told-late") {

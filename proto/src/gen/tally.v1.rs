@@ -4796,6 +4796,12 @@ pub mod node_status {
         /// Whether a freeze excludes its build. The node keeps running, but it cannot restart and gets no vote.
         #[prost(bool, tag = "9")]
         pub excluded: bool,
+        /// Whether the answering node's probes to this member have failed for three seconds.
+        #[prost(bool, tag = "10")]
+        pub unreached: bool,
+        /// Whether it runs, but has no whole links to a majority, while a majority of the others works.
+        #[prost(bool, tag = "11")]
+        pub cut_off: bool,
     }
 }
 /// Generated client implementations.

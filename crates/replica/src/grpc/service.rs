@@ -1,9 +1,10 @@
-//! `tally.raft.v1.Raft`: passes calls to [`Inbound`] once [`PeerGuard`] has checked them.
+//! `tally.raft.v1.Raft` and `Links`: passes calls to [`Inbound`] once [`PeerGuard`] has checked them.
 
 use futures::stream::{BoxStream, StreamExt};
 use tonic::{Request, Response, Status, Streaming};
 
 use proto::raft;
+use proto::raft::links_server::{Links, LinksServer};
 use proto::raft::raft_server::{Raft, RaftServer};
 
 use super::{MAX_MESSAGE_BYTES, PeerGuard};
@@ -24,6 +25,11 @@ impl<S: State> RaftService<S> {
         Self { inbound, guard }
     }
 
+    /// The tonic server for the probes. It belongs on the same listener.
+    pub fn links_server(&self) -> LinksServer<Self> {
+        LinksServer::new(Self::new(self.inbound.clone(), self.guard.clone()))
+    }
+
     /// The tonic server for it, with limits that let the largest command through.
     pub fn into_server(self) -> RaftServer<Self> {
         RaftServer::new(self)
@@ -42,10 +48,22 @@ fn status(from: u64, refused: &RefusedMessage) -> Status {
             tracing::warn!(peer = from, error = %refused, "snapshot from a peer not stored");
             Status::internal(refused.to_string())
         }
-        RefusedMessage::TornLog | RefusedMessage::Behind => {
+        RefusedMessage::TornLog | RefusedMessage::CutOff | RefusedMessage::Behind => {
             Status::failed_precondition(refused.to_string())
         }
         RefusedMessage::Stopped => Status::unavailable(refused.to_string()),
+    }
+}
+
+#[tonic::async_trait]
+impl<S: State> Links for RaftService<S> {
+    async fn probe(
+        &self,
+        request: Request<raft::LinkReport>,
+    ) -> Result<Response<raft::LinkReport>, Status> {
+        let from = self.guard.check(&request)?;
+        let report = self.inbound.probe(from, request.into_inner());
+        Ok(self.guard.answer(report))
     }
 }
 

@@ -20,6 +20,7 @@ use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint, Identity
 use tonic::{Code, Request, Status};
 
 use proto::raft;
+use proto::raft::links_client::LinksClient;
 use proto::raft::peer_client::PeerClient;
 use proto::raft::raft_client::RaftClient;
 
@@ -214,7 +215,7 @@ impl Channels {
         }
         let endpoint = self.endpoint(node, lane)?;
         let channel = match lane {
-            Lane::Control | Lane::Append | Lane::Bulk => {
+            Lane::Control | Lane::Append | Lane::Bulk | Lane::Probe => {
                 let _entered = self.runtime.enter();
                 endpoint.connect_lazy()
             }
@@ -238,7 +239,7 @@ impl Channels {
         // limit. The only large answer is a snapshot that this node has requested.
         let window = match lane {
             Lane::Bulk => STREAM_WINDOW,
-            Lane::Append | Lane::Control | Lane::Aside => SMALL_WINDOW,
+            Lane::Append | Lane::Control | Lane::Probe | Lane::Aside => SMALL_WINDOW,
         };
         Endpoint::from_shared(format!("https://{}", node.peer_address))
             .and_then(|endpoint| endpoint.tls_config(tls))
@@ -248,8 +249,8 @@ impl Channels {
                     .connect_timeout(self.config.connect_timeout)
                     .http2_keep_alive_interval(self.config.keep_alive_interval)
                     .keep_alive_timeout(self.config.keep_alive_timeout)
-                    // Nodes call each other every second on that lane, and a call is tested too.
-                    .keep_alive_while_idle(lane != Lane::Aside)
+                    // Nodes call each other every second on these lanes, and a call is tested too.
+                    .keep_alive_while_idle(!matches!(lane, Lane::Probe | Lane::Aside))
                     .http2_adaptive_window(false)
                     .initial_stream_window_size(window)
                     .initial_connection_window_size(window.saturating_mul(2))
@@ -441,6 +442,15 @@ impl Peer for GrpcPeer {
                 .transfer_leader(self.headers.on(request))
                 .await,
         )
+    }
+
+    async fn probe(&self, report: raft::LinkReport) -> Result<raft::LinkReport, PeerFailure> {
+        let channel = self.channels.channel(self.ordinal, &self.node, self.lane);
+        let mut client = LinksClient::new(channel.map_err(PeerFailure::Unreachable)?);
+        match client.probe(self.headers.on(report)).await {
+            Err(status) if status.code() == Code::Unimplemented => Ok(raft::LinkReport::default()),
+            answer => self.answer(answer),
+        }
     }
 
     async fn fetch_snapshot(

@@ -10,11 +10,14 @@ use tokio::time::timeout;
 
 use super::acknowledged::Acknowledged;
 use super::progress::{AppendProgress, watched};
-use super::reachability::{Attempt, Reachability};
 use super::{rpc_error, unreachable};
+use crate::links::Links;
 use crate::seams::Peer;
 use crate::types::{AppendEntries, Appended, RpcError};
 use crate::wire;
+
+/// The longest flush that an append stream waits for.
+const SLOWEST_FLUSH: Duration = Duration::from_secs(3);
 
 /// The answers to the requests of one stream, in their order.
 pub(super) type Answers = BoxStream<'static, Result<Appended, RpcError>>;
@@ -23,11 +26,10 @@ pub(super) type Answers = BoxStream<'static, Result<Appended, RpcError>>;
 #[derive(Debug)]
 pub(super) struct Follower {
     pub(super) ordinal: u64,
-    pub(super) address: Arc<str>,
-    /// A stream with pending requests must make progress within this time.
+    /// A stream with pending requests must make progress within this time, if the follower's disk is quick.
     pub(super) patience: Duration,
     pub(super) acknowledged: Arc<Acknowledged>,
-    pub(super) reachability: Arc<Reachability>,
+    pub(super) links: Arc<Links>,
 }
 
 impl Follower {
@@ -42,10 +44,11 @@ impl Follower {
         let Some(first) = input.next().await else {
             return Ok(stream::empty().boxed());
         };
-        let mut attempt = Attempt::new(&self.reachability, self.ordinal, &self.address);
         let leader = first.vote.leader_id;
         let input = stream::iter([first]).chain(input);
-        let progress = Arc::new(AppendProgress::new(self.patience));
+        // A request may wait for the flush before its own.
+        let for_disk = self.links.map().flush(self.ordinal).min(SLOWEST_FLUSH) * 2;
+        let progress = Arc::new(AppendProgress::new(self.patience + for_disk));
         let sending = Arc::clone(&progress);
         let ending = Arc::clone(&progress);
         let requests = input.map(move |request| {
@@ -57,20 +60,12 @@ impl Follower {
         let requests = requests.chain(end.filter_map(|()| future::ready(None)));
         let answers = match timeout(self.patience, peer.append(requests.boxed())).await {
             Ok(Ok(answers)) => answers,
-            Ok(Err(lost)) => {
-                attempt.failed(lost.why().to_owned());
-                return Err(rpc_error(lost));
-            }
+            Ok(Err(lost)) => return Err(rpc_error(lost)),
             Err(_) => return Err(unreachable("the append stream did not open in time")),
         };
         let (to, acknowledged) = (self.ordinal, Arc::clone(&self.acknowledged));
-        let answers = watched(answers, progress).map(move |answer| {
-            match &answer {
-                Ok(_) => attempt.answered(),
-                Err(error) => attempt.failed(error.to_string()),
-            }
-            acknowledged.check_regression(to, leader, answer?)
-        });
+        let answers = watched(answers, progress)
+            .map(move |answer| acknowledged.check_regression(to, leader, answer?));
         Ok(answers.boxed())
     }
 }

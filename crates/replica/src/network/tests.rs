@@ -52,7 +52,7 @@ async fn a_snapshot_that_is_refused_is_sent_again_at_growing_intervals() {
 /// A short restart is not logged. A long absence is logged once when it is certain, with the address and the cause, and
 /// once when the member is back.
 #[tokio::test(start_paused = true)]
-async fn a_leader_says_once_that_a_member_is_not_reached_and_once_that_it_is_again() {
+async fn each_node_says_once_that_a_member_is_not_reached_and_once_that_it_is_again() {
     let written = tempfile::NamedTempFile::new().unwrap();
     let subscriber = tracing_subscriber::fmt()
         .with_ansi(false)
@@ -61,7 +61,7 @@ async fn a_leader_says_once_that_a_member_is_not_reached_and_once_that_it_is_aga
     let _guard = tracing::subscriber::set_default(subscriber);
     let lines = || {
         let text = std::fs::read_to_string(written.path()).unwrap();
-        let of_third = |line: &&str| line.contains("reachability:") && line.contains("n3:7000");
+        let of_third = |line: &&str| line.contains("probes:") && line.contains("n3:7000");
         text.lines()
             .filter(of_third)
             .map(str::to_owned)
@@ -75,11 +75,11 @@ async fn a_leader_says_once_that_a_member_is_not_reached_and_once_that_it_is_aga
         let inbound = joined.cut(3).unwrap();
         sleep(Duration::from_secs(away)).await;
         joined.heal(inbound);
-        sleep(Duration::from_secs(1)).await;
+        sleep(Duration::from_secs(2)).await;
     }
     assert_eq!(leader.status().leader, Some(1));
     let lines = lines();
-    let [silent, back] = lines.as_slice() else {
+    let [silent, _, back, _] = lines.as_slice() else {
         panic!("{lines:#?}");
     };
     assert!(

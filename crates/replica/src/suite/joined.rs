@@ -1,7 +1,7 @@
 //! Replicas in one process that call each other directly, without a network in between.
 
-use std::collections::BTreeMap;
-use std::future::ready;
+use std::collections::{BTreeMap, BTreeSet};
+use std::future::{pending, ready};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
@@ -22,6 +22,11 @@ pub(crate) struct JoinedNodes(Arc<Mutex<Wires>>);
 #[derive(Default)]
 struct Wires {
     up: BTreeMap<u64, Inbound<SimState>>,
+    disks: BTreeMap<u64, SimDisk>,
+    /// The calls `(from, to)` that find no connection.
+    closed: BTreeSet<(u64, u64)>,
+    /// The node whose probes, answers to probes and entries are lost.
+    losing_large: Option<u64>,
     /// Whether every node refuses snapshots.
     full: bool,
     /// How many snapshots have been sent.
@@ -33,7 +38,8 @@ struct Wires {
 impl JoinedNodes {
     /// Starts node `ordinal` on an empty disk. Node 1 creates the cluster.
     pub(crate) async fn start(&self, ordinal: u64) -> Replica<SimState> {
-        let disk = SimDisk::new(ordinal, 100..200);
+        let disk = SimDisk::new(ordinal, 100..101);
+        self.lock().disks.insert(ordinal, disk.clone());
         let mut config = ReplicaConfig::new(ordinal, ordinal);
         config.blocking = BlockingExecutor::InPlace;
         config.snapshot_every = 15;
@@ -86,6 +92,21 @@ impl JoinedNodes {
         self.lock().up.insert(inbound.ordinal(), inbound);
     }
 
+    /// Refuses these calls `(from, to)`, and no others.
+    pub(crate) fn close(&self, calls: &[(u64, u64)]) {
+        self.lock().closed = calls.iter().copied().collect();
+    }
+
+    /// Loses the large messages of this node, and of no other.
+    pub(crate) fn lose_large(&self, node: Option<u64>) {
+        self.lock().losing_large = node;
+    }
+
+    /// Makes each flush of a node take this long.
+    pub(crate) fn slow_disk(&self, node: u64, milliseconds: u64) {
+        self.lock().disks[&node].slow(milliseconds * 10);
+    }
+
     /// Makes every node refuse snapshots, or accept them again.
     pub(crate) fn refuse_snapshots(&self, refuse: bool) {
         self.lock().full = refuse;
@@ -108,6 +129,7 @@ pub(crate) struct Caller {
 }
 
 /// One node's client for another.
+#[derive(Clone)]
 pub(crate) struct JoinedClient {
     from: u64,
     to: u64,
@@ -128,7 +150,9 @@ impl Transport for Caller {
 
 impl JoinedClient {
     fn inbound(&self) -> Result<Inbound<SimState>, PeerFailure> {
-        let inbound = self.joined.lock().up.get(&self.to).cloned();
+        let wires = self.joined.lock();
+        let is_open = !wires.closed.contains(&(self.from, self.to));
+        let inbound = wires.up.get(&self.to).filter(|_| is_open).cloned();
         inbound.ok_or_else(|| PeerFailure::Unreachable("connection refused".to_owned()))
     }
 }
@@ -143,8 +167,12 @@ impl Peer for JoinedClient {
         requests: BoxStream<'static, raft::AppendRequest>,
     ) -> Result<AppendResponses, PeerFailure> {
         self.joined.lock().append_streams += 1;
-        let (joined, to) = (self.joined.clone(), self.to);
-        let requests = requests.take_while(move |_| ready(joined.lock().up.contains_key(&to)));
+        let link = self.clone();
+        let requests = requests.take_while(move |request| {
+            let is_large = !request.entries.is_empty();
+            let is_lost = is_large && link.joined.lock().losing_large == Some(link.from);
+            ready(!is_lost && link.inbound().is_ok())
+        });
         let answers = self
             .inbound()?
             .append(self.from, requests.map(Ok::<_, RefusedMessage>));
@@ -194,6 +222,18 @@ impl Peer for JoinedClient {
     ) -> Result<raft::TransferLeaderResponse, PeerFailure> {
         let answer = self.inbound()?.transfer_leader(self.from, request).await;
         answer.map_err(|refused| lost(&refused))
+    }
+
+    async fn probe(&self, report: raft::LinkReport) -> Result<raft::LinkReport, PeerFailure> {
+        let losing = self.joined.lock().losing_large;
+        if losing == Some(self.from) {
+            return pending().await;
+        }
+        let answer = self.inbound()?.probe(self.from, report);
+        if losing == Some(self.to) {
+            return pending().await;
+        }
+        Ok(answer)
     }
 
     async fn fetch_snapshot(

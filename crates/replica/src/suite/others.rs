@@ -115,6 +115,10 @@ impl Peer for Other {
         no_answer()
     }
 
+    async fn probe(&self, _report: raft::LinkReport) -> Result<raft::LinkReport, PeerFailure> {
+        no_answer()
+    }
+
     async fn fetch_snapshot(
         &self,
         _request: raft::FetchSnapshotRequest,

@@ -14,8 +14,8 @@
 //! A node with a torn log refuses to answer, because it may have lost the same vote. So if a power cut has torn most
 //! logs, no node returns by itself, and an operator decides ([`accept_torn_log`](ReplicaConfig::accept_torn_log)).
 //!
-//! An election that was still open at the power cut is covered as well. A vote counts only within `election_min` after
-//! the candidate has requested it. The node waits at least that long before it asks, so every election that its lost
+//! An election that was still open at the power cut is covered as well. A vote counts only within `vote_deadline` after
+//! the candidate has requested it. The node waits that long before it asks, so every election that its lost
 //! vote could decide is over by then.
 //!
 //! The newest vote is saved as this node's own and sent to no other node. No candidate gains a vote from that. It only
@@ -57,7 +57,7 @@ pub(crate) async fn note_newest_vote<L: Log, S: State, T: Transport>(
     let own = log.fact(Fact::Vote).map_err(Error::fatal)?;
     let own = own.map(wire::vote_from_bytes).transpose();
     let own = own.map_err(Error::fatal)?.map(|vote| vote.leader_id);
-    sleep(config.election_max).await;
+    sleep(config.vote_deadline).await;
 
     let others: Vec<_> = membership
         .nodes()

@@ -31,6 +31,7 @@ const SNAPSHOT: u8 = 4;
 const TRANSFER: u8 = 5;
 const PROPOSE: u8 = 6;
 const FETCH: u8 = 7;
+const PROBE: u8 = 8;
 
 /// The name of node `ordinal`'s host.
 pub fn host(ordinal: u64) -> String {
@@ -199,6 +200,10 @@ impl Peer for SimPeer {
         self.ask(TRANSFER, request).await
     }
 
+    async fn probe(&self, report: raft::LinkReport) -> Result<raft::LinkReport, PeerFailure> {
+        self.ask(PROBE, report).await
+    }
+
     async fn fetch_snapshot(
         &self,
         request: raft::FetchSnapshotRequest,
@@ -284,6 +289,7 @@ async fn answer_question<S: State>(
     match kind {
         VOTE => write_one(to, inbound.vote(from, only(requests).await?).await).await,
         PRE_VOTE => write_one(to, inbound.pre_vote(from, only(requests).await?).await).await,
+        PROBE => write(to, &inbound.probe(from, only(requests).await?)).await,
         TRANSFER => {
             let request = only(requests).await?;
             write_one(to, inbound.transfer_leader(from, request).await).await

@@ -1,0 +1,127 @@
+//! Hands leadership over to another voter.
+
+use std::cmp::Reverse;
+
+use openraft::async_runtime::WatchReceiver;
+use tokio::time::timeout;
+
+use crate::links::LinkMap;
+use crate::seams::State;
+use crate::types::Vote;
+use crate::{Error, Replica, ReplicaStatus, Role};
+
+impl<S: State> Replica<S> {
+    /// Transfers leadership to the best voter that can lead, even if its disk is slow, and waits until
+    /// another node leads. Does nothing if this node does not lead.
+    pub async fn transfer_leadership(&self) -> Result<(), Error> {
+        let status = self.status();
+        if status.role != Role::Leader {
+            return Ok(());
+        }
+        let target = self.successor(&status).ok_or(Error::Unavailable {
+            what: "no other voter answers and can lead",
+        })?;
+        self.hand_over(target, status.term).await
+    }
+
+    /// The voter that leadership would be transferred to, if its disk is quick. On slow disks an
+    /// election stops receipts for seconds.
+    pub fn quick_successor(&self) -> Option<u64> {
+        let successor = self.successor(&self.status());
+        successor.filter(|node| self.is_quick(&self.links(), *node))
+    }
+
+    /// Transfers leadership to this voter, and waits until another node leads. Only the leader can
+    /// do this. It refuses a voter that cannot lead, or whose disk is slow.
+    pub async fn transfer_leadership_to(&self, target: u64) -> Result<(), Error> {
+        let (status, links) = (self.status(), self.links());
+        if status.role != Role::Leader {
+            let others = |leader: &u64| *leader != status.ordinal;
+            return Err(Error::NotLeader {
+                hint: status.leader.filter(others),
+            });
+        }
+        let slow = || {
+            let milliseconds = links.flush(target).as_millis();
+            format!(
+                "its disk takes {milliseconds} ms for a flush, so an election would stop receipts for seconds"
+            )
+        };
+        let problem = obstacle(&links, status.ordinal, target).map(str::to_owned);
+        match problem.or_else(|| (!self.is_quick(&links, target)).then(slow)) {
+            None => self.hand_over(target, status.term).await,
+            Some(problem) => Err(Error::Invalid {
+                what: format!("node {target} does not take over: {problem}"),
+            }),
+        }
+    }
+
+    async fn hand_over(&self, target: u64, term: u64) -> Result<(), Error> {
+        let (config, trigger) = (&self.inner.config, self.inner.raft.trigger());
+        let handing = self.inner.seeds.scope(trigger.transfer_leader(target));
+        handing.await.map_err(Error::fatal)?;
+        let elected = async {
+            let mut status = self.watch();
+            loop {
+                if let Some(leader) = self.leader_after(term) {
+                    return Ok(leader);
+                }
+                if let Ok(Err(_ended)) = timeout(config.heartbeat, status.changed()).await {
+                    return Err(Error::fatal("the replica has stopped"));
+                }
+            }
+        };
+        match timeout(config.transfer_deadline, elected).await {
+            Ok(Ok(leader)) if leader == config.ordinal => Err(Error::Unavailable {
+                what: "no other node took over, and this node was elected again",
+            }),
+            Ok(elected) => elected.map(drop),
+            Err(_) => Err(Error::Unavailable {
+                what: "leadership was given up, and no new leader is known yet",
+            }),
+        }
+    }
+
+    /// The newest leader of a later term. A node with a stalled disk cannot save the new vote, so it
+    /// learns this only from the probes.
+    fn leader_after(&self, term: u64) -> Option<u64> {
+        let (own, links) = (
+            self.inner.raft.metrics().borrow_watched().vote,
+            self.links(),
+        );
+        let is_later = |vote: &Vote| vote.committed && vote.leader_id.term > term;
+        let later = links.votes().chain([own]).filter(is_later);
+        Some(later.map(|vote| vote.leader_id).max()?.node_id)
+    }
+
+    /// Among the voters that answer and can lead: one with a quick disk, then the one with the longest
+    /// log, then the one that answered last.
+    fn successor(&self, status: &ReplicaStatus) -> Option<u64> {
+        let (links, own) = (self.links(), status.ordinal);
+        let patience = self.inner.config.probe_period.as_millis();
+        let voters = status.members.voters.iter().copied();
+        let able = voters.filter(|voter| *voter != own && obstacle(&links, own, *voter).is_none());
+        let ranked = able.filter_map(|voter| {
+            let matched = status.matched.get(&voter).copied().flatten()?;
+            let silent = status.answered_ms_ago.get(&voter).copied().flatten()?;
+            let rank = (self.is_quick(&links, voter), matched, Reverse(silent));
+            (u128::from(silent) <= patience).then_some((rank, voter))
+        });
+        ranked.max().map(|(_, voter)| voter)
+    }
+
+    fn is_quick(&self, links: &LinkMap, node: u64) -> bool {
+        links.flush(node) < self.inner.config.election_min
+    }
+}
+
+/// Why `target` cannot take over from `leader`.
+fn obstacle(links: &LinkMap, leader: u64, target: u64) -> Option<&'static str> {
+    if links.is_cut_off(target) || links.fails(leader, target) {
+        Some("its links to the other nodes are broken")
+    } else if !links.is_able(target) {
+        Some("its disk has stalled, or it is recovering its log")
+    } else {
+        None
+    }
+}

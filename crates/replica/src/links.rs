@@ -1,0 +1,155 @@
+//! Finds broken links between the members, so that a leader that gets no work done is replaced.
+//!
+//! Heartbeats are small and travel one way, so they can pass while reports do not. Every node therefore
+//! sends every other member a large probe each second and gets a large answer (`probes.rs`). Both carry
+//! what the sender knows about its own links. [`LinkMap`] judges these reports. If it says that a node
+//! is cut off and that the others can do without it, [`Inbound`](crate::Inbound) refuses that node's
+//! entries and its requests for votes. To Raft this is packet loss, so it is always safe.
+
+mod map;
+mod probes;
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+use tokio::sync::watch;
+use tokio::time::Instant;
+
+pub use self::map::LinkMap;
+pub(crate) use self::map::Report;
+pub(crate) use self::probes::{message, run};
+use crate::config::ReplicaConfig;
+use crate::flush_times::FlushTimes;
+use crate::torn_log::TornLogRecovery;
+use crate::types::Membership;
+
+/// A link is broken after this many probes in a row have failed. Probes are counted instead of seconds,
+/// so that a node that was suspended does not blame the others when it continues.
+const FAILURES: u32 = 3;
+
+/// This node's record of its links, and the reports of the others.
+#[derive(Debug)]
+pub(crate) struct Links {
+    ordinal: u64,
+    period: Duration,
+    flushes: Arc<FlushTimes>,
+    torn_log: Arc<TornLogRecovery>,
+    record: Mutex<Record>,
+    map: watch::Sender<Arc<LinkMap>>,
+    /// Wakes the probes before their time.
+    news: watch::Sender<()>,
+}
+
+#[derive(Debug, Default)]
+struct Record {
+    membership: Membership,
+    /// How many probes in a row have failed, for each member whose last probe did.
+    failures: BTreeMap<u64, u32>,
+    /// The last report of each node, and when it came.
+    heard: BTreeMap<u64, (Report, Instant)>,
+}
+
+impl Links {
+    pub(crate) fn new(
+        config: &ReplicaConfig,
+        flushes: Arc<FlushTimes>,
+        torn_log: Arc<TornLogRecovery>,
+    ) -> Self {
+        Self {
+            ordinal: config.ordinal,
+            period: config.probe_period,
+            flushes,
+            torn_log,
+            record: Mutex::default(),
+            map: watch::Sender::default(),
+            news: watch::Sender::default(),
+        }
+    }
+
+    /// The links as they were after the last probe, sent or received.
+    pub(crate) fn map(&self) -> Arc<LinkMap> {
+        Arc::clone(&self.map.borrow())
+    }
+
+    /// Whether this node refuses the entries of `node` and its requests for votes.
+    pub(crate) fn ignores(&self, node: u64) -> bool {
+        self.map.borrow().is_ignored(node)
+    }
+
+    /// Records a probe from `node`.
+    pub(crate) fn called_by(&self, node: u64, report: Report) {
+        self.update(|record| {
+            record.heard.insert(node, (report, Instant::now()));
+        });
+        // The node may have been restarted or repaired.
+        if self.is_unreached(node) {
+            self.news.send_replace(());
+        }
+    }
+
+    fn answered_by(&self, node: u64, report: Report) {
+        self.update(|record| {
+            record.failures.remove(&node);
+            record.heard.insert(node, (report, Instant::now()));
+        });
+    }
+
+    fn failed(&self, node: u64) {
+        self.update(|record| {
+            let failures = record.failures.entry(node).or_default();
+            *failures = failures.saturating_add(1);
+        });
+    }
+
+    fn set_membership(&self, membership: &Membership) {
+        self.update(|record| {
+            let is_member = |node: &u64| membership.get_node(node).is_some();
+            record.failures.retain(|node, _| is_member(node));
+            record.membership = membership.clone();
+        });
+    }
+
+    fn is_unreached(&self, node: u64) -> bool {
+        let map = self.map.borrow();
+        let own = map.report(self.ordinal);
+        own.is_some_and(|own| own.unreached.contains(&node))
+    }
+
+    /// Changes the record and judges it again.
+    fn update(&self, change: impl FnOnce(&mut Record)) {
+        let mut record = self.record.lock().unwrap_or_else(PoisonError::into_inner);
+        change(&mut record);
+        let lately = self.period.saturating_mul(FAILURES);
+        record.heard.retain(|_, (_, at)| at.elapsed() < lately);
+        let heard = record.heard.iter();
+        let mut reports: BTreeMap<_, _> =
+            heard.map(|(node, (it, _))| (*node, it.clone())).collect();
+        reports.insert(self.ordinal, self.own_report(&record));
+        let voters = record.membership.get_joint_config().clone();
+        let map = Arc::new(LinkMap::new(voters, reports));
+        let before = self.map.send_replace(Arc::clone(&map));
+        let broken = |map: &LinkMap| {
+            let own = map.report(self.ordinal).cloned().unwrap_or_default();
+            (own.unreached, own.unreached_by)
+        };
+        if broken(&before) != broken(&map) {
+            self.news.send_replace(());
+        }
+    }
+
+    fn own_report(&self, record: &Record) -> Report {
+        let unreached = record.failures.iter().filter(|(_, it)| **it >= FAILURES);
+        let heard = record.heard.iter();
+        let unreached_by = heard.filter(|(_, (it, _))| it.unreached.contains(&self.ordinal));
+        Report {
+            unreached: unreached.map(|(node, _)| *node).collect(),
+            unreached_by: unreached_by.map(|(node, _)| *node).collect(),
+            is_torn: self.torn_log.is_torn(),
+            flush: self.flushes.delay(),
+            vote: None,
+        }
+    }
+}

@@ -1,0 +1,184 @@
+//! Judges the members' reports about their links. It has no clock and makes no call.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use crate::types::Vote;
+
+/// A node whose disk takes this long for a flush cannot be counted on to vote or to store entries.
+const STALLED: Duration = Duration::from_secs(3);
+
+/// What one node knows first-hand. A node of an earlier release counts as one with an empty report.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Report {
+    /// The members to which its probes fail.
+    pub(crate) unreached: BTreeSet<u64>,
+    /// The members whose probes to it fail, as they have told it.
+    pub(crate) unreached_by: BTreeSet<u64>,
+    pub(crate) is_torn: bool,
+    /// How long its disk has lately taken for a flush.
+    pub(crate) flush: Duration,
+    pub(crate) vote: Option<Vote>,
+}
+
+/// The links between all members, as far as one node knows them. Nodes are named by their ordinals.
+#[derive(Debug, Default)]
+pub struct LinkMap {
+    /// One set of voters, or two while the membership changes.
+    voter_sets: Vec<BTreeSet<u64>>,
+    /// The recent reports, with this node's own.
+    reports: BTreeMap<u64, Report>,
+    /// The largest set of able voters in which each has whole links to a majority. The one with the
+    /// longest log can win an election and then record, whatever the other nodes do.
+    working: BTreeSet<u64>,
+}
+
+impl LinkMap {
+    pub(super) fn new(voter_sets: Vec<BTreeSet<u64>>, reports: BTreeMap<u64, Report>) -> Self {
+        let mut map = Self {
+            voter_sets,
+            reports,
+            working: BTreeSet::new(),
+        };
+        let mut working: BTreeSet<u64> = map.voters().filter(|it| map.is_able(*it)).collect();
+        while let Some(weak) = working.iter().copied().find(|node| {
+            !map.is_majority(|voter| working.contains(&voter) && map.is_whole(*node, voter))
+        }) {
+            working.remove(&weak);
+        }
+        map.working = working;
+        map
+    }
+
+    /// Whether the probes of `from` to `to` are known to fail.
+    pub fn fails(&self, from: u64, to: u64) -> bool {
+        let (caller, called) = (self.report(from), self.report(to));
+        caller.is_some_and(|it| it.unreached.contains(&to))
+            || called.is_some_and(|it| it.unreached_by.contains(&from))
+    }
+
+    /// Whether each of the two nodes reaches the other. A link about which neither end reports is not whole.
+    pub fn is_whole(&self, one: u64, other: u64) -> bool {
+        let is_known = self.is_heard(one) || self.is_heard(other);
+        one == other || (is_known && !self.fails(one, other) && !self.fails(other, one))
+    }
+
+    /// Whether `node` has sent a report lately, so that it is known to run.
+    pub fn is_heard(&self, node: u64) -> bool {
+        self.reports.contains_key(&node)
+    }
+
+    /// Whether `node` and the voters to which it has whole links are no majority.
+    pub fn is_cut_off(&self, node: u64) -> bool {
+        !self.is_majority(|voter| self.is_whole(node, voter))
+    }
+
+    /// Whether the calls of `node` reach a majority, even if the others cannot call it.
+    pub fn calls_majority(&self, node: u64) -> bool {
+        self.is_majority(|voter| !self.fails(node, voter))
+    }
+
+    /// Whether `node` could not record as the leader, while another node could.
+    pub fn is_ignored(&self, node: u64) -> bool {
+        let helps = |voter| voter == node || (self.is_able(voter) && self.is_whole(node, voter));
+        !self.working.is_empty() && !self.working.contains(&node) && !self.is_majority(helps)
+    }
+
+    /// How long the disk of `node` has lately taken for a flush; zero if that is unknown.
+    pub(crate) fn flush(&self, node: u64) -> Duration {
+        self.report(node).map_or(Duration::ZERO, |it| it.flush)
+    }
+
+    /// Whether `node` votes and stores entries, as far as it is known.
+    pub(crate) fn is_able(&self, node: u64) -> bool {
+        self.report(node)
+            .is_none_or(|it| !it.is_torn && it.flush < STALLED)
+    }
+
+    /// The votes of the other nodes.
+    pub(crate) fn votes(&self) -> impl Iterator<Item = Vote> {
+        self.reports.values().filter_map(|report| report.vote)
+    }
+
+    pub(super) fn report(&self, node: u64) -> Option<&Report> {
+        self.reports.get(&node)
+    }
+
+    fn voters(&self) -> impl Iterator<Item = u64> {
+        self.voter_sets.iter().flatten().copied()
+    }
+
+    fn is_majority(&self, counts: impl Fn(u64) -> bool) -> bool {
+        self.voter_sets
+            .iter()
+            .all(|voters| voters.iter().filter(|voter| counts(**voter)).count() > voters.len() / 2)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The map of a node that has the reports of `heard`, if the calls `(from, to)` fail.
+    fn map(voters: u64, heard: &[u64], failing: &[(u64, u64)], torn: &[u64]) -> LinkMap {
+        let report = |node: u64| Report {
+            unreached: failing
+                .iter()
+                .filter(|it| it.0 == node)
+                .map(|it| it.1)
+                .collect(),
+            unreached_by: failing
+                .iter()
+                .filter(|it| it.1 == node)
+                .map(|it| it.0)
+                .collect(),
+            is_torn: torn.contains(&node),
+            ..Report::default()
+        };
+        let reports = heard.iter().map(|node| (*node, report(*node)));
+        LinkMap::new(vec![(1..=voters).collect()], reports.collect())
+    }
+
+    fn ignored(map: &LinkMap) -> Vec<u64> {
+        map.voters().filter(|node| map.is_ignored(*node)).collect()
+    }
+
+    #[test]
+    fn is_ignored_names_the_node_that_all_broken_links_share() {
+        for failing in [[(2, 1), (3, 1)], [(1, 2), (1, 3)], [(1, 2), (3, 1)]] {
+            assert_eq!(ignored(&map(3, &[1, 2, 3], &failing, &[])), [1]);
+            assert_eq!(ignored(&map(3, &[2, 3], &failing, &[])), [1]);
+        }
+    }
+
+    #[test]
+    fn is_ignored_spares_both_ends_of_a_single_broken_link() {
+        assert!(ignored(&map(3, &[2, 3], &[(1, 2), (2, 1)], &[])).is_empty());
+        assert!(ignored(&map(5, &[2, 3, 4, 5], &[(2, 1), (3, 1)], &[])).is_empty());
+    }
+
+    #[test]
+    fn is_ignored_spares_a_node_if_no_other_can_lead() {
+        let third_is_down = [(2, 1), (1, 3), (2, 3)];
+        assert!(ignored(&map(3, &[1, 2], &third_is_down, &[])).is_empty());
+        assert!(ignored(&map(3, &[1, 2, 3], &[(2, 1), (3, 1)], &[3])).is_empty());
+        // Only node 5 has a majority, and its log may be too short to win.
+        let pairs = (1..5).flat_map(|from| (from + 1..5).map(move |to| (from, to)));
+        let star: Vec<_> = pairs.collect();
+        assert!(ignored(&map(5, &[1, 2, 3, 4, 5], &star, &[])).is_empty());
+    }
+
+    #[test]
+    fn is_ignored_counts_no_link_between_two_silent_nodes() {
+        // Node 1 has a whole link only to node 2, and node 5 is down.
+        let failing = [(3, 1), (4, 1), (2, 5), (3, 5), (4, 5)];
+        assert_eq!(ignored(&map(5, &[2, 3, 4], &failing, &[])), [1, 5]);
+    }
+
+    #[test]
+    fn is_ignored_believes_no_single_node_about_the_others() {
+        let failing = [(3, 1), (3, 2)];
+        assert_eq!(ignored(&map(3, &[1, 2, 3], &failing, &[])), [3]);
+        assert!(ignored(&map(3, &[3], &failing, &[])).is_empty());
+    }
+}

@@ -1,0 +1,103 @@
+//! Sends the probes, and logs which members they do not reach.
+//!
+//! Probes have their own connections and are answered without consensus, disk or admission. Overload
+//! and slow disks therefore break no link.
+
+use std::pin::pin;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use futures::future::{Either, join, join_all, pending, select};
+use openraft::async_runtime::WatchReceiver;
+use tokio::time::{Instant, sleep_until, timeout_at};
+
+use proto::raft;
+
+use super::Links;
+use crate::machine::Raft;
+use crate::peer_node::PeerNode;
+use crate::seams::{Lane, Peer, State, Transport};
+use crate::wire;
+
+/// Fills a jumbo frame of 9,000 bytes, so that a probe meets every limit on the size of packets.
+static PADDING: [u8; 9_000] = [0; 9_000];
+
+/// News start at most this many probes to one member in a period.
+const MOST_PROBES: u32 = 10;
+
+/// This node's report, as a probe or as the answer to one.
+pub(crate) fn message<S: State>(links: &Links, raft: &Raft<S>) -> raft::LinkReport {
+    let mut own = links
+        .map()
+        .report(links.ordinal)
+        .cloned()
+        .unwrap_or_default();
+    own.flush = links.flushes.delay();
+    own.vote = Some(raft.metrics().borrow_watched().vote);
+    wire::report_out(&own, Bytes::from_static(&PADDING))
+}
+
+/// Probes all other members, for as long as consensus runs.
+pub(crate) async fn run<S: State, T: Transport>(
+    links: Arc<Links>,
+    raft: Raft<S>,
+    transport: Arc<T>,
+) {
+    let mut server = raft.server_metrics();
+    loop {
+        let members = Arc::clone(&server.borrow_watched().membership_config);
+        links.set_membership(members.membership());
+        let others = members.nodes().filter(|(to, _)| **to != links.ordinal);
+        let probes = others.map(|(to, node)| probe(&links, &raft, &*transport, *to, node));
+        let probing = join(join_all(probes), pending::<()>());
+        let changed = server.wait_until(|server| server.membership_config != members);
+        if let Either::Left((Err(_ended), _)) = select(pin!(changed), pin!(probing)).await {
+            return;
+        }
+    }
+}
+
+async fn probe<S: State, T: Transport>(
+    links: &Links,
+    raft: &Raft<S>,
+    transport: &T,
+    to: u64,
+    node: &PeerNode,
+) {
+    let (peer, address) = (transport.peer(to, node, Lane::Probe), &node.peer_address);
+    let mut news = links.news.subscribe();
+    loop {
+        let (began, was_unreached) = (Instant::now(), links.is_unreached(to));
+        let end = began + links.period;
+        news.mark_unchanged();
+        let answer = match timeout_at(end, peer.probe(message(links, raft))).await {
+            Ok(answer) => answer.map_err(|lost| lost.why().to_owned()),
+            Err(_) => Err("no answer in time".to_owned()),
+        };
+        match answer {
+            Ok(report) => {
+                links.answered_by(to, wire::report_in(report));
+                if was_unreached {
+                    tracing::info!(peer = to, address, "a member answers again");
+                }
+            }
+            Err(_) if was_unreached => links.failed(to),
+            Err(cause) => {
+                // A refused connection fails at once, but a restart must not break a link.
+                sleep_until(end).await;
+                links.failed(to);
+                if links.is_unreached(to) {
+                    tracing::warn!(
+                        peer = to,
+                        address,
+                        cause,
+                        "cannot reach a member at its address in the member list"
+                    );
+                }
+            }
+        }
+        if timeout_at(end, news.changed()).await.is_ok() {
+            sleep_until(began + links.period / MOST_PROBES).await;
+        }
+    }
+}

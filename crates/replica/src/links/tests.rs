@@ -1,0 +1,152 @@
+//! Three replicas whose links or disks half work. Node 1 leads at first.
+
+use std::time::Duration;
+
+use ledger::{Command, UnixMillis};
+use tokio::time::{sleep, timeout};
+
+use crate::suite::joined::JoinedNodes;
+use crate::suite::sim::disk::SimState;
+use crate::{Error, Replica, Role};
+
+type Node = Replica<SimState>;
+
+/// The time within which a majority must record again. The clock is simulated.
+const PROMISE: Duration = Duration::from_secs(10);
+
+/// Waits until one of these nodes has committed an entry, and returns its ordinal.
+async fn recorder(nodes: &[&Node]) -> u64 {
+    let recording = async {
+        loop {
+            for node in nodes {
+                // The ledger refuses it, but it is a log entry like others.
+                let junk = Command::note(UnixMillis::new(1), b"no note".as_slice());
+                if node.propose(junk).await.is_ok() {
+                    return node.status().ordinal;
+                }
+            }
+            sleep(Duration::from_millis(50)).await;
+        }
+    };
+    let statuses = || nodes.iter().map(|node| node.status()).collect::<Vec<_>>();
+    let recorded = timeout(PROMISE, recording).await;
+    recorded.unwrap_or_else(|_| panic!("nothing is recorded: {:#?}", statuses()))
+}
+
+/// The faults of one node that let its heartbeats through.
+const FAULTS: [fn(&JoinedNodes, u64); 2] = [
+    |joined, node| joined.close(&[(1, node), (2, node), (3, node)]),
+    |joined, node| joined.lose_large(Some(node)),
+];
+
+#[tokio::test(start_paused = true)]
+async fn half_dead_leader_is_replaced_and_stays_replaced() {
+    for fault in FAULTS {
+        let joined = JoinedNodes::default();
+        let [first, second, third] = joined.start_all().await;
+        fault(&joined, 1);
+        let leader = recorder(&[&second, &third]).await;
+        let term = second.status().term;
+        sleep(PROMISE).await;
+        assert_eq!(recorder(&[&second, &third]).await, leader);
+        assert_eq!(second.status().term, term);
+        assert_ne!(first.status().role, Role::Leader);
+
+        joined.close(&[]);
+        joined.lose_large(None);
+        sleep(Duration::from_secs(2)).await;
+        assert_eq!(first.status().applied, second.status().applied);
+        assert!(!first.links().is_cut_off(1) && !second.links().is_cut_off(1));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn half_dead_follower_does_not_unseat_the_leader() {
+    let more: [fn(&JoinedNodes, u64); 3] = [
+        |joined, node| joined.close(&[(node, 1), (node, 2)]),
+        |joined, node| joined.close(&[(node, 1)]),
+        |joined, node| joined.close(&[(1, node)]),
+    ];
+    for fault in FAULTS.into_iter().chain(more) {
+        let joined = JoinedNodes::default();
+        let [first, _second, _third] = joined.start_all().await;
+        let term = first.status().term;
+        fault(&joined, 3);
+        sleep(PROMISE).await;
+        assert_eq!(recorder(&[&first]).await, 1);
+        assert_eq!(first.status().term, term);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn half_dead_node_leads_again_if_no_other_can() {
+    let joined = JoinedNodes::default();
+    let [first, second, third] = joined.start_all().await;
+    // It can call the others, and has the whole log.
+    joined.close(&[(2, 1), (3, 1)]);
+    joined.slow_disk(3, 3_600_000);
+    sleep(PROMISE).await;
+    assert_eq!(recorder(&[&first, &second, &third]).await, 1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn hand_over_refuses_a_node_that_is_cut_off() {
+    let joined = JoinedNodes::default();
+    let [first, second, _third] = joined.start_all().await;
+    joined.lose_large(Some(3));
+    sleep(PROMISE).await;
+    let refused = first.transfer_leadership_to(3).await;
+    assert!(matches!(refused, Err(Error::Invalid { .. })), "{refused:?}");
+    first.transfer_leadership().await.unwrap();
+    assert_eq!(second.status().role, Role::Leader);
+}
+
+#[tokio::test(start_paused = true)]
+async fn dead_leader_is_replaced_on_slow_disks() {
+    let same = [150, 300, 700].map(|flush| [flush, flush]);
+    for [two, three] in same.into_iter().chain([[1, 700], [700, 150]]) {
+        let joined = JoinedNodes::default();
+        let [first, second, third] = joined.start_all().await;
+        joined.slow_disk(2, two);
+        joined.slow_disk(3, three);
+        recorder(&[&first]).await;
+        sleep(Duration::from_secs(1)).await;
+        joined.cut(1);
+        first.shutdown().await;
+        recorder(&[&second, &third]).await;
+        let term = second.status().term;
+        for _ in 0..3 {
+            recorder(&[&second, &third]).await;
+        }
+        assert_eq!(second.status().term, term, "{two} and {three} ms");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn hand_over_on_slow_disks_is_refused_or_ends_with_a_leader() {
+    for flush in [150, 700] {
+        let joined = JoinedNodes::default();
+        let [first, second, third] = joined.start_all().await;
+        (1..=3).for_each(|node| joined.slow_disk(node, flush));
+        for _ in 0..2 {
+            recorder(&[&first]).await;
+        }
+        sleep(Duration::from_secs(2)).await;
+        assert_eq!(first.quick_successor(), None);
+        let refused = first.transfer_leadership_to(2).await;
+        assert!(matches!(refused, Err(Error::Invalid { .. })), "{refused:?}");
+        assert_eq!(recorder(&[&first]).await, 1);
+
+        first.transfer_leadership().await.unwrap();
+        recorder(&[&second, &third]).await;
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn hand_over_from_a_stalled_disk_learns_the_new_leader() {
+    let joined = JoinedNodes::default();
+    let [first, second, third] = joined.start_all().await;
+    joined.slow_disk(1, 3_600_000);
+    first.transfer_leadership().await.unwrap();
+    recorder(&[&second, &third]).await;
+}
