@@ -26,14 +26,25 @@ pub(crate) async fn run(core: Arc<Core>) {
         tick.tick().await;
         // This also runs on followers, so that the beginning of a stall is known when metrics are read.
         let is_stuck = is_stuck(&core, &mut unapplied);
-        let why = match (core.leads(), core.admission.lacks_room(), is_stuck) {
-            (true, true, _) => "the disk is nearly full",
-            (true, false, true) => "the disk has stalled",
+        let replica = &core.replica;
+        let (why, handed) = match (core.leads(), core.admission.lacks_room(), is_stuck) {
+            (true, true, _) => (
+                "the disk is nearly full",
+                replica.transfer_leadership().await,
+            ),
+            (true, false, true) => {
+                // If all disks are slow, another leader would be no quicker.
+                let Some(successor) = replica.quick_successor() else {
+                    continue;
+                };
+                let handing = replica.transfer_leadership_to(successor);
+                ("the disk has stalled", handing.await)
+            }
             (false, _, _) | (true, false, false) => continue,
         };
-        match core.replica.transfer_leadership().await {
+        match handed {
             Ok(()) => tracing::warn!("{why}; leadership was handed over"),
-            Err(error) => tracing::error!(%error, "{why}, and no other node takes over leadership"),
+            Err(error) => tracing::error!(%error, "{why}, and the hand-over has failed"),
         }
         tokio::time::sleep(PAUSE).await;
     }
