@@ -216,6 +216,10 @@ label! {
         Clock = "clock",
         /// The other nodes reach it, at the address in its configuration.
         Address = "address",
+        /// It exchanges large messages with the other nodes, in both directions.
+        Links = "links",
+        /// Entries of its log do not wait to be committed.
+        Commits = "commits",
         /// Reports do not wait for their receipts.
         Receipts = "receipts",
         /// The freeze lets its build take part.

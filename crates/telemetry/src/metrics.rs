@@ -74,6 +74,8 @@ metrics! { |names|
         "By this node's clock, since when reports wait and none gets a receipt; 0 while none waits.";
     check_failed: GaugeBy<NodeCheck> = gauge_by("tally_check_failed", "check"),
         "1 while this line of /readyz?verbose is a failure or a warning.";
+    ready: Gauge = gauge("tally_ready"),
+        "1 while /readyz answers 200: this node can record reports.";
     clock: Gauge = gauge("tally_clock_timestamp_seconds"),
         "This node's clock; its other timestamps are to be compared with it.";
     apply_duration: Timer = timer("tally_apply_duration_seconds"),

@@ -49,7 +49,11 @@ pub(crate) async fn measure(core: &Arc<Core>) {
     core.metrics
         .cosigning_stopped
         .set(u64::from(core.disk.cosigner.stopped().is_some()));
-    for check in readiness::checks(core) {
+    let checks = readiness::checks(core);
+    core.metrics
+        .ready
+        .set(u64::from(readiness::passed(&checks)));
+    for check in checks {
         let failed = check.verdict != Readiness::Passed;
         core.metrics.check_failed.set(check.name, u64::from(failed));
     }
@@ -199,9 +203,10 @@ fn consensus(core: &Core, status: &ReplicaStatus) {
         .filter(|_| leads)
         .unwrap_or_default();
     metrics.raft_quorum_ack_age.set(Duration::from_millis(ack));
-    metrics
-        .quorum_margin
-        .set_signed(quorum_margin(status, followed(core, status)));
+    let links = core.replica.links();
+    let is_reached = |voter| !links.fails(status.ordinal, voter);
+    let margin = quorum_margin(status, followed(core, status), is_reached);
+    metrics.quorum_margin.set_signed(margin);
     for (peer, node) in core.others() {
         let lag = if leads { lag(status, peer) } else { 0 };
         let lag = i64::try_from(lag).unwrap_or(i64::MAX);
@@ -232,7 +237,11 @@ fn followed(core: &Core, status: &ReplicaStatus) -> Option<usize> {
 
 /// The number of present voters beyond the majority, as the leader counts them. Another node uses the voters that it
 /// hears itself: at least 0 while there is a leader, because a leader needs a majority, and -1 otherwise.
-fn quorum_margin(status: &ReplicaStatus, heard: Option<usize>) -> i64 {
+fn quorum_margin(
+    status: &ReplicaStatus,
+    heard: Option<usize>,
+    is_reached: impl Fn(u64) -> bool,
+) -> i64 {
     let voters = status.members.voters.len();
     let beyond_majority = |present: usize| {
         i64::try_from(present)
@@ -249,7 +258,7 @@ fn quorum_margin(status: &ReplicaStatus, heard: Option<usize>) -> i64 {
                 .get(*voter)
                 .copied()
                 .flatten()
-                .is_some_and(|ago| ago <= SILENT_MS)
+                .is_some_and(|ago| ago <= SILENT_MS && is_reached(**voter))
     };
     beyond_majority(status.members.voters.iter().filter(present).count())
 }
@@ -294,14 +303,19 @@ mod tests {
             ([(2, None), (3, Some(60_000))], -1),
         ] {
             let status = leader_of_three(answered);
-            assert_eq!(quorum_margin(&status, Some(3)), expected);
+            assert_eq!(quorum_margin(&status, Some(3), |_| true), expected);
         }
+        let only_heartbeats_pass = leader_of_three([(2, Some(5)), (3, Some(5))]);
+        assert_eq!(
+            quorum_margin(&only_heartbeats_pass, Some(3), |voter| voter != 3),
+            0
+        );
         let follower = ReplicaStatus {
             role: Role::Follower,
             ..leader_of_three([(2, None), (3, None)])
         };
         for (heard, expected) in [(Some(3), 1), (Some(2), 0), (Some(1), 0), (None, -1)] {
-            assert_eq!(quorum_margin(&follower, heard), expected);
+            assert_eq!(quorum_margin(&follower, heard, |_| true), expected);
         }
     }
 

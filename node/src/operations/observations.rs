@@ -45,6 +45,8 @@ pub(crate) struct Observations {
     pub(crate) published: Option<Duration>,
     /// Reports that wait for their receipts.
     pub(crate) receipts: Backlog,
+    /// Log entries that wait for a majority.
+    pub(crate) uncommitted: Backlog,
     /// Log entries that wait for this node's disk.
     pub(crate) unflushed: Backlog,
     /// Since when units are under review although nobody at headquarters works on any of them.

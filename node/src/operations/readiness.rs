@@ -4,6 +4,7 @@
 //! storm of restarts.
 
 mod clock;
+mod links;
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -25,7 +26,8 @@ const LAG: u64 = 1_000;
 /// Reports that wait longer for their receipt cause a warning. A round of cosigning takes a fraction of this time.
 const WAIT: Duration = Duration::from_secs(10);
 
-/// A disk that finishes no write for this long has stalled. `TallyDiskStalled` has the same limit.
+/// A disk that finishes no write for this long has stalled. `TallyDiskStalled` has the same limit. So has a
+/// log in which nothing is committed.
 const STALL: Duration = Duration::from_secs(3);
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -130,6 +132,11 @@ pub(crate) fn checks(core: &Core) -> Vec<ReadinessCheck> {
         check(NodeCheck::Cosigning, cosigning(core)),
         check(NodeCheck::Clock, ClockLead::of(core).check()),
         check(NodeCheck::Address, address_of(core, &status)),
+        check(
+            NodeCheck::Links,
+            links::check(&core.replica.links(), &status),
+        ),
+        check(NodeCheck::Commits, commits(core, &status)),
         check(NodeCheck::Receipts, receipts(core)),
         check(NodeCheck::Build, build(core, &status)),
         simple(
@@ -150,6 +157,8 @@ pub(crate) fn passed(checks: &[ReadinessCheck]) -> bool {
 /// Removes the checks that need other nodes. A node that passes the rest can serve the pages and its last results.
 pub(crate) fn alone(mut checks: Vec<ReadinessCheck>) -> Vec<ReadinessCheck> {
     let needs_others = [
+        NodeCheck::Links,
+        NodeCheck::Commits,
         NodeCheck::Leader,
         NodeCheck::LinearizableRead,
         NodeCheck::Build,
@@ -246,7 +255,7 @@ fn unsigned(reason: Refusal, seconds: u64) -> Readiness {
     match reason {
         // A busy node must not lose its traffic to others that are as busy.
         Refusal::Unspecified | Refusal::NotYet | Refusal::Behind => Readiness::Warning(because(
-            "its disk stores the trees too late to sign them in time",
+            "the entries reach its disk too late to sign them in time",
         )),
         Refusal::Mismatch => {
             Readiness::Failed(because("its root differs from the one that it should sign"))
@@ -277,9 +286,12 @@ fn build(core: &Core, status: &ReplicaStatus) -> Readiness {
 fn address_of(core: &Core, status: &ReplicaStatus) -> Readiness {
     let unreached = core.observed().is_unreached(core.uptime());
     let member = status.members.nodes.get(&status.ordinal);
-    member.map_or(Readiness::Passed, |member| {
-        address(&core.whoami, member, unreached)
-    })
+    let verdict = member.map(|member| address(&core.whoami, member, unreached));
+    match verdict.unwrap_or(Readiness::Passed) {
+        // It leads because no other node can, so it is the only one that records.
+        Readiness::Failed(why) if core.leads() && core.has_leader() => Readiness::Warning(why),
+        verdict @ (Readiness::Passed | Readiness::Warning(_) | Readiness::Failed(_)) => verdict,
+    }
 }
 
 /// Other nodes and clients use the address in the member list, whatever this node's configuration says.
@@ -309,6 +321,24 @@ fn address(own: &Whoami, member: &PeerNode, unreached: bool) -> Readiness {
             moved.join("; ")
         )),
     }
+}
+
+/// Fails while entries wait and none is committed, whatever the cause. Under load some always wait.
+fn commits(core: &Core, status: &ReplicaStatus) -> Readiness {
+    let (logged, now) = (status.last_log.unwrap_or_default(), core.uptime());
+    let mut observed = core.observed();
+    let committed = observed
+        .committed()
+        .max(status.committed.unwrap_or_default());
+    let since = observed.uncommitted.look(logged, committed, now);
+    let waited = since.map_or(Duration::ZERO, |since| now.saturating_sub(since));
+    let (waiting, seconds) = (logged.saturating_sub(committed), waited.as_secs());
+    Readiness::failed_if(
+        waited >= STALL,
+        &format!(
+            "{waiting} entries wait, and no majority has stored one for {seconds} s; check the other nodes' disks and links"
+        ),
+    )
 }
 
 /// Warns about recorded reports that get no receipt. The node continues to accept others.

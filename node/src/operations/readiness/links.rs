@@ -1,0 +1,64 @@
+//! Judges this node's links to the other nodes. A node reports only links that may be its own fault: the link to a node
+//! that is down or cut off is that node's problem.
+
+use replica::{LinkMap, ReplicaStatus, Role};
+
+use super::Readiness;
+
+pub(super) fn check(links: &LinkMap, status: &ReplicaStatus) -> Readiness {
+    let own = status.ordinal;
+    let voters = status.members.voters.iter().copied();
+    let broken: Vec<u64> = voters.filter(|it| !links.is_whole(own, *it)).collect();
+    if links.is_cut_off(own) {
+        let why = format!(
+            "cut off from the majority: {}",
+            failures(links, status, &broken)
+        );
+        // A leader that takes no calls leads on if no other node can, and it still records its own callers' reports.
+        let records =
+            status.role == Role::Leader && links.calls_majority(own) && !links.is_ignored(own);
+        return if records {
+            Readiness::Warning(why)
+        } else {
+            Readiness::Failed(why)
+        };
+    }
+    let is_leader = |node: &u64| status.leader == Some(*node);
+    let single = broken
+        .into_iter()
+        .filter(|it| is_leader(it) || !links.is_cut_off(*it));
+    let single: Vec<u64> = single.collect();
+    if single.is_empty() {
+        return Readiness::Passed;
+    }
+    let why = failures(links, status, &single);
+    if single.iter().any(is_leader) {
+        Readiness::Failed(format!("the link to the leader is broken: {why}"))
+    } else {
+        Readiness::Warning(format!("a link is broken: {why}"))
+    }
+}
+
+/// Says in which directions the links to `others` fail.
+fn failures(links: &LinkMap, status: &ReplicaStatus, others: &[u64]) -> String {
+    let own = status.ordinal;
+    let names = |nodes: &[u64], fails: &dyn Fn(u64) -> bool| {
+        let failing = nodes.iter().filter(|node| fails(**node));
+        let members = failing.filter_map(|node| status.members.nodes.get(node));
+        members
+            .map(|it| it.name.as_str())
+            .collect::<Vec<_>>()
+            .join(", ")
+    };
+    let name = names(&[own], &|_| true);
+    let name = if name.is_empty() { "this node" } else { &name };
+    let outgoing = names(others, &|node| links.fails(own, node));
+    let incoming = names(others, &|node| links.fails(node, own));
+    match (outgoing.is_empty(), incoming.is_empty()) {
+        (false, true) => format!("calls from {name} to {outgoing} fail"),
+        (true, _) => format!("calls from {incoming} to {name} fail"),
+        (false, false) => {
+            format!("calls from {name} to {outgoing} fail, and from {incoming} to {name}")
+        }
+    }
+}
