@@ -1,6 +1,6 @@
 //! `tally status`: shows all nodes, and whether they agree.
 
-use admin::members::{View, checkup, health};
+use admin::members::{View, checkup, health, links};
 use clap::Args;
 use client_core::answer::Trouble;
 use client_core::connection::NodeAddress;
@@ -84,13 +84,14 @@ impl Cluster {
         };
         let row = |(address, answer): &(NodeAddress, Result<NodeStatus, Trouble>)| {
             let says = answer.as_ref().unwrap_or(&silent);
+            let name = links::name_at(&self.view, address).filter(|_| answer.is_err());
             let known = |figure: u64| {
                 answer
                     .as_ref()
                     .map_or_else(|_| String::new(), |_| figure.to_string())
             };
             [
-                says.node.clone(),
+                name.unwrap_or(&says.node).to_owned(),
                 address.to_string(),
                 role(says).to_owned(),
                 known(says.term),
@@ -105,6 +106,9 @@ impl Cluster {
         let healthy = "healthy: every node answers, one leads, all agree and cosign".to_owned();
         let mut lines = vec![table(header, self.view.nodes.iter().map(row))];
         lines.extend(problems.chain(self.problems.is_empty().then_some(healthy)));
+        if !links::faults(&self.view).is_empty() {
+            lines.push(links::REMEDY.to_owned());
+        }
         let drained = self.view.seen().filter(|seen| seen.says.draining);
         lines.extend(drained.map(|seen| {
             let node = &seen.says.node;
@@ -182,9 +186,10 @@ pub(crate) fn problems(view: &View) -> Vec<String> {
     for (address, answer) in &view.nodes {
         match answer {
             Ok(says) => problems.extend(problems_of(says, leaderless.is_some())),
-            Err(why) => problems.push(format!("{address} does not respond: {why}")),
+            Err(why) => problems.push(health::not_responding(view, address, why)),
         }
     }
+    problems.extend(links::faults(view));
     problems.extend(health::disagreements(view));
     problems
 }
@@ -195,7 +200,7 @@ fn problems_of(says: &NodeStatus, leaderless: bool) -> Vec<String> {
     if matches!(says.role.as_str(), "uninitialized" | "stopped") {
         return vec![format!("{node} is {}", says.role)];
     }
-    let faults = health::faults_of(says, leaderless);
+    let faults = health::faults_of(says, leaderless).filter(|it| !health::is_about_links(it));
     let mut problems: Vec<String> = faults.map(|one| format!("{node}: {one}")).collect();
     let is_said = problems.iter().any(|one| one.contains("cosigning: "));
     if !says.cosigning_stopped.is_empty() && !is_said {

@@ -7,9 +7,9 @@ use client_core::clock::timestamp;
 use note::UnixSeconds;
 use serde::Serialize;
 
-use super::health;
 use super::majority::{Loss, Voters};
 use super::view::{self, View};
+use super::{health, links};
 
 /// How many seconds a node's clock may differ from this machine's. A node that is further ahead of the
 /// others signs nothing.
@@ -57,8 +57,9 @@ pub fn until(view: &View, now: UnixSeconds, closes: Option<UnixSeconds>) -> Vec<
     if view.seen().next().is_none() {
         return vec![nodes(view)];
     }
-    let mut checks = vec![
-        nodes(view),
+    let mut checks = vec![nodes(view)];
+    checks.extend(broken_links(view));
+    checks.extend([
         leader(view),
         margin(view),
         agreement(view),
@@ -68,7 +69,7 @@ pub fn until(view: &View, now: UnixSeconds, closes: Option<UnixSeconds>) -> Vec<
         certificates(view, now, closes),
         versions(view),
         installed(view),
-    ];
+    ]);
     checks.extend(embargo(view));
     checks
 }
@@ -143,8 +144,15 @@ fn nodes(view: &View) -> Check {
         "nodes",
         format!("all {} nodes answer", view.nodes.len()),
         (Verdict::Failed, health::silent(view).collect()),
-        "start the nodes that are down; the last line on a node's standard error says why it stopped",
+        "start the nodes that are down; the last line on a node's standard error says why it stopped. \
+         If the node runs, check its firewall and network",
     )
+}
+
+/// Listed only if it fails, because nodes of earlier releases do not test their links.
+fn broken_links(view: &View) -> Option<Check> {
+    let wrong = (Verdict::Failed, links::faults(view));
+    Some(check("links", "", wrong, links::REMEDY)).filter(|it| it.verdict != Verdict::Passed)
 }
 
 fn leader(view: &View) -> Check {
@@ -180,7 +188,7 @@ fn margin(view: &View) -> Check {
     };
     let voters = || leader.says.members.iter().filter(|member| member.voter);
     let there = voters()
-        .filter(|member| view::answers(leader.says, member))
+        .filter(|member| view::answers(leader.says, member) && !member.unreached)
         .count();
     let (all, needed) = (voters().count(), voters().count() / 2 + 1);
     let wrong = (there <= needed)
@@ -206,6 +214,7 @@ fn own_word(view: &View) -> Check {
     let leaderless = health::leaderless(view).is_some();
     let own = view.seen().flat_map(|seen| {
         let faults = health::faults_of(seen.says, leaderless);
+        let faults = faults.filter(|fault| !health::is_about_links(fault));
         faults.map(|fault| format!("{}: {fault}", seen.says.node))
     });
     check(

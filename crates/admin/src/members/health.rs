@@ -3,9 +3,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use client_core::answer::Trouble;
+use client_core::connection::NodeAddress;
 use proto::v1::NodeStatus;
 
 use super::View;
+use super::links::{self, LINKS};
 
 /// The beginning of the sentence of a node that an order has drained. This is not a fault.
 const DRAINED: &str = "taking_submissions: ";
@@ -13,6 +16,8 @@ const DRAINED: &str = "taking_submissions: ";
 const LEADER: &str = "leader: ";
 /// The beginning of a sentence that follows from most other faults.
 const READ: &str = "linearizable_read: ";
+/// The beginning of the sentence of a node whose entries are not committed.
+const COMMITS: &str = "commits: ";
 /// The end of the sentence of a new node.
 const AWAITS_INIT: &str = "waits for `tally cluster init`";
 
@@ -53,17 +58,30 @@ pub fn awaits_init(view: &View) -> bool {
 pub fn silent(view: &View) -> impl Iterator<Item = String> {
     view.nodes.iter().filter_map(|(address, answer)| {
         let trouble = answer.as_ref().err()?;
-        Some(format!("{address} does not respond: {trouble}"))
+        Some(not_responding(view, address, trouble))
     })
 }
 
+/// The sentence for an address at which no node answers, with the node's id if the others know it.
+pub fn not_responding(view: &View, address: &NodeAddress, trouble: &Trouble) -> String {
+    let name = links::name_at(view, address).map(|name| format!("{name} at "));
+    format!(
+        "{}{address} does not respond: {trouble}",
+        name.unwrap_or_default()
+    )
+}
+
 /// The faults that a node reports about itself, one sentence each, without those that [`leaderless`]
-/// covers.
+/// covers or that follow from broken links.
 pub fn of_node(says: &NodeStatus, leaderless: bool) -> Vec<&str> {
     let own = says.problems.iter().chain(&says.warnings);
     let mut own: Vec<&str> = own.map(String::as_str).collect();
-    if leaderless {
-        own.retain(|sentence| !sentence.starts_with(LEADER) && !sentence.starts_with(READ));
+    if leaderless || says.problems.iter().any(|it| it.starts_with(LINKS)) {
+        own.retain(|it| {
+            ![LEADER, READ, COMMITS]
+                .iter()
+                .any(|start| it.starts_with(start))
+        });
     } else if own.len() > 1 {
         own.retain(|sentence| !sentence.starts_with(READ));
     }
@@ -111,6 +129,11 @@ pub fn faults_of(says: &NodeStatus, leaderless: bool) -> impl Iterator<Item = &s
     own.filter(|sentence| !is_drained(sentence))
 }
 
+/// Whether a node's sentence is about its links. [`links::faults`] judges these for the whole cluster.
+pub fn is_about_links(sentence: &str) -> bool {
+    sentence.starts_with(LINKS)
+}
+
 /// Whether a node's sentence says only that an administrator has drained it.
 pub fn is_drained(sentence: &str) -> bool {
     sentence.starts_with(DRAINED)
@@ -119,7 +142,6 @@ pub fn is_drained(sentence: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use client_core::connection::NodeAddress;
 
     fn view(nodes: Vec<NodeStatus>) -> View {
         let address = NodeAddress::parse("h:1").unwrap();

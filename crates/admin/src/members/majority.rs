@@ -3,6 +3,7 @@
 use proto::v1::NodeStatus;
 use proto::v1::node_status::Member;
 
+use super::links;
 use super::view::{self, View};
 
 const SILENT: &str = "is not responding";
@@ -31,9 +32,14 @@ impl Voters {
     /// `None` if no node leads.
     pub fn of(view: &View) -> Option<Self> {
         let leader = view.leader().ok()?.says;
-        let (mut healthy, mut others) = (Vec::new(), Vec::new());
+        let (mut healthy, mut others) = (Vec::<String>::new(), Vec::new());
         for member in leader.members.iter().filter(|member| member.voter) {
-            match problem(view, leader, member) {
+            // Of the two ends of a broken link, only one counts. The leader always does.
+            let is_broken = |other: &String| links::is_broken(view, other, &member.name);
+            let is_unlinked = member.name != leader.node
+                && (is_broken(&leader.node) || healthy.iter().any(is_broken));
+            let unlinked = is_unlinked.then_some("has a broken link");
+            match problem(view, leader, member).or(unlinked) {
                 None => healthy.push(member.name.clone()),
                 Some(problem) => others.push((member.name.clone(), problem)),
             }
@@ -88,6 +94,8 @@ fn problem(view: &View, leader: &NodeStatus, member: &Member) -> Option<&'static
     let has = |problem: fn(&NodeStatus) -> bool| own.is_some_and(problem);
     if is_silent || !view::answers(leader, member) {
         Some(SILENT)
+    } else if member.cut_off {
+        Some("is cut off from the other nodes")
     } else if !view::is_near(leader, member) {
         Some("has not caught up")
     } else if has(|node| node.draining) {

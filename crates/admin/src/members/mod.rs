@@ -4,6 +4,7 @@
 //! view       the status of every node, and which of them leads
 //! named      finds a node by its id in the manifest
 //! health     the faults that the nodes report
+//! links      which node or link is to blame for failing probes
 //! checkup    the same as a list of checks, with what to do
 //! majority   whether the healthy voters stay a majority without one of them
 //! phones     whether browsers accept the certificates of the pages
@@ -18,6 +19,7 @@
 pub mod builds;
 pub mod checkup;
 pub mod health;
+pub mod links;
 pub mod majority;
 mod named;
 pub mod orders;

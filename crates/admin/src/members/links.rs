@@ -1,0 +1,141 @@
+//! Finds the node or the link that is to blame for failing probes. Each node knows only a part, and the faulty one may
+//! not answer, so this combines what all of them report.
+
+use std::collections::BTreeSet;
+
+use client_core::connection::NodeAddress;
+use proto::v1::NodeStatus;
+use proto::v1::node_status::Member;
+
+use super::View;
+
+/// The beginning of a node's own sentence about its links.
+pub(super) const LINKS: &str = "links: ";
+
+/// What to do about broken links.
+pub const REMEDY: &str = "check the firewall for the peer port (7101), and the MTU between these machines; \
+                          ops/runbooks/TallyLinkBroken.md has the commands";
+
+/// The broken links, one sentence for each node that is cut off and for each node that reports one.
+pub fn faults(view: &View) -> Vec<String> {
+    let cut_off = cut_off(view);
+    let mut faults: Vec<String> = cut_off
+        .iter()
+        .map(|name| format!("{name} runs, but is cut off from the other nodes; it may be stopped"))
+        .collect();
+    for says in view.seen().map(|seen| seen.says) {
+        let own = says.problems.iter().chain(&says.warnings);
+        let own = own.filter(|it| it.starts_with(LINKS) && has_running_peer(view, says));
+        faults.extend(own.map(|sentence| format!("{}: {sentence}", says.node)));
+    }
+    faults
+}
+
+/// The id of the member with this public address, as the nodes that answer know it.
+pub fn name_at<'v>(view: &'v View, address: &NodeAddress) -> Option<&'v str> {
+    let mut members = members(view);
+    let member = members.find(|member| member.api_address == address.as_str());
+    member.map(|member| member.name.as_str())
+}
+
+/// The ids of the nodes without which a working majority goes on.
+fn cut_off(view: &View) -> BTreeSet<&str> {
+    let cut_off = members(view).filter(|member| member.cut_off);
+    cut_off.map(|member| member.name.as_str()).collect()
+}
+
+/// Whether the link between two nodes is broken, in either direction.
+pub(super) fn is_broken(view: &View, one: &str, other: &str) -> bool {
+    let fails = |from, to: &str| {
+        let mut known = view.node(from).into_iter().flat_map(|it| &it.says.members);
+        known.any(|member| member.name == to && member.unreached)
+    };
+    fails(one, other) || fails(other, one)
+}
+
+/// Whether the node's complaint can be about a link. If every node that it misses is down, it is not.
+fn has_running_peer(view: &View, says: &NodeStatus) -> bool {
+    let is_down = |member: &Member| {
+        let mut silent = view.nodes.iter().filter(|(_, answer)| answer.is_err());
+        silent.any(|(address, _)| member.api_address == address.as_str())
+    };
+    let mut unreached = says.members.iter().filter(|it| it.unreached).peekable();
+    says.has_leader == Some(true) || unreached.peek().is_none() || !unreached.all(is_down)
+}
+
+fn members(view: &View) -> impl Iterator<Item = &Member> {
+    view.seen().flat_map(|seen| &seen.says.members)
+}
+
+#[cfg(test)]
+mod tests {
+    use client_core::answer::Trouble;
+
+    use super::*;
+    use crate::members::checkup;
+
+    /// Node `own` of three, of which n2 leads. It does not reach `unreached`.
+    fn node(own: u64, unreached: &[u64], cut_off: u64, problem: &str) -> NodeStatus {
+        let member = |ordinal| Member {
+            ordinal,
+            name: format!("n{ordinal}"),
+            api_address: format!("h:{ordinal}"),
+            voter: true,
+            matched_index: Some(0),
+            answered_ms_ago: Some(1),
+            unreached: unreached.contains(&ordinal),
+            cut_off: ordinal == cut_off,
+            ..Member::default()
+        };
+        NodeStatus {
+            node: format!("n{own}"),
+            ordinal: own,
+            leader: 2,
+            role: if own == 2 { "leader" } else { "follower" }.to_owned(),
+            members: (1..=3).map(member).collect(),
+            problems: vec![problem.to_owned()],
+            ..NodeStatus::default()
+        }
+    }
+
+    fn view(nodes: [Option<NodeStatus>; 3]) -> View {
+        let at = |port| NodeAddress::parse(&format!("h:{port}")).unwrap();
+        let nodes = (1..)
+            .zip(nodes)
+            .map(|(port, it)| (at(port), it.ok_or(Trouble::TimedOut)));
+        View {
+            nodes: nodes.collect(),
+        }
+    }
+
+    #[test]
+    fn faults_name_a_cut_off_node_that_does_not_answer() {
+        let view = view([None, Some(node(2, &[1], 1, "")), Some(node(3, &[1], 1, ""))]);
+        let expected = "n1 runs, but is cut off from the other nodes; it may be stopped";
+        assert_eq!(faults(&view), [expected]);
+        assert_eq!(name_at(&view, &view.nodes[0].0), Some("n1"));
+        assert_eq!(checkup::restartable(&view), ["n1"]);
+    }
+
+    #[test]
+    fn faults_name_both_ends_of_one_link_and_the_leader_must_stay() {
+        let said = "links: a link is broken: calls from n1 to n3 fail";
+        let nodes = [
+            node(1, &[3], 0, said),
+            node(2, &[], 0, ""),
+            node(3, &[], 0, said),
+        ];
+        let view = view(nodes.map(Some));
+        assert_eq!(
+            faults(&view),
+            [format!("n1: {said}"), format!("n3: {said}")]
+        );
+        assert_eq!(checkup::restartable(&view), ["n3"]);
+    }
+
+    #[test]
+    fn faults_do_not_blame_the_last_node_that_runs() {
+        let said = "links: cut off from the majority: calls from n1 to n2, n3 fail";
+        assert!(faults(&view([Some(node(1, &[2, 3], 0, said)), None, None])).is_empty());
+    }
+}
