@@ -20,6 +20,32 @@ groups:
           runbook: ops/runbooks/TallyNoLeader.md
           runbook_url: "{{ $externalURL }}/user/runbooks/TallyNoLeader.md"
 
+      # A leader may have a majority for its heartbeats, and still no node can record. The nodes find that out without
+      # any report. Nodes of earlier releases lack the metric, and count as ready.
+      - alert: TallyNoNodeReady
+        expr: max by (job) (tally_ready{job="tally"}) == 0 unless on (job) (tally_raft_has_leader{job="tally"} unless on (instance) tally_ready{job="tally"})
+        for: 20s
+        labels:
+          severity: page
+        annotations:
+          summary: "No node can record reports."
+          description: "Every node fails one of its checks. `tally status` names the node or the link that is to blame."
+          runbook: ops/runbooks/TallyNoNodeReady.md
+          runbook_url: "{{ $externalURL }}/user/runbooks/TallyNoNodeReady.md"
+
+      # Only a node that is cut off fails this check, or both ends of a single broken link. A node that is left alone
+      # because the others are down is not to blame.
+      - alert: TallyLinkBroken
+        expr: max by (instance) (tally_check_failed{job="tally", check="links"}) == 1 unless on () count(up{job="tally"} == 0) >= 2
+        for: 15s
+        labels:
+          severity: page
+        annotations:
+          summary: "{{ $labels.instance }} runs, but its link to another node is broken."
+          description: "Large messages do not pass in one direction or both. If the alert names one node, the fault is there; if it names two, it is between them."
+          runbook: ops/runbooks/TallyLinkBroken.md
+          runbook_url: "{{ $externalURL }}/user/runbooks/TallyLinkBroken.md"
+
       - alert: TallyNodeDown
         expr: up{job="tally"} == 0
         for: 15s
@@ -182,7 +208,7 @@ groups:
       # Faults that a node finds in its own checks while it runs. Conditions that were ordered (drained, without a vote,
       # not started) and checks with their own alert are excluded.
       - alert: TallyNodeUnwell
-        expr: max by (instance, check) (tally_check_failed{job="tally", check=~"address|caught_up|clock|cosigning|leader|log"}) == 1
+        expr: max by (instance, check) (tally_check_failed{job="tally", check=~"address|caught_up|clock|commits|cosigning|leader|log"}) == 1
         for: 30s
         labels:
           severity: ticket
@@ -238,7 +264,7 @@ groups:
           runbook: ops/runbooks/TallyReceiptsSlow.md
           runbook_url: "{{ $externalURL }}/user/runbooks/TallyReceiptsSlow.md"
 
-      # The limit is a third of `raft.election_min_ms`, minus a round trip.
+      # From this limit on, flushes delay elections as well as receipts.
       - alert: TallyDiskSlow
         expr: instance:tally_log_fsync_duration_seconds:p99_5m{job="tally"} > 0.05
         for: 1m

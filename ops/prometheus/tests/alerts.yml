@@ -26,6 +26,62 @@ tests:
               runbook: ops/runbooks/TallyNoLeader.md
               runbook_url: "/user/runbooks/TallyNoLeader.md"
 
+  - name: a leader has its majority and no node is ready, then a node of an earlier release joins
+    interval: 5s
+    input_series:
+      - series: tally_raft_has_leader{job="tally", instance="n1"}
+        values: 1x20
+      - series: tally_ready{job="tally", instance="n1"}
+        values: 1 1 0x18
+      - series: tally_ready{job="tally", instance="n2"}
+        values: 1 1 1 1 0x16
+      - series: tally_raft_has_leader{job="tally", instance="n3"}
+        values: _x12 1x8
+    alert_rule_test:
+      - eval_time: 35s
+        alertname: TallyNoNodeReady
+        exp_alerts: []
+      - eval_time: 45s
+        alertname: TallyNoNodeReady
+        exp_alerts:
+          - exp_labels: { severity: page, job: tally }
+            exp_annotations:
+              summary: "No node can record reports."
+              description: "Every node fails one of its checks. `tally status` names the node or the link that is to blame."
+              runbook: ops/runbooks/TallyNoNodeReady.md
+              runbook_url: "/user/runbooks/TallyNoNodeReady.md"
+      - eval_time: 70s
+        alertname: TallyNoNodeReady
+        exp_alerts: []
+
+  - name: a node is cut off, and later the two others are down
+    interval: 5s
+    input_series:
+      - series: tally_check_failed{job="tally", instance="n1", check="links"}
+        values: 0 1x19
+      - series: tally_check_failed{job="tally", instance="n2", check="links"}
+        values: 0x9 stale
+      - series: up{job="tally", instance="n2"}
+        values: 1x9 0x10
+      - series: up{job="tally", instance="n3"}
+        values: 1x9 0x10
+    alert_rule_test:
+      - eval_time: 15s
+        alertname: TallyLinkBroken
+        exp_alerts: []
+      - eval_time: 30s
+        alertname: TallyLinkBroken
+        exp_alerts:
+          - exp_labels: { severity: page, instance: n1 }
+            exp_annotations:
+              summary: "n1 runs, but its link to another node is broken."
+              description: "Large messages do not pass in one direction or both. If the alert names one node, the fault is there; if it names two, it is between them."
+              runbook: ops/runbooks/TallyLinkBroken.md
+              runbook_url: "/user/runbooks/TallyLinkBroken.md"
+      - eval_time: 60s
+        alertname: TallyLinkBroken
+        exp_alerts: []
+
   - name: the canary meets one change of leader, and then a fault
     interval: 60s
     input_series:
