@@ -8,6 +8,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use openraft::ChangeMembers;
+use openraft::ServerState;
 use openraft::async_runtime::WatchReceiver;
 use openraft::errors::{ChangeMembershipError, ClientWriteError, RaftError};
 use openraft::raft::Precondition;
@@ -115,9 +116,11 @@ impl<S: State> Replica<S> {
         let guard = Precondition::LastMembershipLogId {
             last_membership_log_id: Some(position),
         };
-        let changing = Box::pin(
-            self.write(|| raft.change_membership_if(change.clone(), retain, [guard.clone()])),
-        );
+        let changing = Box::pin(async {
+            self.term_begun().await;
+            let offer = || raft.change_membership_if(change.clone(), retain, [guard.clone()]);
+            self.write(offer).await
+        });
         let Ok(changed) = timeout(self.inner.config.membership_deadline, changing).await else {
             return Err(Error::Unavailable {
                 what: "the membership did not change within its deadline; read it again",
@@ -142,6 +145,18 @@ impl<S: State> Replica<S> {
             }),
             Err(RaftError::APIError(error)) => Err(self.not_written(error)),
         }
+    }
+
+    /// Waits until this leader has committed an entry of its own term, or no longer leads. Before
+    /// that, it may not change the members.
+    async fn term_begun(&self) {
+        let mut metrics = self.inner.raft.metrics();
+        let begun = metrics.wait_until(|metrics| {
+            let committed = metrics.local_committed.map(|it| it.leader_id);
+            metrics.state != ServerState::Leader || committed == Some(metrics.vote.leader_id)
+        });
+        // If consensus has ended, the change says so.
+        drop(begun.await);
     }
 
     /// The status, if this node leads.
