@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Checks the files for containers. Compose parses its file. A real API server accepts both overlays with Kubernetes'
-# strictest rules for pods. The real controller shows that a new image alone restarts no node. No pod is run.
+# strictest rules for pods. The real controllers show that a new image alone restarts no node, that a drain waits for a
+# node that is not ready, and that the pages are served without a ready node. No pod is run.
 #
 # All servers listen on 127.0.0.1 and end with this script.
 set -euo pipefail
@@ -78,7 +79,7 @@ current-context: check
 CONFIG
 until_true "the API server was ready" kubectl get --raw /readyz
 start kube-controller-manager --kubeconfig "$KUBECONFIG" --bind-address 127.0.0.1 --secure-port 0 --leader-elect=false \
-    --controllers statefulset-controller,serviceaccount-controller
+    --controllers statefulset-controller,serviceaccount-controller,disruption-controller,endpoints-controller
 
 # Each pod with its unique id.
 pods() { kubectl --namespace "$1" get pods --output 'jsonpath={range .items[*]}{.metadata.name} {.metadata.uid}{"\n"}{end}'; }
@@ -92,6 +93,47 @@ is_settled() {
     for one in $seen; do [ "${one%=*}" = "${one#*=}" ] || return 1; done
 }
 runs_image() { [ "$(image_of "$1" "$2")" = "$3" ]; }
+# Assigns node `n$2` to a machine that does not exist. Services ignore pods without one.
+place() {
+    printf '{"apiVersion": "v1", "kind": "Binding", "metadata": {"name": "tally-n%s-0"}, "target": {"name": "m%s"}}' "$2" "$2" |
+        kubectl create --raw "/api/v1/namespaces/$1/pods/tally-n$2-0/binding" --filename - >/dev/null
+}
+# No machine runs the pods, so this sets the status of node `n$2`. `$3` is True if it is ready.
+set_ready() {
+    kubectl --namespace "$1" patch pod "tally-n$2-0" --subresource status --patch \
+        '{"status": {"phase": "Running", "podIP": "10.0.0.'"$2"'", "conditions": [{"type": "Ready", "status": "'"$3"'"}]}}' >/dev/null
+}
+# Whether a service sends callers to this many pods.
+serves_by() {
+    [ "$(kubectl --namespace "$1" get endpoints "$2" --output 'jsonpath={.subsets[*].addresses[*].ip}' | wc -w)" = "$3" ]
+}
+counts_healthy() { [ "$(kubectl --namespace "$1" get pdb tally --output 'jsonpath={.status.currentHealthy}')" = "$2" ]; }
+may_evict() {
+    printf '{"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": "%s"}}' "$2" |
+        kubectl create --raw "/api/v1/namespaces/$1/pods/$2/eviction?dryRun=All" --filename - >/dev/null 2>&1
+}
+
+# A node that has not rejoined gets no programs' calls and keeps the others from being evicted. The pages stay.
+check_readiness() {
+    local namespace=$1 probes
+    probes=$(kubectl --namespace "$namespace" get pods --output 'jsonpath={..readinessProbe.httpGet.path}')
+    if [ "$probes" != "/readyz /readyz /readyz" ]; then
+        say "$namespace: with the probes $probes a node may be ready without the others"
+        exit 1
+    fi
+    until_true "n1 could be evicted" may_evict "$namespace" tally-n1-0
+    set_ready "$namespace" 2 False
+    until_true "the budget counted two ready nodes" counts_healthy "$namespace" 2
+    until_true "only two nodes got calls" serves_by "$namespace" tally 2
+    if may_evict "$namespace" tally-n1-0; then
+        say "$namespace: n1 may be evicted while n2 is not ready"
+        exit 1
+    fi
+    for n in 1 3; do set_ready "$namespace" $n False; done
+    until_true "no node got calls" serves_by "$namespace" tally 0
+    until_true "all nodes served the pages" serves_by "$namespace" tally-pages 3
+    for n in 1 2 3; do set_ready "$namespace" $n True; done
+}
 
 for overlay in overlays/*; do
     namespace=tally-$(basename "$overlay")
@@ -99,11 +141,11 @@ for overlay in overlays/*; do
     kubectl label namespace "$namespace" pod-security.kubernetes.io/enforce=restricted >/dev/null
     kubectl apply --validate=strict --kustomize "$overlay" >/dev/null
     until_true "$namespace had three pods" has_three_pods "$namespace"
-    # No machine runs the pods. They are marked as ready, because the controller waits for that.
-    for pod in tally-n1-0 tally-n2-0 tally-n3-0; do
-        kubectl --namespace "$namespace" patch pod "$pod" --subresource status --patch \
-            '{"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}}' >/dev/null
+    for n in 1 2 3; do
+        place "$namespace" $n
+        set_ready "$namespace" $n True
     done
+    check_readiness "$namespace"
     before=$(pods "$namespace")
 
     kubectl kustomize "$overlay" | sed 's,image: registry.example/tally.*,image: registry.example/tally:next,' |
@@ -116,5 +158,5 @@ for overlay in overlays/*; do
         say "$namespace: a new image restarted" $restarted
         exit 1
     fi
-    say "$overlay: valid; a new image restarts no node by itself"
+    say "$overlay: valid; a new image restarts no node by itself; a drain keeps a majority"
 done

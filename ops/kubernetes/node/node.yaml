@@ -55,9 +55,9 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          # Without a majority no node is ready, but each can still serve the results page and the chairs' page.
+          # The disruption budget counts ready pods, so a node must not be ready before it has rejoined the others.
           readinessProbe:
-            httpGet: { path: "/readyz?alone", port: operations }
+            httpGet: { path: /readyz, port: operations }
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 2
