@@ -52,7 +52,7 @@ Exit codes:
   64  the configuration, a key file or a certificate cannot be used
   70  the node failed while running: consensus stopped, or a bug in the program
   73  a port or the data directory is in use
-  74  the disk failed while running; nothing was acknowledged after that
+  74  the disk failed, at the start or later; nothing was acknowledged after that
   75  start other nodes first: the state is missing, or a power failure tore the end of the log
   78  data directory, key or database damaged or another node's, or a freeze excludes this build
 A message on standard error says what to do.";

@@ -64,6 +64,8 @@ mod released_node;
 #[cfg(test)]
 mod rule_level;
 #[cfg(test)]
+mod short_disk_errors;
+#[cfg(test)]
 mod soak;
 #[cfg(test)]
 mod stall;

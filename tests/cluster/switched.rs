@@ -14,14 +14,7 @@ pub(super) struct Switched {
 impl Switched {
     /// Compiles the library from `source`, and starts the nodes of a prepared stage with it.
     pub(super) async fn set_up(stage: Stage, source: &str) -> Switched {
-        let shim = stage.folder().join("fault.so");
-        let compiled = Command::new("cc")
-            .args(["-shared", "-fPIC", "-O1", "-Wall", "-Werror", "-o"])
-            .arg(&shim)
-            .arg(xtask::root().join("tests/cluster/faults").join(source))
-            .status()
-            .expect("this test needs a C compiler as `cc`");
-        assert!(compiled.success(), "the shim does not compile");
+        let shim = compile(&stage, source);
         let switched = Switched { stage, shim };
         for ordinal in switched.stage.cluster.ordinals() {
             switched.start(ordinal);
@@ -40,4 +33,17 @@ impl Switched {
     pub(super) fn switch(&self, ordinal: u64) -> PathBuf {
         self.stage.folder().join(format!("fail-{ordinal}"))
     }
+}
+
+/// Compiles a library of `faults/` into the folder of the stage.
+pub(super) fn compile(stage: &Stage, source: &str) -> PathBuf {
+    let shim = stage.folder().join("fault.so");
+    let compiled = Command::new("cc")
+        .args(["-shared", "-fPIC", "-O1", "-Wall", "-Werror", "-o"])
+        .arg(&shim)
+        .arg(xtask::root().join("tests/cluster/faults").join(source))
+        .status()
+        .expect("this test needs a C compiler as `cc`");
+    assert!(compiled.success(), "the shim does not compile");
+    shim
 }

@@ -37,11 +37,13 @@ pub struct Space {
 impl DataDir {
     /// Locks the directory for this process, and creates it (mode 0700) if it does not exist.
     pub fn lock(root: &Path) -> Result<Self, Error> {
-        DirBuilder::new()
-            .recursive(true)
-            .mode(0o700)
-            .create(root)
-            .map_err(|error| Error::file("create", root, error))?;
+        if !files::is_directory(root)? {
+            DirBuilder::new()
+                .recursive(true)
+                .mode(0o700)
+                .create(root)
+                .map_err(|error| Error::file("create", root, error))?;
+        }
         let path = root.join("lock");
         let mut lock = OpenOptions::new()
             .read(true)
@@ -223,7 +225,7 @@ impl DataDir {
 
 /// Creates a directory, and makes its name durable, unless it exists.
 pub(crate) fn make_directory(path: &Path) -> Result<(), Error> {
-    if path.is_dir() {
+    if files::is_directory(path)? {
         return Ok(());
     }
     fs::create_dir(path).map_err(|error| Error::file("create", path, error))?;

@@ -116,8 +116,12 @@ impl Error {
 }
 
 impl From<Error> for io::Error {
+    /// The text includes the cause, because consensus and the ledger pass on only the text.
     fn from(error: Error) -> Self {
-        Self::other(error)
+        match error.source() {
+            Some(cause) => Self::other(format!("{error}: {cause}")),
+            None => Self::other(error),
+        }
     }
 }
 

@@ -151,6 +151,15 @@ pub(crate) fn sync_tree(path: &Path) -> Result<(), Error> {
     sync_directory(path)
 }
 
+/// Whether `path` is a directory. Unlike [`Path::is_dir`], it does not take a failing disk for a missing directory.
+pub(crate) fn is_directory(path: &Path) -> Result<bool, Error> {
+    match fs::metadata(path) {
+        Ok(found) => Ok(found.is_dir()),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(false),
+        Err(error) => Err(Error::file("read", path, error)),
+    }
+}
+
 /// The paths in a directory in the order of their names; none if the directory does not exist.
 pub(crate) fn list(path: &Path) -> Result<Vec<PathBuf>, Error> {
     let entries = match fs::read_dir(path) {

@@ -172,7 +172,7 @@ fn can_be_made_again(damage: &StartError) -> bool {
     matches!(
         damage,
         StartError::Directory(store::Error::Damaged { .. }) | StartError::Unreadable(_)
-    )
+    ) && !damage.is_disk_error()
 }
 
 /// How long this node tries to get data from the other members before it gives up, and the pause between two attempts.

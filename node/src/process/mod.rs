@@ -9,6 +9,7 @@ pub mod installation;
 pub(crate) mod open_files;
 pub(crate) mod secrets;
 pub(crate) mod start_error;
+pub(crate) mod system_errors;
 pub(crate) mod tasks;
 pub(crate) mod throttle;
 pub(crate) mod trace_file;

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use crate::config::ConfigError;
+use crate::process::system_errors::{self, Cause, with_cure};
 
 /// The error that ended a node. Its text says what to do.
 #[derive(Debug, thiserror::Error)]
@@ -140,12 +141,13 @@ impl StartError {
     /// The process's exit code, with the numbers of `sysexits.h`:
     /// - 64: the configuration or a file that it names is wrong
     /// - 73: another process uses the port or the directory
-    /// - 74: the disk failed
+    /// - 74: the disk failed, and may work again
     /// - 75: the start can succeed later
     /// - 78: the node must not run with this directory, identity or build
     /// - 70: all other errors
     pub fn exit_code(&self) -> u8 {
         match self {
+            _ if self.is_disk_error() => 74,
             Self::Config(_) | Self::Credential { .. } => 64,
             Self::Bind { .. } | Self::Locked(_) => 73,
             Self::Directory(_)
@@ -156,6 +158,34 @@ impl StartError {
             Self::Disk(_) => 74,
             Self::NoSnapshot(_) | Self::TornLog(_) => 75,
             Self::Replica(_) | Self::System { .. } | Self::File { .. } | Self::Panicked => 70,
+        }
+    }
+
+    /// Whether reading or writing failed, without a sign of damage or of a wrong path. The service manager must then
+    /// start the node again.
+    pub(crate) fn is_disk_error(&self) -> bool {
+        let cause = system_errors::cause(&self.to_string());
+        match self {
+            Self::Disk(_) => true,
+            Self::Directory(store::Error::Disk { .. } | store::Error::Stopped { .. }) => {
+                cause != Some(Cause::Setup)
+            }
+            // The step that failed reports the system's error as its own.
+            Self::Config(_)
+            | Self::Credential { .. }
+            | Self::Directory(_)
+            | Self::File { .. }
+            | Self::Unreadable(_)
+            | Self::Replica(_) => cause == Some(Cause::Disk),
+            Self::Bind { .. }
+            | Self::Locked(_)
+            | Self::Identity { .. }
+            | Self::BuildNotAllowed { .. }
+            | Self::Broken { .. }
+            | Self::NoSnapshot(_)
+            | Self::TornLog(_)
+            | Self::System { .. }
+            | Self::Panicked => false,
         }
     }
 }
@@ -172,35 +202,6 @@ pub(crate) fn in_full(error: &dyn Error) -> String {
         cause = error.source();
     }
     text
-}
-
-/// Explains common errors of the operating system to operators, and what to do. RocksDB passes these errors on as text,
-/// so the text is searched.
-const CURES: [(&str, &str); 5] = [
-    (
-        "Permission denied",
-        "the user that runs the node may not use it; `chown` gives it to that user",
-    ),
-    (
-        "Read-only file system",
-        "mount the file system for writing, or change `data_dir`",
-    ),
-    ("No space left on device", "make room on the disk"),
-    (
-        "Is a directory",
-        "this is a folder and should be a file; move it away",
-    ),
-    (
-        "Not a directory",
-        "a file is in the place of a folder; move it away",
-    ),
-];
-
-fn with_cure(text: String) -> String {
-    match CURES.iter().find(|(word, _)| text.contains(word)) {
-        Some((_, cure)) => format!("{text}; {cure}"),
-        None => text,
-    }
 }
 
 impl From<store::Error> for StartError {
@@ -220,6 +221,42 @@ impl From<store::Error> for StartError {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn exit_code_is_74_for_disk_errors_at_every_step() {
+        let steps = |number| {
+            let source = || io::Error::from_raw_os_error(number);
+            let (action, file) = ("read", PathBuf::from("file"));
+            let (table, what) = (ledger::Table::Side, source().to_string());
+            let errors = [
+                StartError::Config(ConfigError::Unreadable {
+                    file: file.clone(),
+                    source: source(),
+                }),
+                StartError::credential("secret key", &file, &source()),
+                StartError::from(store::Error::Disk {
+                    action: action.to_owned(),
+                    source: source().into(),
+                }),
+                StartError::Unreadable(ledger::Fault::Storage { table, what }),
+                StartError::File {
+                    action,
+                    file,
+                    source: source(),
+                },
+                StartError::Replica(source().to_string()),
+            ];
+            errors.map(|error| error.exit_code())
+        };
+        let (failed, full, read_only, stale, quota) = (5, 28, 30, 116, 122);
+        for number in [failed, full, read_only, stale, quota] {
+            assert_eq!(steps(number), [74; 6], "error {number}");
+        }
+        let (missing, denied, not_a_folder) = (2, 13, 20);
+        for number in [missing, denied, not_a_folder] {
+            assert_eq!(steps(number), [64, 64, 78, 78, 70, 70], "error {number}");
+        }
+    }
 
     /// The text names the path, the reason and what to do, for every kind of file.
     #[test]

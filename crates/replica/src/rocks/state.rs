@@ -171,7 +171,7 @@ impl Drop for RocksState {
 fn storage(table: Table) -> impl FnOnce(store::Error) -> Fault {
     move |error| Fault::Storage {
         table,
-        what: error.to_string(),
+        what: io::Error::from(error).to_string(),
     }
 }
 

@@ -56,7 +56,7 @@ impl StateStore {
         let generation = match read_pointer(&pointer)? {
             Some(generation) => {
                 let path = generation_path(&folder, generation);
-                if !path.is_dir() {
+                if !files::is_directory(&path)? {
                     return Err(Error::damaged(
                         format!(
                             "state `{}` is missing, but `{}` names it",

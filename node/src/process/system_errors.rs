@@ -1,0 +1,67 @@
+//! Recognizes common errors of the operating system, and says what to do and whether a later start can succeed.
+//! RocksDB and consensus pass these errors on as text, so the text is searched.
+
+/// What an error of the operating system means for the next start.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Cause {
+    /// The disk or its file system has failed, and may work again.
+    Disk,
+    /// A path or its rights are wrong. Every start fails until a person corrects them.
+    Setup,
+}
+
+const CHECK_DISK: &str = "check the disk, then start the node again";
+const MAKE_ROOM: &str = "make room on the disk";
+const CHECK_PATH: &str = "check the path";
+
+/// The system's text, its cause, and what to do.
+const KNOWN: [(&str, Cause, Option<&str>); 13] = [
+    ("Input/output error", Cause::Disk, Some(CHECK_DISK)),
+    ("No such device", Cause::Disk, Some(CHECK_DISK)),
+    ("Stale file handle", Cause::Disk, Some(CHECK_DISK)),
+    (
+        "Read-only file system",
+        Cause::Disk,
+        Some("mount the file system for writing, or change `data_dir`"),
+    ),
+    ("No space left on device", Cause::Disk, Some(MAKE_ROOM)),
+    ("Disk quota exceeded", Cause::Disk, Some(MAKE_ROOM)),
+    (
+        "Permission denied",
+        Cause::Setup,
+        Some("the user that runs the node may not use it; `chown` gives it to that user"),
+    ),
+    (
+        "Is a directory",
+        Cause::Setup,
+        Some("this is a folder and should be a file; move it away"),
+    ),
+    (
+        "Not a directory",
+        Cause::Setup,
+        Some("a file is in the place of a folder; move it away"),
+    ),
+    (
+        "Too many levels of symbolic links",
+        Cause::Setup,
+        Some(CHECK_PATH),
+    ),
+    ("Operation not permitted", Cause::Setup, None),
+    ("No such file or directory", Cause::Setup, None),
+    // RocksDB's binding reports "File exists" without the number if it fails to examine its own folder.
+    ("File exists (os error", Cause::Setup, None),
+];
+
+/// The cause of the system's error in `text`, if it is a known one.
+pub(crate) fn cause(text: &str) -> Option<Cause> {
+    let known = KNOWN.iter().find(|(words, ..)| text.contains(words));
+    known.map(|(_, cause, _)| *cause)
+}
+
+/// Adds to `text` what to do about the system's error in it.
+pub(crate) fn with_cure(text: String) -> String {
+    match KNOWN.iter().find(|(words, ..)| text.contains(words)) {
+        Some((.., Some(cure))) => format!("{text}; {cure}"),
+        Some((.., None)) | None => text,
+    }
+}
