@@ -86,7 +86,10 @@ async fn a_stop_for_a_differing_state_is_lifted_after_a_comparison() {
     stage.cluster.stop(2).await.unwrap();
     stage.cluster.start_node(2).unwrap();
     stage.cluster.caught_up(2).await.unwrap();
-    assert_eq!(shown(&stage, 2).await.1["cosigns"], true);
+    let signs = stage.cluster.wait("node 2 to sign", NOTICED, async || {
+        (shown(&stage, 2).await.1["cosigns"] == true).then_some(())
+    });
+    signs.await.unwrap();
     assert_eq!(resume(&stage, "n2").await.0, 4);
 }
 

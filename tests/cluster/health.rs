@@ -143,6 +143,9 @@ async fn a_wrong_clock_is_named() {
         .await;
         shows(&stage, 2, "/readyz?verbose", "[!]clock warning: ").await;
         shows(&stage, 2, "/readyz?verbose", line).await;
+        let signers = ask(&stage, &["cluster", "cosigning"], &addresses(&stage)).await;
+        let reason = signers.list("nodes")[1]["reason"].to_string();
+        assert_eq!(reason.contains("clock"), shift == "+1h", "{signers:?}");
         // The other nodes report no problems once they have heard each other.
         for other in [1, 3] {
             let is_clean = |checks: &str| {

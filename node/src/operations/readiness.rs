@@ -263,7 +263,8 @@ fn unsigned(reason: Refusal, seconds: u64) -> Readiness {
         Refusal::Rewrite => {
             Readiness::Failed(because("its tree no longer begins with what it signed"))
         }
-        Refusal::Clock => Readiness::Failed(because("its clock leads the others'")),
+        // The caller has found that the clock is right again, so the next request is signed.
+        Refusal::Clock => Readiness::Passed,
         Refusal::Stopped => Readiness::Failed(because("it has stopped")),
     }
 }
@@ -483,7 +484,11 @@ mod tests {
             unsigned(Refusal::NotYet, 6),
             Readiness::Warning(_)
         ));
-        assert!(matches!(unsigned(Refusal::Clock, 6), Readiness::Failed(_)));
+        assert!(matches!(
+            unsigned(Refusal::Mismatch, 6),
+            Readiness::Failed(_)
+        ));
+        assert_eq!(unsigned(Refusal::Clock, 6), Readiness::Passed);
     }
 
     #[test]

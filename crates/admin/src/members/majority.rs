@@ -102,6 +102,8 @@ fn problem(view: &View, leader: &NodeStatus, member: &Member) -> Option<&'static
         Some("is drained")
     } else if has(|node| !node.cosigning_stopped.is_empty()) {
         Some("has stopped cosigning")
+    } else if has(super::signing::refuses) {
+        Some("does not cosign")
     } else if has(|node| node.warnings.iter().any(|it| it.starts_with("store:"))) {
         Some("has a full or stalled disk")
     } else {

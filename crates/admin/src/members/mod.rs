@@ -5,7 +5,8 @@
 //! named      finds a node by its id in the manifest
 //! health     the faults that the nodes report
 //! links      which node or link is to blame for failing probes
-//! checkup    the same as a list of checks, with what to do
+//! signing    which of these faults keep a node from signing
+//! checkup    the faults as a list of checks, with what to do
 //! majority   whether the healthy voters stay a majority without one of them
 //! phones     whether browsers accept the certificates of the pages
 //! orders     one order: based on the status, signed, sent to the node that it is for
@@ -26,6 +27,7 @@ pub mod orders;
 pub mod phones;
 pub mod replace;
 pub mod restart;
+pub mod signing;
 pub mod view;
 
 use std::time::Duration;

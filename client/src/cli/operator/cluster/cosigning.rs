@@ -1,6 +1,6 @@
-//! `tally cluster cosigning`: shows which nodes sign the log, and why a node has stopped.
+//! `tally cluster cosigning`: shows which nodes sign the log, and why a node does not.
 
-use admin::members::View;
+use admin::members::{View, signing};
 use clap::Args;
 use proto::v1;
 use serde::Serialize;
@@ -9,13 +9,14 @@ use crate::cli::operator::status::ended;
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{Outcome, Output};
 
-/// Show which nodes sign the log, why a node has stopped, and what to do.
+/// Show which nodes sign the log, why a node does not, and what to do.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 A node stops signing if its data or its keys may be wrong, and does not start again by itself.
+With a fast clock, a stalled disk or no connection it signs nothing until the cause is gone.
 Receipts need a majority of the nodes.
 
-Exit codes: 0 if every node signs, 5 if a node has stopped or does not respond, 3 if no node
+Exit codes: 0 if every node signs, 5 if a node does not sign or does not respond, 3 if no node
 responds.
 
 Example:
@@ -37,7 +38,9 @@ struct SigningNode {
     node: String,
     /// `None` if the node does not respond.
     cosigns: Option<bool>,
-    /// Empty if the node runs an earlier version, which does not report it.
+    #[serde(skip)]
+    has_stopped: bool,
+    /// Empty if the node has not stopped for good, or runs an earlier version, which does not report it.
     #[serde(skip_serializing_if = "String::is_empty")]
     kind: String,
     #[serde(skip_serializing_if = "String::is_empty")]
@@ -62,15 +65,16 @@ impl CosigningSummary {
         let nobody = v1::NodeStatus::default();
         let nodes = view.nodes.iter().map(|(address, answer)| {
             let says = answer.as_ref().unwrap_or(&nobody);
-            let stopped = says.cosigning_stopped.trim_end();
+            let why = signing::not_signing(says);
             let trouble = answer.as_ref().err().map(ToString::to_string);
             SigningNode {
                 address: address.to_string(),
                 node: says.node.clone(),
-                cosigns: trouble.is_none().then_some(stopped.is_empty()),
+                cosigns: trouble.is_none().then_some(why.is_none()),
+                has_stopped: why.is_some_and(|why| why.has_stopped),
                 kind: says.cosigning_stop_kind.clone(),
-                reason: trouble.unwrap_or_else(|| stopped.to_owned()),
-                advice: says.cosigning_advice.clone(),
+                reason: trouble.unwrap_or_else(|| why.map_or("", |why| why.reason).to_owned()),
+                advice: why.map_or("", |why| why.advice).to_owned(),
             }
         });
         Self {
@@ -81,6 +85,10 @@ impl CosigningSummary {
     fn words(&self) -> String {
         let lines = self.nodes.iter().map(|node| match node.cosigns {
             Some(true) => format!("{} signs", node.node),
+            Some(false) if !node.has_stopped => format!(
+                "{} does not sign: {}\n  what to do: {}",
+                node.node, node.reason, node.advice
+            ),
             Some(false) if node.advice.is_empty() => {
                 format!("{} has stopped signing: {}", node.node, node.reason)
             }
@@ -119,15 +127,23 @@ mod tests {
             cosigning_stopped: "another state\n".to_owned(),
             ..v1::NodeStatus::default()
         };
+        let fast = v1::NodeStatus {
+            node: "n4".to_owned(),
+            problems: vec!["cosigning: signs nothing while its clock leads the others'".to_owned()],
+            ..v1::NodeStatus::default()
+        };
         let address = NodeAddress::parse("127.0.0.1:1").unwrap();
-        let answers = [Ok(signs), Ok(stopped), Ok(earlier), Err(Trouble::TimedOut)];
-        let nodes = answers.map(|answer| (address.clone(), answer)).into();
+        let answers = [signs, stopped, earlier, fast].map(Ok).into_iter();
+        let answers = answers.chain([Err(Trouble::TimedOut)]);
+        let nodes = answers.map(|answer| (address.clone(), answer)).collect();
         let words = CosigningSummary::of(&View { nodes }).words();
         let expected = "\
 n1 signs
 n2 has stopped signing: its tree was rewritten
   what to do: replace it
 n3 has stopped signing: another state
+n4 does not sign: signs nothing while its clock leads the others'
+  what to do: set its clock (`chronyc tracking`); it then signs again by itself
 127.0.0.1:1 does not respond: ";
         assert!(words.starts_with(expected), "{words}");
     }

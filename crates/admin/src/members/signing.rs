@@ -1,0 +1,126 @@
+//! Whether a node signs the log, and why not. The reasons are the node's own sentences, which `tally status` prints
+//! too.
+
+use proto::v1::NodeStatus;
+
+/// The beginning of the sentence of a node that refuses to sign, or signs too late.
+const COSIGNING: &str = "cosigning: ";
+
+/// The beginnings of the sentences that mean that a node signs nothing new, each with what to do. The first match
+/// counts, so causes stand before their effects.
+const REASONS: [(&str, &str); 10] = [
+    ("log: ", "stop this node for good"),
+    ("initialized: ", "start the cluster, or add the node to it"),
+    (
+        "store: the disk failed",
+        "check the disk, then start the node again",
+    ),
+    (
+        "store: the disk has finished no write",
+        "follow ops/runbooks/TallyDiskStalled.md",
+    ),
+    ("cosigning: signs nothing while its clock", SET_CLOCK),
+    ("address: the other nodes answer", CHECK_NETWORK),
+    ("leader: no majority", CHECK_NETWORK),
+    ("caught_up: ", "check its network, disk and processor"),
+    (
+        "cosigning: another node has another tree",
+        "follow ops/runbooks/TallyStateMismatch.md",
+    ),
+    (COSIGNING, "follow ops/runbooks/TallyReceiptsPending.md"),
+];
+const SET_CLOCK: &str = "set its clock (`chronyc tracking`); it then signs again by itself";
+const CHECK_NETWORK: &str = "start all nodes, and check the network between their peer addresses";
+
+/// Why a node does not sign.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct NotSigning<'a> {
+    /// The node's own words.
+    pub reason: &'a str,
+    /// What to do. Empty if a node of an earlier release has stopped.
+    pub advice: &'a str,
+    /// Whether it has stopped for good. Otherwise it signs again when the cause is gone.
+    pub has_stopped: bool,
+}
+
+/// Why a node does not sign; `None` if it does.
+pub fn not_signing(says: &NodeStatus) -> Option<NotSigning<'_>> {
+    if !says.cosigning_stopped.is_empty() {
+        return Some(NotSigning {
+            reason: says.cosigning_stopped.trim_end(),
+            advice: &says.cosigning_advice,
+            has_stopped: true,
+        });
+    }
+    REASONS.iter().find_map(|&(beginning, advice)| {
+        let mut sentences = says.problems.iter().chain(&says.warnings);
+        let sentence = sentences.find(|sentence| sentence.starts_with(beginning))?;
+        Some(NotSigning {
+            reason: sentence.strip_prefix(COSIGNING).unwrap_or(sentence),
+            advice,
+            has_stopped: false,
+        })
+    })
+}
+
+/// Whether a node refuses every request to sign. A node that is only slow does not.
+pub(super) fn refuses(says: &NodeStatus) -> bool {
+    says.problems.iter().any(|it| it.starts_with(COSIGNING))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn node(problems: &[&str], warnings: &[&str]) -> NodeStatus {
+        let owned = |sentences: &[&str]| sentences.iter().map(ToString::to_string).collect();
+        NodeStatus {
+            problems: owned(problems),
+            warnings: owned(warnings),
+            ..NodeStatus::default()
+        }
+    }
+
+    #[test]
+    fn not_signing_names_every_reason_of_the_node() {
+        for sentence in [
+            "cosigning: signs nothing while its clock leads the others'",
+            "cosigning: another node has another tree or state, and no majority agrees with this node",
+            "cosigning: has signed nothing for 6 s: its root differs from the one that it should sign",
+            "cosigning: a reason of a later release",
+            "log: this log was replaced by a recovery and continues under another origin",
+            "initialized: waits for `tally cluster init`",
+            "store: the disk failed",
+            "store: the disk has finished no write for 4 s",
+            "address: the other nodes answer this one and do not reach it at n2:7101",
+            "leader: no majority: nothing can be recorded; 1 of 3 nodes respond",
+            "caught_up: 1001 entries behind the leader",
+        ] {
+            for says in [node(&[sentence], &[]), node(&[], &[sentence])] {
+                let found = not_signing(&says).expect(sentence);
+                assert!(sentence.ends_with(found.reason) && !found.has_stopped);
+            }
+        }
+    }
+
+    #[test]
+    fn not_signing_ignores_faults_of_a_node_that_signs() {
+        let says = node(
+            &["taking_submissions: drained by an administrator; it may be stopped"],
+            &[
+                "clock: 3600 s behind the other nodes' clocks",
+                "store: the disk is nearly full; reports are refused",
+                "log_time: headquarters' time is 3600 s ahead of the nodes' clocks",
+                "receipts: 2 recorded reports have waited 11 s for a majority of cosignatures",
+            ],
+        );
+        assert_eq!(not_signing(&says), None);
+    }
+
+    #[test]
+    fn refuses_ignores_a_slow_node() {
+        let sentence = "cosigning: has signed nothing for 6 s";
+        assert!(refuses(&node(&[sentence], &[])));
+        assert!(!refuses(&node(&[], &[sentence])));
+    }
+}
