@@ -438,10 +438,10 @@ impl Core {
 
     /// Records a peer's clock, received now.
     pub(crate) fn hear_clock(&self, peer: u64, clock: UnixSeconds) {
-        let (own, clock) = (self.clock.seconds().get(), clock.get());
-        let lead = i64::try_from(i128::from(clock).saturating_sub(i128::from(own)));
-        let lead = lead.unwrap_or(i64::MAX);
-        self.observed().hear_clock(peer, lead, self.uptime());
+        let (own, now) = (self.clock.since_epoch(), self.uptime());
+        self.observed().clocks.hear(peer, clock, own, now);
+        let lead = i128::from(clock.get()).saturating_sub(own.as_secs().into());
+        let lead = i64::try_from(lead).unwrap_or(i64::MAX);
         if let Some(name) = self.name_of(peer) {
             self.metrics.peer_clock_skew.set(&name, lead);
         }
@@ -449,12 +449,9 @@ impl Core {
 
     /// The current time on the peers heard lately, estimated from their last messages.
     pub(crate) fn heard_clocks(&self) -> Vec<UnixSeconds> {
-        let (own, now) = (self.clock.seconds().get(), self.uptime());
         let observed = self.observed();
-        let leads = observed.clock_leads(now);
-        leads
-            .map(|lead| UnixSeconds::new(own.saturating_add_signed(lead)))
-            .collect()
+        let times = observed.clocks.times(self.uptime());
+        times.map(|time| UnixSeconds::new(time.as_secs())).collect()
     }
 
     /// What this node has observed lately. Do not keep the lock during slow work.

@@ -114,7 +114,7 @@ impl Succession {
         if note.is_none() {
             return Err(other("no earlier leaf derives it"));
         }
-        let at = core.clock.millis();
+        let at = core.stamp();
         let command = match leaf.manifest() {
             Some(manifest) => Command::manifest(at, entry, self.files_of(manifest)),
             None => Command::note(at, entry),
@@ -139,7 +139,7 @@ impl Succession {
         core: &Arc<Core>,
         level: RuleLevel,
     ) -> Result<Outcome, Status> {
-        let at = core.clock.millis();
+        let at = core.stamp();
         let files = self.files_of(&self.manifest);
         let command = Command::manifest(at, self.note.clone(), files);
         Ok(submission::record_first(core, command, level).await?)

@@ -97,7 +97,7 @@ impl Cluster for Service {
         let caller = Caller::of(request.extensions());
         let SucceedRequest { manifest, files } = request.into_inner();
         let files = files.into_iter().map(Vec::from).collect();
-        let command = Command::manifest(self.core.clock.millis(), manifest, files);
+        let command = Command::manifest(self.core.stamp(), manifest, files);
         let outcome = submission::record(&self.core, &caller, command).await?;
         let result = if let Outcome::Refused { refusal, .. } = &outcome {
             Some(succeed_response::Result::Refused(Refusal::from(refusal)))

@@ -134,7 +134,7 @@ impl Election for Service {
             start.members.admit(&self.core)?;
             let level = start.members.found(&self.core).await?;
             submission::open_for_notes(&self.core)?;
-            let command = Command::manifest(self.core.clock.millis(), start.note, start.files);
+            let command = Command::manifest(self.core.stamp(), start.note, start.files);
             let outcome = submission::record_first(&self.core, command, level).await?;
             Ok(answer(&self.core, &outcome))
         };

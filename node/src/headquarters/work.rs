@@ -46,7 +46,7 @@ pub(crate) fn take<'a>(
 
 async fn refusal(core: &Arc<Core>, command: &Command) -> Result<Option<Refusal>, NotRecorded> {
     let command = serde_json::to_vec(command).unwrap_or_default();
-    let clock = core.clock.millis().get();
+    let clock = core.now().get();
     let judging = core.read_tables(ReadFor::Chair, move |_, tables| {
         headquarters::refusal(tables, clock, &command)
     });
@@ -72,8 +72,7 @@ pub(crate) fn carry<'a>(
 pub(crate) async fn propose(core: &Arc<Core>, command: Bytes) -> Result<Answer, replica::Error> {
     let ready = ready(core).await;
     ready.map_err(|what| replica::Error::Invalid { what })?;
-    let at = core.clock.millis();
-    core.replica.propose_work(at, command).await
+    core.replica.propose_work(core.stamp(), command).await
 }
 
 /// Checks that every node applies headquarters' work. An earlier release skips it, and would have only part of the work
@@ -129,7 +128,7 @@ pub(crate) struct WaitingWork {
 
 /// Reads the waiting work. Units under review in the ledger count as waiting, unless a reviewer is working on them.
 pub(crate) fn waits<T: Tables>(core: &Core, tables: &T) -> Result<WaitingWork, Fault> {
-    let work = Headquarters::new(tables, core.clock.millis().get());
+    let work = Headquarters::new(tables, core.now().get());
     let mut queues = work.queues()?;
     let review = queues.iter_mut().find(|queue| queue.queue == Queue::Review);
     if let Some(review) = review.filter(|_| work.is_open().unwrap_or(false)) {
@@ -167,7 +166,7 @@ fn mailbox_silent_since_recovery<T: Tables>(
     };
     let since = active.manifest.header.time.get();
     let is_recovered = active.manifest.origin != first.origin;
-    Ok(is_recovered.then(|| core.clock.seconds().get().saturating_sub(since)))
+    Ok(is_recovered.then(|| core.now_seconds().saturating_sub(since)))
 }
 
 /// Reads headquarters' work as this node has applied it.
@@ -177,6 +176,6 @@ where
     F: FnOnce(&Headquarters<'_, FrozenTables<'_>>) -> Result<T, Fault> + Send + 'static,
 {
     core.read_tables(ReadFor::Chair, move |core, tables| {
-        work(&Headquarters::new(tables, core.clock.millis().get()))
+        work(&Headquarters::new(tables, core.now().get()))
     })
 }

@@ -97,7 +97,7 @@ fn canary<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<CanaryReports, F
     let Some(unit) = units.find(|unit| unit.id.is_canary()) else {
         return Ok(CanaryReports::NoUnit);
     };
-    let (mut ages, now) = (Vec::new(), core.clock.seconds().get());
+    let (mut ages, now) = (Vec::new(), core.now_seconds());
     let mut next = view.head(&unit.id)?.map(|head| head.index);
     for _ in 0..CANARY_REPORTS {
         let Some(index) = next else { break };

@@ -80,7 +80,7 @@ async fn chairs(core: &Arc<Core>) {
     let mut counties = Vec::new();
     if (1..=CHAIRS_SECONDS).contains(&left) {
         let reading = core.read_tables(ReadFor::Node, |core, tables| {
-            Headquarters::new(tables, core.clock.millis().get()).chairs_by_county()
+            Headquarters::new(tables, core.now().get()).chairs_by_county()
         });
         counties = reading.await.unwrap_or_default();
     }

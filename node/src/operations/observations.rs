@@ -9,6 +9,7 @@ use ledger::RuleLevel;
 use proto::raft::cosign_response::Refusal;
 use witness::gossip::FRESH;
 
+use crate::consensus::cluster_clock::PeerClocks;
 use crate::process::backlog::Backlog;
 
 /// How long after its last message a leader counts as active, and another node as present. The leader is called twice a
@@ -18,8 +19,8 @@ pub(crate) const LATELY: Duration = Duration::from_secs(2);
 /// The observations. All times are measured since the start of the process.
 #[derive(Debug, Default)]
 pub(crate) struct Observations {
-    /// How many seconds each peer's clock leads this node's, and when the peer last sent its time.
-    clocks: BTreeMap<u64, (i64, Duration)>,
+    /// The peers' clocks. A peer that sends its time also counts as present.
+    pub(crate) clocks: PeerClocks,
     /// When another node last called this one.
     called: Option<Duration>,
     /// Since when other nodes answer this one although none of them calls it.
@@ -62,11 +63,6 @@ struct Refusing {
 }
 
 impl Observations {
-    /// Records the clock of a peer. The peer then also counts as present.
-    pub(crate) fn hear_clock(&mut self, peer: u64, lead: i64, now: Duration) {
-        self.clocks.insert(peer, (lead, now));
-    }
-
     /// Records whether a node can apply work of headquarters.
     pub(crate) fn hear_work(&mut self, peer: u64, knows: bool) {
         if knows {
@@ -140,18 +136,11 @@ impl Observations {
         self.unreviewed.map(|since| now.saturating_sub(since))
     }
 
-    /// How many seconds the peers' clocks lead this node's, for peers heard lately.
-    pub(crate) fn clock_leads(&self, now: Duration) -> impl Iterator<Item = i64> {
-        let fresh = move |at: Duration| now.saturating_sub(at) <= FRESH;
-        let clocks = self.clocks.values().filter(move |(_, at)| fresh(*at));
-        clocks.map(|(lead, _)| *lead)
-    }
-
     /// The number of voters that were heard lately. Node `own` counts as one of them.
     pub(crate) fn present(&self, voters: &BTreeSet<u64>, own: u64, now: Duration) -> usize {
         let is_heard = |voter: &u64| {
-            let heard = self.clocks.get(voter);
-            heard.is_some_and(|(_, at)| now.saturating_sub(*at) <= LATELY)
+            let silence = self.clocks.silence_of(*voter, now);
+            silence.is_some_and(|silence| silence <= LATELY)
         };
         let present = voters.iter().filter(|one| **one == own || is_heard(one));
         present.count()
@@ -244,8 +233,10 @@ mod tests {
     fn present_counts_nodes_that_answered_lately() {
         let (mut observed, voters) = (Observations::default(), BTreeSet::from([1, 2, 3]));
         assert_eq!(observed.present(&voters, 1, at(9)), 1);
-        observed.hear_clock(2, 0, at(9));
-        observed.hear_clock(4, 0, at(9));
+        for peer in [2, 4] {
+            let sent = note::UnixSeconds::new(0);
+            observed.clocks.hear(peer, sent, at(0), at(9));
+        }
         assert_eq!(observed.present(&voters, 1, at(11)), 2);
         assert_eq!(observed.present(&voters, 1, at(12)), 1);
     }

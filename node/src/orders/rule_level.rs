@@ -63,7 +63,7 @@ pub(crate) async fn raise_when_due(core: &Arc<Core>) -> Result<(), ReadError> {
     if core.replica.read_status(|status| status.leader != own) || !core.has_begun()? {
         return Ok(());
     }
-    let nothing = Command::note(core.clock.millis(), Vec::new());
+    let nothing = Command::note(core.stamp(), Vec::new());
     match core.replica.propose_raising(nothing, level).await {
         // The ledger refuses the empty note, but the entry still raises the level.
         Ok(_refused) => tracing::info!(%level, "the rule level was raised"),

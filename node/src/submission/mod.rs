@@ -75,7 +75,7 @@ pub(crate) fn take<'a>(
         let metrics = &core.metrics;
         let arrived = Instant::now();
         let _caller = core.awaited.count_caller();
-        let command = Command::note(core.clock.millis(), note);
+        let command = Command::note(core.stamp(), note);
         let outcome = record(core, caller, command).await.inspect_err(|error| {
             metrics
                 .submissions

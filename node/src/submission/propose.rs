@@ -104,6 +104,8 @@ pub(crate) fn record_forwarded(
     Box::pin(async move {
         let level = founding_level(core, logged.rule_level)?;
         let mut command = logged.command;
+        // A node of an earlier release sends the time of its own clock.
+        command.at = core.stamp();
         if !authentic {
             let (looked_at, found) = look(core, command).await.map_err(fatal)?;
             command = looked_at;

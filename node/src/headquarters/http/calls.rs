@@ -33,7 +33,7 @@ pub(crate) async fn call(
     };
     let own = id.clone();
     let read = core.read_tables(ReadFor::Chair, move |core, tables| {
-        let work = Headquarters::new(tables, core.clock.millis().get());
+        let work = Headquarters::new(tables, core.now().get());
         let asked = work.asked_for_call(&question)?;
         if !asked.is_ok_and(|asked| asked == own.as_str()) {
             return Ok((false, None));

@@ -62,7 +62,7 @@ pub(super) async fn shown(
 ) -> Result<Response, Problem> {
     let waits = waiting.waits(core).await?;
     let reading = core.read_tables(ReadFor::Chair, move |core, tables| {
-        let work = Headquarters::new(tables, core.clock.millis().get());
+        let work = Headquarters::new(tables, core.now().get());
         let view = View::new(tables);
         let signed_in = match session {
             Some(session) => work.signed_in(&session)?,

@@ -24,12 +24,9 @@ pub(crate) async fn room(
     if person.is_none_or(|person| person.role != Role::Supervisor) {
         return Err(Refusal::NotYours.into());
     }
-    let (came, seconds) = timeline
-        .read(&core)
-        .await?
-        .came_lately(core.clock.seconds().get());
+    let (came, seconds) = timeline.read(&core).await?.came_lately(core.now_seconds());
     let reading = core.read_tables(ReadFor::Chair, move |core, tables| {
-        let work = Headquarters::new(tables, core.clock.millis().get());
+        let work = Headquarters::new(tables, core.now().get());
         let view = View::new(tables);
         let roster = view.shared_roster()?;
         let mut units = roster.iter().flat_map(|roster| roster.units());

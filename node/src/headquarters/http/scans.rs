@@ -115,7 +115,7 @@ pub(crate) async fn list(
 ) -> Result<Response, Problem> {
     check_viewer(&caller)?;
     let reading = core.read_tables(ReadFor::Chair, |core, tables| {
-        let scans = Headquarters::new(tables, core.clock.millis().get()).scans()?;
+        let scans = Headquarters::new(tables, core.now().get()).scans()?;
         let roster = View::new(tables).shared_roster()?;
         let listed = scans.into_iter().map(|scan| {
             let id = UnitId::parse(&scan.unit).ok();

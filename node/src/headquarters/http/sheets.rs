@@ -51,7 +51,7 @@ pub(crate) async fn list(
     person.ok_or(Refusal::NotYours)?;
     let night = timeline.read(&core).await?;
     let reading = core.read_tables(ReadFor::Chair, move |core, tables| {
-        let work = Headquarters::new(tables, core.clock.millis().get());
+        let work = Headquarters::new(tables, core.now().get());
         let Some(roster) = View::new(tables).shared_roster()? else {
             return Ok(Vec::new());
         };

@@ -1,0 +1,215 @@
+//! The cluster's time: the time of day on which the nodes' clocks agree.
+//!
+//! The log keeps the latest time of all its commands, and headquarters works by that time. One command from a fast
+//! clock would therefore stop sessions, PIN locks and queue ages until the real time catches up. So commands get the
+//! cluster's time, which one wrong clock cannot move forward.
+//!
+//! ```text
+//! clocks heard, with this node's   the cluster's time
+//! one                              the earlier of it and the last agreement; without one, unknown
+//! two, four                        the median of them and the last agreement; without one, the earlier median
+//! three, five                      their median
+//! ```
+//! Other nodes' times advance by this node's monotonic clock, so a jump of this node's time of day does not move them.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use ledger::UnixMillis;
+use note::UnixSeconds;
+use witness::gate::MAX_LEAD_SECONDS;
+use witness::gossip::FRESH;
+
+use crate::Core;
+
+/// A clock that is this close to the median counts as right. Nodes send whole seconds, and a message takes some time.
+const PRECISION: Duration = Duration::from_secs(2);
+
+impl Core {
+    /// The time for a new command. If the cluster's time is unknown, it is 0, which leaves the log's time as it is.
+    pub(crate) fn stamp(&self) -> UnixMillis {
+        self.cluster_time().map(millis).unwrap_or_default()
+    }
+
+    /// The time for reads that are compared with times in the log. If the cluster's time is unknown, it is this
+    /// node's.
+    pub(crate) fn now(&self) -> UnixMillis {
+        self.cluster_time()
+            .map_or_else(|| self.clock.millis(), millis)
+    }
+
+    /// [`Self::now`] in whole seconds.
+    pub(crate) fn now_seconds(&self) -> u64 {
+        self.now().get() / 1_000
+    }
+
+    /// The cluster's time since the Unix epoch; `None` while no other node has confirmed or outvoted this node's clock.
+    pub(crate) fn cluster_time(&self) -> Option<Duration> {
+        let (own, uptime) = (self.clock.since_epoch(), self.uptime());
+        let agreed = self.observed().clocks.agreed(own, uptime);
+        agreed.or_else(|| {
+            let members = self.replica.read_status(|it| it.members.nodes.len());
+            (members == 1).then_some(own)
+        })
+    }
+}
+
+fn millis(time: Duration) -> UnixMillis {
+    UnixMillis::new(u64::try_from(time.as_millis()).unwrap_or(u64::MAX))
+}
+
+/// The other nodes' clocks. `uptime` is always the time since the start of this process.
+#[derive(Debug, Default)]
+pub(crate) struct PeerClocks {
+    readings: BTreeMap<u64, Reading>,
+    /// The last time on which a peer and this node agreed. It decides between two clocks that differ later.
+    agreement: Option<Reading>,
+}
+
+/// A time of day, and when this node learned it.
+#[derive(Debug, Clone, Copy)]
+struct Reading {
+    time: Duration,
+    uptime: Duration,
+}
+
+impl Reading {
+    fn time_at(self, uptime: Duration) -> Duration {
+        self.time.saturating_add(self.age(uptime))
+    }
+
+    fn age(self, uptime: Duration) -> Duration {
+        uptime.saturating_sub(self.uptime)
+    }
+}
+
+impl PeerClocks {
+    /// Records the time that a peer has sent while this node's clock showed `own`.
+    pub(crate) fn hear(&mut self, peer: u64, sent: UnixSeconds, own: Duration, uptime: Duration) {
+        let time = Duration::from_secs(sent.get());
+        self.readings.insert(peer, Reading { time, uptime });
+        if time.abs_diff(own).as_secs() <= MAX_LEAD_SECONDS {
+            let time = time.min(own);
+            self.agreement = Some(Reading { time, uptime });
+        }
+    }
+
+    /// How long ago a peer last sent its time.
+    pub(crate) fn silence_of(&self, peer: u64, uptime: Duration) -> Option<Duration> {
+        self.readings.get(&peer).map(|reading| reading.age(uptime))
+    }
+
+    /// The current times of the peers that were heard lately.
+    pub(crate) fn times(&self, uptime: Duration) -> impl Iterator<Item = Duration> {
+        let readings = self.readings.values();
+        let fresh = readings.filter(move |reading| reading.age(uptime) <= FRESH);
+        fresh.map(move |reading| reading.time_at(uptime))
+    }
+
+    /// The cluster's time, by the table at the head of this file.
+    fn agreed(&self, own: Duration, uptime: Duration) -> Option<Duration> {
+        let mut times: Vec<Duration> = self.times(uptime).chain([own]).collect();
+        if times.len() == 1 || times.len().is_multiple_of(2) {
+            times.extend(self.agreement.map(|reading| reading.time_at(uptime)));
+        }
+        if times.len() == 1 {
+            return None;
+        }
+        times.sort_unstable();
+        let median = *times.get(times.len().saturating_sub(1) >> 1)?;
+        let is_right = own.abs_diff(median) <= PRECISION;
+        Some(if is_right { own } else { median })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const START: u64 = 1_000_000;
+    const DAY: i64 = 86_400;
+
+    /// A clock that is `error` seconds ahead, in this second of the process.
+    fn clock(second: u64, error: i64) -> Duration {
+        Duration::from_secs((START + second).saturating_add_signed(error))
+    }
+
+    /// Each message is the second in which it arrives, the peer, the peer's error and this node's error. `expected` is
+    /// the error of the cluster's time in second 100, when this node's error is `own`.
+    #[track_caller]
+    fn check(messages: &[(u64, u64, i64, i64)], own: i64, expected: Option<i64>) {
+        let mut clocks = PeerClocks::default();
+        for &(second, peer, error, own) in messages {
+            let sent = UnixSeconds::new(clock(second, error).as_secs());
+            clocks.hear(peer, sent, clock(second, own), Duration::from_secs(second));
+        }
+        assert_eq!(
+            clocks.agreed(clock(100, own), Duration::from_secs(100)),
+            expected.map(|error| clock(100, error))
+        );
+    }
+
+    #[test]
+    fn agreed_ignores_one_wrong_clock_of_three() {
+        for error in [DAY, 30, -30, -DAY] {
+            check(&[(99, 2, error, 0), (99, 3, 0, 0)], 0, Some(0));
+            check(&[(99, 2, 0, error), (99, 3, 0, error)], error, Some(0));
+        }
+    }
+
+    #[test]
+    fn agreed_ignores_two_wrong_clocks_of_five() {
+        for error in [DAY, -DAY] {
+            let right = [2, 3, 4].map(|peer| (99, peer, 0, error));
+            let messages = [&right[..], &[(99, 5, error, error)]].concat();
+            check(&messages, error, Some(0));
+        }
+    }
+
+    #[test]
+    fn agreed_ignores_a_jump_since_the_last_message() {
+        for error in [DAY, -DAY] {
+            check(&[(97, 2, 0, 0), (97, 3, 0, 0)], error, Some(0));
+            check(&[(97, 2, 0, error), (97, 3, 0, error)], 0, Some(0));
+        }
+    }
+
+    #[test]
+    fn agreed_is_unknown_without_a_second_clock() {
+        check(&[], DAY, None);
+        check(&[(10, 2, 0, DAY)], DAY, None);
+    }
+
+    #[test]
+    fn agreed_takes_the_earlier_of_two_clocks_that_never_agreed() {
+        check(&[(99, 2, DAY, 0)], 0, Some(0));
+        check(&[(99, 2, 0, DAY)], DAY, Some(0));
+        check(&[(99, 2, -DAY, 0)], 0, Some(-DAY));
+    }
+
+    #[test]
+    fn agreed_decides_between_two_clocks_by_the_last_agreement() {
+        for error in [DAY, -DAY] {
+            check(&[(10, 3, 0, 0), (99, 2, error, 0)], 0, Some(0));
+            check(&[(10, 3, 0, 0), (99, 2, 0, error)], error, Some(0));
+        }
+        check(&[(99, 2, 50, 0)], 0, Some(0));
+        check(&[(10, 3, 0, 0)], DAY, Some(0));
+    }
+
+    #[test]
+    fn agreed_follows_clocks_that_were_all_corrected() {
+        for error in [DAY, -DAY] {
+            check(&[(10, 3, error, error), (99, 2, 0, 0)], 0, Some(0));
+        }
+    }
+
+    #[test]
+    fn agreed_keeps_the_milliseconds_of_a_right_clock() {
+        let (mut clocks, own) = (PeerClocks::default(), Duration::from_millis(9_750));
+        for peer in [2, 3] {
+            clocks.hear(peer, UnixSeconds::new(9), own, Duration::ZERO);
+        }
+        assert_eq!(clocks.agreed(own, Duration::ZERO), Some(own));
+    }
+}
