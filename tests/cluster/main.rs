@@ -40,6 +40,8 @@ mod kills;
 #[cfg(test)]
 mod levels;
 #[cfg(test)]
+mod log_time;
+#[cfg(test)]
 mod membership;
 #[cfg(test)]
 mod network;

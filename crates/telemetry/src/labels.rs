@@ -214,6 +214,8 @@ label! {
         Cosigning = "cosigning",
         /// Its clock agrees with the others'.
         Clock = "clock",
+        /// The log's time is not ahead of the nodes' clocks.
+        LogTime = "log_time",
         /// The other nodes reach it, at the address in its configuration.
         Address = "address",
         /// It exchanges large messages with the other nodes, in both directions.

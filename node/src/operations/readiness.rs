@@ -5,6 +5,7 @@
 
 mod clock;
 mod links;
+mod log_time;
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -131,6 +132,7 @@ pub(crate) fn checks(core: &Core) -> Vec<ReadinessCheck> {
         ),
         check(NodeCheck::Cosigning, cosigning(core)),
         check(NodeCheck::Clock, ClockLead::of(core).check()),
+        check(NodeCheck::LogTime, log_time::check(core)),
         check(NodeCheck::Address, address_of(core, &status)),
         check(
             NodeCheck::Links,

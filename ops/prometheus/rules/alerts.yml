@@ -160,6 +160,18 @@ groups:
           runbook: ops/runbooks/TallyQueueUnattended.md
           runbook_url: "{{ $externalURL }}/user/runbooks/TallyQueueUnattended.md"
 
+      # While the log's time stands still, no item ages, and the alert for queues cannot fire.
+      - alert: TallyLogTimeAhead
+        expr: max(tally_check_failed{job="tally", check="log_time"}) == 1
+        for: 30s
+        labels:
+          severity: page
+        annotations:
+          summary: "Headquarters' time is ahead of the nodes' clocks, and stands still."
+          description: "Sessions, PIN locks and waiting items do not age; `tally status` says for how long."
+          runbook: ops/runbooks/TallyLogTimeAhead.md
+          runbook_url: "{{ $externalURL }}/user/runbooks/TallyLogTimeAhead.md"
+
       # With `min`, a node that has missed the release or whose clock is ahead raises no alert. Nodes without a log
       # do not know the rules.
       - alert: TallyEmbargoOverdue

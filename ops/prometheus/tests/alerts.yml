@@ -828,6 +828,27 @@ tests:
               runbook: ops/runbooks/TallyWitnessConflict.md
               runbook_url: "/user/runbooks/TallyWitnessConflict.md"
 
+  - name: the log's time is ahead on every node, and one alert says so
+    interval: 5s
+    input_series:
+      - series: tally_check_failed{job="tally", instance="n1", check="log_time"}
+        values: 0 0 1x20
+      - series: tally_check_failed{job="tally", instance="n2", check="log_time"}
+        values: 0 0 1x20
+    alert_rule_test:
+      - eval_time: 30s
+        alertname: TallyLogTimeAhead
+        exp_alerts: []
+      - eval_time: 60s
+        alertname: TallyLogTimeAhead
+        exp_alerts:
+          - exp_labels: { severity: page }
+            exp_annotations:
+              summary: "Headquarters' time is ahead of the nodes' clocks, and stands still."
+              description: "Sessions, PIN locks and waiting items do not age; `tally status` says for how long."
+              runbook: ops/runbooks/TallyLogTimeAhead.md
+              runbook_url: "/user/runbooks/TallyLogTimeAhead.md"
+
   - name: a node with a wrong clock, and one that an administrator has drained
     interval: 5s
     external_url: http://prometheus.example

@@ -1,0 +1,28 @@
+//! Compares the log's time with the cluster's. The log's time never goes back: while it is ahead, no time passes at
+//! headquarters.
+
+use std::time::Duration;
+
+use ledger::View;
+use witness::gate::MAX_LEAD_SECONDS;
+
+use super::Readiness;
+use crate::Core;
+
+/// Only warns, because reports and receipts do not depend on the log's time.
+pub(super) fn check(core: &Core) -> Readiness {
+    // If the state cannot be read, the read itself ends the node.
+    let logged = core.read_here(|_, tables| View::new(tables).last_time());
+    let (Ok(logged), Some(now)) = (logged, core.cluster_time()) else {
+        return Readiness::Passed;
+    };
+    let lead = Duration::from_millis(logged.get()).saturating_sub(now);
+    if lead.as_secs() <= MAX_LEAD_SECONDS {
+        return Readiness::Passed;
+    }
+    Readiness::Warning(format!(
+        "headquarters' time is {} s ahead of the nodes' clocks and stands still; see \
+         ops/runbooks/TallyLogTimeAhead.md",
+        lead.as_secs()
+    ))
+}

@@ -1,0 +1,193 @@
+//! The log's time, by which headquarters works, follows the majority of the nodes' clocks. If it is ahead, the nodes
+//! say so.
+
+use std::fs;
+use std::time::Duration;
+
+use client_core::clock::{Clock as _, SystemClock};
+use headquarters::{Act, Role};
+use ledger::View;
+use replica::rocks::RocksState;
+use tests::cluster::beside_this_program;
+use tests::desks::Headquarters;
+use tests::program;
+use tests::stage::Stage;
+use tokio::process::Command;
+
+use super::clocks::faketime;
+use super::ports::{carry, get};
+use super::released_node;
+use super::switched::Switched;
+
+const HOUR: i64 = 3_600;
+
+/// After this time, the cluster counts as failed.
+const END: Duration = Duration::from_secs(30);
+
+async fn open() -> Switched {
+    Switched::set_up(Stage::prepare_patient(8).unwrap(), "clock.c").await
+}
+
+/// Puts a node's clock ahead by `seconds`, at once.
+fn set_clock(switched: &Switched, ordinal: u64, seconds: i64) {
+    let switch = switched.switch(ordinal);
+    let next = switch.with_extension("next");
+    fs::write(&next, seconds.to_string()).unwrap();
+    fs::rename(next, switch).unwrap();
+}
+
+/// Sends the report of unit `n` to one node until that node gives a receipt.
+async fn report_through(stage: &Stage, ordinal: u64, n: usize) {
+    let (note, index) = (
+        stage.note(n).unwrap(),
+        usize::try_from(ordinal).unwrap() - 1,
+    );
+    let receipted = stage.cluster.wait("a receipt", END, async || {
+        carry(stage, index, note.bytes()).await.ok()?.receipt
+    });
+    receipted.await.unwrap();
+}
+
+/// Waits until a node's checks contain these words.
+async fn shows(stage: &Stage, ordinal: u64, words: &str) {
+    let operations = stage.cluster.operations(ordinal).unwrap();
+    let shown = stage.cluster.wait(words, END, async || {
+        let (_, checks) = get(operations, "/readyz?verbose").await.ok()?;
+        checks.contains(words).then_some(())
+    });
+    shown.await.unwrap();
+}
+
+/// Waits until every other node sees the clock of node `peer` ahead by the expected seconds.
+async fn wait_until_heard(stage: &Stage, peer: u64, is_expected: fn(f64) -> bool) {
+    let series = format!("tally_peer_clock_skew_seconds{{peer=\"n{peer}\"}} ");
+    for ordinal in stage
+        .cluster
+        .ordinals()
+        .into_iter()
+        .filter(|it| *it != peer)
+    {
+        let operations = stage.cluster.operations(ordinal).unwrap();
+        let heard = stage.cluster.wait(&series, END, async || {
+            let (_, metrics) = get(operations, "/metrics").await.ok()?;
+            let skew = metrics.lines().find_map(|it| it.strip_prefix(&series))?;
+            is_expected(skew.parse().ok()?).then_some(())
+        });
+        heard.await.unwrap();
+    }
+}
+
+/// Stops a node, and returns by how many whole hours the time of its log is ahead, to the nearest one.
+async fn hours_ahead(stage: &Stage, ordinal: u64) -> u64 {
+    stage.cluster.caught_up(ordinal).await.unwrap();
+    stage.cluster.stop(ordinal).await.unwrap();
+    let data = stage.cluster.folder(ordinal).unwrap().join("data");
+    let state = RocksState::open(&store::DataDir::lock(&data).unwrap()).unwrap();
+    let logged = View::new(&state).last_time().unwrap().get() / 1_000;
+    let lead = (logged + 1_800).checked_sub(SystemClock::start().unix().get());
+    lead.expect("the log's time is behind") / 3_600
+}
+
+/// Each clock in turn jumps, so the leader's does too. The commands follow the jump at once, before the next gossip.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn log_time_ignores_a_clock_that_jumps_ahead() {
+    let switched = open().await;
+    let stage = &switched.stage;
+    let people = [("Ada", Role::Operator)];
+    let headquarters = Headquarters::open(&stage.cluster, &people).await.unwrap();
+    let operator = headquarters.sign_in(1, "desk").await.unwrap();
+    for (n, ordinal) in stage.cluster.ordinals().into_iter().enumerate() {
+        set_clock(&switched, ordinal, HOUR);
+        report_through(stage, ordinal, n).await;
+        let desk = operator.act(Act::Stay).await.unwrap();
+        let shown = desk.time.unwrap() / 1_000;
+        assert!(shown < SystemClock::start().unix().get() + 60, "n{ordinal}");
+        // Two wrong clocks are a majority, so the others must hear of the correction before the next jump.
+        wait_until_heard(stage, ordinal, |skew| skew > 60.0).await;
+        set_clock(&switched, ordinal, 0);
+        wait_until_heard(stage, ordinal, |skew| skew.abs() < 60.0).await;
+    }
+    assert_eq!(hours_ahead(stage, 1).await, 0);
+}
+
+/// Node 3 is down. Nodes 1 and 2 have just started, so neither has ever heard a right clock but its own.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn log_time_ignores_a_fast_clock_at_the_start_of_two_nodes() {
+    let switched = open().await;
+    let stage = &switched.stage;
+    stage.report(0).await.unwrap();
+    for ordinal in stage.cluster.ordinals() {
+        stage.cluster.kill(ordinal).await.unwrap();
+    }
+    set_clock(&switched, 1, HOUR);
+    switched.start(1);
+    switched.start(2);
+    report_through(stage, 1, 1).await;
+    report_through(stage, 2, 2).await;
+    assert_eq!(hours_ahead(stage, 2).await, 0);
+}
+
+/// Both followers go an hour ahead, so the leader's clock is the slow one. Afterwards the followers go back.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn log_time_follows_the_majority_and_is_named_when_ahead() {
+    let switched = open().await;
+    let stage = &switched.stage;
+    let leader = stage.cluster.leader().await.unwrap();
+    let mut followers = stage.cluster.ordinals();
+    followers.retain(|ordinal| *ordinal != leader);
+    for follower in &followers {
+        set_clock(&switched, *follower, HOUR);
+    }
+    shows(stage, leader, "behind the other nodes' clocks").await;
+    report_through(stage, leader, 0).await;
+    // The clocks agree on the log's time so far.
+    shows(stage, leader, "[+]log_time ok").await;
+    for follower in &followers {
+        set_clock(&switched, *follower, 0);
+    }
+
+    let warning = "[!]log_time warning: headquarters' time is ";
+    shows(stage, leader, warning).await;
+    report_through(stage, leader, 1).await;
+    for words in ["status", "doctor"] {
+        let mut command = Command::from(program::for_election_of(&stage.cluster).unwrap());
+        let output = command.arg(words).output().await.unwrap();
+        let said = String::from_utf8(output.stdout).unwrap();
+        assert_eq!(output.status.code(), Some(5), "{said}");
+        assert!(said.contains("TallyLogTimeAhead"), "{said}");
+    }
+    let operations = stage.cluster.operations(leader).unwrap();
+    let (_, metrics) = get(operations, "/metrics").await.unwrap();
+    assert!(metrics.contains("tally_check_failed{check=\"log_time\"} 1"));
+    assert_eq!(hours_ahead(stage, leader).await, 1);
+}
+
+/// Node 3 runs the last release. It starts after the others have elected a leader, and forwards a report.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "runs with ./ops/test --only ops; needs the tools that ./ops/test installs"]
+async fn log_time_ignores_the_fast_clock_of_an_earlier_release() {
+    let mut stage = Stage::prepare_patient(2).unwrap();
+    stage.cluster.run_program(released_node::newest());
+    let stage = stage.run().await.unwrap();
+    let library = faketime();
+    let fast = [
+        "env",
+        &library,
+        "FAKETIME=+1h",
+        "FAKETIME_DONT_FAKE_MONOTONIC=1",
+    ];
+    for ordinal in stage.cluster.ordinals() {
+        stage.cluster.caught_up(ordinal).await.unwrap();
+    }
+    for ordinal in stage.cluster.ordinals() {
+        stage.cluster.kill(ordinal).await.unwrap();
+    }
+    let this_release = beside_this_program("tally-node").unwrap();
+    for ordinal in [1, 2] {
+        stage.cluster.start_program(ordinal, &this_release).unwrap();
+    }
+    report_through(&stage, 1, 0).await;
+    stage.cluster.start_behind(3, &fast).unwrap();
+    report_through(&stage, 3, 1).await;
+    assert_eq!(hours_ahead(&stage, 1).await, 0);
+}
