@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
+use super::filter::{Filter, Header};
+
 /// The faults of one direction.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Link {
@@ -91,6 +93,7 @@ pub(super) struct Links {
 #[derive(Debug)]
 struct State {
     set: BTreeMap<(u64, u64), Link>,
+    filters: Vec<Filter>,
     random_bits: u64,
     count: Count,
 }
@@ -99,6 +102,7 @@ impl Links {
     pub(super) fn new(nodes: u64, seed: u64) -> Self {
         let state = State {
             set: BTreeMap::new(),
+            filters: Vec::new(),
             random_bits: seed | 1,
             count: Count::default(),
         };
@@ -116,8 +120,14 @@ impl Links {
         self.state().set.insert((from, to), link);
     }
 
+    pub(super) fn add_filter(&self, filter: Filter) {
+        self.state().filters.push(filter);
+    }
+
     pub(super) fn heal(&self) {
-        self.state().set.clear();
+        let mut state = self.state();
+        state.set.clear();
+        state.filters.clear();
     }
 
     pub(super) fn count(&self) -> Count {
@@ -125,11 +135,12 @@ impl Links {
     }
 
     /// Decides what happens to a packet, and counts it.
-    pub(super) fn fate(&self, from: u64, to: u64) -> Fate {
+    pub(super) fn fate(&self, header: Header) -> Fate {
         let mut state = self.state();
-        let link = state.set.get(&(from, to)).copied();
+        let link = state.set.get(&(header.from, header.to)).copied();
         let link = link.unwrap_or(Link::PERFECT);
-        if link.cut || state.below(1_000) < u64::from(link.lost) {
+        let is_filtered = state.filters.iter().any(|filter| filter.drops(header));
+        if link.cut || is_filtered || state.below(1_000) < u64::from(link.lost) {
             state.count.dropped += 1;
             return Fate::Lost;
         }
@@ -173,14 +184,18 @@ mod tests {
         rate: None,
     };
 
+    fn packet(from: u64, to: u64) -> Header {
+        Header::read(from, to, &[])
+    }
+
     #[test]
     fn a_cut_is_one_way_until_it_is_healed() {
         let links = Links::new(3, 1);
         links.set(1, 2, Link::CUT);
-        assert_eq!(links.fate(1, 2), Fate::Lost);
-        assert_eq!(links.fate(2, 1), ARRIVES);
+        assert_eq!(links.fate(packet(1, 2)), Fate::Lost);
+        assert_eq!(links.fate(packet(2, 1)), ARRIVES);
         links.heal();
-        assert_eq!(links.fate(1, 2), ARRIVES);
+        assert_eq!(links.fate(packet(1, 2)), ARRIVES);
         let count = links.count();
         assert_eq!((count.carried, count.dropped), (2, 1));
     }
@@ -195,7 +210,7 @@ mod tests {
         };
         links.set(1, 2, link);
         for _ in 0..10_000 {
-            links.fate(1, 2);
+            links.fate(packet(1, 2));
         }
         let count = links.count();
         assert!((1_800..2_200).contains(&count.dropped), "{count:?}");

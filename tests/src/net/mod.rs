@@ -2,9 +2,10 @@
 //!
 //! Each namespace has one TUN device, and this process has the device's other end. A thread carries packets between the
 //! devices (`switch`) and applies the faults of the links (`link`): it cuts them one way or both ways, and delays,
-//! drops, duplicates or slows down packets. The kernel needs no packet filter and no queueing discipline for this. Root
-//! and `/dev/net/tun` are required.
+//! drops, duplicates or slows down packets. It also drops packets by port and size (`filter`). The kernel needs no
+//! packet filter and no queueing discipline for this. Root and `/dev/net/tun` are required.
 
+pub mod filter;
 pub mod link;
 mod namespace;
 mod switch;
@@ -15,6 +16,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 
 use anyhow::Context;
 
+use filter::Filter;
 use link::{Count, Link, Links};
 use namespace::Namespace;
 use switch::Switch;
@@ -22,8 +24,12 @@ use switch::Switch;
 /// The party number of the test itself. Nodes have their ordinals.
 pub const CLIENT: u64 = 0;
 
-/// The ports of every node.
-const PORTS: [u16; 3] = [7_000, 7_001, 7_002];
+/// The port of every node for clients.
+pub const API_PORT: u16 = 7_000;
+/// The port of every node for the other nodes.
+pub const PEER_PORT: u16 = 7_001;
+const OPERATIONS_PORT: u16 = 7_002;
+const PORTS: [u16; 3] = [API_PORT, PEER_PORT, OPERATIONS_PORT];
 
 /// A network with its namespaces; dropping it removes them.
 #[derive(Debug)]
@@ -94,7 +100,12 @@ impl Network {
         }
     }
 
-    /// Removes the faults of all links.
+    /// Drops the packets that match `filter`, in addition to all other faults.
+    pub fn add_filter(&self, filter: Filter) {
+        self.links.add_filter(filter);
+    }
+
+    /// Removes the faults of all links, and all filters.
     pub fn heal(&self) {
         self.links.heal();
     }

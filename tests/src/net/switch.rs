@@ -10,6 +10,7 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use tun_rs::{AsyncDevice, SyncDevice};
 
+use super::filter::Header;
 use super::link::{Fate, Links};
 
 /// The most packets that wait on one link. Further packets are dropped, as in a router.
@@ -131,12 +132,13 @@ impl Port {
             return;
         };
         let party = |index: usize| u64::try_from(index).unwrap_or(u64::MAX);
+        let header = Header::read(party(self.from), party(to), packet);
         let Fate::Arrives {
             after,
             twice,
             in_order,
             rate,
-        } = self.links.fate(party(self.from), party(to))
+        } = self.links.fate(header)
         else {
             return;
         };
