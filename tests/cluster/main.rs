@@ -50,6 +50,8 @@ mod openapi;
 #[cfg(test)]
 mod over_http;
 #[cfg(test)]
+mod overlap;
+#[cfg(test)]
 mod overload;
 #[cfg(test)]
 mod ports;

@@ -63,7 +63,8 @@ async fn start(stage: &Stage, library: &Path, call: &str, number: usize) -> Star
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn start_exits_with_74_whichever_call_fails() {
     let stage = Stage::open(2).await.unwrap();
-    let library = compile(&stage, "nth_call.c");
+    let library = stage.folder().join("fault.so");
+    compile("nth_call.c", &library);
     stage.report(0).await.unwrap();
     stage.cluster.settled(2).await.unwrap();
     stage.cluster.kill(1).await.unwrap();

@@ -1,6 +1,6 @@
 //! Nodes with a preloaded library of `faults/`, whose fault begins when a file is written.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use tests::stage::Stage;
@@ -14,7 +14,8 @@ pub(super) struct Switched {
 impl Switched {
     /// Compiles the library from `source`, and starts the nodes of a prepared stage with it.
     pub(super) async fn set_up(stage: Stage, source: &str) -> Switched {
-        let shim = compile(&stage, source);
+        let shim = stage.folder().join("fault.so");
+        compile(source, &shim);
         let switched = Switched { stage, shim };
         for ordinal in switched.stage.cluster.ordinals() {
             switched.start(ordinal);
@@ -35,15 +36,13 @@ impl Switched {
     }
 }
 
-/// Compiles a library of `faults/` into the folder of the stage.
-pub(super) fn compile(stage: &Stage, source: &str) -> PathBuf {
-    let shim = stage.folder().join("fault.so");
+/// Compiles a source file of `faults/` into a library to preload.
+pub(super) fn compile(source: &str, library: &Path) {
     let compiled = Command::new("cc")
         .args(["-shared", "-fPIC", "-O1", "-Wall", "-Werror", "-o"])
-        .arg(&shim)
+        .arg(library)
         .arg(xtask::root().join("tests/cluster/faults").join(source))
         .status()
         .expect("this test needs a C compiler as `cc`");
     assert!(compiled.success(), "the shim does not compile");
-    shim
 }

@@ -251,6 +251,14 @@ impl Cluster {
             .collect()
     }
 
+    /// The API, peer and operations addresses for a node that joins later.
+    pub(crate) fn spare_addresses(&self, ordinal: u64) -> anyhow::Result<[SocketAddr; 3]> {
+        match &self.network {
+            Some(network) => network.addresses(ordinal),
+            None => ports::free(3)?.try_into().ok().context("too few ports"),
+        }
+    }
+
     /// The address where a node serves metrics and health checks.
     pub fn operations(&self, ordinal: u64) -> anyhow::Result<SocketAddr> {
         Ok(self.plan_of(ordinal)?.operations)

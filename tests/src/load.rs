@@ -105,7 +105,8 @@ impl Tally {
     }
 }
 
-fn longest_gap(receipts: &[Duration], from: Duration, to: Duration) -> Duration {
+/// The longest time between `from` and `to` without one of these ascending times.
+pub fn longest_gap(receipts: &[Duration], from: Duration, to: Duration) -> Duration {
     let within = receipts.iter().filter(|at| (from..=to).contains(*at));
     let mut longest = Duration::ZERO;
     let mut last = from;

@@ -17,7 +17,6 @@ use receipt::leaf::Role;
 use receipt::{Effect, Manifest, NodeId, NodeLine, Policy};
 
 use crate::cluster::{Cluster, beside_this_program};
-use crate::ports;
 use crate::process::NodeProcess;
 
 /// The seed that all keys of the spares are derived from.
@@ -53,17 +52,16 @@ impl Spares {
             authority: &authority,
             witnesses: &cluster.made.plan.witnesses,
         };
-        let mut free = ports::free(ordinals.len() * 3)?.into_iter();
-        let mut port = || free.next().context("too few ports");
         let log = &cluster.made.nodes.first().context("a node")?.log;
         let mut nodes = Vec::new();
         for ordinal in ordinals {
+            let [api, peers, operations] = cluster.spare_addresses(*ordinal)?;
             let plan = NodePlan {
                 ordinal: *ordinal,
                 id: NodeId::parse(&format!("n{ordinal}")).context("name a node")?,
-                api: port()?,
-                peers: port()?,
-                operations: port()?,
+                api,
+                peers,
+                operations,
             };
             // A manifest is valid only if all nodes share the log key, or if each has its own.
             let keys = if cluster.made.content.log_key().is_some() {

@@ -23,6 +23,10 @@ use crate::nightly::is_nightly;
 /// The seed of every small night. All tests have the same units and reports.
 const SEED: u64 = 7;
 
+/// Settings with which other tests on the same cores cause no election.
+pub const PATIENT_RAFT: &str =
+    "\n[raft]\nheartbeat_ms = 200\nelection_min_ms = 1500\nelection_max_ms = 2000\n";
+
 /// A cluster, a night and a desk. When the stage is dropped, the processes end first, then the folder is removed.
 #[derive(Debug)]
 pub struct Stage {
@@ -56,8 +60,12 @@ impl Stage {
 
     /// Starts `nodes` nodes in a simulated network.
     pub async fn open_in(network: Arc<Network>, units: u64, nodes: u64) -> anyhow::Result<Self> {
-        let stage = Self::prepare_with(units, nodes, Vec::new(), Some(network), LogKeys::Shared)?;
-        stage.run().await
+        Self::prepare_in(network, units, nodes)?.run().await
+    }
+
+    /// Prepares `nodes` nodes in a simulated network. Starts none of them.
+    pub fn prepare_in(network: Arc<Network>, units: u64, nodes: u64) -> anyhow::Result<Self> {
+        Self::prepare_with(units, nodes, Vec::new(), Some(network), LogKeys::Shared)
     }
 
     /// Adds these lines to the configuration of every node.
@@ -81,9 +89,7 @@ impl Stage {
     pub fn prepare_patient(units: u64) -> anyhow::Result<Self> {
         let stage = Self::prepare(units, 3)?;
         if !is_nightly() {
-            stage.configure(
-                "\n[raft]\nheartbeat_ms = 200\nelection_min_ms = 1500\nelection_max_ms = 2000\n",
-            )?;
+            stage.configure(PATIENT_RAFT)?;
         }
         Ok(stage)
     }

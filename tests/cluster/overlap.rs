@@ -1,0 +1,155 @@
+//! One or two faults at a time on real processes, drawn from a seed, while chairs report and readers read. If a
+//! majority of the nodes can exchange large messages, receipts must come. Afterwards the history, the logs and the
+//! traces are checked.
+//!
+//! `docs/testing.md` lists the environment variables. A failure prints the ones that repeat its draw.
+
+mod checks;
+mod deadline;
+mod draw;
+mod half_dead;
+mod lab;
+mod machine;
+mod packets;
+mod traffic;
+
+use std::time::Duration;
+
+use anyhow::Context;
+use tests::figures::{self, Figures};
+use tests::load::Times;
+use tokio::time::{Instant, sleep};
+
+use draw::Draw;
+use lab::Lab;
+
+/// The shortest time that the faults of a draw last. Nodes react to a broken link after three seconds, and that
+/// reaction must not stop the receipts.
+const HOLD: Duration = Duration::from_secs(5);
+
+/// The most draws in one cluster. A node checks every leaf when it starts, so restarts become slow in a long log.
+const DRAWS_PER_CLUSTER: usize = 20;
+/// The most replacements in one cluster. Each needs a spare.
+const SPARES: u64 = 3;
+
+/// The measurements of all draws so far.
+#[derive(Default)]
+struct Totals {
+    /// For each draw that leaves a majority, the longest time without a receipt.
+    gaps: Times,
+    /// For each draw, the longest time without a receipt after the repair.
+    gaps_after_repair: Times,
+    receipts: usize,
+    reads: usize,
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs root and network namespaces"]
+async fn drawn_faults_lose_nothing_and_stop_no_majority() {
+    let seed = variable("TALLY_FAULTS_SEED", 1);
+    let nodes = variable("TALLY_FAULTS_NODES", 3);
+    let first = variable("TALLY_FAULTS_FIRST", 1);
+    let few = if deadline::is_timed() { 20 } else { 4 };
+    let count = variable("TALLY_FAULTS_DRAWS", figures::times(few, 100));
+    assert!([3, 5].contains(&nodes), "TALLY_FAULTS_NODES is 3 or 5");
+    let draws = (first..).take(count);
+    let draws: Vec<Draw> = draws.map(|number| Draw::new(seed, number, nodes)).collect();
+    let mut totals = Totals::default();
+    let mut rest = draws.as_slice();
+    while !rest.is_empty() {
+        let (now, later) = rest.split_at(fit_in_one_cluster(rest));
+        let checked = Box::pin(run_cluster(now, &mut totals)).await;
+        checked.unwrap_or_else(|error| {
+            panic!(
+                "{error:?}\nrepeat this cluster's draws with TALLY_FAULTS_SEED={seed} TALLY_FAULTS_NODES={nodes} \
+                 TALLY_FAULTS_FIRST={} TALLY_FAULTS_DRAWS={}",
+                now[0].number,
+                now.len()
+            )
+        });
+        rest = later;
+    }
+    Figures::of("drawn_faults")
+        .count("seed", usize::try_from(seed).unwrap())
+        .count("nodes", usize::try_from(nodes).unwrap())
+        .count("draws", count)
+        .count("draws_with_majority", totals.gaps.count())
+        .count("receipts", totals.receipts)
+        .count("reads", totals.reads)
+        .time("longest_gap", totals.gaps.percentile(100))
+        .time(
+            "longest_gap_after_repair",
+            totals.gaps_after_repair.percentile(100),
+        )
+        .print();
+}
+
+fn variable<T: std::str::FromStr>(name: &str, default: T) -> T {
+    std::env::var(name).map_or(default, |text| {
+        let number = text.parse().ok();
+        number.unwrap_or_else(|| panic!("{name} is not a number"))
+    })
+}
+
+/// How many of the first draws one cluster can take.
+fn fit_in_one_cluster(draws: &[Draw]) -> usize {
+    let mut spares = 0;
+    let fits = |draw: &&Draw| {
+        spares += u64::from(draw.needs_spare());
+        spares <= SPARES
+    };
+    let draws = draws.iter().take(DRAWS_PER_CLUSTER);
+    draws.take_while(fits).count()
+}
+
+async fn run_cluster(draws: &[Draw], totals: &mut Totals) -> anyhow::Result<()> {
+    let Draw { seed, nodes, .. } = draws[0];
+    let spares = draws.iter().map(|draw| u64::from(draw.needs_spare())).sum();
+    // With a short Raft log, nodes catch up from snapshots.
+    let settings = ["", "\n[raft]\nkeep_entries = 40\n"][usize::from(seed % 2 == 1)];
+    let counts = Lab::run(nodes, spares, settings, async |lab| {
+        for draw in draws {
+            let done = run_draw(lab, draw, totals).await;
+            done.with_context(|| draw.to_string())?;
+        }
+        Ok(())
+    });
+    let counts = counts.await?;
+    totals.receipts += counts.receipts;
+    totals.reads += counts.reads;
+    Ok(())
+}
+
+async fn run_draw(lab: &Lab, draw: &Draw, totals: &mut Totals) -> anyhow::Result<()> {
+    let places = lab.healthy().await?;
+    println!("{draw}; the places have the nodes {places:?}");
+    lab.begin(draw.first, &places).await?;
+    if let Some((pause, second)) = draw.second {
+        sleep(pause).await;
+        lab.begin(second, &places).await?;
+    }
+    let begun = Instant::now();
+    let hold = async {
+        sleep(HOLD).await;
+        if draw.leaves_majority() {
+            let gap = lab.traffic.longest_gap_since(begun).await;
+            let gap = gap.context("under the faults")?;
+            println!("  longest gap {gap:.1?}");
+            totals.gaps.push(gap);
+        }
+        anyhow::Ok(())
+    };
+    // If the faults interrupt a replacement, it is run again after the repair, as the manual says.
+    let replace = async {
+        lab.finish_replacement().await;
+        std::future::pending::<()>().await;
+    };
+    tokio::select! {
+        held = hold => held?,
+        () = replace => {}
+    }
+    let gap = lab.repair().await?;
+    println!("  longest gap after the repair {gap:.1?}");
+    totals.gaps_after_repair.push(gap);
+    Ok(())
+}

@@ -1,0 +1,64 @@
+//! The checks at the end of a cluster's life: the nodes' logs, the clients' history and the nodes' traces.
+
+use anyhow::{Context, anyhow, bail, ensure};
+use client_core::connection::Connections;
+use merkle::{Frontier, leaf_hash};
+use receipt::Fingerprint;
+use tests::audit::Log;
+use tests::history::{self, FinalLog, Verdict};
+use tests::trace::{self, Line};
+
+use super::traffic::History;
+
+const HOUR_MICROS: u64 = 3_600_000_000;
+
+/// Fetches the log of every member. All must be the same, repeat no leaf, and be valid for an auditor.
+pub(super) async fn same_log(
+    connections: &Connections,
+    members: &[u64],
+    fingerprint: Fingerprint,
+) -> anyhow::Result<Log> {
+    let mut logs = Vec::new();
+    for member in members {
+        let entries = auditor::log::fetch::fetch_log(connections, usize::try_from(member - 1)?);
+        let entries = entries.await.map_err(|trouble| anyhow!("{trouble}"))?;
+        logs.push(Log::new(entries));
+    }
+    let log = logs.pop().context("no members")?;
+    let is_same = logs.iter().all(|other| other.root == log.root);
+    ensure!(is_same, "the members have different logs");
+    ensure!(log.duplicates()? == 0, "a report is in the log twice");
+    let (bundle, _) = client_core::bundle::fetch_to_keep(connections, fingerprint).await?;
+    log.recompute(&bundle)?;
+    Ok(log)
+}
+
+/// Every receipt and every read must fit the log and its order.
+pub(super) fn linearizable(history: &History, log: &Log) -> anyhow::Result<()> {
+    let mut frontier = Frontier::new();
+    let mut order = FinalLog::default();
+    order.roots.push(frontier.root().as_bytes().to_vec());
+    for hash in log.entries.iter().map(|entry| leaf_hash(entry)) {
+        frontier.push(hash);
+        order.leaves.push(history.ids.get(&hash).copied());
+        order.roots.push(frontier.root().as_bytes().to_vec());
+    }
+    ensure!(history.reads > 0, "no read succeeded");
+    match history::check(&history.ops, &order) {
+        Verdict::Ok(_) => Ok(()),
+        Verdict::Violated(why) | Verdict::Unknown(why) => bail!("the history: {why}"),
+    }
+}
+
+/// The traces must keep the rules of Raft and of cosigning. The first line is from before any fault.
+pub(super) fn traces(mut lines: Vec<Line>, voters: usize) -> anyhow::Result<()> {
+    // A wrong clock is wrong by whole hours, and a cluster lives for some minutes. So the time within the hour orders
+    // the lines of all nodes.
+    let start = lines.first().context("no trace")?.at - HOUR_MICROS / 10;
+    for line in &mut lines {
+        line.at = (line.at + HOUR_MICROS - start % HOUR_MICROS) % HOUR_MICROS;
+    }
+    let counts = trace::check(lines, voters)?;
+    ensure!(counts.events.contains_key("cosigned"), "{counts:?}");
+    Ok(())
+}

@@ -1,0 +1,126 @@
+//! Fixed cases of a node that sends or receives heartbeats, and cannot record. It is named, and it does not lead.
+
+use std::time::Duration;
+
+use anyhow::{Context, ensure};
+use serde_json::Value;
+use tests::figures::Figures;
+use tests::program::tally;
+use tests::stage::PATIENT_RAFT;
+use tokio::time::{Instant, sleep};
+
+use super::deadline::{self, STUCK};
+use super::draw::{Fault, Kind};
+use super::lab::Lab;
+use super::packets::Packets;
+use crate::ports::get;
+
+/// How long a fault lasts after the cluster has reacted to it. It is enough for many elections.
+const WATCH: Duration = Duration::from_secs(4);
+
+/// The exit code of `tally status` for a cluster with a problem.
+const UNHEALTHY: i32 = 5;
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs root and network namespaces"]
+async fn leader_that_takes_no_connections_is_replaced_and_named() {
+    faulty_leader("leader_closed", Packets::CLOSED).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs root and network namespaces"]
+async fn leader_that_loses_large_packets_is_replaced_and_named() {
+    faulty_leader("leader_loses_large_packets", Packets::LARGE).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs root and network namespaces"]
+async fn faulty_follower_is_named_and_changes_no_leader() {
+    let settings = if deadline::is_timed() {
+        ""
+    } else {
+        PATIENT_RAFT
+    };
+    let run = Lab::run(3, 0, settings, async |lab| {
+        for (place, packets) in [(1, Packets::CLOSED), (2, Packets::LARGE)] {
+            let places = lab.healthy().await?;
+            let before = last_election(lab)?;
+            let (kind, begun) = (Kind::Drop(packets), Instant::now());
+            lab.begin(Fault { place, kind }, &places).await?;
+            is_named(lab, places[place]).await?;
+            sleep(WATCH).await;
+            lab.traffic.longest_gap_since(begun).await?;
+            lab.repair().await?;
+            let after = last_election(lab)?;
+            ensure!(before == after, "{kind:?}: from {before:?} to {after:?}");
+        }
+        Ok(())
+    });
+    run.await.unwrap();
+}
+
+async fn faulty_leader(scenario: &'static str, packets: Packets) {
+    let mut gap = Duration::ZERO;
+    let run = Lab::run(3, 0, "", async |lab| {
+        let places = lab.healthy().await?;
+        let (faulty, kind, begun) = (places[0], Kind::Drop(packets), Instant::now());
+        lab.begin(Fault { place: 0, kind }, &places).await?;
+        lab.traffic.longest_gap_since(begun).await?;
+        is_named(lab, faulty).await?;
+        let (term, leader) = last_election(lab)?;
+        ensure!(leader != faulty, "n{faulty} still leads");
+        sleep(WATCH).await;
+        gap = lab.traffic.longest_gap_since(begun).await?;
+        let again = terms_led(lab, faulty)?.into_iter().find(|led| *led > term);
+        ensure!(again.is_none(), "n{faulty} led again, in term {again:?}");
+        lab.repair().await.map(drop)
+    });
+    let counts = run.await.unwrap();
+    Figures::of(scenario)
+        .time("write_gap", gap)
+        .count("receipts", counts.receipts)
+        .print();
+}
+
+/// Waits until only the faulty node fails `/readyz`, and `tally status` names it.
+async fn is_named(lab: &Lab, faulty: u64) -> anyhow::Result<()> {
+    let begun = Instant::now();
+    loop {
+        match check_named(lab, faulty).await {
+            Err(_) if begun.elapsed() < STUCK => sleep(Duration::from_millis(300)).await,
+            named => return named.with_context(|| format!("n{faulty} is faulty")),
+        }
+    }
+}
+
+async fn check_named(lab: &Lab, faulty: u64) -> anyhow::Result<()> {
+    let cluster = &lab.stage.cluster;
+    for node in cluster.ordinals() {
+        let (code, text) = get(cluster.operations(node)?, "/readyz").await?;
+        let expected = if node == faulty { 503 } else { 200 };
+        ensure!(code == expected, "`/readyz` of n{node}: {code} {text}");
+    }
+    let nodes = cluster.connections.addresses().map(ToString::to_string);
+    let nodes = nodes.collect::<Vec<_>>().join(",");
+    let authority = cluster.written.authority.display().to_string();
+    let status = tally(&["status", "--nodes", &nodes, "--ca", &authority]).await?;
+    let mut problems = status.list("problems").iter().filter_map(Value::as_str);
+    let is_named = problems.any(|problem| problem.contains(&format!("n{faulty}")));
+    ensure!(status.code == UNHEALTHY && is_named, "{status:?}");
+    Ok(())
+}
+
+/// The term and the ordinal of the newest leader. The traces also cover a node that takes no connections.
+fn last_election(lab: &Lab) -> anyhow::Result<(u64, u64)> {
+    let mut elections = Vec::new();
+    for node in lab.machines.keys().copied() {
+        elections.extend(terms_led(lab, node)?.into_iter().map(|term| (term, node)));
+    }
+    elections.into_iter().max().context("no node has led")
+}
+
+fn terms_led(lab: &Lab, node: u64) -> anyhow::Result<Vec<u64>> {
+    let lines = lab.machines[&node].trace()?.into_iter();
+    let elections = lines.filter(|line| line.event == "leads");
+    Ok(elections.filter_map(|line| line.number("term")).collect())
+}

@@ -1,0 +1,291 @@
+//! A cluster in a simulated network, with traffic. A test begins faults and repairs them.
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+
+use admin::members::replace::{Replacement, succeed};
+use admin::members::{View, view};
+use anyhow::{Context, ensure};
+use client_core::connection::Connections;
+use futures::future::try_join_all;
+use proto::v1::NodeStatus;
+use receipt::Manifest;
+use receipt::leaf::{Role, StatedReason};
+use tests::net::Network;
+use tests::net::link::Link;
+use tests::spares::{Spares, next_version, prepared};
+use tests::stage::Stage;
+use tokio::time::{Instant, sleep, timeout};
+
+use super::checks;
+use super::deadline::STUCK;
+use super::draw::{Fault, Kind};
+use super::machine::{Machine, compile_libraries};
+use super::traffic::{CHAIRS, Traffic};
+use crate::membership::controls;
+
+/// The fields are dropped in this order, so the nodes end before their folders and their network are removed.
+pub(super) struct Lab {
+    /// The members and the spares, by ordinal.
+    pub(super) machines: BTreeMap<u64, Machine>,
+    pub(super) traffic: Traffic,
+    /// Connections to all machines.
+    connections: Connections,
+    pub(super) stage: Stage,
+    network: Arc<Network>,
+    /// The version in force. Its nodes are the members.
+    manifest: RefCell<Manifest>,
+    /// The node that is being replaced.
+    lost: RefCell<Option<u64>>,
+}
+
+/// The calls that the checks have covered.
+pub(super) struct Counts {
+    pub(super) receipts: usize,
+    pub(super) reads: usize,
+}
+
+impl Lab {
+    /// Starts a cluster with these lines in its configuration, runs `work` under traffic, and checks the outcome. After
+    /// a failure the nodes' output and traces are kept.
+    pub(super) async fn run(
+        nodes: u64,
+        spares: u64,
+        settings: &str,
+        work: impl AsyncFnOnce(&Self) -> anyhow::Result<()>,
+    ) -> anyhow::Result<Counts> {
+        let folder = tempfile::Builder::new().prefix("tally-faults-").tempdir()?;
+        let (lab, spares) = Self::prepare(folder.path(), nodes, spares, settings)?;
+        let supervised = try_join_all(lab.machines.values().map(Machine::supervise));
+        let outcome = tokio::select! {
+            Err(error) = supervised => Err(error.context("a node has ended")),
+            outcome = Box::pin(lab.work_and_check(&spares, work)) => outcome,
+        };
+        outcome.with_context(|| format!("the nodes' output is in {}", folder.keep().display()))
+    }
+
+    fn prepare(
+        folder: &Path,
+        nodes: u64,
+        spares: u64,
+        settings: &str,
+    ) -> anyhow::Result<(Self, Spares)> {
+        let network = Arc::new(Network::open(nodes + spares, 2020)?);
+        let stage = Stage::prepare_in(Arc::clone(&network), u64::try_from(CHAIRS)?, nodes)?;
+        let ordinals: Vec<u64> = (nodes + 1..=nodes + spares).collect();
+        let mut spares = Spares::prepare(&stage.cluster, &ordinals, stage.folder())?;
+        compile_libraries(folder);
+        let mut machines = BTreeMap::new();
+        for ordinal in (1..=nodes).chain(ordinals) {
+            let own = stage.cluster.folder(ordinal);
+            let own = own.or_else(|_| spares.folder(ordinal))?;
+            let machine = Machine::prepare(folder, own, network.prefix(ordinal)?, settings)?;
+            machines.insert(ordinal, machine);
+        }
+        let connections = spares.connect(&stage.cluster)?;
+        let lab = Self {
+            machines,
+            traffic: Traffic::new(&stage, spares.connect(&stage.cluster)?),
+            connections,
+            manifest: RefCell::new(stage.cluster.made.content.clone()),
+            stage,
+            network,
+            lost: RefCell::default(),
+        };
+        Ok((lab, spares))
+    }
+
+    async fn work_and_check(
+        &self,
+        spares: &Spares,
+        work: impl AsyncFnOnce(&Self) -> anyhow::Result<()>,
+    ) -> anyhow::Result<Counts> {
+        self.initialize(spares).await?;
+        let work = async {
+            self.traffic.longest_gap_since(Instant::now()).await?;
+            work(self).await?;
+            self.traffic.end();
+            Ok(())
+        };
+        let ((), history) = tokio::try_join!(work, self.traffic.run(&self.stage))?;
+        let members = self.healthy().await?;
+        let fingerprint = self.stage.cluster.made.fingerprint;
+        let log = checks::same_log(&self.connections, &members, fingerprint).await?;
+        checks::linearizable(&history, &log)?;
+        let mut lines = Vec::new();
+        try_join_all(self.machines.values().map(Machine::kill)).await?;
+        for machine in self.machines.values() {
+            machine.check_output()?;
+            lines.extend(machine.trace()?);
+        }
+        checks::traces(lines, members.len())?;
+        Ok(Counts {
+            receipts: history.ids.len(),
+            reads: history.reads,
+        })
+    }
+
+    /// Starts the members, opens the log, and puts a version into force that names the spares.
+    async fn initialize(&self, spares: &Spares) -> anyhow::Result<()> {
+        let cluster = &self.stage.cluster;
+        for member in self.members() {
+            self.machines[&member].start();
+        }
+        let answer = async || {
+            let statuses = cluster.statuses().await;
+            statuses.iter().all(Option::is_some).then_some(())
+        };
+        cluster.wait("the nodes to answer", STUCK, answer).await?;
+        cluster.initialize().await?;
+        if !spares.lines().is_empty() {
+            let first = &cluster.made.content;
+            let second = next_version(cluster, first, &first.nodes, &spares.lines())?;
+            succeed(&self.connections, &second, &self.stage.desk.clock).await?;
+            self.manifest.replace(second.manifest);
+        }
+        Ok(())
+    }
+
+    fn members(&self) -> Vec<u64> {
+        let manifest = self.manifest.borrow();
+        manifest.nodes.iter().map(|line| line.ordinal).collect()
+    }
+
+    /// Waits until no member reports a fault, and each has the leaves that any had at first. Returns the members by
+    /// place: the leader comes first.
+    pub(super) async fn healthy(&self) -> anyhow::Result<Vec<u64>> {
+        let (begun, mut leaves) = (Instant::now(), None);
+        loop {
+            let view = View::of(&self.connections).await;
+            let largest = view.seen().map(|seen| seen.says.tree_size).max();
+            leaves = leaves.or(largest);
+            match self.places(&view, leaves.unwrap_or_default()) {
+                Ok(places) => {
+                    self.machines.values().for_each(Machine::expect_no_exit);
+                    return Ok(places);
+                }
+                Err(why) => ensure!(
+                    begun.elapsed() < STUCK,
+                    "the cluster stays unhealthy: {why}"
+                ),
+            }
+            sleep(Duration::from_millis(200)).await;
+        }
+    }
+
+    fn places(&self, view: &View, leaves: u64) -> anyhow::Result<Vec<u64>> {
+        let mut members = self.members();
+        let leader = view.leader()?.says;
+        let voters = view::voters(leader);
+        ensure!(voters.iter().eq(&members), "{voters:?} vote");
+        for member in &members {
+            let NodeStatus {
+                ready,
+                problems,
+                warnings,
+                tree_size,
+                ..
+            } = view.node(&format!("n{member}"))?.says;
+            let is_healthy = *ready && problems.is_empty() && warnings.is_empty();
+            ensure!(is_healthy, "n{member} says {problems:?} and {warnings:?}");
+            ensure!(*tree_size >= leaves, "n{member} has {tree_size} leaves");
+        }
+        members.sort_by_key(|member| *member != leader.ordinal);
+        Ok(members)
+    }
+
+    /// Begins a fault. `places` is the answer of [`Self::healthy`].
+    pub(super) async fn begin(&self, fault: Fault, places: &[u64]) -> anyhow::Result<()> {
+        let node = places[fault.place];
+        let machine = &self.machines[&node];
+        let all: Vec<u64> = self.machines.keys().copied().collect();
+        match fault.kind {
+            Kind::Kill => machine.kill().await?,
+            Kind::Stop => machine.stop()?,
+            Kind::Restart => {
+                machine.kill().await?;
+                machine.start();
+            }
+            Kind::Freeze => machine.freeze()?,
+            Kind::Starve => machine.starve(),
+            Kind::TornLog => {
+                machine.cut_power().await?;
+                machine.start();
+            }
+            Kind::Replace => {
+                machine.kill().await?;
+                self.lost.replace(Some(node));
+                self.machines[&self.next_spare()].start();
+            }
+            Kind::StalledDisk => machine.stall_disk()?,
+            Kind::FailingDisk => machine.fail_disk()?,
+            Kind::SlowDisk(flush_ms) => machine.slow_disk(flush_ms)?,
+            Kind::SlowDisks(flush_ms) => {
+                let mut members = places.iter().map(|member| &self.machines[member]);
+                members.try_for_each(|member| member.slow_disk(flush_ms))?;
+            }
+            Kind::WrongClock(hours) => machine.shift_clock(hours)?,
+            Kind::Lossy => {
+                for other in all {
+                    self.network.set_both(node, other, Link::lossy(300));
+                }
+            }
+            Kind::Drop(packets) => {
+                for filter in packets.filters(node, places, &all) {
+                    self.network.add_filter(filter);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Ends all faults, and waits for receipts and a healthy cluster. Returns the longest time without a receipt.
+    pub(super) async fn repair(&self) -> anyhow::Result<Duration> {
+        self.network.heal();
+        let lost = *self.lost.borrow();
+        for member in self.members().iter().filter(|one| Some(**one) != lost) {
+            self.machines[member].repair()?;
+        }
+        let repaired = Instant::now();
+        let replaced = timeout(STUCK, self.finish_replacement()).await;
+        replaced.context("the replacement does not end")?;
+        self.healthy().await?;
+        let gap = self.traffic.longest_gap_since(repaired).await;
+        gap.context("after the repair")
+    }
+
+    /// If a node is lost, repeats its replacement until that succeeds.
+    pub(super) async fn finish_replacement(&self) {
+        let Some(lost) = *self.lost.borrow() else {
+            return;
+        };
+        let spare = self.next_spare();
+        let mut successors = prepared(&self.stage.cluster, &self.manifest.borrow()).unwrap();
+        successors.retain(|successor| {
+            let has = |node| successor.manifest.nodes.iter().any(|it| it.ordinal == node);
+            has(spare) && !has(lost)
+        });
+        let next = successors[0].manifest.clone();
+        let replacement = Replacement {
+            out: format!("n{lost}"),
+            by: format!("n{spare}"),
+            successors,
+            reason: StatedReason::parse("its machine is lost").unwrap(),
+        };
+        let admins = self.stage.people(Role::Admin).unwrap();
+        let controls = controls(&self.stage, &self.connections, 0);
+        while let Err(error) = Box::pin(controls.replace(&replacement, admins, drop)).await {
+            println!("  the replacement is run again: {error}");
+            sleep(Duration::from_millis(500)).await;
+        }
+        self.manifest.replace(next);
+        self.lost.replace(None);
+    }
+
+    fn next_spare(&self) -> u64 {
+        self.manifest.borrow().spares[0].ordinal
+    }
+}

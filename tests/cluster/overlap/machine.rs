@@ -1,0 +1,238 @@
+//! One node's machine: its process, disk and clock. It restarts the process as the systemd unit does.
+
+use std::cell::{Cell, RefCell};
+use std::fs::{self, File};
+use std::io::Write as _;
+use std::os::unix::fs::FileExt;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use anyhow::{Context, ensure};
+use rustix::process::Signal;
+use tests::cluster::beside_this_program;
+use tests::process::NodeProcess;
+use tests::trace::Line;
+use tokio::time::sleep;
+
+use crate::switched::compile;
+
+/// The sources in `faults/` of the libraries that every node preloads.
+const LIBRARIES: [&str; 2] = ["machine", "stall"];
+
+/// The exit code of a node whose disk has failed.
+const DISK_FAILED: i32 = 74;
+/// The exit code of a node with a torn log that reaches too few others.
+const LOG_TORN: i32 = 75;
+
+/// The fields of `struct settings` in `faults/machine.c`, by their offsets.
+const CLOCK_AHEAD_SECONDS: u64 = 0;
+const FLUSH_MS: u64 = 8;
+const FLUSHES_FAIL: u64 = 16;
+const NO_FAULTS: [u8; 24] = [0; 24];
+
+/// A record of RocksDB's write-ahead log: a checksum, a length, a type, and bytes that do not fit the checksum. RocksDB
+/// would silently drop a record that is only too short.
+const TORN_WRITE: &[u8] = b"\x01\x02\x03\x04\x15\x00\x01the power failed here";
+
+pub(super) struct Machine {
+    /// Has the node's output, its trace, and the files that control the libraries.
+    folder: PathBuf,
+    /// Has the node's configuration and data.
+    node_folder: PathBuf,
+    prefix: Vec<String>,
+    settings: File,
+    process: RefCell<Option<NodeProcess>>,
+    /// Whether the process is started whenever it does not run.
+    is_enabled: Cell<bool>,
+    is_starved: Cell<bool>,
+    /// The exit code that the latest fault may cause.
+    expected_exit: Cell<Option<i32>>,
+    power_cuts: Cell<usize>,
+}
+
+/// Compiles the libraries for all machines into `folder`.
+pub(super) fn compile_libraries(folder: &Path) {
+    for name in LIBRARIES {
+        compile(&format!("{name}.c"), &folder.join(format!("{name}.so")));
+    }
+}
+
+impl Machine {
+    /// Prepares a machine in a new folder below `parent`, which has the libraries. `prefix` enters its namespace.
+    pub(super) fn prepare(
+        parent: &Path,
+        node_folder: PathBuf,
+        mut prefix: Vec<String>,
+        settings: &str,
+    ) -> anyhow::Result<Self> {
+        let folder = parent.join(node_folder.file_name().context("a node's folder")?);
+        fs::create_dir(&folder)?;
+        let libraries = LIBRARIES.map(|name| format!("{}/{name}.so", parent.display()));
+        prefix.extend([
+            "env".to_owned(),
+            format!("LD_PRELOAD={}", libraries.join(":")),
+            format!("TALLY_FAULT_MACHINE={}", folder.display()),
+            format!("TALLY_FAULT_SWITCH={}/stall", folder.display()),
+        ]);
+        let trace = format!("[log]\ntrace = \"{}/trace.jsonl\"", folder.display());
+        let config = node_folder.join("node.toml");
+        append(&config, format!("{settings}\n{trace}\n").as_bytes())?;
+        let machine = Self {
+            settings: File::create(folder.join("settings"))?,
+            folder,
+            node_folder,
+            prefix,
+            process: RefCell::default(),
+            is_enabled: Cell::default(),
+            is_starved: Cell::default(),
+            expected_exit: Cell::default(),
+            power_cuts: Cell::default(),
+        };
+        machine.settings.write_all_at(&NO_FAULTS, 0)?;
+        fs::write(machine.folder.join("trace.jsonl"), "")?;
+        machine.boot()?;
+        Ok(machine)
+    }
+
+    /// Keeps the process running while it is enabled. Returns only if the process ends without a reason.
+    pub(super) async fn supervise(&self) -> anyhow::Result<()> {
+        loop {
+            self.restart_if_ended()?;
+            if self.is_starved.get() {
+                self.signal(Signal::STOP)?;
+                sleep(Duration::from_millis(450)).await;
+                self.signal(Signal::CONT)?;
+            }
+            sleep(Duration::from_millis(50)).await;
+        }
+    }
+
+    fn restart_if_ended(&self) -> anyhow::Result<()> {
+        let mut process = self.process.borrow_mut();
+        if let Some(running) = process.as_mut()
+            && let Some(status) = running.has_ended()?
+        {
+            let expected = self.expected_exit.get();
+            let is_expected = expected.is_some() && status.code() == expected;
+            ensure!(is_expected, "{}: {status}", self.folder.display());
+            *process = None;
+        }
+        if process.is_none() && self.is_enabled.get() {
+            let program = beside_this_program("tally-node")?;
+            let config = self.node_folder.join("node.toml");
+            let log = self.folder.join("node.log");
+            *process = Some(NodeProcess::start(&self.prefix, &program, &config, &log)?);
+        }
+        Ok(())
+    }
+
+    pub(super) fn start(&self) {
+        self.is_enabled.set(true);
+    }
+
+    pub(super) async fn kill(&self) -> anyhow::Result<()> {
+        self.is_enabled.set(false);
+        match self.process.take() {
+            Some(process) => process.kill().await,
+            None => Ok(()),
+        }
+    }
+
+    pub(super) fn stop(&self) -> anyhow::Result<()> {
+        self.is_enabled.set(false);
+        self.expected_exit.set(Some(0));
+        self.signal(Signal::TERM)
+    }
+
+    pub(super) fn freeze(&self) -> anyhow::Result<()> {
+        self.signal(Signal::STOP)
+    }
+
+    pub(super) fn starve(&self) {
+        self.is_starved.set(true);
+    }
+
+    /// Kills the node in the middle of a write to its log. A node accepts such a log only after a new boot.
+    pub(super) async fn cut_power(&self) -> anyhow::Result<()> {
+        self.kill().await?;
+        let files = fs::read_dir(self.node_folder.join("data/log"))?;
+        let files = files.filter_map(|entry| Some(entry.ok()?.path()));
+        let logs = files.filter(|path| path.extension().is_some_and(|ending| ending == "log"));
+        append(&logs.max().context("no write-ahead log")?, TORN_WRITE)?;
+        self.expected_exit.set(Some(LOG_TORN));
+        self.power_cuts.set(self.power_cuts.get() + 1);
+        self.boot()
+    }
+
+    pub(super) fn stall_disk(&self) -> anyhow::Result<()> {
+        Ok(fs::write(self.folder.join("stall"), "/data")?)
+    }
+
+    pub(super) fn fail_disk(&self) -> anyhow::Result<()> {
+        self.is_enabled.set(false);
+        self.expected_exit.set(Some(DISK_FAILED));
+        self.set(FLUSHES_FAIL, 1)
+    }
+
+    pub(super) fn slow_disk(&self, flush_ms: i64) -> anyhow::Result<()> {
+        self.set(FLUSH_MS, flush_ms)
+    }
+
+    pub(super) fn shift_clock(&self, hours: i64) -> anyhow::Result<()> {
+        self.set(CLOCK_AHEAD_SECONDS, hours * 3_600)
+    }
+
+    /// Ends every fault, and starts the node if it does not run.
+    pub(super) fn repair(&self) -> anyhow::Result<()> {
+        self.settings.write_all_at(&NO_FAULTS, 0)?;
+        let stall = self.folder.join("stall");
+        if stall.exists() {
+            fs::remove_file(stall)?;
+        }
+        self.is_starved.set(false);
+        self.start();
+        self.signal(Signal::CONT)
+    }
+
+    /// From now on, any exit of the node fails the test.
+    pub(super) fn expect_no_exit(&self) {
+        self.expected_exit.set(None);
+    }
+
+    /// The complete lines of the node's trace so far.
+    pub(super) fn trace(&self) -> anyhow::Result<Vec<Line>> {
+        let text = fs::read_to_string(self.folder.join("trace.jsonl"))?;
+        let (complete, _) = text.rsplit_once('\n').unwrap_or_default();
+        let lines = complete.lines().map(Line::parse);
+        Ok(lines.collect::<Result<_, _>>()?)
+    }
+
+    /// The node must not have panicked, and must have noticed every torn log.
+    pub(super) fn check_output(&self) -> anyhow::Result<()> {
+        let log = self.folder.join("node.log");
+        let (output, log) = (fs::read_to_string(&log)?, log.display());
+        ensure!(!output.contains("panicked"), "`{log}` has a panic");
+        let noticed = output.matches("a power cut tore the log").count();
+        let cuts = self.power_cuts.get();
+        ensure!(noticed >= cuts, "`{log}` has {noticed} of {cuts} torn logs");
+        Ok(())
+    }
+
+    fn boot(&self) -> anyhow::Result<()> {
+        let id = format!("boot-{}\n", self.power_cuts.get());
+        Ok(fs::write(self.folder.join("boot_id"), id)?)
+    }
+
+    fn set(&self, offset: u64, value: i64) -> anyhow::Result<()> {
+        Ok(self.settings.write_all_at(&value.to_ne_bytes(), offset)?)
+    }
+
+    fn signal(&self, signal: Signal) -> anyhow::Result<()> {
+        let process = self.process.borrow();
+        process.as_ref().map_or(Ok(()), |one| one.signal(signal))
+    }
+}
+
+fn append(file: &Path, bytes: &[u8]) -> std::io::Result<()> {
+    File::options().append(true).open(file)?.write_all(bytes)
+}

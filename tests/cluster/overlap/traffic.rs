@@ -1,0 +1,196 @@
+//! Chairs and readers that never give up, and the history of their calls.
+
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::{bail, ensure};
+use client_core::Client;
+use client_core::chair::Report;
+use client_core::connection::Connections;
+use client_core::retry::Delivery;
+use futures::future::{join_all, try_join_all};
+use merkle::{LeafHash, leaf_hash, sha256};
+use note::SignedNote;
+use proto::v1;
+use proto::v1::results_client::ResultsClient;
+use receipt::Receipt;
+use receipt::leaf::{Evidence, MediaType};
+use tests::history::{Op, OperationKind, WriteOutcome};
+use tests::load::longest_gap;
+use tests::stage::{Stage, with_more};
+use tokio::time::{Instant, sleep};
+
+use super::deadline;
+
+/// Each chair has its own unit, and corrects its report again and again.
+pub(super) const CHAIRS: usize = 3;
+/// The pause between a chair's receipt and the next report.
+const CHAIR_PAUSE: Duration = Duration::from_millis(400);
+/// The pause between two reads from one node.
+const READER_PAUSE: Duration = Duration::from_millis(700);
+/// Every second report names this many photographs, so that it needs more than one packet.
+const PHOTOGRAPHS: u8 = 12;
+const PACKET_BYTES: usize = 1_400;
+
+pub(super) struct Traffic {
+    client: Client,
+    begun: Instant,
+    is_over: Cell<bool>,
+    history: RefCell<History>,
+    receipt_times: RefCell<Vec<Duration>>,
+    /// For each chair, when it first sent the newest large report that has a receipt.
+    large_sent: [Cell<Instant>; CHAIRS],
+}
+
+/// The calls of all chairs and readers.
+#[derive(Default)]
+pub(super) struct History {
+    pub(super) ops: Vec<Op>,
+    /// The id in `ops` of each report.
+    pub(super) ids: BTreeMap<LeafHash, u64>,
+    pub(super) reads: usize,
+}
+
+impl Traffic {
+    pub(super) fn new(stage: &Stage, connections: Connections) -> Self {
+        let begun = Instant::now();
+        Self {
+            client: Client::new(connections, Arc::clone(&stage.cluster.election)),
+            begun,
+            is_over: Cell::default(),
+            history: RefCell::default(),
+            receipt_times: RefCell::default(),
+            large_sent: std::array::from_fn(|_| Cell::new(begun)),
+        }
+    }
+
+    /// Reports and reads until [`Self::end`], and until each chair has its last receipt.
+    pub(super) async fn run(&self, stage: &Stage) -> anyhow::Result<History> {
+        let chairs = try_join_all((0..CHAIRS).map(|chair| self.report(stage, chair)));
+        let nodes = self.client.connections().addresses().count();
+        let readers = async { Ok(join_all((0..nodes).map(|node| self.read(node))).await) };
+        tokio::try_join!(chairs, readers)?;
+        Ok(self.history.take())
+    }
+
+    pub(super) fn end(&self) {
+        self.is_over.set(true);
+    }
+
+    /// Waits until each chair has a receipt for a large report that it sends from now on. Returns the longest time
+    /// without a receipt after `since`, and fails if that is too long.
+    pub(super) async fn longest_gap_since(&self, since: Instant) -> anyhow::Result<Duration> {
+        let asked = Instant::now();
+        loop {
+            let (from, to) = (since - self.begun, self.begun.elapsed());
+            let gap = longest_gap(&self.receipt_times.borrow(), from, to);
+            ensure!(gap <= deadline::longest_gap(), "no receipt for {gap:.1?}");
+            if self.large_sent.iter().all(|sent| sent.get() > asked) {
+                return Ok(gap);
+            }
+            let waited = asked.elapsed();
+            ensure!(
+                waited <= deadline::STUCK,
+                "a chair has no receipt for a large report after {waited:.1?}"
+            );
+            sleep(Duration::from_millis(50)).await;
+        }
+    }
+
+    async fn report(&self, stage: &Stage, chair: usize) -> anyhow::Result<()> {
+        let (unit, sheet) = stage.unit(chair)?;
+        let (mut seq, mut supersedes) = (0, None);
+        while !self.is_over.get() {
+            seq += 1;
+            let is_large = seq % 2 == 0;
+            let report = Report {
+                unit: unit.clone(),
+                seq,
+                supersedes,
+                worksheet: with_more(sheet.clone(), seq % 2),
+                evidence: if is_large { photographs() } else { Vec::new() },
+            };
+            let note = stage.desk.sign(report, stage.chair(&unit)?, 0)?;
+            ensure!(!is_large || note.bytes().len() > PACKET_BYTES);
+            let sent = Instant::now();
+            let receipt = self.deliver(&note).await?;
+            self.record_receipt(chair, sent, &note, &receipt);
+            if is_large {
+                self.large_sent[chair].set(sent);
+            }
+            supersedes = Some(receipt.leaf_hash());
+            sleep(CHAIR_PAUSE).await;
+        }
+        Ok(())
+    }
+
+    async fn deliver(&self, note: &SignedNote) -> anyhow::Result<Receipt> {
+        loop {
+            match self.client.submit_signed(note).await {
+                Delivery::Receipted(delivered) => return Ok(delivered.receipt),
+                Delivery::Refused { refusal, .. } => bail!("a report was refused: {refusal:?}"),
+                Delivery::NotYet(known) => println!("  no receipt yet: {:?}", known.troubles),
+            }
+        }
+    }
+
+    fn record_receipt(&self, chair: usize, sent: Instant, note: &SignedNote, receipt: &Receipt) {
+        self.receipt_times.borrow_mut().push(self.begun.elapsed());
+        let id = {
+            let ids = &mut self.history.borrow_mut().ids;
+            let id = u64::try_from(ids.len()).unwrap();
+            ids.insert(leaf_hash(note.bytes()), id);
+            id
+        };
+        let written = WriteOutcome::At(receipt.index().get());
+        self.record(chair, sent, OperationKind::Write { id, written });
+        // The receipt's tree has the new leaf, so it is also a read.
+        let tree = receipt.checkpoint().checkpoint();
+        let (size, root) = (tree.size.get(), tree.root.as_bytes().to_vec());
+        self.record(chair, sent, OperationKind::Read { size, root });
+    }
+
+    /// Asks one node for results that a majority confirms. A read that fails shows nothing, and is not recorded.
+    async fn read(&self, node: usize) {
+        let ask = |channel| async {
+            let request = v1::GetResultsRequest {
+                unreleased: true,
+                ..v1::GetResultsRequest::default()
+            };
+            ResultsClient::new(channel).get_results(request).await
+        };
+        while !self.is_over.get() {
+            let asked = Instant::now();
+            let answer = self.client.connections().one(node, Duration::ZERO, ask);
+            if let Ok(results) = answer.await {
+                let (size, root) = (results.tree_size, results.root.to_vec());
+                self.record(CHAIRS + node, asked, OperationKind::Read { size, root });
+                self.history.borrow_mut().reads += 1;
+            }
+            sleep(READER_PAUSE).await;
+        }
+    }
+
+    fn record(&self, client: usize, invoked: Instant, what: OperationKind) {
+        let micros = |at: Instant| u64::try_from((at - self.begun).as_micros()).unwrap();
+        self.history.borrow_mut().ops.push(Op {
+            client: u64::try_from(client).unwrap(),
+            invoked: micros(invoked),
+            returned: Some(micros(Instant::now())),
+            what,
+        });
+    }
+}
+
+fn photographs() -> Vec<Evidence> {
+    let photograph = |number| Evidence {
+        hash: sha256(&[number]),
+        media_type: MediaType::parse("image/jpeg").unwrap(),
+        bytes: 250_000,
+    };
+    let mut all: Vec<Evidence> = (0..PHOTOGRAPHS).map(photograph).collect();
+    all.sort_by_key(|one| note::b64::encode_hash(&one.hash));
+    all
+}
