@@ -35,6 +35,8 @@ struct NodeTrace {
     vote: Option<(u64, u64)>,
     last: Option<u64>,
     flushed: Option<u64>,
+    /// The highest index that it had flushed when its log was torn. A leader may have counted it.
+    flushed_before_tear: Option<u64>,
     /// The highest index that it reported as committed in this incarnation. A restarted node applies entries that it
     /// had already recorded as committed, without reporting them again.
     committed: Option<u64>,
@@ -90,6 +92,15 @@ impl Checker {
         let taken = self.event(line, &mut node);
         self.nodes.insert(line.node, node);
         taken
+    }
+
+    /// Records that a power cut tore a node's log after the lines so far. The log now ends at `last`, and its vote has
+    /// this term and candidate.
+    pub fn tear(&mut self, node: u64, last: Option<u64>, vote: Option<(u64, u64)>) {
+        let node = self.nodes.entry(node).or_default();
+        node.flushed_before_tear = node.flushed_before_tear.max(node.flushed);
+        node.flushed = node.flushed.min(last);
+        node.vote = node.vote.min(vote);
     }
 
     fn hold(
@@ -183,6 +194,7 @@ impl Checker {
             vote: node.vote,
             last: has,
             flushed: has,
+            flushed_before_tear: node.flushed_before_tear,
             committed: None,
             bound: node.bound.max(applied),
             applied,
@@ -301,7 +313,8 @@ impl Checker {
             format!("{applied:?} is applied")
         })?;
         let others = self.nodes.values().chain([node]);
-        let have = others.filter(|node| node.flushed.max(node.snapshot) >= index);
+        let flushed = |node: &NodeTrace| node.flushed.max(node.flushed_before_tear);
+        let have = others.filter(|node| flushed(node).max(node.snapshot) >= index);
         let have = have.count();
         let majority = self.majority;
         self.hold(

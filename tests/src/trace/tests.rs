@@ -1,6 +1,6 @@
 //! A correct trace, and one trace for each violation.
 
-use super::{Line, check};
+use super::{Checker, Line, check};
 
 const GOOD: &str = r#"
 {"at":1,"node":1,"incarnation":1,"event":"started"}
@@ -107,6 +107,23 @@ fn each_rule_is_broken_by_a_trace_that_breaks_it() {
         let broken = check(lines(&text), 3).unwrap_err();
         assert_eq!(broken.rule, rule, "{broken}");
     }
+}
+
+#[test]
+fn tear_excuses_only_the_entries_that_were_torn_off() {
+    let restarts_with = |last: u64| {
+        let mut lines = lines(GOOD);
+        let mut restart = lines.pop().unwrap();
+        restart.numbers.insert("last".to_owned(), last);
+        let mut checker = Checker::new(3);
+        for line in &lines {
+            checker.take(line).unwrap();
+        }
+        checker.tear(2, Some(2), Some((1, 1)));
+        checker.take(&restart).is_ok()
+    };
+    assert!(restarts_with(2));
+    assert!(!restarts_with(1));
 }
 
 #[test]
