@@ -38,8 +38,8 @@ pub(super) struct Lab {
     network: Arc<Network>,
     /// The version in force. Its nodes are the members.
     manifest: RefCell<Manifest>,
-    /// The node that is being replaced.
-    lost: RefCell<Option<u64>>,
+    /// The replacement that has begun and is not finished.
+    replacement: RefCell<Option<Replacement>>,
 }
 
 /// The calls that the checks have covered.
@@ -93,7 +93,7 @@ impl Lab {
             manifest: RefCell::new(stage.cluster.made.content.clone()),
             stage,
             network,
-            lost: RefCell::default(),
+            replacement: RefCell::default(),
         };
         Ok((lab, spares))
     }
@@ -217,8 +217,7 @@ impl Lab {
             }
             Kind::Replace => {
                 machine.kill().await?;
-                self.lost.replace(Some(node));
-                self.machines[&self.next_spare()].start();
+                self.begin_replacement(node)?;
             }
             Kind::StalledDisk => machine.stall_disk()?,
             Kind::FailingDisk => machine.fail_disk()?,
@@ -245,9 +244,11 @@ impl Lab {
     /// Ends all faults, and waits for receipts and a healthy cluster. Returns the longest time without a receipt.
     pub(super) async fn repair(&self) -> anyhow::Result<Duration> {
         self.network.heal();
-        let lost = *self.lost.borrow();
-        for member in self.members().iter().filter(|one| Some(**one) != lost) {
-            self.machines[member].repair()?;
+        let lost = self.replacement.borrow().as_ref().map(|it| it.out.clone());
+        for member in self.members() {
+            if lost != Some(format!("n{member}")) {
+                self.machines[&member].repair()?;
+            }
         }
         let repaired = Instant::now();
         let replaced = timeout(STUCK, self.finish_replacement()).await;
@@ -257,23 +258,29 @@ impl Lab {
         gap.context("after the repair")
     }
 
-    /// If a node is lost, repeats its replacement until that succeeds.
-    pub(super) async fn finish_replacement(&self) {
-        let Some(lost) = *self.lost.borrow() else {
-            return;
-        };
-        let spare = self.next_spare();
-        let mut successors = prepared(&self.stage.cluster, &self.manifest.borrow()).unwrap();
+    /// Starts the next spare, and signs the version in which it replaces `lost`.
+    fn begin_replacement(&self, lost: u64) -> anyhow::Result<()> {
+        let manifest = self.manifest.borrow();
+        let spare = manifest.spares[0].ordinal;
+        self.machines[&spare].start();
+        let mut successors = prepared(&self.stage.cluster, &manifest)?;
         successors.retain(|successor| {
             let has = |node| successor.manifest.nodes.iter().any(|it| it.ordinal == node);
             has(spare) && !has(lost)
         });
-        let next = successors[0].manifest.clone();
-        let replacement = Replacement {
+        self.replacement.replace(Some(Replacement {
             out: format!("n{lost}"),
             by: format!("n{spare}"),
             successors,
-            reason: StatedReason::parse("its machine is lost").unwrap(),
+            reason: StatedReason::parse("its machine is lost").context("a reason")?,
+        }));
+        Ok(())
+    }
+
+    /// If a replacement has begun, repeats it until it succeeds.
+    pub(super) async fn finish_replacement(&self) {
+        let Some(mut replacement) = self.replacement.borrow().clone() else {
+            return;
         };
         let admins = self.stage.people(Role::Admin).unwrap();
         let controls = controls(&self.stage, &self.connections, 0);
@@ -281,11 +288,8 @@ impl Lab {
             println!("  the replacement is run again: {error}");
             sleep(Duration::from_millis(500)).await;
         }
-        self.manifest.replace(next);
-        self.lost.replace(None);
-    }
-
-    fn next_spare(&self) -> u64 {
-        self.manifest.borrow().spares[0].ordinal
+        self.manifest
+            .replace(replacement.successors.remove(0).manifest);
+        self.replacement.replace(None);
     }
 }
