@@ -30,6 +30,7 @@ mod fetch;
 mod flush_times;
 mod hand_over;
 mod inbound;
+mod link_report;
 mod links;
 mod log;
 mod machine;

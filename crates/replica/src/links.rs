@@ -19,10 +19,10 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 
 pub use self::map::LinkMap;
-pub(crate) use self::map::Report;
 pub(crate) use self::probes::{message, run};
 use crate::config::ReplicaConfig;
 use crate::flush_times::FlushTimes;
+use crate::link_report::Report;
 use crate::torn_log::TornLogRecovery;
 use crate::types::Membership;
 
@@ -133,7 +133,7 @@ impl Links {
         let before = self.map.send_replace(Arc::clone(&map));
         let broken = |map: &LinkMap| {
             let own = map.report(self.ordinal).cloned().unwrap_or_default();
-            (own.unreached, own.unreached_by)
+            (own.unreached, own.unreached_by, own.unable)
         };
         if broken(&before) != broken(&map) {
             self.news.send_replace(());
@@ -144,7 +144,9 @@ impl Links {
         let unreached = record.failures.iter().filter(|(_, it)| **it >= FAILURES);
         let heard = record.heard.iter();
         let unreached_by = heard.filter(|(_, (it, _))| it.unreached.contains(&self.ordinal));
+        let unable = record.heard.iter().filter(|(_, (it, _))| !it.is_able());
         Report {
+            unable: unable.map(|(node, _)| *node).collect(),
             unreached: unreached.map(|(node, _)| *node).collect(),
             unreached_by: unreached_by.map(|(node, _)| *node).collect(),
             is_torn: self.torn_log.is_torn(),

@@ -15,7 +15,7 @@ use prost::Message;
 
 use proto::raft;
 
-use crate::links::Report;
+use crate::link_report::Report;
 use crate::membership::MAX_NODES;
 use crate::peer_node::PeerNode;
 use crate::types::{
@@ -400,6 +400,7 @@ pub(crate) fn report_out(report: &Report, padding: Bytes) -> raft::LinkReport {
     raft::LinkReport {
         unreached: report.unreached.iter().copied().collect(),
         unreached_by: report.unreached_by.iter().copied().collect(),
+        unable: report.unable.iter().copied().collect(),
         torn_log: report.is_torn,
         flush_ms: u64::try_from(report.flush.as_millis()).unwrap_or(u64::MAX),
         vote: report.vote.as_ref().map(vote_out),
@@ -411,6 +412,7 @@ pub(crate) fn report_in(report: raft::LinkReport) -> Report {
     Report {
         unreached: report.unreached.into_iter().take(MAX_NODES).collect(),
         unreached_by: report.unreached_by.into_iter().take(MAX_NODES).collect(),
+        unable: report.unable.into_iter().take(MAX_NODES).collect(),
         is_torn: report.torn_log,
         flush: Duration::from_millis(report.flush_ms),
         vote: vote_in(report.vote).ok(),

@@ -277,6 +277,9 @@ pub struct LinkReport {
     /// Makes the message larger than any single packet.
     #[prost(bytes = "bytes", tag = "6")]
     pub padding: ::prost::bytes::Bytes,
+    /// The members that have reported a torn log or a stalled disk to this node.
+    #[prost(uint64, repeated, tag = "7")]
+    pub unable: ::prost::alloc::vec::Vec<u64>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ForwardRequest {

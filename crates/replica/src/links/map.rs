@@ -3,23 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use crate::link_report::Report;
 use crate::types::Vote;
-
-/// A node whose disk takes this long for a flush cannot be counted on to vote or to store entries.
-const STALLED: Duration = Duration::from_secs(3);
-
-/// What one node knows first-hand. A node of an earlier release counts as one with an empty report.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Report {
-    /// The members to which its probes fail.
-    pub(crate) unreached: BTreeSet<u64>,
-    /// The members whose probes to it fail, as they have told it.
-    pub(crate) unreached_by: BTreeSet<u64>,
-    pub(crate) is_torn: bool,
-    /// How long its disk has lately taken for a flush.
-    pub(crate) flush: Duration,
-    pub(crate) vote: Option<Vote>,
-}
 
 /// The links between all members, as far as one node knows them. Nodes are named by their ordinals.
 #[derive(Debug, Default)]
@@ -80,7 +65,7 @@ impl LinkMap {
 
     /// Whether `node` could not record as the leader, while another node could.
     pub fn is_ignored(&self, node: u64) -> bool {
-        let helps = |voter| voter == node || (self.is_able(voter) && self.is_whole(node, voter));
+        let helps = |voter| self.is_able(voter) && self.is_whole(node, voter);
         !self.working.is_empty() && !self.working.contains(&node) && !self.is_majority(helps)
     }
 
@@ -89,10 +74,11 @@ impl LinkMap {
         self.report(node).map_or(Duration::ZERO, |it| it.flush)
     }
 
-    /// Whether `node` votes and stores entries, as far as it is known.
+    /// Whether `node` votes and stores entries, by its own word or by that of a node that hears it.
     pub(crate) fn is_able(&self, node: u64) -> bool {
+        let is_named = || self.reports.values().any(|it| it.unable.contains(&node));
         self.report(node)
-            .is_none_or(|it| !it.is_torn && it.flush < STALLED)
+            .map_or_else(|| !is_named(), Report::is_able)
     }
 
     /// The votes of the other nodes.
@@ -133,6 +119,7 @@ mod tests {
                 .map(|it| it.0)
                 .collect(),
             is_torn: torn.contains(&node),
+            unable: torn.iter().copied().collect(),
             ..Report::default()
         };
         let reports = heard.iter().map(|node| (*node, report(*node)));
@@ -166,6 +153,14 @@ mod tests {
         let pairs = (1..5).flat_map(|from| (from + 1..5).map(move |to| (from, to)));
         let star: Vec<_> = pairs.collect();
         assert!(ignored(&map(5, &[1, 2, 3, 4, 5], &star, &[])).is_empty());
+    }
+
+    #[test]
+    fn is_ignored_names_a_stalled_node_with_one_broken_link() {
+        assert!(ignored(&map(3, &[1, 2, 3], &[], &[1])).is_empty());
+        for heard in [&[1, 2, 3][..], &[2, 3]] {
+            assert_eq!(ignored(&map(3, heard, &[(1, 2)], &[1])), [1]);
+        }
     }
 
     #[test]

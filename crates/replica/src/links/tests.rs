@@ -90,6 +90,17 @@ async fn half_dead_node_leads_again_if_no_other_can() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn stalled_leader_with_one_broken_link_is_replaced() {
+    let joined = JoinedNodes::default();
+    let [first, second, third] = joined.start_all().await;
+    joined.slow_disk(1, 3_600_000);
+    let junk = Command::note(UnixMillis::new(1), b"no note".as_slice());
+    drop(timeout(Duration::from_millis(100), first.propose(junk)).await);
+    joined.close(&[(1, 2), (2, 1)]);
+    recorder(&[&second, &third]).await;
+}
+
+#[tokio::test(start_paused = true)]
 async fn hand_over_refuses_a_node_that_is_cut_off() {
     let joined = JoinedNodes::default();
     let [first, second, _third] = joined.start_all().await;

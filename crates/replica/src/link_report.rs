@@ -1,0 +1,31 @@
+//! What a probe and its answer say about their sender.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use crate::types::Vote;
+
+/// A node whose disk takes this long for a flush cannot be counted on to vote or to store entries.
+const STALLED: Duration = Duration::from_secs(3);
+
+/// What one node knows first-hand. A node of an earlier release counts as one with an empty report.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Report {
+    /// The members to which its probes fail.
+    pub(crate) unreached: BTreeSet<u64>,
+    /// The members whose probes to it fail, as they have told it.
+    pub(crate) unreached_by: BTreeSet<u64>,
+    /// The members that have told it that they are not [able](Self::is_able).
+    pub(crate) unable: BTreeSet<u64>,
+    pub(crate) is_torn: bool,
+    /// How long its disk has lately taken for a flush.
+    pub(crate) flush: Duration,
+    pub(crate) vote: Option<Vote>,
+}
+
+impl Report {
+    /// Whether the sender votes and stores entries.
+    pub(crate) fn is_able(&self) -> bool {
+        !self.is_torn && self.flush < STALLED
+    }
+}
