@@ -2,8 +2,8 @@
 //!
 //! A database cannot detect that its write-ahead log was deleted, or that its directory is last week's copy: it opens,
 //! but is shorter. The mark can. It is a lower bound. It is written at the start and at most once a second while
-//! entries arrive, and it is lowered *before* entries are removed. So a log that is shorter than its mark has lost
-//! something that it had acknowledged.
+//! entries arrive, less often on a slow disk. It is lowered *before* entries are removed. So a log that is shorter than
+//! its mark has lost something that it had acknowledged.
 //!
 //! ```abnf
 //! mark        = "tally/log-mark/v1" LF

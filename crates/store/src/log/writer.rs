@@ -18,6 +18,15 @@ use crate::log::mark::Mark;
 /// How far the mark may lag behind. Entries of this time could be deleted from the log unnoticed.
 const MARK_INTERVAL: Duration = Duration::from_secs(1);
 
+/// The same on a slow disk. Saving the mark takes two flushes, during which votes and entries wait.
+const SLOWEST_MARK_INTERVAL: Duration = Duration::from_secs(30);
+
+/// The pause after a mark that took this long to save. Marks get a twentieth of the disk's time.
+fn mark_interval(saving: Duration) -> Duration {
+    let interval = saving.saturating_mul(20);
+    interval.clamp(MARK_INTERVAL, SLOWEST_MARK_INTERVAL)
+}
+
 type CommitFn =
     dyn FnMut(&LogDatabase, WriteBatch, bool) -> Result<(), Box<dyn StdError + Send + Sync>> + Send;
 
@@ -46,6 +55,7 @@ pub(super) struct Writer {
     mark_file: DurableFile,
     mark: Mark,
     marked_at: Instant,
+    mark_interval: Duration,
     /// Whether something is durable that the mark does not cover yet.
     mark_behind: bool,
     /// RocksDB's sequence number when the log was opened, and after the last fsync.
@@ -71,6 +81,7 @@ impl Writer {
             commit,
             mark_file,
             marked_at: Instant::now(),
+            mark_interval: MARK_INTERVAL,
             mark_behind: false,
             watermark: Watermark {
                 opened: mark.sequence,
@@ -90,7 +101,7 @@ impl Writer {
         };
         loop {
             let mark_at = if self.mark_behind {
-                self.marked_at.checked_add(MARK_INTERVAL)
+                self.marked_at.checked_add(self.mark_interval)
             } else {
                 None
             };
@@ -110,7 +121,7 @@ impl Writer {
                 }
             }
             if self.mark_behind
-                && self.marked_at.elapsed() >= MARK_INTERVAL
+                && self.marked_at.elapsed() >= self.mark_interval
                 && let Err(error) = self.raise_mark()
             {
                 self.stop(error, Vec::new());
@@ -245,7 +256,9 @@ impl Writer {
         if self.mark_behind {
             self.mark.position = self.position_before(self.shared.durable_end())?;
             self.mark.sequence = self.watermark.flushed;
+            let began = Instant::now();
             self.mark.save(&self.mark_file)?;
+            self.mark_interval = mark_interval(began.elapsed());
             self.mark_behind = false;
             self.marked_at = Instant::now();
         }
@@ -317,4 +330,15 @@ fn sentence(error: &Error) -> String {
         source = cause.source();
     }
     text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn mark_interval_grows_only_on_a_slow_disk_and_has_a_limit() {
+        let after = |saving| mark_interval(Duration::from_millis(saving)).as_secs();
+        assert_eq!([2, 50, 300, 1_400, 60_000].map(after), [1, 1, 6, 28, 30]);
+    }
 }
