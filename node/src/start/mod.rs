@@ -321,6 +321,7 @@ impl RunningNode {
         core.admission.drain();
         core.draining.cancel();
         grpc::tell_health(&self.health, false).await;
+        core.replica.stand_for_election(false);
         if let Err(error) = core.replica.transfer_leadership().await {
             tracing::info!(%error, "leadership was not handed over");
         }
