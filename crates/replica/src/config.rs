@@ -153,9 +153,9 @@ impl ReplicaConfig {
             enable_pre_vote: Some(true),
             // A restarted leader whose state lags must not answer as if it still led.
             enable_leader_restore: Some(false),
-            // A follower whose log shrank has lost data. Replication must not overwrite it
-            // unnoticed.
-            allow_log_reversion: None,
+            // A follower with a torn log must get its entries again. openraft learns of no other log
+            // that shrank: `network/acknowledged.rs` holds those answers back.
+            allow_log_reversion: Some(true),
             ..Config::default()
         };
         config.validate().map_err(|error| Error::Invalid {

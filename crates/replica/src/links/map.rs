@@ -81,6 +81,11 @@ impl LinkMap {
             .map_or_else(|| !is_named(), Report::is_able)
     }
 
+    /// Whether `node` reports that it is recovering a torn log.
+    pub(crate) fn is_torn(&self, node: u64) -> bool {
+        self.report(node).is_some_and(|it| it.is_torn)
+    }
+
     /// The votes of the other nodes.
     pub(crate) fn votes(&self) -> impl Iterator<Item = Vote> {
         self.reports.values().filter_map(|report| report.vote)

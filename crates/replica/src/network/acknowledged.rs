@@ -10,9 +10,9 @@ use crate::types::{Appended, LeaderId, LogId, RpcError};
 
 /// How far each node has acknowledged that its log is on disk, under the current leader.
 ///
-/// A node that later denies this has lost its disk or runs on an old copy of it. openraft would
-/// take that for a bug of its own and panic, so one broken follower could stop a leader. Here such
-/// a node counts as unreachable.
+/// A node that later denies this has lost its disk or runs on an old copy of it. Replication
+/// must not overwrite that unnoticed, so such a node counts as unreachable. The exception is a node
+/// that reports a torn log, because it does not vote until it has the entries again.
 #[derive(Debug, Default)]
 pub(super) struct Acknowledged(Mutex<BTreeMap<u64, AckedLogId>>);
 

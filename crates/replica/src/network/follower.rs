@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use futures::future;
 use futures::stream::{self, BoxStream, Stream, StreamExt};
+use openraft::raft::AppendError;
 use prost::Message;
 use tokio::time::timeout;
 
@@ -64,8 +65,14 @@ impl Follower {
             Err(_) => return Err(unreachable("the append stream did not open in time")),
         };
         let (to, acknowledged) = (self.ordinal, Arc::clone(&self.acknowledged));
-        let answers = watched(answers, progress)
-            .map(move |answer| acknowledged.check_regression(to, leader, answer?));
+        let links = Arc::clone(&self.links);
+        let answers = watched(answers, progress).map(move |answer| {
+            let answer = answer?;
+            if matches!(answer, Err(AppendError::Conflict { .. })) && links.map().is_torn(to) {
+                return Ok(answer);
+            }
+            acknowledged.check_regression(to, leader, answer)
+        });
         Ok(answers.boxed())
     }
 }
