@@ -181,7 +181,8 @@ pub async fn chair(crowd: Crowd, number: u64, of: u64) -> Result<(), Box<dyn std
     let mut generator = Generator::new(crowd.seed * 31 + number);
     let outbox = Outbox::new(Laptop::default());
     let notes = crowd.stage.notes.iter().enumerate();
-    let own = notes.filter(|(index, _)| *index > 0 && *index as u64 % of == number);
+    let own =
+        notes.filter(|(index, _)| crowd.stage.is_report(*index) && *index as u64 % of == number);
     if number == 0 {
         let name = name(0);
         outbox.keep(&name, crowd.stage.notes[0].bytes())?;
@@ -221,6 +222,18 @@ pub async fn chair(crowd: Crowd, number: u64, of: u64) -> Result<(), Box<dyn std
     Ok(())
 }
 
+/// The administrator who records the manifest's successor, once the replacement of a node has begun.
+pub async fn administrator(crowd: Crowd, number: usize) -> Result<(), Box<dyn std::error::Error>> {
+    while !crowd.promises.lock().unwrap().replacing {
+        sleep(Duration::from_millis(10)).await;
+    }
+    let mut generator = Generator::new(crowd.seed * 47);
+    let (outbox, name) = (Outbox::new(Laptop::default()), name(number));
+    outbox.keep(&name, crowd.stage.notes[number].bytes())?;
+    while crowd.carry(98, &outbox, &name, &mut generator).await {}
+    Ok(())
+}
+
 fn name(index: usize) -> EntryName {
     let mut id = [0; 16];
     id[8..].copy_from_slice(&(index as u64).to_be_bytes());
@@ -245,7 +258,7 @@ impl Crowd {
             ..Schedule::default()
         };
         let doors = Doors {
-            nodes: self.stage.nodes as usize,
+            nodes: self.stage.hosts as usize,
         };
         let invoked = now_micros();
         let slow_nodes = SlowNodes::default();
@@ -295,7 +308,7 @@ impl Crowd {
     /// Verifies a receipt, and checks on the disks that its promise is kept.
     fn believe(&self, number: usize, bytes: &[u8]) -> Result<Receipt, String> {
         let note = &self.stage.notes[number];
-        let receipt = check_receipt(&self.stage.election, note, bytes)?;
+        let receipt = check_receipt(self.stage.election(), note, bytes)?;
         let mut promises = self.promises.lock().unwrap();
         promises.take(number, note.bytes(), &receipt, &self.places);
         Ok(receipt)
@@ -328,7 +341,7 @@ impl Crowd {
 pub async fn repeater(crowd: Crowd) -> Result<(), Box<dyn std::error::Error>> {
     let mut generator = Generator::new(crowd.seed * 37);
     let doors = Doors {
-        nodes: crowd.stage.nodes as usize,
+        nodes: crowd.stage.hosts as usize,
     };
     while !crowd.is_over() {
         sleep(Duration::from_millis(20 + generator.below(160))).await;
@@ -345,7 +358,7 @@ pub async fn repeater(crowd: Crowd) -> Result<(), Box<dyn std::error::Error>> {
         }
         let number = known[generator.below(known.len() as u64) as usize];
         let note = crowd.stage.notes[number].bytes().to_vec();
-        let node = generator.below(crowd.stage.nodes) as usize;
+        let node = generator.below(crowd.stage.hosts) as usize;
         let invoked = now_micros();
         let carried = doors.carry(node, &note, Duration::from_millis(400)).await;
         crowd.seen.lock().unwrap().repeats += 1;
@@ -377,7 +390,7 @@ pub async fn reader(crowd: Crowd, number: u64) -> Result<(), Box<dyn std::error:
     };
     while !crowd.is_over() {
         sleep(Duration::from_millis(10 + generator.below(40))).await;
-        let to = 1 + generator.below(crowd.stage.nodes);
+        let to = 1 + generator.below(crowd.stage.hosts);
         let invoked = now_micros();
         let answer = wire::ask(to, &request, Duration::from_millis(900)).await;
         let Some(head) = answer.ok().and_then(|answer| answer.head) else {

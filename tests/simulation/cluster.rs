@@ -5,22 +5,26 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use replica::ReplicaStatus;
+use replica::{ReplicaStatus, Role};
 
 use crate::host;
 use crate::nemesis::leads;
 use crate::place::{Lines, Place};
+use crate::replacement::Replacement;
 use crate::sim::disk::SimDisk;
 use crate::sim::generator::Generator;
 use crate::sim::net::host as host_name;
 use crate::stage::Stage;
 use crate::swarm::Plan;
+use crate::torn::Tear;
 
 /// A cluster under simulation.
 pub struct Cluster {
     /// The simulation.
     pub sim: turmoil::Sim<'static>,
-    /// The nodes' hosts.
+    /// The election.
+    pub stage: Arc<Stage>,
+    /// The hosts of the nodes and the spare.
     pub places: Vec<Place>,
     /// The plan of the run.
     pub plan: Plan,
@@ -28,6 +32,10 @@ pub struct Cluster {
     pub down: BTreeSet<u64>,
     /// Nodes whose disk was emptied.
     pub wiped: BTreeSet<u64>,
+    /// How far the replacement of a node is.
+    pub replacement: Replacement,
+    /// The torn logs so far, in order.
+    pub tears: Vec<Tear>,
 }
 
 impl Cluster {
@@ -49,8 +57,11 @@ impl Cluster {
             plan: plan.clone(),
             down: BTreeSet::new(),
             wiped: BTreeSet::new(),
+            stage: Arc::clone(stage),
+            replacement: Replacement::NotBegun,
+            tears: Vec::new(),
         };
-        for ordinal in 1..=plan.nodes {
+        for ordinal in stage.ordinals() {
             let disk = SimDisk::new(plan.seed * 10 + ordinal, plan.fsync_micros.clone());
             let place = Place::new(ordinal, disk, Arc::clone(lines));
             cluster.places.push(place.clone());
@@ -74,12 +85,47 @@ impl Cluster {
         &self.place(node).disk
     }
 
-    /// Nodes with power and with their original disk.
+    /// The nodes of the cluster. During a replacement these include the old node and the spare.
+    pub fn members(&self) -> Vec<u64> {
+        let is_member = |node: &u64| match self.replacement {
+            Replacement::NotBegun => *node <= self.plan.nodes,
+            Replacement::UnderWay => true,
+            Replacement::Complete => Some(*node) != self.plan.replaced,
+        };
+        self.stage.ordinals().filter(is_member).collect()
+    }
+
+    /// Members with power and with their original disk.
     pub fn up(&self) -> Vec<u64> {
-        let nodes = self.places.iter().map(|place| place.ordinal);
+        let nodes = self.members().into_iter();
         nodes
             .filter(|node| !self.down.contains(node) && !self.wiped.contains(node))
             .collect()
+    }
+
+    /// Members that have lost their disk, their state or the end of their log, and have not recovered.
+    pub fn damaged(&self) -> Vec<u64> {
+        let nodes = self.members().into_iter();
+        nodes.filter(|node| !self.disk(*node).is_whole()).collect()
+    }
+
+    /// Whether the cluster recovers by itself if one more node loses data.
+    pub fn survives_more_damage(&self) -> bool {
+        (self.damaged().len() as u64) < self.plan.nodes / 2
+    }
+
+    /// A random running node for which `suits` is true, if one more node may lose data. The spare is
+    /// left out until it votes, because it may not know any member to recover from.
+    pub fn to_damage(&self, generator: &mut Generator, suits: impl Fn(u64) -> bool) -> Option<u64> {
+        if !self.survives_more_damage() {
+            return None;
+        }
+        let may_lose = |node: &u64| {
+            let joins = *node > self.plan.nodes && self.replacement != Replacement::Complete;
+            let place = self.place(*node);
+            !joins && place.disk.is_whole() && place.replica().is_some() && suits(*node)
+        };
+        pick(self.up().into_iter().filter(may_lose), generator)
     }
 
     /// The leader. If two nodes claim to lead, the one with the higher term.
@@ -115,9 +161,9 @@ impl Cluster {
         })
     }
 
-    /// All nodes in random order.
+    /// All members in random order.
     pub fn shuffled(&self, generator: &mut Generator) -> Vec<u64> {
-        let mut left: Vec<u64> = (1..=self.plan.nodes).collect();
+        let mut left = self.members();
         let mut order = Vec::new();
         while !left.is_empty() {
             order.push(left.remove(generator.below(left.len() as u64) as usize));
@@ -133,16 +179,6 @@ impl Cluster {
         place.ended.lock().unwrap().take();
         place.disk.lose_power();
         self.down.insert(node);
-    }
-
-    /// A random node whose log lacks its first entries. `None` unless every other node still has
-    /// its state.
-    pub fn forgetful(&self, generator: &mut Generator) -> Option<u64> {
-        let up = self.up();
-        let missing = |place: &&Place| place.disk.lacks_state() || place.replica().is_none();
-        let lacking = self.places.iter().filter(missing).count();
-        let purged = |node: &u64| self.disk(*node).has_purged();
-        (lacking == self.wiped.len()).then(|| pick(up.into_iter().filter(purged), generator))?
     }
 
     /// Cuts a node's power and removes its state. Its log remains.
@@ -169,15 +205,6 @@ impl Cluster {
         self.restart(node);
     }
 
-    /// Cuts a node off from all others.
-    pub fn isolate(&mut self, node: u64) {
-        for other in 1..=self.plan.nodes {
-            if other != node {
-                self.sim.partition(host_name(node), host_name(other));
-            }
-        }
-    }
-
     /// Turns the damage to sent snapshots on or off.
     pub fn damage_snapshots(&self, damaged: bool) {
         for place in &self.places {
@@ -194,23 +221,6 @@ impl Cluster {
         }
     }
 
-    /// Removes all faults: of power, links, disks and clocks.
-    pub fn heal(&mut self, generator: &mut Generator) {
-        self.bury();
-        for one in self.shuffled(generator) {
-            for other in self.shuffled(generator) {
-                if one != other {
-                    self.sim.release(host_name(one), host_name(other));
-                    self.sim.repair(host_name(one), host_name(other));
-                    self.sim.repair_oneway(host_name(one), host_name(other));
-                }
-            }
-            self.restart(one);
-            self.disk(one).slow(1);
-            self.place(one).skew.store(0, Ordering::Relaxed);
-        }
-    }
-
     /// The status of every node that is up.
     pub fn statuses(&self) -> Vec<ReplicaStatus> {
         let up = self.up().into_iter();
@@ -219,24 +229,38 @@ impl Cluster {
             .collect()
     }
 
-    /// Whether all nodes that have their disk are up, have one leader, and have applied the entries
-    /// up to `mark`.
+    /// Whether the leader has dropped entries that a running member lacks.
+    pub fn owes_snapshot(&self) -> bool {
+        let statuses = self.statuses();
+        let leader = statuses.iter().find(|status| status.role == Role::Leader);
+        leader.is_some_and(|leader| statuses.iter().any(|it| it.last_log < leader.purged))
+    }
+
+    /// Whether no replacement is under way, and all members that have their disk run and are whole.
+    fn is_complete(&self) -> bool {
+        let is_ready = |node: &u64| {
+            let place = self.place(*node);
+            self.wiped.contains(node) || (place.replica().is_some() && place.disk.is_whole())
+        };
+        self.replacement != Replacement::UnderWay && self.members().iter().all(is_ready)
+    }
+
+    /// Whether the cluster is complete, has one leader, and has applied the entries up to `mark`.
     pub fn reached(&self, mark: Option<u64>) -> bool {
         let statuses = self.statuses();
         let leader = statuses.first().and_then(|first| first.leader);
-        statuses.len() as u64 + self.wiped.len() as u64 == self.plan.nodes
+        self.is_complete()
             && leader.is_some()
             && statuses
                 .iter()
                 .all(|status| status.leader == leader && status.applied >= mark)
     }
 
-    /// Whether all nodes that have their disk are up, have one leader, and have applied the same
-    /// entries completely.
+    /// Whether the cluster is complete, has one leader, and has applied the same entries on all nodes.
     pub fn agrees(&self) -> bool {
         let statuses = self.statuses();
         let first = statuses.first();
-        statuses.len() as u64 + self.wiped.len() as u64 == self.plan.nodes
+        self.is_complete()
             && first.is_some_and(|first| first.leader.is_some())
             && statuses.iter().all(|status| {
                 Some(status.leader) == first.map(|first| first.leader)

@@ -1,33 +1,52 @@
-//! The faults of a run, one after the other. Each starts at its planned time, or as soon as there
-//! is a suitable node, and is removed at its end.
+//! The faults of a run. Each starts at its planned time, or as soon as there is a suitable node, and
+//! is removed at its end. Several can be under way at once.
 
 use std::collections::VecDeque;
 
+use tests::history::{Op, OperationKind};
+
 use crate::chairs::Crowd;
 use crate::cluster::Cluster;
+use crate::harm::{self, Harm};
 use crate::nemesis::{self, Counts, Fault, Kind};
+use crate::replacement::{self, Replacement};
 use crate::sim::generator::Generator;
 use crate::swarm::Plan;
 
+/// How often an operator looks whether a replacement is complete, in milliseconds.
+const OPERATOR_MS: u64 = 100;
+
 /// The progress through the faults of a run, and the violations found.
 pub struct Course {
-    /// The source of random decisions.
-    pub generator: Generator,
+    generator: Generator,
     faults: VecDeque<Fault>,
-    under_way: Option<Fault>,
+    under_way: Vec<ActiveFault>,
     /// Delay of the plan in milliseconds, because a fault had to wait for a suitable node.
     pub shift: u64,
     /// Number of faults that were caused, by kind.
     pub counts: Counts,
     /// Number of faults that had a measurable effect, by kind.
     pub felt: Counts,
-    /// The last fault, and the value of its effect counter before it.
-    last: Option<(Kind, u64)>,
+    /// Number of faults that started during another one.
+    pub overlaps: u64,
+    /// The faults of the last group, each with the value of its effect counter before it.
+    last: Vec<(Kind, u64)>,
     /// The leader and its term when a follower was cut off, and the time until which both must stay
     /// the same.
     steady: Option<(u64, u64, u64)>,
+    /// When the operator looks next, in milliseconds.
+    operator_at: u64,
     /// Descriptions of violations.
     pub violations: Vec<String>,
+}
+
+/// A fault that is under way.
+struct ActiveFault {
+    /// Its kind and its real times.
+    fault: Fault,
+    harms: Vec<Harm>,
+    /// Whether the cluster has had no other problem since its start.
+    is_alone: bool,
 }
 
 impl Course {
@@ -36,101 +55,155 @@ impl Course {
         Self {
             generator: Generator::new(plan.seed * 7 + 3),
             faults: plan.faults.iter().copied().collect(),
-            under_way: None,
+            under_way: Vec::new(),
             shift: 0,
             counts: Counts::new(),
             felt: Counts::new(),
-            last: None,
+            overlaps: 0,
+            last: Vec::new(),
             steady: None,
+            operator_at: 0,
             violations: Vec::new(),
         }
     }
 
     /// Whether all faults are over.
     pub fn is_over(&self) -> bool {
-        self.faults.is_empty() && self.under_way.is_none()
+        self.faults.is_empty() && self.under_way.is_empty()
     }
 
     /// Starts or removes a fault if its time has come.
     pub fn proceed(&mut self, cluster: &mut Cluster, crowd: &Crowd, now: u64) {
-        if let Some(fault) = self.under_way {
-            if now >= fault.until + self.shift {
-                self.take_back(cluster, crowd, fault, now);
+        if let Some(ended) = self.under_way.iter().position(|it| now >= it.fault.until) {
+            let ended = self.under_way.remove(ended);
+            if ended.is_alone {
+                self.check_service(crowd, ended.fault);
             }
+            harm::impose(cluster, &self.harms());
         } else if let Some(fault) = self.faults.front().copied()
             && now >= fault.at + self.shift
         {
             if !crowd.seen.lock().unwrap().receipted.contains(&0) {
                 // No fault is started before the election is founded.
                 self.shift = now + 1 - fault.at;
-            } else if self.strike(cluster, fault.kind) {
+            } else if self.strike(cluster, fault, now) {
                 self.faults.pop_front();
-                *self.counts.entry(fault.kind.name()).or_default() += 1;
-                self.under_way = Some(fault);
                 self.shift = now - fault.at;
-                if fault.kind == Kind::IsolateFollower && cluster.plan.loss_millionths == 0 {
-                    self.steady = leader_and_term(cluster)
-                        .map(|(leader, term)| (leader, term, fault.until + self.shift + 150));
-                }
             } else if now > fault.at + self.shift + 8_000 {
-                self.violations
-                    .push(format!("no suitable node for `{}`", fault.kind.name()));
-            }
-        }
-        if let Some((leader, term, until)) = self.steady {
-            if leader_and_term(cluster) != Some((leader, term)) {
                 self.violations.push(format!(
-                    "node {leader} led in term {term}, a follower was cut off or came back, and now {:?}",
-                    leader_and_term(cluster)
+                    "no suitable node for `{}`: {:?}",
+                    fault.kind.name(),
+                    cluster.statuses()
                 ));
             }
-            if now >= until {
-                self.steady = None;
-            }
         }
+        self.check_steady(cluster, now);
+    }
+
+    /// Follows a replacement, and tells the clients whether it is under way.
+    pub fn follow_replacement(&mut self, cluster: &mut Cluster, crowd: &Crowd, now: u64) {
+        if now >= self.operator_at {
+            self.operator_at = now + OPERATOR_MS;
+            replacement::complete_if_agreed(cluster);
+        }
+        crowd.promises.lock().unwrap().replacing = cluster.replacement == Replacement::UnderWay;
     }
 
     /// Causes a fault, if there is a suitable node.
-    fn strike(&mut self, cluster: &mut Cluster, kind: Kind) -> bool {
+    fn strike(&mut self, cluster: &mut Cluster, planned: Fault, now: u64) -> bool {
+        let kind = planned.kind;
         let before = nemesis::trace(cluster, kind);
-        // There is one fault at a time. A node that came back during the damage to snapshots had
-        // until now to fetch one.
-        cluster.damage_snapshots(false);
-        let done = nemesis::strike(cluster, kind, &mut self.generator);
-        if done {
-            self.count_last_fault(cluster);
-            self.last = Some((kind, before));
+        let overlaps = !self.under_way.is_empty();
+        if !overlaps {
+            // A node that came back during the damage to snapshots had until now to fetch one.
+            cluster.damage_snapshots(false);
         }
-        done
+        let is_alone = !overlaps
+            && cluster.damaged().is_empty()
+            && cluster.replacement != Replacement::UnderWay;
+        let Some(harms) = nemesis::strike(cluster, kind, &mut self.generator) else {
+            return false;
+        };
+        if !overlaps {
+            self.count_last_faults(cluster);
+        }
+        self.last.push((kind, before));
+        *self.counts.entry(kind.name()).or_default() += 1;
+        self.overlaps += u64::from(overlaps);
+        let until = now + planned.until - planned.at;
+        let is_steady = is_alone && kind == Kind::IsolateFollower;
+        self.steady = leader_and_term(cluster)
+            .filter(|_| is_steady && cluster.plan.loss_millionths == 0)
+            .map(|(leader, term)| (leader, term, until + 150));
+        for other in &mut self.under_way {
+            other.is_alone = false;
+        }
+        self.under_way.push(ActiveFault {
+            fault: Fault {
+                kind,
+                at: now,
+                until,
+            },
+            harms,
+            is_alone,
+        });
+        harm::impose(cluster, &self.harms());
+        true
     }
 
-    /// Counts the last fault if it had a measurable effect.
-    pub fn count_last_fault(&mut self, cluster: &Cluster) {
-        let Some((kind, before)) = self.last.take() else {
+    fn harms(&self) -> Vec<Harm> {
+        let harms = self.under_way.iter().flat_map(|fault| &fault.harms);
+        harms.copied().collect()
+    }
+
+    /// Counts the faults of the last group that had a measurable effect. A replacement that is under
+    /// way is counted with a later group.
+    pub fn count_last_faults(&mut self, cluster: &Cluster) {
+        let goes_on = cluster.replacement == Replacement::UnderWay;
+        let is_over = |(kind, _): &mut (Kind, u64)| !(goes_on && kind.replaces());
+        for (kind, before) in self.last.extract_if(.., is_over) {
+            let felt = nemesis::trace(cluster, kind) > before;
+            *self.felt.entry(kind.name()).or_default() += u64::from(felt);
+        }
+    }
+
+    /// Checks that a majority served clients during a fault that was the only one.
+    fn check_service(&mut self, crowd: &Crowd, fault: Fault) {
+        let seen = crowd.seen.lock().unwrap();
+        let is_served = |op: &&Op| op.invoked > fault.at * 1_000 && op.returned.is_some();
+        let mut served = seen.ops.iter().filter(is_served);
+        let lasted = fault.until - fault.at;
+        if fault.kind == Kind::Bridge && served.next().is_none() {
+            self.violations.push(format!(
+                "two halves that share a node answered no client for {lasted} ms"
+            ));
+        }
+        let is_write = |op: &Op| matches!(op.what, OperationKind::Write { .. });
+        if fault.kind == Kind::LargeLoss && !served.any(is_write) {
+            self.violations.push(format!(
+                "one node lost large messages, and no note was acknowledged for {lasted} ms"
+            ));
+        }
+    }
+
+    /// Checks that a follower that is cut off or comes back does not change the leader.
+    fn check_steady(&mut self, cluster: &Cluster, now: u64) {
+        let Some((leader, term, until)) = self.steady else {
             return;
         };
-        let felt = nemesis::trace(cluster, kind) > before;
-        *self.felt.entry(kind.name()).or_default() += u64::from(felt);
-    }
-
-    fn take_back(&mut self, cluster: &mut Cluster, crowd: &Crowd, fault: Fault, now: u64) {
-        if fault.kind == Kind::Bridge {
-            let since = (now - (fault.until - fault.at)) * 1_000;
-            let seen = crowd.seen.lock().unwrap();
-            let served = |op: &tests::history::Op| op.invoked > since && op.returned.is_some();
-            if !seen.ops.iter().any(served) {
-                let lasted = fault.until - fault.at;
-                self.violations.push(format!(
-                    "two halves that share a node answered no client for {lasted} ms"
-                ));
-            }
+        if leader_and_term(cluster) != Some((leader, term)) {
+            self.violations.push(format!(
+                "node {leader} led in term {term}, a follower was cut off or came back, and now {:?}",
+                leader_and_term(cluster)
+            ));
         }
-        nemesis::relieve(cluster, &mut self.generator);
-        self.under_way = None;
+        if now >= until {
+            self.steady = None;
+        }
     }
 
     /// Checks nodes that have exited by themselves. The only valid reason is a failed disk.
-    pub fn watch_ended(&mut self, cluster: &mut Cluster, healed: bool) {
+    pub fn watch_ended(&mut self, cluster: &mut Cluster) {
         for node in cluster.up() {
             let ended = cluster.place(node).ended.lock().unwrap().clone();
             let Some(reason) = ended else { continue };
@@ -138,7 +211,7 @@ impl Course {
                 self.violations
                     .push(format!("node {node} has exited by itself: {reason}"));
             }
-            if healed || self.under_way.is_none() {
+            if !self.harms().contains(&Harm::StaysDown(node)) {
                 cluster.crash(node);
                 cluster.restart(node);
             }

@@ -8,6 +8,7 @@ use futures::stream::{BoxStream, StreamExt};
 use proto::raft::{self, snapshot_frame::Frame};
 use replica::seams::{AppendResponses, Peer, PeerFailure, SnapshotFrames};
 
+use crate::large_loss::LargeLoss;
 use crate::place::Place;
 use crate::sim::mutant;
 use crate::sim::net::SimPeer;
@@ -18,6 +19,8 @@ pub struct Damaging {
     pub inner: SimPeer,
     /// The host of the sending node, with the switch for the damage and the counters.
     pub place: Place,
+    /// The loss of large messages on this connection.
+    pub large: LargeLoss,
 }
 
 impl Damaging {
@@ -54,6 +57,7 @@ impl Peer for Damaging {
         requests: BoxStream<'static, raft::AppendRequest>,
     ) -> Result<AppendResponses, PeerFailure> {
         let place = self.place.clone();
+        let requests = self.large.stream(requests);
         let answers = self.counted(self.inner.append(requests)).await?;
         let answers = answers.inspect(move |answer| {
             place
@@ -117,7 +121,8 @@ impl Peer for Damaging {
             }
             frame
         });
-        self.counted(self.inner.snapshot(frames.boxed())).await
+        let frames = self.large.stream(frames.boxed());
+        self.counted(self.inner.snapshot(frames)).await
     }
 
     async fn transfer_leader(
@@ -128,7 +133,15 @@ impl Peer for Damaging {
     }
 
     async fn probe(&self, report: raft::LinkReport) -> Result<raft::LinkReport, PeerFailure> {
-        self.inner.probe(report).await
+        let mut report = if mutant("small-probes") {
+            report
+        } else {
+            self.large.pass(report).await
+        };
+        report.torn_log &= !mutant("tear-not-reported");
+        let mut answer = self.inner.probe(report).await?;
+        answer.torn_log &= !mutant("tear-not-reported");
+        Ok(answer)
     }
 
     async fn fetch_snapshot(

@@ -384,17 +384,17 @@ impl Desk {
             size: size.get(),
             root: root.as_bytes().to_vec(),
         };
-        let mut asking: futures::stream::FuturesUnordered<_> = self
-            .stage
-            .ordinals()
-            .map(|ordinal| self.ask_to_cosign(ordinal, head.clone()))
+        let nodes = self.stage.nodes_at(self.replica.state(), size);
+        let mut asking: futures::stream::FuturesUnordered<_> = nodes
+            .iter()
+            .map(|node| self.ask_to_cosign(node.ordinal, head.clone()))
             .collect();
         let mut lines = 0;
         while let Some((ordinal, line)) = asking.next().await {
-            let key = self.stage.fixture.cosigner_key(ordinal).unwrap();
+            let node = nodes.iter().find(|node| node.ordinal == ordinal).unwrap();
             let Some(line) = line else { continue };
-            if key
-                .verifier()
+            if node
+                .cosigner
                 .verify_cosignature(&checkpoint, &line)
                 .is_none()
             {

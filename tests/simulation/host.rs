@@ -1,6 +1,6 @@
 //! The program of a simulated host. It opens the node's disk and runs the node until it is killed.
 
-use std::collections::BTreeMap;
+use std::convert::Infallible;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -10,31 +10,42 @@ use replica::{Error, PeerNode, Replica, ReplicaConfig, fetch_missing_state};
 
 use crate::damage::Damaging;
 use crate::desk::Desk;
+use crate::large_loss::LargeLoss;
 use crate::place::{Order, Place, Tracer};
 use crate::sim::mutant;
 use crate::sim::net::{self, SimTransport, host};
 use crate::stage::Stage;
-use crate::states;
+use crate::{states, voters};
 
-/// The members as the nodes know them.
-pub fn members(nodes: u64) -> BTreeMap<u64, PeerNode> {
-    let node = |ordinal| PeerNode {
+/// The pause before a node asks the others again for a snapshot or for their votes.
+const PAUSE: Duration = Duration::from_millis(50);
+
+/// A member as the nodes know it.
+pub fn member(ordinal: u64) -> PeerNode {
+    PeerNode {
         name: host(ordinal),
         peer_address: format!("{}:7000", host(ordinal)),
         api_address: format!("{}:443", host(ordinal)),
         ..PeerNode::default()
-    };
-    (1..=nodes)
-        .map(|ordinal| (ordinal, node(ordinal)))
-        .collect()
+    }
 }
 
-/// Runs a node. Does not return while the host is up.
+/// Runs a node, and records why it has exited. Does not return while the host is up.
 pub async fn run(
     place: Place,
     stage: Arc<Stage>,
     config: ReplicaConfig,
 ) -> Result<(), Box<dyn std::error::Error>> {
+    let Err(end) = Box::pin(run_node(place.clone(), stage, config)).await;
+    *place.ended.lock().unwrap() = Some(end.to_string());
+    std::future::pending().await
+}
+
+async fn run_node(
+    place: Place,
+    stage: Arc<Stage>,
+    config: ReplicaConfig,
+) -> Result<Infallible, Box<dyn std::error::Error>> {
     let start = place.starts.fetch_add(1, Ordering::Relaxed) + 1;
     // A short form of `node::directory::admitted`: a data directory is admitted before the cluster starts. A node that
     // comes later with an empty one sends and receives nothing.
@@ -64,6 +75,7 @@ pub async fn run(
             from: place.ordinal,
         },
         place: place.clone(),
+        stage: Arc::clone(&stage),
     });
     loop {
         match fetch_missing_state(&config, &*log, &state, &*transport).await {
@@ -73,24 +85,32 @@ pub async fn run(
                     .fetch_add(from.is_some().into(), Ordering::Relaxed);
                 break;
             }
-            Err(Error::Unavailable { .. }) => tokio::time::sleep(Duration::from_millis(50)).await,
+            Err(Error::Unavailable { .. }) => tokio::time::sleep(PAUSE).await,
             Err(error) => return Err(error.into()),
         }
     }
-    let replica = Replica::start(config, log, state, transport).await?;
+    let replica = loop {
+        let (log, state) = (Arc::clone(&log), Arc::clone(&state));
+        match Replica::start(config.clone(), log, state, Arc::clone(&transport)).await {
+            Err(Error::Unavailable { .. }) => tokio::time::sleep(PAUSE).await,
+            started => break started?,
+        }
+    };
     if start == 1 && place.ordinal == 1 {
-        replica.initialize(members(stage.nodes)).await?;
+        let members = (1..=stage.nodes).map(|ordinal| (ordinal, member(ordinal)));
+        replica.initialize(members.collect()).await?;
     }
     let desk = Desk::open(&place, &stage, replica.clone(), tracer, fresh)?;
     *place.running.lock().unwrap() = Some(replica.clone());
     tokio::spawn(obey(place.clone(), replica.clone()));
     tokio::spawn(Arc::clone(&desk).rounds());
     tokio::spawn(desk.serve());
-    tokio::spawn(states::compare(place.clone(), replica.clone(), stage.nodes));
+    tokio::spawn(states::compare(place.clone(), replica.clone(), stage.hosts));
     tokio::spawn(net::serve(replica.clone()));
-    let end = replica.fatal().await;
-    *place.ended.lock().unwrap() = Some(end.to_string());
-    std::future::pending().await
+    if stage.successor.is_some() {
+        tokio::spawn(voters::follow_manifest(replica.clone(), stage));
+    }
+    Err(replica.fatal().await.into())
 }
 
 async fn obey(place: Place, replica: Replica<crate::sim::disk::SimState>) {
@@ -107,10 +127,11 @@ async fn obey(place: Place, replica: Replica<crate::sim::disk::SimState>) {
     }
 }
 
-/// The simulated network, which can damage snapshots.
+/// The simulated network, which can damage snapshots and lose large messages.
 struct Faulty {
     inner: SimTransport,
     place: Place,
+    stage: Arc<Stage>,
 }
 
 impl Transport for Faulty {
@@ -120,6 +141,11 @@ impl Transport for Faulty {
         Damaging {
             inner: self.inner.peer(ordinal, node, lane),
             place: self.place.clone(),
+            large: LargeLoss {
+                place: self.place.clone(),
+                stage: Arc::clone(&self.stage),
+                peer: ordinal,
+            },
         }
     }
 }

@@ -1,6 +1,7 @@
 //! Simulations of whole evenings in virtual time. Consensus, the ledger, the replica, the cosigner,
 //! and the client's outbox and retry are the real code. The disks lose unflushed data, and the
-//! network loses, delays and cuts connections. The course of a run depends only on its seed.
+//! network loses, delays and cuts connections. Faults overlap. The course of a run depends only on
+//! its seed. `docs/testing.md` lists the code of a node that does not run here.
 //!
 //! This command repeats run n exactly:
 //!
@@ -9,7 +10,7 @@
 //! ```
 //!
 //! `fresh_seeds` starts at the seed in `TALLY_SIMULATION_FIRST`, or at one derived from the date.
-//! `TALLY_SIMULATION_SEEDS` sets the number of seeds. The default is 3, or 3,000 if
+//! `TALLY_SIMULATION_SEEDS` sets the number of seeds. The default is 5, or 3,000 if
 //! `TALLY_NIGHTLY` is set. Seeds that once failed are in `seeds.txt` and run first.
 
 #![allow(
@@ -40,13 +41,16 @@ mod course;
 mod damage;
 mod desk;
 mod disaster;
+mod harm;
 mod host;
 mod invariants;
+mod large_loss;
 mod mutants;
 mod nemesis;
 mod panics;
 mod place;
 mod promises;
+mod replacement;
 mod room;
 mod run;
 mod seeds;
@@ -55,6 +59,8 @@ mod sim;
 mod stage;
 mod states;
 mod swarm;
+mod torn;
+mod voters;
 mod wire;
 
 /// Runs one seed, in a separate process like all runs: the one in `TALLY_SIMULATION_SEED`, or 1.

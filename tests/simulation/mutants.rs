@@ -10,10 +10,12 @@
 use serde::Serialize;
 use tests::nightly::is_nightly;
 
+use crate::nemesis::Kind;
 use crate::seeds;
+use crate::swarm::first_kind;
 
 /// Each defect, with a description.
-pub const MUTANTS: [(&str, &str); 14] = [
+pub const MUTANTS: [(&str, &str); 16] = [
     (
         "callback-before-fsync",
         "the log reports a flush before it is complete",
@@ -45,7 +47,10 @@ pub const MUTANTS: [(&str, &str); 14] = [
         "no-pre-vote",
         "a reconnected node starts an election immediately",
     ),
-    ("no-probe", "five nodes wait forever for a majority"),
+    (
+        "no-probe",
+        "a leader without a majority is never silent, so no other is elected",
+    ),
     (
         "system-time-in-apply",
         "each node applies with its own clock",
@@ -58,10 +63,15 @@ pub const MUTANTS: [(&str, &str); 14] = [
         "position-from-watch",
         "a node reports the digest of its state for an earlier position",
     ),
+    (
+        "tear-not-reported",
+        "the leader does not learn that a follower's log is torn",
+    ),
+    ("small-probes", "probes pass a link that loses reports"),
 ];
 
 /// If a defect is not found within this many seeds, the test fails.
-const MOST_SEEDS: u64 = 60;
+const MOST_SEEDS: usize = 60;
 
 /// The result for one mutant.
 #[derive(Debug, Serialize)]
@@ -76,6 +86,19 @@ struct MutantResult {
     by: String,
 }
 
+/// The fault without which a defect has no effect. Only seeds with that fault are tried.
+fn needed_fault(mutant: &str) -> Option<Kind> {
+    match mutant {
+        "snapshot-without-hash" => Some(Kind::DamagedSnapshot),
+        "node-id-reuse" => Some(Kind::Wipe),
+        "no-pre-vote" => Some(Kind::IsolateFollower),
+        "no-probe" => Some(Kind::Bridge),
+        "tear-not-reported" => Some(Kind::TornLog),
+        "small-probes" => Some(Kind::LargeLoss),
+        _ => None,
+    }
+}
+
 fn hunt(mutant: &'static str) -> MutantResult {
     let mut caught = MutantResult {
         name: "mutant",
@@ -84,7 +107,9 @@ fn hunt(mutant: &'static str) -> MutantResult {
         seeds: 0,
         by: String::new(),
     };
-    seeds::run(1..=MOST_SEEDS, Some(mutant), |ended| {
+    let needed = needed_fault(mutant);
+    let suitable = (1..).filter(|seed| needed.is_none_or(|kind| kind == first_kind(*seed)));
+    seeds::run(suitable.take(MOST_SEEDS), Some(mutant), |ended| {
         caught.seeds += 1;
         if let Some(wrong) = &ended.wrong {
             caught.seed = Some(ended.seed);

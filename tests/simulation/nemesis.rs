@@ -1,4 +1,4 @@
-//! The faults, and how each is caused and removed.
+//! The faults, and how each is caused.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::Ordering::Relaxed;
@@ -6,9 +6,11 @@ use std::sync::atomic::Ordering::Relaxed;
 use replica::Role;
 
 use crate::cluster::Cluster;
+use crate::harm::Harm;
 use crate::place::{Order, Place};
+use crate::replacement::Replacement;
 use crate::sim::generator::Generator;
-use crate::sim::net::host;
+use crate::torn;
 
 /// A kind of fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -52,11 +54,19 @@ pub enum Kind {
     DamagedSnapshot,
     /// A node loses power and its state, and its log lacks the first entries.
     StateLost,
+    /// A node loses power and the last write of its log, which it may have acknowledged.
+    TornLog,
+    /// A node loses its disk, and the spare replaces it.
+    ReplaceDead,
+    /// The spare replaces a node that runs until the end of the replacement.
+    ReplaceLive,
+    /// Large messages to and from one node are lost. It is the leader at least half of the time.
+    LargeLoss,
 }
 
 impl Kind {
     /// All kinds.
-    pub const ALL: [Self; 19] = [
+    pub const ALL: [Self; 23] = [
         Self::CrashLeader,
         Self::CrashFollower,
         Self::CrashAll,
@@ -76,7 +86,26 @@ impl Kind {
         Self::ClockStep,
         Self::DamagedSnapshot,
         Self::StateLost,
+        Self::TornLog,
+        Self::ReplaceDead,
+        Self::ReplaceLive,
+        Self::LargeLoss,
     ];
+
+    /// Whether it begins the replacement of a node.
+    pub const fn replaces(self) -> bool {
+        matches!(self, Self::ReplaceDead | Self::ReplaceLive)
+    }
+
+    /// Whether it can occur more than once in a run.
+    pub const fn repeats(self) -> bool {
+        !self.replaces() && !matches!(self, Self::Wipe)
+    }
+
+    /// Whether the cluster's service is checked during it, if it is the only fault (`course.rs`).
+    pub const fn is_judged_alone(self) -> bool {
+        matches!(self, Self::IsolateFollower | Self::Bridge | Self::LargeLoss)
+    }
 
     /// The name in the figures.
     pub const fn name(self) -> &'static str {
@@ -100,6 +129,10 @@ impl Kind {
             Self::ClockStep => "clock_step",
             Self::DamagedSnapshot => "damaged_snapshot",
             Self::StateLost => "state_lost",
+            Self::TornLog => "torn_log",
+            Self::ReplaceDead => "replace_dead",
+            Self::ReplaceLive => "replace_live",
+            Self::LargeLoss => "large_loss",
         }
     }
 
@@ -107,7 +140,7 @@ impl Kind {
     pub const fn lasts(self) -> (u64, u64) {
         match self {
             Self::Bounce => (5, 20),
-            Self::Bridge => (2_500, 3_000),
+            Self::Bridge | Self::LargeLoss => (2_500, 3_000),
             Self::IsolateFollower => (400, 1_400),
             Self::DamagedSnapshot => (1_000, 1_800),
             Self::CrashLeader
@@ -124,7 +157,10 @@ impl Kind {
             | Self::HandOver
             | Self::Snapshot
             | Self::ClockStep
-            | Self::StateLost => (200, 1_100),
+            | Self::StateLost
+            | Self::TornLog
+            | Self::ReplaceDead
+            | Self::ReplaceLive => (200, 1_100),
         }
     }
 }
@@ -143,102 +179,130 @@ pub struct Fault {
 /// Number of faults by kind.
 pub type Counts = BTreeMap<&'static str, u64>;
 
-/// Causes a fault. Returns false if there is no suitable node yet.
-pub fn strike(cluster: &mut Cluster, kind: Kind, generator: &mut Generator) -> bool {
-    match kind {
-        Kind::CrashLeader => on(cluster.leader(), |node| cluster.crash(node)),
-        Kind::CrashFollower => on(cluster.follower(generator), |node| cluster.crash(node)),
+/// Causes a fault. Returns the conditions that last until its end, or `None` if there is no suitable
+/// node yet.
+pub fn strike(cluster: &mut Cluster, kind: Kind, generator: &mut Generator) -> Option<Vec<Harm>> {
+    let harms = match kind {
+        Kind::CrashLeader => crash(cluster.leader()?, cluster),
+        Kind::CrashFollower => crash(cluster.follower(generator)?, cluster),
         Kind::CrashAll => {
-            for node in cluster.up() {
-                cluster.crash(node);
-            }
-            true
+            let up = cluster.up().into_iter();
+            up.flat_map(|node| crash(node, cluster)).collect()
         }
         Kind::Bounce => {
-            let node = cluster.anyone(generator);
-            on(node, |node| {
-                cluster.crash(node);
-                cluster.restart(node);
-            })
+            let node = cluster.anyone(generator)?;
+            cluster.crash(node);
+            cluster.restart(node);
+            Vec::new()
         }
-        Kind::IsolateLeader => on(cluster.leader(), |node| cluster.isolate(node)),
-        Kind::IsolateFollower | Kind::DamagedSnapshot => on(cluster.follower(generator), |node| {
-            if kind == Kind::DamagedSnapshot {
-                cluster.damage_snapshots(true);
-            }
-            cluster.isolate(node);
-        }),
-        Kind::Partition => on(cluster.pair(generator), |(one, other)| {
-            cluster.sim.partition(host(one), host(other));
-        }),
-        Kind::OneWay => on(cluster.pair(generator), |(one, other)| {
-            cluster.sim.partition_oneway(host(one), host(other));
-        }),
-        Kind::Bridge => on(cluster.leader(), |leader| {
-            bridge(cluster, leader, generator);
-        }),
+        Kind::IsolateLeader => isolate(cluster, cluster.leader()?),
+        Kind::IsolateFollower => isolate(cluster, cluster.follower(generator)?),
+        Kind::DamagedSnapshot => {
+            let node = cluster.follower(generator)?;
+            cluster.damage_snapshots(true);
+            isolate(cluster, node)
+        }
+        Kind::Partition => {
+            let (one, other) = cluster.pair(generator)?;
+            separate(one, &[other])
+        }
+        Kind::OneWay => {
+            let (from, to) = cluster.pair(generator)?;
+            vec![Harm::Cut(from, to)]
+        }
+        Kind::Bridge => bridge(cluster, cluster.leader()?, generator),
         Kind::Swizzle => {
-            let order = cluster.shuffled(generator);
-            let few = 1 + generator.below(cluster.plan.nodes);
-            for node in order.into_iter().take(few as usize) {
-                cluster.isolate(node);
-            }
-            true
+            let order = cluster.shuffled(generator).into_iter();
+            let few = order.take(1 + generator.below(cluster.plan.nodes) as usize);
+            few.flat_map(|node| isolate(cluster, node)).collect()
         }
-        Kind::Hold => on(cluster.pair(generator), |(one, other)| {
-            cluster.sim.hold(host(one), host(other));
-        }),
-        Kind::SlowDisk => on(cluster.anyone(generator), |node| {
-            cluster.disk(node).slow(30);
-        }),
-        Kind::DiskError => on(cluster.anyone(generator), |node| cluster.disk(node).fail()),
-        Kind::Wipe => on(cluster.follower(generator), |node| cluster.wipe(node)),
-        Kind::HandOver => on(cluster.leader(), |node| {
-            cluster.place(node).order(Order::HandOver);
-        }),
+        Kind::Hold => {
+            let (one, other) = cluster.pair(generator)?;
+            vec![Harm::Delay(one, other)]
+        }
+        Kind::LargeLoss => vec![Harm::LargeLoss(cluster.pair(generator)?.0)],
+        Kind::SlowDisk => vec![Harm::SlowDisk(cluster.anyone(generator)?)],
+        Kind::DiskError => {
+            let node = cluster.anyone(generator)?;
+            cluster.disk(node).fail();
+            vec![Harm::StaysDown(node)]
+        }
+        Kind::Wipe => {
+            let is_settled = cluster.replacement != Replacement::UnderWay;
+            let follows = |node| is_settled && !leads(cluster, node);
+            cluster.wipe(cluster.to_damage(generator, follows)?);
+            Vec::new()
+        }
+        Kind::HandOver => {
+            cluster.place(cluster.leader()?).order(Order::HandOver);
+            Vec::new()
+        }
         Kind::Snapshot => {
             for node in cluster.up() {
                 cluster.place(node).order(Order::Snapshot);
             }
-            true
+            Vec::new()
         }
-        Kind::ClockStep => on(cluster.anyone(generator), |node| {
-            let step = [-3_600, -5, 45, 7_200, 31_536_000][luck_of(node)];
-            let skew = &cluster.place(node).skew;
-            skew.store(step, Relaxed);
-        }),
-        Kind::StateLost => on(cluster.forgetful(generator), |node| {
+        Kind::ClockStep => {
+            let node = cluster.anyone(generator)?;
+            let step = [-3_600, -5, 45, 7_200, 31_536_000][(node % 5) as usize];
+            vec![Harm::WrongClock(node, step)]
+        }
+        Kind::StateLost => {
+            let node = cluster.to_damage(generator, |node| cluster.disk(node).has_purged())?;
             cluster.lose_state(node);
-        }),
-    }
+            vec![Harm::StaysDown(node)]
+        }
+        Kind::TornLog => {
+            let node = cluster.to_damage(generator, |_| true)?;
+            torn::tear(cluster, node);
+            vec![Harm::StaysDown(node)]
+        }
+        Kind::ReplaceDead => {
+            let old = cluster.plan.replaced;
+            cluster.wipe(old.filter(|_| cluster.survives_more_damage())?);
+            cluster.replacement = Replacement::UnderWay;
+            Vec::new()
+        }
+        Kind::ReplaceLive => {
+            cluster.replacement = Replacement::UnderWay;
+            Vec::new()
+        }
+    };
+    Some(harms)
+}
+
+fn crash(node: u64, cluster: &mut Cluster) -> Vec<Harm> {
+    cluster.crash(node);
+    vec![Harm::StaysDown(node)]
+}
+
+/// Cuts a node off from all other hosts of nodes.
+fn isolate(cluster: &Cluster, node: u64) -> Vec<Harm> {
+    let others = cluster.stage.ordinals().filter(|other| *other != node);
+    separate(node, &others.collect::<Vec<_>>())
+}
+
+/// Cuts the links between a node and others, in both directions.
+fn separate(node: u64, others: &[u64]) -> Vec<Harm> {
+    let both_ways = |other: &u64| [Harm::Cut(node, *other), Harm::Cut(*other, node)];
+    others.iter().flat_map(both_ways).collect()
 }
 
 /// Connects the leader's side and the other side only through one node.
-fn bridge(cluster: &mut Cluster, leader: u64, generator: &mut Generator) {
+fn bridge(cluster: &Cluster, leader: u64, generator: &mut Generator) -> Vec<Harm> {
     let mut others = cluster.shuffled(generator);
     others.retain(|node| *node != leader);
-    let rest = others.split_off(1);
-    let beside = rest[0];
-    for other in &rest[1..] {
-        cluster.sim.partition(host(leader), host(*other));
-    }
+    let (beside, far_side) = (others[1], &others[2..]);
+    let mut harms = separate(leader, far_side);
     if generator.below(2) == 0 {
         // Without the middle node neither side has a majority, and the leader has none even with
         // it.
-        cluster.isolate(beside);
+        harms.extend(isolate(cluster, beside));
     } else {
-        for other in &rest[1..] {
-            cluster.sim.partition(host(beside), host(*other));
-        }
+        harms.extend(separate(beside, far_side));
     }
-}
-
-fn luck_of(node: u64) -> usize {
-    (node % 5) as usize
-}
-
-fn on<T>(target: Option<T>, act: impl FnOnce(T)) -> bool {
-    target.map(act).is_some()
+    harms
 }
 
 /// The counter that shows the effect of this kind of fault, for the run so far.
@@ -267,12 +331,16 @@ pub fn trace(cluster: &Cluster, kind: Kind) -> u64 {
         Kind::ClockStep => sum(|place| place.skewed.load(Relaxed)),
         Kind::DamagedSnapshot => sum(|place| place.damaged.load(Relaxed)),
         Kind::StateLost => sum(|place| place.fetched.load(Relaxed)),
+        Kind::TornLog => cluster
+            .tears
+            .iter()
+            .filter(|tear| tear.lost_flushed)
+            .count() as u64,
+        Kind::ReplaceDead | Kind::ReplaceLive => {
+            u64::from(cluster.replacement == Replacement::Complete)
+        }
+        Kind::LargeLoss => sum(|place| place.large_lost.load(Relaxed)),
     }
-}
-
-/// Removes all faults: cuts, crashes, slow disks and wrong clocks.
-pub fn relieve(cluster: &mut Cluster, generator: &mut Generator) {
-    cluster.heal(generator);
 }
 
 /// Whether a node leads.

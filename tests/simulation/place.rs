@@ -88,6 +88,8 @@ pub struct Place {
     pub damaged: Arc<AtomicU64>,
     /// Whether the snapshots that it sends are damaged now.
     pub damaging: Arc<AtomicU64>,
+    /// Number of large messages of its calls that were lost.
+    pub large_lost: Arc<AtomicU64>,
     /// Number of requests to cosign that arrived while its clock was wrong.
     pub skewed: Arc<AtomicU64>,
     /// Number of failed calls to other nodes.
@@ -121,6 +123,7 @@ impl Place {
             fetched: Arc::default(),
             damaged: Arc::default(),
             damaging: Arc::default(),
+            large_lost: Arc::default(),
             skewed: Arc::default(),
             broken: Arc::default(),
             looked: Arc::default(),
@@ -158,7 +161,7 @@ impl Place {
     }
 
     /// The term and the candidate of the vote on the disk.
-    fn kept_vote(&self) -> Option<(u64, u64)> {
+    pub fn kept_vote(&self) -> Option<(u64, u64)> {
         let vote = self.disk.kept_fact(Fact::Vote)?;
         let leader = raft::Vote::decode(vote).unwrap().leader?;
         Some((leader.term, leader.node))

@@ -47,6 +47,9 @@ pub struct Promises {
     pub unkept: Vec<String>,
     /// Virtual time after which the disks of the next receipt are kept.
     pub keep_after: u64,
+    /// Whether a node is being replaced. The signers of a receipt may then be fewer than a majority
+    /// of the voters, and could elect no leader by themselves.
+    pub replacing: bool,
     /// The kept disks.
     pub remains: Option<Remains>,
 }
@@ -75,9 +78,9 @@ impl Promises {
             .filter(|place| promise.signers.contains(&place.ordinal))
             .collect();
         for place in &signers {
-            // The promise allows for destroyed disks. A disk that was emptied or lost its state
-            // after the signature counts as destroyed.
-            if !is_whole(&place.disk) {
+            // The promise allows for destroyed disks. A disk that was emptied, was torn or lost its
+            // state after the signature counts as destroyed.
+            if !place.disk.is_whole() {
                 continue;
             }
             self.looked += 1;
@@ -91,8 +94,8 @@ impl Promises {
                 ));
             }
         }
-        let whole = signers.iter().all(|place| is_whole(&place.disk));
-        if self.remains.is_none() && whole && now_micros() >= self.keep_after {
+        let whole = signers.iter().all(|place| place.disk.is_whole());
+        if self.remains.is_none() && whole && !self.replacing && now_micros() >= self.keep_after {
             let disks = signers
                 .iter()
                 .map(|place| (place.ordinal, place.disk.bare()));
@@ -109,8 +112,4 @@ impl Promises {
         self.unkept
             .push(format!("a receipt of note {number} does not verify: {why}"));
     }
-}
-
-fn is_whole(disk: &SimDisk) -> bool {
-    disk.is_admitted() && !disk.lacks_state()
 }

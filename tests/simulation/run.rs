@@ -11,19 +11,24 @@ use crate::chairs::{self, Crowd, Observations};
 use crate::cluster::Cluster;
 use crate::course::Course;
 use crate::disaster;
+use crate::harm;
 use crate::invariants::{self, Invariant, Rest};
-use crate::nemesis::{self, Counts};
+use crate::nemesis::Counts;
 use crate::panics::Panics;
 use crate::place::Lines;
 use crate::promises::Promises;
 use crate::room;
 use crate::sim::generator::Generator;
 use crate::stage::Stage;
-use crate::swarm::{Plan, plan};
+use crate::swarm::{Plan, SNAPSHOT_DEADLINE_MS, plan};
 
 /// After the last fault is removed, the cluster must recover within this time, in virtual
 /// milliseconds.
 pub const CONVERGENCE_MS: u64 = 2_000;
+
+/// A leader pauses after snapshots that failed, at most 16 times as long as one may take. Recovery
+/// may begin this much later while a node waits for a snapshot, in virtual milliseconds.
+const SNAPSHOT_PAUSE_MS: u64 = 16 * SNAPSHOT_DEADLINE_MS;
 
 /// A run that takes longer than this does not end, in virtual milliseconds.
 const LONGEST_MS: u64 = 90_000;
@@ -62,11 +67,11 @@ pub struct Report {
 pub fn run(seed: u64) -> Report {
     let panics = Panics::watch();
     let plan = plan(seed);
-    let stage = Arc::new(Stage::new(plan.nodes, plan.units));
+    let stage = Arc::new(Stage::new(plan.nodes, plan.units, plan.replaced));
     let lines = Lines::default();
     let mut cluster = Cluster::new(&plan, &stage, &lines);
     let crowd = crowd(&plan, &stage, &cluster);
-    let chairs_done = open_doors(&mut cluster, &crowd);
+    let senders = open_doors(&mut cluster, &crowd);
     let mut invariants = invariants::all();
     let mut course = Course::new(&plan);
     let mut healed: Option<HealingPhase> = None;
@@ -78,16 +83,17 @@ pub fn run(seed: u64) -> Report {
             if course.is_over() && now >= plan.heal_at + course.shift {
                 cluster.damage_snapshots(false);
                 cluster.sim.set_fail_rate(0.0);
-                nemesis::relieve(&mut cluster, &mut course.generator);
+                harm::impose(&mut cluster, &[]);
                 healed = Some(HealingPhase::new(now));
             }
         }
+        course.follow_replacement(&mut cluster, &crowd, now);
         if let Err(error) = cluster.sim.step() {
             course.violations.push(format!("a host failed: {error}"));
             break;
         }
         step += 1;
-        course.watch_ended(&mut cluster, healed.is_some());
+        course.watch_ended(&mut cluster);
         course.violations.extend(panics.take());
         if step.is_multiple_of(20) {
             watch(&mut invariants, &cluster, &mut course.violations);
@@ -96,14 +102,15 @@ pub fn run(seed: u64) -> Report {
             && step.is_multiple_of(2)
         {
             healed.look(&cluster, &crowd);
-            if healed.converged.is_none() && now > healed.at + CONVERGENCE_MS {
+            if healed.converged.is_none() && now > healed.deadline {
                 course.violations.push(format!(
-                    "I10 {CONVERGENCE_MS} ms after everything was healed: {:?}",
+                    "I10 {} ms after everything was healed: {:?}",
+                    now - healed.at,
                     cluster.statuses()
                 ));
                 break;
             }
-            let done = *chairs_done.lock().unwrap() == plan.chairs;
+            let done = *senders.lock().unwrap() == 0;
             if done && healed.converged.is_some() && cluster.agrees() {
                 break;
             }
@@ -119,7 +126,7 @@ pub fn run(seed: u64) -> Report {
         }
     }
     crowd.seen.lock().unwrap().over = true;
-    course.count_last_fault(&cluster);
+    course.count_last_faults(&cluster);
     let converged = healed.and_then(|healed| healed.converged);
     conclude(Ending {
         plan: &plan,
@@ -149,19 +156,30 @@ fn crowd(plan: &Plan, stage: &Arc<Stage>, cluster: &Cluster) -> Crowd {
     }
 }
 
-/// Starts the clients. Returns a counter of the chairs that are done. All clients share a host,
+/// Starts the clients. Returns the number of those that have notes left to send. All clients share a host,
 /// because every host costs simulation time and no fault affects the clients' hosts.
 fn open_doors(cluster: &mut Cluster, crowd: &Crowd) -> Arc<Mutex<u64>> {
-    let done = Arc::new(Mutex::new(0));
-    let (of, crowd, counted) = (cluster.plan.chairs, crowd.clone(), Arc::clone(&done));
+    let successor = crowd.stage.successor.as_ref().map(|it| it.number);
+    let senders = Arc::new(Mutex::new(
+        cluster.plan.chairs + u64::from(successor.is_some()),
+    ));
+    let (of, crowd, counted) = (cluster.plan.chairs, crowd.clone(), Arc::clone(&senders));
     cluster.sim.client("town", async move {
         let mut all = Vec::new();
         for number in 0..of {
-            let (crowd, done) = (crowd.clone(), Arc::clone(&counted));
+            let (crowd, senders) = (crowd.clone(), Arc::clone(&counted));
             all.push(spawn_local(async move {
                 chairs::chair(crowd, number, of).await?;
-                *done.lock().unwrap() += 1;
+                *senders.lock().unwrap() -= 1;
                 Ok::<_, Box<dyn std::error::Error>>(())
+            }));
+        }
+        if let Some(number) = successor {
+            let crowd = crowd.clone();
+            all.push(spawn_local(async move {
+                chairs::administrator(crowd, number).await?;
+                *counted.lock().unwrap() -= 1;
+                Ok(())
             }));
         }
         all.push(spawn_local(chairs::repeater(crowd.clone())));
@@ -174,13 +192,15 @@ fn open_doors(cluster: &mut Cluster, crowd: &Crowd) -> Arc<Mutex<u64>> {
         }
         Ok(())
     });
-    done
+    senders
 }
 
 /// The phase without faults, in which the cluster must recover.
 struct HealingPhase {
     /// When it started, in milliseconds.
     at: u64,
+    /// When the cluster must have recovered, in milliseconds.
+    deadline: u64,
     /// The last entry applied on any node when the first operation of this phase was answered.
     mark: Option<u64>,
     /// The time until all nodes had applied that entry under one leader, in milliseconds.
@@ -191,6 +211,7 @@ impl HealingPhase {
     const fn new(at: u64) -> Self {
         Self {
             at,
+            deadline: at + CONVERGENCE_MS,
             mark: None,
             converged: None,
         }
@@ -200,12 +221,15 @@ impl HealingPhase {
         if self.converged.is_some() {
             return;
         }
+        let now = cluster.sim.elapsed().as_millis() as u64;
+        if cluster.owes_snapshot() {
+            self.deadline = now.min(self.at + SNAPSHOT_PAUSE_MS) + CONVERGENCE_MS;
+        }
         if self.mark.is_none() && served_since(crowd, self.at) {
             let applied = cluster.statuses().into_iter();
             self.mark = applied.filter_map(|status| status.applied).max();
         }
         if self.mark.is_some() && cluster.reached(self.mark) {
-            let now = cluster.sim.elapsed().as_millis() as u64;
             self.converged = Some(now - self.at);
         }
     }
@@ -268,7 +292,8 @@ fn conclude(ending: Ending<'_>) -> Report {
         }
         evaluations += invariant.evaluations();
     }
-    let effects = effects(cluster, &seen, &promises, &lines);
+    let mut effects = effects(cluster, &seen, &promises, &lines);
+    effects.insert("faults_during_another".to_owned(), course.overlaps);
     if at_rest {
         for kind in &plan.kinds {
             if !course.counts.contains_key(kind.name()) {
@@ -280,7 +305,6 @@ fn conclude(ending: Ending<'_>) -> Report {
     for (at, node, incarnation, event) in lines.iter() {
         text.push_str(&event.line(*at, *node, *incarnation));
     }
-    let mut effects: BTreeMap<String, u64> = effects;
     if violations.is_empty()
         && let Some(remains) = promises.remains.take()
     {

@@ -272,7 +272,7 @@ pub fn gate() -> Total {
     let many: u64 = match std::env::var("TALLY_SIMULATION_SEEDS") {
         Ok(many) => many.parse().unwrap(),
         Err(_) if is_nightly() => 3_000,
-        Err(_) => 3,
+        Err(_) => 5,
     };
     let first = first_fresh();
     let mut total = Total {

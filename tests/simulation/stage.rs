@@ -1,15 +1,18 @@
 //! The election of a run, with its keys and notes. All hosts share it.
 
-use std::collections::BTreeMap;
-use std::sync::Mutex;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Mutex, OnceLock};
 
-use ledger::{Command, UnixMillis};
-use merkle::leaf_hash;
-use note::{CosignerKey, SignedNote, UnixSeconds};
-use receipt::Election;
-use testkit::{Fixture, Night, Random};
+use ledger::{Command, UnixMillis, View};
+use merkle::{LeafIndex, TreeSize, leaf_hash, sha256};
+use note::{CosignerKey, Origin, SignedNote, UnixSeconds};
+use receipt::leaf::Role;
+use receipt::{BundledManifest, Election, Manifest, NodeId, NodeLine, Policy};
+use testkit::{Fixture, Night, Person, Random};
 
 use crate::place::Place;
+use crate::sim::disk::SimState;
+use crate::sim::net::host;
 
 /// The seed of all keys.
 const KEYS: u64 = 1;
@@ -18,21 +21,37 @@ const KEYS: u64 = 1;
 pub struct Stage {
     /// The election with its keys.
     pub fixture: Fixture,
-    /// What receipts are verified with.
-    pub election: Election,
     /// Number of nodes.
     pub nodes: u64,
-    /// All notes. The first is the manifest. A note's number is its index here.
+    /// Number of hosts: the nodes, and the spare if a node is replaced.
+    pub hosts: u64,
+    /// The manifest's second version, if a node is replaced.
+    pub successor: Option<Successor>,
+    /// Nodes that can neither send nor receive large messages now.
+    pub losing_large: Mutex<BTreeSet<u64>>,
+    /// All notes. The first is the manifest, and the last its successor if there is one. A note's
+    /// number is its index here.
     pub notes: Vec<SignedNote>,
     /// The number of each note, by its bytes.
     pub numbers: BTreeMap<Vec<u8>, usize>,
+    election: Election,
+    /// The election with the successor in force.
+    succeeded: OnceLock<Election>,
     places: Mutex<Vec<Place>>,
+}
+
+/// The manifest version in which the spare has the place of a node.
+pub struct Successor {
+    /// The number of its note.
+    pub number: usize,
+    content: Manifest,
+    policies: Vec<Vec<u8>>,
 }
 
 impl Stage {
     /// Creates an election with `nodes` nodes. Every unit has a report, every second one a
     /// correction, and every fifth a rival of the correction.
-    pub fn new(nodes: u64, units: u64) -> Self {
+    pub fn new(nodes: u64, units: u64, replaced: Option<u64>) -> Self {
         let fixture = Fixture::new(Night::small(units), nodes, KEYS);
         let election = Election::open(&fixture.bundle(), fixture.fingerprint()).unwrap();
         let mut notes = vec![fixture.manifest.clone()];
@@ -48,12 +67,21 @@ impl Stage {
                 }
             }
         }
+        let successor = replaced.map(|replaced| {
+            let successor = Successor::new(&fixture, replaced, notes.len());
+            notes.push(successor.note(&fixture));
+            successor
+        });
         let numbers = notes.iter().enumerate();
         let numbers = numbers.map(|(number, note)| (note.bytes().to_vec(), number));
         Self {
             numbers: numbers.collect(),
             election,
+            succeeded: OnceLock::new(),
             nodes,
+            hosts: nodes + u64::from(successor.is_some()),
+            successor,
+            losing_large: Mutex::default(),
             notes,
             places: Mutex::default(),
             fixture,
@@ -65,17 +93,50 @@ impl Stage {
         *self.places.lock().unwrap() = places;
     }
 
-    /// The nodes' ordinals.
+    /// The ordinals of the nodes and the spare.
     pub fn ordinals(&self) -> std::ops::RangeInclusive<u64> {
-        1..=self.nodes
+        1..=self.hosts
     }
 
     /// A node's cosigner key.
     pub fn cosigner(&self, ordinal: u64) -> CosignerKey {
-        let name = self.fixture.content.origin.cosigner(&format!("n{ordinal}"));
-        // The seed is derived as in the fixture, which does not expose its keys.
-        let seed = Random::fork(KEYS, &format!("cosigner {ordinal}")).bytes();
-        CosignerKey::from_seed(name.unwrap(), seed)
+        cosigner(&self.fixture.content.origin, ordinal)
+    }
+
+    /// Whether a chair sends the note with this number.
+    pub fn is_report(&self, number: usize) -> bool {
+        number > 0 && self.successor.as_ref().is_none_or(|it| it.number != number)
+    }
+
+    /// What receipts are verified with.
+    pub fn election(&self) -> &Election {
+        self.succeeded.get().unwrap_or(&self.election)
+    }
+
+    /// The nodes of the manifest that is in force for the first `size` leaves of a state. If that
+    /// is the successor, the clients learn of it here, instead of fetching a new bundle.
+    pub fn nodes_at(&self, state: &SimState, size: TreeSize) -> &[NodeLine] {
+        let versions = View::new(state).manifests().unwrap();
+        let leaf = versions.get(1).map(|version| version.index);
+        let leaf = leaf.filter(|leaf| leaf.size_with() <= size);
+        let Some((successor, leaf)) = self.successor.as_ref().zip(leaf) else {
+            return &self.fixture.content.nodes;
+        };
+        self.succeeded.get_or_init(|| self.open(successor, leaf));
+        &successor.content.nodes
+    }
+
+    fn open(&self, successor: &Successor, leaf: LeafIndex) -> Election {
+        let mut bundle = self.fixture.bundle();
+        bundle.manifests.push(BundledManifest {
+            note: self.notes[successor.number].clone(),
+            leaf: Some(leaf),
+            receipt: None,
+        });
+        for policy in &successor.policies {
+            bundle.files.insert(sha256(policy), policy.clone());
+        }
+        Election::open(&bundle, self.fixture.fingerprint()).unwrap()
     }
 
     /// The current time of every node's clock.
@@ -89,8 +150,50 @@ impl Stage {
     pub fn command(&self, at: UnixMillis, note: Vec<u8>) -> Command {
         if note == self.notes[0].bytes() {
             Command::manifest(at, note, self.fixture.files.clone())
+        } else if let Some(successor) = &self.successor
+            && note == self.notes[successor.number].bytes()
+        {
+            Command::manifest(at, note, successor.policies.clone())
         } else {
             Command::note(at, note)
         }
     }
+}
+
+impl Successor {
+    fn new(fixture: &Fixture, replaced: u64, number: usize) -> Self {
+        let mut content = fixture.content.clone();
+        content.header = fixture.header("version 2");
+        content.version = 2;
+        content.previous = Some(fixture.genesis());
+        let spare = content.nodes.len() as u64 + 1;
+        content.nodes.retain(|node| node.ordinal != replaced);
+        content.nodes.push(NodeLine {
+            ordinal: spare,
+            id: NodeId::parse(&host(spare)).unwrap(),
+            log: fixture.log_key().verifier().clone(),
+            cosigner: cosigner(&content.origin, spare).verifier().clone(),
+        });
+        let receipt_policy = Policy::receipt_for(&content).to_string().into_bytes();
+        let final_policy = Policy::final_file(&content).into_bytes();
+        content.receipt_policy = sha256(&receipt_policy);
+        content.final_policy = sha256(&final_policy);
+        Self {
+            number,
+            content,
+            policies: vec![receipt_policy, final_policy],
+        }
+    }
+
+    fn note(&self, fixture: &Fixture) -> SignedNote {
+        let text = self.content.text();
+        let authority = (1..=2).map(|number| fixture.key(&Person::Of(Role::Authority, number)));
+        SignedNote::assemble(&text, authority.map(|key| key.sign(&text)).collect()).unwrap()
+    }
+}
+
+fn cosigner(origin: &Origin, ordinal: u64) -> CosignerKey {
+    // The seed is derived as in the fixture, which does not expose its keys.
+    let seed = Random::fork(KEYS, &format!("cosigner {ordinal}")).bytes();
+    CosignerKey::from_seed(origin.cosigner(&host(ordinal)).unwrap(), seed)
 }

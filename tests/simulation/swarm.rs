@@ -35,7 +35,9 @@ pub struct Plan {
     pub laptop_cuts: u64,
     /// The kinds of faults in this run.
     pub kinds: Vec<Kind>,
-    /// The faults, with their times in milliseconds.
+    /// The node that the spare replaces, if one of the kinds is a replacement.
+    pub replaced: Option<u64>,
+    /// The faults, in the order of their starts.
     pub faults: Vec<Fault>,
     /// When all faults are removed, in milliseconds.
     pub heal_at: u64,
@@ -51,11 +53,19 @@ const NEVER: Duration = Duration::from_hours(1);
 /// The earliest time of a fault. Before that, the nodes elect a leader and the election is founded.
 const FIRST_FAULT_MS: u64 = 1_200;
 
+/// How long a snapshot may take.
+pub const SNAPSHOT_DEADLINE_MS: u64 = 700;
+
+/// Number of kinds of faults in a run.
+const KINDS: usize = 4;
+
+/// Number of groups of overlapping faults in a run.
+const GROUPS: usize = 6;
+
 /// Derives the settings from a seed.
 pub fn plan(seed: u64) -> Plan {
     let mut generator = Generator::new(seed ^ 0x0074_616c_6c79);
-    // One kind of fault rotates with the seeds, so that each occurs regularly.
-    let first = Kind::ALL[(seed % Kind::ALL.len() as u64) as usize];
+    let first = first_kind(seed);
     let mut nodes = [3, 3, 5][generator.below(3) as usize];
     if first == Kind::Bridge {
         nodes = 5;
@@ -77,6 +87,11 @@ pub fn plan(seed: u64) -> Plan {
     config.snapshot_every = [15, 60, 5_000][generator.below(3) as usize];
     config.tell_after = Duration::from_micros([0, 600, 2_000][generator.below(3) as usize]);
     config.proposal_deadline = Duration::from_secs(1);
+    config.membership_deadline = Duration::from_secs(1);
+    config.transfer_deadline = Duration::from_secs(1);
+    config.vote_deadline = Duration::from_secs(1);
+    // With the shorter periods, most faults last long enough to break a link.
+    config.probe_period = Duration::from_millis([200, 400, 1_000][generator.below(3) as usize]);
     if mutant("no-probe") {
         config.quorum_loss_probe = None;
     }
@@ -85,13 +100,14 @@ pub fn plan(seed: u64) -> Plan {
     }
     // In the simulation, data lost on a cut connection is not sent again, unlike in a real network.
     // A short deadline replaces such a connection.
-    config.snapshot_deadline = Duration::from_millis(700);
+    config.snapshot_deadline = Duration::from_millis(SNAPSHOT_DEADLINE_MS);
     let fsync_micros = [50..200, 400..1_500, 3_000..9_000][generator.below(3) as usize].clone();
     let latency = Duration::from_micros([300, 1_000, 4_000][generator.below(3) as usize]);
     let mut kinds = vec![first];
-    while kinds.len() < 3 {
+    while kinds.len() < KINDS {
         let kind = Kind::ALL[generator.below(Kind::ALL.len() as u64) as usize];
-        if !kinds.contains(&kind) && (kind != Kind::Bridge || nodes == 5) {
+        let needs_second_spare = kind.replaces() && kinds.iter().any(|kind| kind.replaces());
+        if !kinds.contains(&kind) && !needs_second_spare && (kind != Kind::Bridge || nodes == 5) {
             kinds.push(kind);
         }
     }
@@ -100,35 +116,16 @@ pub fn plan(seed: u64) -> Plan {
         // a snapshot.
         config.snapshot_every = 5;
     }
+    let needs_probes = kinds.contains(&Kind::LargeLoss) || kinds.contains(&Kind::TornLog);
+    if first == Kind::Bridge && !needs_probes {
+        // No link breaks in time, so the leader's silence alone must end the blockade.
+        config.probe_period = Duration::from_secs(5);
+    }
     config.keep_entries = config.snapshot_every;
     config.snapshot_behind = config.snapshot_every + [3, 10][generator.below(2) as usize];
-    let mut faults = Vec::new();
-    let mut at = FIRST_FAULT_MS;
-    for round in 0..6 {
-        // Each kind occurs once, then any of them. A disk is emptied only once, because that node
-        // does not return.
-        let kind = *kinds.get(round).unwrap_or_else(|| {
-            let any = &kinds[generator.below(kinds.len() as u64) as usize];
-            if *any == Kind::Wipe {
-                &Kind::Bounce
-            } else {
-                any
-            }
-        });
-        let (short, long) = kind.lasts();
-        let lasts = short + generator.below(long - short);
-        faults.push(Fault {
-            kind,
-            at,
-            until: at + lasts,
-        });
-        at += lasts + 250 + generator.below(500);
-    }
-    if kinds.contains(&Kind::Wipe) {
-        // The disk is emptied last, so that the missing node does not affect the other faults.
-        faults.sort_by_key(|fault| fault.kind == Kind::Wipe);
-        retime(&mut faults, &mut generator, &mut at);
-    }
+    let replaces = kinds.iter().any(|kind| kind.replaces());
+    let replaced = replaces.then(|| 1 + generator.below(nodes));
+    let (faults, at) = faults(&kinds, &mut generator);
     let chairs = 3 + generator.below(4);
     Plan {
         seed,
@@ -143,18 +140,53 @@ pub fn plan(seed: u64) -> Plan {
         pause_ms: (at * chairs / NOTES).saturating_sub(60).max(40),
         laptop_cuts: [0, 60][generator.below(2) as usize],
         kinds,
+        replaced,
         faults,
         heal_at: at,
     }
 }
 
-fn retime(faults: &mut [Fault], generator: &mut Generator, end: &mut u64) {
-    let mut at = FIRST_FAULT_MS;
-    for fault in faults {
-        let lasts = fault.until - fault.at;
-        fault.at = at;
-        fault.until = at + lasts;
-        at += lasts + 250 + generator.below(500);
+/// The first kind of fault of a run. It rotates with the seeds, so that each occurs regularly.
+pub const fn first_kind(seed: u64) -> Kind {
+    Kind::ALL[(seed % Kind::ALL.len() as u64) as usize]
+}
+
+/// Draws groups of faults, with a pause after each group. A group has a main fault, and up to two more
+/// that start during it. Returns the faults and the end of the last pause.
+fn faults(kinds: &[Kind], generator: &mut Generator) -> (Vec<Fault>, u64) {
+    let repeating: Vec<Kind> = kinds.iter().copied().filter(|it| it.repeats()).collect();
+    let any =
+        |generator: &mut Generator| repeating[generator.below(repeating.len() as u64) as usize];
+    // Each kind is a main fault once, then any of them.
+    let mut mains: Vec<(Kind, bool)> = kinds.iter().map(|it| (*it, it.is_judged_alone())).collect();
+    mains.resize_with(GROUPS, || (any(generator), false));
+    // The disk is emptied last, so that the missing node does not affect the other groups.
+    mains.sort_by_key(|(kind, _)| *kind == Kind::Wipe);
+    let (mut faults, mut at) = (Vec::new(), FIRST_FAULT_MS);
+    for (kind, is_alone) in mains {
+        let main = fault(kind, at, generator);
+        let mut group = vec![main];
+        let more = if is_alone {
+            0
+        } else {
+            [0, 1, 1, 2][generator.below(4) as usize]
+        };
+        for _ in 0..more {
+            let (kind, at) = (any(generator), at + generator.below(main.until - at));
+            // Beside an emptied disk, three nodes cannot recover from another loss of data.
+            if main.kind != Kind::Wipe || !matches!(kind, Kind::TornLog | Kind::StateLost) {
+                group.push(fault(kind, at, generator));
+            }
+        }
+        group.sort_by_key(|fault| fault.at);
+        at = group.iter().map(|fault| fault.until).max().unwrap() + 250 + generator.below(500);
+        faults.extend(group);
     }
-    *end = at;
+    (faults, at)
+}
+
+fn fault(kind: Kind, at: u64, generator: &mut Generator) -> Fault {
+    let (short, long) = kind.lasts();
+    let until = at + short + generator.below(long - short);
+    Fault { kind, at, until }
 }

@@ -20,7 +20,11 @@ impl Invariant for LogOrder {
             Line::parse(&event.line(*at, *node, *incarnation)).unwrap()
         });
         let mut checker = trace::Checker::new(rest.stage.nodes as usize);
-        for line in lines {
+        let mut tears = rest.cluster.tears.iter().peekable();
+        for (number, line) in lines.enumerate() {
+            while let Some(tear) = tears.next_if(|tear| tear.lines_before == number) {
+                checker.tear(tear.node, tear.last, tear.vote);
+            }
             checker.take(&line).map_err(|broken| broken.to_string())?;
         }
         self.evaluations += checker.checked().evaluations;

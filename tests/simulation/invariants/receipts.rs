@@ -25,7 +25,7 @@ impl Invariant for Receipts {
             }
             self.evaluations += 1;
             let note = &rest.stage.notes[promise.number];
-            let receipt = check_receipt(&rest.stage.election, note, &promise.bytes)?;
+            let receipt = check_receipt(rest.stage.election(), note, &promise.bytes)?;
             if receipt.index().get() != promise.leaf {
                 return Err(format!("note {} has two places", promise.number));
             }

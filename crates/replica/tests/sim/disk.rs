@@ -71,6 +71,13 @@ impl Contents {
     }
 }
 
+/// The end of a log and its facts before its last flushed write.
+#[derive(Debug)]
+struct BeforeLastWrite {
+    last: Option<u64>,
+    facts: BTreeMap<Fact, Bytes>,
+}
+
 /// The state's rows and its label.
 #[derive(Clone, Debug, Default)]
 struct Rows {
@@ -89,6 +96,8 @@ impl Rows {
 struct Platter {
     log: Contents,
     queued: Vec<Write>,
+    /// `None` if the last flushed write cannot be torn off.
+    before_last_write: Option<BeforeLastWrite>,
     state: Rows,
     unsynced: Vec<(Changes, Bytes)>,
     image: Option<SimImage>,
@@ -117,6 +126,25 @@ struct Platter {
 }
 
 impl Platter {
+    /// Puts the queued writes on the platter, as one write.
+    fn flush(&mut self) {
+        let queued = std::mem::take(&mut self.queued);
+        let removes = |write: &Write| matches!(write, Write::Truncate(_) | Write::Purge(..));
+        // The real log has no flush for a hint, but writes it with the next entries.
+        let is_hint = |write: &Write| matches!(write, Write::Fact(Fact::Committed, _));
+        if queued.iter().any(removes) {
+            self.before_last_write = None;
+        } else if !queued.iter().all(is_hint) {
+            self.before_last_write = Some(BeforeLastWrite {
+                last: self.log.last().map(|last| last.index),
+                facts: self.log.facts.clone(),
+            });
+        }
+        for write in &queued {
+            self.take(write);
+        }
+    }
+
     fn take(&mut self, write: &Write) {
         self.log.take(write);
         if let Write::Append(records) = write {
@@ -136,6 +164,7 @@ impl SimDisk {
         Self(Arc::new(Mutex::new(Platter {
             log: Contents::default(),
             queued: Vec::new(),
+            before_last_write: None,
             state: Rows::default(),
             unsynced: Vec::new(),
             image: None,
@@ -172,6 +201,7 @@ impl SimDisk {
         let kept = platter.generator.below(unsynced.len() as u64 + 1);
         platter.lost += unsynced.len() as u64 - kept;
         platter.failing = false;
+        platter.before_last_write = None;
         // Only the process knows which copy is the current one.
         platter.image = None;
         for commit in unsynced.iter().take(kept as usize) {
@@ -243,6 +273,11 @@ impl SimDisk {
         self.lock().admitted
     }
 
+    /// Whether the disk was admitted, has its state and has no torn log.
+    pub fn is_whole(&self) -> bool {
+        self.is_admitted() && !self.lacks_state() && !self.is_torn()
+    }
+
     /// Whether the leaf at `index`, which is `note`, would survive a power cut now that takes every
     /// unflushed write: in the state, or in an entry of the log.
     pub fn would_keep(&self, index: u64, note: &[u8]) -> bool {
@@ -285,6 +320,7 @@ impl SimDisk {
         Self(Arc::new(Mutex::new(Platter {
             log: platter.log.clone(),
             queued: Vec::new(),
+            before_last_write: None,
             state: platter.state.clone(),
             unsynced: Vec::new(),
             image: None,
@@ -312,6 +348,26 @@ impl SimDisk {
     /// Makes the log look torn.
     pub fn tear(&self) {
         self.lock().torn = true;
+    }
+
+    /// Tears off the queued writes and the last flushed one, which the node may have acknowledged.
+    /// That is the most that the real log accepts as torn. Call it before `lose_power`. Returns
+    /// whether a flushed write was lost.
+    pub fn tear_last_write(&self) -> bool {
+        let mut platter = self.lock();
+        platter.torn = true;
+        platter.queued.clear();
+        let Some(before) = platter.before_last_write.take() else {
+            return false;
+        };
+        platter.log.take(&Write::Truncate(before.last));
+        platter.log.facts = before.facts;
+        true
+    }
+
+    /// Protects the writes so far from being torn off, as the real log's mark does once a second.
+    pub fn mark(&self) {
+        self.lock().before_last_write = None;
     }
 
     /// Cuts the log back to what it was on `earlier`, and makes it look torn.

@@ -52,13 +52,7 @@ impl Shared {
                     }
                     continue;
                 }
-                {
-                    let mut platter = self.disk.lock();
-                    let queued = std::mem::take(&mut platter.queued);
-                    for write in &queued {
-                        platter.take(write);
-                    }
-                }
+                self.disk.lock().flush();
                 for (_, done) in group {
                     done(Ok(()));
                 }

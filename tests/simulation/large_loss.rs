@@ -1,0 +1,53 @@
+//! Loses the large messages of consensus to and from a node, like a tunnel that drops full packets.
+//! Heartbeats and votes still arrive.
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
+
+use futures::stream::{BoxStream, StreamExt};
+use prost::Message;
+
+use crate::place::Place;
+use crate::stage::Stage;
+
+/// The largest message that arrives, in bytes. Every report is larger.
+const LARGEST: usize = 400;
+
+/// The loss on one node's calls to a peer.
+#[derive(Clone)]
+pub struct LargeLoss {
+    /// The host of the calling node.
+    pub place: Place,
+    /// Knows which nodes lose large messages.
+    pub stage: Arc<Stage>,
+    /// The called node.
+    pub peer: u64,
+}
+
+impl LargeLoss {
+    /// Returns the message at once, or never if it is lost.
+    pub async fn pass<M: Message>(&self, message: M) -> M {
+        let is_lossy = {
+            let nodes = self.stage.losing_large.lock().unwrap();
+            nodes.contains(&self.place.ordinal) || nodes.contains(&self.peer)
+        };
+        if is_lossy && message.encoded_len() > LARGEST {
+            self.place.large_lost.fetch_add(1, Relaxed);
+            std::future::pending::<()>().await;
+        }
+        message
+    }
+
+    /// The messages before the first lost one. As with TCP, later ones wait behind it.
+    pub fn stream<M: Message + 'static>(
+        &self,
+        messages: BoxStream<'static, M>,
+    ) -> BoxStream<'static, M> {
+        let loss = self.clone();
+        let passing = messages.then(move |message| {
+            let loss = loss.clone();
+            async move { loss.pass(message).await }
+        });
+        passing.boxed()
+    }
+}

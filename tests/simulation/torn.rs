@@ -1,0 +1,33 @@
+//! Power cuts that tear a node's log.
+
+use crate::cluster::Cluster;
+
+/// What a power cut has left of a log.
+#[derive(Clone, Copy, Debug)]
+pub struct Tear {
+    /// The node.
+    pub node: u64,
+    /// Number of lines in the trace before the power cut.
+    pub lines_before: usize,
+    /// The last remaining entry.
+    pub last: Option<u64>,
+    /// The term and the candidate of the remaining vote.
+    pub vote: Option<(u64, u64)>,
+    /// Whether a flushed write was lost.
+    pub lost_flushed: bool,
+}
+
+/// Cuts a node's power and tears off the last write of its log.
+pub fn tear(cluster: &mut Cluster, node: u64) {
+    let lost_flushed = cluster.disk(node).tear_last_write();
+    cluster.crash(node);
+    let place = cluster.place(node);
+    let tear = Tear {
+        node,
+        lines_before: place.lines.lock().unwrap().len(),
+        last: place.disk.durable_index(),
+        vote: place.kept_vote(),
+        lost_flushed,
+    };
+    cluster.tears.push(tear);
+}
