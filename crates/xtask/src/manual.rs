@@ -38,7 +38,7 @@ const LONGEST: [(&str, usize); 35] = [
     ("docs/recovery.md", 800),
     ("docs/releases.md", 1_000),
     ("docs/results.md", 650),
-    ("docs/testing.md", 2_450),
+    ("docs/testing.md", 2_750),
     ("docs/verifying.md", 800),
     ("client/verifier/README.md", 250),
     ("client/web/README.md", 250),
