@@ -37,15 +37,19 @@ impl FlushTimes {
         flushes.ended = Some(Instant::now());
     }
 
-    /// How long the oldest unfinished flush has waited, or how long the quicker of the last two took,
-    /// whichever is longer. A single slow flush that is over does not count.
+    /// How long the oldest unfinished flush has waited, or the [usual](Self::usual) time if that is
+    /// longer.
     pub(crate) fn delay(&self) -> Duration {
+        let waiting = self.lock().pending.front().map(Instant::elapsed);
+        waiting.unwrap_or_default().max(self.usual())
+    }
+
+    /// How long the quicker of the last two flushes took, so that a single slow one does not count.
+    pub(crate) fn usual(&self) -> Duration {
         let flushes = self.lock();
-        let waiting = flushes.pending.front().map(Instant::elapsed);
         let [earlier, last] = flushes.finished;
         let ended = flushes.ended.filter(|ended| ended.elapsed() < LATELY);
-        let usual = ended.map(|_| earlier.min(last));
-        waiting.max(usual).unwrap_or_default()
+        ended.map_or(Duration::ZERO, |_| earlier.min(last))
     }
 
     fn lock(&self) -> MutexGuard<'_, Flushes> {

@@ -75,6 +75,7 @@ pub use watermark::Progress;
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
 
 use openraft::ReadPolicy;
 use openraft::async_runtime::WatchReceiver;
@@ -360,6 +361,11 @@ impl<S: State> Replica<S> {
         let trigger = self.inner.raft.trigger();
         let cutting = trigger.purge_log(upto);
         self.inner.seeds.scope(cutting).await.map_err(Error::fatal)
+    }
+
+    /// How long a flush of the log has lately taken; zero if there was none.
+    pub fn flush_time(&self) -> Duration {
+        self.inner.links.flushes.usual()
     }
 
     /// The links between the members, as far as this node knows them.

@@ -35,7 +35,7 @@ const FAILURES: u32 = 3;
 pub(crate) struct Links {
     ordinal: u64,
     period: Duration,
-    flushes: Arc<FlushTimes>,
+    pub(crate) flushes: Arc<FlushTimes>,
     torn_log: Arc<TornLogRecovery>,
     record: Mutex<Record>,
     map: watch::Sender<Arc<LinkMap>>,

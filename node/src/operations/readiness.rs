@@ -31,6 +31,9 @@ const WAIT: Duration = Duration::from_secs(10);
 /// log in which nothing is committed.
 const STALL: Duration = Duration::from_secs(3);
 
+/// A node whose flushes take this long signs too late, and a receipt that needs it takes seconds.
+const SLOW: Duration = Duration::from_millis(500);
+
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct ReadinessCheck {
     pub(crate) name: NodeCheck,
@@ -194,9 +197,9 @@ fn has_begun(initialized: bool, lost_directory: bool, id: &str) -> Readiness {
     }
 }
 
-/// A node with a full or stalled disk still serves reads, so it stays ready.
+/// A node with a full, slow or stalled disk still serves reads, so it stays ready.
 fn store(core: &Core) -> Readiness {
-    let stall = core.disk_stall();
+    let (stall, flush) = (core.disk_stall(), core.replica.flush_time());
     if core.disk.log.stopped().is_some() {
         Readiness::Failed("the disk failed".to_owned())
     } else if core.admission.lacks_room() {
@@ -204,6 +207,9 @@ fn store(core: &Core) -> Readiness {
     } else if stall >= STALL {
         let seconds = stall.as_secs();
         Readiness::Warning(format!("the disk has finished no write for {seconds} s"))
+    } else if flush >= SLOW {
+        let milliseconds = flush.as_millis();
+        Readiness::Warning(format!("the disk takes {milliseconds} ms for a flush"))
     } else {
         Readiness::Passed
     }

@@ -105,7 +105,7 @@ fn problem(view: &View, leader: &NodeStatus, member: &Member) -> Option<&'static
     } else if has(super::signing::refuses) {
         Some("does not cosign")
     } else if has(|node| node.warnings.iter().any(|it| it.starts_with("store:"))) {
-        Some("has a full or stalled disk")
+        Some("has a full, slow or stalled disk")
     } else {
         None
     }
