@@ -162,7 +162,10 @@ async fn transfer(core: &Arc<Core>, ordinal: u64, expects: u64) -> Result<(), Or
             "name a voter",
         ));
     }
-    rules::caught_up(ordinal, &members_of(core, None))?;
+    // A node that is cut off is also behind, but waiting does not help it. The replica names the cause.
+    if !core.replica.links().is_cut_off(ordinal) {
+        rules::caught_up(ordinal, &members_of(core, None))?;
+    }
     let handing = core.replica.transfer_leadership_to(ordinal);
     handing.await.map_err(|error| not_done(core, &error))
 }

@@ -293,14 +293,13 @@ fn build(core: &Core, status: &ReplicaStatus) -> Readiness {
 }
 
 fn address_of(core: &Core, status: &ReplicaStatus) -> Readiness {
-    let unreached = core.observed().is_unreached(core.uptime());
+    // If it leads nevertheless, no other node can, and it is the only one that records.
+    let records = core.leads() && core.has_leader();
+    let unreached = !records && core.observed().is_unreached(core.uptime());
     let member = status.members.nodes.get(&status.ordinal);
-    let verdict = member.map(|member| address(&core.whoami, member, unreached));
-    match verdict.unwrap_or(Readiness::Passed) {
-        // It leads because no other node can, so it is the only one that records.
-        Readiness::Failed(why) if core.leads() && core.has_leader() => Readiness::Warning(why),
-        verdict @ (Readiness::Passed | Readiness::Warning(_) | Readiness::Failed(_)) => verdict,
-    }
+    member.map_or(Readiness::Passed, |member| {
+        address(&core.whoami, member, unreached)
+    })
 }
 
 /// Other nodes and clients use the address in the member list, whatever this node's configuration says.

@@ -145,7 +145,7 @@ fn nodes(view: &View) -> Check {
         format!("all {} nodes answer", view.nodes.len()),
         (Verdict::Failed, health::silent(view).collect()),
         "start the nodes that are down; the last line on a node's standard error says why it stopped. \
-         If the node runs, check its firewall and network",
+         If the node runs, check the firewall for its public port (7100), and the MTU of its network",
     )
 }
 

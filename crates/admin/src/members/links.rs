@@ -21,7 +21,7 @@ pub fn faults(view: &View) -> Vec<String> {
     let cut_off = cut_off(view);
     let mut faults: Vec<String> = cut_off
         .iter()
-        .map(|name| format!("{name} runs, but is cut off from the other nodes; it may be stopped"))
+        .map(|name| format!("{name} runs, but is cut off from the other nodes"))
         .collect();
     for says in view.seen().map(|seen| seen.says) {
         let own = says.problems.iter().chain(&says.warnings);
@@ -111,7 +111,7 @@ mod tests {
     #[test]
     fn faults_name_a_cut_off_node_that_does_not_answer() {
         let view = view([None, Some(node(2, &[1], 1, "")), Some(node(3, &[1], 1, ""))]);
-        let expected = "n1 runs, but is cut off from the other nodes; it may be stopped";
+        let expected = "n1 runs, but is cut off from the other nodes";
         assert_eq!(faults(&view), [expected]);
         assert_eq!(name_at(&view, &view.nodes[0].0), Some("n1"));
         assert_eq!(checkup::restartable(&view), ["n1"]);

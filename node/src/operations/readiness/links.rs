@@ -10,17 +10,16 @@ pub(super) fn check(links: &LinkMap, status: &ReplicaStatus) -> Readiness {
     let voters = status.members.voters.iter().copied();
     let broken: Vec<u64> = voters.filter(|it| !links.is_whole(own, *it)).collect();
     if links.is_cut_off(own) {
-        let why = format!(
-            "cut off from the majority: {}",
-            failures(links, status, &broken)
-        );
+        let why = failures(links, status, &broken);
         // A leader that takes no calls leads on if no other node can, and it still records its own callers' reports.
         let records =
             status.role == Role::Leader && links.calls_majority(own) && !links.is_ignored(own);
         return if records {
-            Readiness::Warning(why)
+            Readiness::Warning(format!(
+                "it records only the reports that reach it directly: {why}"
+            ))
         } else {
-            Readiness::Failed(why)
+            Readiness::Failed(format!("cut off from the majority: {why}"))
         };
     }
     let is_leader = |node: &u64| status.leader == Some(*node);

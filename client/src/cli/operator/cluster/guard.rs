@@ -52,7 +52,7 @@ impl Guard {
         let now = match loss {
             Loss::Replacement => "replace or start the other node first; --force goes on anyway",
             Loss::Stop | Loss::Removal => {
-                "start or resume the other node first; --force goes on, and stops reporting"
+                "start, resume or fix the other node first; --force goes on, and stops reporting"
             }
         };
         Err(
