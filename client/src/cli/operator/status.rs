@@ -183,12 +183,14 @@ pub(crate) fn problems(view: &View) -> Vec<String> {
     let mut problems = Vec::new();
     let leaderless = health::leaderless(view);
     problems.extend(leaderless.clone());
+    problems.extend(health::blackout(view));
     for (address, answer) in &view.nodes {
         match answer {
             Ok(says) => problems.extend(problems_of(says, leaderless.is_some())),
             Err(why) => problems.push(health::not_responding(view, address, why)),
         }
     }
+    problems.extend(health::leads_silently(view));
     problems.extend(links::faults(view));
     problems.extend(health::disagreements(view));
     problems

@@ -99,10 +99,12 @@ fn embargo(view: &View) -> Option<Check> {
 }
 
 /// The voters that may be stopped now, one at a time, with the leader last. A majority with nearly the
-/// whole log always remains. Empty if there is no leader, or if one more loss would stop reporting.
+/// whole log always remains. Empty if there is no leader, or if one more loss would stop reporting. If the
+/// leader does not answer, only it may be stopped.
 pub fn restartable(view: &View) -> Vec<String> {
     let Ok(leader) = view.leader() else {
-        return Vec::new();
+        let silent = health::silent_leader(view).filter(|_| others_can_elect(view));
+        return silent.into_iter().map(str::to_owned).collect();
     };
     let voters = || leader.says.members.iter().filter(|member| member.voter);
     let is_near = |member: &&_| view::is_near(leader.says, member);
@@ -114,6 +116,16 @@ pub fn restartable(view: &View) -> Vec<String> {
     }
     free.sort_by_key(|member| member.ordinal == leader.says.ordinal);
     free.into_iter().map(|member| member.name.clone()).collect()
+}
+
+/// Whether a majority of the voters answers without any problem or warning.
+fn others_can_elect(view: &View) -> bool {
+    let healthy = view.seen().map(|seen| seen.says);
+    let healthy: Vec<_> = healthy
+        .filter(|it| it.ready && it.warnings.is_empty())
+        .collect();
+    let voters = healthy.first().map(|says| view::voters(says));
+    voters.is_some_and(|voters| healthy.len() > voters.len() / 2)
 }
 
 /// Makes a check, which has passed if nothing is `wrong`.
@@ -158,6 +170,11 @@ fn broken_links(view: &View) -> Option<Check> {
 fn leader(view: &View) -> Check {
     let led = view.leader().map(|leader| leader.says.node.as_str());
     let led = led.unwrap_or("a node that was not asked");
+    let other = health::blackout(view).or_else(|| health::leads_silently(view));
+    if let Some(wrong) = other {
+        let remedy = "fix the faults that the other checks name";
+        return check("leader", "", (Verdict::Failed, vec![wrong]), remedy);
+    }
     check(
         "leader",
         format!("{led} leads and has a majority"),
@@ -191,8 +208,13 @@ fn margin(view: &View) -> Check {
         .filter(|member| view::answers(leader.says, member) && !member.unreached)
         .count();
     let (all, needed) = (voters().count(), voters().count() / 2 + 1);
+    let effect = if there < needed || health::blackout(view).is_some() {
+        "reporting has stopped"
+    } else {
+        "one more failure stops reporting"
+    };
     let wrong = (there <= needed)
-        .then(|| format!("{there} of {all} voters answer, and {needed} are needed: one more failure stops reporting"));
+        .then(|| format!("{there} of {all} voters answer, and {needed} are needed: {effect}"));
     check(
         "margin",
         format!("{there} of {all} voters answer, and {needed} are needed"),

@@ -6,9 +6,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use client_core::answer::Trouble;
 use client_core::connection::NodeAddress;
 use proto::v1::NodeStatus;
+use proto::v1::node_status::Member;
 
-use super::View;
 use super::links::{self, LINKS};
+use super::view::{self, Seen, View};
 
 /// The beginning of the sentence of a node that an order has drained. This is not a fault.
 const DRAINED: &str = "taking_submissions: ";
@@ -44,6 +45,43 @@ pub fn leaderless(view: &View) -> Option<String> {
         why.starts_with("no majority").then(|| why.to_owned())
     });
     Some(no_majority.unwrap_or_else(|| "no node leads: nothing can be recorded".to_owned()))
+}
+
+/// Says that nothing can be recorded although a leader is known, if every node that answers fails a check.
+pub fn blackout(view: &View) -> Option<String> {
+    let fails = |says: &NodeStatus| says.problems.iter().any(|it| !is_drained(it));
+    let is_led = view.seen().any(|seen| has_leader(seen.says));
+    let is_majority = |seen: Seen<'_>| view.seen().count() > view::voters(seen.says).len() / 2;
+    let is_dark = view
+        .seen()
+        .all(|seen| fails(seen.says) && is_majority(seen));
+    (is_led && is_dark).then(|| "no node can record: chairs get no receipts".to_owned())
+}
+
+/// The id of a leader that the other nodes follow, and that does not answer at its public address.
+pub fn silent_leader(view: &View) -> Option<&str> {
+    if view.leader().is_ok_and(|leader| has_leader(leader.says)) {
+        return None;
+    }
+    let followers = view
+        .seen()
+        .filter(|seen| seen.says.has_leader == Some(true) && seen.says.ready);
+    let mut leaders = followers.filter_map(|seen| view::member(seen.says, seen.says.leader));
+    let is_silent = |leader: &&Member| {
+        let mut silent = view.nodes.iter().filter(|(_, answer)| answer.is_err());
+        silent.any(|(address, _)| address.as_str() == leader.api_address)
+    };
+    leaders.find(is_silent).map(|leader| leader.name.as_str())
+}
+
+/// The sentence for a [`silent_leader`].
+pub fn leads_silently(view: &View) -> Option<String> {
+    silent_leader(view).map(|name| {
+        format!(
+            "{name} leads, and the other nodes give receipts, but it takes no orders: open its public port, or stop it \
+             so that another node leads"
+        )
+    })
 }
 
 /// Whether every node responds and waits for the cluster's first start. A waiting spare beside unreachable members
@@ -179,6 +217,22 @@ mod tests {
         assert_eq!(
             said.as_deref(),
             Some("no node leads: nothing can be recorded")
+        );
+    }
+
+    #[test]
+    fn blackout_needs_a_leader_and_a_fault_on_every_node() {
+        let stuck = || node(Some(true), &["commits: 2 entries wait"]);
+        assert!(blackout(&view(vec![stuck(), stuck()])).is_some());
+        for other in [&[][..], &["taking_submissions: drained"]] {
+            assert_eq!(
+                blackout(&view(vec![stuck(), node(Some(true), other)])),
+                None
+            );
+        }
+        assert_eq!(
+            blackout(&view(vec![node(Some(false), &["leader: none"])])),
+            None
         );
     }
 

@@ -72,7 +72,7 @@ mod tests {
     use client_core::answer::Trouble;
 
     use super::*;
-    use crate::members::checkup;
+    use crate::members::{checkup, health};
 
     /// Node `own` of three, of which n2 leads. It does not reach `unreached`.
     fn node(own: u64, unreached: &[u64], cut_off: u64, problem: &str) -> NodeStatus {
@@ -131,6 +131,20 @@ mod tests {
             [format!("n1: {said}"), format!("n3: {said}")]
         );
         assert_eq!(checkup::restartable(&view), ["n3"]);
+    }
+
+    #[test]
+    fn leader_with_a_closed_public_port_is_named_and_may_be_stopped() {
+        let follower = |own| NodeStatus {
+            has_leader: Some(true),
+            ready: true,
+            problems: Vec::new(),
+            ..node(own, &[], 0, "")
+        };
+        let both = view([Some(follower(1)), None, Some(follower(3))]);
+        assert_eq!(health::silent_leader(&both), Some("n2"));
+        assert_eq!(checkup::restartable(&both), ["n2"]);
+        assert!(checkup::restartable(&view([Some(follower(1)), None, None])).is_empty());
     }
 
     #[test]

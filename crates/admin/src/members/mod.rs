@@ -62,7 +62,7 @@ pub async fn look_until<T, E>(
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// No node claims to lead.
-    #[error("no node leads: {}", troubles(.0))]
+    #[error("{}", no_leader(.0))]
     NoLeader(Vec<(NodeAddress, Trouble)>),
     /// The node gave no answer.
     #[error("the node at {address} gave no answer: {trouble}")]
@@ -146,9 +146,9 @@ pub enum Error {
     },
 }
 
-fn troubles(troubles: &[(NodeAddress, Trouble)]) -> String {
+fn no_leader(troubles: &[(NodeAddress, Trouble)]) -> String {
     if troubles.is_empty() {
-        return "an election may be under way".to_owned();
+        return "no node leads: an election may be under way".to_owned();
     }
-    connection::each_trouble(troubles)
+    format!("no leader answers: {}", connection::each_trouble(troubles))
 }

@@ -406,7 +406,7 @@ fn advice(error: &Error) -> (Exit, &str) {
         Error::Refused(refused) => (Exit::Refused, &refused.advice),
         Error::NoLeader(_) | Error::NoAnswer { .. } | Error::AllSilent(_) => (
             Exit::NoAnswer,
-            "start every node, and check `tally cluster status`; you can run this command again",
+            "start every node or open its port, as `tally status` says; you can run this command again",
         ),
         Error::NoSuchNode(_) => (
             Exit::Usage,

@@ -142,7 +142,10 @@ fn silent(member: &v1::node_status::Member) -> NodeStatus {
 
 impl ClusterSummary {
     fn of(view: &View) -> ClusterSummary {
-        let leader = view.leader().ok().map(|leader| leader.says);
+        // If the leader does not answer, a follower knows the members too.
+        let silent_leader = health::silent_leader(view);
+        let follower = silent_leader.and_then(|_| view.seen().find(|seen| seen.says.ready));
+        let leader = view.leader().ok().or(follower).map(|seen| seen.says);
         let seen = view.seen();
         let mut members: Vec<Member> = seen
             .map(|seen| Member::of(seen.address.as_str(), seen.says.clone(), leader))
@@ -161,7 +164,7 @@ impl ClusterSummary {
             // A node without a majority is not the leader, even if it still reports that role.
             leader: leader
                 .filter(|leader| health::has_leader(leader))
-                .map(|leader| leader.node.clone()),
+                .map(|leader| silent_leader.unwrap_or(&leader.node).to_owned()),
             term: says.term,
             manifest_version: says.manifest_version,
             membership_index: says.membership_index,
@@ -242,6 +245,7 @@ impl Rules {
 fn problems(view: &View, members: &[Member]) -> Vec<String> {
     let leaderless = health::leaderless(view);
     let mut problems: Vec<String> = leaderless.iter().cloned().collect();
+    problems.extend(health::blackout(view));
     problems.extend(health::silent(view));
     let level = view.seen().map(|seen| seen.says.rule_level).max();
     for says in view.seen().map(|seen| seen.says) {
@@ -260,7 +264,8 @@ fn problems(view: &View, members: &[Member]) -> Vec<String> {
     let voters = members.iter().filter(|member| member.votes);
     let Ok(leader) = view.leader() else {
         if leaderless.is_none() && view.seen().next().is_some() {
-            problems.push("the leader's address was not given".to_owned());
+            let unknown = || "the leader's address was not given".to_owned();
+            problems.push(health::leads_silently(view).unwrap_or_else(unknown));
         }
         return problems;
     };
