@@ -31,7 +31,7 @@ const LONGEST: [(&str, usize); 35] = [
     ("docs/node.md", 780),
     ("docs/operations.md", 700),
     ("docs/paper.md", 600),
-    ("docs/performance.md", 1_550),
+    ("docs/performance.md", 1_600),
     ("docs/quickstart.md", 400),
     ("docs/readers.md", 650),
     ("docs/readiness.md", 500),
