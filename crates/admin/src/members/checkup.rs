@@ -103,7 +103,7 @@ fn embargo(view: &View) -> Option<Check> {
 /// leader does not answer, only it may be stopped.
 pub fn restartable(view: &View) -> Vec<String> {
     let Ok(leader) = view.leader() else {
-        let silent = health::silent_leader(view).filter(|_| others_can_elect(view));
+        let silent = health::silent_leader(view).filter(|_| health::others_can_elect(view));
         return silent.into_iter().map(str::to_owned).collect();
     };
     let voters = || leader.says.members.iter().filter(|member| member.voter);
@@ -116,16 +116,6 @@ pub fn restartable(view: &View) -> Vec<String> {
     }
     free.sort_by_key(|member| member.ordinal == leader.says.ordinal);
     free.into_iter().map(|member| member.name.clone()).collect()
-}
-
-/// Whether a majority of the voters answers without any problem or warning.
-fn others_can_elect(view: &View) -> bool {
-    let healthy = view.seen().map(|seen| seen.says);
-    let healthy: Vec<_> = healthy
-        .filter(|it| it.ready && it.warnings.is_empty())
-        .collect();
-    let voters = healthy.first().map(|says| view::voters(says));
-    voters.is_some_and(|voters| healthy.len() > voters.len() / 2)
 }
 
 /// Makes a check, which has passed if nothing is `wrong`.

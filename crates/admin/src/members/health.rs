@@ -19,6 +19,8 @@ const LEADER: &str = "leader: ";
 const READ: &str = "linearizable_read: ";
 /// The beginning of the sentence of a node whose entries are not committed.
 const COMMITS: &str = "commits: ";
+/// The end of the sentence of a node that gets or stores its entries too late.
+const SIGNS_LATE: &str = "too late to sign them in time";
 /// The end of the sentence of a new node.
 const AWAITS_INIT: &str = "waits for `tally cluster init`";
 
@@ -76,12 +78,25 @@ pub fn silent_leader(view: &View) -> Option<&str> {
 
 /// The sentence for a [`silent_leader`].
 pub fn leads_silently(view: &View) -> Option<String> {
-    silent_leader(view).map(|name| {
-        format!(
-            "{name} leads, and the other nodes give receipts, but it takes no orders: open its public port, or stop it \
-             so that another node leads"
-        )
-    })
+    let advice = if others_can_elect(view) {
+        "open its public port, or stop it so that another node leads"
+    } else {
+        "open its public port, and do not stop it, because reporting needs it"
+    };
+    let name = silent_leader(view)?;
+    Some(format!(
+        "{name} leads, and the other nodes give receipts, but it takes no orders: {advice}"
+    ))
+}
+
+/// Whether a majority of the voters answers without any problem or warning.
+pub(super) fn others_can_elect(view: &View) -> bool {
+    let healthy = view.seen().map(|seen| seen.says);
+    let healthy: Vec<_> = healthy
+        .filter(|it| it.ready && it.warnings.is_empty())
+        .collect();
+    let voters = healthy.first().map(|says| view::voters(says));
+    voters.is_some_and(|voters| healthy.len() > voters.len() / 2)
 }
 
 /// Whether every node responds and waits for the cluster's first start. A waiting spare beside unreachable members
@@ -114,7 +129,11 @@ pub fn not_responding(view: &View, address: &NodeAddress, trouble: &Trouble) -> 
 pub fn of_node(says: &NodeStatus, leaderless: bool) -> Vec<&str> {
     let own = says.problems.iter().chain(&says.warnings);
     let mut own: Vec<&str> = own.map(String::as_str).collect();
-    if leaderless || says.problems.iter().any(|it| it.starts_with(LINKS)) {
+    let is_unlinked = says.problems.iter().any(|it| it.starts_with(LINKS));
+    if is_unlinked {
+        own.retain(|sentence| !sentence.ends_with(SIGNS_LATE));
+    }
+    if leaderless || is_unlinked {
         own.retain(|it| {
             ![LEADER, READ, COMMITS]
                 .iter()

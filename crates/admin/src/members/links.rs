@@ -144,7 +144,18 @@ mod tests {
         let both = view([Some(follower(1)), None, Some(follower(3))]);
         assert_eq!(health::silent_leader(&both), Some("n2"));
         assert_eq!(checkup::restartable(&both), ["n2"]);
-        assert!(checkup::restartable(&view([Some(follower(1)), None, None])).is_empty());
+        assert!(
+            health::leads_silently(&both)
+                .unwrap()
+                .contains("or stop it")
+        );
+        let one = view([Some(follower(1)), None, None]);
+        assert!(checkup::restartable(&one).is_empty());
+        assert!(
+            health::leads_silently(&one)
+                .unwrap()
+                .contains("do not stop it")
+        );
     }
 
     #[test]

@@ -7,6 +7,7 @@ use super::links;
 use super::view::{self, View};
 
 const SILENT: &str = "is not responding";
+const UNHEARD: &str = "does not answer the leader";
 
 /// The voters, as the leader and the nodes themselves report them.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -53,7 +54,7 @@ impl Voters {
     pub fn is_endangered_by(&self, loss: Loss, id: &str) -> bool {
         let (left, all) = (self.healthy.len().saturating_sub(1), self.count());
         let mut others = self.others.iter();
-        if others.any(|(other, problem)| other == id && *problem != SILENT) {
+        if others.any(|(other, problem)| other == id && ![SILENT, UNHEARD].contains(problem)) {
             return loss == Loss::Stop && self.healthy.len() <= all / 2;
         }
         self.healthy.iter().any(|healthy| healthy == id)
@@ -93,7 +94,7 @@ fn problem(view: &View, leader: &NodeStatus, member: &Member) -> Option<&'static
     let is_silent = own.is_none() && view.nodes.iter().any(|(_, answer)| answer.is_err());
     let has = |problem: fn(&NodeStatus) -> bool| own.is_some_and(problem);
     if is_silent || !view::answers(leader, member) {
-        Some(SILENT)
+        Some(if own.is_some() { UNHEARD } else { SILENT })
     } else if member.cut_off {
         Some("is cut off from the other nodes")
     } else if !view::is_near(leader, member) {

@@ -410,7 +410,7 @@ fn advice(error: &Error) -> (Exit, &str) {
         ),
         Error::NoSuchNode(_) => (
             Exit::Usage,
-            "start the node if it is down; its address must be in --at or TALLY_NODES",
+            "start the node if it is down, or open its port; its address must be in --at or TALLY_NODES",
         ),
         Error::NotInManifest(_) => (
             Exit::Usage,
