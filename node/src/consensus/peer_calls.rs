@@ -23,8 +23,9 @@ use tonic::{Request, Status};
 /// proposal's own deadline, so that the caller gets an answer from its own node.
 const FORWARD: Duration = Duration::from_secs(4);
 
-/// The deadline for a request of a cosigning round. The other node may wait 250 ms for its disk.
-const COSIGN: Duration = Duration::from_secs(1);
+/// The deadline for a request of a cosigning round. The other node flushes its signature before it answers. If its
+/// disk is slow and the majority needs it, a shorter deadline would discard every signature.
+const COSIGN: Duration = Duration::from_secs(3);
 
 /// The deadline for a node's agreement to a new cluster. It is the first call to that node, which also writes to its
 /// disk.
