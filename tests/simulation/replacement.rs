@@ -1,4 +1,4 @@
-//! The replacement of a node by the spare, seen from outside. It begins as a fault and goes on during
+//! The replacement of a node by the spare, seen from outside. It begins as a fault and continues during
 //! later ones. An administrator records the manifest's successor (`chairs.rs`), and the leader
 //! changes the members (`voters.rs`).
 

@@ -331,7 +331,7 @@ fn address(own: &Whoami, member: &PeerNode, unreached: bool) -> Readiness {
     }
 }
 
-/// Fails while entries wait and none is committed, whatever the cause. Under load some always wait.
+/// Fails while entries wait and none is committed. Under load some always wait.
 fn commits(core: &Core, status: &ReplicaStatus) -> Readiness {
     let (logged, now) = (status.last_log.unwrap_or_default(), core.uptime());
     let mut observed = core.observed();

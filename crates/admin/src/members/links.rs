@@ -38,7 +38,7 @@ pub fn name_at<'v>(view: &'v View, address: &NodeAddress) -> Option<&'v str> {
     member.map(|member| member.name.as_str())
 }
 
-/// The ids of the nodes without which a working majority goes on.
+/// The ids of the nodes that run and are cut off, while a majority of the others works.
 fn cut_off(view: &View) -> BTreeSet<&str> {
     let cut_off = members(view).filter(|member| member.cut_off);
     cut_off.map(|member| member.name.as_str()).collect()

@@ -14,7 +14,7 @@ pub struct LinkMap {
     /// The recent reports, with this node's own.
     reports: BTreeMap<u64, Report>,
     /// The largest set of able voters in which each has whole links to a majority. The one with the
-    /// longest log can win an election and then record, whatever the other nodes do.
+    /// longest log can win an election and then record, without the other nodes.
     working: BTreeSet<u64>,
 }
 
