@@ -250,17 +250,9 @@ impl FromStr for SubmissionId {
 }
 
 impl UnitId {
-    /// Whether this is the unit for which `tally canary` reports. Pages count it as no precinct.
+    /// Whether this is the unit for which `tally canary` reports.
     pub fn is_canary(&self) -> bool {
         self.as_str() == "canary"
-    }
-}
-
-impl GroupId {
-    /// Whether this group collects the votes for names that are not on the sheet. It is not one person, so it never
-    /// leads.
-    pub fn is_write_ins(&self) -> bool {
-        self.as_str() == "write-ins"
     }
 }
 

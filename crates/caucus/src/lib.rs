@@ -47,6 +47,7 @@ mod finding;
 mod findings;
 mod form;
 mod group_total;
+mod headline;
 mod id;
 mod iowa;
 mod lines;
@@ -54,9 +55,11 @@ mod local_time;
 mod national;
 mod outlook;
 mod published;
+mod ranking;
 mod recomputed;
 mod refusal;
 mod results;
+mod role;
 mod roll;
 mod roster;
 mod rounded_sde;
@@ -85,6 +88,7 @@ pub use finding::{Finding, FindingCode, Severity};
 pub use findings::findings;
 pub use form::{Check, Form, MAX_CELLS, MAX_COLUMNS, MAX_ROOM, Relation, Sum, Weight};
 pub use group_total::{GroupTotal, Sign, TotalsError};
+pub use headline::{Sentence, listed, with_commas};
 pub use id::{
     BadToken, ContestId, CountyId, DistrictId, ElectionId, GroupId, PoolId, SheetId, SubmissionId,
     TOKEN_MAX, UnitId,
@@ -100,9 +104,11 @@ pub use published::{
     PublishedFigure, PublishedRow, PublishedSite, changed_after_publication, published_county,
     published_empty, published_pool, published_precinct, published_site,
 };
+pub use ranking::{Line, Ranking, Seat};
 pub use recomputed::{Recomputed, recomputed};
 pub use refusal::{ReadValue, Refusal, RefusalClass, WriteValue};
 pub use results::{ResultRow, Results, unit_sdes};
+pub use role::is_answer;
 pub use roll::{Roll, RollEntry, RollKind, Slot};
 pub use roster::{County, CountyWorth, Kind, Roster, Unit};
 pub use rounded_sde::RoundedSde;

@@ -28,7 +28,8 @@ use crate::count::Delegates;
 use crate::delegates::delegates_to_elect;
 use crate::group_total::TotalsError;
 use crate::id::{CountyId, DistrictId, GroupId, PoolId, UnitId};
-use crate::results::{ResultRow, Results};
+use crate::ranking::Ranking;
+use crate::results::Results;
 use crate::roster::{County, Kind, Roster, Unit};
 use crate::rules::Rules;
 use crate::scale::{Ratio, Scale, Scaled};
@@ -165,7 +166,7 @@ impl Outlook {
 }
 
 /// The outlook of the reported results: the whole contest first, then its districts. `units` are all units of the
-/// roster, each once.
+/// roster, each once. Rules with several contests have no outlook; ask for each part.
 pub fn outlook<'a>(
     rules: &Rules,
     roster: &Roster,
@@ -277,54 +278,40 @@ impl<'a> Night<'a> {
     }
 
     fn outlook(&self, contest: OutlookArea) -> Option<Outlook> {
-        let rows: Vec<Sde> = match &contest {
-            OutlookArea::Statewide => worth(&self.results.statewide),
-            OutlookArea::District(id) => match self.results.districts.get(id) {
-                Some(rows) => worth(rows),
-                None => self.rules.groups().iter().map(|_| Sde::zero()).collect(),
-            },
+        let rows = match &contest {
+            OutlookArea::Statewide => Some(&self.results.statewide),
+            OutlookArea::District(id) => self.results.districts.get(id),
         };
-        let groups = self.rules.groups();
-        let may_lead = |place: usize| groups.get(place).is_some_and(|it| !it.id.is_write_ins());
-        let (leader, most) = rows
-            .iter()
-            .enumerate()
-            .filter(|(place, _)| may_lead(*place))
-            .rev()
-            .max_by(|(_, one), (_, other)| one.cmp(other))?;
-        let unbounded = self.unbounded(&contest);
-        let mut rivals: Vec<(usize, Rival)> = Vec::new();
-        for (place, (group, sde)) in self.rules.groups().iter().zip(&rows).enumerate() {
-            if place == leader || !may_lead(place) {
-                continue;
-            }
-            let margin = most.minus(sde).unwrap_or_default();
-            let open = self.sizes(&contest, leader, place);
+        let ranking = Ranking::of(self.rules, rows.map_or(&[], Vec::as_slice), &[])?;
+        let (first, others) = ranking.candidates().split_first()?;
+        let (leader, unbounded) = (first.place, self.unbounded(&contest));
+        let rivals = others.iter().map(|line| {
+            let margin = first.total.minus(&line.total).unwrap_or_default();
+            let open = self.sizes(&contest, leader, line.place);
             let decision = if unbounded == 0 && margin > open.total() {
                 Decision::Decided
             } else {
                 Decision::NotDecidableYet
             };
-            let group = group.id.clone();
-            rivals.push((
-                place,
-                Rival {
-                    group,
-                    margin,
-                    open,
-                    decision,
-                },
-            ));
-        }
-        let nearest = rivals.iter().min_by(|(_, one), (_, other)| {
+            let group = line.group.clone();
+            let rival = Rival {
+                group,
+                margin,
+                open,
+                decision,
+            };
+            (line.place, rival)
+        });
+        let rivals: Vec<(usize, Rival)> = rivals.collect();
+        let nearest = rivals.iter().min_by(|(place, one), (next, other)| {
             let after = |one: &Rival, other: &Rival| one.margin.plus(&other.open.total());
-            after(one, other).cmp(&after(other, one))
+            let by_distance = after(one, other).cmp(&after(other, one));
+            by_distance.then(place.cmp(next))
         });
         let questions = nearest.map(|(place, _)| self.questions(&contest, leader, *place));
-        rivals.sort_by(|(_, one), (_, other)| one.margin.cmp(&other.margin));
         let open = |(_, rival): &(usize, Rival)| rival.decision == Decision::NotDecidableYet;
         Some(Outlook {
-            leader: self.rules.groups().get(leader)?.id.clone(),
+            leader: first.group.clone(),
             decision: if rivals.iter().any(open) {
                 Decision::NotDecidableYet
             } else {
@@ -457,8 +444,4 @@ impl OutlookArea {
             Self::District(id) => district == Some(id),
         }
     }
-}
-
-fn worth(rows: &[ResultRow]) -> Vec<Sde> {
-    rows.iter().map(|row| row.sde.clone()).collect()
 }

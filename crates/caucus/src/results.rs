@@ -25,7 +25,8 @@ pub struct ResultRow {
     /// One number for each of its columns, in the order of the form. On the recomputed basis the delegates are those
     /// that the rules give.
     pub numbers: Vec<u64>,
-    /// The value that ranks the groups: state delegate equivalents, or in a count the result itself.
+    /// The value that ranks the groups: state delegate equivalents, or in a count the result itself. The test line is
+    /// worth nothing here.
     pub sde: Sde,
 }
 
@@ -64,6 +65,25 @@ impl Results {
         let scale = Scale::of(roster.counties());
         let totals = Totals::of(basis, rules, roster, sheets)?;
         totals.results(basis, roster.counties(), rules, &scale)
+    }
+
+    /// These results as people read them: the numbers of the state and of districts without the test line. Its own rows
+    /// stay, so call this once. Totals leaves and results files have the raw numbers.
+    #[must_use]
+    pub fn counted(mut self, roster: &Roster) -> Self {
+        for county in roster.counties().filter(|it| roster.is_test_county(it)) {
+            let district = county.district.as_ref();
+            let district = district.and_then(|id| self.districts.get_mut(id));
+            let sums = district.into_iter().flatten().chain(&mut self.statewide);
+            let tests = self.counties.get(&county.id).map_or(&[][..], Vec::as_slice);
+            for sum in sums {
+                let test = tests.iter().filter(|row| row.group == sum.group);
+                for (sum, number) in sum.numbers.iter_mut().zip(test.flat_map(|it| &it.numbers)) {
+                    *sum = sum.saturating_sub(*number);
+                }
+            }
+        }
+        self
     }
 
     /// The rows of several contests in one list for each area, with the ids of reports and without the room. An area

@@ -230,7 +230,38 @@ impl Roster {
         self.units.values()
     }
 
-    /// How many units there are.
+    /// The units that people count, ascending by id: all but those of the test line.
+    pub fn precincts(&self) -> impl Iterator<Item = &Unit> {
+        self.units().filter(|unit| !self.is_test_line(unit))
+    }
+
+    /// Whether a unit is in a [test county](Self::is_test_county).
+    pub fn is_test_line(&self, unit: &Unit) -> bool {
+        let Kind::Precinct { county, .. } = &unit.kind else {
+            return false;
+        };
+        self.county(county)
+            .is_some_and(|it| self.is_test_county(it))
+    }
+
+    /// Whether a county is worth nothing and is there for tests. In an award a real county may send no delegate, so only
+    /// the canary's is a test.
+    pub fn is_test_county(&self, county: &County) -> bool {
+        match county.worth {
+            CountyWorth::Nothing => true,
+            CountyWorth::Votes => false,
+            CountyWorth::Delegates { state, .. } => {
+                let has_canary = || {
+                    let canary = UnitId::parse("canary").ok();
+                    let canary = canary.and_then(|id| self.unit(&id));
+                    canary.is_some_and(|unit| unit.kind.area() == county.id.as_str())
+                };
+                state == Delegates::ZERO && has_canary()
+            }
+        }
+    }
+
+    /// How many units there are, with the test line.
     pub fn unit_count(&self) -> usize {
         self.units.len()
     }

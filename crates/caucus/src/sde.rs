@@ -20,6 +20,11 @@ impl Sde {
         Self(BigRational::zero())
     }
 
+    /// A whole number of people or votes, for ranking them like equivalents.
+    pub(crate) fn of_number(number: u64) -> Self {
+        Self::fraction([number, 1], [1, 1])
+    }
+
     /// A whole number of equivalents.
     pub(crate) fn whole(delegates: Delegates) -> Self {
         Self::fraction([delegates.get(), 1], [1, 1])

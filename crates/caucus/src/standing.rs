@@ -13,3 +13,15 @@ crate::words! {
         Held "held",
     }
 }
+
+impl Standing {
+    /// The words that people read on every screen. Files and messages have [`Self::as_str`].
+    pub const fn in_words(self) -> &'static str {
+        match self {
+            Self::Silent => "not reported",
+            Self::Received => "reported once",
+            Self::Verified => "confirmed",
+            Self::Held => "under review",
+        }
+    }
+}

@@ -10,6 +10,8 @@ mod precincts;
 mod properties;
 mod published;
 #[cfg(test)]
+mod ranking;
+#[cfg(test)]
 mod second;
 
 /// Tries this many cases with `TALLY_NIGHTLY`, and a quarter of them otherwise. Each run draws new ones.

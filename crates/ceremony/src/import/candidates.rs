@@ -76,27 +76,7 @@ pub fn is_write_ins(name: &str) -> bool {
 
 /// Whether these are the answers to a question, such as `Yes` and `No`.
 pub(super) fn is_question(names: &[String]) -> bool {
-    const ANSWERS: [&str; 12] = [
-        "yes",
-        "no",
-        "si",
-        "for",
-        "against",
-        "approve",
-        "reject",
-        "abstain",
-        "abstention",
-        "abstencion",
-        "a favor",
-        "en contra",
-    ];
-    let is_answer = |name: &String| {
-        let name = words(name);
-        ANSWERS
-            .iter()
-            .any(|answer| name.starts_with(&words(answer)))
-    };
-    names.len() > 1 && names.iter().all(is_answer)
+    names.len() > 1 && names.iter().all(|name| caucus::is_answer(name))
 }
 
 /// Shortens the ids so that they fit behind the contest's id. If two would be equal, all get numbers in front.

@@ -1,0 +1,139 @@
+//! Rankings, their sentences and the test line. The pages' translations are tested with the same `sentences.json`.
+
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+
+use caucus::{
+    Basis, ContestId, Delegates, GroupId, Ranking, ResultRow, Results, Roster, Rules, Sde, Seat,
+    Standing, Unit, Worksheet,
+};
+use serde_json::{Value, json};
+
+const COUNT: &str = "precinct-tally/rules/v1\ntitle Poll\ncolumn votes Votes\nresult votes\n";
+
+fn id(text: &str) -> GroupId {
+    GroupId::parse(text).unwrap()
+}
+
+fn sde(number: u64, divisor: u64) -> Sde {
+    let [number, one, divisor] = [number, 1, divisor].map(|it| Delegates::parse(&it.to_string()));
+    Sde::precinct(number.unwrap(), one.unwrap(), divisor.unwrap())
+}
+
+fn ranking(case: &Value) -> Ranking {
+    let is_award = case["hundredths"] == true;
+    let iowa = Rules::iowa_2020().to_string();
+    let mut text = match iowa.split_once("group ") {
+        Some((head, _)) if is_award => head.to_owned(),
+        _ => COUNT.to_owned(),
+    };
+    let (mut rows, mut withdrawn) = (Vec::new(), Vec::new());
+    for group in case["groups"].as_array().unwrap() {
+        let [group_id, name] = ["id", "name"].map(|field| group[field].as_str().unwrap());
+        writeln!(text, "group {group_id} {name}").unwrap();
+        rows.push(ResultRow {
+            group: Some(id(group_id)),
+            numbers: Vec::new(),
+            sde: sde(
+                group["total"].as_u64().unwrap(),
+                if is_award { 100 } else { 1 },
+            ),
+        });
+        withdrawn.extend((group["withdrawn"] == true).then(|| id(group_id)));
+    }
+    let sheets = case["impossible"].as_array().into_iter().flatten();
+    let sheets = sheets.map(|sheet| {
+        let votes = sheet.as_object().unwrap().iter();
+        let votes = votes.map(|(group, votes)| (id(group), sde(votes.as_u64().unwrap(), 1)));
+        votes.collect()
+    });
+    let sheets: Vec<BTreeMap<GroupId, Sde>> = sheets.collect();
+    let unit = Unit::parse_line("unit mill precinct alder - Mill").unwrap();
+    let ranking = Ranking::of(&Rules::parse(&text).unwrap(), &rows, &withdrawn).unwrap();
+    ranking.doubting(sheets.iter().map(|sheet| (&unit, sheet)))
+}
+
+#[test]
+fn headline_has_the_sentences_of_every_case() {
+    let cases: Vec<Value> = serde_json::from_str(include_str!("sentences.json")).unwrap();
+    assert!(!cases.is_empty());
+    for case in &cases {
+        let sentences = ranking(case).headline().into_iter().map(|it| {
+            let groups: Vec<&str> = it.groups.iter().map(GroupId::as_str).collect();
+            json!({"kind": it.kind, "groups": groups, "number": it.number, "text": it.to_string()})
+        });
+        assert_eq!(
+            sentences.collect::<Value>(),
+            case["headline"],
+            "{}",
+            case["case"]
+        );
+    }
+}
+
+#[test]
+fn lines_descend_then_follow_the_paper_and_end_with_those_that_never_lead() {
+    let totals = [
+        ("01-yew", 5),
+        ("02-ash", 0),
+        ("03-elm", 5),
+        ("04-abstain", 9),
+        ("write-ins", 8),
+    ];
+    let groups = totals.map(|(id, total)| json!({"id": id, "name": id, "total": total}));
+    let ranking = ranking(&json!({ "groups": groups }));
+    let lines = ranking
+        .lines()
+        .iter()
+        .map(|it| (it.group.as_str(), it.seat));
+    let expected = [
+        ("01-yew", Seat::Tied),
+        ("03-elm", Seat::Tied),
+        ("02-ash", Seat::Out),
+        ("04-abstain", Seat::Never),
+        ("write-ins", Seat::Never),
+    ];
+    assert_eq!(lines.collect::<Vec<_>>(), expected);
+    assert_eq!(
+        (ranking.first().0.len(), ranking.first().1),
+        (2, Sde::zero())
+    );
+}
+
+#[test]
+fn ranking_refuses_rules_with_several_contests() {
+    let contests =
+        "contest mayor Mayor\ngroup ash Ash\ncontest levy Levy\ngroup no No\ngroup yes Yes\n";
+    let rules = Rules::parse(&format!("{COUNT}{contests}")).unwrap();
+    assert_eq!(Ranking::of(&rules, &[], &[]), None);
+    let part = |id| rules.part(ContestId::parse(id).unwrap()).unwrap();
+    assert!(Ranking::of(part("levy"), &[], &[]).is_some());
+    assert!(part("levy").is_question() && !part("mayor").is_question());
+}
+
+#[test]
+fn counted_leaves_the_test_line_out_of_state_and_district() {
+    let rules = Rules::parse(&format!("{COUNT}group park Park\ngroup ruiz Ruiz\n")).unwrap();
+    let roster = "precinct-tally/roster/v1\ncounty alder - - 1 Alder\ncounty trial - 0 1 Trial\n\
+                  unit mill precinct alder - Mill\nunit probe precinct trial - Probe\n";
+    let roster = Roster::parse(roster).unwrap();
+    let sheets = [[60, 90], [500, 0]].map(|it| Worksheet::new(rules.cells().zip(it), Vec::new()));
+    let sheets = roster.units().zip(&sheets);
+    let sheets = sheets.map(|(unit, sheet)| (unit, sheet, Standing::Received));
+    let raw = Results::of(Basis::Reported, &rules, &roster, sheets).unwrap();
+    let counted = raw.clone().counted(&roster);
+    let votes = |rows: &[ResultRow]| rows.iter().map(|it| it.numbers[0]).collect::<Vec<_>>();
+    assert_eq!(votes(&raw.statewide), [560, 90]);
+    assert_eq!(votes(&counted.statewide), [60, 90]);
+    assert_eq!(votes(counted.districts.values().next().unwrap()), [60, 90]);
+    assert_eq!(counted.counties, raw.counties);
+    assert!(roster.precincts().map(|it| it.id.as_str()).eq(["mill"]));
+}
+
+#[test]
+fn precincts_of_a_caucus_keep_a_real_county_without_delegates() {
+    let roster = "precinct-tally/roster/v1\ncounty alder 5 0 - Alder\ncounty canary 1 0 - Test line\n\
+                  unit canary precinct canary 1 Test line\nunit mill precinct alder 5 Mill\n";
+    let roster = Roster::parse(roster).unwrap();
+    assert!(roster.precincts().map(|it| it.id.as_str()).eq(["mill"]));
+}
