@@ -100,7 +100,7 @@ pub fn results_file(
 }
 
 /// As [`results_file`], from the results of each part of the rules.
-pub(crate) fn results_file_of_parts(
+fn results_file_of_parts(
     election: &ElectionId,
     genesis: &Hash,
     of: LeafIndex,

@@ -4,15 +4,18 @@
 //! It changes the state like every other close, so nodes and auditors of every release treat it in the same way. This
 //! module reads which totals it certifies.
 
-use caucus::{Basis, ResultRow, Results, Rules};
+use alloc::collections::BTreeMap;
+
+use caucus::EditSubject;
 use merkle::LeafIndex;
 use note::UnixSeconds;
 use receipt::Leaf;
-use receipt::leaf::{CertifiedTotals, DerivedTotals, Scope};
+use receipt::leaf::{CertifiedTotals, Scope};
 
 use super::View;
-use crate::close::results_file_of_parts;
+use crate::outcome::Head;
 use crate::rows;
+use crate::rows::history::UnitEvent;
 use crate::tables::{Fault, Tables};
 
 /// A certification of the results by two publishers.
@@ -24,42 +27,43 @@ pub struct Certification {
     pub signed: UnixSeconds,
     /// The totals that it names.
     pub totals: LeafIndex,
-    /// Whether the results of the state, a district, a county or a pool have changed since these totals.
+    /// Whether a precinct's figures differ from those in these totals, or the roster, a name, the title or the
+    /// withdrawals have changed since the certification. The test line changes nothing.
     pub is_corrected: bool,
 }
 
 impl<T: Tables> View<'_, T> {
     /// The latest certification. `None` before two publishers have signed one.
     pub fn certification(&self) -> Result<Option<Certification>, Fault> {
-        let Some((certification, totals)) = self.certification_as_signed()? else {
+        let Some(certification) = self.certification_as_signed()? else {
             return Ok(None);
         };
         Ok(Some(Certification {
-            is_corrected: !self.are_results(&totals)?,
+            is_corrected: self.have_names_changed(certification.by)?
+                || self.have_units_changed(certification.totals, certification.by)?,
             ..certification
         }))
     }
 
-    /// Whether two publishers have signed a certification. Unlike [`Self::certification`], this computes no totals.
+    /// Whether two publishers have signed a certification. Unlike [`Self::certification`], this reads no later leaf.
     pub fn has_certification(&self) -> Result<bool, Fault> {
         Ok(self.closed()?.is_some() && self.certification_as_signed()?.is_some())
     }
 
-    /// The latest certification at the moment of signing, and its totals.
-    fn certification_as_signed(&self) -> Result<Option<(Certification, DerivedTotals)>, Fault> {
+    /// The latest certification at the moment of signing.
+    fn certification_as_signed(&self) -> Result<Option<Certification>, Fault> {
         for (by, ()) in rows::TRAILS.of(self.tables, &Scope::All)?.into_iter().rev() {
             let leaf = rows::content(self.tables, by)?;
             if let Leaf::Close(close) = &*leaf
                 && let Some(named) = close.certified()
-                && let Some(totals) = self.totals_named(&named, by)?
+                && self.has_totals(&named, by)?
             {
-                let certification = Certification {
+                return Ok(Some(Certification {
                     by,
                     signed: close.header.time,
                     totals: named.index,
                     is_corrected: false,
-                };
-                return Ok(Some((certification, totals)));
+                }));
             }
         }
         Ok(None)
@@ -82,55 +86,58 @@ impl<T: Tables> View<'_, T> {
         Ok(hash.map(|hash| CertifiedTotals { index, hash }))
     }
 
-    /// Whether the log has these totals, and no result of the state, a district, a county or a pool has changed since.
+    /// Whether the log has these totals, and no precinct's figures have changed since.
     pub fn are_current(&self, named: &CertifiedTotals) -> Result<bool, Fault> {
         let end = LeafIndex::new(self.tree_size()?.get());
-        let totals = self.totals_named(named, end)?;
-        totals.map_or(Ok(false), |totals| self.are_results(&totals))
+        Ok(self.has_totals(named, end)? && !self.have_units_changed(named.index, end)?)
     }
 
-    /// The totals that a certification names, if the log had them before it.
-    fn totals_named(
-        &self,
-        named: &CertifiedTotals,
-        by: LeafIndex,
-    ) -> Result<Option<DerivedTotals>, Fault> {
-        if named.index >= by || self.leaf_by_hash(&named.hash)? != Some(named.index) {
-            return Ok(None);
-        }
-        let leaf = rows::content(self.tables, named.index)?;
-        Ok(if let Leaf::Totals(totals) = &*leaf {
-            Some(totals.clone())
-        } else {
-            None
-        })
+    /// Whether the log had these totals before the leaf `by`.
+    fn has_totals(&self, named: &CertifiedTotals, by: LeafIndex) -> Result<bool, Fault> {
+        Ok(named.index < by
+            && self.leaf_by_hash(&named.hash)? == Some(named.index)
+            && matches!(*rows::content(self.tables, named.index)?, Leaf::Totals(_)))
     }
 
-    fn are_results(&self, totals: &DerivedTotals) -> Result<bool, Fault> {
-        let DerivedTotals {
-            election,
-            genesis,
-            of,
-            results,
-            ..
-        } = totals;
-        let Some(rules) = rows::rules(self.tables)? else {
-            return Ok(false);
-        };
-        let mut now = self.results_of_parts(&rules, Basis::Reported)?;
-        let is_named = |now: &[(&Rules, Results)]| {
-            let file = results_file_of_parts(election, genesis, *of, now);
-            merkle::sha256(file.as_bytes()) == *results
-        };
-        if is_named(&now) {
+    /// Whether a precinct's figures differ from those at the leaf `totals`, or the roster has changed after `signed`.
+    /// It reads one row for each later leaf.
+    fn have_units_changed(&self, totals: LeafIndex, signed: LeafIndex) -> Result<bool, Fault> {
+        use UnitEvent::{Added, Closed, Joined, Merged};
+        let Some(roster) = self.of_contest(None).shared_roster()? else {
             return Ok(true);
+        };
+        let mut heads = BTreeMap::new();
+        for index in (totals.get()..self.tree_size()?.get()).map(LeafIndex::new) {
+            for change in self.unit_changes(index)? {
+                let mut events = change.deeds.iter();
+                if index > signed && events.any(|it| matches!(it, Added | Closed | Merged | Joined))
+                {
+                    return Ok(true);
+                }
+                heads.entry(change.unit).or_insert(change.before.head);
+            }
         }
-        // The canary's first report adds a county of zeros to the file, and changes no figure.
-        let has_figure = |row: &ResultRow| row.numbers.iter().any(|number| *number > 0);
-        for (_, now) in &mut now {
-            now.counties.retain(|_, rows| rows.iter().any(has_figure));
-            now.districts.retain(|_, rows| rows.iter().any(has_figure));
+        let figures = |head: Option<Head>| head.map(|it| self.figures_of(&it)).transpose();
+        for (id, then) in heads {
+            let now = match roster.unit(&id) {
+                Some(unit) if roster.is_test_line(unit) => continue,
+                Some(_) => self.head(&id)?,
+                None => None,
+            };
+            if then != now && figures(then)? != figures(now)? {
+                return Ok(true);
+            }
         }
-        Ok(is_named(&now))
+        Ok(false)
+    }
+
+    /// Whether a candidate has withdrawn or was added, or a name or the title has changed, after the leaf `signed`.
+    fn have_names_changed(&self, signed: LeafIndex) -> Result<bool, Fault> {
+        let withdrawals = rows::WITHDRAWN.all(self.tables)?;
+        let amendments = self.amendments()?;
+        let later = amendments.iter().filter(|it| it.leaf.index > signed);
+        let mut edits = later.flat_map(|it| &it.edits);
+        Ok(withdrawals.iter().any(|(_, by)| *by > signed)
+            || edits.any(|it| *it.edit.subject() != EditSubject::Telephone))
     }
 }
