@@ -82,7 +82,10 @@ fn sums(publication: &Publication) -> Sums<'_> {
         let Some(figures) = row.report.figures() else {
             continue;
         };
-        for place in places_of(publication, unit) {
+        // The test line has only the sums of its own county.
+        let is_test = publication.roster.is_test_line(unit);
+        let places = places_of(publication, unit).into_iter();
+        for place in places.filter(|it| !is_test || it.level == Level::County) {
             for basis in Basis::ALL {
                 let counts = match basis {
                     Basis::Reported => true,

@@ -16,7 +16,7 @@
 //! (`nist/mod.rs`). [`check_nist`] checks files in that format from any publisher. [`feed`] has the rows of
 //! the incremental feed, `press.rs` a table for people, and [`page`] the documents of the results page. Each
 //! format is described at the top of its file. The same publication always gives the same bytes.
-//! [`canvass`] has the state of every unit's paper.
+//! [`canvass`] has the state of every unit's paper. [`Summary`] says who leads, and how official and complete that is.
 //!
 //! The input is one [`Publication`], copied from the ledger's view (`ledger.rs`). This crate uses no clock,
 //! no files and no sockets.
@@ -39,12 +39,15 @@ mod number;
 pub mod page;
 mod place;
 mod press;
+mod progress;
 mod publication;
+mod summary;
 mod table;
 mod tidy;
 mod wide;
 
 pub use areas::Counts;
+pub use caucus::with_commas;
 pub use day::{Day, Moment};
 pub use download::{Download, DownloadFault};
 pub use fault::{Difference, ExportFault};
@@ -53,12 +56,13 @@ pub use ledger::{Edition, change_kinds, logged};
 pub use names::{as_name, as_text};
 pub use night::{Night, NightUnit, Shown};
 pub use nist::{Problem, ProblemKind, check as check_nist};
-pub use number::with_commas;
 pub use press::PressFault;
+pub use progress::Progress;
 pub use publication::{
     Certified, Figures, Head, Issuer, LogHead, Mark, Mode, NationalRow, Publication, Published,
     Report, ResultStatus, Set, UnitRow,
 };
+pub use summary::{Official, Summary, precincts};
 
 use caucus::words;
 use facts::ExpectedFacts;

@@ -34,7 +34,7 @@ pub struct Night {
     pub counts: Counts,
     /// How many units are released and verified.
     pub released_verified: u64,
-    /// The sums, one entry for each basis.
+    /// The sums without the test line, one entry for each basis.
     pub results: Vec<Results>,
     /// How much of each county has reported and is released.
     pub counties: BTreeMap<CountyId, Coverage>,
@@ -87,7 +87,7 @@ impl Night {
         }
         if shown == Shown::Everything {
             let all = Basis::ALL.into_iter();
-            let all = all.filter_map(|basis| view.results(basis).transpose());
+            let all = all.filter_map(|basis| view.counted_results(basis).transpose());
             results = all.collect::<Result<_, _>>()?;
         }
         let units = if units {

@@ -1,4 +1,4 @@
-//! Writes numbers with exactly the given digits, in JSON and in sentences.
+//! Writes numbers with exactly the given digits in JSON.
 //!
 //! `serde_json` uses a float when it writes or reads a fraction. No float may be used for a count, so
 //! fractions are written and read as the text of the number (`RawValue`). The feature `arbitrary_precision`
@@ -18,15 +18,4 @@ impl Serialize for Decimal {
         let digits = RawValue::from_string(self.0.clone()).map_err(S::Error::custom)?;
         digits.serialize(serializer)
     }
-}
-
-/// A number for a sentence: `1,774` or `1,060.2500`.
-pub fn with_commas(number: &impl ToString) -> String {
-    let mut text = number.to_string();
-    let mut place = text.find('.').unwrap_or(text.len());
-    while place > 3 {
-        place -= 3;
-        text.insert(place, ',');
-    }
-    text
 }

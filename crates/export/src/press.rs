@@ -5,7 +5,7 @@
 //! ```
 //!
 //! The first row is the total, then come the counties and pools, then the precincts. Cells of unpublished figures are
-//! empty. The canary has no row. The file is CSV in UTF-8 with a byte order mark, without which Excel misreads accents.
+//! empty. The test line has no row. The file is CSV in UTF-8 with a byte order mark, without which Excel misreads accents.
 //! If the election has several contests, a last column `Contest` names the one of the file.
 
 use std::collections::BTreeMap;
@@ -16,7 +16,7 @@ use crate::areas::rows;
 use crate::facts::decimal;
 use crate::names::{area_name, as_name, as_text};
 use crate::place::{Level, Place};
-use crate::publication::{Mode, Publication, Report, ResultStatus, UnitRow};
+use crate::publication::{Mode, Publication, Report, UnitRow};
 
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 
@@ -71,7 +71,7 @@ fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     let headings = FIRST_HEADINGS.into_iter().chain(headings);
     let contest = publication.rules.contest().map(|_| CONTEST);
     table.write_record(headings.chain(LAST_HEADINGS).chain(contest))?;
-    let units: Vec<Listed<'_>> = listed(publication).collect();
+    let units: Vec<Listed<'_>> = publication.precincts().collect();
     let mut areas: BTreeMap<(&str, Place<'_>), Vec<Listed<'_>>> = BTreeMap::new();
     for (unit, row) in &units {
         let place = match &unit.kind {
@@ -96,12 +96,6 @@ fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
         .into_inner()
         .map_err(csv::IntoInnerError::into_error)?;
     Ok([BYTE_ORDER_MARK, &table].concat())
-}
-
-fn listed(publication: &Publication) -> impl Iterator<Item = Listed<'_>> {
-    publication
-        .listed()
-        .filter(|(unit, _)| !unit.id.is_canary())
 }
 
 /// The room's columns, then one column after the other for all groups. The figures that rank the groups come first.
@@ -251,16 +245,14 @@ fn is_impossible(row: &UnitRow) -> bool {
 
 /// The cells that every row repeats, so that a row that was copied still says what it is.
 fn edition(publication: &Publication) -> impl Iterator<Item = String> {
-    let status = match (publication.mode, publication.status()) {
-        (Mode::Rehearsal, _) => "Rehearsal: do not publish",
-        (Mode::Live, ResultStatus::Unofficial) => "Unofficial",
-        (Mode::Live, ResultStatus::Certified) => "Certified",
-        (Mode::Live, ResultStatus::Corrected) => "Corrected after certification",
+    let status = match publication.mode {
+        Mode::Rehearsal => "Rehearsal: do not publish".to_owned(),
+        Mode::Live => publication.official().to_string(),
     };
     let contest = publication.rules.contest();
     [
         as_name("Election", &publication.title),
-        status.to_owned(),
+        status,
         publication.generated.to_string(),
     ]
     .into_iter()
@@ -281,7 +273,9 @@ fn check(publication: &Publication, bytes: &[u8]) -> Result<(), PressFault> {
             return Err(PressFault::Differs(CONTEST.to_owned()));
         }
     }
-    let sheets = listed(publication).filter_map(|(_, row)| row.report.figures());
+    let sheets = publication
+        .precincts()
+        .filter_map(|(_, row)| row.report.figures());
     let sheets: Vec<_> = sheets.map(|figures| &figures.worksheet).collect();
     let columns = figure_columns(publication);
     for FigureColumn {

@@ -14,6 +14,7 @@ use caucus::{
 use merkle::{Hash, LeafHash, LeafIndex, TreeSize};
 
 use crate::day::{Day, Moment};
+use crate::summary::Official;
 
 /// Everything that is published about one contest at one size of the log. For NIST's file it may also be about a whole
 /// election with contests: its `rules` say which.
@@ -45,7 +46,7 @@ pub struct Publication {
     pub withdrawn: Vec<GroupId>,
     /// Every unit of the roster, ascending by id.
     pub units: Vec<UnitRow>,
-    /// The sums of the released units, on every basis.
+    /// The sums of the released units without the test line, on every basis.
     pub results: BTreeMap<Basis, Results>,
     /// National delegates, on every basis that has them, in the order of the rules.
     pub national: BTreeMap<Basis, Vec<NationalRow>>,
@@ -58,7 +59,7 @@ pub struct Publication {
 pub struct Certified {
     /// When they signed it, according to themselves.
     pub at: Moment,
-    /// Whether a result has changed since.
+    /// Whether a figure, a name, the roster or a withdrawal has changed since.
     pub is_corrected: bool,
 }
 
@@ -155,7 +156,7 @@ words! {
 
     /// How official the results are.
     pub ResultStatus {
-        /// The results are not certified.
+        /// The results are not certified, or a part of the certified results is withheld.
         Unofficial "unofficial",
         /// Two publishers have certified them.
         Certified "certified",
@@ -214,12 +215,15 @@ impl Figures {
 
 impl Publication {
     /// How official the results are.
+    pub fn official(&self) -> Official {
+        let mut rows = self.precincts().map(|(_, row)| row.report.published());
+        let is_any_withheld = rows.any(|it| it == Published::Withheld);
+        Official::of(self.certified.map(|it| it.is_corrected), is_any_withheld)
+    }
+
+    /// The same, as data files state it.
     pub fn status(&self) -> ResultStatus {
-        match self.certified {
-            None => ResultStatus::Unofficial,
-            Some(certified) if certified.is_corrected => ResultStatus::Corrected,
-            Some(_) => ResultStatus::Certified,
-        }
+        self.official().status()
     }
 
     /// The name of its files, without their ending: the election, the contest if it is one of several, and the size of
@@ -245,6 +249,12 @@ impl Publication {
     pub(crate) fn listed(&self) -> impl Iterator<Item = (&Unit, &UnitRow)> {
         let rows = self.units.iter();
         rows.filter_map(|row| Some((self.roster.unit(&row.unit)?, row)))
+    }
+
+    /// The same without the test line.
+    pub(crate) fn precincts(&self) -> impl Iterator<Item = (&Unit, &UnitRow)> {
+        let listed = self.listed();
+        listed.filter(|(unit, _)| !self.roster.is_test_line(unit))
     }
 }
 

@@ -164,7 +164,7 @@ fn verify_with<R>(
         return Err(FileError::wrong(CHECKPOINT, what).into());
     }
     let counts = view.counts()?;
-    let results = view.results(Basis::Reported)?;
+    let results = view.counted_results(Basis::Reported)?;
     let verified = Verified {
         size: stated.size,
         root: stated.root,

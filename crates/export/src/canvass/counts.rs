@@ -3,7 +3,7 @@
 use ledger::PaperState;
 use serde::{Deserialize, Serialize};
 
-use crate::number::with_commas;
+use crate::with_commas;
 
 /// How many units have each state of paper.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]

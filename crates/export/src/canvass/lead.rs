@@ -3,15 +3,16 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Decision, Dispute, OpenKind, Outlook, OutlookArea, Roster, Rules, Standing, UnitId, UnitState,
-    Worksheet,
+    Decision, Dispute, OpenKind, Outlook, OutlookArea, Ranking, Roster, Rules, Standing, UnitId,
+    UnitState, Worksheet, listed, with_commas,
 };
 use ledger::{Fault, PaperState, Table};
 use serde::{Deserialize, Serialize};
 
 use super::UnitRecords;
 use super::counts::{PaperCounts, by_number};
-use crate::number::{PLACES, with_commas};
+use crate::number::PLACES;
+use crate::summary::Summary;
 
 /// Who leads, and whether that can change.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -71,16 +72,17 @@ enum Cause {
 /// The units of one area.
 type Units<'u> = BTreeMap<&'u UnitId, &'u UnitRecords>;
 
-/// The outlook of each contest; none in an election without contests.
+/// The outlook of each contest.
 pub(super) fn of_contests(
     rules: &Rules,
     roster: &Roster,
+    summaries: &[Summary],
     units: &[UnitRecords],
 ) -> Result<Vec<CanvassContest>, Fault> {
-    let parts = rules.parts().filter(|_| rules.has_contests());
-    let parts = parts.filter_map(|part| Some((part, part.contest()?)));
+    let parts = summaries.iter();
+    let parts = parts.filter_map(|part| Some((part, part.rules().contest()?)));
     let contests = parts.map(|(part, contest)| {
-        let roster = roster.part(rules, part);
+        let roster = roster.part(rules, part.rules());
         let own = units
             .iter()
             .filter(|it| roster.unit(&it.recorded.unit.id).is_some());
@@ -97,12 +99,13 @@ pub(super) fn of_contests(
     contests.collect()
 }
 
-/// The outlook of one count as a whole, and in each district. `rules` have no contests, or are one of them.
+/// The outlook of one count as a whole, and in each district.
 pub(super) fn of_areas(
-    rules: &Rules,
+    summary: &Summary,
     roster: &Roster,
     units: &[&UnitRecords],
 ) -> Result<(Lead, Vec<DistrictOutlook>), Fault> {
+    let rules = summary.rules();
     let sheets = units
         .iter()
         .copied()
@@ -123,12 +126,12 @@ pub(super) fn of_areas(
             .map(|it| (&it.recorded.unit.id, it))
             .collect();
         match &outlook.contest {
-            OutlookArea::Statewide => whole = Lead::new(rules, outlook, &own),
+            OutlookArea::Statewide => whole = Lead::new(rules, summary.ranking(), outlook, &own),
             OutlookArea::District(id) => {
                 own.retain(|_, it| roster.district_of(rules, &it.recorded.unit) == Some(id));
                 districts.push(DistrictOutlook {
                     id: id.to_string(),
-                    lead: Lead::new(rules, outlook, &own),
+                    lead: Lead::new(rules, summary.of_district(id), outlook, &own),
                 });
             }
         }
@@ -156,34 +159,20 @@ fn state<'u>(unit: &'u UnitRecords, sheet: Option<&'u Worksheet>) -> UnitState<'
 }
 
 impl Lead {
-    fn new(rules: &Rules, outlook: &Outlook, units: &Units<'_>) -> Self {
+    fn new(rules: &Rules, ranking: Option<Ranking>, outlook: &Outlook, units: &Units<'_>) -> Self {
         let reported = || units.values().filter(|it| it.recorded.head.is_some());
         if reported().next().is_none() {
             return Self::none("No precinct has reported.");
         }
-        if !reported().any(|unit| unit.is_shown) {
+        let Some(ranking) = ranking.filter(|_| reported().any(|unit| unit.is_shown)) else {
             return Self::none("No figures are published.");
-        }
-        let mut leaders = outlook.tied();
-        if leaders.is_empty() {
-            leaders.push(&outlook.leader);
-        }
-        let leaders = leaders.into_iter().filter_map(|id| rules.group(id));
-        let leaders: Vec<String> = leaders.map(|group| group.name.clone()).collect();
-        let (places, measure) = match rules.award() {
-            Some(_) => (PLACES, " state delegate equivalents"),
-            None => (0, ""),
         };
-        let margin = outlook.rivals.first().map(|it| it.margin.decimal(places));
-        let ahead = match (leaders.as_slice(), &margin) {
-            ([name], Some(margin)) => format!("{name} leads by {}{measure}.", with_commas(margin)),
-            ([name], None) => format!("{name} is the only candidate."),
-            (names, _) => format!("{} are tied.", listed(names)),
-        };
+        let (leaders, margin) = ranking.first();
+        let places = rules.award().map_or(0, |_| PLACES);
         Self {
-            outlook: format!("{ahead} {}", verdict(outlook, units)),
-            leaders,
-            margin,
+            outlook: format!("{} {}", ranking.headline_text(), verdict(outlook, units)),
+            leaders: leaders.iter().map(|line| line.name.clone()).collect(),
+            margin: (ranking.candidates().len() > 1).then(|| margin.decimal(places)),
             decided: outlook.decision == Decision::Decided,
             unbounded: outlook.unbounded,
         }
@@ -225,7 +214,7 @@ fn verdict(outlook: &Outlook, units: &Units<'_>) -> String {
     if causes.is_empty() {
         return "No open question can change that.".to_owned();
     }
-    let causes = listed(&causes);
+    let causes = listed(&causes, "and");
     match (outlook.decision, outlook.unbounded) {
         (Decision::Decided, _) => format!("The {causes} cannot change who leads."),
         (Decision::NotDecidableYet, 0) => format!("The {causes} could change who leads."),
@@ -276,13 +265,5 @@ impl Cause {
             Self::Chance => ("unrecorded game of chance", "unrecorded games of chance"),
         };
         by_number(count, one, many)
-    }
-}
-
-/// `a, b and c`.
-fn listed(words: &[String]) -> String {
-    match words.split_last() {
-        Some((last, others)) if !others.is_empty() => format!("{} and {last}", others.join(", ")),
-        Some(_) | None => words.concat(),
     }
 }

@@ -16,8 +16,8 @@ use serde::{Deserialize, Serialize};
 pub use self::counts::PaperCounts;
 pub use self::lead::{CanvassContest, DistrictOutlook, Lead};
 pub use self::states::PaperStates;
-use crate::Shown;
 use crate::names::{area_name, as_name, as_text};
+use crate::{Shown, Summary};
 
 /// The state of every unit's paper.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -95,15 +95,20 @@ impl Canvass {
             return Ok(None);
         };
         let mut units = Vec::with_capacity(roster.unit_count());
-        for unit in roster.units().filter(|unit| !unit.id.is_canary()) {
+        for unit in roster.precincts() {
             units.extend(UnitRecords::read(view, unit, shown)?);
         }
         let counts: PaperCounts = units.iter().map(|unit| unit.paper.state).collect();
-        let contests = lead::of_contests(&rules, &roster, &units)?;
-        let (lead, districts) = if rules.has_contests() {
-            (Lead::of_all(&contests), Vec::new())
-        } else {
-            lead::of_areas(&rules, &roster, &Vec::from_iter(&units))?
+        let summaries = Summary::of_contests(view, shown)?;
+        let mut contests = Vec::new();
+        let (lead, districts) = match summaries.as_slice() {
+            [only] if !rules.has_contests() => {
+                lead::of_areas(only, &roster, &Vec::from_iter(&units))?
+            }
+            _ => {
+                contests = lead::of_contests(&rules, &roster, &summaries, &units)?;
+                (Lead::of_all(&contests), Vec::new())
+            }
         };
         let listed = units.iter().map(|unit| unit.listed(view, &roster, &rules));
         Ok(Some(Self {

@@ -34,7 +34,7 @@ impl PaperStates {
         }
         self.states
             .retain(|id, _| !changed.contains(id) && roster.unit(id).is_some());
-        for unit in roster.units().filter(|unit| !unit.id.is_canary()) {
+        for unit in roster.precincts() {
             if !self.states.contains_key(&unit.id) {
                 self.states.insert(unit.id.clone(), view.paper(unit)?.state);
             }

@@ -85,7 +85,7 @@ impl Palette {
     fn count(&mut self, rules: &Rules, sheet: &Worksheet) {
         let award = rules.award().map(|award| &award.reads().last);
         let columns = award.unwrap_or_else(|| rules.form().result());
-        for group in rules.groups().iter().filter(|it| !it.id.is_write_ins()) {
+        for group in rules.groups().iter().filter(|it| it.id.can_lead()) {
             let people = self.people.entry(group.id.clone()).or_default();
             *people = people.saturating_add(sheet.of_group(columns, &group.id));
         }

@@ -1,14 +1,13 @@
 //! The contests of an election, each with its published votes and its leader.
 
-use std::cmp::Reverse;
-use std::collections::BTreeMap;
-
-use caucus::{Basis, Cell, ContestId, GroupId, Rules};
+use caucus::{Cell, ContestId, GroupId, Ranking, Rules};
 use ledger::{Fault, Tables, UnitSummary, View};
 use serde::Serialize;
 
 use super::colours::Colours;
-use super::units::{is_published, summaries};
+use super::headline::Headline;
+use super::sets::digits;
+use crate::{Shown, Summary, precincts};
 
 /// The contests of an election.
 #[derive(Debug, Clone, Serialize)]
@@ -29,18 +28,22 @@ pub struct Contests {
 pub(super) struct ListedContest {
     id: String,
     name: String,
+    /// Whether the candidates are the answers to a question.
+    question: bool,
     /// The number of precincts whose sheets have it.
     precincts: u64,
     /// How many of them have published figures.
     released_precincts: u64,
     /// How many of these have figures in this contest that contradict each other.
     impossible: u64,
-    /// The id of the candidate with the most votes. Null in a tie, and while no candidate has a vote. Write-ins never
-    /// lead.
+    /// The id of the candidate with the most votes. Null in a tie, and while no candidate has a vote. Write-ins and
+    /// abstentions never lead.
     leader: Option<String>,
     /// The ids of the candidates who share the most votes. Empty unless there is a tie.
     tied: Vec<String>,
-    /// The most votes first, and write-ins last.
+    #[serde(flatten)]
+    headline: Headline,
+    /// The most votes first, write-ins and abstentions last.
     candidates: Vec<Candidate>,
 }
 
@@ -60,14 +63,6 @@ struct Candidate {
     colour: Option<usize>,
 }
 
-/// How many precincts have a contest, and how many of them are published.
-#[derive(Debug, Clone, Copy, Default)]
-struct Coverage {
-    precincts: u64,
-    released: u64,
-    impossible: u64,
-}
-
 impl Contests {
     /// The contests of the whole election that `view` shows. `None` before the first manifest.
     pub fn read<T: Tables>(view: &View<'_, T>, colours: &Colours) -> Result<Option<Self>, Fault> {
@@ -77,12 +72,12 @@ impl Contests {
         Ok(Some(Self {
             tree_size: view.tree_size()?.get(),
             embargoed: view.is_embargoed()?,
-            listed: list(view, &rules, &summaries(view, &roster)?, colours)?,
+            listed: list(view, &rules, &precincts(view, &roster)?, colours)?,
         }))
     }
 }
 
-/// The contests of `rules`. `units` are all units of the election but the canary.
+/// The contests of `rules`. `units` are the precincts of the whole election.
 pub(super) fn list<T: Tables>(
     view: &View<'_, T>,
     rules: &Rules,
@@ -92,39 +87,46 @@ pub(super) fn list<T: Tables>(
     if !rules.has_contests() {
         return Ok(Vec::new());
     }
-    let mut covered: BTreeMap<ContestId, Coverage> = BTreeMap::new();
-    for summary in units {
-        for id in ids(rules.of_unit(summary.unit)) {
-            let coverage = covered.entry(id).or_default();
-            coverage.precincts += 1;
-            coverage.released += u64::from(is_published(summary));
-            if summary.is_impossible && is_published(summary) {
-                let view = view.of_contest(Some(id));
-                coverage.impossible += u64::from(view.has_impossible_cells(summary.unit)?);
-            }
-        }
-    }
     let mut listed = Vec::new();
-    for part in rules.parts() {
-        let Some(heading) = part.contest() else {
-            continue;
-        };
-        let coverage = covered.get(&heading.id).copied().unwrap_or_default();
-        let view = view.of_contest(Some(heading.id));
-        let colours = Some(colours).filter(|_| coverage.released > 0);
-        let (candidates, mut leaders) = ranked(&view, part, colours)?;
-        listed.push(ListedContest {
-            id: heading.id.to_string(),
-            name: heading.name.clone(),
-            precincts: coverage.precincts,
-            released_precincts: coverage.released,
-            impossible: coverage.impossible,
-            leader: (leaders.len() == 1).then(|| leaders.pop()).flatten(),
-            tied: leaders,
-            candidates,
-        });
+    for view in view.contests()? {
+        let summary = Summary::of(&view, Shown::Released, units)?;
+        let withdrawn = view.withdrawn_groups()?;
+        listed.extend(summary.and_then(|it| ListedContest::of(&it, &withdrawn, colours)));
     }
     Ok(listed)
+}
+
+impl ListedContest {
+    fn of(summary: &Summary, withdrawn: &[GroupId], colours: &Colours) -> Option<Self> {
+        let (part, progress) = (summary.rules(), summary.progress());
+        let heading = part.contest()?;
+        let ranking = summary.ranking();
+        let ranking = ranking.or_else(|| Ranking::of(part, &[], withdrawn))?;
+        // Colours follow from all reports, and would tell who leads before anything is published.
+        let is_shown = progress.included() > 0;
+        let candidates = ranking.lines().iter().map(|line| Candidate {
+            id: line.group.to_string(),
+            name: line.name.clone(),
+            votes: digits(&line.total, 0),
+            withdrawn: line.withdrawn,
+            colour: (colours.of(&part.whole_group(&line.group))).filter(|_| is_shown),
+        });
+        let first = ranking.first().0.iter().map(|it| it.group.to_string());
+        let mut leaders: Vec<String> = first.collect();
+        let headline = is_shown.then(|| Headline::of(&ranking));
+        Some(Self {
+            id: heading.id.to_string(),
+            name: heading.name.clone(),
+            question: part.is_question(),
+            precincts: progress.units,
+            released_precincts: progress.included(),
+            impossible: progress.impossible,
+            leader: (leaders.len() == 1).then(|| leaders.pop()).flatten(),
+            tied: leaders,
+            headline: headline.unwrap_or_default(),
+            candidates: candidates.collect(),
+        })
+    }
 }
 
 /// The ids of the contests of a whole election or of a sheet.
@@ -138,35 +140,4 @@ pub(super) fn is_about<'c>(contest: ContestId, cells: impl Iterator<Item = &'c C
         .map(|cell| ContestId::split(cell.group.as_ref()?))
         .peekable();
     owners.peek().is_none() || owners.any(|owner| owner.is_none_or(|(id, _)| id == contest))
-}
-
-/// The candidates of one contest, and the ids of those with the most votes. `colours` is `None` while no precinct of
-/// the contest is published: colours follow from all reports, and would tell who leads.
-fn ranked<T: Tables>(
-    view: &View<'_, T>,
-    part: &Rules,
-    colours: Option<&Colours>,
-) -> Result<(Vec<Candidate>, Vec<String>), Fault> {
-    let released = colours.map(|_| view.released_results(Basis::Reported));
-    let released = released.transpose()?.flatten();
-    let rows = released.iter().flat_map(|it| &it.results.statewide);
-    let votes: BTreeMap<&GroupId, u64> = rows
-        .filter_map(|row| Some((row.group.as_ref()?, row.of(part, part.form().result()))))
-        .collect();
-    let votes_of = |id: &GroupId| votes.get(id).copied().unwrap_or_default();
-    let mut groups: Vec<_> = part.groups().iter().collect();
-    groups.sort_by_key(|group| (group.id.is_write_ins(), Reverse(votes_of(&group.id))));
-    let most = groups.first().map_or(0, |group| votes_of(&group.id));
-    let named = groups.iter().filter(|group| !group.id.is_write_ins());
-    let leaders = named.filter(|group| most > 0 && votes_of(&group.id) == most);
-    let withdrawn = view.withdrawn_groups()?;
-    let candidates = groups.iter().map(|group| Candidate {
-        id: group.id.to_string(),
-        name: group.name.clone(),
-        votes: votes_of(&group.id),
-        withdrawn: withdrawn.contains(&group.id),
-        colour: colours.and_then(|colours| colours.of(&part.whole_group(&group.id))),
-    });
-    let leaders = leaders.map(|group| group.id.to_string());
-    Ok((candidates.collect(), leaders.collect()))
 }

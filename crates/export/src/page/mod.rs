@@ -1,6 +1,6 @@
 //! What the results page shows, as small documents. Nodes serve them, caches keep them, and archives store them.
 //!
-//! They contain only published figures, so anybody may keep a copy. The canary is in none of them.
+//! They contain only published figures, so anybody may keep a copy. The test line is in none of them.
 //!
 //! With contests, the view chooses one of them, or the whole election. Candidates are ranked only within
 //! their contest. A precinct's document always has its whole sheet.
@@ -20,10 +20,10 @@ mod contests;
 mod corrections;
 mod disputes;
 mod edits;
+mod headline;
 mod precinct;
 mod sets;
 mod totals;
-mod units;
 
 pub use colours::Colours;
 pub use contests::Contests;
@@ -35,6 +35,13 @@ pub use precinct::{Precinct, Precincts, Scan};
 pub use totals::{Counties, Totals};
 
 pub use crate::names::area_name;
+
+use caucus::Standing;
+use ledger::{Release, UnitSummary};
+
+fn is_published(unit: &UnitSummary<'_>) -> bool {
+    unit.standing != Standing::Silent && unit.release == Release::Released
+}
 
 #[cfg(test)]
 mod tests {

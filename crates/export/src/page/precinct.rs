@@ -7,7 +7,7 @@ use ledger::{Fault, FindingState, Release, Tables, UnitView, View, Worth};
 use receipt::leaf::Scope;
 use serde::Serialize;
 
-use super::units::{is_published, summaries};
+use super::is_published;
 use crate::canvass::overruled_because;
 use crate::names::area_name;
 use crate::number::PLACES;
@@ -85,6 +85,9 @@ struct Sheet {
     /// If the election has several contests: the groups of this sheet that have withdrawn.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     withdrawn: Vec<String>,
+    /// The groups of this sheet that are answers to a question.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    answers: Vec<String>,
     /// The delegates that a precinct elects, or in a count the people who may vote there.
     size: Option<u64>,
     /// The numbers, by `COLUMN` for the room and `GROUP COLUMN` for a group. Zeros may be missing.
@@ -133,7 +136,7 @@ impl Precincts {
         let Some(roster) = view.shared_roster()? else {
             return Ok(None);
         };
-        let units = summaries(view, &roster)?.into_iter();
+        let units = crate::precincts(view, &roster)?.into_iter();
         let units = units.map(|summary| ListedUnit {
             id: summary.unit.id.to_string(),
             name: summary.unit.name.clone(),
@@ -216,7 +219,13 @@ impl Sheet {
         let rules = worth.rules.of_unit(&recorded.unit);
         let mut withdrawn = view.withdrawn_groups()?;
         withdrawn.retain(|id| rules.has_contests() && rules.group(id).is_some());
+        let questions = rules.parts().filter(|part| part.is_question());
+        let answers = questions.flat_map(|part| {
+            let ids = part.groups().iter().map(|it| part.whole_group(&it.id));
+            ids.map(|id| id.to_string())
+        });
         Ok(Some(Self {
+            answers: answers.collect(),
             rules: rules.to_string(),
             withdrawn: withdrawn.iter().map(ToString::to_string).collect(),
             size: match recorded.unit.kind {

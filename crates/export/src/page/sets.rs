@@ -1,6 +1,6 @@
 //! The data sets from which a reader chooses. An award has three; a count has its result and its columns.
 
-use caucus::{ColumnId, ResultRow, Rules};
+use caucus::{ColumnId, Ranking, ResultRow, Rules, Sde};
 use serde::Serialize;
 
 use crate::number::PLACES;
@@ -40,12 +40,51 @@ impl DataSet {
     }
 }
 
+/// The order of an area's groups in one data set.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageRanking"))]
+pub(super) struct Order {
+    /// Positions in `groups`: the best first, write-ins and abstentions last.
+    #[serde(rename = "order")]
+    places: Vec<usize>,
+    /// How many of them share first place; 0 without a vote.
+    leaders: usize,
+    /// The distance between the two best candidates, in the unit of the set's values.
+    margin: u64,
+}
+
+impl Order {
+    /// One for each of [`DataSet::all`]. `result` is the ranking of the first.
+    pub(super) fn all(rules: &Rules, result: &Ranking, rows: &[ResultRow]) -> Vec<Self> {
+        let sets = DataSet::all(rules).into_iter().enumerate();
+        let orders = sets.filter_map(|(at, set)| {
+            let value = |row: &ResultRow| values(rules, row).get(at).copied().unwrap_or(0);
+            let ranking = match at {
+                0 => result.clone(),
+                _ => Ranking::by_number(rules, rows, value)?,
+            };
+            let (first, margin) = ranking.first();
+            Some(Self {
+                places: ranking.lines().iter().map(|line| line.place).collect(),
+                leaders: first.len(),
+                margin: digits(&margin, set.decimals),
+            })
+        });
+        orders.collect()
+    }
+}
+
+/// A value as a whole number, of which `places` digits are decimals.
+pub(super) fn digits(value: &Sde, places: u8) -> u64 {
+    let digits = value.decimal(places).replace('.', "");
+    digits.parse().unwrap_or(u64::MAX)
+}
+
 /// A group's values, in the order of [`DataSet::all`].
 pub(super) fn values(rules: &Rules, row: &ResultRow) -> Vec<u64> {
     if let Some(award) = rules.award() {
-        let digits = row.sde.decimal(PLACES).replace('.', "");
         return vec![
-            digits.parse().unwrap_or(u64::MAX),
+            digits(&row.sde, PLACES),
             row.of(rules, &award.reads().last),
             row.of(rules, &award.reads().first),
         ];

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{Basis, ColumnId, Delegates, ResultRow, Results, Rules, Standing};
+use caucus::{ColumnId, Delegates, Ranking, ResultRow, Results, Rules, Standing};
 use ledger::{Fault, Release, Tables, UnitSummary, View};
 use merkle::LeafIndex;
 use receipt::ElectionKind;
@@ -11,9 +11,11 @@ use serde::Serialize;
 
 use super::colours::Colours;
 use super::contests::{self, ListedContest};
-use super::sets::{self, DataSet};
-use super::units::{is_published, summaries};
+use super::headline::Headline;
+use super::is_published;
+use super::sets::{self, DataSet, Order};
 use crate::canvass::PaperCounts;
+use crate::{Progress, Shown, Summary, precincts};
 
 /// The first screen of the results page. For a whole election with contests it has `contests` instead of `groups`,
 /// `room` and values.
@@ -45,6 +47,10 @@ pub struct Totals {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     embargoed: bool,
     certified: Option<Certified>,
+    /// `unofficial`, `certified`, `corrected` since the certification, or certified but partly `withheld`.
+    official: &'static str,
+    /// Whether the groups are the answers to a question.
+    question: bool,
     /// How many units of the whole election were checked against paper; null while no unit has a paper record.
     pub paper: Option<PaperCounts>,
     sets: Vec<DataSet>,
@@ -80,7 +86,7 @@ struct Certified {
     leaf: u64,
     /// When the publishers signed, in Unix seconds.
     time: u64,
-    /// Whether a result has changed since.
+    /// Whether a figure, a name, the roster or a withdrawal has changed since.
     corrected: bool,
 }
 
@@ -92,6 +98,8 @@ struct Group {
     /// The number of its colour, from 0. It never changes. Null for a group that was never among the leaders.
     colour: Option<usize>,
     withdrawn: bool,
+    /// False for write-ins and abstentions.
+    can_lead: bool,
     /// Its national delegates, by these results.
     national: u64,
 }
@@ -105,7 +113,7 @@ struct RoomTotal {
     impossible: u64,
 }
 
-#[derive(Debug, Clone, Serialize)]
+#[derive(Debug, Clone, Default, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageArea"))]
 struct Area {
     id: String,
@@ -113,26 +121,13 @@ struct Area {
     progress: Progress,
     /// For each group, its value in each set. Empty if nothing is published.
     values: Vec<Vec<u64>>,
+    /// For each set, the order of the groups. Empty if nothing is published.
+    rankings: Vec<Order>,
+    #[serde(flatten)]
+    headline: Headline,
     /// For a county of a whole election with contests: the ids of those that its precincts have.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     contests: BTreeSet<String>,
-}
-
-/// How many units of an area are in each state. The rest have not reported.
-#[derive(Debug, Clone, Copy, Default, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageProgress"))]
-struct Progress {
-    units: u64,
-    /// Published, and verified by a second record or a review.
-    confirmed: u64,
-    /// Published, with one record.
-    reported_once: u64,
-    /// Published, and under review.
-    under_review: u64,
-    /// Reported, and not published.
-    unpublished: u64,
-    /// Of the published units: those whose figures cannot be right.
-    impossible: u64,
 }
 
 #[derive(Debug, Clone, Serialize)]
@@ -161,19 +156,15 @@ impl Totals {
         ) else {
             return Ok(None);
         };
-        let units = summaries(view, &roster)?;
-        let results = ranked_results(view, &rules)?;
-        let statewide = results.as_ref().map(|it| &it.statewide);
+        let units = precincts(view, &roster)?;
+        let Some(summary) = Summary::of(view, Shown::Released, &units)? else {
+            return Ok(None);
+        };
+        let results = summary.results();
+        let statewide = results.map(|it| &it.statewide).zip(summary.ranking());
         let whole = Area::new(&rules, ("", ""), &units, statewide);
         let contests = contests::list(view, &rules, &units, colours)?;
         let colours = Some(colours).filter(|_| !whole.values.is_empty());
-        let (groups, room) = match &results {
-            Some(results) => (
-                groups(view, &rules, results, colours)?,
-                room(view, &rules, results, &units)?,
-            ),
-            None => Default::default(),
-        };
         let seats = rules.national().into_iter().flat_map(|national| {
             let districts = national.districts.iter().map(|(_, seats)| *seats);
             districts.chain([national.at_large, national.leaders])
@@ -196,10 +187,12 @@ impl Totals {
                 time: it.signed.get(),
                 corrected: it.is_corrected,
             }),
+            official: summary.official().as_str(),
+            question: rules.is_question(),
             sets: DataSet::all(&rules),
             columns: columns(&rules),
-            groups,
-            room,
+            groups: groups(view, &rules, results, colours)?,
+            room: room(view, &rules, results, &units)?,
             national: seats.map(Delegates::get).fold(0, u64::saturating_add),
             whole,
             withheld: holds(view, &units)?,
@@ -236,7 +229,11 @@ impl Counties {
             return Ok(None);
         };
         let mut units: BTreeMap<(&str, &str), Vec<UnitSummary<'_>>> = BTreeMap::new();
-        for summary in summaries(view, &roster)? {
+        let all = precincts(view, &roster)?;
+        let Some(summary) = Summary::of(view, Shown::Released, &all)? else {
+            return Ok(None);
+        };
+        for summary in all {
             let kind = &summary.unit.kind;
             let area = units.entry((kind.as_str(), kind.area())).or_default();
             area.push(summary);
@@ -252,13 +249,24 @@ impl Counties {
                 ..Area::new(&rules, (id, name), units, rows)
             })
         };
-        let results = ranked_results(view, &rules)?;
-        let (counties, pools) = results.map_or_else(Default::default, |it| (it.counties, it.pools));
-        let counties = roster
-            .counties()
-            .filter_map(|it| area("precinct", it.id.as_str(), &it.name, counties.get(&it.id)));
-        let pools = (rules.pools().iter())
-            .filter_map(|it| area("satellite", it.id.as_str(), &it.name, pools.get(&it.id)));
+        let counties = roster.counties().filter_map(|it| {
+            let rows = summary.results().and_then(|all| all.counties.get(&it.id));
+            area(
+                "precinct",
+                it.id.as_str(),
+                &it.name,
+                rows.zip(summary.of_county(&it.id)),
+            )
+        });
+        let pools = rules.pools().iter().filter_map(|it| {
+            let rows = summary.results().and_then(|all| all.pools.get(&it.id));
+            area(
+                "satellite",
+                it.id.as_str(),
+                &it.name,
+                rows.zip(summary.of_pool(&it.id)),
+            )
+        });
         Ok(Some(Self {
             tree_size: view.tree_size()?.get(),
             areas: counties.collect(),
@@ -267,48 +275,31 @@ impl Counties {
     }
 }
 
-/// The published results. `None` for a whole election with contests, whose rows must not be ranked against each other.
-fn ranked_results<T: Tables>(view: &View<'_, T>, rules: &Rules) -> Result<Option<Results>, Fault> {
-    if rules.has_contests() {
-        return Ok(None);
-    }
-    Ok(view.released_results(Basis::Reported)?.map(|it| it.results))
-}
-
 impl Area {
+    /// Until a precinct is published, it has only `progress`.
     fn new(
         rules: &Rules,
         (id, name): (&str, &str),
         units: &[UnitSummary<'_>],
-        rows: Option<&Vec<ResultRow>>,
+        ranked: Option<(&Vec<ResultRow>, Ranking)>,
     ) -> Self {
-        let mut progress = Progress::default();
-        for unit in units {
-            progress.count(unit);
-        }
-        let rows = rows.filter(|_| units.iter().any(is_published));
-        let of_groups = rows.into_iter().flatten().filter(|row| row.group.is_some());
-        Self {
+        let mut area = Self {
             id: id.to_owned(),
             name: name.to_owned(),
-            progress,
-            values: of_groups.map(|row| sets::values(rules, row)).collect(),
-            contests: BTreeSet::new(),
+            ..Self::default()
+        };
+        for unit in units {
+            let (standing, is_impossible) = (unit.standing, unit.is_impossible);
+            area.progress
+                .count(standing, is_published(unit), is_impossible);
         }
-    }
-}
-
-impl Progress {
-    fn count(&mut self, unit: &UnitSummary<'_>) {
-        self.units += 1;
-        match (unit.standing, unit.release) {
-            (Standing::Silent, _) => {}
-            (_, Release::Withheld) => self.unpublished += 1,
-            (Standing::Verified, Release::Released) => self.confirmed += 1,
-            (Standing::Received, Release::Released) => self.reported_once += 1,
-            (Standing::Held, Release::Released) => self.under_review += 1,
+        if let Some((rows, ranking)) = ranked.filter(|_| area.progress.included() > 0) {
+            let of_groups = rows.iter().filter(|row| row.group.is_some());
+            area.values = of_groups.map(|row| sets::values(rules, row)).collect();
+            area.rankings = Order::all(rules, &ranking, rows);
+            area.headline = Headline::of(&ranking);
         }
-        self.impossible += u64::from(unit.is_impossible && is_published(unit));
+        area
     }
 }
 
@@ -322,16 +313,20 @@ fn columns(rules: &Rules) -> BTreeMap<String, String> {
 fn groups<T: Tables>(
     view: &View<'_, T>,
     rules: &Rules,
-    results: &Results,
+    results: Option<&Results>,
     colours: Option<&Colours>,
 ) -> Result<Vec<Group>, Fault> {
+    if rules.has_contests() {
+        return Ok(Vec::new());
+    }
     let withdrawn = view.withdrawn_groups()?;
-    let national = caucus::national(rules, results);
+    let national = results.and_then(|it| caucus::national(rules, it));
     let groups = rules.groups().iter().map(|group| Group {
         id: group.id.to_string(),
         name: group.name.clone(),
         colour: colours.and_then(|colours| colours.of(&rules.whole_group(&group.id))),
         withdrawn: withdrawn.contains(&group.id),
+        can_lead: group.id.can_lead(),
         national: national.as_ref().map_or(0, |it| it.of(&group.id).get()),
     });
     Ok(groups.collect())
@@ -340,13 +335,14 @@ fn groups<T: Tables>(
 fn room<T: Tables>(
     view: &View<'_, T>,
     rules: &Rules,
-    results: &Results,
+    results: Option<&Results>,
     units: &[UnitSummary<'_>],
 ) -> Result<Vec<RoomTotal>, Fault> {
-    let row = results.statewide.iter().find(|row| row.group.is_none());
-    let Some(row) = row.filter(|_| rules.award().is_none()) else {
+    if rules.award().is_some() || rules.has_contests() {
         return Ok(Vec::new());
-    };
+    }
+    let mut rows = results.iter().flat_map(|it| &it.statewide);
+    let sums = rows.find(|row| row.group.is_none()).map(|row| &row.numbers);
     let mut sheets = Vec::new();
     for summary in units
         .iter()
@@ -356,12 +352,12 @@ fn room<T: Tables>(
             sheets.extend(view.figures_of(&head)?.and_then(|whole| whole.part(rules)));
         }
     }
-    let columns = rules.form().room().iter().zip(&row.numbers);
-    let totals = columns.map(|(column, value)| {
+    let columns = rules.form().room().iter().enumerate();
+    let totals = columns.map(|(at, column)| {
         let numbers = sheets.iter().map(|sheet| sheet.number(column.id, None));
         RoomTotal {
             name: column.name.clone(),
-            value: *value,
+            value: sums.and_then(|it| it.get(at)).copied().unwrap_or(0),
             impossible: numbers.fold(0, u64::saturating_add),
         }
     });
@@ -375,7 +371,7 @@ fn holds<T: Tables>(view: &View<'_, T>, own: &[UnitSummary<'_>]) -> Result<Vec<H
         return Ok(Vec::new());
     };
     let all = match view.contest() {
-        Some(_) => summaries(view, &roster)?,
+        Some(_) => precincts(view, &roster)?,
         None => Vec::new(),
     };
     let listed = all.iter().map(|unit| (unit, false));

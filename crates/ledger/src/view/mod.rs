@@ -239,7 +239,7 @@ impl<'a, T: Tables> View<'a, T> {
         totals::read(self.tables, (self.contest, basis))
     }
 
-    /// The results on this basis. `None` before the first manifest. This reads the sums of counties and pools, never
+    /// The raw results on this basis. `None` before the first manifest. This reads the sums of counties and pools, never
     /// the units. For a whole election with contests see [`Results::of_parts`].
     pub fn results(&self, basis: Basis) -> Result<Option<Results>, Fault> {
         let Some(rules) = self.shared_rules()? else {
@@ -247,6 +247,12 @@ impl<'a, T: Tables> View<'a, T> {
         };
         let parts = self.results_of_parts(&rules, basis)?;
         Ok(Some(totals::joined(&rules, basis, parts)))
+    }
+
+    /// As [`View::results`], [without the test line](Results::counted). People read these.
+    pub fn counted_results(&self, basis: Basis) -> Result<Option<Results>, Fault> {
+        let results = self.results(basis)?.zip(self.shared_roster()?);
+        Ok(results.map(|(results, roster)| results.counted(&roster)))
     }
 
     fn results_of_parts<'r>(

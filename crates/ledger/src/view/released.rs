@@ -39,7 +39,7 @@ pub struct Coverage {
 /// The results that may be shown on one basis.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ReleasedResults {
-    /// The figures of released units alone.
+    /// The figures of released units alone, [without the test line](Results::counted).
     pub results: Results,
     /// How many units these are. On the verified basis only verified units count.
     pub units: u64,
@@ -124,7 +124,7 @@ impl<T: Tables> View<'_, T> {
         } = ground;
         if !rules.has_contests() {
             let results = shown.results(basis, roster.counties(), rules, scale);
-            return results.map_err(|_| TOO_LARGE);
+            return Ok(results.map_err(|_| TOO_LARGE)?.counted(roster));
         }
         let mut parts = Vec::new();
         for part in rules.parts() {

@@ -1,0 +1,251 @@
+//! What the sums mean: who leads, how official that is, and how many precincts are in. Screens and files only print it.
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::sync::Arc;
+
+use caucus::{
+    Basis, CountyId, DistrictId, GroupId, PoolId, Ranking, ResultRow, Results, Roster, Rules, Sde,
+    Standing, Unit,
+};
+use ledger::{Fault, Release, Tables, UnitSummary, View};
+
+use crate::night::Shown;
+use crate::progress::Progress;
+use crate::publication::ResultStatus;
+
+/// The summary of one contest, or of a whole election.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Summary {
+    rules: Arc<Rules>,
+    roster: Arc<Roster>,
+    /// `None` if nothing may be ranked: for several contests, and for the public under an embargo.
+    results: Option<Results>,
+    withdrawn: Vec<GroupId>,
+    /// The precincts in the sums that are under review and cannot be right, with their worth.
+    impossible: Vec<(Unit, BTreeMap<GroupId, Sde>)>,
+    official: Official,
+    progress: Progress,
+}
+
+/// How official the results are.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Official {
+    /// The publishers have not certified them.
+    Unofficial,
+    /// They have certified these figures under these names, and withhold none.
+    Certified,
+    /// A figure, a name, the roster or a withdrawal has changed since the certification.
+    Corrected,
+    /// The results are certified, but the figures of a precinct are not published.
+    Withheld,
+}
+
+impl Summary {
+    /// The summary of the view's contest. `None` before the first manifest.
+    pub fn read<T: Tables>(view: &View<'_, T>, shown: Shown) -> Result<Option<Self>, Fault> {
+        let Some(roster) = view.shared_roster()? else {
+            return Ok(None);
+        };
+        Self::of(view, shown, &precincts(view, &roster)?)
+    }
+
+    /// One summary for each contest in the order of the paper; one in all if the election has no contests.
+    pub fn of_contests<T: Tables>(view: &View<'_, T>, shown: Shown) -> Result<Vec<Self>, Fault> {
+        let Some(roster) = view.shared_roster()? else {
+            return Ok(Vec::new());
+        };
+        let (units, contests) = (precincts(view, &roster)?, view.contests()?);
+        let summaries = contests.iter().map(|part| Self::of(part, shown, &units));
+        summaries.filter_map(Result::transpose).collect()
+    }
+
+    /// As [`Self::read`], for a caller that has the [`precincts`] of this view or of the whole election.
+    pub fn of<T: Tables>(
+        view: &View<'_, T>,
+        shown: Shown,
+        precincts: &[UnitSummary<'_>],
+    ) -> Result<Option<Self>, Fault> {
+        let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
+            return Ok(None);
+        };
+        let own = precincts.iter();
+        let own = own.filter(|it| roster.unit(&it.unit.id).is_some());
+        let results = match shown {
+            _ if rules.has_contests() => None,
+            Shown::Everything => view.counted_results(Basis::Reported)?,
+            Shown::Released if view.is_embargoed()? => None,
+            Shown::Released => view.released_results(Basis::Reported)?.map(|it| it.results),
+        };
+        let (mut progress, mut impossible) = (Progress::default(), Vec::new());
+        for summary in own.clone() {
+            let is_shown = shown == Shown::Everything || summary.release == Release::Released;
+            let is_impossible = is_shown && summary.is_impossible;
+            let is_impossible = is_impossible && view.has_impossible_cells(summary.unit)?;
+            progress.count(summary.standing, is_shown, is_impossible);
+            // If reviewers have accepted the figures, nobody checks them any more, and they count like all others.
+            if is_impossible && summary.standing == Standing::Held && results.is_some() {
+                let worth = worth(view, summary.unit, &roster, &rules)?;
+                impossible.extend(worth.map(|worth| (summary.unit.clone(), worth)));
+            }
+        }
+        let mut reported = own.filter(|it| it.standing != Standing::Silent);
+        let is_corrected = view.certification()?.map(|it| it.is_corrected);
+        Ok(Some(Self {
+            official: Official::of(
+                is_corrected,
+                reported.any(|it| it.release == Release::Withheld),
+            ),
+            withdrawn: view.withdrawn_groups()?,
+            rules,
+            roster,
+            results,
+            impossible,
+            progress,
+        }))
+    }
+
+    /// The rules of the contest.
+    pub fn rules(&self) -> &Rules {
+        &self.rules
+    }
+
+    /// The sums as reported, without the test line. `None` where there is no ranking.
+    pub const fn results(&self) -> Option<&Results> {
+        self.results.as_ref()
+    }
+
+    /// How official the results are.
+    pub const fn official(&self) -> Official {
+        self.official
+    }
+
+    /// How many precincts are in each state. If everything is shown, none counts as not published.
+    pub const fn progress(&self) -> Progress {
+        self.progress
+    }
+
+    /// The ranking of the whole contest. `None` for several contests, and for the public under an embargo.
+    pub fn ranking(&self) -> Option<Ranking> {
+        self.rank(Some(&self.results()?.statewide), |_| true)
+    }
+
+    /// The ranking in a congressional district.
+    pub fn of_district(&self, id: &DistrictId) -> Option<Ranking> {
+        let is_inside = |unit: &Unit| self.roster.district_of(&self.rules, unit) == Some(id);
+        self.rank(self.results()?.districts.get(id), is_inside)
+    }
+
+    /// The ranking in a county.
+    pub fn of_county(&self, id: &CountyId) -> Option<Ranking> {
+        let is_inside = |unit: &Unit| is_in(unit, "precinct", id.as_str());
+        self.rank(self.results()?.counties.get(id), is_inside)
+    }
+
+    /// The ranking in a pool of satellites.
+    pub fn of_pool(&self, id: &PoolId) -> Option<Ranking> {
+        let is_inside = |unit: &Unit| is_in(unit, "satellite", id.as_str());
+        self.rank(self.results()?.pools.get(id), is_inside)
+    }
+
+    fn rank(
+        &self,
+        rows: Option<&Vec<ResultRow>>,
+        is_inside: impl Fn(&Unit) -> bool,
+    ) -> Option<Ranking> {
+        let sheets = self.impossible.iter().filter(|(unit, _)| is_inside(unit));
+        let ranking = Ranking::of(
+            &self.rules,
+            rows.map_or(&[], Vec::as_slice),
+            &self.withdrawn,
+        )?;
+        Some(ranking.doubting(sheets.map(|(unit, worth)| (unit, worth))))
+    }
+}
+
+/// The state of every precinct of `roster`, without the test line.
+pub fn precincts<'r, T: Tables>(
+    view: &View<'_, T>,
+    roster: &'r Roster,
+) -> Result<Vec<UnitSummary<'r>>, Fault> {
+    let mut units = view.unit_summaries(roster)?;
+    units.retain(|summary| !roster.is_test_line(summary.unit));
+    Ok(units)
+}
+
+fn is_in(unit: &Unit, kind: &str, area: &str) -> bool {
+    (unit.kind.as_str(), unit.kind.area()) == (kind, area)
+}
+
+/// What a unit's current report adds to each group's total.
+fn worth<T: Tables>(
+    view: &View<'_, T>,
+    unit: &Unit,
+    roster: &Roster,
+    part: &Rules,
+) -> Result<Option<BTreeMap<GroupId, Sde>>, Fault> {
+    let sheet = view.head(&unit.id)?.map(|head| view.figures_of(&head));
+    let sheet = sheet.transpose()?.flatten().and_then(|it| it.part(part));
+    // Only a satellite's worth depends on other units.
+    let totals = match unit.kind {
+        caucus::Kind::Precinct { .. } => caucus::Totals::default(),
+        caucus::Kind::Satellite { .. } => view.totals(Basis::Reported)?,
+    };
+    Ok(sheet.map(|sheet| caucus::unit_sdes(unit, &sheet, &totals, roster, part)))
+}
+
+impl Official {
+    const ALL: [Self; 4] = [
+        Self::Unofficial,
+        Self::Certified,
+        Self::Corrected,
+        Self::Withheld,
+    ];
+
+    /// `is_corrected` is `None` without a certification.
+    pub(crate) const fn of(is_corrected: Option<bool>, is_any_withheld: bool) -> Self {
+        match is_corrected {
+            None => Self::Unofficial,
+            Some(true) => Self::Corrected,
+            Some(false) if is_any_withheld => Self::Withheld,
+            Some(false) => Self::Certified,
+        }
+    }
+
+    /// The word in page documents and messages.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Unofficial => "unofficial",
+            Self::Certified => "certified",
+            Self::Corrected => "corrected",
+            Self::Withheld => "withheld",
+        }
+    }
+
+    /// Reads that word.
+    pub fn parse(word: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|it| it.as_str() == word)
+    }
+
+    /// The status in data files, which have three.
+    pub const fn status(self) -> ResultStatus {
+        match self {
+            Self::Unofficial | Self::Withheld => ResultStatus::Unofficial,
+            Self::Certified => ResultStatus::Certified,
+            Self::Corrected => ResultStatus::Corrected,
+        }
+    }
+}
+
+/// The words that people read.
+impl fmt::Display for Official {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Unofficial => "Unofficial",
+            Self::Certified => "Certified",
+            Self::Corrected => "Corrected since certification",
+            Self::Withheld => "Unofficial while results are withheld",
+        })
+    }
+}
