@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use caucus::{Roster, Standing, UnitId};
-use export::Shown;
+use export::{Shown, Summary};
 use ledger::{Fault, Preview, Release, Tables, View};
 use merkle::{LeafIndex, sha256};
 use note::UnixSeconds;
@@ -98,9 +98,9 @@ fn of<T: Tables>(tables: &T, leaf: Option<&Leaf>) -> Result<ActEffect, Fault> {
 
 fn night<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
     let roster = view.shared_roster()?;
-    let units = roster.as_ref().map(|roster| view.unit_summaries(roster));
-    let mut units = units.transpose()?.unwrap_or_default();
-    units.retain(|summary| !summary.unit.id.is_canary());
+    let units = roster.as_ref().map(|it| export::precincts(view, it));
+    let units = units.transpose()?.unwrap_or_default();
+    let summary = Summary::of(view, Shown::Released, &units)?;
     let reported = units.iter().filter(|it| it.standing != Standing::Silent);
     let with = |standing| count(units.iter().filter(|it| it.standing == standing).count());
     let certification = match view.certification()? {
@@ -118,13 +118,10 @@ fn night<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
         });
     Ok(NightState {
         units: count(units.len()),
-        reported: count(reported.clone().count()),
+        reported: count(reported.count()),
         verified: with(Standing::Verified),
-        published: count(
-            reported
-                .filter(|it| it.release == Release::Released)
-                .count(),
-        ),
+        published: summary.as_ref().map_or(0, |it| it.progress().included()),
+        official: (summary.map(|it| it.official().as_str().to_owned())).unwrap_or_default(),
         under_review: with(Standing::Held),
         embargoed: view.is_embargoed()?,
         closed: view.closed()?.is_some(),

@@ -12,6 +12,7 @@ pub(crate) mod outlook;
 pub(crate) mod papers;
 pub(crate) mod rows;
 pub(crate) mod snapshot;
+mod summary;
 pub(crate) mod timeline;
 pub(crate) mod timeline_reader;
 pub(crate) mod trace;

@@ -1,12 +1,13 @@
 //! The results that can still change. If only released figures are shown, a unit without a release counts like one that
 //! has not reported.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
-    Decision, Dispute, OpenKind, Outlook, OutlookArea, Roster, Rules, Standing, UnitId, UnitState,
+    Decision, Dispute, OpenKind, OpenQuestion, Outlook, OutlookArea, Rival, Roster, Standing,
+    UnitId, UnitState,
 };
-use export::Shown;
+use export::{Shown, Summary};
 use ledger::{Fault, Release, Table, Tables, UnitView, View};
 use proto::v1;
 
@@ -38,11 +39,11 @@ pub(crate) fn of<T: Tables>(
         unreleased: shown == Shown::Everything,
         ..v1::Outlook::default()
     };
-    let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
+    let (Some(roster), Some(summary)) = (view.shared_roster()?, Summary::read(view, shown)?) else {
         return Ok(answer);
     };
     let mut recorded: Vec<UnitView> = Vec::with_capacity(roster.unit_count());
-    for unit in roster.units() {
+    for unit in roster.precincts() {
         recorded.extend(view.unit(&unit.id)?);
     }
     let is_withheld =
@@ -65,59 +66,64 @@ pub(crate) fn of<T: Tables>(
             Dispute::Settled
         },
     });
-    let outlooks = caucus::outlook(&rules, &roster, units).map_err(|_| Fault::Corrupt {
-        table: Table::CountyTotal,
-        what: "the sums are beyond 64 bits",
-    })?;
+    let outlooks =
+        caucus::outlook(summary.rules(), &roster, units).map_err(|_| Fault::Corrupt {
+            table: Table::CountyTotal,
+            what: "the sums are beyond 64 bits",
+        })?;
     answer.contests = outlooks
         .iter()
-        .map(|outlook| contest(outlook, &rules, &roster, (questions, listed), &withheld))
+        .map(|outlook| contest(outlook, &summary, &roster, (questions, listed), &withheld))
         .collect();
     Ok(answer)
 }
 
 fn contest(
     outlook: &Outlook,
-    rules: &Rules,
+    summary: &Summary,
     roster: &Roster,
     (questions, listed): (Questions, usize),
     withheld: &BTreeSet<UnitId>,
 ) -> v1::ContestOutlook {
-    let (id, name) = match &outlook.contest {
+    let rules = summary.rules();
+    let (id, name, ranking) = match &outlook.contest {
         OutlookArea::Statewide => {
             let name = rules.contest().map_or_else(|| rules.title(), |it| &it.name);
-            ("state".to_owned(), name.to_owned())
+            ("state".to_owned(), name.to_owned(), summary.ranking())
         }
         OutlookArea::District(district) => (
             district.to_string(),
             format!("Congressional district {district}"),
+            summary.of_district(district),
         ),
     };
     // Votes are whole numbers.
     let places = rules.award().map_or(0, |_| PLACES);
-    let rivals = outlook.rivals.iter().map(|rival| v1::RivalOutlook {
-        group: rival.group.to_string(),
-        margin: rival.margin.decimal(places),
-        margin_exact: rival.margin.exact(),
-        open: rival.open.total().decimal(places),
-        open_held: rival.open.held.decimal(places),
-        open_disputed: rival.open.disputed.decimal(places),
-        open_silent: rival.open.silent.decimal(places),
-        open_coins: rival.open.chance.decimal(places),
-        decided: rival.decision == Decision::Decided,
-    });
     let asked = |kind| questions == Questions::All || kind == OpenKind::Held;
     let units = outlook.questions.iter();
     let units = units.filter(|question| asked(question.kind)).take(listed);
     let tied: Vec<String> = outlook.tied().iter().map(ToString::to_string).collect();
     let leader = tied.is_empty().then(|| outlook.leader.to_string());
+    let word = |question: &OpenQuestion| match question.kind {
+        OpenKind::Held => "held",
+        OpenKind::Disputed => "disputed",
+        OpenKind::Silent if withheld.contains(&question.unit) => "unreleased",
+        OpenKind::Silent => "silent",
+        OpenKind::Chance => "coin",
+    };
+    let mut counts = BTreeMap::new();
+    for question in &outlook.questions {
+        *counts.entry(word(question).to_owned()).or_default() += 1;
+    }
     v1::ContestOutlook {
+        headline: ranking.map(|it| it.headline_text()).unwrap_or_default(),
+        questions: counts,
         id,
         name,
         leader: leader.unwrap_or_default(),
         tied,
         decided: outlook.decision == Decision::Decided,
-        rivals: rivals.collect(),
+        rivals: outlook.rivals.iter().map(|it| rival(it, places)).collect(),
         units: units
             .map(|question| v1::OpenUnit {
                 unit: question.unit.to_string(),
@@ -125,14 +131,7 @@ fn contest(
                     .unit(&question.unit)
                     .map(|unit| unit.name.clone())
                     .unwrap_or_default(),
-                question: match question.kind {
-                    OpenKind::Held => "held",
-                    OpenKind::Disputed => "disputed",
-                    OpenKind::Silent if withheld.contains(&question.unit) => "unreleased",
-                    OpenKind::Silent => "silent",
-                    OpenKind::Chance => "coin",
-                }
-                .to_owned(),
+                question: word(question).to_owned(),
                 effect: question.effect.decimal(places),
                 pool: question
                     .pool
@@ -143,5 +142,19 @@ fn contest(
             .collect(),
         units_open: u64::try_from(outlook.questions.len()).unwrap_or(u64::MAX),
         units_unbounded: outlook.unbounded,
+    }
+}
+
+fn rival(rival: &Rival, places: u8) -> v1::RivalOutlook {
+    v1::RivalOutlook {
+        group: rival.group.to_string(),
+        margin: rival.margin.decimal(places),
+        margin_exact: rival.margin.exact(),
+        open: rival.open.total().decimal(places),
+        open_held: rival.open.held.decimal(places),
+        open_disputed: rival.open.disputed.decimal(places),
+        open_silent: rival.open.silent.decimal(places),
+        open_coins: rival.open.chance.decimal(places),
+        decided: rival.decision == Decision::Decided,
     }
 }

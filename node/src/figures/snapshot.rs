@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use caucus::{Basis, ColumnId, DistrictId, Kind, ResultRow, Results, Standing};
-use export::{Night, Shown};
+use caucus::{Basis, ColumnId, DistrictId, Kind, Ranking, ResultRow, Results, Standing};
+use export::{Night, Shown, Summary};
 use ledger::{Coverage, Fault, Release, Tables, UnitSummary, View};
 use proto::v1::{AreaResult, Certification, GroupResult, NationalResult, ResultsSnapshot};
 
 use super::contest::ContestNames;
-use super::{Detail, rows, unit};
+use super::{Detail, rows, summary, unit};
 use crate::Core;
 
 /// The results of the view's contest at the requested level of detail. A whole view gives the rows of all contests.
@@ -23,6 +23,11 @@ pub(crate) fn read<T: Tables>(
     let active = core.manifests.at(view, size)?;
     let night = Night::read(view, shown, detail == Detail::Units)?;
     let ContestNames { own, others } = ContestNames::read(view)?;
+    let (mut units, mut summary) = (Vec::new(), None);
+    if let Some(night) = night.as_ref().filter(|_| detail != Detail::Statewide) {
+        units = export::precincts(view, &night.roster)?;
+        summary = Summary::of(view, shown, &units)?;
+    }
     let mut snapshot = ResultsSnapshot {
         contest: own.id,
         contest_name: own.name,
@@ -49,11 +54,11 @@ pub(crate) fn read<T: Tables>(
         },
         ..night
             .as_ref()
-            .map(|night| encode(night, detail))
+            .map(|night| encode(night, summary.as_ref()))
             .unwrap_or_default()
     };
-    if let Some(night) = night.filter(|_| detail != Detail::Statewide) {
-        count_doubts(&mut snapshot, &night, &view.unit_summaries(&night.roster)?);
+    if let Some(night) = night.as_ref().filter(|_| summary.is_some()) {
+        count_doubts(&mut snapshot, night, &units);
     }
     Ok(snapshot)
 }
@@ -94,9 +99,9 @@ pub(crate) fn confirmed_ms_ago(core: &Core) -> u64 {
     u64::try_from(core.observed().unconfirmed_for(core.uptime()).as_millis()).unwrap_or(u64::MAX)
 }
 
-/// The figures of a night as a message.
-fn encode(night: &Night, detail: Detail) -> ResultsSnapshot {
-    let whole = area(night, ("", ""), Coverage::default(), |results| {
+/// The figures of a night as a message. With a summary it has the areas too.
+fn encode(night: &Night, summary: Option<&Summary>) -> ResultsSnapshot {
+    let whole = area(night, ("", ""), Coverage::default(), None, |results| {
         Some(&results.statewide)
     });
     let mut snapshot = ResultsSnapshot {
@@ -124,8 +129,9 @@ fn encode(night: &Night, detail: Detail) -> ResultsSnapshot {
         }),
         ..ResultsSnapshot::default()
     };
-    if detail != Detail::Statewide {
-        areas(night, &mut snapshot);
+    if let Some(summary) = summary {
+        snapshot.summary = Some(summary::encode(summary));
+        areas(night, summary, &mut snapshot);
     }
     let units = night.units.iter().flatten();
     let reported = units.filter(|unit| unit.row.report.head().is_some());
@@ -142,6 +148,7 @@ fn area(
     night: &Night,
     (id, name): (&str, &str),
     covered: Coverage,
+    ranking: Option<Ranking>,
     rows: impl Fn(&Results) -> Option<&Vec<ResultRow>>,
 ) -> AreaResult {
     let on = |basis| -> Vec<GroupResult> {
@@ -152,6 +159,8 @@ fn area(
         rows.map(|rows| rows::of_area(&night.rules, rows))
             .unwrap_or_default()
     };
+    let groups = on(Basis::Reported);
+    let ranking = ranking.filter(|_| !groups.is_empty());
     AreaResult {
         id: id.to_owned(),
         name: name.to_owned(),
@@ -159,7 +168,8 @@ fn area(
         units_reported: covered.reported,
         units_verified: covered.verified,
         units_released: covered.released,
-        groups: on(Basis::Reported),
+        ranking: ranking.map(|it| summary::ranking(&night.rules, &it)),
+        groups,
         recomputed: on(Basis::Recomputed),
         verified: on(Basis::Verified),
         ..AreaResult::default()
@@ -167,7 +177,7 @@ fn area(
 }
 
 /// Every county, pool and district.
-fn areas(night: &Night, snapshot: &mut ResultsSnapshot) {
+fn areas(night: &Night, summary: &Summary, snapshot: &mut ResultsSnapshot) {
     let mut districts: BTreeMap<&DistrictId, Coverage> = BTreeMap::new();
     let mut count = |district, part: Coverage| {
         if let Some(district) = district {
@@ -182,10 +192,14 @@ fn areas(night: &Night, snapshot: &mut ResultsSnapshot) {
         let covered = night.counties.get(&county.id).copied().unwrap_or_default();
         count(county.district.as_ref(), covered);
         let called = (county.id.as_str(), county.name.as_str());
-        let area = area(night, called, covered, |on| on.counties.get(&county.id));
+        let ranking = summary.of_county(&county.id);
+        let area = area(night, called, covered, ranking, |on| {
+            on.counties.get(&county.id)
+        });
         let withheld = night.withheld.get(&county.id);
         snapshot.counties.push(AreaResult {
             withheld_because: withheld.map(ToString::to_string).unwrap_or_default(),
+            test_line: night.roster.is_test_county(county),
             ..area
         });
     }
@@ -193,13 +207,15 @@ fn areas(night: &Night, snapshot: &mut ResultsSnapshot) {
         let covered = night.pools.get(&pool.id).copied().unwrap_or_default();
         count(pool.district.as_ref(), covered);
         let called = (pool.id.as_str(), pool.name.as_str());
-        let area = area(night, called, covered, |on| on.pools.get(&pool.id));
+        let ranking = summary.of_pool(&pool.id);
+        let area = area(night, called, covered, ranking, |on| on.pools.get(&pool.id));
         snapshot.pools.push(area);
     }
     for (id, covered) in districts {
         let name = format!("Congressional district {id}");
         let called = (id.as_str(), name.as_str());
-        let area = area(night, called, covered, |on| on.districts.get(id));
+        let ranking = summary.of_district(id);
+        let area = area(night, called, covered, ranking, |on| on.districts.get(id));
         snapshot.districts.push(area);
     }
 }

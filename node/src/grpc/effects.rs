@@ -30,10 +30,11 @@ impl Effects for Service {
         }
         confirm(&self.core, false).await?;
         let mut effect = effect::read(&self.core, ReadFor::Public, leaf).await?;
-        // With contests the effect of a publish has the totals that the embargo still hides.
+        // The effect of a publish has the totals and leaders that the embargo still hides.
         if access.check_all().is_err() {
             effect.totals.clear();
             effect.leads.clear();
+            effect.summaries.clear();
         }
         Ok(Response::new(effect))
     }

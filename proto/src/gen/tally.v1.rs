@@ -850,7 +850,7 @@ pub struct ResultsSnapshot {
     /// Units under review. They are not withheld by that.
     #[prost(uint64, tag = "7")]
     pub units_held: u64,
-    /// The sums as the chairs reported them.
+    /// The sums as the chairs reported them. Those of the state and of districts leave out the test line.
     #[prost(message, repeated, tag = "8")]
     pub statewide: ::prost::alloc::vec::Vec<GroupResult>,
     #[prost(message, repeated, tag = "9")]
@@ -939,6 +939,65 @@ pub struct ResultsSnapshot {
     #[prost(message, repeated, tag = "32")]
     #[serde(skip)]
     pub other_contests: ::prost::alloc::vec::Vec<ContestName>,
+    /// What the sums mean. Absent in answers without areas.
+    #[prost(message, optional, tag = "33")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub summary: ::core::option::Option<Summary>,
+}
+/// Who leads in one contest, and how official and complete that is.
+#[derive(serde::Serialize)]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Summary {
+    /// The name of the contest, if the election has several.
+    #[prost(string, tag = "1")]
+    pub contest_name: ::prost::alloc::string::String,
+    /// Absent for several contests at once, and for the public under an embargo.
+    #[prost(message, optional, tag = "2")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ranking: ::core::option::Option<Ranking>,
+    /// unofficial, certified, corrected since the certification, or certified but partly withheld.
+    #[prost(string, tag = "3")]
+    pub official: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "4")]
+    pub progress: ::core::option::Option<Progress>,
+}
+/// The order of the groups by their results as reported.
+#[derive(serde::Serialize)]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Ranking {
+    /// The ids of all groups: the best first, equal ones as on the paper, write-ins and abstentions last.
+    #[prost(string, repeated, tag = "1")]
+    pub order: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The ids in first place: several in a tie, none without a vote.
+    #[prost(string, repeated, tag = "2")]
+    pub leaders: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The distance between the two best candidates: votes, or state delegate equivalents with four decimals.
+    #[prost(string, tag = "3")]
+    pub margin: ::prost::alloc::string::String,
+    /// Who leads, in English sentences.
+    #[prost(string, tag = "4")]
+    pub headline: ::prost::alloc::string::String,
+    /// The precincts under review whose figures cannot be right, as `NAME (ID)`, if first place differs without them.
+    #[prost(string, repeated, tag = "5")]
+    pub being_checked: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// How many precincts are in each state. The test line is no precinct.
+#[derive(serde::Serialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Progress {
+    #[prost(uint64, tag = "1")]
+    pub precincts: u64,
+    #[prost(uint64, tag = "2")]
+    pub not_reported: u64,
+    #[prost(uint64, tag = "3")]
+    pub reported_once: u64,
+    #[prost(uint64, tag = "4")]
+    pub confirmed: u64,
+    #[prost(uint64, tag = "5")]
+    pub under_review: u64,
+    /// Reported, and left out of these figures.
+    #[prost(uint64, tag = "6")]
+    pub not_published: u64,
 }
 /// One of several contests of an election.
 #[derive(serde::Serialize)]
@@ -962,7 +1021,7 @@ pub struct Certification {
     /// When the publishers claim to have signed it, Unix seconds.
     #[prost(uint64, tag = "3")]
     pub time: u64,
-    /// True if the results of the state, a district, a county or a pool have changed since these totals.
+    /// True if a figure, a name, the roster or a withdrawal has changed since.
     #[prost(bool, tag = "4")]
     pub corrected: bool,
 }
@@ -1060,6 +1119,14 @@ pub struct AreaResult {
     /// Of the units in its sums: how many have figures that cannot be right.
     #[prost(uint64, tag = "12")]
     pub units_impossible: u64,
+    /// Absent while it has no figures, and where the summary has no ranking.
+    #[prost(message, optional, tag = "13")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ranking: ::core::option::Option<Ranking>,
+    /// Whether this county is the test line, which is in no other sum.
+    #[prost(bool, tag = "14")]
+    #[serde(skip_serializing_if = "::std::ops::Not::not")]
+    pub test_line: bool,
 }
 #[derive(serde::Serialize)]
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -1175,6 +1242,15 @@ pub struct ContestOutlook {
     #[prost(uint64, tag = "8")]
     #[serde(skip_serializing_if = "crate::json::is_zero")]
     pub units_unbounded: u64,
+    /// How many of all open units have each `question`.
+    #[prost(btree_map = "string, uint64", tag = "10")]
+    pub questions: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        u64,
+    >,
+    /// Who leads, in English sentences.
+    #[prost(string, tag = "11")]
+    pub headline: ::prost::alloc::string::String,
 }
 /// Another group, in state delegate equivalents: its distance to the leader, and by how much the open questions can
 /// change that distance, in total and by kind.
@@ -2191,7 +2267,7 @@ pub struct ActEffect {
     /// For a publish, a close or an empty text: the reports that were recorded before a live election opened, and count.
     #[prost(message, repeated, tag = "9")]
     pub early: ::prost::alloc::vec::Vec<EarlyReport>,
-    /// For a certification: whether a result has changed since the totals that it names.
+    /// For a certification: whether a precinct's figures have changed since the totals that it names.
     #[prost(bool, tag = "10")]
     pub totals_outdated: bool,
     /// For a publish, a hold or new figures: when the act or report that it would undo was recorded, if that was after
@@ -2210,6 +2286,9 @@ pub struct ActEffect {
     /// For the same acts, if they change the figures: the rules that the new figures break.
     #[prost(string, repeated, tag = "15")]
     pub broken_rules: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Each contest after the act: the published figures for a publish or hold, and all reports for a close or a review.
+    #[prost(message, repeated, tag = "16")]
+    pub summaries: ::prost::alloc::vec::Vec<Summary>,
 }
 /// A group's total before and after an act.
 #[derive(serde::Serialize)]
@@ -2244,7 +2323,7 @@ pub struct LeadEffect {
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct NightState {
     /// Units on the roster in force; those with a report; and of these the verified, the published and those under review.
-    /// The canary is not among them.
+    /// The test line is not among them.
     #[prost(uint64, tag = "1")]
     pub units: u64,
     #[prost(uint64, tag = "2")]
@@ -2257,7 +2336,7 @@ pub struct NightState {
     pub under_review: u64,
     #[prost(bool, tag = "6")]
     pub closed: bool,
-    /// none, certified or corrected.
+    /// none, certified or corrected, whether or not results are withheld.
     #[prost(string, tag = "7")]
     pub certification: ::prost::alloc::string::String,
     /// The number of keys in force, by role.
@@ -2267,6 +2346,9 @@ pub struct NightState {
     #[prost(bool, tag = "9")]
     #[serde(skip_serializing_if = "::std::ops::Not::not")]
     pub embargoed: bool,
+    /// As in a summary.
+    #[prost(string, tag = "10")]
+    pub official: ::prost::alloc::string::String,
 }
 /// One unit before and after an act.
 #[derive(serde::Serialize)]

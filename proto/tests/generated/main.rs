@@ -28,7 +28,7 @@ const FILES: [&str; 14] = [
 ];
 
 /// Messages of `tally.v1` that are shown as JSON. Their fields keep their names, except those in [`FIELDS`].
-const SHOWN: [&str; 24] = [
+const SHOWN: [&str; 27] = [
     "ContestName",
     "ActEffect",
     "NightState",
@@ -38,6 +38,9 @@ const SHOWN: [&str; 24] = [
     "Exception",
     "EarlyReport",
     "ResultsSnapshot",
+    "Summary",
+    "Ranking",
+    "Progress",
     "Certification",
     "NationalResult",
     "GroupResult",
@@ -64,7 +67,7 @@ const IF_TRUE: &str = r#"skip_serializing_if = "::std::ops::Not::not""#;
 const IF_ANY: &str = r#"skip_serializing_if = "Option::is_none""#;
 
 /// Fields of these messages that serde writes differently.
-const FIELDS: [(&str, &str); 41] = [
+const FIELDS: [(&str, &str); 45] = [
     ("ResultsSnapshot.contest", UNLESS_BLANK),
     ("ResultsSnapshot.contest_name", UNLESS_BLANK),
     ("Outlook.contest", UNLESS_BLANK),
@@ -82,6 +85,10 @@ const FIELDS: [(&str, &str); 41] = [
     ("ResultsSnapshot.pools", UNLESS_EMPTY),
     ("ResultsSnapshot.units", UNLESS_EMPTY),
     ("ResultsSnapshot.certification", IF_ANY),
+    ("ResultsSnapshot.summary", IF_ANY),
+    ("Summary.ranking", IF_ANY),
+    ("AreaResult.ranking", IF_ANY),
+    ("AreaResult.test_line", IF_TRUE),
     ("ResultsSnapshot.units_impossible", IF_ANY),
     ("ResultsSnapshot.embargoed", IF_TRUE),
     ("NightState.embargoed", IF_TRUE),

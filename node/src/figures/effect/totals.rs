@@ -4,15 +4,12 @@
 //! With contests, publishers see every contest's totals and leader. Candidates then have the names of the whole
 //! election, such as `Governor: Ash`, and are ranked only within their contest.
 
-use std::cmp::Reverse;
-
-use caucus::{Basis, Group, ResultRow, Results, Rules, Sde, Severity, UnitId};
-use export::Shown;
+use caucus::{Basis, Line, Ranking, Results, Rules, Sde, Severity, UnitId};
+use export::{Shown, Summary};
 use ledger::{Fault, Tables, View};
 use proto::v1::{ActEffect, LeadEffect, TotalEffect};
 
-use crate::figures::PLACES;
-use crate::figures::unit::county_name;
+use crate::figures::{PLACES, summary};
 
 /// Adds the difference between two states, which differ in the figures of one unit.
 pub(super) fn compare<B: Tables, A: Tables>(
@@ -39,89 +36,96 @@ pub(super) fn compare<B: Tables, A: Tables>(
         effect.broken_rules = errors.map(|it| it.for_headquarters()).collect();
     }
     effect.totals = totals(&rules, &old, &new);
-    for part in rules.of_unit(unit).parts() {
-        let county = |results: &Results| {
-            let mut counties = results.counties.iter();
-            let found = counties.find(|(id, _)| id.as_str() == unit.kind.area());
-            found.and_then(|(_, rows)| leaders(&rules, part, rows))
-        };
-        let whole = |results: &Results| leaders(&rules, part, &results.statewide);
-        for (area, before, after) in [
-            (String::new(), whole(&old), whole(&new)),
-            (county_name(&roster, unit), county(&old), county(&new)),
-        ] {
-            if let (Some(before), Some(after)) = (before, after)
-                && before != after
-            {
-                effect.leads.push(LeadEffect {
-                    area,
-                    before,
-                    after,
-                });
-            }
+    let [old, new] = summaries(Shown::Everything, before, after)?;
+    let county = roster
+        .counties()
+        .find(|it| it.id.as_str() == unit.kind.area());
+    for (old, new) in old.iter().zip(&new) {
+        let contest = new.rules().contest();
+        if contest.is_some_and(|it| rules.of_unit(unit).part(it.id).is_none()) {
+            continue;
         }
+        let whole = lead(&rules, "", [old, new], Summary::ranking);
+        let in_county = county.map(|county| {
+            lead(&rules, &county.name, [old, new], |it| {
+                it.of_county(&county.id)
+            })
+        });
+        let leads = [whole].into_iter().chain(in_county);
+        effect
+            .leads
+            .extend(leads.filter(|it| it.before != it.after));
+        effect.summaries.push(summary::encode(new));
     }
     Ok(())
 }
 
-/// Adds every contest's totals and leader, also those that stay: the published ones, or with [`Shown::Everything`] those
-/// of all reports. It adds nothing in an election without contests.
+/// Adds every contest's summary: of the published figures, or with [`Shown::Everything`] of all reports. With contests
+/// it adds their totals and leaders too, also those that stay.
 pub(super) fn list_contests<B: Tables, A: Tables>(
     effect: &mut ActEffect,
     shown: Shown,
     before: &View<'_, B>,
     after: &View<'_, A>,
 ) -> Result<(), Fault> {
+    let [old, new] = summaries(shown, before, after)?;
+    effect.summaries = new.iter().map(summary::encode).collect();
     let Some(rules) = after.shared_rules()?.filter(|rules| rules.has_contests()) else {
         return Ok(());
     };
-    let (old, new) = (statewide(before, shown)?, statewide(after, shown)?);
-    for part in rules.parts() {
-        let total = |rows: &[ResultRow], group: &Group| {
-            let row = rows
-                .iter()
-                .find(|row| row.group.as_ref() == Some(&group.id));
-            row.map_or_else(Sde::zero, |row| row.sde.clone())
-        };
-        let groups = part.groups().iter();
-        let mut groups: Vec<&Group> = groups
-            .filter_map(|it| rules.group(&part.whole_group(&it.id)))
-            .collect();
-        groups.sort_by_key(|group| Reverse(total(&new, group)));
-        effect.totals.extend(groups.iter().map(|group| TotalEffect {
-            name: group.name.clone(),
-            before: total(&old, group).decimal(0),
-            after: total(&new, group).decimal(0),
-            ..TotalEffect::default()
-        }));
-        let [before, after] = [&old, &new].map(|rows| {
-            let mut candidates = groups.iter().filter(|group| can_lead(part, group));
-            let has_votes = candidates.any(|group| total(rows, group) > Sde::zero());
-            leaders(&rules, part, rows)
-                .filter(|_| has_votes)
-                .unwrap_or_default()
-        });
-        if !(before.is_empty() && after.is_empty()) {
-            let area = String::new();
-            effect.leads.push(LeadEffect {
-                area,
-                before,
-                after,
+    for (old, new) in old.iter().zip(&new) {
+        let earlier = old.ranking();
+        for line in new.ranking().iter().flat_map(Ranking::lines) {
+            let mut earlier = earlier.iter().flat_map(Ranking::lines);
+            let earlier = earlier.find(|it| it.group == line.group);
+            effect.totals.push(TotalEffect {
+                name: whole_name(&rules, new, line),
+                before: earlier.map_or_else(|| "0".to_owned(), |it| it.total.decimal(0)),
+                after: line.total.decimal(0),
+                ..TotalEffect::default()
             });
+        }
+        let lead = lead(&rules, "", [old, new], Summary::ranking);
+        if !(lead.before.is_empty() && lead.after.is_empty()) {
+            effect.leads.push(lead);
         }
     }
     Ok(())
 }
 
-fn statewide<T: Tables>(view: &View<'_, T>, shown: Shown) -> Result<Vec<ResultRow>, Fault> {
-    let results = match shown {
-        Shown::Everything => view.results(Basis::Reported)?,
-        Shown::Released => view
-            .released_results_on(&[Basis::Reported])?
-            .pop()
-            .map(|it| it.results),
-    };
-    Ok(results.map(|it| it.statewide).unwrap_or_default())
+fn summaries<B: Tables, A: Tables>(
+    shown: Shown,
+    before: &View<'_, B>,
+    after: &View<'_, A>,
+) -> Result<[Vec<Summary>; 2], Fault> {
+    Ok([
+        Summary::of_contests(before, shown)?,
+        Summary::of_contests(after, shown)?,
+    ])
+}
+
+/// First place in one area, before and after.
+fn lead(
+    rules: &Rules,
+    area: &str,
+    summaries: [&Summary; 2],
+    ranking: impl Fn(&Summary) -> Option<Ranking>,
+) -> LeadEffect {
+    let [before, after] = summaries.map(|summary| {
+        let ranking = ranking(summary);
+        let first = ranking.iter().flat_map(|it| it.first().0);
+        first.map(|line| whole_name(rules, summary, line)).collect()
+    });
+    LeadEffect {
+        area: area.to_owned(),
+        before,
+        after,
+    }
+}
+
+fn whole_name(rules: &Rules, contest: &Summary, line: &Line) -> String {
+    let name = rules.row_name(&contest.rules().whole_group(&line.group));
+    name.unwrap_or(&line.name).to_owned()
 }
 
 /// The groups whose total or whose national delegates change.
@@ -148,21 +152,4 @@ fn totals(rules: &Rules, old: &Results, new: &Results) -> Vec<TotalEffect> {
         })
     });
     changed.collect()
-}
-
-/// The names of the groups of `part` with the largest total. `None` if the rows have none of its groups.
-fn leaders(rules: &Rules, part: &Rules, rows: &[ResultRow]) -> Option<Vec<String>> {
-    let groups = rows
-        .iter()
-        .filter_map(|row| Some((rules.group(row.group.as_ref()?)?, &row.sde)));
-    let groups = groups.filter(|(group, _)| can_lead(part, group));
-    let most = groups.clone().map(|(_, total)| total).max()?;
-    let leading = groups.filter(|(_, total)| *total == most);
-    Some(leading.map(|(group, _)| group.name.clone()).collect())
-}
-
-/// Whether a group of the whole election is a candidate of `part`. Write-ins are many people.
-fn can_lead(part: &Rules, group: &Group) -> bool {
-    part.part_group(&group.id)
-        .is_some_and(|id| !id.is_write_ins())
 }

@@ -58,7 +58,7 @@ pub(crate) async fn list(
         let comments = work.comment_counts()?;
         let people = names(&work)?;
         let papers = papers.read(&View::new(tables))?.clone();
-        let precincts = roster.units().filter(|unit| !unit.id.is_canary());
+        let precincts = roster.precincts();
         let rows = precincts.map(|unit| {
             let sheet = night.sheets().get(&unit.id);
             let signers = sheet.iter().flat_map(|sheet| &sheet.signers);
