@@ -2,12 +2,11 @@
 //!
 //! An effect belongs to a unit, not to a cell, because two cells can move a delegate that neither moves alone.
 
-use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use caucus::{
-    Basis, Cell, GroupId, Kind, People, Rules, Scale, Sde, Standing, Totals, TotalsError, Unit,
-    Worksheet,
+    Basis, Cell, GroupId, Kind, People, Ranking, ResultRow, Rules, Scale, Sde, Standing, Totals,
+    TotalsError, Unit, Worksheet,
 };
 
 use super::published::PublishedSheets;
@@ -146,7 +145,8 @@ fn worth(
             let others = published
                 .listed()
                 .filter(|(other, _)| other.kind == unit.kind && other.id != unit.id);
-            totals(published, others.chain([(unit, sheet)]))
+            let rows = totals(published, others.chain([(unit, sheet)]))?.into_iter();
+            Ok(rows.filter_map(|row| Some((row.group?, row.sde))).collect())
         }
     }
 }
@@ -154,7 +154,7 @@ fn worth(
 fn totals<'s>(
     published: &PublishedSheets,
     sheets: impl Iterator<Item = (&'s Unit, &'s Worksheet)>,
-) -> Result<GroupTotals, TotalsError> {
+) -> Result<Vec<ResultRow>, TotalsError> {
     let sheets = sheets.map(|(unit, sheet)| (unit, sheet, Standing::Received));
     let PublishedSheets { rules, roster, .. } = published;
     let mut totals = Totals::of(Basis::Reported, rules, roster, sheets)?;
@@ -169,34 +169,20 @@ fn totals<'s>(
         rules,
         &Scale::of(roster.counties()),
     )?;
-    Ok(results
-        .statewide
-        .into_iter()
-        .filter_map(|row| Some((row.group?, row.sde)))
-        .collect())
+    Ok(results.statewide)
 }
 
 impl Lead {
-    /// The lead in the sum of these sheets. Write-ins are many people, so they never lead.
+    /// The lead in the sum of these sheets.
     pub(super) fn of<'s>(
         published: &PublishedSheets,
         sheets: impl Iterator<Item = (&'s Unit, &'s Worksheet)>,
     ) -> Result<Self, TotalsError> {
-        let totals = totals(published, sheets)?.into_iter();
-        let mut ranked: Vec<_> = totals
-            .filter(|(group, total)| !group.is_write_ins() && *total > Sde::zero())
-            .collect();
-        ranked.sort_by_key(|(_, total)| Reverse(total.clone()));
-        let [first, second] = [0, 1].map(|place| {
-            ranked
-                .get(place)
-                .map(|(_, total)| total.clone())
-                .unwrap_or_default()
-        });
-        ranked.retain(|(_, total)| *total == first);
+        let ranking = Ranking::of(&published.rules, &totals(published, sheets)?, &[]);
+        let (first, margin) = ranking.as_ref().map(Ranking::first).unwrap_or_default();
         Ok(Self {
-            leaders: ranked.into_iter().map(|(group, _)| group).collect(),
-            margin: first.minus(&second).unwrap_or_default(),
+            leaders: first.iter().map(|line| line.group.clone()).collect(),
+            margin,
         })
     }
 }

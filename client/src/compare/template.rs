@@ -24,7 +24,7 @@ fn write(rules: &Rules, roster: &Roster, cells: &[Cell]) -> Result<Vec<u8>, csv:
     let names = cells.iter().map(|cell| as_text(&cell_name(rules, cell)));
     let places = ["Precinct ID", "County", "Precinct name"].map(str::to_owned);
     table.write_record(places.into_iter().chain(names))?;
-    let mut units: Vec<_> = roster.units().filter(|unit| !unit.id.is_canary()).collect();
+    let mut units: Vec<_> = roster.precincts().collect();
     units.sort_by_key(|unit| area_name(roster, rules, unit));
     for unit in units {
         let places = [

@@ -1,5 +1,6 @@
 //! `tally outlook`: shows whether open questions can still change who leads.
 
+use caucus::Standing;
 use clap::Args;
 use proto::v1;
 
@@ -10,9 +11,9 @@ use crate::cli::shared::{Outcome, Output, ReadKeyFlag, table};
 /// Show whether open questions can still change who leads, for each total.
 #[derive(Debug, Args)]
 #[command(after_help = "\
-Open are units that are under review, disputed or have not reported, and games of chance without a
-recorded result. For each, the command calculates how much it can change the distance between the
-leader and another group at most. A total is decided if all of them together cannot change the
+Open are precincts that are under review, disputed or have not reported, and games of chance without
+a recorded result. For each, the command calculates how much it can change the distance between the
+leader and another candidate at most. A total is decided if all of them together cannot change the
 leader.
 
 Examples:
@@ -20,7 +21,7 @@ Examples:
   tally outlook --units 10
   tally outlook --json | jq -c '.contests[] | [.id, .leader, .decided, .rivals[0].margin]'")]
 pub(crate) struct Outlook {
-    /// List at most this many units for each total, largest effect first.
+    /// List at most this many precincts for each total, largest effect first.
     #[arg(long, value_name = "NUMBER", default_value_t = 5)]
     units: u32,
     /// Ask one node, without a majority that confirms that its results are the newest.
@@ -59,7 +60,7 @@ impl Outlook {
 
 fn words(outlook: &v1::Outlook) -> String {
     if outlook.contests.is_empty() {
-        return "nothing to compare yet: no unit has reported".to_owned();
+        return "nothing to compare yet: no precinct has reported".to_owned();
     }
     let parts: Vec<String> = outlook.contests.iter().map(contest_words).collect();
     parts.join("\n\n")
@@ -69,19 +70,27 @@ fn contest_words(contest: &v1::ContestOutlook) -> String {
     let v1::ContestOutlook {
         name, leader, tied, ..
     } = contest;
-    let verdict = if contest.decided {
-        "decided: no answer to the open questions changes who is ahead"
-    } else {
-        "not decidable yet"
+    let headline = match (contest.headline.as_str(), leader.as_str()) {
+        // Nodes of earlier releases send only ids.
+        ("", "") => format!("{} are tied.", caucus::listed(tied, "and")),
+        ("", leader) => format!("{leader} leads."),
+        (headline, _) => headline.to_owned(),
     };
-    let mut lines = vec![match (tied.is_empty(), contest.units_open) {
-        (true, _) => format!("{name}: {leader} leads; {verdict}"),
-        (false, 0) => format!(
-            "{name}: {} are tied; no question is open",
-            tied.join(" and ")
-        ),
-        (false, _) => format!("{name}: {} are tied; {verdict}", tied.join(" and ")),
-    }];
+    let verdict = match (contest.decided, contest.units_open) {
+        (_, 0) => "No question is open.".to_owned(),
+        (true, _) => "No precinct that is missing or under review can change this.".to_owned(),
+        (false, _) if contest.questions.is_empty() => "This can still change.".to_owned(),
+        (false, _) => {
+            let counts = contest.questions.iter();
+            let counts = counts.map(|(word, count)| format!("{count} {}", question_words(word)));
+            let counts: Vec<String> = counts.collect();
+            format!(
+                "This can still change. Open precincts: {}.",
+                counts.join(", ")
+            )
+        }
+    };
+    let mut lines = vec![format!("{name}: {headline} {verdict}")];
     if contest.units_unbounded > 0 {
         let units = contest.units_unbounded;
         lines.push(format!(
@@ -109,12 +118,21 @@ fn contest_words(contest: &v1::ContestOutlook) -> String {
     lines.join("\n")
 }
 
+fn question_words(question: &str) -> &str {
+    match question {
+        "unreleased" => "not published",
+        "coin" => "without a recorded game of chance",
+        other => Standing::parse(other).map_or(other, |it| it.in_words()),
+    }
+}
+
 fn units_table(units: &[v1::OpenUnit]) -> String {
     let row = |unit: &v1::OpenUnit| {
+        let question = question_words(&unit.question);
         let question = if unit.pool.is_empty() {
-            unit.question.clone()
+            question.to_owned()
         } else {
-            format!("{}, with all of pool {}", unit.question, unit.pool)
+            format!("{question}, with all of pool {}", unit.pool)
         };
         [
             format!("  {}", unit.unit),
@@ -129,7 +147,7 @@ fn units_table(units: &[v1::OpenUnit]) -> String {
             .to_owned(),
         ]
     };
-    let header = ["  unit", "name", "question", "at most"];
+    let header = ["  precinct", "name", "question", "at most"];
     table(header, units.iter().map(row))
 }
 

@@ -1,9 +1,11 @@
 //! `tally results`: shows the cluster's current results, three data sets side by side.
 
-use caucus::{GroupId, ResultRow, Rules};
+use caucus::{GroupId, ResultRow, Rules, Standing};
 use clap::Args;
+use client_core::clock::timestamp;
 use client_core::connection::Connections;
-use jiff::Timestamp;
+use export::Official;
+use note::UnixSeconds;
 use proto::v1;
 use release::Equivalents;
 use serde::Serialize;
@@ -11,6 +13,7 @@ use serde_json::{Value, json};
 
 use super::contest::{self, ContestFlag};
 use crate::cli::shared::args::{LARGEST, Network};
+use crate::cli::shared::effect::headline;
 use crate::cli::shared::{Outcome, Output, ReadKeyFlag, table, without_nulls};
 
 /// Show the results: every candidate's votes or delegates.
@@ -18,7 +21,7 @@ use crate::cli::shared::{Outcome, Output, ReadKeyFlag, table, without_nulls};
 #[command(after_help = "\
 The three columns are three different data sets; never add them. State delegate equivalents are
 shown as the chairs reported them (the headline), as the rules give them for the same counts, and
-for verified units only. The figures are those that the publishers have released.
+for confirmed precincts only. The figures are the published ones.
 
 Examples:
   tally results
@@ -31,13 +34,13 @@ Examples:
     reason = "flags of a command line, each by itself"
 )]
 pub(crate) struct Results {
-    /// Also list every unit that has reported.
+    /// Also list every precinct that has reported.
     #[arg(long)]
     units: bool,
     /// Also list districts, counties and satellite pools.
     #[arg(long)]
     areas: bool,
-    /// Show all recorded figures, also those that the publishers have not released.
+    /// Show all recorded figures, also those that are not published.
     #[arg(long)]
     unreleased: bool,
     /// Ask one node, without a majority that confirms that its results are the newest.
@@ -72,7 +75,7 @@ impl Results {
         };
         let snapshot = Snapshot::from(fetch(&connections, request).await?);
         output.result("tally.results/v1", &snapshot, || {
-            let (wire, words) = (&snapshot.wire, snapshot.for_people().words(self.areas));
+            let (wire, words) = (&snapshot.wire, snapshot.words(self.areas));
             self.contest
                 .with_hint(words, &wire.contest, &wire.other_contests)
         })
@@ -95,23 +98,18 @@ pub(crate) async fn fetch(
         .map_err(|error| contest::no_answer("fetch the results", &error))
 }
 
-/// Takes the test line out of the counts that people read, as the pages do. Programs get the nodes' counts.
-pub(crate) fn without_canary(mut results: v1::ResultsSnapshot) -> v1::ResultsSnapshot {
-    let is_canary = |county: &mut v1::AreaResult| {
-        county.id == "canary" && county.units_total == 1 && !county.groups.iter().any(has_figures)
-    };
-    for canary in results.counties.extract_if(.., is_canary) {
-        for (count, part) in [
-            (&mut results.units_total, canary.units_total),
-            (&mut results.units_reported, canary.units_reported),
-            (&mut results.units_verified, canary.units_verified),
-            (&mut results.units_held, canary.units_held),
-            (&mut results.units_released, canary.units_released),
-        ] {
-            *count = count.saturating_sub(part);
-        }
-    }
-    results
+/// The precincts in each state. Nodes of earlier releases send only counts that include the test line.
+pub(crate) fn progress(results: &v1::ResultsSnapshot) -> v1::Progress {
+    let sent = results.summary.as_ref().and_then(|it| it.progress);
+    let checked = results.units_verified.saturating_add(results.units_held);
+    sent.unwrap_or_else(|| v1::Progress {
+        precincts: results.units_total,
+        not_reported: results.units_total.saturating_sub(results.units_reported),
+        reported_once: results.units_reported.saturating_sub(checked),
+        confirmed: results.units_verified,
+        under_review: results.units_held,
+        not_published: 0,
+    })
 }
 
 impl From<v1::ResultsSnapshot> for Snapshot {
@@ -135,19 +133,39 @@ pub(crate) fn percent(part: u64, whole: u64) -> String {
 fn area_words(area: &v1::AreaResult) -> String {
     let impossible = impossible_words(area.units_impossible).map(|words| format!("\n{words}"));
     format!(
-        "{} ({}), {} of {} units reported, {} verified\n{}{}",
+        "{} ({}), {} of {} precincts reported, {} confirmed\n{}{}",
         area.name,
         area.id,
         area.units_reported,
         area.units_total,
         area.units_verified,
-        totals(&area.groups, &area.recomputed, &area.verified),
+        ranked(
+            area.ranking.as_ref(),
+            [&area.groups, &area.recomputed, &area.verified]
+        ),
         impossible.unwrap_or_default()
     )
 }
 
+/// The headline, and the table in the nodes' order.
+fn ranked(
+    ranking: Option<&v1::Ranking>,
+    [reported, recomputed, verified]: [&[v1::GroupResult]; 3],
+) -> String {
+    let Some(ranking) = ranking else {
+        return totals(reported, recomputed, verified);
+    };
+    let row = |id: &String| reported.iter().find(|row| row.group == *id).cloned();
+    let rows: Vec<_> = ranking.order.iter().filter_map(row).collect();
+    format!(
+        "{}\n{}",
+        headline(ranking),
+        totals(&rows, recomputed, verified)
+    )
+}
+
 fn impossible_words(units: u64) -> Option<String> {
-    let noun = if units == 1 { "unit" } else { "units" };
+    let noun = if units == 1 { "precinct" } else { "precincts" };
     (units > 0).then(|| format!("these sums include {units} {noun} whose figures cannot be right"))
 }
 
@@ -157,24 +175,16 @@ pub(crate) const fn has_figures(row: &v1::GroupResult) -> bool {
 }
 
 impl Snapshot {
-    /// The same results without the canary.
-    pub(crate) fn for_people(&self) -> Snapshot {
-        Snapshot::from(without_canary(self.wire.clone()))
-    }
-
     pub(crate) fn words(&self, areas: bool) -> String {
         if self.wire.embargoed && !self.wire.unreleased {
             return self.heading();
         }
-        let mut parts = vec![format!(
-            "{}\n{}",
+        let wire = &self.wire;
+        let ranking = wire.summary.as_ref().and_then(|it| it.ranking.as_ref());
+        let mut parts = vec![
             self.heading(),
-            totals(
-                &self.wire.statewide,
-                &self.wire.recomputed,
-                &self.wire.verified
-            )
-        )];
+            ranked(ranking, [&wire.statewide, &wire.recomputed, &wire.verified]),
+        ];
         let withdrawn = self.wire.statewide.iter();
         let withdrawn = withdrawn.filter(|row| self.wire.withdrawn.contains(&row.group));
         parts.extend(withdrawn.map(|row| format!("{} has withdrawn", row.name)));
@@ -184,7 +194,8 @@ impl Snapshot {
         }
         if areas {
             let all = self.wire.districts.iter().chain(&self.wire.counties);
-            parts.extend(all.chain(&self.wire.pools).map(area_words));
+            let all = all.chain(&self.wire.pools).filter(|it| !it.test_line);
+            parts.extend(all.map(area_words));
         }
         if !self.wire.units.is_empty() {
             parts.push(self.units_table());
@@ -216,44 +227,50 @@ impl Snapshot {
             };
             format!("figures are UNDER EMBARGO, with the release planned for {time}: {advice}")
         } else if self.wire.unreleased {
-            "all recorded figures, released or not".to_owned()
+            "all recorded figures, published or not".to_owned()
         } else {
-            format!("figures of the {} released", self.wire.units_released)
+            "published figures only".to_owned()
         };
         let contest = match self.wire.contest_name.as_str() {
             "" => String::new(),
             name => format!(", {name}"),
         };
+        let v1::Progress {
+            precincts,
+            not_reported,
+            reported_once,
+            confirmed,
+            under_review,
+            not_published,
+        } = progress(&self.wire);
+        let disputed = match self.wire.units_disputed {
+            0 => String::new(),
+            units => format!("; {units} disputed"),
+        };
         format!(
-            "{rehearsal}{}{contest}: {} of {} units reported ({} %), {} verified ({} %), {} under review, {} disputed\n\
-             {}{shown}; log of {} leaves, {sure}",
+            "{rehearsal}{}{contest}: {} of {precincts} precincts reported: {confirmed} confirmed, \
+             {reported_once} reported once, {under_review} under review, {not_published} not published, \
+             {not_reported} not reported{disputed}\n{}{shown}; log of {} leaves, {sure}",
             self.wire.election,
-            self.wire.units_reported,
-            self.wire.units_total,
-            self.percent_reporting,
-            self.wire.units_verified,
-            self.percent_verified,
-            self.wire.units_held,
-            self.wire.units_disputed,
-            self.certified_words(),
+            precincts.saturating_sub(not_reported),
+            self.official_words(),
             self.wire.tree_size,
         )
     }
 
-    /// When two publishers certified the results; empty if they have not.
-    fn certified_words(&self) -> String {
-        let Some(signed) = &self.wire.certification else {
-            return String::new();
-        };
-        let at = i64::try_from(signed.time).ok();
-        let at = at.and_then(|time| Timestamp::from_second(time).ok());
-        let at = at.map_or_else(|| signed.time.to_string(), |at| at.to_string());
-        let since = if signed.corrected {
-            ", corrected since"
-        } else {
-            ""
-        };
-        format!("certified {at}{since}\n")
+    /// How official the results are, and when two publishers certified them.
+    fn official_words(&self) -> String {
+        let official = self.wire.summary.as_ref();
+        let official = official.and_then(|it| Official::parse(&it.official));
+        let signed = self.wire.certification.map(|signed| {
+            let at = timestamp(UnixSeconds::new(signed.time));
+            match official {
+                None if signed.corrected => format!("certification of {at}, corrected since"),
+                Some(_) | None => format!("certification of {at}"),
+            }
+        });
+        let words = official.map(|it| it.to_string()).into_iter().chain(signed);
+        words.map(|words| words + "; ").collect()
     }
 
     /// The groups with national delegates, the most first.
@@ -279,17 +296,18 @@ impl Snapshot {
 
     fn units_table(&self) -> String {
         let header = [
-            "unit", "name", "standing", "leaf", "seq", "people", "remarks",
+            "precinct", "name", "state", "leaf", "seq", "people", "remarks",
         ];
         let row = |unit: &v1::UnitResult| {
             let rivals = (unit.rivals > 0).then(|| format!("{} rivals", unit.rivals));
-            let withheld = (!unit.released).then(|| "not released".to_owned());
+            let withheld = (!unit.released).then(|| "not published".to_owned());
             let marks = unit.marks.iter().chain(&unit.findings).cloned();
             let remarks: Vec<String> = rivals.into_iter().chain(withheld).chain(marks).collect();
             [
                 unit.unit.clone(),
                 unit.name.clone(),
-                unit.standing.clone(),
+                (Standing::parse(&unit.standing).map_or(&*unit.standing, |it| it.in_words()))
+                    .to_owned(),
                 unit.leaf_index.to_string(),
                 unit.seq.to_string(),
                 people(unit).to_string(),
@@ -314,7 +332,7 @@ fn count_totals(reported: &[v1::GroupResult], verified: &[v1::GroupResult]) -> S
         .map(|row| row.numbers.keys().map(String::as_str));
     let header = std::iter::once("group")
         .chain(columns.into_iter().flatten())
-        .chain(["result", "verified only"]);
+        .chain(["result", "confirmed only"]);
     let rows = groups().map(|row| {
         let verified = verified.iter().find(|other| other.group == row.group);
         let verified = verified.map_or_else(|| "-".to_owned(), |row| row.result.to_string());
@@ -343,7 +361,7 @@ fn totals(
         "final alignment",
         "state delegate equivalents",
         "by the rules",
-        "verified only",
+        "confirmed only",
     ];
     let sde = |rows: &[v1::GroupResult], group: &str| {
         let row = rows.iter().find(|row| row.group == group);

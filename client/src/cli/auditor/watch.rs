@@ -103,9 +103,7 @@ impl Watch {
             seen.tree_size = wire.tree_size;
             seen.changes = seen.changes.saturating_add(1);
             let snapshot = Snapshot::from(wire);
-            output.result("tally.results/v1", &snapshot, || {
-                snapshot.for_people().heading()
-            })?;
+            output.result("tally.results/v1", &snapshot, || snapshot.heading())?;
         }
         Ok(End::Enough)
     }

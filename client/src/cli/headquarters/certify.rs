@@ -1,7 +1,7 @@
 //! `tally certify`: two publishers certify the results. They sign the totals in the log, and the command shows them the
 //! figures.
 
-use caucus::{ContestId, GroupId, Rules};
+use caucus::{ContestId, Rules};
 use clap::Args;
 use client_core::connection::Connections;
 use merkle::{LeafIndex, leaf_hash};
@@ -20,9 +20,9 @@ use crate::cli::shared::{
 /// Certify the results; two publishers sign.
 #[derive(Debug, Args)]
 #[command(after_help = "\
-The results page, the files and `tally results` then show \"certified\" and the date. If a result of
-the state, a district, a county or a pool changes later, they show \"corrected since\" until the new
-results are certified.
+The results page, the files and `tally results` then show \"certified\" and the date. If a figure, a
+name, the roster or a withdrawal changes later, they show \"corrected since\" until the new results
+are certified.
 
 Close the night first: `tally close` writes the totals into the log. This command shows their
 figures, also to the second publisher. If the night is still open, certifying closes it for good,
@@ -163,71 +163,8 @@ async fn show(
         )
         .now("ask another node with --nodes")
     })?;
-    let rules = session.rules();
-    if !totals
-        .rows
-        .iter()
-        .all(|row| is_as_now(rules, row, &results.statewide))
-    {
-        return Err(close_first(CHANGED));
-    }
-    let contests = contests(session, connections, named, &totals).await?;
-    let results = results::without_canary(results);
-    let missing = results.units_total.saturating_sub(results.units_reported);
-    if missing > 0 || results.units_held > 0 {
-        warn(&format!(
-            "{missing} units have not reported, and {} are under review",
-            results.units_held
-        ));
-    }
-    if results.units_disputed > 0 {
-        warn(&format!(
-            "precincts with an unanswered dispute: {}",
-            results.units_disputed
-        ));
-    }
-    session
-        .aloud()
-        .say(&contests.unwrap_or_else(|| Snapshot::from(results).words(false)));
-    match canvass::fetch(connections, false).await {
-        Ok(canvass) if canvass.has_paper => session.aloud().say(&canvass::two_lines(&canvass)),
-        Ok(_) => {}
-        // Nodes of earlier releases have no canvass, and their results can still be certified.
-        Err(_) => warn("cannot show which precincts agree with paper; `tally canvass` says why"),
-    }
-    Ok(())
-}
-
-/// The results of every contest in words, if each matches the totals. `None` in an election without contests.
-async fn contests(
-    session: &SigningSession,
-    connections: &Connections,
-    named: &CertifiedTotals,
-    totals: &DerivedTotals,
-) -> Outcome<Option<String>> {
-    let mut shown = Vec::new();
-    for part in session.rules().parts() {
-        let Some(contest) = part.contest() else {
-            return Ok(None);
-        };
-        let results = results(connections, Some(contest.id)).await?;
-        let mut rows = totals.rows.iter().filter_map(|row| {
-            let group = Some(part.part_group(row.group.as_ref()?)?);
-            Some(TotalsRow {
-                group,
-                ..row.clone()
-            })
-        });
-        if !rows.all(|row| is_as_now(part, &row, &results.statewide)) {
-            return Err(close_first(CHANGED));
-        }
-        let lead = lead(&results.statewide);
-        shown.push(format!(
-            "{}\n{lead}\n",
-            Snapshot::from(results::without_canary(results)).words(false)
-        ));
-    }
-    // The leaf has no rows for ballots and other numbers of the room. Only the hash of the results file covers them.
+    let contests = contests(session, connections, &totals, &results).await?;
+    // The check comes second, so it notices every change that the fetched figures include.
     let close = Leaf::Close(Close {
         header: session.header(),
         reason: named.reason(),
@@ -239,47 +176,63 @@ async fn contests(
             "only the candidates' totals were compared with the log, because no node answered about the rest",
         ),
     }
-    Ok(Some(shown.join("\n")))
+    let progress = results::progress(&results);
+    let (missing, review) = (progress.not_reported, progress.under_review);
+    if missing > 0 || review > 0 {
+        warn(&format!(
+            "precincts not reported: {missing}; under review: {review}"
+        ));
+    }
+    if results.units_disputed > 0 {
+        warn(&format!(
+            "precincts with an unanswered dispute: {}",
+            results.units_disputed
+        ));
+    }
+    session.aloud().say(&contests);
+    match canvass::fetch(connections, false).await {
+        Ok(canvass) if canvass.has_paper => session.aloud().say(&canvass::two_lines(&canvass)),
+        Ok(_) => {}
+        // Nodes of earlier releases have no canvass, and their results can still be certified.
+        Err(_) => warn("cannot show which precincts agree with paper; `tally canvass` says why"),
+    }
+    Ok(())
 }
 
-/// Who leads in the rows of one contest.
-fn lead(rows: &[v1::GroupResult]) -> String {
-    let can_lead =
-        |row: &&v1::GroupResult| GroupId::parse(&row.group).is_ok_and(|id| !id.is_write_ins());
-    let candidates = rows.iter().filter(can_lead).filter(|row| row.result > 0);
-    let most = candidates.clone().map(|row| row.result).max();
-    let leaders = candidates.filter(|row| Some(row.result) == most);
-    match leaders
-        .map(|row| row.name.as_str())
-        .collect::<Vec<_>>()
-        .as_slice()
-    {
-        [] => "no candidate has a vote".to_owned(),
-        [leader] => format!("in the lead: {leader}"),
-        tied => format!("{} are tied", tied.join(" and ")),
+/// The results of every contest in words, if each matches the totals.
+async fn contests(
+    session: &SigningSession,
+    connections: &Connections,
+    totals: &DerivedTotals,
+    whole: &v1::ResultsSnapshot,
+) -> Outcome<String> {
+    let mut shown = Vec::new();
+    for part in session.rules().parts() {
+        let results = match part.contest() {
+            Some(contest) => results(connections, Some(contest.id)).await?,
+            None => whole.clone(),
+        };
+        if !totals
+            .rows
+            .iter()
+            .all(|row| is_as_now(part, row, &results.statewide))
+        {
+            return Err(close_first(CHANGED));
+        }
+        shown.push(Snapshot::from(results).words(false));
     }
+    Ok(shown.join("\n\n"))
 }
 
-/// Whether a row of the totals equals the current results.
-fn is_as_now(rules: &Rules, row: &TotalsRow, shown: &[v1::GroupResult]) -> bool {
-    let group = row.group.as_ref().map_or("", |group| group.as_str());
-    let Some(shown) = shown.iter().find(|shown| shown.group == group) else {
-        return row.numbers.iter().all(|number| *number == 0);
+/// Whether a row of the totals has the result that is shown. Its other numbers include the test line.
+fn is_as_now(part: &Rules, row: &TotalsRow, shown: &[v1::GroupResult]) -> bool {
+    let group = row.group.as_ref().and_then(|id| part.part_group(id));
+    let Some((group, signed)) = group.zip(row.sde.as_ref()) else {
+        return true;
     };
-    let columns = match row.group {
-        Some(_) => rules.form().columns(),
-        None => rules.form().room(),
+    let result = match shown.iter().find(|it| it.group == group.as_str()) {
+        Some(shown) if part.award().is_some() => shown.sde_exact.clone(),
+        shown => format!("{}/1", shown.map_or(0, |it| it.result)),
     };
-    if shown.numbers.is_empty() {
-        let sde = row.sde.as_ref().map_or("", |sde| sde.as_str());
-        return row.numbers
-            == [
-                shown.first_alignment,
-                shown.final_alignment,
-                shown.delegates,
-            ]
-            && sde == shown.sde_exact;
-    }
-    let mut numbers = columns.iter().zip(&row.numbers);
-    numbers.all(|(column, number)| shown.numbers.get(column.id.as_str()) == Some(number))
+    signed.as_str() == result
 }

@@ -112,8 +112,7 @@ impl SendChairList {
             }
             Ok(())
         })?;
-        let units = election.latest().roster().units();
-        let precincts = units.filter(|unit| !unit.id.is_canary()).count();
+        let precincts = election.latest().roster().precincts().count();
         let people = chairs.iter().map(|chair| chair.people.len()).sum::<usize>();
         let with_chair = chairs.iter().filter(|chair| !chair.people.is_empty());
         let with_end = chairs.iter().filter(|chair| chair.ends.is_some());

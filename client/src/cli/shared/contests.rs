@@ -32,7 +32,7 @@ pub(crate) fn with_contests(facts: Facts, rules: &Rules, roster: &Roster) -> Fac
 /// Each sheet with its number of precincts and its contests. The canary is not counted.
 pub(crate) fn sheets(rules: &Rules, roster: &Roster) -> Vec<String> {
     let mut counts: BTreeMap<Option<&SheetId>, usize> = BTreeMap::new();
-    for unit in roster.units().filter(|unit| !unit.id.is_canary()) {
+    for unit in roster.precincts() {
         let count = counts.entry(unit.sheet()).or_default();
         *count = count.saturating_add(1);
     }

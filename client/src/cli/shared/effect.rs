@@ -3,8 +3,10 @@
 
 use std::fmt::Display;
 
+use caucus::Standing;
 use client_core::clock::timestamp;
 use client_core::connection::Connections;
+use export::Official;
 use note::UnixSeconds;
 use proto::v1::{self, ActEffect, EarlyReport, Exception, NightState, UnitEffect};
 use receipt::Leaf;
@@ -117,15 +119,17 @@ impl<'e> Effect<'e> {
         // The nodes add up one act. With others that are signed together, its totals would not be the published ones.
         if !answer.exceptions.iter().any(|it| self.is_covered(it)) {
             rows.extend(answer.totals.iter().map(total_row));
-            rows.extend(answer.leads.iter().map(lead_row));
+            let changed = answer.leads.iter().filter(|it| self.shows_change(it));
+            rows.extend(changed.map(lead_row));
+            rows.extend(answer.summaries.iter().filter_map(headline_row));
             if gate(self.leaf).is_some() && !answer.leads.is_empty() && after.under_review > 0 {
-                let units = format!("{} of all units", after.under_review);
+                let units = format!("{} of all precincts", after.under_review);
                 rows.push(row(
                     "under review",
                     units + "; if published, they count above",
                 ));
             }
-        } else if !answer.totals.is_empty() {
+        } else if !answer.summaries.is_empty() {
             rows.push(row(
                 "total",
                 "not computed for several acts; `tally results` shows them afterwards",
@@ -138,6 +142,11 @@ impl<'e> Effect<'e> {
         rows
     }
 
+    /// Headlines say who leads after a publisher's act. A reviewer also reads who led before.
+    fn shows_change(&self, lead: &v1::LeadEffect) -> bool {
+        lead.before != lead.after && self.leaf.unit().is_some()
+    }
+
     /// The state after the act was recorded.
     pub(crate) fn state(&self) -> Vec<String> {
         let Some(night) = &self.answer.before else {
@@ -146,7 +155,7 @@ impl<'e> Effect<'e> {
         let mut rows = vec!["The state now:".to_owned()];
         rows.extend(self.unit_rows());
         let (reported, units, review) = (night.reported, night.units, night.under_review);
-        let progress = format!("{reported} of {units} units, {review} under review");
+        let progress = format!("{reported} of {units} precincts, {review} under review");
         rows.push(row("reported", progress));
         rows.push(row("published", published(night)));
         rows.push(row("night", phase(night)));
@@ -247,7 +256,7 @@ impl<'e> Effect<'e> {
             return None;
         };
         let (missing, units) = (night.units.saturating_sub(night.reported), night.units);
-        (missing > 0).then(|| format!("{missing} of {units} units have not reported; {risk}"))
+        (missing > 0).then(|| format!("{missing} of {units} precincts have not reported; {risk}"))
     }
 
     /// Counts the units that are under review at the end of an embargo.
@@ -255,7 +264,7 @@ impl<'e> Effect<'e> {
         let (before, after) = (self.answer.before.as_ref()?, self.answer.after.as_ref()?);
         let (review, reported) = (after.under_review, after.reported);
         (before.embargoed && !after.embargoed && review > 0).then(|| {
-            format!("under review: {review} of {reported} reported units; their figures may be wrong, and become public too")
+            format!("under review: {review} of {reported} reported precincts; their figures may be wrong, and become public too")
         })
     }
 
@@ -311,10 +320,10 @@ impl<'e> Effect<'e> {
 
     fn unit_rows(&self) -> Vec<String> {
         let listed = &self.answer.units;
-        let mut rows: Vec<String> = listed.iter().map(|it| row("unit", unit(it))).collect();
+        let mut rows: Vec<String> = listed.iter().map(|it| row("precinct", unit(it))).collect();
         let listed = u64::try_from(listed.len()).unwrap_or(u64::MAX);
         let more = self.answer.unit_count.saturating_sub(listed);
-        rows.extend((more > 0).then(|| row("", format!("and {more} more units"))));
+        rows.extend((more > 0).then(|| row("", format!("and {more} more precincts"))));
         rows
     }
 }
@@ -367,15 +376,31 @@ fn total_row(total: &v1::TotalEffect) -> String {
     )
 }
 
+/// The headline, and the precincts that keep it from naming a leader.
+pub(crate) fn headline(ranking: &v1::Ranking) -> String {
+    if ranking.being_checked.is_empty() {
+        return ranking.headline.clone();
+    }
+    let units = caucus::listed(&ranking.being_checked, "and");
+    format!(
+        "{} The figures of {units} cannot be right, and decide who leads.",
+        ranking.headline
+    )
+}
+
+fn headline_row(summary: &v1::Summary) -> Option<String> {
+    let headline = headline(summary.ranking.as_ref()?);
+    Some(match summary.contest_name.as_str() {
+        "" => row("headline", headline),
+        contest => row("headline", format!("{contest}: {headline}")),
+    })
+}
+
 fn lead_row(lead: &v1::LeadEffect) -> String {
-    let (before, after) = (lead.before.join(" and "), lead.after.join(" and "));
-    // Only publishers' acts list a lead that stays, begins or ends. Each name has its contest.
-    if before == after || before.is_empty() {
-        return row(if lead.after.len() > 1 { "tied" } else { "lead" }, after);
-    }
-    if after.is_empty() {
-        return row("lead", format!("no candidate instead of {before}"));
-    }
+    let [before, after] = [&lead.before, &lead.after].map(|names| match names.as_slice() {
+        [] => "no candidate".to_owned(),
+        names => caucus::listed(names, "and"),
+    });
     let area = if lead.area.is_empty() {
         "the election"
     } else {
@@ -388,12 +413,12 @@ fn night_changes(before: &NightState, after: &NightState) -> Vec<String> {
     let counts = [
         ("on the roster", before.units, after.units),
         ("reported", before.reported, after.reported),
-        ("verified", before.verified, after.verified),
+        ("confirmed", before.verified, after.verified),
         ("under review", before.under_review, after.under_review),
     ];
     let changed = counts.into_iter().filter(|(_, old, new)| old != new);
     let mut rows: Vec<String> = changed
-        .map(|(name, old, new)| row(name, format!("{old} -> {new} units")))
+        .map(|(name, old, new)| row(name, format!("{old} -> {new} precincts")))
         .collect();
     if before.published != after.published {
         let change = format!("{} -> {}", before.published, published(after));
@@ -413,7 +438,10 @@ fn night_changes(before: &NightState, after: &NightState) -> Vec<String> {
 }
 
 fn published(night: &NightState) -> String {
-    format!("{} of {} reported units", night.published, night.reported)
+    format!(
+        "{} of {} reported precincts",
+        night.published, night.reported
+    )
 }
 
 const fn embargo(night: &NightState) -> &'static str {
@@ -427,18 +455,20 @@ const fn embargo(night: &NightState) -> &'static str {
 fn phase(night: &NightState) -> &'static str {
     match (night.closed, night.certification.as_str()) {
         (false, _) => "open",
+        _ if Official::parse(&night.official) == Some(Official::Withheld) => {
+            "closed, and unofficial while results are withheld"
+        }
         (true, "certified") => "closed and certified",
-        (true, "corrected") => "closed, and corrected since its certification",
+        (true, "corrected") => "closed, and corrected since certification",
         (true, _) => "closed",
     }
 }
 
 fn unit(unit: &UnitEffect) -> String {
-    let state = |standing: &str, report: u64| match standing {
-        "absent" => "not on the roster".to_owned(),
-        "silent" => "no report".to_owned(),
-        "held" => format!("leaf {report}, under review"),
-        other => format!("leaf {report}, {other}"),
+    let state = |standing: &str, report: u64| match Standing::parse(standing) {
+        None => "not on the roster".to_owned(),
+        Some(standing @ Standing::Silent) => standing.in_words().to_owned(),
+        Some(standing) => format!("leaf {report}, {}", standing.in_words()),
     };
     let before = state(&unit.standing_before, unit.report_before);
     let after = state(&unit.standing_after, unit.report_after);

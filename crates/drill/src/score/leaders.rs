@@ -1,10 +1,9 @@
 //! Who leads on some sheets. No verdict depends on this.
 
-use caucus::{Basis, Group, Results, Rules, Standing, Unit, Worksheet};
+use caucus::{Basis, Ranking, Results, Rules, Standing, Unit, Worksheet};
 use serde::Serialize;
 
 use super::records::Records;
-use crate::sheets::votes;
 
 /// Who leads in one of several contests.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -45,39 +44,14 @@ pub(super) fn leaders(
     rules: &Rules,
     sheets: &[(&Unit, &Worksheet)],
 ) -> Vec<String> {
-    let total = |group: &Group| {
-        votes(
-            rules,
-            sheets.iter().map(|(_, sheet)| *sheet),
-            &rules.whole_group(&group.id),
-        )
-    };
-    let candidates: Vec<&Group> = rules
-        .groups()
+    let parts = sheets.iter();
+    let parts = parts.filter_map(|(unit, sheet)| Some((*unit, sheet.part(rules)?)));
+    let parts: Vec<(&Unit, Worksheet)> = parts.collect();
+    let counted = parts
         .iter()
-        .filter(|group| !group.id.is_write_ins() && total(group) > 0)
-        .collect();
-    if rules.award().is_none() {
-        return first_by(&candidates, total);
-    }
-    // Delegates of different counties differ in worth.
-    let counted = sheets
-        .iter()
-        .map(|(unit, sheet)| (*unit, *sheet, Standing::Received));
-    let Ok(results) = Results::of(Basis::Reported, rules, &records.roster, counted) else {
-        return Vec::new();
-    };
-    first_by(&candidates, |group| {
-        let row = results
-            .statewide
-            .iter()
-            .find(|row| row.group.as_ref() == Some(&group.id));
-        row.map(|row| &row.sde)
-    })
-}
-
-fn first_by<K: Ord>(candidates: &[&Group], key: impl Fn(&Group) -> K) -> Vec<String> {
-    let most = candidates.iter().map(|group| key(group)).max();
-    let first = candidates.iter().filter(|group| Some(key(group)) == most);
-    first.map(|group| group.name.clone()).collect()
+        .map(|(unit, sheet)| (*unit, sheet, Standing::Received));
+    let results = Results::of(Basis::Reported, rules, &records.roster, counted).ok();
+    let ranking = results.and_then(|it| Ranking::of(rules, &it.statewide, &[]));
+    let first = ranking.iter().flat_map(|it| it.first().0);
+    first.map(|line| line.name.clone()).collect()
 }

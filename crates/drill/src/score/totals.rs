@@ -76,7 +76,8 @@ fn add(records: &Records, part: &Rules) -> (usize, Sums) {
         let Some(sheet) = record.and_then(|record| record.current()) else {
             continue;
         };
-        reports += usize::from(!unit.id.is_canary());
+        let is_precinct = !records.roster.is_test_line(unit);
+        reports += usize::from(is_precinct);
         let Some(sheet) = sheet.part(part) else {
             continue;
         };
@@ -90,7 +91,8 @@ fn add(records: &Records, part: &Rules) -> (usize, Sums) {
                 continue;
             }
             let group = cell.group.as_ref().map_or("", GroupId::as_str);
-            for (level, place) in [(level, unit.kind.area()), ("state", "")] {
+            let state = is_precinct.then_some(("state", ""));
+            for (level, place) in state.into_iter().chain([(level, unit.kind.area())]) {
                 let key = [level, place, group, cell.column.as_str()].map(str::to_owned);
                 *sums.entry(key).or_default() += u128::from(*number);
             }

@@ -8,7 +8,7 @@ mod slips;
 mod true_sheets;
 mod written;
 
-pub(crate) use race::{Race, votes};
+pub(crate) use race::Race;
 pub use rooms::{Strengths, cast_votes, hold_caucus};
 pub use slips::{Slip, first_error, slip};
 pub use true_sheets::{Unsatisfiable, complete, generate};

@@ -20,7 +20,7 @@ impl<'r> Race<'r> {
 
     fn of(rules: &'r Rules, sheets: &[(Unit, Worksheet)]) -> Option<Self> {
         let groups = rules.groups().iter().map(|group| &group.id);
-        let groups = groups.filter(|id| !id.is_write_ins());
+        let groups = groups.filter(|id| id.can_lead());
         let mut groups: Vec<GroupId> = groups.map(|id| rules.whole_group(id)).collect();
         groups.sort_by_cached_key(|group| {
             Reverse(votes(rules, sheets.iter().map(|(_, sheet)| sheet), group))
@@ -68,7 +68,7 @@ impl<'r> Race<'r> {
 }
 
 /// A group's votes or delegates on these sheets.
-pub(crate) fn votes<'s>(
+fn votes<'s>(
     rules: &Rules,
     sheets: impl IntoIterator<Item = &'s Worksheet>,
     group: &GroupId,

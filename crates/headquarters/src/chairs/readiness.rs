@@ -27,7 +27,7 @@ impl<T: Tables> Headquarters<'_, T> {
             .filter_map(|call| Some((call.unit.clone()?, call)))
             .collect();
         let mut views = Vec::new();
-        for unit in roster.units().filter(|unit| !unit.id.is_canary()) {
+        for unit in roster.precincts() {
             let mut view = self.rows.view_of(&unit.id)?;
             let area = unit.kind.area();
             view.name.clone_from(&unit.name);

@@ -164,8 +164,8 @@ fn earlier_roster(path: &Path) -> Outcome<Roster> {
 fn warn_of_missing(roster: &Roster, other: &Roster, what: &str) {
     let missing = || {
         roster
-            .units()
-            .filter(|unit| !unit.id.is_canary() && other.unit(&unit.id).is_none())
+            .precincts()
+            .filter(|unit| other.unit(&unit.id).is_none())
     };
     let named: Vec<String> = missing()
         .take(NAMED)

@@ -53,7 +53,7 @@ impl ImportResult {
     ) -> Outcome {
         let groups = self.rules.groups().iter().map(|group| group.id.as_str());
         let left_out = self.list.sums.iter().map(|sum| sum.line);
-        let precincts = self.roster.units().filter(|unit| !unit.id.is_canary());
+        let precincts = self.roster.precincts();
         let counties: BTreeSet<&str> = precincts.map(|unit| unit.kind.area()).collect();
         let facts = Facts::default()
             .with("night", self.night.as_str())

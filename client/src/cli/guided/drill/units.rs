@@ -102,9 +102,7 @@ impl UnitOptions {
             .map(|file| lists::precincts(file, roster))
             .transpose()?
             .unwrap_or_default();
-        let units = roster
-            .units()
-            .filter(|unit| !unit.id.is_canary() && !except.contains(&unit.id));
+        let units = roster.precincts().filter(|unit| !except.contains(&unit.id));
         let units = units.filter(|unit| {
             counties.is_empty() || counties.iter().any(|id| id.as_str() == unit.kind.area())
         });

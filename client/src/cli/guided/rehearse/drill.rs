@@ -70,9 +70,7 @@ impl Rehearsal {
             )
             .await
         })?;
-        let shown = results::without_canary(shown);
-        let silent = usize::try_from(shown.units_total.saturating_sub(shown.units_reported))
-            .unwrap_or(usize::MAX);
+        let silent = usize::try_from(results::progress(&shown).not_reported).unwrap_or(usize::MAX);
         let Amounts {
             calls, photographs, ..
         } = Amounts::usual(silent);
