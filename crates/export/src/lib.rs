@@ -64,6 +64,8 @@ pub use publication::{
 };
 pub use summary::{Official, Summary, precincts};
 
+use std::borrow::Cow;
+
 use caucus::words;
 use facts::ExpectedFacts;
 
@@ -109,8 +111,9 @@ pub fn checked(format: Format, publication: &Publication) -> Result<Vec<u8>, Exp
         return Err(ExportFault::whole(format, what));
     }
     consistency::sound(publication, format)?;
-    let bytes = write(format, publication)?;
-    reimport(format, publication, &bytes)?;
+    let publication = contents(format, publication)?;
+    let bytes = write(format, &publication)?;
+    compare(format, &publication, &bytes)?;
     Ok(bytes)
 }
 
@@ -120,6 +123,21 @@ pub fn reimport(
     publication: &Publication,
     bytes: &[u8],
 ) -> Result<(), ExportFault> {
+    compare(format, &*contents(format, publication)?, bytes)
+}
+
+/// The part of a publication that files of a format have.
+fn contents(
+    format: Format,
+    publication: &Publication,
+) -> Result<Cow<'_, Publication>, ExportFault> {
+    Ok(match format {
+        Format::CsvTidy | Format::CsvWide | Format::Json => Cow::Borrowed(publication),
+        Format::Nist => Cow::Owned(nist::subset(publication)?),
+    })
+}
+
+fn compare(format: Format, publication: &Publication, bytes: &[u8]) -> Result<(), ExportFault> {
     let expected = ExpectedFacts::of(publication, format);
     match format {
         Format::CsvTidy | Format::CsvWide => table::read(format, &expected, bytes)?,

@@ -53,23 +53,6 @@ impl<'a> Contest<'a> {
         }
     }
 
-    fn has_withdrawn(&self, group: &Group) -> bool {
-        self.publication.withdrawn.contains(&self.id_of(group))
-    }
-
-    /// Whether it is a yes-or-no question. Only a candidate can be marked as withdrawn.
-    fn is_ballot_measure(&self) -> bool {
-        let groups = self.part.groups().iter();
-        // Ids may begin with their place on the paper: `01-yes`.
-        let is_place = |sign: char| sign.is_ascii_digit() || sign == '-';
-        let ids = groups.clone().map(|group| group.id.as_str());
-        let mut answers: Vec<&str> = ids.map(|id| id.trim_start_matches(is_place)).collect();
-        answers.sort_unstable();
-        self.heading().is_some()
-            && answers == ["no", "yes"]
-            && !groups.clone().any(|group| self.has_withdrawn(group))
-    }
-
     /// How many of its units have figures, and how many it has.
     fn progress(&self) -> (u64, u64) {
         let reported = self.units.iter().filter(|it| it.report.figures().is_some());
@@ -96,23 +79,27 @@ impl<'a> Contest<'a> {
     }
 
     pub(super) fn candidates(&self) -> Vec<OutputCandidate<'a>> {
-        if self.is_ballot_measure() {
+        if self.part.is_question() {
             return Vec::new();
         }
+        let withdrawn = &self.publication.withdrawn;
         let candidate = |group: &'a Group| OutputCandidate {
             id: format!("cand-{}", self.id_of(group)),
             ballot_name: text(&group.name),
             // These groups are not people, so they are no party's candidates.
-            party_id: (!matches!(group.id.as_str(), "other" | "uncommitted" | "write-ins"))
-                .then_some(PARTY),
-            pre_election_status: self.has_withdrawn(group).then_some("withdrawn"),
+            party_id: (group.id.can_lead()
+                && !matches!(group.id.as_str(), "other" | "uncommitted"))
+            .then_some(PARTY),
+            pre_election_status: withdrawn
+                .contains(&self.id_of(group))
+                .then_some("withdrawn"),
         };
         self.part.groups().iter().map(candidate).collect()
     }
 
     pub(super) fn output(&self, areas: &[Area<'_>]) -> OutputContest<'a> {
         let (award, (reported, total)) = (self.part.award(), self.progress());
-        let has_candidates = !self.is_ballot_measure();
+        let has_candidates = !self.part.is_question();
         let groups = self.part.groups().iter();
         OutputContest {
             class: if has_candidates {
@@ -140,7 +127,7 @@ impl<'a> Contest<'a> {
     }
 
     fn selection(&self, areas: &[Area<'_>], group: &'a Group) -> OutputSelection<'a> {
-        let (id, is_answer) = (self.id_of(group), self.is_ballot_measure());
+        let (id, is_answer) = (self.id_of(group), self.part.is_question());
         OutputSelection {
             class: if is_answer {
                 "ElectionResults.BallotMeasureSelection"
@@ -150,7 +137,7 @@ impl<'a> Contest<'a> {
             id: format!("sel-{id}"),
             candidate_ids: (!is_answer).then(|| [format!("cand-{id}")]),
             selection: is_answer.then(|| text(&group.name)),
-            is_write_in: group.id.is_write_ins(),
+            is_write_in: !is_answer && group.id.is_write_ins(),
             vote_counts: self.votes(areas, &id),
         }
     }

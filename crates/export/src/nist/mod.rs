@@ -22,18 +22,21 @@
 //!               in-process while people must review it; corrected, disputed, recanvassed, recounted and late
 //!               are added if they apply
 //! SubUnits…     of an area: units, and those completed: percent reporting, never percent verified
-//! Status        unofficial-partial until every unit is completed; then recount or correction if a
-//!               unit was recounted or corrected, else unofficial-complete
+//! Status        certified or correction if the results are certified or were corrected since, also with
+//!               missing units. Otherwise unofficial-partial until every unit is completed; then recount or
+//!               correction if a unit was recounted or corrected, else unofficial-complete
 //! ```
+//!
+//! The file has no test line. A question is a `BallotMeasureContest`, and has no candidates.
 //!
 //! The file of an election with contests has all of them:
 //!
 //! ```text
-//! Contest       contest-<id>, with cand-<id>.<group> and sel-<id>.<group>. If its groups are `no` and `yes`,
-//!               it is a BallotMeasureContest and has no candidates
+//! Contest       contest-<id>, with cand-<id>.<group> and sel-<id>.<group>
 //! GpUnit        a contest that only some units have has the district gp-contest-<id>, with these units
 //!               as parts. It is no part of gp-state, and has the sums of only that contest
-//! BallotCounts  a number that each contest has is of Type other, with the OtherType <id>.<column>
+//! BallotCounts  a number that each contest has is of Type other, with the OtherType <id>.<column>.
+//!               `rejected` is in BallotsRejected, every other one in BallotsCast
 //! ```
 //!
 //! In an award nothing has the Type `total`, so that no reader takes one of the sets for *the* vote. The
@@ -50,12 +53,14 @@ mod contests;
 mod file;
 mod output;
 mod read;
+mod subset;
 mod values;
 mod walk;
 mod write;
 
 pub use check::{Problem, ProblemKind, check};
 pub(crate) use read::read;
+pub(crate) use subset::subset;
 pub(crate) use write::write;
 
 use caucus::ColumnId;

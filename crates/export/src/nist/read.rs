@@ -140,7 +140,7 @@ impl NistFacts<'_, '_> {
         )?;
         if let Some(registered) = gp_unit.voters_registered {
             self.0
-                .repeat(place, of_room(REGISTERED)?, &registered.to_string())?;
+                .repeat(place, of_row("", REGISTERED)?, &registered.to_string())?;
         }
         // The ballots cast have the same number. Both must be the published one.
         if let Some(attendees) = gp_unit.voters_participated {
@@ -176,14 +176,15 @@ impl NistFacts<'_, '_> {
                 EARLY => EARLY,
                 _ => &ballots.other_type,
             };
+            let (row, cast) = cast.split_once('.').unwrap_or(("", cast));
+            if cast == REJECTED && ballots.ballots_cast.is_some() {
+                return Err(stranger(&ballots.other_type));
+            }
             for (name, number) in [
                 (cast, ballots.ballots_cast),
                 (REJECTED, ballots.ballots_rejected),
             ] {
-                let column = match name.split_once('.') {
-                    Some((contest, column)) => of_row(contest, column)?,
-                    None => of_room(name)?,
-                };
+                let column = of_row(row, name)?;
                 // The numbers of areas are sums. The checker adds them up.
                 if let (Level::Unit, Some(number)) = (place.level, number) {
                     self.0.repeat(place, column, number.get())?;
@@ -263,12 +264,7 @@ impl NistFacts<'_, '_> {
     }
 }
 
-/// A number of the room.
-fn of_room(name: &str) -> Result<Column<'static>, ExportFault> {
-    of_row("", name)
-}
-
-/// A number in the row of a contest.
+/// A number in the row of a contest. If `row` is empty, a number of the room.
 fn of_row<'a>(row: &'a str, name: &str) -> Result<Column<'a>, ExportFault> {
     let column = ColumnId::parse(name).ok_or_else(|| stranger(name))?;
     Ok(Column::Cell(Basis::Reported, column, row))

@@ -16,9 +16,10 @@ use super::{BALLOTS, REGISTERED, REJECTED};
 use super::{
     ELECTION, LEAF, LOG_ROOT, LOG_SIZE, POOL, RECEIPT, REHEARSAL, SATELLITE, SEQ, other_type,
 };
+use crate::Official;
 use crate::areas::{Area, areas, places_of};
 use crate::place::{Level, Place};
-use crate::publication::{Mark, Mode, Publication, Published, ResultStatus, UnitRow};
+use crate::publication::{Mark, Mode, Publication, Published, UnitRow};
 
 /// The document's bytes.
 pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Error> {
@@ -72,15 +73,14 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
 }
 
 fn status(publication: &Publication, complete: bool) -> &'static str {
+    match publication.official() {
+        Official::Certified => return "certified",
+        Official::Corrected => return "correction",
+        Official::Unofficial | Official::Withheld => {}
+    }
     if !complete {
-        return "unofficial-partial";
-    }
-    match publication.status() {
-        ResultStatus::Certified => return "certified",
-        ResultStatus::Corrected => return "correction",
-        ResultStatus::Unofficial => {}
-    }
-    if marked(publication, Mark::Recounted) > 0 {
+        "unofficial-partial"
+    } else if marked(publication, Mark::Recounted) > 0 {
         "recount"
     } else if marked(publication, Mark::Corrected) > 0 {
         "correction"
@@ -282,14 +282,15 @@ fn ballots(publication: &Publication, areas: &[Area<'_>]) -> Vec<OutputBallotCou
     let others = others.map(|name| (name.to_owned(), numbers(name)));
     let others = others.chain(of_contests(publication, areas));
     let others = others.flat_map(|(name, numbers)| {
-        numbers.into_iter().map(move |(gp_unit_id, cast)| {
+        let is_rejected = name.split_once('.').is_some_and(|(_, it)| it == REJECTED);
+        numbers.into_iter().map(move |(gp_unit_id, number)| {
             let (r#type, other_type) = count_type(&name);
             OutputBallotCounts {
                 gp_unit_id,
                 r#type,
                 other_type,
-                ballots_cast: Some(cast),
-                ballots_rejected: None,
+                ballots_cast: (!is_rejected).then_some(number),
+                ballots_rejected: is_rejected.then_some(number),
             }
         })
     });

@@ -154,7 +154,8 @@ fn nist_file_has_all_contests_with_their_districts() {
     let mut ballots = election["BallotCounts"].as_array().unwrap().iter();
     let rejected = ballots
         .find(|it| it["GpUnitId"] == "gp-unit-alder-001" && it["OtherType"] == "governor.rejected");
-    assert_eq!(rejected.unwrap()["BallotsCast"], 9);
+    assert_eq!(rejected.unwrap()["BallotsRejected"], 9);
+    assert_eq!(rejected.unwrap().get("BallotsCast"), None);
 }
 
 #[test]
@@ -196,6 +197,8 @@ fn reimport_finds_changes_in_the_contests_of_a_nist_file() {
     let reimport =
         |file: &Value| export::reimport(Format::Nist, &whole, file.to_string().as_bytes());
     reimport(&sound).unwrap();
+    let as_cast = sound.to_string().replace("BallotsRejected", "BallotsCast");
+    assert!(export::reimport(Format::Nist, &whole, as_cast.as_bytes()).is_err());
     for (number, change) in changes.into_iter().enumerate() {
         let mut file = sound.clone();
         change(&mut file);

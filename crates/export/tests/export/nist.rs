@@ -3,12 +3,15 @@
 
 use std::fs;
 
-use caucus::Standing;
-use export::{Format, Problem, ProblemKind, Publication, check_nist, checked};
+use caucus::{GroupId, Roster, Rules, Standing};
+use export::{Certified, Download, Format, Problem, ProblemKind, Publication, check_nist, checked};
+use receipt::Leaf;
+use receipt::leaf::{Amendment, Role, RosterChange, Scope};
 use serde_json::{Value, json};
 use testkit::{Night, Scale, shared_data};
 
 use crate::common::{Stage, mixed, publication, whole};
+use crate::poll::{Poll, reason};
 
 /// The official schema.
 pub(crate) fn schema() -> jsonschema::Validator {
@@ -52,6 +55,85 @@ fn the_real_night_of_2020_is_valid_by_the_official_schema() {
         &schema,
         &publication(&night, |_| Stage::Released(Standing::Received)),
     );
+}
+
+/// A question with a line for write-ins and a withdrawn answer, in an election without contests. The test line has a district
+/// of its own and has reported; so have these precincts.
+fn question(precincts: &[&str]) -> Value {
+    let rules = "precinct-tally/rules/v1\ntitle Dues\nroom ballots Ballots cast\ncolumn votes Votes\nresult votes\n\
+        group against Against\ngroup for For\ngroup write-ins Write-ins\n";
+    let roster = "precinct-tally/roster/v1\ncounty canary - 0 9 Test line\ncounty polk - - 1 Polk\n\
+        unit canary precinct canary - Test line\nunit p1 precinct polk 5000 Polk 1\n";
+    let mut poll = Poll::empty(Rules::parse(rules).unwrap(), Roster::parse(roster).unwrap());
+    poll.report("canary", 777, [777, 0, 0]);
+    for unit in precincts {
+        poll.report(unit, 12, [5, 7, 0]);
+    }
+    let withdrawal = RosterChange {
+        header: poll.header(),
+        amendment: Amendment::Withdraw(GroupId::parse("against").unwrap()),
+        reason: reason("by mistake"),
+    };
+    poll.sign(&Leaf::Roster(withdrawal), Role::Registrar);
+    poll.decide(Leaf::Publish, Scope::All);
+    serde_json::from_str(&poll.file(Download::Data(Format::Nist))).unwrap()
+}
+
+#[test]
+fn nist_file_has_no_test_line() {
+    let file = question(&["p1"]);
+    let units = file["GpUnit"].as_array().unwrap();
+    let ids: Vec<&Value> = units.iter().map(|it| &it["@id"]).collect();
+    assert_eq!(
+        ids,
+        ["gp-state", "gp-district-1", "gp-county-polk", "gp-unit-p1"]
+    );
+    assert_eq!(units[0]["TotalSubUnits"], 1);
+    assert_eq!(file["Status"], "unofficial-complete");
+    let votes = |file: &Value| {
+        file["Election"][0]["Contest"][0]["ContestSelection"][0]["VoteCounts"].clone()
+    };
+    assert_eq!(votes(&file)[0]["Count"], 5);
+    assert_eq!(votes(&question(&[])), json!([]));
+}
+
+#[test]
+fn nist_file_has_only_question_as_ballot_measure() {
+    let election = &question(&["p1"])["Election"][0];
+    let class = &election["Contest"][0]["@type"];
+    assert_eq!(class, "ElectionResults.BallotMeasureContest");
+    assert_eq!(election["Candidate"], json!([]));
+}
+
+#[test]
+#[ignore = "needs the shared data"]
+fn official_schema_accepts_question() {
+    let schema = schema();
+    assert!(schema.is_valid(&question(&["p1"])) && schema.is_valid(&question(&[])));
+}
+
+#[test]
+fn nist_status_follows_certification_despite_missing_precinct() {
+    let night = Night::small(4);
+    for (first, is_corrected, status) in [
+        (Stage::Silent, false, "certified"),
+        (Stage::Silent, true, "correction"),
+        (
+            Stage::Withheld(Standing::Verified),
+            false,
+            "unofficial-partial",
+        ),
+    ] {
+        let mut publication = publication(&night, |position| match position {
+            0 => first,
+            _ => Stage::Released(Standing::Verified),
+        });
+        let at = publication.generated;
+        publication.certified = Some(Certified { at, is_corrected });
+        let file = checked(Format::Nist, &publication).unwrap();
+        let file: Value = serde_json::from_slice(&file).unwrap();
+        assert_eq!(file["Status"], status);
+    }
 }
 
 /// A small file of this crate, as values that a test can change.

@@ -167,7 +167,7 @@ fn is_completed(unit: &GpUnit<'_>) -> bool {
 fn status(file: &File<'_>, complete: bool, problems: &mut Vec<Problem>) {
     let contradicts = match file.status.as_ref() {
         "unofficial-partial" | "pre-election" => complete,
-        "unofficial-complete" | "certified" => !complete,
+        "unofficial-complete" => !complete,
         _ => false,
     };
     if contradicts {
