@@ -49,6 +49,8 @@ pub(super) struct Layout {
     width: f32,
     top: f32,
     y: f32,
+    /// The heading for the next page of the current section.
+    continued: Option<String>,
     page: Vec<(f32, Mark)>,
     full_pages: Vec<Vec<(f32, Mark)>>,
 }
@@ -62,23 +64,27 @@ impl Layout {
             width: width - 2.0 * MARGIN,
             top: height - MARGIN,
             y: height - MARGIN,
+            continued: None,
             page: Vec::new(),
             full_pages: Vec::new(),
         };
         for (place, block) in blocks.iter().enumerate() {
             match block {
                 Block::Title(text) => {
+                    layout.continued = None;
                     if place > 0 {
                         layout.make_room(height);
                     }
                     layout.paragraph(TITLE, MARGIN, text);
                 }
                 Block::Heading(text) => {
+                    layout.continued = None;
                     layout.y -= GAP;
                     // People must see what they sign.
                     let is_signed = matches!(blocks.get(place + 2), Some(Block::Signatures { .. }));
                     layout.make_room(AFTER_HEADING + if is_signed { CODE } else { 0.0 });
                     layout.paragraph(HEADING, MARGIN, text);
+                    layout.continued = Some(format!("{text} (continued)"));
                 }
                 Block::Paragraph(text) => layout.paragraph(TEXT, MARGIN, text),
                 Block::Table { columns, rows } => layout.table(columns, rows),
@@ -95,6 +101,10 @@ impl Layout {
         if is_full {
             self.full_pages.push(std::mem::take(&mut self.page));
             self.y = self.top;
+            if let Some(heading) = self.continued.take() {
+                self.paragraph(HEADING, MARGIN, &heading);
+                self.continued = Some(heading);
+            }
         }
         is_full
     }
@@ -162,6 +172,7 @@ impl Layout {
         let widths = text.chars().map(|sign| match sign {
             '0'..='9' => Some(0.556),
             '.' | ',' => Some(0.278),
+            '%' => Some(0.889),
             _ => None,
         });
         let width: Option<f32> = widths.sum();
@@ -255,7 +266,7 @@ mod tests {
     use super::*;
 
     /// The texts of each page. Each must be inside the margins.
-    fn texts(block: Block) -> Vec<Vec<String>> {
+    fn texts(blocks: &[Block]) -> Vec<Vec<String>> {
         let fonts = Fonts::new();
         let text = |(y, mark): (f32, Mark)| {
             assert!(y >= MARGIN, "{mark:?}");
@@ -266,7 +277,7 @@ mod tests {
             assert!(right <= Paper::A4.size().0 - MARGIN + 0.1, "{text}");
             Some(text)
         };
-        let pages = Layout::pages(Paper::A4, &[block]).into_iter();
+        let pages = Layout::pages(Paper::A4, blocks).into_iter();
         pages
             .map(|page| page.into_iter().filter_map(text).collect())
             .collect()
@@ -275,18 +286,34 @@ mod tests {
     #[test]
     fn table_continues_row_higher_than_page_under_its_header() {
         let long = format!("{}{}", "W".repeat(200), "\nW".repeat(150));
-        let pages = texts(Block::Table {
+        let pages = texts(&[Block::Table {
             columns: vec![Column::Text("Reason".to_owned(), 1)],
             rows: vec![vec![long], vec!["W".to_owned()]],
-        });
+        }]);
         assert_eq!(pages.len(), 3);
         assert!(pages.iter().all(|page| page[0] == "Reason"));
         assert_eq!(pages.concat().concat().matches('W').count(), 351);
     }
 
     #[test]
+    fn pages_repeat_heading_until_its_section_ends() {
+        let table = Block::Table {
+            columns: vec![Column::Text("Candidate".to_owned(), 1)],
+            rows: vec![vec!["Ash".to_owned()]; 60],
+        };
+        let heading = Block::Heading("Governor".to_owned());
+        let title = Block::Title("Annex".to_owned());
+        let pages = texts(&[heading, table.clone(), title, table]);
+        let tops: Vec<&str> = pages.iter().map(|page| page[0].as_str()).collect();
+        assert_eq!(
+            tops,
+            ["Governor", "Governor (continued)", "Annex", "Candidate"]
+        );
+    }
+
+    #[test]
     fn paragraph_prints_number_of_missing_letter() {
-        let pages = texts(Block::Paragraph("Nguyễn 李".to_owned()));
+        let pages = texts(&[Block::Paragraph("Nguyễn 李".to_owned())]);
         assert_eq!(pages, [["Nguyễn [U+674E]"]]);
     }
 }

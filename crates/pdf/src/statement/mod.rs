@@ -25,7 +25,7 @@ pub struct Statement {
 pub enum Block {
     /// A title. It begins a page.
     Title(String),
-    /// The heading of a section. It is never the last line of a page.
+    /// The heading of a section. It is never the last line of a page, and is repeated on the section's other pages.
     Heading(String),
     /// A paragraph.
     Paragraph(String),
