@@ -4,6 +4,7 @@ pub(crate) mod archive;
 mod monitor;
 pub(crate) mod place;
 mod results_page;
+pub(crate) mod time_zone;
 pub(crate) mod verify;
 
 use std::path::Path;

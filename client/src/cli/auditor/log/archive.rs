@@ -9,7 +9,7 @@ use clap::Args;
 use serde_json::json;
 
 use super::place::{self, InForce};
-use super::results_page;
+use super::{results_page, time_zone};
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::output::warn;
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag};
@@ -44,9 +44,12 @@ pub(crate) struct Archive {
 impl Archive {
     pub(super) async fn run(self, output: Output) -> Outcome {
         let pin = place::pin(&self.remote.trust, &self.folder)?;
-        let addresses: Vec<String> = self.from.into_iter().collect();
+        let addresses: Vec<String> = self.from.iter().cloned().collect();
         let sources = place::sources(output, &addresses, &self.remote.network, &self.reader)?;
         let (kept, from) = fill(&self.folder, &sources, pin, InForce::ByReceipt).await?;
+        if let Some(zone) = time_zone::read(self.from.as_deref(), &self.remote.network).await {
+            time_zone::write(&Folder::at(&self.folder), &zone).or_unwritable(&self.folder)?;
+        }
         // The log is worth keeping even if this program cannot show its results.
         let page = results_page::write(&Folder::at(&self.folder), pin);
         if let Err(error) = &page {

@@ -1,0 +1,52 @@
+//! The election's time zone. The log does not have it: nodes have it as a setting, and an archive as a file.
+
+use auditor::log::folder::Folder;
+use auditor::log::source::Web;
+use jiff::tz::{TimeZone, TimeZoneDatabase};
+use serde_json::Value;
+
+use super::place;
+use super::verify::is_web;
+use crate::cli::headquarters::desks;
+use crate::cli::shared::args::Network;
+
+/// The file of an archive with the zone's name. It is not signed.
+const FILE: &str = "time-zone";
+
+/// A zone of the program's own database, so that times in it are the same on every machine.
+pub(in crate::cli) fn parse(name: &str) -> Result<TimeZone, String> {
+    let zone = TimeZoneDatabase::bundled().get(name).ok();
+    zone.filter(|it| it.iana_name().is_some())
+        .ok_or_else(|| "a time zone is named as in America/Chicago".to_owned())
+}
+
+/// The zone of the folder or web server `from`, or else of the nodes. `None` if they name no known zone.
+pub(in crate::cli) async fn read(from: Option<&str>, network: &Network) -> Option<TimeZone> {
+    let name = match from {
+        None => desks(network).ok()?.time_zone().await?,
+        Some(address) if is_web(address) => {
+            of_web(place::webs(&[address.to_owned()], network).ok()?.first()?).await?
+        }
+        Some(folder) => String::from_utf8(Folder::at(folder).read(FILE).ok()?).ok()?,
+    };
+    parse(name.trim()).ok()
+}
+
+/// A web server is an archive or a node.
+async fn of_web(web: &Web) -> Option<String> {
+    if let Ok(Some(file)) = web.get(FILE).await {
+        return String::from_utf8(file).ok();
+    }
+    let status: Value = serde_json::from_slice(&web.get("v1/status").await.ok()??).ok()?;
+    status.get("time_zone")?.as_str().map(str::to_owned)
+}
+
+/// Adds the zone to an archive.
+pub(super) fn write(folder: &Folder, zone: &TimeZone) -> std::io::Result<()> {
+    folder.write(FILE, format!("{}\n", name(zone)).as_bytes())
+}
+
+/// The name that [`parse`] reads.
+pub(in crate::cli) fn name(zone: &TimeZone) -> &str {
+    zone.iana_name().unwrap_or("UTC")
+}
