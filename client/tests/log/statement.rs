@@ -4,13 +4,13 @@ use std::fmt::Write as _;
 use std::path::Path;
 use std::process::Command;
 
-use caucus::{Roster, Rules, UnitId, Worksheet};
+use caucus::{Edit, EditSubject, GroupId, Roster, Rules, UnitId, Worksheet};
 use ledger::{Memory, Replay, View};
 use merkle::{EntryBundle, LeafHash, LeafIndex, TreeSize};
 use note::SignedNote;
 use receipt::leaf::{
-    Attest, Channel, ClaimedCell, Close, Decision, Dispute, Figures, Review, Role, StatedReason,
-    Void,
+    Amend, Amendment, Attest, Channel, ClaimedCell, Close, Decision, Dispute, Figures, Gate,
+    Review, Role, RosterChange, Scope, StatedReason, Void,
 };
 use receipt::{Bundle, Header, Leaf, ShortCode};
 use tempfile::TempDir;
@@ -62,7 +62,7 @@ fn statement_of_iowa_2012_names_corrected_and_lost_precincts() {
             .unwrap()
             .lead
             .outlook
-            .starts_with("Romney leads by 8.")
+            .starts_with("Romney leads Santorum by 8 votes.")
     );
     for unit in 8..1_774 {
         let entry = log.paper(unit, paper(unit));
@@ -78,11 +78,11 @@ fn statement_of_iowa_2012_names_corrected_and_lost_precincts() {
     let text = text_of(&copy);
     for expected in [
         "1,766 of 1,774 precincts agree with paper. 8 are missing.",
-        "Santorum leads by 34. The missing paper sheets could change who leads.",
-        "Santorum 29,839 Romney 29,805 Paul 26,036",
+        "Santorum leads Romney by 34 votes. The missing paper sheets could change who leads.",
+        "Candidate Votes Share Santorum 29,839 34.8% Romney 29,805 34.8% Paul 26,036 30.4%",
         "Precincts without agreeing paper: 8 ",
         "Changes after the close: 139 ",
-        "Emmet: Estherville Ward 2 (P0001) missing no",
+        "Emmet: Estherville Ward 2 (P0001) missing not reported",
         "(P0008) Romney: 17 to 16 Review, entry 1778: the paper is right",
         &format!("Certification {code}"),
     ] {
@@ -118,13 +118,103 @@ fn statement_depends_only_on_leaves_up_to_certification() {
     log.report(1, [4, 5, 6]);
     let changed = log.copy(&[1, 3]);
     let (exit, said) = statement(&changed, "UTC");
-    assert!(exit == 1 && said.contains("Totals have changed"), "{said}");
+    assert!(
+        exit == 1 && said.contains("Corrected since certification"),
+        "{said}"
+    );
     assert!(pdf_of(&changed) == pdf_of(&first));
 
     log.certify();
     let again = log.copy(&[1, 2]);
     assert_eq!(statement(&again, "UTC").0, 0);
     assert!(text_of(&again).contains("Paul: 0 to 4 Late report"));
+}
+
+#[test]
+fn statement_has_times_in_zone_of_flag_or_archive() {
+    let (fixture, bundle) = election(9);
+    let mut log = Log::new(&fixture, &bundle);
+    log.certify();
+    let [unknown, archived, flagged] = [(); 3].map(|()| log.copy(&[1, 2]));
+    let (exit, said) = statement(&unknown, "Asia/Tokyo");
+    assert!(exit == 0 && said.contains("give --time-zone"), "{said}");
+    assert!(text_of(&unknown).contains("(UTC)"));
+
+    std::fs::write(archived.path().join("time-zone"), "America/Chicago\n").unwrap();
+    assert_eq!(statement_with(&archived, "--paper a4").0, 0);
+    let text = text_of(&archived);
+    let flags = "--time-zone America/Chicago --paper a4";
+    assert!(text.contains(flags) && !text.contains("UTC"), "{text}");
+    let signed = i64::try_from(fixture.header("any").time.get()).unwrap();
+    let signed = jiff::Timestamp::from_second(signed).unwrap();
+    let signed = signed.in_tz("America/Chicago").unwrap();
+    let signed = signed.strftime("Certified on %A, %B %-d, %Y, %-I:%M %p");
+    assert!(text.contains(&signed.to_string()), "{text}");
+
+    std::fs::write(flagged.path().join("time-zone"), "Asia/Tokyo\n").unwrap();
+    assert_eq!(statement_with(&flagged, "--time-zone Iowa").0, 2);
+    assert_eq!(statement_with(&flagged, flags).0, 0);
+    assert!(pdf_of(&flagged) == pdf_of(&archived));
+}
+
+#[test]
+fn statement_gives_current_status_and_lists_amendments() {
+    let (fixture, bundle) = election(9);
+    let mut log = Log::new(&fixture, &bundle);
+    let check = |log: &Log<'_>, exit: i32, official: &str| {
+        let copy = log.copy(&[1, 2]);
+        let (ended, said) = statement_with(&copy, "--time-zone UTC --json");
+        let mut values = serde_json::Deserializer::from_str(&said).into_iter();
+        let value: serde_json::Value = values.next().unwrap().unwrap();
+        assert_eq!((ended, value["official"].as_str()), (exit, Some(official)));
+        text_of(&copy)
+    };
+    log.report(0, [1, 2, 5]);
+    check(&log, 0, "unofficial");
+    log.certify();
+    let certified = check(&log, 0, "withheld");
+    assert!(certified.contains("Amendments and withdrawals: none"));
+    log.act(Role::Publisher, 2, |header| {
+        let (scope, reason) = (Scope::All, reason("all is in"));
+        Leaf::Publish(Gate {
+            header,
+            scope,
+            reason,
+        })
+    });
+    assert_eq!(check(&log, 0, "certified"), certified);
+
+    let group = |id| GroupId::parse(id).unwrap();
+    log.act(Role::Authority, 2, |header| {
+        let edits = vec![Edit::new(EditSubject::Group(group("paul")), "Ron Paul").unwrap()];
+        let reason = reason("the whole name");
+        Leaf::Amend(Amend {
+            header,
+            edits,
+            reason,
+        })
+    });
+    assert_eq!(check(&log, 1, "corrected"), certified);
+    log.certify();
+    log.act(Role::Registrar, 2, |header| {
+        Leaf::Roster(RosterChange {
+            header,
+            amendment: Amendment::Withdraw(group("santorum")),
+            reason: reason("by letter"),
+        })
+    });
+    check(&log, 1, "corrected");
+    log.certify();
+    let text = check(&log, 0, "certified");
+    for expected in [
+        "Santorum (withdrawn) leads Romney by 3 votes.",
+        "Santorum (withdrawn) 5 62.5% Romney 2 25.0% Ron Paul 1 12.5%",
+        "Amendments and withdrawals: 2 ",
+        "`Paul` becomes `Ron Paul` Entry 8: the whole name",
+        "Santorum withdrew Entry 13: by letter",
+    ] {
+        assert!(text.contains(expected), "{expected} in {text}");
+    }
 }
 
 #[test]
@@ -187,10 +277,11 @@ fn statement_and_verify_show_each_contest_with_its_own_precincts() {
     let text = text_of(&first);
     for expected in [
         "Unchecked paper or open questions could change who leads in 4 of 4 contests.",
-        "Totals: Governor The totals include the reports of 4 of 12 precincts.",
-        "Totals: House district 12 The totals include the reports of 0 of 7 precincts. No precinct has reported.",
-        "Totals: House district 13 The totals include the reports of 4 of 5 precincts.",
-        "Pine leads by 231.",
+        "Totals: Governor The totals include the reports of 4 of 12 precincts: 0 confirmed, 4 reported once, 0 under review.",
+        "Totals: House district 12 The totals include the reports of 0 of 7 precincts:",
+        "Totals: House district 13 The totals include the reports of 4 of 5 precincts:",
+        "Pine leads Yew by 231 votes.",
+        "Answer Votes Share Yes",
         "Governor, Blank or rejected: 0 to 9",
         "By county: House district 13 (Votes) County Pine Yew Alder 697 466 Birch - - Total",
     ] {
@@ -247,6 +338,13 @@ fn statement(copy: &TempDir, zone: &str) -> (i32, String) {
         .env_clear()
         .env("TZ", zone)
         .args(["statement", "--from", "."]);
+    run(tally, copy.path())
+}
+
+fn statement_with(copy: &TempDir, flags: &str) -> (i32, String) {
+    let mut tally = Command::new(env!("CARGO_BIN_EXE_tally"));
+    tally.env_clear().args(["statement", "--from", "."]);
+    tally.args(flags.split(' '));
     run(tally, copy.path())
 }
 

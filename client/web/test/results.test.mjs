@@ -43,7 +43,7 @@ async function checkStatement() {
   assert.match(await page.locator("main").innerText(), /This is a certification.*publisher-1.*publisher-2/s);
   const rows = (await page.locator("tbody tr").allInnerTexts()).map((row) => row.replace(/\s+/g, " "));
   assert.ok(rows.length > 1);
-  for (const row of rows) assert.ok(printed.includes(`${row}\n`), `${row} is not in ${printed.slice(0, 2000)}`);
+  for (const row of rows) assert.ok(printed.includes(`${row} `), `${row} is not in ${printed.slice(0, 2000)}`);
   await hold(page, "check-certification");
   const body = await (await fetch(board(`/v1/receipts/${code}`))).text();
   await page.route(/receipts\/[0-9a-f]{64}$/, (route) => route.fulfill({ body }));

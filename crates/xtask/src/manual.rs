@@ -30,7 +30,7 @@ const LONGEST: [(&str, usize); 35] = [
     ("docs/monitoring.md", 350),
     ("docs/node.md", 780),
     ("docs/operations.md", 700),
-    ("docs/paper.md", 600),
+    ("docs/paper.md", 630),
     ("docs/performance.md", 1_600),
     ("docs/quickstart.md", 400),
     ("docs/readers.md", 650),

@@ -1,31 +1,47 @@
 //! The sections of a statement in their order, and the text of its first page.
 
-use caucus::Basis;
+use caucus::{Ranking, listed};
+use clap::ValueEnum as _;
+use clap::builder::PossibleValue;
 use export::canvass::Canvass;
-use export::{Night, Shown, with_commas};
+use export::{Night, Progress, Shown, Summary, with_commas};
 use jiff::tz::TimeZone;
-use ledger::{Fault, Memory, Release, View};
+use ledger::{Fault, Memory, View};
 use pdf::statement::{Block, Statement};
 use receipt::{ElectionKind, Fingerprint, Manifest, ShortCode};
 
 use super::{lists, totals};
+use crate::cli::auditor::canvass::two_lines;
+use crate::cli::auditor::log::time_zone;
+use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::time::in_words;
 
 /// The facts of a statement. None may come from a clock, a checkpoint or the machine's settings.
 pub(super) struct Document<'v> {
     view: &'v View<'v, Memory>,
+    zone: &'v TimeZone,
     manifest: Manifest,
     fingerprint: Fingerprint,
     /// The whole election. Its sums mix all contests.
     night: Night,
-    /// One night for each contest, or again the whole election if it has none.
-    parts: Vec<Night>,
+    /// One for each contest, or one in all if the election has none.
+    parts: Vec<Part>,
     pub(super) canvass: Canvass,
+}
+
+/// One count, with all reports.
+struct Part {
+    summary: Summary,
+    ranking: Ranking,
+    coverage: String,
 }
 
 impl<'v> Document<'v> {
     /// `None` before the first manifest.
-    pub(super) fn read(view: &'v View<'v, Memory>) -> Result<Option<Self>, Fault> {
+    pub(super) fn read(
+        view: &'v View<'v, Memory>,
+        zone: &'v TimeZone,
+    ) -> Result<Option<Self>, Fault> {
         let (Some(manifest), Some(genesis), Some(night), Some(canvass)) = (
             view.manifest_at(view.tree_size()?)?,
             view.genesis()?,
@@ -34,22 +50,27 @@ impl<'v> Document<'v> {
         ) else {
             return Ok(None);
         };
-        let fingerprint = Fingerprint::of(genesis);
-        let mut parts = Vec::new();
-        for view in view.contests()? {
-            parts.extend(Night::read(&view, Shown::Everything, true)?);
-        }
+        let all = Summary::of_contests(view, Shown::Everything)?.into_iter();
+        let parts = all.zip(Summary::of_contests(view, Shown::Released)?);
+        let parts = parts.filter_map(|(summary, public)| {
+            Some(Part {
+                ranking: summary.ranking()?,
+                coverage: coverage(summary.progress(), public.progress()),
+                summary,
+            })
+        });
         Ok(Some(Self {
             view,
+            zone,
             manifest,
-            fingerprint,
+            fingerprint: Fingerprint::of(genesis),
             night,
-            parts,
+            parts: parts.collect(),
             canvass,
         }))
     }
 
-    /// Whether totals changed while the publishers were signing. The totals here are then not the certified ones.
+    /// Whether figures changed while the publishers were signing. The totals here are then not the certified ones.
     pub(super) fn is_outdated(&self) -> bool {
         self.night.certification.is_some_and(|it| it.is_corrected)
     }
@@ -59,32 +80,49 @@ impl<'v> Document<'v> {
         match self.night.certification {
             None => "DRAFT: the publishers have not certified this result.".to_owned(),
             Some(_) if self.is_outdated() => {
-                "DRAFT: the totals changed before the certification was recorded.".to_owned()
+                "DRAFT: figures changed before the certification was recorded.".to_owned()
             }
-            Some(it) => format!("Certified on {}.", in_words(it.signed, &TimeZone::UTC)),
+            Some(it) => format!("Certified on {}.", in_words(it.signed, self.zone)),
         }
     }
 
-    pub(super) fn statement(&self) -> Result<Statement, Fault> {
+    /// The state of the paper and the headlines, with the precincts that keep one from naming a leader.
+    pub(super) fn outlook(&self) -> String {
+        let mut lines = vec![two_lines(&self.canvass)];
+        lines.extend(
+            self.parts
+                .iter()
+                .filter_map(|it| being_checked(&it.ranking)),
+        );
+        lines.join("\n")
+    }
+
+    pub(super) fn statement(&self, paper: PaperSize) -> Result<Statement, Fault> {
         let Self {
             view,
+            zone,
             night,
             fingerprint,
             ..
         } = self;
-        let parts = self.parts.iter();
-        let parts = parts.filter_map(|part| Some((part, part.on(Basis::Reported)?)));
         let mut blocks = self.opening();
-        for (part, results) in parts.clone() {
+        for part in &self.parts {
             blocks.extend(self.heading(part));
-            blocks.extend(totals::overall(part, results));
+            blocks.extend(totals::overall(&part.summary, part.ranking.lines()));
         }
         blocks.extend(self.certification()?);
         blocks.extend(lists::unsettled(&self.canvass, night));
-        blocks.extend(lists::changes_after_close(view, night)?);
+        blocks.extend(lists::changes_after_close(view, night, zone)?);
         blocks.extend(lists::open_disputes(view, night)?);
-        blocks.extend(parts.flat_map(|(part, results)| totals::by_county(part, results)));
-        blocks.extend(self.method());
+        blocks.extend(lists::amendments(view, night, zone)?);
+        for Part {
+            summary, ranking, ..
+        } in &self.parts
+        {
+            let roster = night.roster.part(&night.rules, summary.rules());
+            blocks.extend(totals::by_county(&roster, summary, ranking.lines()));
+        }
+        blocks.extend(self.method(paper));
         let is_draft = night.certification.is_none() || self.is_outdated();
         let banner = match (self.manifest.kind, is_draft) {
             (ElectionKind::Live, false) => "",
@@ -103,7 +141,7 @@ impl<'v> Document<'v> {
         let (election, fingerprint) = (&self.manifest.header.election, self.fingerprint);
         let canvass = format!("{}\n{}", self.canvass.summary, self.canvass.lead.outlook);
         let caveat = if self.canvass.counts.missing > 0 {
-            "\n\"Missing\" means that no signed sheet was typed. The list below says whether a report counts."
+            "\n\"Missing\" means that no signed sheet was typed. The precinct's report counts all the same, if it has one."
         } else {
             ""
         };
@@ -116,47 +154,21 @@ impl<'v> Document<'v> {
                 "Election {election}, fingerprint {fingerprint}\n{}",
                 self.status()
             )),
-            Block::Paragraph(Self::coverage(&self.night)),
             Block::Paragraph(format!("Signed paper sheets: {canvass}{caveat}")),
         ]
     }
 
     /// The heading and sentences above a table of totals. A contest has its own precincts and its own outlook.
-    fn heading(&self, part: &Night) -> Vec<Block> {
-        let Some(contest) = part.rules.contest() else {
-            return vec![Block::Heading("Totals".to_owned())];
-        };
-        let mut contests = self.canvass.contests.iter();
-        let canvass = contests.find(|it| it.contest == contest.id.as_str());
-        let outlook = canvass.map_or("", |it| &it.lead.outlook);
-        vec![
-            Block::Heading(format!("Totals: {}", contest.name)),
-            Block::Paragraph(format!("{}\n{outlook}", Self::coverage(part))),
-        ]
-    }
-
-    /// Which reports the totals include.
-    fn coverage(night: &Night) -> String {
-        let units = night.units.iter().flatten();
-        let units = units.filter(|it| !it.row.unit.is_canary());
-        let counted = units
-            .clone()
-            .filter(|it| it.row.report != export::Report::Silent);
-        let held = counted.clone().filter(|it| !it.held_for.is_empty()).count();
-        let withheld = counted
-            .clone()
-            .filter(|it| it.release != Release::Released)
-            .count();
-        let [counted, all] = [counted.count(), units.count()].map(|it| with_commas(&it));
-        let mut sentences = vec![format!(
-            "The totals include the reports of {counted} of {all} precincts."
-        )];
-        for (count, state) in [(held, "Under review"), (withheld, "Not published")] {
-            if count > 0 {
-                sentences.push(format!("{state}: {} of them.", with_commas(&count)));
-            }
+    fn heading(&self, part: &Part) -> [Block; 2] {
+        let (mut heading, mut lines) = ("Totals".to_owned(), vec![part.coverage.clone()]);
+        if let Some(contest) = part.summary.rules().contest() {
+            heading = format!("Totals: {}", contest.name);
+            let mut contests = self.canvass.contests.iter();
+            let canvass = contests.find(|it| it.contest == contest.id.as_str());
+            lines.extend(canvass.map(|it| it.lead.outlook.clone()));
         }
-        sentences.join(" ")
+        lines.extend(being_checked(&part.ranking));
+        [Block::Heading(heading), Block::Paragraph(lines.join("\n"))]
     }
 
     fn certification(&self) -> Result<Vec<Block>, Fault> {
@@ -189,21 +201,52 @@ impl<'v> Document<'v> {
         ])
     }
 
-    fn method(&self) -> [Block; 2] {
+    fn method(&self, paper: PaperSize) -> [Block; 2] {
+        let paper = paper.to_possible_value();
         let text = format!(
             "Tally {} made this file from the first {} entries of the log. Their root hash is\n{}\n\
-             With the same release and paper size, these commands copy the log, verify every signature and make the \
+             Times are in the zone {zone}. With the same version of Tally, these commands copy the log, verify every signature and make the \
              same file. The party has the address and certificate of its nodes.\n\
              tally log archive COPY --nodes HOST:PORT --ca ca.crt --fingerprint {fingerprint}\n\
-             tally statement --from COPY --fingerprint {fingerprint}",
-            env!("CARGO_PKG_VERSION"),
+             tally statement --from COPY --fingerprint {fingerprint} --time-zone {zone} --paper {paper}",
+            client_core::VERSION,
             self.night.log.size,
             self.night.log.root.to_hex(),
             fingerprint = self.fingerprint,
+            zone = time_zone::name(self.zone),
+            paper = paper.as_ref().map_or("", PossibleValue::get_name),
         );
         [
             Block::Heading("How to check this statement".to_owned()),
             Block::Paragraph(text),
         ]
     }
+}
+
+/// Which reports the totals include. They also have those that are not published.
+fn coverage(all: Progress, public: Progress) -> String {
+    let unpublished = match public.unpublished {
+        0 => String::new(),
+        count => format!(" Not published: {} of them.", with_commas(&count)),
+    };
+    format!(
+        "The totals include the reports of {} of {} precincts: {} confirmed, {} reported once, {} under review.{unpublished}",
+        with_commas(&all.included()),
+        with_commas(&all.units),
+        with_commas(&all.confirmed),
+        with_commas(&all.reported_once),
+        with_commas(&all.under_review),
+    )
+}
+
+fn being_checked(ranking: &Ranking) -> Option<String> {
+    let names: Vec<String> = ranking
+        .being_checked()
+        .iter()
+        .map(|it| it.name.clone())
+        .collect();
+    let units = (!names.is_empty()).then(|| listed(&names, "and"))?;
+    Some(format!(
+        "The figures of {units} cannot be right, and decide who leads."
+    ))
 }

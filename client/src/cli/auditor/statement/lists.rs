@@ -1,4 +1,4 @@
-//! The precincts that a statement names: those without agreeing paper, with late changes, or with open disputes.
+//! The lists of a statement: precincts without agreeing paper, late changes, open disputes and amendments.
 
 use std::collections::BTreeMap;
 
@@ -10,6 +10,8 @@ use jiff::tz::TimeZone;
 use ledger::{Fault, Head, Memory, PaperState, UnitChange, UnitEvent, View};
 use merkle::LeafIndex;
 use pdf::statement::{Block, Column};
+use receipt::Leaf;
+use receipt::leaf::Amendment;
 
 use crate::cli::shared::time::in_words;
 
@@ -22,23 +24,19 @@ pub(super) fn unsettled(canvass: &Canvass, night: &Night) -> Vec<Block> {
     let (mut without_paper, mut under_review) = (Vec::new(), Vec::new());
     for unit in &canvass.units {
         let standing = standings.get(unit.unit.as_str());
-        let counted = match standing {
-            None | Some(Standing::Silent) => "no",
-            Some(Standing::Held) => "yes, under review",
-            Some(Standing::Received | Standing::Verified) => "yes",
-        };
+        let standing = standing.copied().unwrap_or(Standing::Silent);
         let row = vec![
             precinct(&unit.county, &unit.name, &unit.unit),
             paper(unit),
-            counted.to_owned(),
+            standing.in_words().to_owned(),
         ];
         if unit.paper != PaperState::Agrees {
             without_paper.push(row);
-        } else if standing == Some(&Standing::Held) {
+        } else if standing == Standing::Held {
             under_review.push(row);
         }
     }
-    let columns = [("Precinct", 5), ("Paper", 4), ("Counted", 2)];
+    let columns = [("Precinct", 5), ("Paper", 4), ("Report", 2)];
     let mut blocks = list("Precincts without agreeing paper", columns, without_paper);
     if !under_review.is_empty() {
         blocks.extend(list(
@@ -65,6 +63,7 @@ fn paper(unit: &CanvassUnit) -> String {
 pub(super) fn changes_after_close(
     view: &View<'_, Memory>,
     night: &Night,
+    zone: &TimeZone,
 ) -> Result<Vec<Block>, Fault> {
     let Some(closed) = view.closed()? else {
         return Ok(Vec::new());
@@ -72,7 +71,7 @@ pub(super) fn changes_after_close(
     let mut rows = Vec::new();
     for leaf in (closed.get()..night.log.size.get()).map(LeafIndex::new) {
         for change in view.unit_changes(leaf)? {
-            if change.before.head != change.after.head && !change.unit.is_canary() {
+            if change.before.head != change.after.head {
                 rows.extend(change_row(view, night, leaf, &change)?);
             }
         }
@@ -82,7 +81,7 @@ pub(super) fn changes_after_close(
     let columns = [("Precinct", 3), ("Before and after", 4), ("Reason", 3)];
     let mut blocks = list("Changes after the close", columns, rows);
     if let Some(time) = view.changes(closed, 1)?.pop().and_then(|it| it.claimed) {
-        let time = in_words(time, &TimeZone::UTC);
+        let time = in_words(time, zone);
         let text = format!(
             "The night was closed on {time}, by entry {closed} of the log. The results page lists earlier changes."
         );
@@ -91,7 +90,7 @@ pub(super) fn changes_after_close(
     Ok(blocks)
 }
 
-/// `None` if the figures stayed the same.
+/// `None` if the figures stayed the same, and for the test line.
 fn change_row(
     view: &View<'_, Memory>,
     night: &Night,
@@ -100,7 +99,8 @@ fn change_row(
 ) -> Result<Option<Vec<String>>, Fault> {
     let figures = |head: Option<Head>| head.map_or(Ok(None), |it| view.figures_of(&it));
     let (before, after) = (figures(change.before.head)?, figures(change.after.head)?);
-    let Some(recorded) = view.unit(&change.unit)?.filter(|_| before != after) else {
+    let unit = night.roster.unit(&change.unit);
+    let Some(unit) = unit.filter(|it| before != after && !night.roster.is_test_line(it)) else {
         return Ok(None);
     };
     let reason = view.reason_of(leaf)?;
@@ -108,12 +108,8 @@ fn change_row(
         .map(|it| format!(": {}", it.as_str()))
         .unwrap_or_default();
     Ok(Some(vec![
-        name_of(night, &recorded.unit),
-        changed_cells(
-            night.rules.of_unit(&recorded.unit),
-            before.as_ref(),
-            after.as_ref(),
-        ),
+        name_of(night, unit),
+        changed_cells(night.rules.of_unit(unit), before.as_ref(), after.as_ref()),
         format!("{}, entry {leaf}{reason}", cause(change)),
     ]))
 }
@@ -178,6 +174,52 @@ pub(super) fn open_disputes(view: &View<'_, Memory>, night: &Night) -> Result<Ve
     });
     let columns = [("Precinct", 3), ("Claim", 4), ("Reason", 3)];
     Ok(list("Open disputes", columns, rows.collect()))
+}
+
+/// What the authority and the registrars have changed since the election was signed, the oldest first.
+pub(super) fn amendments(
+    view: &View<'_, Memory>,
+    night: &Night,
+    zone: &TimeZone,
+) -> Result<Vec<Block>, Fault> {
+    let mut changes = Vec::new();
+    for it in view.amendments()? {
+        let edits = it.edits.iter().map(|edit| edit.words(&night.rules));
+        changes.extend(edits.map(|words| (it.leaf.index, it.claimed, words, it.reason.clone())));
+    }
+    for leaf in (0..night.log.size.get()).map(LeafIndex::new) {
+        let entry = view.leaf(leaf)?.unwrap_or_default();
+        if let Ok((Leaf::Roster(it), _)) = Leaf::parse_entry(&entry) {
+            changes.push((
+                leaf,
+                it.header.time,
+                roster_change(night, &it.amendment),
+                it.reason,
+            ));
+        }
+    }
+    changes.sort_by_key(|(leaf, ..)| *leaf);
+    let rows = changes.into_iter().map(|(leaf, time, words, reason)| {
+        vec![
+            in_words(time, zone),
+            words,
+            format!("Entry {leaf}: {reason}"),
+        ]
+    });
+    let columns = [("Signed", 3), ("Change", 4), ("Reason", 3)];
+    Ok(list("Amendments and withdrawals", columns, rows.collect()))
+}
+
+fn roster_change(night: &Night, amendment: &Amendment) -> String {
+    match amendment {
+        Amendment::Add(unit) => format!("{} was added", name_of(night, unit)),
+        Amendment::Close(unit) => format!("precinct {unit} was closed"),
+        Amendment::Merge { from, into, .. } => format!("precinct {from} was merged into {into}"),
+        Amendment::Withdraw(group) => {
+            let name = night.rules.row_name(group);
+            format!("{} withdrew", name.unwrap_or(group.as_str()))
+        }
+    }
 }
 
 /// `candidate` is empty for a number about the whole room, and names the contest for a number that each one has.

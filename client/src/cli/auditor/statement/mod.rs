@@ -1,4 +1,4 @@
-//! `tally statement`: the certified result as a PDF that depends only on the log's leaves up to the certification.
+//! `tally statement`: the certified result as a PDF that depends on no leaf after the certification.
 
 mod document;
 mod lists;
@@ -9,16 +9,16 @@ use std::path::{Path, PathBuf};
 use auditor::log::folder::Folder;
 use auditor::log::verify::{State, verify_and_read};
 use clap::Args;
-use export::Shown;
 use export::canvass::Canvass;
-use ledger::{Certification, Fault, Memory, View};
+use export::{Official, Shown, Summary};
+use jiff::tz::TimeZone;
+use ledger::{Fault, Memory, View};
 use merkle::{Hash, TreeSize};
 use serde_json::json;
 
 use self::document::Document;
-use super::canvass::two_lines;
-use super::log::read_leaves;
 use super::log::verify::{LogSource, election_of, refusal};
+use super::log::{read_leaves, time_zone};
 use crate::cli::shared::args::Trust;
 use crate::cli::shared::output::warn;
 use crate::cli::shared::paper_size::PaperSize;
@@ -28,11 +28,11 @@ use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
 #[derive(Debug, Args)]
 #[command(after_help = "\
 The command verifies the whole log, and prints the result as it was at the latest certification.
-The same release and paper size give the same bytes from every copy of the log. Without a
-certification, every page says DRAFT.
+The same version, time zone and paper size give the same bytes from every copy of the log. Without
+a certification, every page says DRAFT.
 
-Exit codes: 1 if totals have changed since the certification (the PDF is still written), 10 if the
-log is not valid, 11 if data to verify it is missing.
+Exit codes: 1 if a figure, a name, the roster or a withdrawal has changed since the certification
+(the PDF is still written), 10 if the log is not valid, 11 if data to verify it is missing.
 
 Examples:
   tally statement --out statement.pdf
@@ -44,6 +44,9 @@ pub(crate) struct Statement {
     /// The size of the paper.
     #[arg(long, value_enum, default_value = "letter")]
     paper: PaperSize,
+    /// The time zone, such as America/Chicago [default: that of the nodes or the archive].
+    #[arg(long, value_name = "ZONE", value_parser = time_zone::parse)]
+    time_zone: Option<TimeZone>,
     #[command(flatten)]
     source: LogSource,
 }
@@ -53,28 +56,27 @@ const UNREADABLE: &str = "cannot read the result from the log";
 impl Statement {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let (extent, state) = self.source.read(output, replay).await?;
-        let view = View::new(&state);
-        let document = Document::read(&view).or_fail(Exit::Failed, UNREADABLE)?;
+        let (view, zone) = (View::new(&state), self.zone().await);
+        let document = Document::read(&view, &zone).or_fail(Exit::Failed, UNREADABLE)?;
         let document =
             document.ok_or_else(|| Failure::new(Exit::CannotVerify, "the log is empty"))?;
-        let statement = document.statement().or_fail(Exit::Failed, UNREADABLE)?;
+        let statement = document
+            .statement(self.paper)
+            .or_fail(Exit::Failed, UNREADABLE)?;
         let pdf = statement.to_pdf(self.paper.into());
         let pdf = pdf.or_fail(Exit::Failed, "cannot draw the statement")?;
-        if !std::fs::read(&self.out).is_ok_and(|there| there == pdf) {
-            let advice = "it differs from this statement; give --out another name";
-            files::expect_absent(&self.out, advice)?;
-            files::write_new(&self.out, &pdf)?;
-        }
-        let is_corrected =
-            extent.certification.is_some_and(|it| it.is_corrected) || document.is_outdated();
+        self.write(&pdf)?;
+        let official = extent.official;
         let (file, hash) = (self.out.display(), merkle::sha256(&pdf).to_hex());
         let (summary, outlook) = (&document.canvass.summary, &document.canvass.lead.outlook);
         let mut value = json!({
             "file": file.to_string(),
             "sha256": hash,
             "leaves": extent.size.get(),
-            "certified": extent.certification.is_some(),
-            "corrected": is_corrected,
+            "certified": official != Official::Unofficial,
+            "corrected": official == Official::Corrected,
+            "official": official.as_str(),
+            "time_zone": time_zone::name(&zone),
             "summary": summary,
             "outlook": outlook,
         });
@@ -83,13 +85,8 @@ impl Statement {
             fields.insert("contests".to_owned(), json!(contests));
         }
         output.result("tally.statement/v1", &value, || {
-            let since = if is_corrected {
-                "\nTotals have changed since the certification. For a current statement, close and certify again."
-            } else {
-                ""
-            };
-            let (status, canvass) = (document.status(), two_lines(&document.canvass));
-            format!("{status}\n{canvass}\nwrote `{file}`, SHA-256 {hash}{since}")
+            let (status, canvass) = (status(official, &document), document.outlook());
+            format!("{status}\n{canvass}\nwrote `{file}`, SHA-256 {hash}")
         })?;
         if let Some(now) = extent.canvass.filter(|now| {
             let then = &document.canvass;
@@ -100,24 +97,64 @@ impl Statement {
                 now.summary, now.lead.outlook
             ));
         }
-        Ok(Exit::Failed.unless(!is_corrected))
+        if extent.is_embargoed {
+            warn("the statement has figures that are under embargo: keep it off web servers");
+        }
+        Ok(Exit::Failed.unless(official != Official::Corrected))
     }
+
+    fn write(&self, pdf: &[u8]) -> Outcome<()> {
+        if std::fs::read(&self.out).is_ok_and(|there| there == pdf) {
+            return Ok(());
+        }
+        let advice = "it differs from this statement; give --out another name";
+        files::expect_absent(&self.out, advice)?;
+        files::write_new(&self.out, pdf)
+    }
+
+    /// The machine's own zone is never used, because the bytes would depend on it.
+    async fn zone(&self) -> TimeZone {
+        let LogSource { from, remote, .. } = &self.source;
+        let zone = match &self.time_zone {
+            Some(zone) => Some(zone.clone()),
+            None => time_zone::read(from.as_deref(), &remote.network).await,
+        };
+        zone.unwrap_or_else(|| {
+            warn("the election's time zone is unknown, so times are in UTC: give --time-zone");
+            TimeZone::UTC
+        })
+    }
+}
+
+/// How official the results are at the end of the log, and what that means for the statement.
+fn status(official: Official, document: &Document<'_>) -> String {
+    let own = document.status();
+    if official == Official::Certified {
+        return own;
+    }
+    let advice = if official == Official::Corrected {
+        "\nA figure, a name, the roster or a withdrawal has changed. For a current statement, close and certify again."
+    } else {
+        ""
+    };
+    format!("{official}.{advice}\nThe statement says: {own}")
 }
 
 /// The part of a log that a statement covers.
 struct Extent {
     size: TreeSize,
     root: Option<Hash>,
-    /// The latest certification, compared with the end of the log.
-    certification: Option<Certification>,
+    /// How official the results are at the end of the log.
+    official: Official,
+    is_embargoed: bool,
     /// The canvass at the end of the log.
     canvass: Option<Canvass>,
 }
 
 impl Extent {
     fn read(view: &View<'_, State<'_>>) -> Result<Self, Fault> {
-        let certification = view.certification()?;
-        let size = match certification {
+        let summary = Summary::read(view, Shown::Everything)?;
+        let size = match view.certification()? {
             // A certification is a close, which is always followed by a leaf with the totals.
             Some(it) => TreeSize::new(it.by.get().saturating_add(2)),
             None => view.tree_size()?,
@@ -125,7 +162,8 @@ impl Extent {
         Ok(Self {
             size,
             root: view.root_at(size)?,
-            certification,
+            official: summary.map_or(Official::Unofficial, |it| it.official()),
+            is_embargoed: view.is_embargoed()?,
             canvass: Canvass::read(view, Shown::Everything)?,
         })
     }

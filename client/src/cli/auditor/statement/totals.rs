@@ -2,8 +2,8 @@
 
 use std::iter::once;
 
-use caucus::{Group, ResultRow, Results, Rules};
-use export::{Night, with_commas};
+use caucus::{Line, ResultRow, Roster, Rules, Sde};
+use export::{Summary, with_commas};
 use pdf::statement::{Block, Column};
 
 /// As many columns of numbers as fit beside a name.
@@ -17,6 +17,8 @@ enum Figure<'r> {
     /// The sum of columns that ranks the candidates of a count.
     Result,
     Equivalents,
+    /// The part that a line has of the sum of all lines.
+    Share(&'r Sde),
 }
 
 impl<'r> Figure<'r> {
@@ -42,31 +44,45 @@ impl<'r> Figure<'r> {
             Self::Column(_, name) => name.chars(),
             Self::Result => "result".chars(),
             Self::Equivalents => "state delegate equivalents".chars(),
+            Self::Share(_) => "share".chars(),
         };
         let first = letters.next().into_iter().flat_map(char::to_uppercase);
         first.chain(letters).collect()
     }
 
-    fn of(self, rules: &Rules, rows: &[ResultRow], group: &Group) -> String {
-        let number = row_of(rows, group).and_then(|row| match self {
+    fn of(self, rules: &Rules, rows: &[ResultRow], line: &Line) -> String {
+        let row = rows
+            .iter()
+            .find(|it| it.group.as_ref() == Some(&line.group));
+        let number = row.and_then(|row| match self {
             Self::Column(place, _) => row.numbers.get(place).map(with_commas),
             Self::Result => Some(with_commas(&row.of(rules, rules.form().result()))),
             Self::Equivalents => Some(with_commas(&row.sde.decimal(4))),
+            Self::Share(all) => line.total.percent_of(all, 1).map(|it| format!("{it}%")),
         });
         number.unwrap_or_else(|| "-".to_owned())
     }
 }
 
-/// The totals of one count, the leader first.
-pub(super) fn overall(night: &Night, results: &Results) -> Vec<Block> {
-    let (rules, totals) = (&night.rules, &results.statewide);
+/// The totals of one count, in the order of its ranking.
+pub(super) fn overall(summary: &Summary, lines: &[Line]) -> Vec<Block> {
+    let rules = summary.rules();
+    let totals = summary.results().map_or(&[][..], |it| &it.statewide);
+    let all: Sde = lines.iter().map(|line| line.total.clone()).sum();
+    let mut figures = Figure::all(rules);
+    figures.push(Figure::Share(&all));
+    let first = if rules.is_question() {
+        "Answer"
+    } else {
+        "Candidate"
+    };
     let mut blocks = Vec::new();
-    for figures in Figure::all(rules).chunks(COLUMNS) {
-        let rows = ranked(rules, results).into_iter().map(|group| {
-            let numbers = figures.iter().map(|it| it.of(rules, totals, group));
-            once(group.name.clone()).chain(numbers).collect()
+    for figures in figures.chunks(COLUMNS) {
+        let rows = lines.iter().map(|line| {
+            let numbers = figures.iter().map(|it| it.of(rules, totals, line));
+            once(name(line)).chain(numbers).collect()
         });
-        blocks.push(table("Candidate", figures.iter().map(|it| it.name()), rows));
+        blocks.push(table(first, figures.iter().map(|it| it.name()), rows));
     }
     if let Some(room) = totals.iter().find(|row| row.group.is_none()) {
         let numbers = rules.form().room().iter().zip(&room.numbers);
@@ -79,53 +95,36 @@ pub(super) fn overall(night: &Night, results: &Results) -> Vec<Block> {
 }
 
 /// A table for each figure, with a row for each county and each pool of satellites.
-pub(super) fn by_county(night: &Night, results: &Results) -> Vec<Block> {
-    let rules = &night.rules;
-    let areas = areas(night, results);
-    let ranked = ranked(rules, results);
+pub(super) fn by_county(roster: &Roster, summary: &Summary, lines: &[Line]) -> Vec<Block> {
+    let rules = summary.rules();
+    let areas = areas(roster, summary);
     let mut blocks = Vec::new();
     for figure in Figure::all(rules) {
         blocks.push(Block::Heading(match rules.contest() {
             Some(contest) => format!("By county: {} ({})", contest.name, figure.name()),
             None => format!("By county: {}", figure.name()),
         }));
-        for groups in ranked.chunks(COLUMNS) {
+        for lines in lines.chunks(COLUMNS) {
             let rows = areas.iter().map(|(name, rows)| {
-                let numbers = groups.iter().map(|group| figure.of(rules, rows, group));
+                let numbers = lines.iter().map(|line| figure.of(rules, rows, line));
                 once(name.clone()).chain(numbers).collect()
             });
-            blocks.push(table(
-                "County",
-                groups.iter().map(|it| it.name.as_str()),
-                rows,
-            ));
+            blocks.push(table("County", lines.iter().map(name), rows));
         }
     }
     blocks
 }
 
 /// The name and the sums of each county and pool that has a precinct, and last those of the whole election.
-fn areas<'r>(night: &Night, results: &'r Results) -> Vec<(String, &'r [ResultRow])> {
-    let has_unit = |area: &str| {
-        night
-            .roster
-            .units()
-            .any(|it| it.kind.area() == area && !it.id.is_canary())
+fn areas<'r>(roster: &Roster, summary: &'r Summary) -> Vec<(String, &'r [ResultRow])> {
+    let Some(results) = summary.results() else {
+        return Vec::new();
     };
-    let counties = night
-        .roster
-        .counties()
-        .filter(|it| has_unit(it.id.as_str()));
-    let counties = counties.map(|it| {
-        let is_ignored = night.rules.award().is_none() && it.ratio().0 == 0;
-        let remark = if is_ignored { " (does not count)" } else { "" };
-        (format!("{}{remark}", it.name), results.counties.get(&it.id))
-    });
-    let pools = night
-        .rules
-        .pools()
-        .iter()
-        .filter(|it| has_unit(it.id.as_str()));
+    let has_unit = |area: &str| roster.precincts().any(|it| it.kind.area() == area);
+    let counties = roster.counties().filter(|it| has_unit(it.id.as_str()));
+    let counties = counties.map(|it| (it.name.clone(), results.counties.get(&it.id)));
+    let pools = summary.rules().pools().iter();
+    let pools = pools.filter(|it| has_unit(it.id.as_str()));
     let pools = pools.map(|it| (it.name.clone(), results.pools.get(&it.id)));
     let areas = counties
         .chain(pools)
@@ -135,17 +134,9 @@ fn areas<'r>(night: &Night, results: &'r Results) -> Vec<(String, &'r [ResultRow
         .collect()
 }
 
-fn ranked<'r>(rules: &'r Rules, results: &Results) -> Vec<&'r Group> {
-    let mut groups: Vec<&Group> = rules.groups().iter().collect();
-    groups.sort_by_key(|group| {
-        std::cmp::Reverse(row_of(&results.statewide, group).map(|row| &row.sde))
-    });
-    groups
-}
-
-fn row_of<'r>(rows: &'r [ResultRow], group: &Group) -> Option<&'r ResultRow> {
-    rows.iter()
-        .find(|row| row.group.as_ref() == Some(&group.id))
+fn name(line: &Line) -> String {
+    let mark = if line.withdrawn { " (withdrawn)" } else { "" };
+    format!("{}{mark}", line.name)
 }
 
 fn table(
