@@ -13,7 +13,7 @@ const mixed = (above: number, below: number): Mixed => ({ above, below, whole: w
 /** The sentences for each step in one language. Groups are given by their names. */
 export interface Said {
   opening(people: number, delegates: number, isSatellite: boolean): string;
-  needed(share: string, people: number, exact: Mixed, needed: number): string;
+  needed(share: string, people: number, exact: Mixed, needed: number, rounding: AwardRules["rounding"]): string;
   enough(group: string, size: number, isEnough: boolean): string;
   tooMany(viable: number, elect: number): string;
   merged(group: string, size: number): string;
@@ -36,7 +36,7 @@ export interface Said {
 }
 
 /** The reason why a share was rounded in this way. */
-export type Why = "exact" | "all" | "up" | "down" | "half up" | "half down" | "at least";
+export type Why = "exact" | "all" | "up" | "down" | "half up" | "half down" | "at least" | "half, at least";
 
 export function worked(rules: AwardRules, sheet: Alignments, say: Said, name: (group: string) => string): string[] {
   const elect = toElect(rules, sheet);
@@ -81,7 +81,7 @@ function sentence(step: Step, rules: AwardRules, say: Said, name: (group: string
   switch (step.kind) {
     case "needed": {
       const [above, below] = step.threshold.share;
-      return say.needed(`${above}/${below}`, step.attendees, mixed(step.attendees * above, below), step.threshold.people);
+      return say.needed(`${above}/${below}`, step.attendees, mixed(step.attendees * above, below), step.threshold.people, rules.rounding);
     }
     case "too many groups": return say.tooMany(step.viable, step.elect);
     case "merged": return say.merged(name(step.group), step.size);
@@ -102,6 +102,6 @@ function why(share: Mixed, to: number, half: "up" | "down"): Why {
   if (share.whole > to) return "all";
   const twice = 2 * share.rest;
   const isUp = twice > share.below || (twice === share.below && half === "up");
-  if (share.whole === 0 && !isUp) return "at least";
+  if (share.whole === 0 && !isUp) return twice === share.below ? "half, at least" : "at least";
   return twice === share.below ? `half ${half}` : isUp ? "up" : "down";
 }

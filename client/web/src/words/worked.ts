@@ -23,13 +23,14 @@ const WHY: Record<Why, (to: number) => string> = {
   "half up": (to) => `; exactly a half is rounded up, to ${to}`,
   "half down": (to) => `; exactly a half is rounded down, to ${to}`,
   "at least": (to) => `; less than a half is rounded down, but a viable group gets at least ${to}`,
+  "half, at least": (to) => `; exactly a half is rounded down, but a viable group gets at least ${to}`,
 };
 
 export const english: Said = {
   opening: (people, delegates, isSatellite) =>
     `${heads(people)} signed in, and ${isSatellite ? "a satellite of that size elects" : "the precinct elects"} ${counted(delegates, "delegate", "delegates")}`,
-  needed: (share, people, exact, needed) =>
-    `a group needs ${share} of ${heads(people)}: ${read(exact)}${exact.whole === needed && exact.rest === 0 ? "" : needed === exact.whole + 1 && exact.rest > 0 ? `, rounded up to ${needed}` : needed === exact.whole ? `, rounded down to ${needed}` : `, but at least ${needed}`}`,
+  needed: (share, people, exact, needed, rounding) =>
+    `a group needs ${share} of ${heads(people)}: ${read(exact)}${exact.whole === needed && exact.rest === 0 ? "" : rounding === "up" ? `, rounded up to ${needed}` : needed === exact.whole ? `, rounded down to ${needed}` : `, but at least ${needed}`}`,
   enough: (group, size, isEnough) => `${group} has ${heads(size)}: ${isEnough ? "enough" : "not enough"}`,
   tooMany: (viable, elect) => `${viable} groups are viable and there are ${elect} delegates: the smallest must realign, and the others get one each`,
   merged: (group, size) => `${group} with ${heads(size)} is the smallest and must realign`,
@@ -69,6 +70,7 @@ const PORQUÉ: Record<Why, (to: number) => string> = {
   "half up": (to) => `; exactamente la mitad se redondea hacia arriba, a ${to}`,
   "half down": (to) => `; exactamente la mitad se redondea hacia abajo, a ${to}`,
   "at least": (to) => `; menos de la mitad se redondea hacia abajo, pero un grupo viable recibe al menos ${to}`,
+  "half, at least": (to) => `; exactamente la mitad se redondea hacia abajo, pero un grupo viable recibe al menos ${to}`,
 };
 
 export const spanish: Said = {
