@@ -1,6 +1,6 @@
 /**
  * Computes an award by the election's rule file. Crate `caucus` does the same, and the same sheets test both
- * (`crates/caucus/tests/precincts`). Counts are whole numbers far below 2^53, and every division is exact.
+ * (`npm run rules`). Counts are whole numbers far below 2^53, and every division is exact.
  */
 import { type AwardRules, type Chance, type Rules, type Sheet, type Tie, type TieKind, isOfIowa, ofGroup, total } from "./rules.ts";
 
