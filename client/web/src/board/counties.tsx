@@ -89,9 +89,7 @@ function County({
   const { rows, sum, leaders, lead } = rank(totals.groups, area, set.at);
   const [leader] = leaders;
   const [published, { units, unpublished, impossible }] = [publishedIn(area.progress), area.progress];
-  const isWithheld = totals.withheld.some(({ scope }) => scope === "all" || scope === `county ${area.id}`);
-  const nothing =
-    published > 0 || unpublished === 0 ? words.noResults : isWithheld ? words.isWithheld : words.notPublished;
+  const nothing = published > 0 ? words.noResults : words.state[unpublished > 0 ? "unpublished" : "silent"];
   return (
     <tr class={isFurther ? "further" : ""}>
       <th scope="row">

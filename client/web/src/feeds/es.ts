@@ -42,11 +42,11 @@ export const es: Words = {
 
   codesTitle: "Qué significan los códigos",
   codes: [
-    ["silent", "El precinto no ha reportado."],
-    ["received", "Ha reportado, y nadie ha verificado el reporte todavía."],
-    ["verified", "Un segundo registro tiene las mismas cifras, o la revisión las aceptó sin cambios."],
+    ["silent", "Sin reportar."],
+    ["received", "Reportado una vez: ningún otro registro confirma aún las cifras."],
+    ["verified", "Confirmado: un segundo registro tiene las mismas cifras, o la revisión las aceptó sin cambios."],
     ["held", "En revisión: algo no cuadra, o hay dos reportes distintos. Las cifras todavía pueden cambiar."],
-    ["released, withheld", "Si las cifras se han publicado o se retienen."],
+    ["released, withheld", "Publicado, o sin publicar."],
     ["corrected", "Las cifras no son las que se reportaron primero."],
     ["disputed", "Un observador impugna las cifras."],
     ["recanvassed, recounted", "La hoja se revisó de nuevo, o los votos se contaron de nuevo."],

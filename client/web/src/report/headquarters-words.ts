@@ -19,8 +19,8 @@ export const en = {
   recordedAs: "That report was recorded with this code:",
   anotherCard: "Use another card",
   stillSending:
-    "Numbers that were signed on this phone are not confirmed yet. Keep this page open: it keeps sending them.",
-  secretaryWaits: "The secretary's entry from this phone is not confirmed yet. This page keeps sending it.",
+    "Numbers that were signed on this phone have no receipt yet. Keep this page open: it keeps sending them.",
+  secretaryWaits: "The secretary's entry from this phone has no receipt yet. This page keeps sending it.",
   fromThisPhone: "Your report from this phone",
   needsReviewers:
     "Headquarters has checked your precinct's report. What you send now replaces it only if reviewers agree.",
@@ -89,9 +89,9 @@ export const es: typeof en = {
   recordedAs: "Ese reporte se registró con este código:",
   anotherCard: "Usar otra tarjeta",
   stillSending:
-    "Hay números firmados en este teléfono que siguen sin confirmar. No cierre esta página: sigue enviándolos.",
+    "Hay números firmados en este teléfono que aún no tienen recibo. No cierre esta página: sigue enviándolos.",
   secretaryWaits:
-    "El registro del secretario hecho en este teléfono sigue sin confirmar. Esta página sigue enviándolo.",
+    "El registro del secretario hecho en este teléfono aún no tiene recibo. Esta página sigue enviándolo.",
   fromThisPhone: "Su reporte desde este teléfono",
   needsReviewers:
     "La sede ya revisó el reporte de su precinto. Lo que envíe ahora solo lo reemplaza si los revisores están de acuerdo.",

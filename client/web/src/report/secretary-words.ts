@@ -8,7 +8,7 @@ export const en = {
   replaces: "This replaces your earlier entry. It does not change the chair's report.",
   notOpen: (opens: string) =>
     `The night begins on ${opens}. An entry that you send now is not practice: it is compared with the chair's report.`,
-  chairWaits: "The chair's report from this phone is not confirmed yet. This page keeps sending it.",
+  chairWaits: "The chair's report from this phone has no receipt yet. This page keeps sending it.",
   code: "The code of your entry",
   correct: "Correct my entry",
   revoked: ["Not accepted", "This card is no longer valid. For a new one, call headquarters ☎."],
@@ -23,13 +23,13 @@ export const en = {
       "Received. Waiting for the chair's report.",
       "No report counts for your precinct now, and your entry does not take its place. When the chair reports, this page says whether you agree.",
     ],
-    verified: ["Verified", "Your numbers are the same as in your precinct's report. You are done. Thank you."],
+    verified: ["Confirmed", "Your numbers are the same as in your precinct's report. You are done. Thank you."],
     same: [
       "Received. The numbers agree.",
-      "Headquarters still has to verify the report, for example because it was sent with the spare card. You are done.",
+      "Headquarters still has to confirm the report, for example because it was sent with the spare card. You are done.",
     ],
     review: [
-      "The numbers agree. Headquarters checks them.",
+      "The numbers agree. Under review.",
       "Your precinct is under review for another reason. Have the paper sheet at hand.",
     ],
     rival: [
@@ -54,7 +54,7 @@ export const es: typeof en = {
   replaces: "Esto reemplaza su registro anterior. No cambia el reporte del presidente.",
   notOpen: (opens) =>
     `La noche empieza el ${opens}. Lo que envíe ahora no es una práctica: se compara con el reporte del presidente.`,
-  chairWaits: "El reporte del presidente hecho en este teléfono sigue sin confirmar. Esta página sigue enviándolo.",
+  chairWaits: "El reporte del presidente hecho en este teléfono aún no tiene recibo. Esta página sigue enviándolo.",
   code: "El código de su registro",
   correct: "Corregir mi registro",
   revoked: ["No aceptado", "Esta tarjeta ya no es válida. Para recibir otra, llame a la sede ☎."],
@@ -68,13 +68,13 @@ export const es: typeof en = {
       "Recibido. Falta el reporte del presidente.",
       "Ahora no cuenta ningún reporte de su precinto, y su registro no lo sustituye. Cuando el presidente reporte, esta página dirá si coinciden.",
     ],
-    verified: ["Verificado", "Sus números son los mismos que los del reporte de su precinto. Ya terminó. Gracias."],
+    verified: ["Confirmado", "Sus números son los mismos que los del reporte de su precinto. Ya terminó. Gracias."],
     same: [
       "Recibido. Los números coinciden.",
-      "La sede aún debe verificar el reporte, por ejemplo porque se envió con la tarjeta de reserva. Usted ya terminó.",
+      "La sede aún debe confirmar el reporte, por ejemplo porque se envió con la tarjeta de reserva. Usted ya terminó.",
     ],
     review: [
-      "Los números coinciden. La sede los revisa.",
+      "Los números coinciden. En revisión.",
       "Su precinto está en revisión por otro motivo. Tenga a mano la hoja de papel.",
     ],
     rival: [

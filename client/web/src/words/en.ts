@@ -73,19 +73,13 @@ export const en = {
   explainImpossible:
     "The numbers on these sheets contradict each other, such as more votes than voters. They count as reported until they are corrected.",
   precinctsOf: (part: string, all: string) => `${part} of ${all} ${all === "1" ? "precinct" : "precincts"}`,
-  progress: {
-    verified: "confirmed",
-    received: "reported once",
-    held: "under review",
-    unpublished: "reported, not published",
-    silent: "not in yet",
-  },
+  /** The states of a precinct, on every page. */
   state: table({
     verified: "Confirmed",
     received: "Reported once",
     held: "Under review",
     unpublished: "Not published",
-    silent: "Not in yet",
+    silent: "Not reported",
   }),
 
   whoLeads: "Who leads in each county",
@@ -94,8 +88,6 @@ export const en = {
   inOf: (part: string, all: string) => `${part} of ${all} in`,
   tied: "Tie",
   noResults: "No results",
-  isWithheld: "Withheld",
-  notPublished: "Not published",
   find: "Find a county or precinct",
   leadIn: (set: string) => `${set}: lead, in points`,
   precinctsShown: "Precincts shown",
@@ -176,7 +168,11 @@ export const en = {
       "Under review",
       "Something does not add up, or two records differ. The figures are in the totals, and can still change.",
     ],
-    ["Certified", "Two publishers have signed the totals. Until then the results are unofficial."],
+    ["Not published", "The precinct has reported, but the publishers do not show its figures. They are in no total."],
+    [
+      "Certified",
+      "Two publishers have signed the totals. Until then the results are unofficial. They are no longer certified if a figure or a name changes.",
+    ],
   ],
 
   column: table({
@@ -185,7 +181,6 @@ export const en = {
     final: "final alignment",
     delegates: "delegates",
   }),
-  standing: table({ silent: "not reported", received: "reported", verified: "verified", held: "under review" }),
   note: table({
     submission: "report",
     attest: "second entry",
@@ -235,7 +230,7 @@ export const en = {
   noneMissing: "All precincts have reported.",
   notReported: (units: string) => `Not reported (${units})`,
   inReview: (units: string) => `Under review (${units})`,
-  openTitle: "Missing or under review",
+  openTitle: "Not reported or under review",
   aboutReview:
     "Something on these precincts' sheets does not add up, or two reports differ. Headquarters checks them. Their figures are part of the results, and can still change.",
   noFigures: "There are no results here yet.",

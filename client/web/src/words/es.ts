@@ -75,13 +75,6 @@ export const es: Words = {
   explainImpossible:
     "Los números de estas hojas se contradicen, por ejemplo más votos que votantes. Cuentan tal como se reportaron hasta que se corrijan.",
   precinctsOf: (part, all) => `${part} de ${all} ${all === "1" ? "precinto" : "precintos"}`,
-  progress: {
-    verified: "con confirmación",
-    received: "con un reporte",
-    held: "en revisión",
-    unpublished: "con reporte, sin publicar",
-    silent: "sin reportar",
-  },
   state: {
     verified: "Confirmado",
     received: "Reportado una vez",
@@ -96,8 +89,6 @@ export const es: Words = {
   inOf: (part, all) => `${part} de ${all}`,
   tied: "Empate",
   noResults: "Sin resultados",
-  isWithheld: "Retenido",
-  notPublished: "Sin publicar",
   find: "Buscar un condado o precinto",
   leadIn: (set) => `${set}: ventaja, en puntos`,
   precinctsShown: "Precintos publicados",
@@ -184,7 +175,11 @@ export const es: Words = {
       "En revisión",
       "Algo no cuadra, o dos registros son distintos. Las cifras están en los totales y todavía pueden cambiar.",
     ],
-    ["Certificado", "Dos editores firmaron los totales. Hasta entonces los resultados no son oficiales."],
+    ["Sin publicar", "El precinto reportó, pero los editores no muestran sus cifras. No están en ningún total."],
+    [
+      "Certificado",
+      "Dos editores firmaron los totales. Hasta entonces los resultados no son oficiales. Dejan de estar certificados si cambia una cifra o un nombre.",
+    ],
   ],
 
   column: {
@@ -193,7 +188,6 @@ export const es: Words = {
     final: "alineación final",
     delegates: "delegados",
   },
-  standing: { silent: "sin reportar", received: "reportado", verified: "verificado", held: "en revisión" },
   note: {
     submission: "reporte",
     attest: "segunda lectura",

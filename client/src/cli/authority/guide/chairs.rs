@@ -137,7 +137,7 @@ fn secretary_in_english() -> Section {
         [
             "She scans her own card and copies the paper sheet, without looking at your numbers. If you share a phone, \
              press “Use another card” first.",
-            "If you agree, the page says “Verified”. If not, both compare with the paper and correct the mistake.",
+            "If you agree, the page says “Confirmed”. If not, both compare with the paper and correct the mistake.",
         ],
     )
 }
@@ -149,7 +149,7 @@ fn secretary_in_spanish() -> Section {
         [
             "Escanea su propia tarjeta y copia la hoja de papel, sin mirar los números de usted. Si comparten el \
              teléfono, pulse antes «Usar otra tarjeta».",
-            "Si coinciden, la página dice «Verificado». Si no, comparen con el papel y corrijan el error.",
+            "Si coinciden, la página dice «Confirmado». Si no, comparen con el papel y corrijan el error.",
         ],
     )
 }
@@ -164,7 +164,7 @@ fn answers_in_english() -> Section {
                 "You are done after the photograph.",
             ),
             (
-                "Received. Headquarters checks it.",
+                "Received. Under review.",
                 "Keep the paper sheet at hand. Headquarters may call you.",
             ),
             (
@@ -172,7 +172,7 @@ fn answers_in_english() -> Section {
                 "Somebody sent other numbers for your precinct. Headquarters compares them and may call you.",
             ),
             (
-                "Not confirmed yet",
+                "No receipt yet",
                 "Keep the page open. It tries again until it says “Received”.",
             ),
             ("Not accepted", "Correct the report, or call headquarters."),
@@ -194,7 +194,7 @@ fn answers_in_spanish() -> Section {
                 "Después de la foto, usted ha terminado.",
             ),
             (
-                "Recibido. La sede lo revisa.",
+                "Recibido. En revisión.",
                 "Tenga a mano la hoja de papel. Es posible que la sede le llame.",
             ),
             (
@@ -202,7 +202,7 @@ fn answers_in_spanish() -> Section {
                 "Alguien envió otros números de su precinto. La sede los compara, y es posible que le llame.",
             ),
             (
-                "Sin confirmar",
+                "Aún sin recibo",
                 "No cierre la página. Lo intenta otra vez hasta que diga «Recibido».",
             ),
             ("No aceptado", "Corrija el reporte o llame a la sede."),

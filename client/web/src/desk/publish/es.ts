@@ -28,8 +28,8 @@ export const es: PublishWords = {
     "Los reportes que lleguen después se cuentan y se marcan como tardíos. Los totales de este momento quedan en el registro.",
   official: "Estos resultados pasan a ser oficiales",
   open: {
-    missing: "Precintos sin reporte",
-    unpublished: "Incluidos, pero no publicados",
+    missing: "Precintos sin reportar",
+    unpublished: "Incluidos, pero sin publicar",
     review: "Revisiones abiertas, incluidas las pedidas",
     disputes: "Impugnaciones sin respuesta",
     decisions: "Decisiones que esperan al segundo revisor",

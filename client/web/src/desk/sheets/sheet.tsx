@@ -38,7 +38,7 @@ export function Sheet({ unit: id, desk, does, close }: { unit: string; desk: Des
   return (
     <section class="sheet" aria-label={unit.result.name}>
       <h2>{unit.result.name} <small>{id}</small> <button class="plain" type="button" onClick={close}>{say.sheets.close}</button></h2>
-      <p><strong>{words.standing[unit.result.standing] ?? unit.result.standing}</strong></p>
+      <p><strong>{!unit.result.released && unit.result.standing !== "silent" && `${words.state.unpublished} · `}{words.state[unit.result.standing]}</strong></p>
       {open.map((sentence) => <Says key={sentence} what="again">{sentence}</Says>)}
       {notes.items.map((item) => <p key={item.id}><Open item={item} desk={desk} people={notes.people} does={does} /></p>)}
       {isOnlyPaper && <Says what="again">{paper.adoptHint}</Says>}

@@ -40,7 +40,7 @@ export function Sheets({ desk, does }: { desk: Desk; does: Does }) {
   const choices = (of: (row: SheetRow) => readonly string[]): [string, string][] =>
     [...new Set(rows.flatMap(of))].filter((one) => one !== "").sort().map((one) => [one, one]);
   const selects: [keyof Filter, string, [string, string][]][] = [
-    ["state", say.sheets.state, STATES.map((state) => [state, words.standing[state] ?? state])],
+    ["state", say.sheets.state, STATES.map((state) => [state, words.state[state] ?? state])],
     ["county", say.sheets.county, choices(({ county }) => [county])],
     ["age", say.sheets.age, AGES.map((age) => [age, say.sheets.older(say.minutes(Number(age) * 60))])],
     ["channel", say.sheets.channel, CHANNELS.map((channel) => [channel, say.sheets.channels[channel]])],
@@ -77,7 +77,7 @@ function columns(open: (unit: string) => void, hasPaper: boolean): Column<SheetR
   return [
     { head: say.precinct, value: ({ name, county }) => `${county} ${name}`, cell: ({ unit, name }) => <button class="plain" type="button" onClick={() => open(unit)}>{name}</button> },
     { head: say.sheets.county, value: ({ county }) => county, cell: ({ county }) => county },
-    { head: say.sheets.state, value: ({ standing }) => STATES.indexOf(standing), cell: ({ standing }) => words.standing[standing] ?? standing },
+    { head: say.sheets.state, value: ({ standing }) => STATES.indexOf(standing), cell: ({ standing }) => words.state[standing] ?? standing },
     { head: say.room.since, value: since, isNumber: true, cell: (row) => { const age = since(row); return age === null ? "" : say.minutes(age); } },
     { head: say.sheets.channel, value: channel, cell: channel },
     { head: say.person, value: ({ people }) => people[0] ?? null, cell: ({ people }) => people.join(", ") },
