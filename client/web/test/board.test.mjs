@@ -8,9 +8,12 @@ import { load } from "./load.mjs";
 globalThis.navigator ??= { language: "en" };
 globalThis.location ??= new URL("http://127.0.0.1/");
 globalThis.document ??= { documentElement: {}, querySelector: () => null };
-const { headline, waitingHeadline, status, isCertified, rank, share, searchFor, ageOf, sentenceOf } = await load(`
+const SOURCES = `
   export * from "./board/headline.ts"; export * from "./board/ranking.ts"; export * from "./board/search.ts"; export { ageOf } from "./board/documents.ts";
-  export { share } from "./board/numbers.ts"; export * from "./words/index.ts";`);
+  export { share } from "./board/numbers.ts"; export * from "./words/index.ts";`;
+const { headline, waitingHeadline, status, rankingOf, share, searchFor, ageOf, sentenceOf } = await load(SOURCES);
+location.search = "?lang=es";
+const inSpanish = await load(SOURCES);
 
 const group = (name, more = {}) => ({
   id: name.toLowerCase(),
@@ -20,46 +23,78 @@ const group = (name, more = {}) => ({
   national: 0,
   ...more,
 });
-const progress = { units: 1_000, confirmed: 500, reported_once: 300, under_review: 20, unpublished: 0, impossible: 0 };
+const progress = {
+  units: 1_000,
+  confirmed: 500,
+  reported_once: 300,
+  under_review: 20,
+  unpublished: 0,
+  not_reported: 180,
+};
 const night = (values, more = {}, part = {}) => ({
-  sets: [{ id: "delegates", name: "", decimals: 4 }],
   groups: [group("Ann Ames"), group("Bo Best"), group("Write-ins")],
+  official: "unofficial",
   certified: null,
   withheld: [],
   first_results: null,
-  whole: { values: values.map((value) => [value]), progress: { ...progress, ...part } },
+  whole: {
+    values: values.map((value) => [value]),
+    rankings: [{ order: [1, 0, 2], leaders: 1, margin: 1 }],
+    progress: { ...progress, ...part },
+  },
   ...more,
 });
-const votes = { sets: [{ id: "result", name: "", decimals: 0 }] };
-const outlook = (leader, decided) => ({
+const outlook = (leader, decided, more = {}) => ({
   unreleased: false,
-  contests: [{ id: "state", leader, decided, units_open: 200 }],
+  contests: [{ id: "state", leader, decided, units_open: 200, questions: { silent: 180, held: 20 }, ...more }],
 });
 
-test("headline says who leads whom, and by how much", () => {
-  assert.equal(headline(night([100_000, 125_500, 0])), "Best leads Ames by 2.6 state delegates");
-  assert.equal(headline(night([125_166, 125_500, 0])), "Best leads Ames by 0.03 state delegates");
-  assert.equal(headline(night([7, 7, 0])), "Ames and Best are tied");
-  assert.equal(headline(night([28_605, 29_839, 0], votes)), "Best leads Ames by 1,234 votes");
+const CASES = JSON.parse(readFileSync(new URL("../../../crates/caucus/tests/sentences.json", import.meta.url), "utf8"));
+const totalsOf = ({ groups, headline }) => ({ groups, whole: { headline } });
+
+test("headline prints the node's sentences in English", () => {
+  assert.ok(CASES.length >= 15);
+  for (const one of CASES) {
+    assert.deepEqual(
+      headline(totalsOf(one)),
+      one.headline.map(({ text }) => text),
+    );
+  }
 });
 
-test("headline never has write-ins in the lead, and marks a leader who has withdrawn", () => {
-  assert.equal(headline(night([5, 6, 900], votes)), "Best leads Ames by 1 vote");
-  assert.equal(headline(night([0, 0, 9], votes)), "All votes so far are write-ins");
-  const groups = [group("Ann Ames"), group("Bo Best", { withdrawn: true })];
-  assert.equal(headline(night([5, 7], { ...votes, groups })), "Best, who has withdrawn, leads Ames by 2 votes");
+test("headline translates every sentence of the nodes, with its whole names in their order and its number", () => {
+  for (const one of CASES) {
+    for (const [at, { groups, number, text }] of one.headline.entries()) {
+      const sentence = inSpanish.headline(totalsOf(one))[at];
+      assert.notEqual(sentence, text);
+      assert.doesNotMatch(sentence, /undefined/);
+      const named = groups.map((id) => one.groups.find((group) => group.id === id));
+      const names = named.map(({ name, withdrawn }) => (withdrawn ? `${name} \\(se retiró\\)` : name));
+      assert.match(sentence, new RegExp(names.join(".+")));
+      assert.equal(/\d[\d,.]*/.exec(sentence)?.[0] ?? "", number, sentence);
+    }
+  }
 });
 
-test("rank shortens only names that stay clear", () => {
-  const names = ["Ann Birch", "Bo Birch", "Cy Cole", "María García López", "Blank ballots", "Option A", "Uncommitted"];
-  assert.deepEqual(
-    rank(
-      names.map((name) => group(name)),
-      { values: [] },
-      0,
-    ).rows.map(({ short }) => short),
-    names.with(2, "Cole"),
-  );
+test("headline in Spanish has singular and plural, and keeps an unknown sentence in English", () => {
+  const said = (kind, groups, number) =>
+    inSpanish.headline(
+      totalsOf({ groups: night([]).groups, headline: [{ kind, groups, number, text: "As sent" }] }),
+    )[0];
+  assert.equal(said("leads_by_votes", ["bo best", "ann ames"], "1"), "Bo Best supera a Ann Ames por 1 voto");
+  assert.equal(said("being_checked", [], "2"), "Aún nadie va primero: se comprueban 2 precintos");
+  assert.deepEqual([said("seats", [], "2"), said("unopposed", ["unknown"], "")], ["As sent", "As sent"]);
+});
+
+test("rankingOf follows the node, and names no leader while a precinct is being checked", () => {
+  const { groups, whole } = night([1, 2, 9]);
+  const names = (area) => {
+    const { rows, leaders } = rankingOf(groups, area, 0);
+    return [rows, leaders].map((list) => list.map(({ name }) => name).join(", "));
+  };
+  assert.deepEqual(names(whole), ["Bo Best, Ann Ames, Write-ins", "Bo Best"]);
+  assert.deepEqual(names({ ...whole, being_checked: [{ id: "P-1" }] }), ["Bo Best, Ann Ames, Write-ins", ""]);
+  assert.deepEqual(names({ values: whole.values }), ["Ann Ames, Bo Best, Write-ins", ""], "an earlier release");
 });
 
 test("waitingHeadline tells a hold from results that were never published", () => {
@@ -78,20 +113,34 @@ test("waitingHeadline tells a hold from results that were never published", () =
 
 test("status says what can change only of the leader that the page shows", () => {
   const totals = night([1, 2, 0]);
-  assert.equal(status(totals, outlook("bo best", false)), "82% of precincts are in. The lead can still change.");
-  assert.match(status(totals, outlook("bo best", true)), /No precinct .* can change who leads\.$/);
+  assert.equal(
+    status(totals, outlook("bo best", true)),
+    "No precinct that is missing or under review can change this. 82% of precincts are in.",
+  );
   assert.equal(status(totals, outlook("ann ames", true)), "82% of precincts are in.");
   assert.equal(status(totals, { ...outlook("bo best", true), unreleased: true }), "82% of precincts are in.");
 });
 
+test("status says why the lead can change", () => {
+  const said = (more, pages = { status }) => pages.status(night([1, 2, 0]), outlook("bo best", false, more));
+  assert.equal(
+    said({}),
+    "This can still change. 180 precincts have not reported and 20 are under review. 82% of precincts are in.",
+  );
+  const few = { questions: { unreleased: 1, disputed: 2, coin: 1 }, units_unbounded: 3 };
+  assert.match(said(few), / 1 precinct is not published, 2 are disputed and 1 has a tie to settle\. .* unknown for 3 /);
+  assert.match(said(few, inSpanish), / 1 precinto está sin publicar, 2 están impugnados y 1 tiene un empate por /);
+  assert.equal(said({ questions: undefined }), "This can still change. 82% of precincts are in.", "an earlier release");
+});
+
 test("status of certified results names what was open, and never that the lead can change", () => {
-  const certified = { time: Date.UTC(2020, 1, 9, 18) / 1000, corrected: false };
+  const certified = { time: Date.UTC(2020, 1, 9, 18) / 1000 };
   const expected =
     /^Certified on February 9, 2020 \(\d+:\d\d.+\)\. 180 precincts have not reported\. 20 precincts are included while under review\.$/;
-  assert.match(status(night([1, 2, 0], { certified }), outlook("bo best", false)), expected);
-  const corrected = night([1, 2, 0], { certified: { ...certified, corrected: true } });
+  assert.match(status(night([1, 2, 0], { certified, official: "certified" }), outlook("bo best", false)), expected);
+  const corrected = night([1, 2, 0], { certified, official: "corrected" });
   assert.match(status(corrected, null), /corrected after their certification on February 9, 2020 \(.+\)\.$/);
-  assert.deepEqual([corrected, night([1, 2, 0], { certified }, { unpublished: 1 })].map(isCertified), [false, false]);
+  assert.doesNotMatch(status(night([1, 2, 0], { certified, official: "withheld" }), null), /Certified/);
 });
 
 test("a share has one decimal, and is 100% of all alone", () => {

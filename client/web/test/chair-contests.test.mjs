@@ -144,12 +144,12 @@ async function checkReceipts(code) {
   const { code: certification } = JSON.parse(tally(`certify --json ${night.both("publisher")} 2>/dev/null`));
   await page.goto(`${night.pages}/check#code=${certification.replaceAll(/\W/g, "")}`);
   await page.getByRole("heading", { name: "House district 2" }).waitFor();
-  const ranked = await page
+  const totals = await page
     .locator("section:has(h3)")
     .evaluateAll((all) =>
       all.map((one) => [...one.querySelectorAll("tbody :is(th, td)")].map((cell) => cell.textContent).join(" ")),
     );
-  assert.deepEqual(ranked, ["Ash 29 Elm 25 Zoë Box 4", "Yes 40 No 8", "Oak 25 Fir 22", "Yew 7 Ash 2"]);
+  assert.deepEqual(totals, ["Ash 29 Zoë Box 4 Elm 25", "No 8 Yes 40", "Fir 22 Oak 25", "Ash 2 Yew 7"]);
   await hold(page, "contests-certified");
 }
 

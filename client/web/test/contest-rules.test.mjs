@@ -99,10 +99,10 @@ test("edited renames and adds within one contest, and renames a contest", () => 
   assert.deepEqual([cellsOf(ofUnit(rules, "s1")).length, cellsOf(ofUnit(rules, "s2")).length], [11, 10]);
 });
 
-test("rowsOf ranks certified totals within their contest", () => {
+test("rowsOf lists the certified totals of one contest in the order of the paper", () => {
   const text = "row governor.ash 5 5/1\nrow governor.elm 9 9/1\nrow house-2.ash 7 7/1\nrow house.fir 8 8/1\n";
-  const ranked = (id) => pages.rowsOf(partOf(whole, id), pages.totalsIn({ text })).map(({ group }) => group);
-  assert.deepEqual([ranked("governor"), ranked("house")], [["elm", "ash"], ["fir"]]);
+  const listed = (id) => pages.rowsOf(partOf(whole, id), pages.totalsIn({ text })).map(({ group }) => group);
+  assert.deepEqual([listed("governor"), listed("house")], [["ash", "elm"], ["fir"]]);
 });
 
 test("openFindingsOf keeps the same finding of two contests apart", () => {

@@ -268,7 +268,7 @@ test("a sheet that is not under review can be opened, and its correction names t
   }
   await pedro.getByText(publish.isCertified.certified).first().waitFor();
   await pedro.getByLabel(publish.kinds.hold, { exact: true }).check();
-  await pedro.getByText(publish.hidesCertified).waitFor();
+  await pedro.getByText(publish.isCertified.withheld).waitFor();
   await ana.getByText(say.afterCertification).waitFor();
 
   const { units } = await (await fetch(new URL("/v1/results?units=true", kept.board))).json();
@@ -296,7 +296,7 @@ test("a sheet that is not under review can be opened, and its correction names t
   await button(paula, publish.sign).click();
   await button(pedro, publish.signToo).click();
   const outcome = pedro.locator("p.done");
-  await outcome.getByText(publish.hidesCertified).waitFor();
+  await outcome.getByText(publish.isCertified.withheld).waitFor();
   await openSheet(rita, unit);
   await button(rita, say.correct).click();
   await rita.getByLabel(`${winner.name}, ${say.first}`).fill(String(winner.first_alignment + 1));

@@ -273,7 +273,7 @@ test("chairs and desks work under embargo, and the public sees figures once two 
     assert.deepEqual(unexpected, []);
     await takeBack(paula, pedro);
     await release(paula, pedro);
-    await sees(results, en.leadsByVotes("Best", "Pena", "709"));
+    await sees(results, "Bo Best leads Ana Pena by 709 votes");
     await sees(results, "22, not 20", "released");
     await results.goto(`${night.pages}/#corrections`);
     await sees(results, en.reviewEnded, "changes");

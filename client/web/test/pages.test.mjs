@@ -63,14 +63,29 @@ test("before the first report there is a sentence and no list of zeros", async (
   await page.route("**/v1/page/events", (route) => route.fulfill({ status: 429, body: "no place" }));
   await page.route("**/v1/page/totals", async (route) => {
     const totals = await (await route.fetch()).json();
-    const progress = { units: totals.whole.progress.units, confirmed: 0, reported_once: 0, under_review: 0, unpublished: 0, impossible: 0 };
-    return route.fulfill({ json: { ...totals, whole: { ...totals.whole, values: [], progress } } });
+    const progress = { units: totals.whole.progress.units, confirmed: 0, reported_once: 0, under_review: 0, unpublished: 0, not_reported: totals.whole.progress.units, impossible: 0 };
+    return route.fulfill({ json: { ...totals, whole: { ...totals.whole, values: [], rankings: [], headline: [], progress } } });
   });
   await page.goto(kept.board);
   await page.getByText("No precinct has reported yet").waitFor();
   await hold(page, "board-before");
   assert.equal(await page.locator(".bars, .counties").count(), 0);
   await page.context().close();
+});
+
+test("the documents of an earlier release give the figures in the order of the paper, and no leader", async () => {
+  const later = ["rankings", "headline", "being_checked", "official", "question", "questions", "can_lead", "not_reported"];
+  const page = await open(browser, "about:blank", { size: DESK });
+  await page.route("**/v1/page/events", (route) => route.fulfill({ status: 429, body: "no place" }));
+  await page.route(/\/v1\/(page\/(totals|counties)|outlook)$/, async (route) => {
+    const json = JSON.parse(await (await route.fetch()).text(), (key, value) => (later.includes(key) ? undefined : value));
+    return route.fulfill({ json });
+  });
+  await page.goto(kept.board);
+  await page.locator(".counties").getByText(en.noLeader).first().waitFor();
+  const { groups } = await (await fetch(new URL("/v1/page/totals", kept.board))).json();
+  assert.deepEqual(await page.locator(".bars tbody th > span").allTextContents(), groups.map(({ name }) => name));
+  assert.deepEqual([await page.locator("h1").textContent(), page.faults], [en.board, []]);
 });
 
 test("every number leads to its unit, and the unit to its receipt", async () => {

@@ -53,8 +53,8 @@ test("publishers see every contest before they sign, and a campaign disputes two
   night.send("submit", "P-1", [50, 30, 19, 1, 20, 28, 2, 25, 25, 0]);
   night.send("submit", "P-2", [40, 5, 35, 0, 30, 10, 0, 1, 38, 1]);
   const page = await signIn();
-  await lines(page, "Governor", say.lead(["Elm"]));
-  await lines(page, "House district 1", say.lead(["Fir", "Oak"]));
+  await lines(page, "Governor", "Elm leads Ash by 19 votes.");
+  await lines(page, "House district 1", "Fir and Oak are tied.");
 
   // The effect of a publish can be read without a key, and must then have no figure.
   const publish = "publish --all --reason first";
@@ -66,7 +66,7 @@ test("publishers see every contest before they sign, and a campaign disputes two
   await page.getByLabel(say.scopes.unit, { exact: true }).check();
   await page.getByPlaceholder(atDesk.findPrecinct).fill("P-2");
   await page.getByRole("button").filter({ hasText: "South" }).first().click();
-  await lines(page, "Governor", say.leadChanges(say.lead(["Elm"]), say.lead(["Ash"])));
+  await lines(page, "Governor", say.leadChanges("Elm leads Ash by 19 votes.", "Ash leads Elm by 11 votes."));
   await hold(page, "contests-hold");
 
   writeFileSync(night.path("ours.csv"), "id,Governor Ash,Yes,Governor rejected,Yew\nP-1,50,28,0,\nP-2,5,11,0,37\n");

@@ -35,7 +35,9 @@ export function AllChanges({ totals }: { totals: Totals }) {
   return (
     <>
       <h1>{words.changes}</h1>
-      {totals.certified?.corrected === true && <p>{words.correctedSince(momentOf(totals.certified.time))}</p>}
+      {totals.official === "corrected" && totals.certified !== null && (
+        <p>{words.correctedSince(momentOf(totals.certified.time))}</p>
+      )}
       {found === null ? (
         <p role="status">{words.waitingForNode}</p>
       ) : (

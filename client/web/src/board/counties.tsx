@@ -5,7 +5,7 @@ import { addressOfArea } from "./addresses.ts";
 import type { Area, Counties, Totals } from "./documents.ts";
 import { UnitList, useFoundUnits } from "./lists.tsx";
 import { count, margin, share } from "./numbers.ts";
-import { colourOf, type DataSet, publishedIn, type Row, rank } from "./ranking.ts";
+import { colourOf, type DataSet, publishedIn, type Row, rankingOf } from "./ranking.ts";
 import { searchFor } from "./search.ts";
 import { SearchHeading } from "./search-heading.tsx";
 
@@ -28,7 +28,7 @@ export function CountyTable({
   const areas = isSearch ? searchFor(typed, all, ({ name }) => name) : all;
   const nameOf = (area: string): string => all.find(({ id }) => id === area)?.name ?? "";
   const units = useFoundUnits(typed, totals, nameOf);
-  const leaders = rank(totals.groups, totals.whole, set.at)
+  const leaders = rankingOf(totals.groups, totals.whole, set.at)
     .rows.filter(({ value }) => value > 0)
     .slice(0, COLUMNS);
   const isCut = !isWhole && !isSearch && all.length > FIRST + 1;
@@ -43,9 +43,9 @@ export function CountyTable({
               <th scope="col" class="left">
                 {words.leadIn(set.name)}
               </th>
-              {leaders.map(({ id, short }) => (
-                <th key={id} scope="col" class="wider">
-                  {short}
+              {leaders.map(({ id, name }) => (
+                <th key={id} scope="col" class="wider" translate={false}>
+                  {name}
                 </th>
               ))}
               <th scope="col">{words.precinctsShown}</th>
@@ -86,10 +86,10 @@ function County({
   columns: readonly Row[];
   isFurther: boolean;
 }) {
-  const { rows, sum, leaders, lead } = rank(totals.groups, area, set.at);
+  const { rows, sum, leaders, margin: lead } = rankingOf(totals.groups, area, set.at);
   const [leader] = leaders;
   const [published, { units, unpublished, impossible }] = [publishedIn(area.progress), area.progress];
-  const nothing = published > 0 ? words.noResults : words.state[unpublished > 0 ? "unpublished" : "silent"];
+  const nothing = published > 0 ? words.noLeader : words.state[unpublished > 0 ? "unpublished" : "silent"];
   return (
     <tr class={isFurther ? "further" : ""}>
       <th scope="row">
@@ -101,11 +101,11 @@ function County({
         {leader === undefined ? (
           <span class="soft">{nothing}</span>
         ) : leaders.length > 1 ? (
-          `${words.tied}: ${leaders.map(({ short }) => short).join(", ")}`
+          `${words.tied}: ${leaders.map(({ name }) => name).join(", ")}`
         ) : (
           <>
             <i class={`dot ${colourOf(leader)}`} />
-            {leader.short} <b>+{margin((100 * lead) / sum)}</b>
+            {leader.name} <b>+{margin((100 * lead) / sum)}</b>
           </>
         )}
         {impossible > 0 && "†"}

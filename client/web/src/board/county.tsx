@@ -1,5 +1,6 @@
 /** One county, or one pool of satellites: its candidates beside its precincts. */
 import { contestWords } from "../words/contests.ts";
+import { withFullStops } from "../words/headline.ts";
 import { words } from "../words/index.ts";
 import { addressOfArea, addressOfContest } from "./addresses.ts";
 import { type Area, type Precincts, pathOf, type Totals, useKnown } from "./documents.ts";
@@ -25,7 +26,7 @@ export function CountyPage({ totals, area, choice }: { totals: Totals; area: Are
       {totals.embargoed ? (
         <EmbargoLine totals={totals} />
       ) : (
-        <p class="status">{hasFigures ? `${headline(totals, area)}.` : missing}</p>
+        <p class="status">{hasFigures ? withFullStops(headline(totals, area)) : missing}</p>
       )}
       {area.progress.unpublished > 0 && <Holds holds={totals.withheld.filter(({ scope }) => scopes.includes(scope))} />}
       <div class="upper">

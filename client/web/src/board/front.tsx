@@ -1,6 +1,7 @@
 /** The front page: the headline, the candidates beside the map, and the counties beside the corrections. */
 import type { Outlook } from "../api.ts";
 import { contestWords } from "../words/contests.ts";
+import { withFullStops } from "../words/headline.ts";
 import { words } from "../words/index.ts";
 import { CONTEST, withContest } from "./addresses.ts";
 import { NewestChanges } from "./changes.tsx";
@@ -13,14 +14,15 @@ import { MapOfCounties } from "./map.tsx";
 import { count } from "./numbers.ts";
 import { ProgressBar } from "./progress.tsx";
 import { type Choice, Race } from "./race.tsx";
-import { isQuestion, WRITE_INS } from "./ranking.ts";
 import { EmbargoLine, Holds } from "./state.tsx";
 
 export function Front({ totals, counties, choice }: { totals: Totals; counties: Counties | null; choice: Choice }) {
   const outlook = useKnown<Outlook>(ARCHIVED_AT === null ? withContest("/v1/outlook", CONTEST) : null, totals);
+  const [lead = words.board, ...remarks] = headline(totals);
   return (
     <>
-      <h1 class="lead">{headline(totals)}</h1>
+      <h1 class="lead">{lead}</h1>
+      {remarks.length > 0 && <p class="remark">{withFullStops(remarks)}</p>}
       <p class="status">{status(totals, outlook)}</p>
       <Holds holds={totals.withheld} />
       <div class="upper">
@@ -41,7 +43,7 @@ export function Front({ totals, counties, choice }: { totals: Totals; counties: 
 
 /** The front page while nothing is published. */
 export function Waiting({ totals }: { totals: Totals }) {
-  const candidates = totals.groups.filter(({ id }) => id !== WRITE_INS);
+  const candidates = totals.groups.filter(({ can_lead: canLead = true }) => canLead);
   return (
     <div class="waiting">
       <h1 class="lead">{waitingHeadline(totals, new Date())}</h1>
@@ -52,7 +54,7 @@ export function Waiting({ totals }: { totals: Totals }) {
         <ProgressBar progress={totals.whole.progress} isEmbargoed={totals.embargoed} />
         {totals.national > 0 && <p class="notes">{words.atStake(count(totals.national))}</p>}
       </div>
-      <h2>{isQuestion(totals) ? contestWords.answers : words.candidates}</h2>
+      <h2>{totals.question ? contestWords.answers : words.candidates}</h2>
       <ul class="places">
         {candidates.sort(byName).map(({ id, name, withdrawn }) => (
           <li key={id}>

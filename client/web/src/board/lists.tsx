@@ -4,7 +4,6 @@ import { language, words } from "../words/index.ts";
 import { addressOfArea, addressOfUnit } from "./addresses.ts";
 import { type Area, type ListedUnit, type Precincts, pathOf, type Totals, useKnown } from "./documents.ts";
 import { count } from "./numbers.ts";
-import { missingIn } from "./ranking.ts";
 import { searchFor } from "./search.ts";
 
 const alphabet = new Intl.Collator(language, { numeric: true });
@@ -73,12 +72,12 @@ export function OpenUnits({ totals, areas }: { totals: Totals; areas: readonly A
       ) : (
         <ul class="places">
           {areas
-            .filter(({ progress }) => missingIn(progress) > 0)
+            .filter(({ progress }) => progress.not_reported > 0)
             .map(({ id, name, progress }) => (
               <li key={id}>
                 <a href={addressOfArea(id)}>{name}</a>
                 <small>
-                  {count(missingIn(progress))} {words.progress.silent}
+                  {count(progress.not_reported)} {words.afterNumber(words.state.silent ?? "", progress.not_reported)}
                 </small>
               </li>
             ))}

@@ -12,7 +12,6 @@ import { CountyPage } from "./county.tsx";
 import { DisputesPage } from "./disputes.tsx";
 import { ARCHIVED_AT, type Counties, type Lag, Lags, PRESS_FILE, pathOf, type Totals, useKnown } from "./documents.ts";
 import { Front, Method, Waiting } from "./front.tsx";
-import { isCertified } from "./headline.ts";
 import { OpenUnits } from "./lists.tsx";
 import { useLive } from "./live.ts";
 import { Overview } from "./overview.tsx";
@@ -136,9 +135,8 @@ function Part({ totals, state }: { totals: Totals; state: ComponentChildren }) {
 const Footer = ({ totals }: { totals: Totals }) => (
   <>
     <p>
-      {words.everyFigure}{" "}
-      {!isCertified(totals) &&
-        (totals.certified?.corrected === false ? words.certifiedButWithheld : words.notCertified)}
+      {words.everyFigure} {totals.official === "withheld" && words.certifiedButWithheld}
+      {(totals.official === "unofficial" || totals.official === "corrected") && words.notCertified}
       <span class="printed"> {location.host}</span>
     </p>
     <p class="quiet">

@@ -6,7 +6,7 @@ import { words } from "../words/index.ts";
 import { addressOfArea } from "./addresses.ts";
 import type { Area, Totals } from "./documents.ts";
 import { count, share } from "./numbers.ts";
-import { colourOf, type DataSet, isQuestion, publishedIn, type Ranking, rank } from "./ranking.ts";
+import { colourOf, type DataSet, publishedIn, type Ranking, rankingOf } from "./ranking.ts";
 
 /** The number of large counties that are named, and the distance that their names need, in units of the map. */
 const [NAMED, APART_X, APART_Y] = [4, 130, 36];
@@ -14,11 +14,12 @@ const [NAMED, APART_X, APART_Y] = [4, 130, 36];
 const SHADES = [0, 1, 2] as const;
 
 /** A lead of 5 points has the second shade, and one of 10 the third. */
-const shadeOf = ({ lead, sum }: Ranking): number => Number(20 * lead >= sum) + Number(10 * lead >= sum);
+const shadeOf = ({ margin, sum }: Ranking): number => Number(20 * margin >= sum) + Number(10 * margin >= sum);
 
 function lookOf(ranking: Ranking): string {
   const [leader, tied] = ranking.leaders;
-  return leader === undefined ? "nobody" : tied === undefined ? `${colourOf(leader)} shade${shadeOf(ranking)}` : "tie";
+  if (leader === undefined) return ranking.sum === 0 ? "nobody" : "uncalled";
+  return tied === undefined ? `${colourOf(leader)} shade${shadeOf(ranking)}` : "tie";
 }
 
 export function MapOfCounties({ totals, areas, set }: { totals: Totals; areas: readonly Area[]; set: DataSet }) {
@@ -32,7 +33,7 @@ export function MapOfCounties({ totals, areas, set }: { totals: Totals; areas: r
     );
   }, [state]);
   if (map === null || !areas.every(({ id }) => id in map.paths)) return null;
-  const ranked = areas.map((area) => ({ area, ranking: rank(totals.groups, area, set.at) }));
+  const ranked = areas.map((area) => ({ area, ranking: rankingOf(totals.groups, area, set.at) }));
   const card = ranked.find(({ area }) => area.id === selected);
   // A finger selects a county, and the card has the link. A mouse has selected it before the click.
   const pressed = ({ pointerType, button }: PointerEvent, id: string): void => {
@@ -45,7 +46,7 @@ export function MapOfCounties({ totals, areas, set }: { totals: Totals; areas: r
   return (
     <figure class="atlas">
       <figcaption>
-        <h2>{isQuestion(totals) ? contestWords.answerByCounty : words.whoLeads}</h2>
+        <h2>{totals.question ? contestWords.answerByCounty : words.whoLeads}</h2>
         <small class="wider quiet">{words.selectCounty}</small>
       </figcaption>
       <div class="sheet" onPointerLeave={(event) => hovered(event, null)}>
@@ -111,7 +112,7 @@ function Card({ map, area, ranking: { rows, sum } }: { map: CountyMap; area: Are
           <p key={row.id}>
             <span>
               <i class={`dot ${colourOf(row)}`} />
-              {row.short}
+              {row.name}
             </span>
             <b>{share(row.value, sum)}</b>
           </p>
@@ -122,13 +123,15 @@ function Card({ map, area, ranking: { rows, sum } }: { map: CountyMap; area: Are
 
 function Key({ totals, set, rankings }: { totals: Totals; set: DataSet; rankings: readonly Ranking[] }) {
   const leads = (id: string): boolean => rankings.some(({ leaders }) => leaders.length === 1 && leaders[0]?.id === id);
-  const leaders = rank(totals.groups, totals.whole, set.at).rows.filter(({ id }) => leads(id));
-  const uncoloured = leaders.filter(({ colour }) => colour === null).map(({ short }) => short);
+  const leaders = rankingOf(totals.groups, totals.whole, set.at).rows.filter(({ id }) => leads(id));
+  const uncoloured = leaders.filter(({ colour }) => colour === null).map(({ name }) => name);
   const ramps = [
-    ...leaders.filter(({ colour }) => colour !== null).map((row) => ({ name: row.short, colour: colourOf(row) })),
+    ...leaders.filter(({ colour }) => colour !== null).map((row) => ({ name: row.name, colour: colourOf(row) })),
     ...(uncoloured.length === 0 ? [] : [{ name: uncoloured.join(", "), colour: "others" }]),
   ];
-  const plain = (["tie", "nobody"] as const).filter((look) => rankings.some((ranking) => lookOf(ranking) === look));
+  const plain = Object.entries({ tie: words.tied, uncalled: words.noLeader, nobody: words.nonePublished }).filter(
+    ([look]) => rankings.some((ranking) => lookOf(ranking) === look),
+  );
   return (
     <>
       <ul class="ramps">
@@ -142,9 +145,9 @@ function Key({ totals, set, rankings }: { totals: Totals; set: DataSet; rankings
             </span>
           </li>
         ))}
-        {plain.map((look) => (
+        {plain.map(([look, meaning]) => (
           <li key={look}>
-            {look === "tie" ? words.tied : words.nonePublished}
+            {meaning}
             <span class={look}>
               <i />
             </span>

@@ -2,17 +2,18 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { contestWords } from "../words/contests.ts";
+import { sentencesOf } from "../words/headline.ts";
 import { words } from "../words/index.ts";
 import { addressOfArea, addressOfContest, OPEN } from "./addresses.ts";
 import { NewestChanges } from "./changes.tsx";
 import { ARCHIVED_AT, type Area, type Contest, type Totals } from "./documents.ts";
 import { AllEdits } from "./edits.tsx";
-import { leadOf, status, waitingHeadline } from "./headline.ts";
+import { status, waitingHeadline } from "./headline.ts";
 import { UnitList, useFoundUnits } from "./lists.tsx";
 import { count, share } from "./numbers.ts";
 import { CheckedAgainstPaper } from "./paper.tsx";
 import { ProgressBar } from "./progress.tsx";
-import { colourOf, hasResults, isYesOrNo, rank } from "./ranking.ts";
+import { colourOf, hasResults } from "./ranking.ts";
 import { searchFor } from "./search.ts";
 import { SearchHeading } from "./search-heading.tsx";
 import { EmbargoLine, Holds } from "./state.tsx";
@@ -76,10 +77,9 @@ function Opening({ totals, contests }: { totals: Totals; contests: number }): JS
 
 function ContestCard({ contest }: { contest: Contest }): JSX.Element {
   const { id, name, candidates, precincts, released_precincts: published } = contest;
-  const groups = candidates.map((candidate) => ({ ...candidate, national: 0 }));
-  const ranking = rank(groups, { values: candidates.map(({ votes }) => [votes]) }, 0);
-  const rows = ranking.sum === 0 ? [] : ranking.rows.slice(0, SHOWN);
-  const more = rows.length === 0 ? 0 : ranking.rows.length - rows.length;
+  const sum = candidates.reduce((all, { votes }) => all + votes, 0);
+  const rows = sum === 0 ? [] : candidates.slice(0, SHOWN);
+  const more = rows.length === 0 ? 0 : candidates.length - rows.length;
   return (
     <li>
       <h3>
@@ -87,15 +87,17 @@ function ContestCard({ contest }: { contest: Contest }): JSX.Element {
           {name}
         </a>
       </h3>
-      <p class="leads">{published === 0 ? words.nonePublished : leadOf(ranking, 1, isYesOrNo(groups))}</p>
+      <p class="leads">
+        {published === 0 ? words.nonePublished : sentencesOf(contest.headline, candidates).join(". ")}
+      </p>
       {rows.map((row) => (
         <p key={row.id} class="candidate">
           <span>
             <span translate={false}>{row.name}</span> {row.withdrawn && <small class="tag">{words.withdrawn}</small>}
           </span>
-          <small>{count(row.value)}</small>
-          <b>{share(row.value, ranking.sum)}</b>
-          <i class={colourOf(row)} style={{ width: `${(100 * row.value) / ranking.sum}%` }} />
+          <small>{count(row.votes)}</small>
+          <b>{share(row.votes, sum)}</b>
+          <i class={colourOf(row)} style={{ width: `${(100 * row.votes) / sum}%` }} />
         </p>
       ))}
       {contest.impossible > 0 && (

@@ -14,7 +14,6 @@ import { Award } from "./award.tsx";
 import { ARCHIVED_AT, type Precinct, type PrecinctSheet, pathOf, type Totals, useDocument } from "./documents.ts";
 import { count, oneDecimal } from "./numbers.ts";
 import { PaperOfPrecinct } from "./paper.tsx";
-import { isYesOrNo } from "./ranking.ts";
 import { EmbargoLine } from "./state.tsx";
 
 export function PrecinctPage({ id, totals }: { id: string; totals: Totals }) {
@@ -128,7 +127,7 @@ function Published({ precinct, sheet, totals }: { precinct: Precinct; sheet: Pre
   );
 }
 
-/** The table of one contest, or of an election without contests. */
+/** The table of one contest, or of an election without contests, in the order of the paper. */
 function Figures({ rules, sheet, totals }: { rules: Rules; sheet: PrecinctSheet; totals: Totals }) {
   const { form, award, groups, contest } = rules;
   const number = (group: string, column: string): number =>
@@ -137,16 +136,14 @@ function Figures({ rules, sheet, totals }: { rules: Rules; sheet: PrecinctSheet;
     contest === null
       ? totals.groups.some((group) => group.id === id && group.withdrawn)
       : sheet.withdrawn?.includes(wholeGroup(rules, id)) === true;
-  const weight = (group: string): number => form.result.reduce((sum, column) => sum + number(group, column), 0);
-  const rows = groups
-    .filter(({ id }) => contest !== null || form.columns.some((column) => number(id, column.id) > 0))
-    .sort((one, other) => weight(other.id) - weight(one.id));
+  const rows = groups.filter(({ id }) => contest !== null || form.columns.some((column) => number(id, column.id) > 0));
+  const isQuestion = groups.some(({ id }) => sheet.answers?.includes(wholeGroup(rules, id)));
   return (
     <section class="scroll" tabIndex={0} aria-label={contest?.name ?? words.sheet}>
       <table class="precinct">
         <thead>
           <tr>
-            <th scope="col">{contest !== null && isYesOrNo(groups) ? contestWords.answer : words.candidate}</th>
+            <th scope="col">{isQuestion ? contestWords.answer : words.candidate}</th>
             {form.columns.map(({ id, name }) => (
               <th key={id} scope="col">
                 {name || words.heads[id as keyof typeof words.heads]}

@@ -1,9 +1,9 @@
-/** One bar that shows how many precincts are confirmed, reported once, under review and not in. */
+/** One bar that shows how many precincts are confirmed, reported once, under review, not published and not reported. */
 import { words } from "../words/index.ts";
 import { OPEN } from "./addresses.ts";
 import type { Progress } from "./documents.ts";
 import { count } from "./numbers.ts";
-import { missingIn, publishedIn } from "./ranking.ts";
+import { publishedIn } from "./ranking.ts";
 
 interface Props {
   progress: Progress;
@@ -18,7 +18,8 @@ export function ProgressBar({ progress, hasLinks = true, isEmbargoed = false }: 
     ["received", progress.reported_once],
     ["held", progress.under_review],
     ["unpublished", progress.unpublished],
-    ["silent", missingIn(progress)],
+    // A node of an earlier release does not count these.
+    ["silent", progress.not_reported ?? progress.units - publishedIn(progress) - progress.unpublished],
   ] as const;
   const parts = all.filter(([, units]) => units > 0);
   return (
@@ -37,7 +38,7 @@ export function ProgressBar({ progress, hasLinks = true, isEmbargoed = false }: 
         {parts.map(([state, units]) => {
           const text = (
             <>
-              <b>{count(units)}</b> {words.progress[state]}
+              <b>{count(units)}</b> {words.afterNumber(words.state[state] ?? state, units)}
             </>
           );
           return (

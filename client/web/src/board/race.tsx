@@ -7,7 +7,7 @@ import type { Area, Totals } from "./documents.ts";
 import { count, share } from "./numbers.ts";
 import { CheckedAgainstPaper } from "./paper.tsx";
 import { ProgressBar } from "./progress.tsx";
-import { colourOf, type DataSet, isQuestion, type Row, rank, setsOf } from "./ranking.ts";
+import { colourOf, type DataSet, type Row, rankingOf, setsOf } from "./ranking.ts";
 
 /** The number of candidates on the first screen. */
 const LEADERS = 5;
@@ -21,7 +21,7 @@ export function Race({ totals, area, choice }: { totals: Totals; area: Area; cho
   const { set } = choice;
   const sets = setsOf(totals);
   const isWhole = area === totals.whole;
-  const national = isWhole ? totals.groups.filter((group) => group.national > 0) : [];
+  const national = isWhole ? rankingOf(totals.groups, area, 0).rows.filter((group) => group.national > 0) : [];
   const { impossible } = area.progress;
   const panel = sets.length > 1 ? { role: "tabpanel" as const, "aria-labelledby": `tab-${set.id}` } : {};
   return (
@@ -38,11 +38,7 @@ export function Race({ totals, area, choice }: { totals: Totals; area: Area; cho
             <span class="wider">* {words.ofNational(count(totals.national))} </span>
             <span class="narrower">
               {words.nationalAre(count(totals.national))}{" "}
-              {national
-                .sort((one, other) => other.national - one.national)
-                .map((group) => `${group.name} ${group.national}`)
-                .join(", ")}
-              .{" "}
+              {national.map((group) => `${group.name} ${group.national}`).join(", ")}.{" "}
             </span>
             <a href={METHOD}>{words.howCounted}</a>
           </p>
@@ -96,7 +92,7 @@ function Tabs({ sets, choice: { set, choose } }: { sets: readonly DataSet[]; cho
 
 function Table({ totals, area, set, hasNational }: { totals: Totals; area: Area; set: DataSet; hasNational: boolean }) {
   const [isOpen, setOpen] = useState(false);
-  const { rows, sum } = rank(totals.groups, area, set.at);
+  const { rows, sum } = rankingOf(totals.groups, area, set.at);
   const others = rows.length > LEADERS + 1 ? rows.slice(LEADERS) : [];
   const most = Math.max(1, ...rows.map(({ value }) => value));
   const added = (number: (row: Row) => number): number => others.reduce((all, row) => all + number(row), 0);
@@ -111,7 +107,7 @@ function Table({ totals, area, set, hasNational }: { totals: Totals; area: Area;
     <table class={isOpen ? "bars open" : "bars"}>
       <thead>
         <tr>
-          <th scope="col">{isQuestion(totals) ? contestWords.answer : words.candidate}</th>
+          <th scope="col">{totals.question ? contestWords.answer : words.candidate}</th>
           <th scope="col">
             {set.name}
             {area.progress.impossible > 0 && "†"}

@@ -1,18 +1,13 @@
-/** Ranks the groups of an area in one data set. */
+/** The rows of an area in one data set, in the order that the node gives. The pages rank nothing themselves. */
 import { words } from "../words/index.ts";
 import type { Area, Group, Progress, Totals } from "./documents.ts";
 import { count, oneDecimal } from "./numbers.ts";
-
-/** This group collects many names, so it is last in every list and never leads. */
-export const WRITE_INS = "write-ins";
 
 export interface DataSet {
   id: string;
   name: string;
   /** The position of its values in a group's row. */
   at: number;
-  /** The value that counts as 1. */
-  unit: number;
   format: (value: number) => string;
 }
 
@@ -23,47 +18,34 @@ export function setsOf({ sets }: Totals): DataSet[] {
     id,
     name: isAward ? (words.dataSet[id] ?? id) : name || words.votes,
     at,
-    unit: 10 ** decimals,
     format: (value) => (decimals === 0 ? count(value) : oneDecimal(value / 10 ** decimals)),
   }));
 }
 
 export interface Row extends Group {
   value: number;
-  /** The last name, if that is enough. */
-  short: string;
 }
 
 export interface Ranking {
   rows: Row[];
   sum: number;
-  /** One group, several in a tie, or none. */
+  /** One group, several in a tie, or none. Also none while a precinct that decides first place is being checked. */
   leaders: Row[];
-  /** The best of the others that could lead, and its distance from the leader. */
-  second: Row | undefined;
-  lead: number;
+  /** The distance between first place and the next group that can lead. */
+  margin: number;
 }
 
-export function rank(groups: readonly Group[], { values }: Pick<Area, "values">, set: number): Ranking {
-  const rows = groups
-    .map((group, at) => ({ ...group, value: values[at]?.[set] ?? 0, short: shortName(group.name, groups) }))
-    .sort((one, other) => Number(one.id === WRITE_INS) - Number(other.id === WRITE_INS) || other.value - one.value);
-  const [first, second] = rows.filter(({ id }) => id !== WRITE_INS);
-  const most = first?.value ?? 0;
+/** Without figures, and with a node of an earlier release, the rows are in the order of the paper and nobody leads. */
+export function rankingOf(groups: readonly Group[], area: Area, set: number): Ranking {
+  const all = groups.map((group, at) => ({ ...group, value: area.values[at]?.[set] ?? 0 }));
+  const { order, leaders, margin } = area.rankings?.[set] ?? { order: [...all.keys()], leaders: 0, margin: 0 };
+  const rows = order.flatMap((at) => all[at] ?? []);
   return {
     rows,
     sum: rows.reduce((sum, { value }) => sum + value, 0),
-    leaders: rows.filter(({ id, value }) => id !== WRITE_INS && value === most && most > 0),
-    second,
-    lead: most - (second?.value ?? 0),
+    leaders: area.being_checked?.length ? [] : rows.slice(0, leaders),
+    margin,
   };
-}
-
-/** Only a name of two capitalised words is shortened: the last word of any other may not be what people say. */
-function shortName(name: string, groups: readonly Group[]): string {
-  const last = /^\p{Lu}\S* (\p{Lu}\p{Ll}\S+)$/u.exec(name)?.[1];
-  const isShared = groups.some((other) => other.name !== name && other.name.split(" ").includes(last ?? ""));
-  return last === undefined || isShared ? name : last;
 }
 
 /** The CSS class that sets a group's colour. */
@@ -73,11 +55,3 @@ export const publishedIn = (progress: Progress): number =>
   progress.confirmed + progress.reported_once + progress.under_review;
 
 export const hasResults = ({ whole }: Totals): boolean => publishedIn(whole.progress) > 0;
-
-/** Whether a contest with these groups is a question that people answer with yes or no. Ids may begin with a place: `01-yes`. */
-export const isYesOrNo = (groups: readonly Pick<Group, "id">[]): boolean =>
-  groups.length === 2 && groups.every(({ id }) => /^(\d+-)?(yes|no)$/.test(id));
-
-export const isQuestion = ({ contest, groups }: Totals): boolean => contest != null && isYesOrNo(groups);
-
-export const missingIn = (progress: Progress): number => progress.units - publishedIn(progress) - progress.unpublished;

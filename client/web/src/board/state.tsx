@@ -2,7 +2,6 @@
 import { embargoStatus, embargoWords } from "../words/embargo.ts";
 import { day, time, words } from "../words/index.ts";
 import { ARCHIVED_AT, type Lag, type Totals } from "./documents.ts";
-import { isCertified } from "./headline.ts";
 import { areOld, type Live, serverTime } from "./live.ts";
 import { hasResults } from "./ranking.ts";
 
@@ -11,14 +10,11 @@ export function State({ totals, live, lags }: { totals: Totals; live: Live; lags
   const at = lags.reduce<Date>((oldest, lag) => (lag instanceof Date && lag < oldest ? lag : oldest), live.at);
   const seconds = live.seconds + Math.floor((live.at.getTime() - at.getTime()) / 1000);
   const { isPolling } = live;
-  // A document that is older than the totals may have other figures than the certified ones.
-  const certified = lags.some((lag) => lag instanceof Date) ? "copy" : "certified";
-  const tag = !hasResults(totals) ? "none" : isCertified(totals) ? certified : "unofficial";
-  const isWithheld = tag === "none" && totals.withheld.some(({ units }) => units > 0);
+  const tag = tagOf(totals, lags);
   const isOld = areOld({ seconds, isPolling });
   return (
     <p class="state">
-      <b class={`tag ${tag}`}>{totals.embargoed ? embargoWords.tag : words.tag[isWithheld ? "withheld" : tag]}</b>
+      <b class={`tag ${tag}`}>{totals.embargoed ? embargoWords.tag : words.tag[tag]}</b>
       <span class="updated">
         {(ARCHIVED_AT === null ? words.updated : words.archived)(time(at), day(at))}
         {isPolling && !isOld && ` · ${words.ago(seconds)}`}
@@ -36,6 +32,14 @@ export function State({ totals, live, lags }: { totals: Totals; live: Live; lags
       )}
     </p>
   );
+}
+
+function tagOf(totals: Totals, lags: readonly (Lag | null)[]): keyof typeof words.tag {
+  const { official = "unofficial", withheld } = totals;
+  // A document that is older than the totals may have other figures than the certified ones.
+  if (official === "certified" && lags.some((lag) => lag instanceof Date)) return "copy";
+  if (official !== "unofficial" || hasResults(totals)) return official;
+  return withheld.some(({ units }) => units > 0) ? "unpublished" : "none";
 }
 
 /** When the figures are expected, if they are under embargo. */

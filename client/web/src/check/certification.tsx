@@ -47,27 +47,14 @@ function VerifiedTotals({ judgement }: { judgement: Judgement }): JSX.Element {
 
 function Table({ rows, rules }: { rows: readonly GroupTotals[]; rules: Rules }): JSX.Element {
   const { form, award, groups } = rules;
-  const columns = form.columns
-    .map(({ id, name }, at) => ({
-      id,
-      name: name === "" ? (say.columns[id] ?? id) : name,
-      of: ({ sums }: GroupTotals): string => grouped(sums[at] ?? 0n),
-    }))
-    // Delegates of different counties differ in worth, so the statement does not add them up.
-    .filter(({ id }) => !award?.reads.delegates.includes(id));
-  if (award !== null) columns.push({ id: "", name: say.certification.equivalents, of: fourDecimals });
-  else if (form.result.length > 1)
-    columns.push({ id: "", name: say.certification.result, of: ({ above }) => grouped(above) });
+  const [only, second] = form.columns.filter(({ id }) => form.result.includes(id));
+  const name = only === undefined || second !== undefined ? say.certification.result : only.name;
   return (
-    <table class={rules.contest === null || columns.length > 1 ? "numbers many" : "numbers"}>
+    <table class="numbers">
       <thead>
         <tr>
           <th scope="col">{rules.contest === null ? say.group : words.choice}</th>
-          {columns.map(({ id, name }) => (
-            <th key={id} scope="col">
-              {name}
-            </th>
-          ))}
+          <th scope="col">{award === null ? name : say.certification.equivalents}</th>
         </tr>
       </thead>
       <tbody>
@@ -76,11 +63,7 @@ function Table({ rows, rules }: { rows: readonly GroupTotals[]; rules: Rules }):
             <th scope="row" translate={false}>
               {groups.find(({ id }) => id === row.group)?.name ?? row.group}
             </th>
-            {columns.map(({ id, name, of }) => (
-              <td key={id} data-column={name}>
-                {of(row)}
-              </td>
-            ))}
+            <td>{award === null ? grouped(row.above) : fourDecimals(row)}</td>
           </tr>
         ))}
       </tbody>

@@ -14,8 +14,6 @@ export interface Certification {
 
 export interface GroupTotals {
   group: string;
-  /** One sum for each column of the form. */
-  sums: bigint[];
   /** What ranks the groups, as a fraction: state delegate equivalents, or the result of a count. */
   above: bigint;
   below: bigint;
@@ -29,16 +27,13 @@ export function certificationIn({ entry }: Receipt, leaf: Leaf | null): Certific
   return { keys: (parseEntry(entry).note?.signatures ?? []).map(({ name }) => name), totals: hex(hash) };
 }
 
-/** The groups of a totals leaf, the leader first. */
+/** The results of a totals leaf, in the order of the paper. Its other sums include the test line, so they are not read. */
 export const totalsIn = ({ text }: Pick<Leaf, "text">): GroupTotals[] =>
-  [...text.matchAll(/^row (\S+) ([\d ]+) (\d+)\/(\d+)$/gm)]
-    .map(([, group = "", sums = "", above = "", below = ""]) => ({
-      group,
-      sums: sums.split(" ").map(BigInt),
-      above: BigInt(above),
-      below: BigInt(below),
-    }))
-    .sort((one, other) => Number(other.above * one.below - one.above * other.below));
+  [...text.matchAll(/^row (\S+) [\d ]+ (\d+)\/(\d+)$/gm)].map(([, group = "", above = "", below = ""]) => ({
+    group,
+    above: BigInt(above),
+    below: BigInt(below),
+  }));
 
 /** The rows of one contest, in the same order and with the ids that they have in it. */
 export const rowsOf = (part: Rules, rows: readonly GroupTotals[]): GroupTotals[] =>

@@ -14,11 +14,7 @@ const en = {
   unknown: "This address names no results of this election",
   answer: "Answer",
   answers: "Answers",
-  answerLeads: (answer: string, margin: string): string =>
-    `“${answer}” leads by ${margin} ${margin === "1" ? "vote" : "votes"}`,
-  answersTied: (first: string, last: string): string => `“${first}” and “${last}” are tied`,
   answerByCounty: "Which answer leads in each county",
-  answerDecided: "No precinct that is missing or under review can change which answer leads.",
   oneStanding: "A precinct is under review, or marked with †, if that applies to any contest of its sheet.",
 };
 
@@ -35,10 +31,7 @@ const es: typeof en = {
   unknown: "Esta dirección no corresponde a ningún resultado de esta elección",
   answer: "Respuesta",
   answers: "Respuestas",
-  answerLeads: (answer, margin) => `«${answer}» va primero por ${margin} ${margin === "1" ? "voto" : "votos"}`,
-  answersTied: (first, last) => `Hay un empate entre «${first}» y «${last}»`,
   answerByCounty: "Qué respuesta va primero en cada condado",
-  answerDecided: "Ningún precinto que falta o está en revisión puede cambiar qué respuesta va primero.",
   oneStanding: "Un precinto está en revisión, o marcado con †, si eso vale para alguna contienda de su hoja.",
 };
 

@@ -1,5 +1,5 @@
 /** The texts of the results page in English. The compiler checks that every other language has the same ones. */
-import { one, table } from "./forms.ts";
+import { listed, one, table } from "./forms.ts";
 import { en as report } from "./report/en.ts";
 
 const precincts = (units: number): string => one(units, "precinct", "precincts");
@@ -9,9 +9,11 @@ export const en = {
 
   tag: {
     none: "No results yet",
-    withheld: "Withheld",
+    unpublished: "Not published",
     unofficial: "Unofficial",
     certified: "Certified",
+    corrected: "Corrected since certification",
+    withheld: "Unofficial while results are withheld",
     copy: "Old copy",
   },
   updated: (time: string, day: string) => `Updated ${time}, ${day}`,
@@ -30,20 +32,23 @@ export const en = {
   atStake: (delegates: string) => `${delegates} national delegates are at stake.`,
   candidates: "Candidates, A to Z",
 
-  noVotes: "No votes have been reported yet",
-  onlyWriteIns: "All votes so far are write-ins",
-  only: (leader: string) => `${leader} is the only candidate`,
-  level: (first: string, last: string) => `${first} and ${last} are tied`,
-  whoWithdrew: (name: string) => `${name}, who has withdrawn,`,
-  leads: (leader: string, second: string, margin: string) => `${leader} leads ${second} by ${margin} state delegates`,
-  leadsByVotes: (leader: string, second: string, margin: string) =>
-    `${leader} leads ${second} by ${margin} ${margin === "1" ? "vote" : "votes"}`,
   fewIn: (units: number) => `Results of ${precincts(units)} are in.`,
   shareIn: (share: string) => `${share} of precincts are in.`,
   sharePublished: (share: string) => `${share} of precincts are published.`,
   allIn: "All precincts are in.",
-  canChange: "The lead can still change.",
-  decided: "No precinct that is missing or under review can change who leads.",
+  canChange: "This can still change.",
+  /** The reasons why the lead can change, for one precinct and for several. */
+  open: {
+    silent: ["has not reported", "have not reported"],
+    unreleased: ["is not published", "are not published"],
+    held: ["is under review", "are under review"],
+    disputed: ["is disputed", "are disputed"],
+    coin: ["has a tie to settle", "have a tie to settle"],
+  },
+  openUnits: (reasons: readonly string[]) => `${listed(reasons, "and")}.`,
+  precinctNoun: ["precinct", "precincts"],
+  unbounded: (units: string) => `The number of voters is unknown for ${units} of them.`,
+  decided: "No precinct that is missing or under review can change this.",
   certifiedOn: (day: string) => `Certified on ${day}.`,
   neverReported: (units: number) => `${one(units, "precinct has", "precincts have")} not reported.`,
   stillInReview: (units: number) => `${one(units, "precinct is", "precincts are")} included while under review.`,
@@ -81,13 +86,15 @@ export const en = {
     unpublished: "Not published",
     silent: "Not reported",
   }),
+  /** A state after a number of precincts. */
+  afterNumber: (state: string, _units: number) => state.toLowerCase(),
 
   whoLeads: "Who leads in each county",
   selectCounty: "Select a county for its precincts",
   aboutMap: (set: string) => `${set}. Pale to strong: a lead of under 5, 5 to 10, over 10 points.`,
   inOf: (part: string, all: string) => `${part} of ${all} in`,
   tied: "Tie",
-  noResults: "No results",
+  noLeader: "No leader yet",
   find: "Find a county or precinct",
   leadIn: (set: string) => `${set}: lead, in points`,
   precinctsShown: "Precincts shown",

@@ -1,6 +1,6 @@
 /** The texts of the results page in Spanish. */
 import type { Words } from "./en.ts";
-import { one } from "./forms.ts";
+import { listed, one } from "./forms.ts";
 import { es as report } from "./report/es.ts";
 
 const precincts = (units: number): string => one(units, "precinto", "precintos");
@@ -10,9 +10,11 @@ export const es: Words = {
 
   tag: {
     none: "Aún sin resultados",
-    withheld: "Retenidos",
+    unpublished: "Sin publicar",
     unofficial: "No oficial",
     certified: "Certificado",
+    corrected: "Corregido desde la certificación",
+    withheld: "No oficial mientras haya resultados retenidos",
     copy: "Copia antigua",
   },
   updated: (time, day) => `Actualizado: ${time}, ${day}`,
@@ -31,20 +33,22 @@ export const es: Words = {
   atStake: (delegates) => `Hay ${delegates} delegados nacionales en juego.`,
   candidates: "Candidatos, de la A a la Z",
 
-  noVotes: "Todavía no se ha reportado ningún voto",
-  onlyWriteIns: "Hasta ahora todos los votos son por nombres escritos a mano",
-  only: (leader) => `${leader} es la única candidatura`,
-  level: (first, last) => `${first} y ${last} están empatados`,
-  whoWithdrew: (name) => `${name}, que se retiró,`,
-  leads: (leader, second, margin) => `${leader} supera a ${second} por ${margin} delegados estatales`,
-  leadsByVotes: (leader, second, margin) =>
-    `${leader} supera a ${second} por ${margin} ${margin === "1" ? "voto" : "votos"}`,
   fewIn: (units) => `Hay resultados de ${precincts(units)}.`,
   shareIn: (share) => `Ha reportado el ${share} de los precintos.`,
   sharePublished: (share) => `Está publicado el ${share} de los precintos.`,
   allIn: "Todos los precintos han reportado.",
-  canChange: "La ventaja todavía puede cambiar.",
-  decided: "Ningún precinto que falta o está en revisión puede cambiar quién va primero.",
+  canChange: "Esto todavía puede cambiar.",
+  open: {
+    silent: ["no ha reportado", "no han reportado"],
+    unreleased: ["está sin publicar", "están sin publicar"],
+    held: ["está en revisión", "están en revisión"],
+    disputed: ["está impugnado", "están impugnados"],
+    coin: ["tiene un empate por resolver", "tienen un empate por resolver"],
+  },
+  openUnits: (reasons) => `${listed(reasons, "y")}.`,
+  precinctNoun: ["precinto", "precintos"],
+  unbounded: (units) => `No se conoce el número de votantes de ${units} de ellos.`,
+  decided: "Ningún precinto que falta o está en revisión puede cambiar esto.",
   certifiedOn: (day) => `Resultados certificados el ${day}.`,
   neverReported: (units) => `${one(units, "precinto no ha", "precintos no han")} reportado.`,
   stillInReview: (units) => `${units === 1 ? "Se incluye" : "Se incluyen"} ${precincts(units)} en revisión.`,
@@ -82,13 +86,14 @@ export const es: Words = {
     unpublished: "Sin publicar",
     silent: "Sin reportar",
   },
+  afterNumber: (state, units) => state.toLowerCase().replace(/ado\b/, units === 1 ? "ado" : "ados"),
 
   whoLeads: "Quién va primero en cada condado",
   selectCounty: "Elija un condado",
   aboutMap: (set) => `${set}. De tenue a intenso: ventaja de menos de 5, de 5 a 10, de más de 10 puntos.`,
   inOf: (part, all) => `${part} de ${all}`,
   tied: "Empate",
-  noResults: "Sin resultados",
+  noLeader: "Aún nadie va primero",
   find: "Buscar un condado o precinto",
   leadIn: (set) => `${set}: ventaja, en puntos`,
   precinctsShown: "Precintos publicados",

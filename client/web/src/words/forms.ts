@@ -3,3 +3,7 @@ export const one = (number: number, single: string, several: string): string => 
 
 /** Sentences for the codes that nodes send. */
 export const table = (words: Record<string, string>): Record<string, string> => words;
+
+/** `a, b and c`, if `joint` is `and`. */
+export const listed = (words: readonly string[], joint: string): string =>
+  words.length < 2 ? words.join("") : `${words.slice(0, -1).join(", ")} ${joint} ${words.at(-1)}`;

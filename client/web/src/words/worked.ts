@@ -1,11 +1,9 @@
 /** The sentences that explain an award, in each language. Nodes use the same English sentences. */
 import type { Mixed, Said, Why } from "../caucus/worked.ts";
+import { listed as spoken } from "./forms.ts";
 import { language } from "./language.ts";
 
 const counted = (number: number, one: string, many: string): string => `${number} ${number === 1 ? one : many}`;
-
-const spoken = (groups: readonly string[], and: string): string =>
-  groups.length < 2 ? groups.join("") : `${groups.slice(0, -1).join(", ")} ${and} ${groups.at(-1)}`;
 
 const heads = (people: number): string => counted(people, "person", "people");
 

@@ -88,12 +88,12 @@ export const es: typeof en = {
     ]
       .filter(Boolean)
       .join(" "),
-  outlook: ({ counts, leaders, margin, decided, unbounded }) =>
+  // The preview has the headline below these lines.
+  outlook: ({ counts, decided, unbounded }) =>
     [
-      leaders.length > 1 && `Hay un empate entre ${leaders.join(" y ")}.`,
-      leaders.length === 1 && `${leaders[0]} va primero${margin === null ? "" : `, con una ventaja de ${margin}`}.`,
-      counts.checked < counts.units &&
-        `Los precintos sin cotejar ${decided ? "no pueden" : "podrían"} cambiar quién va primero.`,
+      counts.checked < counts.units
+        ? `Los precintos sin cotejar ${decided ? "no pueden" : "podrían"} cambiar quién va primero.`
+        : "Todos los precintos están cotejados.",
       unbounded && "No se conoce el número de votantes de todos ellos, así que su efecto no tiene límite.",
     ]
       .filter(Boolean)

@@ -1,6 +1,9 @@
-/** The contests in a publisher's preview. Candidates are ranked only within one of them. */
+/** The headlines in a publisher's preview, one for each contest. */
 import type { Totals } from "../../board/documents.ts";
-import { rank } from "../../board/ranking.ts";
+import { headline } from "../../board/headline.ts";
+import { hasResults, rankingOf } from "../../board/ranking.ts";
+import { Says } from "../../frame.tsx";
+import { withFullStops } from "../../words/headline.ts";
 import { say } from "./words.ts";
 
 /** The totals of each contest, or the only ones of an election without contests. */
@@ -10,19 +13,33 @@ export const partsOf = (totals: Totals): readonly Totals[] => totals.each_contes
 export const labelOf = (label: string, { contest_name: name }: Totals): string =>
   name == null ? label : `${label}: ${name}`;
 
-const leadersOf = ({ groups, whole }: Totals): string[] => rank(groups, whole, 0).leaders.map(({ name }) => name);
+const leadersOf = ({ groups, whole }: Totals): string[] => rankingOf(groups, whole, 0).leaders.map(({ id }) => id);
 
-/** A contest's name, its precincts and its leader, with the earlier one if that changes. Nothing without contests. */
-export function ContestLines({ totals, before, precincts }: { totals: Totals; before: Totals; precincts: string }) {
-  if (totals.contest_name == null) return null;
-  const [earlier, leaders] = [leadersOf(before), leadersOf(totals)];
-  const changes = earlier.length > 0 && earlier.join() !== leaders.join();
+export const headlineOf = (totals: Totals): string => withFullStops(headline(totals)) || say.noFigures;
+
+/** A count's headline after an act, with the earlier one if first place changes. `precincts` is shown for a contest. */
+export function Headline({ totals, before, precincts }: { totals: Totals; before: Totals; precincts: string }) {
+  const name = totals.contest_name;
+  const changes = hasResults(before) && leadersOf(before).join() !== leadersOf(totals).join();
   return (
-    <p class="contest-lines">
-      <b>{totals.contest_name}</b>
-      <br />
-      {changes ? <strong>{say.leadChanges(say.lead(earlier), say.lead(leaders))}</strong> : say.lead(leaders)}{" "}
-      <span class="soft">{precincts}</span>
-    </p>
+    <>
+      <p class={name == null ? "headline" : "headline contest-lines"}>
+        {name != null && (
+          <>
+            <b>{name}</b>
+            <br />
+          </>
+        )}
+        {changes ? <strong>{say.leadChanges(headlineOf(before), headlineOf(totals))}</strong> : headlineOf(totals)}{" "}
+        {name != null && <span class="soft">{precincts}</span>}
+      </p>
+      <BeingChecked totals={totals} />
+    </>
   );
+}
+
+/** Names the precincts that keep a headline from naming a leader. `opening` stands before them. */
+export function BeingChecked({ totals, opening = "" }: { totals: Totals; opening?: string }) {
+  const names = (totals.whole.being_checked ?? []).map(({ name }) => name).join(", ");
+  return names === "" ? null : <Says what="again">{`${opening} ${say.beingChecked(names)}`.trim()}</Says>;
 }

@@ -35,7 +35,7 @@ export function Remarks({ kind, effect, named }: { kind: Kind; effect: Effect; n
       {covered.length > 0 && <p>{say.alsoByName(namesOf(covered))}</p>}
       {staying !== "" && <Says what="again">{staying}</Says>}
       {kind === "hold" && effect.before?.certification === "certified" && (
-        <Says what="again">{say.hidesCertified}</Says>
+        <Says what="again">{say.isCertified.withheld}</Says>
       )}
       {kind === "certify" && effect.before?.closed === false && <Says what="again">{say.closesToo}</Says>}
       {kind === "certify" && hasUnpublished(effect) && <Says what="again">{say.certifiesUnpublished}</Says>}
@@ -65,8 +65,7 @@ function disclosureOf({ kind, scope }: Act, { before, exceptions }: Effect): str
 export function stateOf(kind: Kind, effect: Effect): string {
   const { before: night, exceptions } = effect;
   if (night === undefined || night === null) return "";
-  const isHidden = night.certification === "certified" && hasUnpublished(effect);
-  const phase = isHidden ? say.hidesCertified : (say.isCertified[night.certification] ?? say.isClosed);
+  const phase = say.isCertified[effect.summaries?.[0]?.official ?? night.certification] ?? say.isClosed;
   const shown = say.shows(count(night.published), count(night.reported));
   const access = night.embargoed ? say.embargo.continues : hasUnpublished(effect) ? say.notSecret : say.allReadable;
   return [shown, stays(kind, exceptions), night.closed ? phase : "", access].filter(Boolean).join(" ");

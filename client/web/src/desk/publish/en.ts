@@ -43,12 +43,9 @@ export const en = {
   reason: "Why? Everybody can read it.",
   recorded: "Results on record",
   included: (reported: string, all: string) => `Precincts included: ${reported} of ${all}.`,
-  lead: (names: readonly string[]): string =>
-    names.length > 1
-      ? `Tied: ${names.join(", ")}.`
-      : names.length === 1
-        ? `“${names[0]}” leads.`
-        : "No votes are shown.",
+  noFigures: "No votes are shown.",
+  beingChecked: (names: string) =>
+    `The figures of ${names} cannot be right, and they decide who leads. Ask the reviewers to check them first.`,
   leadChanges: (now: string, afterwards: string) => `Now: ${now} Afterwards: ${afterwards}`,
   changes: "What changes",
   now: "now",
@@ -60,9 +57,8 @@ export const en = {
   alsoByName: (names: string) => `The same is signed for each of these, because an earlier act named them: ${names}.`,
   liftHolds: (names: string) => `Also show what was withheld by name: ${names}`,
   statement: "Your technical volunteer prints the statement to sign with the command “tally statement”.",
-  hidesCertified: "The results are certified. While any are withheld, the results page calls them unofficial.",
   certifyAgain:
-    "Figures have changed since the certification, and the results page calls them unofficial. A chair can change them alone. Let reviewers check each change before you certify again.",
+    "Figures or names have changed since the certification, and the results page says so. A chair can change figures alone. Let reviewers check each change before you certify again.",
   whatChanged: "See what has changed",
   closesToo: "The night is still open. Certifying closes it for good: later reports are marked as late.",
   undoes: (time: string) => `The opposite was decided at ${time}, after this proposal was made. Signing undoes that.`,
@@ -74,6 +70,7 @@ export const en = {
   isCertified: {
     certified: "The results are certified.",
     corrected: "The results were corrected after their certification.",
+    withheld: "The results are certified. While any are withheld, the results page calls them unofficial.",
   } as Record<string, string>,
   sign: "Sign; the second publisher signs next",
   secondSigns: "You have signed. Nothing changes until the second publisher signs as well.",

@@ -45,12 +45,9 @@ export const es: PublishWords = {
   reason: "¿Por qué? Todos pueden leerlo.",
   recorded: "Resultados registrados",
   included: (reported, all) => `Precintos incluidos: ${reported} de ${all}.`,
-  lead: (names) =>
-    names.length > 1
-      ? `Empate: ${names.join(", ")}.`
-      : names.length === 1
-        ? `«${names[0]}» va primero.`
-        : "No se muestran votos.",
+  noFigures: "No se muestran votos.",
+  beingChecked: (names) =>
+    `Las cifras de ${names} no pueden ser correctas y deciden quién va primero. Pida a los revisores que las comprueben primero.`,
   leadChanges: (now, afterwards) => `Ahora: ${now} Después: ${afterwards}`,
   changes: "Lo que cambia",
   now: "ahora",
@@ -62,10 +59,8 @@ export const es: PublishWords = {
   alsoByName: (names) => `Se firma lo mismo para cada uno de estos, porque un acto anterior los nombró: ${names}.`,
   liftHolds: (names) => `Mostrar también lo que se retuvo por su nombre: ${names}`,
   statement: "Su voluntario técnico imprime el acta para firmar con el comando «tally statement».",
-  hidesCertified:
-    "Los resultados están certificados. Mientras haya alguno retenido, la página de resultados los llama no oficiales.",
   certifyAgain:
-    "Hay cifras que cambiaron desde la certificación, y la página de resultados las llama no oficiales. Un presidente puede cambiarlas por sí solo. Que los revisores comprueben cada cambio antes de certificar de nuevo.",
+    "Hay cifras o nombres que cambiaron desde la certificación, y la página de resultados lo dice. Un presidente puede cambiar cifras por sí solo. Que los revisores comprueben cada cambio antes de certificar de nuevo.",
   whatChanged: "Ver qué cambió",
   closesToo:
     "La noche sigue abierta. Certificar la cierra definitivamente: los reportes posteriores se marcan como tardíos.",
@@ -77,6 +72,8 @@ export const es: PublishWords = {
   isCertified: {
     certified: "Los resultados están certificados.",
     corrected: "Los resultados se corrigieron después de su certificación.",
+    withheld:
+      "Los resultados están certificados. Mientras haya alguno retenido, la página de resultados los llama no oficiales.",
   },
   sign: "Firmar; después firma la otra persona",
   secondSigns: "Ha firmado. Nada cambia hasta que firme también la otra persona.",

@@ -3,14 +3,14 @@ import { useState } from "preact/hooks";
 import { get } from "../../api.ts";
 import type { Totals } from "../../board/documents.ts";
 import { count } from "../../board/numbers.ts";
-import { publishedIn, rank, setsOf } from "../../board/ranking.ts";
+import { publishedIn, rankingOf, setsOf } from "../../board/ranking.ts";
 import { Says } from "../../frame.tsx";
 import { useRepeated } from "../../repeated.ts";
 import { words } from "../../words/index.ts";
 import { type Effect, effectOf, REFRESH_MS } from "../act-effect.ts";
 import { type Act, previewOf } from "./act.ts";
 import { CanvassLines } from "./canvass.tsx";
-import { ContestLines, labelOf, partsOf } from "./contests.tsx";
+import { Headline, labelOf, partsOf } from "./contests.tsx";
 import { Remarks } from "./effect.tsx";
 import { say } from "./words.ts";
 
@@ -55,7 +55,7 @@ export function Preview({
       {act.kind === "close" ? (
         <>
           <p>{say.closes}</p>
-          {now.each_contest !== undefined && <Recorded />}
+          <Recorded />
         </>
       ) : act.kind === "certify" ? (
         <Official key={text} text={text} />
@@ -86,7 +86,7 @@ function Official({ text }: { text: string }) {
   );
 }
 
-/** With contests: everything on record, of which a close writes the totals into the log. */
+/** Everything on record, of which a close writes the totals into the log. */
 function Recorded() {
   const totals = useTotalsAt(ALL_ON_RECORD);
   if (totals === null) return <p role="status">{words.waitingForNode}</p>;
@@ -107,14 +107,13 @@ const Tables = ({ totals, heading }: { totals: Totals; heading: string }) => (
 
 function Table({ totals, heading }: { totals: Totals; heading: string }) {
   const sets = setsOf(totals);
-  const rows = totals.groups
-    .map((group, row) => ({ ...group, values: totals.whole.values[row] ?? [] }))
-    .sort((one, other) => (other.values[0] ?? 0) - (one.values[0] ?? 0));
+  const { rows } = rankingOf(totals.groups, totals.whole, 0);
+  const rowOf = (id: string) => totals.whole.values[totals.groups.findIndex((group) => group.id === id)] ?? [];
   const { progress } = totals.whole;
   const precincts = say.included(count(publishedIn(progress)), count(progress.units));
   return (
     <>
-      <ContestLines totals={totals} before={totals} precincts={precincts} />
+      <Headline totals={totals} before={totals} precincts={precincts} />
       <table class="changes">
         <thead>
           <tr>
@@ -127,11 +126,11 @@ function Table({ totals, heading }: { totals: Totals; heading: string }) {
           </tr>
         </thead>
         <tbody>
-          {rows.map(({ id, name, values }) => (
+          {rows.map(({ id, name }) => (
             <tr key={id}>
               <th scope="row">{name}</th>
               {sets.map((set) => (
-                <td key={set.id}>{set.format(values[set.at] ?? 0)}</td>
+                <td key={set.id}>{set.format(rowOf(id)[set.at] ?? 0)}</td>
               ))}
             </tr>
           ))}
@@ -143,13 +142,11 @@ function Table({ totals, heading }: { totals: Totals; heading: string }) {
 
 /** The national delegates that follow from `totals`, with the earlier number where it differs. */
 function National({ totals, before }: { totals: Totals; before: Totals }) {
-  const shares = [...totals.groups]
-    .sort((one, other) => other.national - one.national)
-    .flatMap(({ id, name, national }) => {
-      const was = before.groups.find((group) => group.id === id)?.national ?? 0;
-      if (was !== national) return [`${name} ${national} (${say.now} ${was})`];
-      return national > 0 ? [`${name} ${national}`] : [];
-    });
+  const shares = rankingOf(totals.groups, totals.whole, 0).rows.flatMap(({ id, name, national }) => {
+    const was = before.groups.find((group) => group.id === id)?.national ?? 0;
+    if (was !== national) return [`${name} ${national} (${say.now} ${was})`];
+    return national > 0 ? [`${name} ${national}`] : [];
+  });
   return shares.length === 0 ? null : <p>{`${say.nationalAfterwards} ${shares.join(", ")}.`}</p>;
 }
 
@@ -193,7 +190,7 @@ function isSame({ now, next }: Pair): boolean {
 }
 
 const valuesOf = ({ groups, whole }: Totals): Map<string, number> =>
-  new Map(rank(groups, whole, 0).rows.map(({ id, value }) => [id, value]));
+  new Map(rankingOf(groups, whole, 0).rows.map(({ id, value }) => [id, value]));
 
 function precinctsOf({ now, next }: Pair): string {
   const [before, after] = [publishedIn(now.whole.progress), publishedIn(next.whole.progress)];
@@ -204,13 +201,12 @@ function PartChange({ now, next }: Pair) {
   const [set] = setsOf(now);
   if (set === undefined) return null;
   const old = valuesOf(now);
-  const { rows } = rank(next.groups, next.whole, 0);
-  rows.sort((one, other) => other.value - one.value || (old.get(other.id) ?? 0) - (old.get(one.id) ?? 0));
+  const { rows } = rankingOf(next.groups, next.whole, 0);
   const shown = rows.filter(({ id, value }) => value > 0 || old.get(id) !== 0);
   const name = next.contest_name;
   return (
     <>
-      <ContestLines totals={next} before={now} precincts={precinctsOf({ now, next })} />
+      <Headline totals={next} before={now} precincts={precinctsOf({ now, next })} />
       {(name == null || shown.length > 0) && (
         <section class="scroll" tabIndex={0} aria-label={labelOf(say.changes, next)}>
           <table class="changes">

@@ -2,7 +2,6 @@
 import { useMemo } from "preact/hooks";
 import { CORRECTIONS } from "../../board/addresses.ts";
 import type { Totals } from "../../board/documents.ts";
-import { isCertified } from "../../board/headline.ts";
 import { count } from "../../board/numbers.ts";
 import { ProgressBar } from "../../board/progress.tsx";
 import { publishedIn } from "../../board/ranking.ts";
@@ -10,6 +9,7 @@ import { Says } from "../../frame.tsx";
 import { useEffectOf } from "../act-effect.ts";
 import type { Desk } from "../session.ts";
 import { actText, type Scope, scopeIn } from "./act.ts";
+import { BeingChecked, headlineOf, partsOf } from "./contests.tsx";
 import { namesOf } from "./effect.tsx";
 import { useTotalsAt } from "./preview.tsx";
 import { say } from "./words.ts";
@@ -37,13 +37,9 @@ export function PublishedState({
   const published = publishedIn(progress);
   const byName = effect?.exceptions ?? [];
   const unreleased = progress.unpublished - withheld.reduce((sum, { units }) => sum + units, 0);
-  const phase = isCertified(totals)
-    ? say.isCertified.certified
-    : totals.certified?.corrected === false
-      ? say.hidesCertified
-      : effect?.before?.closed === true
-        ? say.isClosed
-        : "";
+  const isCertified = totals.official === "certified" || totals.official === "withheld";
+  const closed = effect?.before?.closed === true ? say.isClosed : "";
+  const phase = isCertified ? say.isCertified[totals.official] : closed;
   return (
     <section class="published">
       <h2>{say.published}</h2>
@@ -53,8 +49,8 @@ export function PublishedState({
           {say.openPage}
         </a>
       </p>
-      {totals.certified?.corrected === false && <p class="soft">{say.statement}</p>}
-      {totals.certified?.corrected === true && (
+      {isCertified && <p class="soft">{say.statement}</p>}
+      {totals.official === "corrected" && (
         <Says what="again">
           {say.certifyAgain}{" "}
           <a href={`/${CORRECTIONS}`} target="_blank" rel="noopener">
@@ -62,6 +58,13 @@ export function PublishedState({
           </a>
         </Says>
       )}
+      {partsOf(totals).map((part) => (
+        <BeingChecked
+          key={part.contest}
+          totals={part}
+          opening={[part.contest_name, headlineOf(part)].filter(Boolean).join(" – ")}
+        />
+      ))}
       <ProgressBar progress={progress} hasLinks={false} />
       {byName.length > 0 && <p class="soft">{say.publishedByName(namesOf(byName))}</p>}
       <h2>{say.withheld}</h2>

@@ -1,0 +1,36 @@
+/** Headlines in the reader's language. Nodes send each sentence in English, with its kind and its parts. */
+import type { components } from "../schema.d.ts";
+import { listed } from "./forms.ts";
+import { language } from "./language.ts";
+
+export type Sentence = components["schemas"]["PageSentence"];
+export type Named = Pick<components["schemas"]["PageGroup"], "id" | "name" | "withdrawn">;
+
+/** A sentence of an unknown kind stays in English. */
+function inSpanish({ kind, groups: ids, number, text }: Sentence, groups: readonly Named[]): string {
+  const named = ids.flatMap((id) => groups.filter((group) => group.id === id));
+  const names = named.map(({ name, withdrawn }) => (withdrawn ? `${name} (se retiró)` : name));
+  const answers = named.map(({ name }) => `«${name}»`);
+  const [ahead, behind] = names;
+  const votes = `${number} ${number === "1" ? "voto" : "votos"}`;
+  const sentences: Record<string, string> = {
+    no_votes: "Todavía no se ha reportado ningún voto",
+    only_write_ins: "Hasta ahora todos los votos son por nombres escritos a mano",
+    being_checked: `Aún nadie va primero: ${number === "1" ? "se comprueba 1 precinto" : `se comprueban ${number} precintos`}`,
+    unopposed: `${ahead} es la única candidatura`,
+    leads_by_votes: `${ahead} supera a ${behind} por ${votes}`,
+    leads_by_delegates: `${ahead} supera a ${behind} por ${number} delegados estatales`,
+    tied: `Hay un empate entre ${listed(names, "y")}`,
+    answer_leads: `${answers[0]} va primero por ${votes}`,
+    answers_tied: `Hay un empate entre ${listed(answers, "y")}`,
+    write_ins_ahead: `Los nombres escritos a mano tienen más votos que ${listed(names, "o")}. No se cuentan por nombre`,
+  };
+  return (named.length === ids.length ? sentences[kind] : undefined) ?? text;
+}
+
+/** The sentences of a headline, without their last full stops. A node of an earlier release sends none. */
+export const sentencesOf = (headline: readonly Sentence[] | undefined, groups: readonly Named[]): string[] =>
+  (headline ?? []).map((sentence) => (language === "es" ? inSpanish(sentence, groups) : sentence.text));
+
+export const withFullStops = (sentences: readonly string[]): string =>
+  sentences.map((sentence) => `${sentence}.`).join(" ");
