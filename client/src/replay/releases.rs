@@ -71,7 +71,7 @@ fn compare(
                     id.as_str(),
                     group,
                     "reported".to_owned(),
-                    "silent".to_owned(),
+                    caucus::Standing::Silent.in_words().to_owned(),
                 );
             }
             continue;

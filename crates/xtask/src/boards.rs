@@ -168,7 +168,7 @@ fn intake() -> Board {
                 "{{lane}} {{reason}}",
             ),
             Panel::lines("Headquarters: how long the oldest has waited")
-                .says("Calls for a quarter of an hour, photographs and held units for ten minutes wake somebody.")
+                .says("Calls for a quarter of an hour, photographs and precincts under review for ten minutes wake somebody.")
                 .unit("s")
                 .ask("max by (queue) (tally_queue_oldest_seconds{job=\"tally\"})", "{{queue}}")
                 .ask("max(tally_mailbox_silent_seconds{job=\"tally\"})", "the mailbox, unread"),

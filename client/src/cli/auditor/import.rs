@@ -345,7 +345,13 @@ fn words(
     sent: Option<&SendSummary>,
 ) -> String {
     let header = [
-        "release", "added", "silent", "received", "verified", "held", "totals",
+        "release",
+        "added",
+        "not reported",
+        "reported once",
+        "confirmed",
+        "under review",
+        "totals",
     ];
     let rows = releases.iter().chain([generated]).map(ReplayedRelease::row);
     let acts = acts.iter().map(|act| {

@@ -13,7 +13,9 @@ use super::contest;
 use super::results::has_figures;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt};
-use crate::cli::shared::{Exit, OrFail, Outcome, Output, ReadKeyFlag, files, table, trust};
+use crate::cli::shared::{
+    Exit, OrFail, Outcome, Output, ReadKeyFlag, describe, files, table, trust,
+};
 
 /// Show everything that is recorded for a unit: figures, findings, award, notes and the receipt.
 #[derive(Debug, Args)]
@@ -278,9 +280,9 @@ impl TracedUnit {
             "; no longer on the roster"
         };
         let released = if self.unit.released {
-            "released"
+            "published"
         } else {
-            "not released"
+            "not published"
         };
         let marks = self.unit.marks.join(", ");
         let marks = if marks.is_empty() {
@@ -290,7 +292,10 @@ impl TracedUnit {
         };
         format!(
             "{rehearsal}{}  {} ({place}){gone}\n{}{marks}; {released}; log of {} leaves",
-            self.unit.unit, self.unit.name, self.unit.standing, self.wire.tree_size
+            self.unit.unit,
+            self.unit.name,
+            describe::standing(&self.unit.standing),
+            self.wire.tree_size
         )
     }
 

@@ -23,7 +23,7 @@ pub(crate) struct Watch {
     /// Also list every unit in each JSON object.
     #[arg(long)]
     units: bool,
-    /// Show all recorded figures, also those that the publishers have not released.
+    /// Show all recorded figures, also those that are not published.
     #[arg(long)]
     unreleased: bool,
     /// Stop after this many changes.

@@ -99,8 +99,8 @@ impl<'a> Listing<'a> {
     fn omissions(&self) -> Vec<String> {
         let mut lines = Vec::new();
         for (state, units) in [
-            ("reported, but not published", self.units(|it| &it.withheld)),
-            ("without a report", self.units(|it| &it.unreported)),
+            ("not published", self.units(|it| &it.withheld)),
+            ("not reported", self.units(|it| &it.unreported)),
         ] {
             if !units.is_empty() {
                 let names = units

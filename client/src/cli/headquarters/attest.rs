@@ -16,7 +16,7 @@ use crate::cli::shared::{Act, Exit, Failure, Outcome, SigningSession, evidence, 
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Type what the paper, the photograph or the caller says, without looking at the reported figures: the
-nodes compare them. If the figures are equal, the unit is verified; otherwise it goes under review.
+nodes compare them. If the figures are equal, the unit is confirmed, otherwise it is under review.
 For a cell that cannot be read, write \"-\" in the file, or type - at the questions.
 
 Examples:

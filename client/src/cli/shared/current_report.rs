@@ -163,7 +163,7 @@ impl CurrentReport {
             self.leaf_index,
             describe::leaf_words(&self.hash),
             self.seq,
-            self.word
+            describe::standing(&self.word)
         )];
         lines.extend(describe::columns(rules, &self.worksheet));
         for other in &self.beside {

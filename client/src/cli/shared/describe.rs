@@ -5,7 +5,8 @@
 mod amend;
 
 use caucus::{
-    Cell, Column, ColumnId, FindingCode, GroupId, Rules, Tie, TieKind, Unit, UnitId, Worksheet,
+    Cell, Column, ColumnId, FindingCode, GroupId, Rules, Standing, Tie, TieKind, Unit, UnitId,
+    Worksheet,
 };
 use merkle::LeafHash;
 use receipt::leaf::{
@@ -16,6 +17,14 @@ use receipt::{Election, Leaf, ShortCode};
 
 /// The width of the column with the names.
 const NAMES: usize = 17;
+
+/// A precinct's state as a node sends it, in words for people. A state of a later release keeps its name.
+pub(crate) fn standing(wire: &str) -> &str {
+    match Standing::parse(wire) {
+        Some(known) => known.in_words(),
+        None => wire,
+    }
+}
 
 /// Describes a leaf: first its kind, then one line for each fact.
 pub(crate) fn says(leaf: &Leaf, election: &Election) -> Vec<String> {

@@ -9,7 +9,7 @@ use client_core::answer::Effect;
 use client_core::retry::Receipted;
 use receipt::{Leaf, Receipt};
 
-use super::{Exit, current_report};
+use super::{Exit, current_report, describe};
 
 /// How a recorded report relates to the unit's current report.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -41,7 +41,7 @@ pub(crate) async fn of_attestation(client: &Client, leaf: &Leaf) -> Option<Strin
                 .to_owned(),
         );
     };
-    let state = current.word.replace("held", "under review");
+    let state = describe::standing(&current.word);
     let Some(worksheet) = leaf.worksheet() else {
         return Some(format!(
             "\nThe nodes compare the cells that you could read. The unit is {state}."

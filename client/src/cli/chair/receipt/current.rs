@@ -13,7 +13,7 @@ use serde::Serialize;
 
 use crate::cli::shared::current_report::{self, CurrentReport};
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt, of_hash};
-use crate::cli::shared::{Exit, Failure, Outcome, Output, ReadKeyFlag, Remote, trust};
+use crate::cli::shared::{Exit, Failure, Outcome, Output, ReadKeyFlag, Remote, describe, trust};
 
 /// Ask the cluster whether a receipt's report still counts for its unit.
 #[derive(Debug, Args)]
@@ -130,7 +130,7 @@ impl CurrentReportAnswer {
         let unit = &self.unit;
         let now = match (self.stands, self.head_leaf_index, self.head_seq) {
             (true, Some(head), _) => {
-                let word = self.standing.as_deref().unwrap_or("received");
+                let word = describe::standing(self.standing.as_deref().unwrap_or("received"));
                 return format!(
                     "CURRENT: leaf {head} counts for {unit}; it is {word}{}",
                     self.was()
