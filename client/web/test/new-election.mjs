@@ -15,10 +15,11 @@ export class NewElection {
   nodes = [];
   reserved = [];
 
-  async start(rules, roster) {
+  /** `options` are further options of `tally election new`. */
+  async start(rules, roster, options = "") {
     writeFileSync(this.path("rules.txt"), rules);
     writeFileSync(this.path("roster.txt"), roster);
-    await this.startNodes("election new --development night --rules rules.txt --roster roster.txt", "night");
+    await this.startNodes(`election new --development night --rules rules.txt --roster roster.txt ${options}`, "night");
     this.tally("cluster init --key night/keys/admin/admin-1.key");
   }
 
@@ -79,12 +80,12 @@ export class NewElection {
     return `${this.key(role, 0)} ${this.key(role, 1)} --yes`;
   }
 
-  /** Sends a chair's sheet with `submit` or `correct`. `numbers` are in the order of `tally sheet`. */
-  send(command, unit, numbers) {
+  /** Sends a sheet with `submit`, `correct` or `attest`. `numbers` are in the order of `tally sheet`. */
+  send(command, unit, numbers, key = `--key night/chairs/${unit}.key`) {
     const { toml } = JSON.parse(this.tally(`sheet ${unit} --json`));
     const typed = toml.replaceAll(/^([^#\n]* = )\d+/gm, (_, start) => `${start}${numbers.shift()}`);
     writeFileSync(this.path("sheet.toml"), typed);
-    this.tally(`${command} sheet.toml --key night/chairs/${unit}.key --yes`);
+    this.tally(`${command} sheet.toml ${key} --yes`);
   }
 
   async stop() {

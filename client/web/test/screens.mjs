@@ -1,0 +1,207 @@
+// Visits every screen of an election that shows results, and lists where one differs from an outcome.
+import { execFileSync } from "node:child_process";
+import { rmSync, writeFileSync } from "node:fs";
+import { isDeepStrictEqual } from "node:util";
+import { DESK, open } from "./browser.mjs";
+import { say as atDesk, enter } from "./desks.mjs";
+import { load } from "./load.mjs";
+import { expectedReading, IN_FILE, readSummary, readText } from "./readings.mjs";
+import { until } from "./wait.mjs";
+
+const { say } = await load('export { en as say } from "./desk/publish/en.ts";');
+
+const LEAD = ["headline", "otherLeaders"];
+const TABLE = [...LEAD, "ranked"];
+const BROWSER = { size: DESK, ignoreHTTPSErrors: true };
+
+const optionFor = ({ id }) => (id === undefined ? "" : `--contest ${id}`);
+const queryFor = ({ id }) => (id === undefined ? "" : `contest=${id}`);
+
+/** The screens of a `NewElection`. readings.mjs describes outcomes. */
+export class Screens {
+  /** One line for each aspect in which a screen differed. */
+  disagreements = [];
+
+  constructor(night, browser) {
+    this.night = night;
+    this.browser = browser;
+  }
+
+  /** Compares what `read` returns with each contest. A screen that cannot be read is a disagreement too. */
+  async compare(screen, outcome, read) {
+    for (const contest of outcome.contests) {
+      const place = [screen, contest.id].filter(Boolean).join(", ");
+      const expected = expectedReading(outcome, contest);
+      try {
+        for (const [aspect, found] of Object.entries(await read(contest))) {
+          if (isDeepStrictEqual(found, expected[aspect])) continue;
+          const [is, should] = [found, expected[aspect]].map((value) => JSON.stringify(value));
+          this.disagreements.push(`${place}: ${aspect} is ${is}, not ${should}`);
+        }
+      } catch (error) {
+        this.disagreements.push(`${place}: cannot be read: ${error.message.replace(/\s+/g, " ").slice(0, 300)}`);
+      }
+    }
+  }
+
+  /** Compares one text that has all contests. `show` runs once. */
+  compareText(screen, outcome, show, aspects, skipped = 0) {
+    let text;
+    return this.compare(screen, outcome, async (contest) => {
+      text ??= Promise.resolve().then(show);
+      return readText(await text, contest, aspects, skipped);
+    });
+  }
+
+  json(words, exit = 0) {
+    return JSON.parse(this.night.tally(`${words} --json --quiet`, exit).trim().split("\n").at(-1));
+  }
+
+  pdf(name, ...options) {
+    return execFileSync("pdftotext", [...options, this.night.path(name), "-"], { encoding: "utf8" });
+  }
+
+  /** Every screen that shows the published results. */
+  async published(outcome) {
+    await this.pages(outcome);
+    await this.commands(outcome);
+    await this.comparison(outcome);
+    for (const [format, read] of Object.entries(IN_FILE)) {
+      const file = (contest) => `export --quiet --format ${format} ${format === "nist" ? "" : optionFor(contest)}`;
+      await this.compare(`export ${format}`, outcome, (contest) => read(this.night.tally(file(contest)), contest));
+    }
+  }
+
+  async pages(outcome) {
+    const page = await open(this.browser, "about:blank", BROWSER);
+    const { tree_size: newest } = this.json("results");
+    const visit = async (query, hash, part) => {
+      await until("the pages' node has the newest results", async () => {
+        const answer = await page.request.get(`${this.night.pages}/v1/page/totals?${query.replace("wall&", "")}`);
+        return (await answer.json()).tree_size >= newest;
+      });
+      await page.goto(`${this.night.pages}/?${query}${hash}`);
+      await part.first().waitFor();
+      return page.getByRole("main").innerText();
+    };
+    const aspects = [...TABLE, "progress", "included", "status"];
+    for (const [screen, query, hash] of [
+      ["results page", "", ""],
+      ["wall", "wall&", ""],
+      ["county's page", "", "#county=alder"],
+    ]) {
+      await this.compare(screen, outcome, async (contest) =>
+        readText(await visit(query + queryFor(contest), hash, page.getByRole("table")), contest, aspects),
+      );
+    }
+    if (outcome.contests.length > 1) {
+      await this.compareText("overview", outcome, () => visit("", "", page.getByRole("heading", { level: 3 })), aspects);
+    }
+    await page.context().close();
+  }
+
+  async commands(outcome) {
+    for (const [command, aspects] of [
+      ["results", [...TABLE, "beingChecked", "progress", "reported", "status"]],
+      ["outlook", [...LEAD, "beingChecked"]],
+    ]) {
+      await this.compare(`tally ${command}`, outcome, (contest) =>
+        readText(this.night.tally(`${command} ${optionFor(contest)}`), contest, aspects),
+      );
+    }
+    await this.compare("tally results --json", outcome, (contest) =>
+      readSummary(this.json(`results ${optionFor(contest)}`)),
+    );
+  }
+
+  /** A campaign has another figure for P-1, and reads who leads in the published results. */
+  comparison(outcome) {
+    return this.compare("tally compare", outcome, (contest) => {
+      writeFileSync(this.night.path("ours.csv"), `id,${contest.lines[0][1]}\nP-1,0\n`);
+      const command = `compare ours.csv ${optionFor(contest)}`;
+      const { leaders, margin } = this.json(command).lead;
+      const [line] = /^Published.*/m.exec(this.night.tally(command));
+      return { leaders, margin: Number(margin), ...readText(line, contest, ["otherLeaders"]) };
+    });
+  }
+
+  /** The canvass counts every report, also a withheld one. */
+  canvass(outcome) {
+    return this.compareText("tally canvass", outcome, () => this.night.tally("canvass"), [...LEAD, "beingChecked"]);
+  }
+
+  /** The statement and /check show the result as it was certified. The command ends with 1 after a correction. */
+  async certified(outcome, exit = 0) {
+    let said;
+    const print = () => {
+      rmSync(this.night.path("statement.pdf"), { force: true });
+      said = this.night.tally("statement", exit);
+      return this.pdf("statement.pdf", "-layout");
+    };
+    await this.compareText("statement", outcome, print, [...TABLE, "beingChecked", "included"]);
+    await this.compareText("tally statement", outcome, () => said, LEAD);
+    const page = await open(this.browser, "about:blank", BROWSER);
+    const check = async () => {
+      await page.goto(`${this.night.pages}/check#code=${/Certification ([\w-]{22})/.exec(this.pdf("statement.pdf"))[1]}`);
+      await page.getByRole("table").first().waitFor();
+      return page.getByRole("main").innerText();
+    };
+    await this.compareText("/check", outcome, check, ["inPaperOrder"]);
+    await page.context().close();
+  }
+
+  /** Plans a drill and marks it as begun. It plays no chair, so its score is about the test's own reports. */
+  beginDrill() {
+    this.night.tally("drill plan --chairs night/chairs --minutes 10 --seed 1 --out drill");
+    const start = { at_ms: 0, time: Math.floor(Date.now() / 1000), event: { start: { left_out: [] } } };
+    writeFileSync(this.night.path("drill/journal.jsonl"), `${JSON.stringify(start)}\n`);
+  }
+
+  drillScore(outcome) {
+    let score;
+    return this.compare("drill's score", outcome, ({ id }) => {
+      score ??= this.json("drill score", 1);
+      return { leaderNames: score.contests.find(({ contest }) => contest === id).current_leaders };
+    });
+  }
+
+  async signIn() {
+    const { night } = this;
+    writeFileSync(night.path("people.csv"), "name,role\nPaula,publisher\n");
+    night.tally(`headquarters cards people.csv --out cards.pdf --pages ${night.pages} ${night.both("registrar")}`);
+    const [card] = /^(\w{4}-){4}\w\w$/m.exec(this.pdf("cards.pdf"));
+    this.desk = await open(this.browser, `${night.pages}/desk#card=${card}`, BROWSER);
+    await this.desk.getByLabel(atDesk.station).fill("desk 1");
+    await enter(this.desk);
+  }
+
+  /** A publisher chooses an act, for everything or for one precinct, and reads the results after it. */
+  deskPreview(outcome, kind, precinct = null) {
+    const { desk } = this;
+    const heading = { close: say.recorded, certify: say.official }[kind] ?? say.afterwards;
+    const choose = async () => {
+      await desk.getByLabel(say.kinds[kind], { exact: true }).check();
+      if (precinct !== null) {
+        await desk.getByLabel(say.scopes.unit, { exact: true }).check();
+        await desk.getByPlaceholder(atDesk.findPrecinct).fill(precinct);
+        await desk.getByRole("button").filter({ hasText: precinct }).first().click();
+      }
+      await desk.getByRole("columnheader", { name: heading }).first().waitFor();
+      return desk.getByRole("main").innerText();
+    };
+    const skipped = heading === say.afterwards ? 1 : 0;
+    return this.compareText(`desk, ${kind}`, outcome, choose, previewAspects(outcome), skipped);
+  }
+
+  /** Two publishers sign an act. Its output is compared up to the line that says that it is sent. */
+  act(outcome, words) {
+    const [preview] = this.night.tally(`${words} ${this.night.both("publisher")}`).split("; sending");
+    return this.compareText(`tally ${words.split(" ")[0]}`, outcome, () => preview, previewAspects(outcome));
+  }
+}
+
+/** If an act changes the leader, its preview may also name the earlier one. */
+const previewAspects = ({ changesLeader = false }) => [
+  ...TABLE.filter((aspect) => !changesLeader || aspect !== "otherLeaders"),
+  "beingChecked",
+];
