@@ -13,11 +13,7 @@ import * as tally from "../dist/index.js";
 
 const [DONE, USAGE, INVALID, CANNOT_VERIFY] = [0, 2, 10, 11];
 const MARKS = { passed: "\u2713", failed: "\u2717", not_checked: "\u2013" };
-// Control characters and invisible characters from a file are shown as numbers, so that they cannot affect the terminal
-// or mislead the reader.
-const STEERS = /[\0-\x08\v-\x1f\x7f-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\ufeff]/g;
-const printable = (text) => text.replace(STEERS, (one) => `\\u{${one.charCodeAt(0).toString(16)}}`);
-const say = (text) => process.stdout.write(`${printable(text)}\n`);
+const say = (text) => process.stdout.write(`${tally.printable(text)}\n`);
 
 const AGAIN = "Ask for the file again, in a ZIP archive if by mail, or fetch it from the log by its code.";
 
@@ -94,7 +90,7 @@ try {
   election = tally.openBundle(readBundle(given.bundle), pinned);
 } catch (error) {
   if (!(error instanceof tally.BadBundle)) throw error;
-  process.stderr.write(`error: the bundle in \`${given.bundle}\` is not valid\n  why: ${printable(error.message)}\n`);
+  process.stderr.write(`error: the bundle in \`${given.bundle}\` is not valid\n  why: ${tally.printable(error.message)}\n`);
   process.exit(INVALID);
 }
 const code = tally.fingerprintOf(election.genesis);

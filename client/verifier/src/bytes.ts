@@ -38,6 +38,11 @@ export function wasReceipt(bytes: Uint8Array): boolean {
   return text.includes("c2sp.org/tlog-proof@v1") || text.includes("precinct-tally/receipt/v1") || text.startsWith("PT1:");
 }
 
+const STEERS = /[\0-\x08\v-\x1f\x7f-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\ufeff]/g;
+
+/** Shows control characters and invisible characters as numbers, so that a file cannot affect the terminal or mislead. */
+export const printable = (text: string): string => text.replace(STEERS, (one) => `\\u{${one.charCodeAt(0).toString(16)}}`);
+
 export function concat(...parts: Uint8Array[]): Uint8Array {
   const out = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
   let at = 0;

@@ -13,13 +13,19 @@ export class BadFile extends Error {}
  */
 export interface Unit { id: string; name: string; county: string | null; pool: string | null; size: bigint | null; sheet: string | null }
 
-/** For each county id, whether the county sends delegates; and the units by id. */
-export interface Roster { counties: Map<string, boolean>; units: Map<string, Unit> }
+/**
+ * One delegate of the county is worth `state / convention` state delegates. In a count `convention` is null, and `state`
+ * is 1 if the county's votes count, otherwise 0. `district` is `-` if it has none.
+ */
+export interface County { id: string; name: string; convention: bigint | null; state: bigint; district: string }
+
+/** The counties and the units by id. */
+export interface Roster { counties: Map<string, County>; units: Map<string, Unit> }
 
 export function parseRoster(text: string): Roster {
   const lines = new Lines(text, VISIBLE);
   lines.exactly("precinct-tally/roster/v1");
-  const counties = new Map(lines.list("county", county, ([id]) => id));
+  const counties = new Map(lines.list("county", county, ({ id }) => id).map((one) => [one.id, one]));
   const units = lines.list("unit", readUnit, ({ id }) => id);
   lines.end();
   const stray = units.find((unit) => unit.county !== null && !counties.has(unit.county));
@@ -28,12 +34,12 @@ export function parseRoster(text: string): Roster {
   return { counties, units: new Map(units.map((unit) => [unit.id, unit])) };
 }
 
-function county(text: string): [string, boolean] | null {
+function county(text: string): County | null {
   const [id = "", convention = "", state = "", district = "", name = ""] = words(text, 4);
   const isOfCount = convention === "-" && (state === "-" || state === "0");
   const worth = isOfCount || (positive(convention) !== null && number(state) !== null);
   const sound = worth && token(id) !== null && token(district) !== null && placeName(name) !== null;
-  return sound ? [id, !isOfCount] : null;
+  return sound ? { id, name, convention: number(convention), state: number(state) ?? 1n, district } : null;
 }
 
 /** Reads the fields after `unit` in the roster, and in the notes that amend it. */
@@ -55,10 +61,10 @@ export function readUnit(text: string): Unit | null {
  */
 export function misfit({ counties, units }: Roster, { award, pools, sheets }: Rules): string | null {
   const elects = award !== null;
-  const county = [...counties].find(([, sendsDelegates]) => sendsDelegates !== elects);
+  const county = [...counties.values()].find(({ convention }) => (convention !== null) !== elects);
   const unit = [...units.values()].find(({ pool, size, sheet }) => (sheet === null ? sheets.size > 0 : !sheets.has(sheet))
     || (pool !== null ? !pools.has(pool) : elects && (size === null || size < 1n || size > MAX_DELEGATES)));
-  return county?.[0] ?? unit?.id ?? null;
+  return county?.id ?? unit?.id ?? null;
 }
 
 export interface Roll { lines: number; keys: Map<string, string>; units: Set<string> }

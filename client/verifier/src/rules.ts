@@ -1,21 +1,28 @@
 /**
  * The rule file. Every line is checked against the grammar at the top of `crates/caucus/src/rules.rs`. A verifier uses
- * only the columns, the contests and the satellites' pools. It does not compute the award.
+ * the names, the columns, the contests and the satellites' pools. It does not compute the award.
  */
 import { MAX_CELLS } from "./figures.js";
 import { Lines, VISIBLE, columnId, fields, number, oneOf, placeName, token, words } from "./lines.js";
 
 export interface Rules {
+  title: string;
+  /** Null for the form of Iowa 2020. */
+  form: Form | null;
+  /** Empty if the election has contests. */
+  groups: Column[];
   /** The names of the columns: those of the room, of each contest, and of each group. Empty for the form of Iowa 2020. */
   columns: Column[];
   /** In the order of the paper. Empty if the election has one list of groups. */
-  contests: Column[];
-  /** The ids of the sheets. Empty if every precinct has every contest. */
-  sheets: Set<string>;
+  contests: Contest[];
+  /** The ids of each sheet's contests. Empty if every precinct has every contest. */
+  sheets: Map<string, string[]>;
   /** Null in a count, which awards no delegates. */
   award: Award | null;
-  /** The ids of the satellites' pools. */
-  pools: Set<string>;
+  /** The satellites' pools by id. */
+  pools: Map<string, Pool>;
+  /** The delegates that a satellite elects from this many people on, ascending. */
+  satellites: Step[];
 }
 
 export interface Column { id: string; name: string }
@@ -44,24 +51,23 @@ const TAKEN = [
 export function parseRules(text: string): Rules {
   const lines = new Lines(text, VISIBLE);
   lines.exactly("precinct-tally/rules/v1");
-  lines.value("title", placeName);
+  const title = lines.value("title", placeName);
   lines.optional("telephone", telephone);
   if (lines.optional("first-results", localTime) !== null) lines.flag("embargo");
   const form = lines.has("viability") ? null : readForm(lines);
   const award = form === null ? IOWA_2020 : lines.has("award") ? readAward(lines, form) : null;
   if (award !== null) thresholds(lines);
-  const pools = form === null ? satellites(lines) : [];
+  const satellites = form === null ? readSteps(lines) : [];
+  const pools = form === null ? readPools(lines) : [];
   const contests = form !== null && award === null ? readContests(lines, form) : [];
   const sheets = form !== null && contests.length > 0 ? readSheets(lines, form, contests) : [];
-  if (contests.length === 0) {
-    if (form !== null && form.each.length > 0) throw lines.fault("`each` lines need contests, and a count");
-    readGroups(lines, form);
-  }
+  if (contests.length === 0 && form !== null && form.each.length > 0) throw lines.fault("`each` lines need contests, and a count");
+  const groups = contests.length === 0 ? readGroups(lines, form) : [];
   if (award !== null) national(lines, pools);
   lines.end();
   return {
     columns: form === null ? [] : [...form.room, ...form.each, ...form.columns],
-    contests: contests.map(({ id, name }) => ({ id, name })), sheets: new Set(sheets), award, pools: new Set(pools.map(({ id }) => id)),
+    title, form, groups, contests, sheets: new Map(sheets), award, pools: new Map(pools.map((pool) => [pool.id, pool])), satellites,
   };
 }
 
@@ -75,7 +81,7 @@ function readGroups(lines: Lines, form: Form | null): Column[] {
   return groups;
 }
 
-interface Contest extends Column { groups: Column[] }
+export interface Contest extends Column { groups: Column[] }
 
 /** Checks the size of a sheet with these contests. */
 function checkCells(lines: Lines, { room, each, columns }: Form, contests: Pick<Contest, "groups">[]): void {
@@ -98,8 +104,8 @@ function readContests(lines: Lines, form: Form): Contest[] {
   return contests;
 }
 
-/** Returns the sheets' ids. Each lists its contests in the order of the paper. */
-function readSheets(lines: Lines, form: Form, contests: Contest[]): string[] {
+/** Returns each sheet's id with the ids of its contests, in the order of the paper. */
+function readSheets(lines: Lines, form: Form, contests: Contest[]): [string, string[]][] {
   const sheets = lines.list("sheet", (text) => {
     const [id = "", ...ids] = text.split(" ");
     const listed = contests.filter((contest) => ids.includes(contest.id));
@@ -110,7 +116,7 @@ function readSheets(lines: Lines, form: Form, contests: Contest[]): string[] {
   if (sheets.length === 0) checkCells(lines, form, contests);
   const stray = contests.find((contest) => sheets.length > 0 && !sheets.some(({ listed }) => listed.includes(contest)));
   if (stray !== undefined) throw lines.fault(`the contest \`${stray.id}\` is on no sheet`);
-  return sheets.map(({ id }) => id);
+  return sheets.map(({ id, listed }) => [id, listed.map((contest) => contest.id)]);
 }
 
 /** A telephone number: 3 to 15 digits, with the usual separators. */
@@ -128,7 +134,7 @@ const localTime = (text: string): string | null => {
   return exists ? text : null;
 };
 
-interface Form { room: Column[]; each: Column[]; columns: Column[]; result: string[] }
+export interface Form { room: Column[]; each: Column[]; columns: Column[]; result: string[] }
 
 const twice = (texts: string[]): boolean => new Set(texts).size !== texts.length;
 
@@ -196,9 +202,12 @@ function thresholds(lines: Lines): void {
   lines.value("half", oneOf("up", "down"));
 }
 
-interface Pool { id: string; district: string }
+/** `worth` is in state delegates. `district` is `-` if the pool counts for none. */
+export interface Pool { id: string; name: string; worth: bigint; district: string }
 
-function satellites(lines: Lines): Pool[] {
+export interface Step { from: bigint; delegates: bigint }
+
+function readSteps(lines: Lines): Step[] {
   const steps = lines.list("satellite", (text) => {
     const [people = "", count = ""] = fields(text, 2) ?? [];
     const [from, delegates] = [number(people), elected(count)];
@@ -206,10 +215,14 @@ function satellites(lines: Lines): Pool[] {
   }, ({ from }) => from, MAX_LINES);
   const fall = steps.some(({ delegates }, at) => delegates < (steps[at - 1]?.delegates ?? 0n));
   if (steps[0]?.from !== 1n || fall) throw lines.fault("the `satellite` lines do not fit each other");
+  return steps;
+}
+
+function readPools(lines: Lines): Pool[] {
   return lines.list("pool", (text) => {
     const [id = "", worth = "", district = "", name = ""] = words(text, 3);
     const sound = token(id) !== null && number(worth) !== null && token(district) !== null && placeName(name) !== null;
-    return sound ? { id, district } : null;
+    return sound ? { id, name, worth: BigInt(worth), district } : null;
   }, ({ id }) => id, MAX_LINES);
 }
 

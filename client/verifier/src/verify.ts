@@ -268,7 +268,7 @@ function contestTotals({ cells }: Figures, { columns, contests }: Rules, edits: 
   return [sums("-"), ...listed].filter((part) => part !== "").join("; ");
 }
 
-interface Place { words: string; role: string | null; unit: string | null; slot: string | null }
+export interface Place { words: string; role: string | null; unit: string | null; slot: string | null }
 
 function examineAuthor(receipt: Receipt, election: Election, { check, leaf, note }: Read, say: Sentences): { check: Check; unknown: string | null } {
   const name = "author";
@@ -320,7 +320,8 @@ function keyOf(version: Version, line: SignatureLine, say: Sentences): { key: Ve
   return { key, place: { words: say.local(slot, unit), role: null, unit, slot } };
 }
 
-function allows(rule: SignerRule, unit: string | null, place: Place): boolean {
+/** Whether a key in this place may sign a leaf about this unit. */
+export function allows(rule: SignerRule, unit: string | null, place: Omit<Place, "words">): boolean {
   switch (rule.who) {
     case "role": return place.role === rule.role;
     case "chair": return place.unit !== null && place.unit === unit && place.slot !== "s";

@@ -35,7 +35,7 @@ const contests = (sizes) =>
 
 test("parseRules reads contests with and without sheets", () => {
   const { contests, sheets } = parseRules(RULES);
-  assert.deepEqual([contests.map(({ name }) => name), ...sheets], [["Governor", "House"], "a", "b"]);
+  assert.deepEqual([contests.map(({ name }) => name), ...sheets.keys()], [["Governor", "House"], "a", "b"]);
   assert.equal(parseRules(FORM + CONTESTS).sheets.size, 0);
 });
 
