@@ -1,0 +1,170 @@
+/** Compares one results file with the log: its names, each precinct's figures, and the sums of each area. */
+import { fromBase64, hex } from "../bytes.js";
+import { latest } from "../election.js";
+import type { Unit } from "../files.js";
+import { number } from "../lines.js";
+import { Differences } from "./differences.js";
+import { exact, type Fraction, percent, rounded, times } from "./fraction.js";
+import { contradiction, type Head, namedHead } from "./heads.js";
+import { label, type Night, type Part, rowOf } from "./night.js";
+import { type Json, list, object, type Published, shown } from "./published.js";
+import { type Area, areasOf, columnsOf, type Row, ratios, rowsOf, sumOf } from "./sums.js";
+
+/** The rows of a published unit on each basis on which it counts. */
+interface Counted {
+  standing: string;
+  reported: Row[];
+  verified: Row[] | null;
+  recomputed: Row[] | null;
+}
+
+const BASES = ["reported", "verified", "recomputed"] as const;
+
+export class ContestRecount {
+  readonly differences = new Differences();
+  /** The units with a current report, published or not. */
+  readonly heads = new Map<Unit, Head>();
+  /** The rows of the state on the reported basis, without the test line. */
+  readonly totals: Row[];
+  private readonly counted = new Map<Unit, Counted>();
+
+  constructor(
+    readonly night: Night,
+    readonly part: Part,
+    readonly file: Published,
+  ) {
+    this.compareNames();
+    this.compareUnits();
+    const areas = this.differences.pairs(file.json.areas, areasOf(night, part), {
+      ofItem: ({ level, id }) => `${level} ${id}`,
+      ofEntry: ({ level, place }) => `${shown(level)} ${shown(place)}`,
+      where: (key) => key.trim(),
+    });
+    for (const [area, entry] of areas) this.compareArea(area, entry);
+    const real = [...this.counted].flatMap(([unit, { reported }]) => (night.isTestLine(unit) ? [] : [reported]));
+    this.totals = sumOf(night.rules, part, real);
+  }
+
+  nameOf(group: string | null): string {
+    return group === null ? "the room" : (this.part.groups.find(({ id }) => id === group)?.name ?? group);
+  }
+
+  private compareNames(): void {
+    const { night, part, file, differences } = this;
+    const { manifest } = latest(night.records.archive.election);
+    differences.members("the election", file.json, {
+      title: night.rules.title,
+      contest_name: part.name,
+      mode: manifest.kind,
+      rules_hash: hex(fromBase64(manifest.rules) ?? new Uint8Array()),
+    });
+    const groups = differences.pairs(file.json.groups, part.groups, {
+      ofItem: ({ id }) => id,
+      ofEntry: ({ group }) => shown(group),
+      where: (id) => `candidate ${id}`,
+    });
+    for (const [{ id, name }, entry] of groups) {
+      const withdrawn = night.withdrawn.has(rowOf(part, id));
+      differences.members(`candidate ${id}`, { withdrawn: false, ...entry }, { name, withdrawn });
+    }
+  }
+
+  private compareUnits(): void {
+    const { night, differences } = this;
+    const units = differences.pairs(this.file.json.units, night.unitsOf(this.part), {
+      ofItem: ({ id }) => id,
+      ofEntry: ({ unit }) => shown(unit),
+      where: (id) => `precinct ${id}`,
+    });
+    for (const [unit, entry] of units) {
+      const head = namedHead(night, unit, entry, differences);
+      if (head !== null) this.heads.set(unit, head);
+      const wrong = contradiction(night.history(unit), head, entry);
+      if (wrong !== null) differences.add(label(unit), wrong);
+    }
+    const ratioOf = ratios(night, new Map([...this.heads].map(([{ id }, { figures }]) => [id, figures])));
+    for (const [unit, entry] of units) {
+      const head = this.heads.get(unit);
+      const isShown = head !== undefined && night.isPublished(unit);
+      differences.members(label(unit), entry, {
+        name: unit.name,
+        level: unit.pool === null ? "precinct" : "satellite",
+        within: unit.county ?? unit.pool,
+        published: isShown ? "released" : head === undefined ? "silent" : "withheld",
+      });
+      if (isShown) this.compareFigures(unit, entry, head, ratioOf(unit));
+      else if (entry.figures) differences.add(label(unit), "the file has figures, but the log publishes none");
+    }
+  }
+
+  private compareFigures(unit: Unit, entry: Json, { figures, source }: Head, ratio: Fraction): void {
+    const { rules } = this.night;
+    const [where, leaf, stated] = [label(unit), `leaf ${source.index}`, object(entry.figures)];
+    const reported = rowsOf(rules, this.part, figures, ratio);
+    const groups = reported.filter(({ group }) => group !== null);
+    this.differences.members(where, stated, Object.fromEntries(reported.at(-1)?.numbers ?? []), leaf);
+    this.compareRows(where, stated.groups, groups, leaf);
+    const standing = shown(entry.standing);
+    this.counted.set(unit, {
+      standing,
+      reported,
+      verified: standing === "verified" ? reported : null,
+      recomputed: rules.award === null ? null : groups.map((row) => this.recomputed(where, row, stated, ratio)),
+    });
+  }
+
+  /** The row with the delegates that the file says the rules give. Only their worth is checked. */
+  private recomputed(where: string, { group, numbers }: Row, stated: Json, ratio: Fraction): Row {
+    const [column = ""] = columnsOf(this.night.rules).result;
+    const entry = object(list(stated.groups).find((one) => one.group === group)?.recomputed);
+    const delegates = number(shown(entry[column])) ?? 0n;
+    const worth = times(ratio, delegates);
+    const expected = { [column]: delegates, ...worthMembers(worth) };
+    this.differences.members(`${where}, ${this.nameOf(group)}, recomputed`, entry, expected, "the recount");
+    return { group, numbers: new Map([...numbers, [column, delegates]]), worth };
+  }
+
+  private compareArea({ level, id, name, district, units }: Area, entry: Json): void {
+    const { night, part } = this;
+    const where =
+      level === "state" ? "the total" : level === "district" ? `district ${id}` : `${level} ${id} (${name})`;
+    const shownUnits = units.flatMap((unit) => this.counted.get(unit) ?? []);
+    const count = (standing: string): number => shownUnits.filter((unit) => unit.standing === standing).length;
+    this.differences.members(where, entry, {
+      ...(name === null ? {} : { name }),
+      within: district,
+      units: units.length,
+      reported: shownUnits.length,
+      verified: count("verified"),
+      held: count("held"),
+      withheld: units.filter((unit) => this.heads.has(unit)).length - shownUnits.length,
+      percent_reporting: percent(shownUnits.length, units.length),
+      percent_verified: percent(count("verified"), units.length),
+    });
+    const summed = units.filter((unit) => level === "county" || !night.isTestLine(unit));
+    for (const basis of BASES) {
+      const rows = summed.map((unit) => this.counted.get(unit)?.[basis] ?? null).filter((one) => one !== null);
+      const stated = list(object(entry.results)[basis]);
+      // An area in which nothing was counted has no rows, or rows of zeros.
+      if (rows.length === 0 && stated.length === 0) continue;
+      const hasRoom = rows.length > 0 || stated.some(({ group }) => group === null);
+      const sums = sumOf(night.rules, part, rows).filter(({ group }) => hasRoom || group !== null);
+      this.compareRows(basis === "reported" ? where : `${where}, ${basis}`, stated, sums, "the recount");
+    }
+  }
+
+  private compareRows(where: string, stated: unknown, rows: Row[], source: string): void {
+    const pairs = this.differences.pairs(stated, rows, {
+      ofItem: ({ group }) => group ?? "",
+      ofEntry: ({ group }) => shown(group ?? ""),
+      where: (group) => `${where}, ${this.nameOf(group || null)}`,
+    });
+    for (const [{ group, numbers, worth }, entry] of pairs) {
+      const row = `${where}, ${this.nameOf(group)}`;
+      this.differences.members(row, entry, Object.fromEntries(numbers), source);
+      if (this.night.rules.award !== null) this.differences.members(row, entry, worthMembers(worth), "the recount");
+    }
+  }
+}
+
+const worthMembers = (worth: Fraction): Json => ({ sde: rounded(worth), sde_exact: exact(worth) });

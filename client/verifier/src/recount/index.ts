@@ -1,0 +1,144 @@
+/** Recounts published results from an archive of the log, and writes the report. */
+import { hex } from "../bytes.js";
+import { type Fingerprint, fingerprintOf, isShort, SHORT_WARNING } from "../code.js";
+import { latest } from "../election.js";
+import type { Unit } from "../files.js";
+import { rootOf } from "../merkle.js";
+import { type Archive, type Folder, openArchive } from "./archive.js";
+import { compareCertified } from "./certified.js";
+import { ContestRecount } from "./contest.js";
+import { rounded } from "./fraction.js";
+import { changesFigures, type Head, uncounted } from "./heads.js";
+import { label, Night, type Part } from "./night.js";
+import { EXIT, Problem } from "./problem.js";
+import { EXPORT, object, type Published, readPublished, shown } from "./published.js";
+import { Records } from "./records.js";
+
+export { causeOf, EXIT, Problem } from "./problem.js";
+
+export interface Report {
+  lines: string[];
+  exit: number;
+}
+
+const MARKS = { passed: "✓", failed: "✗", not_checked: "–" };
+
+/** One wrong figure differs in several sums, and a wrong file in all of them. */
+const MAX_DIFFERENCES = 20;
+
+const CONFIRMED = [
+  "CONFIRMED: every published figure is in a signed record of this log, and the totals are their sums.",
+  "The recount does not decide which record counts or is confirmed, judge revoked keys, or award delegates.",
+  "`tally log verify` does that. Only the paper sheets show whether the signed figures are true.",
+];
+
+/** Throws a `Problem` if the archive is not valid, or a file does not belong to it. */
+export function recount(folder: Folder, files: { name: string; bytes: Uint8Array }[], pinned: Fingerprint): Report {
+  const published = files.map(({ name, bytes }) => readPublished(name, bytes));
+  const archive = openArchive(folder, pinned);
+  for (const file of published) checkLog(archive, file);
+  const records = new Records(archive);
+  const lines = aboutArchive(archive, pinned);
+  let differences = 0;
+  for (const size of new Set(published.map((file) => file.size))) {
+    const night = new Night(records, size);
+    const own = published.filter((file) => file.size === size);
+    const contests = own.map((file) => new ContestRecount(night, partOf(night, file), file));
+    const { result, sentence } = compareCertified(night, contests);
+    lines.push(...contests.flatMap(aboutContest), "", `${MARKS[result]} ${sentence}`);
+    lines.push(...remarks(night, contests).map((remark) => `${MARKS.not_checked} ${remark}`));
+    differences += contests.reduce((sum, one) => sum + one.differences.found.length, Number(result === "failed"));
+  }
+  if (differences === 0) return { lines: [...lines, "", ...CONFIRMED], exit: EXIT.done };
+  const verdict = [
+    `NOT CONFIRMED: ${counted(differences, "difference")} between the published results and the log.`,
+    "Fetch the results again. If they still differ, keep them and the archive, and tell the party.",
+  ];
+  return { lines: [...lines, "", ...verdict], exit: EXIT.invalid };
+}
+
+function checkLog({ election, hashes }: Archive, { name, json, size }: Published): void {
+  const foreign = (why: string): Problem => {
+    const now = "fetch both again from the same nodes; if they still differ, keep them and tell the party";
+    return new Problem(EXIT.invalid, `\`${name}\` is not made from this log`, why, now);
+  };
+  if (json.election !== election.id) {
+    throw foreign(`it is of the election \`${shown(json.election)}\`, the archive of \`${election.id}\``);
+  }
+  if (size > hashes.length) {
+    const why = `it is made from ${size} leaves, and the archive has only ${hashes.length}`;
+    const now = "run `tally log archive` on the folder again, to fetch the newer leaves";
+    throw new Problem(EXIT.incomplete, `\`${name}\` is newer than the archive`, why, now);
+  }
+  if (object(json.log).root !== hex(rootOf(hashes.slice(0, size)))) {
+    throw foreign(`its root is not that of the archive's first ${size} leaves`);
+  }
+}
+
+function partOf(night: Night, { name, json }: Published): Part {
+  const part = night.parts.find(({ id }) => id === (json.contest ?? null));
+  if (part !== undefined) return part;
+  const why = `its \`contest\` is ${shown(json.contest)}`;
+  throw new Problem(EXIT.invalid, `\`${name}\` is of no contest of this election`, why, `fetch it with ${EXPORT}`);
+}
+
+function aboutArchive({ election, entries, cosigners }: Archive, pinned: Fingerprint): string[] {
+  return [
+    ...(latest(election).manifest.kind === "rehearsal" ? ["REHEARSAL: these results do not count.", ""] : []),
+    `${MARKS.passed} The archive has the fingerprint that you gave: ${fingerprintOf(election.genesis)}.`,
+    ...(isShort(pinned) ? [`${MARKS.not_checked} ${SHORT_WARNING}`] : []),
+    `${MARKS.passed} Its ${entries.length} leaves lead to the root that ${cosigners.join(", ")} have signed.`,
+  ];
+}
+
+function aboutContest(contest: ContestRecount): string[] {
+  const { night, part, file, heads, totals } = contest;
+  const heading = ["", `${file.name}: ${part.name ?? night.rules.title}, at ${night.size} leaves`];
+  const { found } = contest.differences;
+  if (found.length > 0) {
+    const more = found.length > MAX_DIFFERENCES ? [`and ${found.length - MAX_DIFFERENCES} more`] : [];
+    return [...heading, ...[...found.slice(0, MAX_DIFFERENCES), ...more].map((line) => `  ${MARKS.failed} ${line}`)];
+  }
+  const units = night.unitsOf(part).filter((unit) => !night.isTestLine(unit));
+  const published = units.filter((unit) => heads.has(unit) && night.isPublished(unit));
+  const rows = totals.flatMap(({ group, worth }) => {
+    const isWhole = night.rules.award === null;
+    const total = isWhole ? worth.above : `${rounded(worth)} state delegates`;
+    return group === null ? [] : `      ${contest.nameOf(group)}: ${total}`;
+  });
+  const progress = `${published.length} of ${counted(units.length, "precinct")}`;
+  return [
+    ...heading,
+    `  ${MARKS.passed} The figures of ${progress} equal their signed records, and add up to:`,
+    ...rows,
+  ];
+}
+
+/** What a reader must know, although it is no difference. */
+function remarks(night: Night, contests: ContestRecount[]): string[] {
+  const heads = new Map<Unit, Head>(contests.flatMap((contest) => [...contest.heads]));
+  const units = [...new Set(contests.flatMap(({ part }) => night.unitsOf(part)))];
+  const real = units.filter((unit) => !night.isTestLine(unit));
+  const withheld = real.filter((unit) => heads.has(unit) && !night.isPublished(unit));
+  const others = real.flatMap((unit) =>
+    uncounted(night.history(unit), heads.get(unit) ?? null).map(({ index }) => `leaf ${index} of ${label(unit)}`),
+  );
+  const missing = night.parts.filter((part) => contests.every((contest) => contest.part !== part));
+  const later = night.records.all.slice(night.size);
+  const changed = new Set(later.filter(changesFigures).map(({ unit }) => unit));
+  const listed = (heading: string, items: string[]): string[] =>
+    items.length === 0 ? [] : [[`${heading}:`, ...items].join("\n      ")];
+  const newer = `The archive has ${counted(later.length, "newer leaf", "newer leaves")} than these results.`;
+  return [
+    ...listed("Withheld, and in no sum", withheld.map(label)),
+    ...listed("Reports that neither count nor were corrected; `tally trace PRECINCT` says why", others),
+    ...listed(
+      "Contests that were not recounted, because no file of them was given",
+      missing.map(({ id, name }) => `${id} (${name})`),
+    ),
+    ...(later.length === 0 ? [] : [`${newer} To recount the newest results, fetch them again.`]),
+    ...listed("Precincts with newer records", real.filter(({ id }) => changed.has(id)).map(label)),
+  ];
+}
+
+const counted = (count: number, one: string, several = `${one}s`): string => `${count} ${count === 1 ? one : several}`;

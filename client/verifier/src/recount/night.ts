@@ -1,0 +1,127 @@
+/** The names, the roster and the publishers' decisions at one size of the log. */
+import type { Edit } from "../edits.js";
+import { latest } from "../election.js";
+import { type County, parseRoster, type Roster, readUnit, type Unit } from "../files.js";
+import { type Column, parseRules, type Rules } from "../rules.js";
+import { field, type LogRecord, type Records } from "./records.js";
+
+/** One contest, or the whole of an election without contests. Its id is then null. */
+export interface Part {
+  id: string | null;
+  name: string | null;
+  /** Ascending by id. */
+  groups: Column[];
+}
+
+/** A close that names a totals leaf. */
+export interface Certification {
+  by: LogRecord;
+  totals: LogRecord;
+}
+
+export class Night {
+  readonly rules: Rules;
+  readonly roster: Roster;
+  readonly parts: Part[];
+  /** The rows of withdrawn candidates, as reports name them. */
+  readonly withdrawn = new Set<string>();
+  certification: Certification | null = null;
+  /** For each scope, whether its newest act publishes. */
+  private readonly gates = new Map<string, boolean>();
+  private readonly histories = new Map<string, LogRecord[]>();
+
+  constructor(
+    readonly records: Records,
+    readonly size: number,
+  ) {
+    // Every manifest names the same rules and roster. They are read again, because the leaves change them.
+    const { manifest } = latest(records.archive.election);
+    this.rules = parseRules(records.archive.file(manifest.rules));
+    this.roster = parseRoster(records.archive.file(manifest.roster.hash));
+    const { contests, groups } = this.rules;
+    this.parts = contests.length > 0 ? contests : [{ id: null, name: null, groups }];
+    for (const record of records.all.slice(0, size)) this.apply(record);
+  }
+
+  /** The records about a unit, the oldest first. */
+  history(unit: Unit): LogRecord[] {
+    return this.histories.get(unit.id) ?? [];
+  }
+
+  /** The units that have this contest on their sheet. */
+  unitsOf(part: Part): Unit[] {
+    const has = ({ sheet }: Unit): boolean =>
+      sheet === null || (this.rules.sheets.get(sheet) ?? []).includes(part.id ?? "");
+    return [...this.roster.units.values()].filter(has);
+  }
+
+  countyOf(unit: Unit): County | undefined {
+    return this.roster.counties.get(unit.county ?? "");
+  }
+
+  /** The test line is a county that is worth nothing. In a caucus it is only that of the canary. */
+  isTestLine(unit: Unit): boolean {
+    const isOfCanary = unit.county === this.roster.units.get("canary")?.county;
+    return this.countyOf(unit)?.state === 0n && (this.rules.award === null || isOfCanary);
+  }
+
+  /** The newest act of the narrowest scope decides. Nothing is published before the first act. */
+  isPublished({ id, county }: Unit): boolean {
+    const scopes = [`unit ${id}`, ...(county === null ? [] : [`county ${county}`]), "all"];
+    return scopes.map((scope) => this.gates.get(scope)).find((gate) => gate !== undefined) ?? false;
+  }
+
+  private apply(record: LogRecord): void {
+    const { type, unit } = record;
+    if (unit !== null) {
+      const history = this.histories.get(unit) ?? [];
+      history.push(record);
+      this.histories.set(unit, history);
+    }
+    for (const edit of record.edits) this.amend(edit);
+    if (type === "roster") this.changeRoster(record);
+    if (type === "publish" || type === "hold") this.gates.set(field(record, "scope") ?? "", type === "publish");
+    if (type === "close") this.certify(record);
+  }
+
+  private amend({ kind, id, text }: Edit): void {
+    const rename = (named: { name: string | null } | undefined): void => {
+      if (named !== undefined) named.name = text;
+    };
+    if (kind === "title") this.rules.title = text;
+    if (kind === "county") rename(this.roster.counties.get(id));
+    if (kind === "unit") rename(this.roster.units.get(id));
+    for (const part of this.parts) {
+      const prefix = rowOf(part, "");
+      if (kind === "group") rename(id === part.id ? part : part.groups.find((group) => prefix + group.id === id));
+      if (kind === "add" && id.startsWith(prefix)) {
+        part.groups.push({ id: id.slice(prefix.length), name: text });
+        part.groups.sort(byId);
+      }
+    }
+  }
+
+  private changeRoster(record: LogRecord): void {
+    const added = readUnit(field(record, "add unit") ?? "");
+    if (added !== null) this.roster.units.set(added.id, added);
+    const [merged = ""] = (field(record, "merge") ?? "").split(" ");
+    this.roster.units.delete(field(record, "close unit") ?? merged);
+    const withdrawn = field(record, "withdraw");
+    if (withdrawn !== null) this.withdrawn.add(withdrawn);
+  }
+
+  private certify(by: LogRecord): void {
+    const [, index, hash = null] = /^certified totals (\d+) (\S+)$/.exec(field(by, "reason") ?? "") ?? [];
+    const totals = this.records.withHash(hash);
+    if (totals?.type === "totals" && String(totals.index) === index && totals.index < by.index) {
+      this.certification = { by, totals };
+    }
+  }
+}
+
+/** The row of a contest's candidate in reports. */
+export const rowOf = (part: Part, group: string): string => (part.id === null ? group : `${part.id}.${group}`);
+
+export const byId = (a: { id: string }, b: { id: string }): number => Number(a.id > b.id) - Number(a.id < b.id);
+
+export const label = ({ id, name }: Unit): string => `precinct ${id} (${name})`;

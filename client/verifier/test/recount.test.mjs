@@ -1,0 +1,246 @@
+// The recount, on two small nights that recount/record.sh has recorded.
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { readdirSync, readFileSync } from "node:fs";
+import { test } from "node:test";
+import { fileURLToPath } from "node:url";
+import { fromUtf8, parseFingerprint, utf8 } from "../dist/index.js";
+import { entriesPath, openArchive } from "../dist/recount/archive.js";
+import { recount } from "../dist/recount/index.js";
+import { Records } from "../dist/recount/records.js";
+
+/** @typedef {Record<string, any>} Json */
+
+/** @type {(path: string) => string} */
+const at = (path) => fileURLToPath(new URL(`recount/${path}`, import.meta.url));
+
+/** @type {(night: string) => string} */
+const fingerprint = (night) => readFileSync(at(`${night}/fingerprint.txt`), "utf8").split("\n")[0];
+
+/** @type {(path: string) => Json} */
+const json = (path) => JSON.parse(readFileSync(at(path), "utf8"));
+
+/** @type {(name: string) => Json} */
+const caucus = (name) => json(`caucus/${name}.json`);
+
+/** @type {(name: string) => Json[]} The files of the governor and of the levy. */
+const contests = (name) =>
+  readdirSync(at(`contests/${name}`))
+    .sort()
+    .map((file) => json(`contests/${name}/${file}`));
+
+/** @type {(file: Json, id: string) => Json} */
+const unit = (file, id) => file.units.find((one) => one.unit === id);
+
+/** @type {(file: Json, place: string) => Json} */
+const area = (file, place) => file.areas.find((one) => one.place === place);
+
+/** @type {(night: string, change?: (path: string, bytes: Uint8Array) => Uint8Array) => object} */
+const folder = (night, change = (_, bytes) => bytes) => ({
+  read: (path) => change(path, new Uint8Array(readFileSync(at(`${night}/archive/${path}`)))),
+  list: (path) => readdirSync(at(`${night}/archive/${path}`)),
+});
+
+/** @type {(night: string, files: Json[], archive?: object) => { exit: number, text: string }} */
+function run(night, files, archive = folder(night)) {
+  const named = files.map((file) => ({ name: "results.json", bytes: utf8(JSON.stringify(file)) }));
+  const { exit, lines } = recount(archive, named, parseFingerprint(fingerprint(night)));
+  return { exit, text: lines.join("\n") };
+}
+
+/** @type {(result: { exit: number, text: string }, exit: number, ...parts: (string | RegExp)[]) => void} */
+function check({ exit, text }, expected, ...parts) {
+  assert.equal(exit, expected, text);
+  for (const part of parts) assert.ok(part.test?.(text) ?? text.includes(part), `${part} is not in:\n${text}`);
+}
+
+/** @type {(...words: string[]) => { exit: number, text: string }} */
+function command(...words) {
+  const { status, stdout, stderr } = spawnSync(process.execPath, [at("../../bin/recount.mjs"), ...words]);
+  return { exit: status, text: `${stdout}${stderr}` };
+}
+
+test("recount confirms a caucus with a pool, a taken rival, a recanvass, a call, a new key and roster changes", () => {
+  // Ash has 7 delegates of Alder at 3/14 and 3 of Birch at 2/9, and 2 * (12/37 * 3/4 + 25/37 * 2/5) in the pool.
+  const result = run("caucus", [caucus("certified")]);
+  check(result, 0, "7 of 8 precincts", "Di Aşh: 3.1937 state", "✓ The sums equal the totals that were certified");
+});
+
+test("recount lists withheld precincts, and reports that neither count nor were corrected", () => {
+  const uncounted = /says why:\n +leaf \d+ of precinct hall .*\n.* mill \(Old Mill\)\n.* shed .*\n–/;
+  check(run("caucus", [caucus("withheld")]), 0, /Withheld, and in no sum:\n +precinct plant \(Plant\)\n–/, uncounted);
+});
+
+test("recount judges an older file by the log of its time, and names the precincts with newer records", () => {
+  check(run("caucus", [caucus("early")]), 0, "Di Ash: ", /newer leaves.* fetch them again/, /newer records:\n.*barn/);
+});
+
+test("recount confirms contests after an added candidate, a renamed contest and a withdrawal", () => {
+  check(run("contests", contests("certified")), 0, "Jo Park: 60", "Ana Ruiz: 90", "School levy", "✓ The sums equal");
+  const [, levy] = contests("certified");
+  check(run("contests", [levy]), 0, "Yes: 50", "✓ The sums equal", /no file of them was given:\n +governor/);
+});
+
+test("recount leaves the test line out of the total, and names a total that includes it", () => {
+  const [governor, levy] = contests("test-line");
+  area(governor, "").results = area(contests("certified")[0], "").results;
+  governor.result_status = "certified";
+  check(run("contests", [governor, levy]), 0, "Jo Park: 60", "✓ The sums equal");
+  area(governor, "").results.reported[0].votes += 500;
+  check(run("contests", [governor, levy]), 10, "the total, Jo Park, `votes`: the file has 560, the recount has 60");
+});
+
+test("recount refuses `certified` after an adopted recount or a renaming, and without a certification", () => {
+  check(run("caucus", [caucus("corrected")]), 0, "– The results were corrected");
+  const claim = (file) => [{ ...file, result_status: "certified" }];
+  check(run("caucus", claim(caucus("corrected"))), 10, /says "certified", but totals leaf \d+ lacks .*`row ash /);
+  check(run("contests", claim(contests("renamed")[1])), 10, /says "certified", but leaf \d+ has changed a name/);
+  check(run("caucus", claim(caucus("early"))), 10, "the log has no certification");
+});
+
+test("recount ignores members that it does not know", () => {
+  const file = { ...caucus("certified"), summary: { leader: "elm" } };
+  for (const entry of [...file.units, ...file.areas, ...file.groups]) entry.seat = 1;
+  check(run("caucus", [file]), 0);
+});
+
+/** @type {(file: Json, id: string, entry: Json) => void} */
+const replace = (file, id, entry) => void Object.assign(unit(file, id), entry, { name: unit(file, id).name });
+
+const SILENT = { published: "silent", standing: "silent", head: null, figures: null };
+
+/** @type {[string, (file: Json) => unknown, string | RegExp][]} */
+const FORGERIES = [
+  [
+    "swapped names",
+    ({ groups: [ash, elm] }) => ([ash.name, elm.name] = [elm.name, ash.name]),
+    "candidate ash, `name`: the file has Al Elm, the log has Di Aşh",
+  ],
+  [
+    "swapped figures",
+    (file) =>
+      unit(file, "barn").figures.groups.map((row, index) => Object.assign(row, { group: ["elm", "ash"][index] })),
+    /barn \(Barn\), Di Aşh, `first`: the file has 18, leaf \d+ has 22/,
+  ],
+  ["a missing precinct", (file) => file.units.splice(1, 1), "precinct barn: it is missing from the file"],
+  ["a precinct shown as silent", (file) => replace(file, "barn", SILENT), /barn \(Barn\): the file has no report, but/],
+  [
+    "a precinct shown as withheld",
+    (file) => replace(file, "barn", { published: "withheld", figures: null }),
+    "barn (Barn), `published`: the file has withheld, the log has released",
+  ],
+  ["a repeated precinct", (file) => file.units.push(unit(file, "barn")), "precinct barn: the file has it twice"],
+  [
+    "a merged precinct",
+    (file) => file.units.push(unit(caucus("early"), "depot")),
+    "precinct depot: the file has it, the log does not",
+  ],
+  [
+    "a version that the chair has corrected",
+    (file) => replace(file, "mill", unit(caucus("early"), "mill")),
+    "mill (Old Mill): the file counts an old version, leaf 2;",
+  ],
+  [
+    "a version that reviewers have replaced",
+    (file) => replace(file, "hall", unit(caucus("early"), "hall")),
+    "hall (Hall): the file counts an old version, leaf 3;",
+  ],
+  [
+    "a voided report",
+    (file) => replace(file, "shed", unit(caucus("early"), "shed")),
+    /shed .*, which leaf \d+ has voided/,
+  ],
+  [
+    "the report of another precinct",
+    (file) => replace(file, "barn", { head: unit(file, "school").head }),
+    /barn \(Barn\): leaf \d+ is no report/,
+  ],
+  [
+    "a wrong ratio",
+    (file) => Object.assign(area(file, "birch").results.reported[0], { sde: 0.6429, sde_exact: "9/14" }),
+    "county birch (Birch), Di Aşh, `sde_exact`: the file has 9/14, the recount has 2/3",
+  ],
+  [
+    "a changed digit of a precinct",
+    (file) => Object.assign(unit(file, "school").figures, { attendees: 60 }),
+    /school \(School\), `attendees`: the file has 60, leaf \d+ has 50/,
+  ],
+  [
+    "a changed digit of the total",
+    (file) => Object.assign(area(file, "").results.reported[0], { sde: 3.1938 }),
+    "the total, Di Aşh, `sde`: the file has 3.1938, the recount has 3.1937",
+  ],
+  [
+    "a changed sum of confirmed precincts",
+    (file) => Object.assign(area(file, "2").results.verified[0], { final: 999 }),
+    "district 2, verified, Di Aşh, `final`: the file has 999",
+  ],
+  ["a pool without sums", (file) => delete area(file, "CD1").results, /pool CD1 .*, Al Elm: it is missing/],
+  ["wrong progress", (file) => Object.assign(area(file, "alder"), { reported: 4 }), "`reported`: the file has 4"],
+];
+
+for (const [name, forge, sentence] of FORGERIES) {
+  test(`recount names ${name}`, () => {
+    const file = caucus("certified");
+    forge(file);
+    check(run("caucus", [file]), 10, sentence, "NOT CONFIRMED");
+  });
+}
+
+test("recount refuses a file of a larger log, and one with another root", () => {
+  const file = caucus("corrected");
+  const withSize = (size) => () => run("caucus", [{ ...file, log: { ...file.log, size } }]);
+  assert.throws(withSize(file.log.size + 1), { exit: 11, message: /newer than the archive/, now: /tally log archive/ });
+  assert.throws(withSize(file.log.size - 1), { exit: 10, why: /its root is not/ });
+});
+
+test("recount refuses an archive with a changed entry, a short file or too few cosignatures", () => {
+  const damaged = (name, change) => () => {
+    const archive = folder("caucus", (path, bytes) => (path.includes(name) ? change(bytes) : bytes));
+    run("caucus", [caucus("certified")], archive);
+  };
+  const flip = (bytes) => bytes.map((byte, index) => (index === 5000 ? byte ^ 1 : byte));
+  const shorten = (bytes) => bytes.slice(0, -1);
+  const keepOneNode = (bytes) => utf8(fromUtf8(bytes).replace(/^— \S+\/n[23] .*\n/gm, ""));
+  assert.throws(damaged("entries", flip), { exit: 10, why: /do not lead to the root/ });
+  assert.throws(damaged("entries", shorten), { exit: 10, why: /does not have \d+ entries/ });
+  assert.throws(damaged("checkpoint", keepOneNode), { exit: 10, why: /too few nodes/ });
+});
+
+test("Records refuses leaves that the listed keys have not signed, even if the nodes have", () => {
+  const archive = openArchive(folder("caucus"), parseFingerprint(fingerprint("caucus")));
+  const verifyWith = (pattern, text) => () => {
+    const entries = archive.entries.map((entry) => utf8(fromUtf8(entry).replace(pattern, text)));
+    const records = new Records({ ...archive, entries });
+    records.verify(records.all[2]);
+  };
+  assert.throws(verifyWith("attendees 50", "attendees 51"), { why: /a signature of leaf 2 \(submission\)/ });
+  assert.throws(verifyWith("unit mill\n", "unit hall\n"), { why: /mill\/a` has no key that may sign leaf 2/ });
+  assert.throws(verifyWith(/^— \S+publisher-2 .*\n/m, ""), { why: /too few keys .* \(publish\)/ });
+  assert.throws(verifyWith("tally/void/", "tally/annul/"), { exit: 11, why: /annul/ });
+});
+
+test("entriesPath follows tlog-tiles", () => {
+  const paths = [entriesPath(6, 239), entriesPath(1234067, 256)];
+  assert.deepEqual(paths, ["tile/entries/006.p/239", "tile/entries/x001/x234/067"]);
+});
+
+test("recount.mjs confirms a night, and gives a cause and a remedy for each wrong input", () => {
+  const [archive, results] = [at("caucus/archive"), at("caucus/certified.json")];
+  const pin = ["--fingerprint", fingerprint("caucus")];
+  check(command(archive, results, ...pin), 0, "\nCONFIRMED: ", "does not decide");
+  const otherPin = ["--fingerprint", fingerprint("contests")];
+  const wrong = [
+    [[archive, results], 2, "--fingerprint is missing"],
+    [[archive, ...pin], 2, "at least one file"],
+    [[archive, results, "--bundle", ...pin], 2, "--bundle"],
+    [[archive, results, "--fingerprint", "ABCD"], 2, "mistyped"],
+    [[archive, results, ...otherPin], 10, "does not have the fingerprint"],
+    [[at("caucus"), results, ...pin], 2, "cannot read the archive's `checkpoint`"],
+    [[archive, at("missing.json"), ...pin], 2, "cannot read"],
+    [[archive, at("caucus/archive/checkpoint"), ...pin], 2, "is not a results file"],
+    [[archive, at("../../package.json"), ...pin], 2, "its `schema` is not"],
+  ];
+  for (const [words, exit, cause] of wrong)
+    check(command(...words), exit, cause, /^error: .*\n {2}why: .*\n {2}now: .*\n$/);
+});
