@@ -64,6 +64,7 @@ async fn the_package_installs_holds_a_night_and_leaves() {
     let node = installed.root.join("usr/bin/tally-node");
     let manual = installed.root.join("usr/share/man/man1/tally.1.gz");
     assert!(manual.exists());
+    recount_confirms_a_stored_night(&installed.root);
 
     let mut stage = Stage::prepare(4, 3).unwrap();
     stage.cluster.run_program(node.clone());
@@ -87,6 +88,21 @@ async fn the_package_installs_holds_a_night_and_leaves() {
     assert_eq!(kept.exists(), is_system);
     drop(installed);
     assert!(!is_system || !(node.exists() || kept.exists()));
+}
+
+/// The package's recount has no `node_modules` beside it.
+fn recount_confirms_a_stored_night(root: &Path) {
+    let night = xtask::root().join("client/verifier/test/recount/caucus");
+    let fingerprint = std::fs::read_to_string(night.join("fingerprint.txt")).unwrap();
+    let (archive, results) = (night.join("archive"), night.join("certified.json"));
+    let words = [
+        archive.to_str().unwrap(),
+        results.to_str().unwrap(),
+        "--fingerprint",
+        fingerprint.lines().next().unwrap(),
+    ];
+    let said = run(root.join("usr/share/tally/recount.mjs"), &words);
+    assert!(said.contains("\nCONFIRMED: "), "{said}");
 }
 
 /// Of two packages from one day, the one of the later commit must have the higher version.

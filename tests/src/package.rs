@@ -11,9 +11,11 @@ use crate::cluster::beside_this_program;
 const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
 
 /// The content of the package, besides the programs.
-const CONTENTS: [&str; 6] = [
+const CONTENTS: [&str; 8] = [
     "ops",
     "docs",
+    "client/verifier/bin",
+    "client/verifier/src",
     "README.md",
     "node/node.example.toml",
     "Cargo.lock",
