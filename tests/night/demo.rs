@@ -4,7 +4,7 @@
 
 use std::process::Command;
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
 fn summary(arguments: &[&str]) -> Value {
     let mut demo = Command::new(env!("CARGO_BIN_EXE_demo"));
@@ -19,7 +19,7 @@ fn summary(arguments: &[&str]) -> Value {
 fn demo_of_a_folder_with_contests_has_the_totals_of_each() {
     let summary = summary(&["--feed", testkit::Night::STRAW_POLLS]);
     assert_eq!(summary["feed"]["units_equal"], 12, "{summary}");
-    let house13 = serde_json::json!({
+    let house13 = json!({
         "contest": "house13",
         "contest_name": "House district 13",
         "units": 5,
@@ -33,4 +33,34 @@ fn quick_demo_verifies_every_receipt_and_loses_no_report() {
     let summary = summary(&["--quick"]);
     assert_eq!(summary["receipts_verified"], 240, "{summary}");
     assert_eq!(summary["lost"], 0, "{summary}");
+}
+
+fn recount_of(data: &str) -> Value {
+    let folder = testkit::shared_data(data).unwrap();
+    summary(&["--recount", "--feed", folder.to_str().unwrap()])["recount"].take()
+}
+
+#[test]
+#[ignore = "needs the shared data"]
+fn recount_confirms_the_caucuses_of_2020() {
+    let confirmed = json!({ "result": "confirmed", "files": 1 });
+    assert_eq!(recount_of("iowa2020"), confirmed);
+}
+
+#[test]
+#[ignore = "needs the shared data"]
+fn recount_confirms_the_21_contests_of_2018() {
+    let confirmed = json!({ "result": "confirmed", "files": 21 });
+    assert_eq!(recount_of("ia-2018-dem"), confirmed);
+}
+
+#[test]
+fn demo_without_node_says_that_it_skipped_the_recount() {
+    let mut demo = Command::new(env!("CARGO_BIN_EXE_demo"));
+    demo.args(["--recount", "--feed", testkit::Night::STRAW_POLLS]);
+    let output = demo.env("PATH", "/nonexistent").output().unwrap();
+    let printed = String::from_utf8_lossy(&output.stdout);
+    let skipped = "recount was skipped: Node.js is not installed";
+    assert!(output.status.success(), "{output:?}");
+    assert!(printed.contains(skipped), "{printed}");
 }

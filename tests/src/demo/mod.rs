@@ -8,6 +8,7 @@ mod headquarters;
 mod night;
 mod observe;
 mod options;
+mod recount;
 mod summary;
 
 use std::net::SocketAddr;
@@ -67,6 +68,10 @@ pub async fn run(options: &DemoOptions) -> anyhow::Result<Summary> {
         .as_ref()
         .map(|_| feed::Fed::of(&night, &checked));
     let mut summary = Summary::new(options, &night, &course, checked, fed.transpose()?);
+    if options.recount {
+        options.say("recounting with the second verifier");
+        summary.recount = Some(recount::run(&cluster, &place.path.join("recount")).await?);
+    }
     if let Some(watching) = &watching {
         summary.observed = Some(observe::lose_nodes(&cluster, watching, options).await?);
     }

@@ -13,6 +13,7 @@ use super::headquarters::SignInLinks;
 use super::night::{Course, millis};
 use super::observe::AlertTimes;
 use super::options::DemoOptions;
+use super::recount::Recount;
 use crate::audit::alignments;
 
 /// Everything measured and checked.
@@ -45,6 +46,8 @@ pub struct Summary {
     contests: Vec<ContestTotals>,
     #[serde(skip_serializing_if = "Option::is_none")]
     feed: Option<Fed>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) recount: Option<Recount>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) observed: Option<AlertTimes>,
     pub(super) elapsed_ms: u64,
@@ -164,6 +167,7 @@ impl Summary {
             results: checked.parts.first().map(results).unwrap_or_default(),
             contests: checked.parts.iter().filter_map(ContestTotals::of).collect(),
             feed,
+            recount: None,
             observed: None,
             elapsed_ms: 0,
             kept: None,
@@ -181,6 +185,7 @@ impl Summary {
             && self.totals_equal_recomputed
             && self.exports_checked.len() == export::Format::ALL.len()
             && self.leader_killed != self.leader_after
+            && !matches!(self.recount, Some(Recount::Failed { .. }))
             && self.feed.as_ref().is_none_or(Fed::all_equal)
     }
 
@@ -336,6 +341,9 @@ impl Summary {
             f,
             "  {exports} its files ({formats}) match the leaves, cell by cell"
         )?;
+        if let Some(recount) = &self.recount {
+            writeln!(f, "  {recount}")?;
+        }
         let held = self.units_held;
         writeln!(
             f,

@@ -1,0 +1,107 @@
+//! Lets the second verifier recount the night as an outsider would: from an archive, the published JSON and the
+//! fingerprint.
+
+use std::fmt;
+use std::path::Path;
+use std::process::{Output, Stdio};
+
+use anyhow::{Context, ensure};
+use serde::Serialize;
+use tokio::process::Command;
+
+use crate::cluster::Cluster;
+use crate::program;
+
+const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
+
+/// The recount's exit code if the archive lacks leaves. A node's checkpoint can be a moment behind its results.
+const ARCHIVE_IS_BEHIND: i32 = 11;
+const ATTEMPTS: usize = 5;
+
+/// The result of the recount.
+#[derive(Debug, Serialize)]
+#[serde(tag = "result", rename_all = "snake_case")]
+pub(super) enum Recount {
+    Confirmed { files: usize },
+    Failed { output: String },
+    Skipped { reason: &'static str },
+}
+
+/// Writes the archive and the results into `folder`, and recounts them.
+pub(super) async fn run(cluster: &Cluster, folder: &Path) -> anyhow::Result<Recount> {
+    if let Some(reason) = reason_to_skip().await {
+        return Ok(Recount::Skipped { reason });
+    }
+    let (archive, results) = (folder.join("archive"), folder.join("results"));
+    let export = ["export", "--format", "json", "--all-contests", "--out"];
+    tally(cluster, &export, &results).await?;
+    let files = std::fs::read_dir(&results)?.map(|file| file.map(|file| file.path()));
+    let files = files.collect::<Result<Vec<_>, _>>()?;
+
+    let mut recount = Command::new("node");
+    recount.arg(Path::new(ROOT).join("client/verifier/bin/recount.mjs"));
+    recount.arg(&archive).args(&files).arg("--fingerprint");
+    recount.arg(cluster.made.fingerprint.to_string());
+    let mut printed = String::new();
+    for _ in 0..ATTEMPTS {
+        tally(cluster, &["log", "archive"], &archive).await?;
+        let output = output_of(&mut recount).await.context("start the recount")?;
+        if output.status.success() {
+            return Ok(Recount::Confirmed { files: files.len() });
+        }
+        printed = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+        if output.status.code() != Some(ARCHIVE_IS_BEHIND) {
+            break;
+        }
+    }
+    Ok(Recount::Failed { output: printed })
+}
+
+/// Builds the verifier if Node.js is installed.
+async fn reason_to_skip() -> Option<&'static str> {
+    if !succeeds(Command::new("node").arg("--version")).await {
+        return Some("Node.js is not installed");
+    }
+    let mut build = Command::new(Path::new(ROOT).join("ops/dev/verifier.sh"));
+    let is_built = succeeds(build.arg("build")).await;
+    (!is_built).then_some("`ops/dev/verifier.sh build` failed")
+}
+
+async fn succeeds(command: &mut Command) -> bool {
+    let output = output_of(command).await;
+    output.is_ok_and(|output| output.status.success())
+}
+
+async fn tally(cluster: &Cluster, words: &[&str], path: &Path) -> anyhow::Result<()> {
+    let mut tally = Command::from(program::for_election_of(cluster)?);
+    let output = output_of(tally.args(words).arg(path)).await;
+    let output = output.context("start `tally`")?;
+    let said = String::from_utf8_lossy(&output.stderr);
+    ensure!(
+        output.status.success(),
+        "`tally {}`: {said}",
+        words.join(" ")
+    );
+    Ok(())
+}
+
+async fn output_of(command: &mut Command) -> std::io::Result<Output> {
+    let command = command.stdin(Stdio::null()).kill_on_drop(true);
+    command.output().await
+}
+
+impl fmt::Display for Recount {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Confirmed { .. } => f.write_str(
+                "✓ the second verifier's recount confirms every published figure and total",
+            ),
+            Self::Failed { output } => {
+                write!(f, "✗ the second verifier's recount failed:\n{output}")
+            }
+            Self::Skipped { reason } => {
+                write!(f, "– the second verifier's recount was skipped: {reason}")
+            }
+        }
+    }
+}
