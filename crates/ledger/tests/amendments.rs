@@ -2,7 +2,7 @@
 
 use caucus::{Cell, FindingCode, GroupId, Standing, UnitId};
 use ledger::{Memory, Outcome, Preview, RuleLevel, UnitView, View, as_if_signed, premature};
-use receipt::leaf::{Attest, Channel, Leaf, Submission};
+use receipt::leaf::{Attest, Channel, Leaf, StatedReason, Submission};
 
 use crate::common::Night;
 use crate::common::election::{Election, command, note_id};
@@ -95,6 +95,42 @@ fn amend_needs_the_threshold_of_the_authority() {
     );
     assert_eq!(stage.send(&leaf, &["A2", "A3"]), "applied");
     assert_eq!(stage.view().rules().unwrap().unwrap().title(), "Other");
+}
+
+#[test]
+fn certification_is_corrected_by_a_name_but_not_by_the_telephone_or_the_test_line() {
+    let publishers = ["publisher1", "publisher2"];
+    for edit in [
+        "edit group yang Andy Yang",
+        "edit title Other",
+        "edit unit P-1 Mill",
+    ] {
+        let mut stage = Stage::at(RuleLevel::NEWEST);
+        let close = |stage: &Stage, reason: StatedReason| {
+            let text = format!(
+                "precinct-tally/close/v1\n{}",
+                stage.election.header(&reason.to_string())
+            );
+            Leaf::parse_text(&format!("{text}reason {reason}\n")).unwrap()
+        };
+        let done = stage.leaf("amend", edit).reason().unwrap().clone();
+        assert_eq!(stage.send(&close(&stage, done), &publishers), "applied");
+        let totals = stage.view().newest_totals().unwrap().unwrap();
+        assert_eq!(
+            stage.send(&close(&stage, totals.reason()), &publishers),
+            "applied"
+        );
+        let is_corrected =
+            |stage: &Stage| stage.view().certification().unwrap().unwrap().is_corrected;
+        assert_eq!(stage.amend("edit telephone 515 555 0100"), "applied");
+        assert_eq!(
+            stage.report(stage.draft("canary", &[500, 0, 0])),
+            "recorded"
+        );
+        assert!(!is_corrected(&stage) && stage.view().are_current(&totals).unwrap());
+        assert_eq!(stage.amend(edit), "applied");
+        assert!(is_corrected(&stage), "{edit}");
+    }
 }
 
 #[test]

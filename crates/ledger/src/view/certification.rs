@@ -117,7 +117,11 @@ impl<T: Tables> View<'_, T> {
                 heads.entry(change.unit).or_insert(change.before.head);
             }
         }
-        let figures = |head: Option<Head>| head.map(|it| self.figures_of(&it)).transpose();
+        // A first sheet of zeros changes no figure. A canary may send one for any unit that is worth nothing.
+        let figures = |head: Option<Head>| -> Result<_, Fault> {
+            let sheet = head.map(|it| self.figures_of(&it)).transpose()?;
+            Ok(sheet.flatten().filter(|it| !it.is_zero()))
+        };
         for (id, then) in heads {
             let now = match roster.unit(&id) {
                 Some(unit) if roster.is_test_line(unit) => continue,
