@@ -57,10 +57,19 @@ impl Ranking {
         [self.lead()].into_iter().chain(write_ins).collect()
     }
 
-    /// The headline as one text, with its full stops.
+    /// The headline as one text, with its full stops. It names the precincts that keep it from naming a leader.
     pub fn headline_text(&self) -> String {
         let sentences = self.headline().into_iter().map(|it| format!("{it}."));
-        sentences.collect::<Vec<_>>().join(" ")
+        let mut sentences: Vec<String> = sentences.collect();
+        let units = self.being_checked().iter();
+        let units: Vec<String> = units.map(|it| format!("{} ({})", it.name, it.id)).collect();
+        if !units.is_empty() {
+            let units = listed(&units, "and");
+            sentences.push(format!(
+                "The figures of {units} cannot be right, and decide who leads."
+            ));
+        }
+        sentences.join(" ")
     }
 
     /// The sentence about first place, which is not empty.

@@ -35,6 +35,6 @@ pub(super) fn ranking(rules: &Rules, ranking: &Ranking) -> v1::Ranking {
         leaders: ids(first),
         margin: margin.decimal(rules.award().map_or(0, |_| PLACES)),
         headline: ranking.headline_text(),
-        being_checked: units.map(|it| format!("{} ({})", it.name, it.id)).collect(),
+        being_checked: units.map(|it| it.id.to_string()).collect(),
     }
 }

@@ -13,7 +13,6 @@ use serde_json::{Value, json};
 
 use super::contest::{self, ContestFlag};
 use crate::cli::shared::args::{LARGEST, Network};
-use crate::cli::shared::effect::headline;
 use crate::cli::shared::{Outcome, Output, ReadKeyFlag, table, without_nulls};
 
 /// Show the results: every candidate's votes or delegates.
@@ -159,7 +158,7 @@ fn ranked(
     let rows: Vec<_> = ranking.order.iter().filter_map(row).collect();
     format!(
         "{}\n{}",
-        headline(ranking),
+        ranking.headline,
         totals(&rows, recomputed, verified)
     )
 }

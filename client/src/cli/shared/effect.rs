@@ -376,20 +376,8 @@ fn total_row(total: &v1::TotalEffect) -> String {
     )
 }
 
-/// The headline, and the precincts that keep it from naming a leader.
-pub(crate) fn headline(ranking: &v1::Ranking) -> String {
-    if ranking.being_checked.is_empty() {
-        return ranking.headline.clone();
-    }
-    let units = caucus::listed(&ranking.being_checked, "and");
-    format!(
-        "{} The figures of {units} cannot be right, and decide who leads.",
-        ranking.headline
-    )
-}
-
 fn headline_row(summary: &v1::Summary) -> Option<String> {
-    let headline = headline(summary.ranking.as_ref()?);
+    let headline = &summary.ranking.as_ref()?.headline;
     Some(match summary.contest_name.as_str() {
         "" => row("headline", headline),
         contest => row("headline", format!("{contest}: {headline}")),

@@ -15,7 +15,7 @@ use crate::poll::Poll;
 fn totals_leave_out_the_canary_and_count_impossible_sheets() {
     let poll = Poll::new();
     let totals = poll.totals();
-    let progress = json!({ "units": 4, "confirmed": 0, "reported_once": 2, "under_review": 1, "unpublished": 0, "impossible": 1 });
+    let progress = json!({ "units": 4, "not_reported": 1, "confirmed": 0, "reported_once": 2, "under_review": 1, "unpublished": 0, "impossible": 1 });
     assert_eq!(totals["whole"]["progress"], progress);
     assert_eq!(totals["whole"]["values"], json!([[28], [44], [80]]));
     let ballots = json!([{ "name": "Ballots cast", "value": 4112, "impossible": 4000 }]);

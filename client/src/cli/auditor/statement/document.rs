@@ -1,6 +1,6 @@
 //! The sections of a statement in their order, and the text of its first page.
 
-use caucus::{Ranking, listed};
+use caucus::Ranking;
 use clap::ValueEnum as _;
 use clap::builder::PossibleValue;
 use export::canvass::Canvass;
@@ -11,7 +11,6 @@ use pdf::statement::{Block, Statement};
 use receipt::{ElectionKind, Fingerprint, Manifest, ShortCode};
 
 use super::{lists, totals};
-use crate::cli::auditor::canvass::two_lines;
 use crate::cli::auditor::log::time_zone;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::time::in_words;
@@ -86,17 +85,6 @@ impl<'v> Document<'v> {
         }
     }
 
-    /// The state of the paper and the headlines, with the precincts that keep one from naming a leader.
-    pub(super) fn outlook(&self) -> String {
-        let mut lines = vec![two_lines(&self.canvass)];
-        lines.extend(
-            self.parts
-                .iter()
-                .filter_map(|it| being_checked(&it.ranking)),
-        );
-        lines.join("\n")
-    }
-
     pub(super) fn statement(&self, paper: PaperSize) -> Result<Statement, Fault> {
         let Self {
             view,
@@ -167,7 +155,6 @@ impl<'v> Document<'v> {
             let canvass = contests.find(|it| it.contest == contest.id.as_str());
             lines.extend(canvass.map(|it| it.lead.outlook.clone()));
         }
-        lines.extend(being_checked(&part.ranking));
         [Block::Heading(heading), Block::Paragraph(lines.join("\n"))]
     }
 
@@ -237,16 +224,4 @@ fn coverage(all: Progress, public: Progress) -> String {
         with_commas(&all.reported_once),
         with_commas(&all.under_review),
     )
-}
-
-fn being_checked(ranking: &Ranking) -> Option<String> {
-    let names: Vec<String> = ranking
-        .being_checked()
-        .iter()
-        .map(|it| it.name.clone())
-        .collect();
-    let units = (!names.is_empty()).then(|| listed(&names, "and"))?;
-    Some(format!(
-        "The figures of {units} cannot be right, and decide who leads."
-    ))
 }

@@ -17,6 +17,7 @@ use merkle::{Hash, TreeSize};
 use serde_json::json;
 
 use self::document::Document;
+use super::canvass::two_lines;
 use super::log::verify::{LogSource, election_of, refusal};
 use super::log::{read_leaves, time_zone};
 use crate::cli::shared::args::Trust;
@@ -85,7 +86,7 @@ impl Statement {
             fields.insert("contests".to_owned(), json!(contests));
         }
         output.result("tally.statement/v1", &value, || {
-            let (status, canvass) = (status(official, &document), document.outlook());
+            let (status, canvass) = (status(official, &document), two_lines(&document.canvass));
             format!("{status}\n{canvass}\nwrote `{file}`, SHA-256 {hash}")
         })?;
         if let Some(now) = extent.canvass.filter(|now| {
