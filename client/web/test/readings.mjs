@@ -3,7 +3,8 @@
 // A reading is an object with some of the aspects of `expectedReading`. An outcome is written by hand:
 //
 //   outcome   { contests, progress, official }
-//   contest   { id, lines: [[id, name, total]] best first, headline: sentences, leaders: ids, margin, beingChecked }
+//   contest   { id, lines: [[id, name, total]] best first, headline: sentences, leaders: ids, margin }
+//             and `beingChecked`, the names of precincts by their ids, if an impossible sheet decides the lead
 //   progress  the number of precincts in each of `STATES`; a state without a precinct is left out
 //
 // Names must differ between the contests of an election, so that a text with all of them needs no cutting.
@@ -31,7 +32,7 @@ const sum = (numbers) => numbers.reduce((all, number) => all + Number(number), 0
 const flat = (text) => text.replace(/\s+/g, " ");
 
 /** Every aspect of one contest of an outcome. */
-export function expectedReading({ progress, official }, { lines, headline, leaders, margin, beingChecked = [] }) {
+export function expectedReading({ progress, official }, { lines, headline, leaders, margin, beingChecked = {} }) {
   const precincts = sum(Object.values(progress));
   const reported = precincts - (progress["not reported"] ?? 0);
   const [status, resultStatus, nistStatus] = OFFICIAL[official];
@@ -46,7 +47,8 @@ export function expectedReading({ progress, official }, { lines, headline, leade
     leaders,
     leaderNames: lines.filter(([id]) => leaders.includes(id)).map(([, name]) => name),
     margin,
-    beingChecked,
+    beingChecked: Object.values(beingChecked),
+    idsBeingChecked: Object.keys(beingChecked),
     progress,
     reported: `${reported} of ${precincts}`,
     included: `${reported - (progress["not published"] ?? 0)} of ${precincts}`,
@@ -83,7 +85,7 @@ const IN_TEXT = {
     headline.every((sentence) => flat(text).includes(sentence)) ? headline : text.match(/\S.*\b(leads?|tied)\b.*/gi),
   otherLeaders: (text, contest) =>
     saidToLead(text, contest).filter((name) => !saidToLead(contest.headline.join(), contest).includes(name)),
-  beingChecked: (text, { beingChecked = [] }) => beingChecked.filter((name) => text.includes(name)),
+  beingChecked: (text, { beingChecked = {} }) => Object.values(beingChecked).filter((name) => text.includes(name)),
   progress: countsIn,
   reported: (text) => /(\d+ of \d+) precincts reported/.exec(text)?.[1],
   included: (text) => /\d+ of \d+(?= precincts(?! agree))/.exec(flat(text))?.[0],
@@ -185,7 +187,7 @@ export function readSummary({ summary: { ranking, official, progress } }) {
     order: ranking.order,
     leaders: ranking.leaders,
     margin: Number(ranking.margin),
-    beingChecked: ranking.being_checked,
+    idsBeingChecked: ranking.being_checked,
     progress: Object.fromEntries(counts.filter(([, count]) => count > 0)),
     official,
   };

@@ -95,20 +95,21 @@ export class Screens {
       );
     }
     if (outcome.contests.length > 1) {
-      await this.compareText("overview", outcome, () => visit("", "", page.getByRole("heading", { level: 3 })), aspects);
+      await this.compareText(
+        "overview",
+        outcome,
+        () => visit("", "", page.getByRole("heading", { level: 3 })),
+        aspects,
+      );
     }
     await page.context().close();
   }
 
   async commands(outcome) {
-    for (const [command, aspects] of [
-      ["results", [...TABLE, "beingChecked", "progress", "reported", "status"]],
-      ["outlook", [...LEAD, "beingChecked"]],
-    ]) {
-      await this.compare(`tally ${command}`, outcome, (contest) =>
-        readText(this.night.tally(`${command} ${optionFor(contest)}`), contest, aspects),
-      );
-    }
+    const aspects = [...TABLE, "beingChecked", "progress", "reported", "status"];
+    await this.compare("tally results", outcome, (contest) =>
+      readText(this.night.tally(`results ${optionFor(contest)}`), contest, aspects),
+    );
     await this.compare("tally results --json", outcome, (contest) =>
       readSummary(this.json(`results ${optionFor(contest)}`)),
     );
@@ -125,9 +126,13 @@ export class Screens {
     });
   }
 
-  /** The canvass counts every report, also a withheld one. */
-  canvass(outcome) {
-    return this.compareText("tally canvass", outcome, () => this.night.tally("canvass"), [...LEAD, "beingChecked"]);
+  /** The commands that count every report, also a withheld one. */
+  async recorded(outcome) {
+    const aspects = [...LEAD, "beingChecked"];
+    await this.compare("tally outlook", outcome, (contest) =>
+      readText(this.night.tally(`outlook ${optionFor(contest)}`), contest, aspects),
+    );
+    await this.compareText("tally canvass", outcome, () => this.night.tally("canvass"), aspects);
   }
 
   /** The statement and /check show the result as it was certified. The command ends with 1 after a correction. */
@@ -142,7 +147,9 @@ export class Screens {
     await this.compareText("tally statement", outcome, () => said, LEAD);
     const page = await open(this.browser, "about:blank", BROWSER);
     const check = async () => {
-      await page.goto(`${this.night.pages}/check#code=${/Certification ([\w-]{22})/.exec(this.pdf("statement.pdf"))[1]}`);
+      await page.goto(
+        `${this.night.pages}/check#code=${/Certification ([\w-]{22})/.exec(this.pdf("statement.pdf"))[1]}`,
+      );
       await page.getByRole("table").first().waitFor();
       return page.getByRole("main").innerText();
     };
@@ -150,17 +157,28 @@ export class Screens {
     await page.context().close();
   }
 
-  /** Plans a drill and marks it as begun. It plays no chair, so its score is about the test's own reports. */
-  beginDrill() {
-    this.night.tally("drill plan --chairs night/chairs --minutes 10 --seed 1 --out drill");
-    const start = { at_ms: 0, time: Math.floor(Date.now() / 1000), event: { start: { left_out: [] } } };
-    writeFileSync(this.night.path("drill/journal.jsonl"), `${JSON.stringify(start)}\n`);
+  /** Lets a drill send these sheets at once, instead of invented ones. Numbers are in the order of `tally sheet`. */
+  runDrill(sheets) {
+    const { night } = this;
+    night.tally("drill plan --chairs night/chairs --minutes 10 --seed 1 --out drill");
+    const saved = JSON.parse(night.text("drill/plan.json"));
+    const units = Object.entries(sheets).map(([id, numbers]) => {
+      const { unit, paper: invented } = saved.plan.units.find(({ unit }) => unit.startsWith(`unit ${id} `));
+      // A contest's blank ballots come after its lines.
+      const keyOf = (cell) => cell.replace(" rejected", "~");
+      const cells = Object.keys(invented).sort((one, other) => (keyOf(one) < keyOf(other) ? -1 : 1));
+      const paper = Object.fromEntries(cells.map((cell, at) => [cell, numbers[at]]));
+      return { unit, paper, at_ms: 0, channel: { page: { typed: paper, second_entry: false } } };
+    });
+    const changed = { ...saved, outage: false, photographs: {}, plan: { ...saved.plan, units } };
+    writeFileSync(night.path("drill/plan.json"), JSON.stringify(changed));
+    night.tally("drill run drill --at-once");
   }
 
   drillScore(outcome) {
     let score;
     return this.compare("drill's score", outcome, ({ id }) => {
-      score ??= this.json("drill score", 1);
+      score ??= this.json("drill score");
       return { leaderNames: score.contests.find(({ contest }) => contest === id).current_leaders };
     });
   }
@@ -193,10 +211,12 @@ export class Screens {
     return this.compareText(`desk, ${kind}`, outcome, choose, previewAspects(outcome), skipped);
   }
 
-  /** Two publishers sign an act. Its output is compared up to the line that says that it is sent. */
+  /** Two publishers sign an act. Without contests, only the preview of a certification has totals. */
   act(outcome, words) {
     const [preview] = this.night.tally(`${words} ${this.night.both("publisher")}`).split("; sending");
-    return this.compareText(`tally ${words.split(" ")[0]}`, outcome, () => preview, previewAspects(outcome));
+    const hasTotals = outcome.contests.length > 1 || words === "certify";
+    const aspects = previewAspects(outcome).filter((aspect) => hasTotals || aspect !== "ranked");
+    return this.compareText(`tally ${words.split(" ")[0]}`, outcome, () => preview, aspects);
   }
 }
 

@@ -109,7 +109,7 @@ const MAYOR = {
   headline: ["No leader yet: 1 precinct is being checked"],
   leaders: ["elm"],
   margin: 460,
-  beingChecked: ["Millpond"],
+  beingChecked: { "P-3": "Millpond" },
 };
 
 const SHERIFF = {
@@ -149,15 +149,12 @@ async function start(t, rules, options) {
   return { night, screens, step };
 }
 
-/** Sends a chair's report and a second entry with the same figures. */
-function confirm(night, unit, numbers) {
-  night.send("submit", unit, [...numbers]);
-  night.send("attest --channel paper", unit, [...numbers], night.key("operator", 0));
-}
+const confirm = (night, unit, numbers) => night.send("attest --channel paper", unit, numbers, night.key("operator", 0));
 
 // This election is live, because the press file of a rehearsal has no official status.
 test("every screen agrees on one race, from its publication to a renaming after the certification", async (t) => {
   const { night, screens, step } = await start(t, ONE_RACE, "--live");
+  night.send("submit", "P-1", [90, 40, 20, 30]);
   confirm(night, "P-1", [90, 40, 20, 30]);
   night.send("submit", "P-2", [155, 20, 70, 65]);
   night.send("submit", "canary", [500, 500, 0, 0]);
@@ -170,7 +167,7 @@ test("every screen agrees on one race, from its publication to a renaming after 
     await screens.deskPreview(unofficial, "publish");
     await screens.act(unofficial, "publish --all --reason first");
     await screens.published(unofficial);
-    await screens.canvass(unofficial);
+    await screens.recorded(unofficial);
   });
   await step("certified", async () => {
     await screens.act(unofficial, "close --reason over");
@@ -189,7 +186,7 @@ test("every screen agrees on one race, from its publication to a renaming after 
     await screens.deskPreview(withheld, "hold", "South");
     await screens.act(withheld, "hold --unit P-2 --reason checking");
     await screens.published(withheld);
-    await screens.canvass(certified);
+    await screens.recorded(certified);
     await screens.certified(certified);
   });
   await step("published again", async () => {
@@ -200,18 +197,21 @@ test("every screen agrees on one race, from its publication to a renaming after 
     night.tally(`election amend --rename-candidate 'Jo Park=Joy Parks' --reason misspelt ${night.both("authority")}`);
     const corrected = { contests: [RACE_RENAMED], progress, official: "corrected" };
     await screens.published(corrected);
-    await screens.canvass(corrected);
+    await screens.recorded(corrected);
     await screens.certified(certified, 1);
   });
 });
 
 test("every screen agrees on a withdrawn leader, abstentions, an impossible sheet and a tie", async (t) => {
   const { night, screens, step } = await start(t, CONTESTS);
-  screens.beginDrill();
   // The ballots, then each contest's lines and its blank ballots.
-  confirm(night, "P-1", [200, [40, 50, 60, 50], [50, 70, 80, 0], [120, 80, 0], [20, 100, 80, 0]].flat());
-  night.send("submit", "P-2", [80, [15, 30, 30, 5], [20, 30, 30, 0], [40, 40, 0], [10, 25, 45, 0]].flat());
-  night.send("submit", "P-3", [20, [5, 10, 5, 0], [5, 5, 10, 0], [0, 500, 0], [10, 5, 5, 0]].flat());
+  const sheets = {
+    "P-1": [200, [40, 50, 60, 50], [50, 70, 80, 0], [120, 80, 0], [20, 100, 80, 0]].flat(),
+    "P-2": [80, [15, 30, 30, 5], [20, 30, 30, 0], [40, 40, 0], [10, 25, 45, 0]].flat(),
+    "P-3": [20, [5, 10, 5, 0], [5, 5, 10, 0], [0, 500, 0], [10, 5, 5, 0]].flat(),
+  };
+  screens.runDrill(sheets);
+  confirm(night, "P-1", sheets["P-1"]);
   night.send("submit", "canary", [500, [500, 0, 0, 0], [500, 0, 0, 0], [500, 0, 0], [500, 0, 0, 0]].flat());
   night.tally(`roster withdraw governor.02-ruiz --reason retired ${night.both("registrar")}`);
   await screens.signIn();
@@ -222,7 +222,7 @@ test("every screen agrees on a withdrawn leader, abstentions, an impossible shee
     await screens.deskPreview(unofficial, "publish");
     await screens.act(unofficial, "publish --all --reason first");
     await screens.published(unofficial);
-    await screens.canvass(unofficial);
+    await screens.recorded(unofficial);
     await screens.drillScore(unofficial);
   });
   await step("certified, then another withdrawal", async () => {
