@@ -3,10 +3,10 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use caucus::{Cell, Difference, TotalsError, Unit, Worksheet};
+use caucus::{Cell, Difference, Ranking, TotalsError, Unit, Worksheet};
 
 use super::counts::Counts;
-use super::effect::{Effect, Lead};
+use super::effect::{Effect, Lead, ranking};
 use super::published::PublishedSheets;
 
 /// A campaign's figures beside the published ones.
@@ -61,23 +61,38 @@ impl<'a> Comparison<'a> {
         differing.sort_by_cached_key(|it| {
             Reverse((it.effect.size.clone(), it.cells.iter().map(distance).max()))
         });
-        let claimed: BTreeMap<_, _> = differing
-            .iter()
-            .map(|it| (&it.unit.id, &it.effect.sheet))
-            .collect();
-        let sheets = published
-            .listed()
-            .map(|(unit, sheet)| (unit, claimed.get(&unit.id).copied().unwrap_or(sheet)));
+        let [lead, claimed_lead] = rankings(published, &differing)?.map(|it| Lead::of(it.as_ref()));
         Ok(Self {
             units: sizes.len(),
             cells: sizes.iter().sum(),
-            lead: Lead::of(published, published.listed())?,
-            claimed_lead: Lead::of(published, sheets)?,
+            lead,
+            claimed_lead,
             differing,
             withheld,
             unreported,
         })
     }
+
+    /// The headline of the published sheets, and the one if all of the campaign's differing figures counted.
+    pub fn headlines(&self, published: &PublishedSheets) -> [String; 2] {
+        let rankings = rankings(published, &self.differing).unwrap_or_default();
+        rankings.map(|it| it.map(|it| it.headline_text()).unwrap_or_default())
+    }
+}
+
+/// The ranking of the published sheets, and the one with the campaign's figures.
+fn rankings(
+    published: &PublishedSheets,
+    differing: &[DifferingUnit<'_>],
+) -> Result<[Option<Ranking>; 2], TotalsError> {
+    let claimed = differing.iter().map(|it| (&it.unit.id, &it.effect.sheet));
+    let claimed: BTreeMap<_, _> = claimed.collect();
+    let mut sheets: Vec<_> = published.listed().collect();
+    let before = ranking(published, &sheets)?;
+    for (unit, sheet) in &mut sheets {
+        *sheet = claimed.get(&unit.id).unwrap_or(sheet);
+    }
+    Ok([before, ranking(published, &sheets)?])
 }
 
 impl<'a> DifferingUnit<'a> {

@@ -145,7 +145,9 @@ fn worth(
             let others = published
                 .listed()
                 .filter(|(other, _)| other.kind == unit.kind && other.id != unit.id);
-            let rows = totals(published, others.chain([(unit, sheet)]))?.into_iter();
+            let rows = totals(published, others.chain([(unit, sheet)]))?
+                .1
+                .into_iter();
             Ok(rows.filter_map(|row| Some((row.group?, row.sde))).collect())
         }
     }
@@ -154,7 +156,7 @@ fn worth(
 fn totals<'s>(
     published: &PublishedSheets,
     sheets: impl Iterator<Item = (&'s Unit, &'s Worksheet)>,
-) -> Result<Vec<ResultRow>, TotalsError> {
+) -> Result<(Totals, Vec<ResultRow>), TotalsError> {
     let sheets = sheets.map(|(unit, sheet)| (unit, sheet, Standing::Received));
     let PublishedSheets { rules, roster, .. } = published;
     let mut totals = Totals::of(Basis::Reported, rules, roster, sheets)?;
@@ -169,20 +171,33 @@ fn totals<'s>(
         rules,
         &Scale::of(roster.counties()),
     )?;
-    Ok(results.statewide)
+    Ok((totals, results.statewide))
+}
+
+/// The ranking in the sum of these sheets. `None` for several contests.
+pub(super) fn ranking(
+    published: &PublishedSheets,
+    sheets: &[(&Unit, &Worksheet)],
+) -> Result<Option<Ranking>, TotalsError> {
+    let PublishedSheets { rules, roster, .. } = published;
+    let (sums, rows) = totals(published, sheets.iter().copied())?;
+    let impossible = sheets.iter().filter(|(unit, sheet)| {
+        let findings = || caucus::findings(unit, rules, sheet).into_iter();
+        published.under_review.contains(&unit.id) && findings().any(|it| it.code.is_impossible())
+    });
+    let worth =
+        impossible.map(|(unit, it)| (*unit, caucus::unit_sdes(unit, it, &sums, roster, rules)));
+    let worth: Vec<_> = worth.collect();
+    let ranking = Ranking::of(rules, &rows, &published.withdrawn);
+    Ok(ranking.map(|it| it.doubting(worth.iter().map(|(unit, worth)| (*unit, worth)))))
 }
 
 impl Lead {
-    /// The lead in the sum of these sheets.
-    pub(super) fn of<'s>(
-        published: &PublishedSheets,
-        sheets: impl Iterator<Item = (&'s Unit, &'s Worksheet)>,
-    ) -> Result<Self, TotalsError> {
-        let ranking = Ranking::of(&published.rules, &totals(published, sheets)?, &[]);
-        let (first, margin) = ranking.as_ref().map(Ranking::first).unwrap_or_default();
-        Ok(Self {
+    pub(super) fn of(ranking: Option<&Ranking>) -> Self {
+        let (first, margin) = ranking.map(Ranking::first).unwrap_or_default();
+        Self {
             leaders: first.iter().map(|line| line.group.clone()).collect(),
             margin,
-        })
+        }
     }
 }

@@ -2,7 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{Cell, ColumnId, GroupId, Kind, Pool, PoolId, Roster, Rules, Unit, UnitId, Worksheet};
+use caucus::{
+    Cell, ColumnId, GroupId, Kind, Pool, PoolId, Roster, Rules, Standing, Unit, UnitId, Worksheet,
+};
 use proto::v1::UnitResult;
 
 /// What a campaign's figures are compared with.
@@ -18,6 +20,9 @@ pub struct PublishedSheets {
     pub withheld: BTreeSet<UnitId>,
     /// The people at the withheld sites of each pool. They lower the worth of its published sites.
     pub(super) withheld_attendance: BTreeMap<PoolId, u64>,
+    /// The published units that are under review.
+    pub(super) under_review: BTreeSet<UnitId>,
+    pub(super) withdrawn: Vec<GroupId>,
 }
 
 impl PublishedSheets {
@@ -32,6 +37,7 @@ impl PublishedSheets {
         let mut units: BTreeMap<String, Unit> =
             units.map(|unit| (unit.id.to_string(), unit)).collect();
         let (mut sheets, mut withheld) = (BTreeMap::new(), BTreeSet::new());
+        let mut under_review = BTreeSet::new();
         for row in rows {
             let unfit = || format!("the results of `{}` do not fit the election", row.unit);
             let unit = units.get_mut(&row.unit).ok_or_else(unfit)?;
@@ -39,6 +45,7 @@ impl PublishedSheets {
                 withheld.insert(unit.id.clone());
                 continue;
             }
+            under_review.extend((row.standing == Standing::Held.as_str()).then(|| unit.id.clone()));
             // A merge raises the number of delegates.
             if let (Kind::Precinct { size, .. }, 1..) = (&mut unit.kind, row.elects) {
                 *size = Some(row.elects);
@@ -69,7 +76,16 @@ impl PublishedSheets {
             roster: Roster::new(roster.counties().cloned(), units.into_values())?,
             sheets,
             withheld,
+            under_review,
+            withdrawn: Vec::new(),
         })
+    }
+
+    /// Marks the candidates who have withdrawn, by their ids in the results.
+    #[must_use]
+    pub fn with_withdrawn(mut self, ids: &[String]) -> Self {
+        self.withdrawn = ids.iter().flat_map(|id| GroupId::parse(id)).collect();
+        self
     }
 
     /// The units and sheets of one contest.
@@ -84,6 +100,12 @@ impl PublishedSheets {
             sheets: sheets.collect(),
             withheld: withheld.cloned().collect(),
             withheld_attendance: self.withheld_attendance.clone(),
+            under_review: self.under_review.clone(),
+            withdrawn: self
+                .withdrawn
+                .iter()
+                .filter_map(|id| part.part_group(id))
+                .collect(),
             roster,
         }
     }

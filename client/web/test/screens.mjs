@@ -122,7 +122,7 @@ export class Screens {
       const command = `compare ours.csv ${optionFor(contest)}`;
       const { leaders, margin } = this.json(command).lead;
       const [line] = /^Published.*/m.exec(this.night.tally(command));
-      return { leaders, margin: Number(margin), ...readText(line, contest, ["otherLeaders"]) };
+      return { leaders, margin: Number(margin), ...readText(line, contest, LEAD) };
     });
   }
 

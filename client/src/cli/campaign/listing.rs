@@ -254,8 +254,6 @@ impl PartListing<'_> {
             units,
             cells,
             differing,
-            lead,
-            claimed_lead,
             ..
         } = self.comparison;
         if *units == 0 {
@@ -281,25 +279,13 @@ impl PartListing<'_> {
         );
         let cut = (self.listed.len() < differing.len())
             .then(|| format!("; --top lists {}", self.listed.len()));
+        let [published, claimed] = self.comparison.headlines(self.published);
         vec![
             compared,
             format!("Different: {different}{}.", cut.unwrap_or_default()),
-            format!("Published {}: {}.", self.measure(), self.lead(lead)),
-            format!("With your figures: {}.", self.lead(claimed_lead)),
+            format!("Published: {published}"),
+            format!("With your figures: {claimed}"),
         ]
-    }
-
-    fn lead(&self, lead: &Lead) -> String {
-        let names: Vec<String> = lead
-            .leaders
-            .iter()
-            .map(|id| describe::group(self.rules(), id))
-            .collect();
-        match names.as_slice() {
-            [] => "no candidate has any".to_owned(),
-            [leader] => format!("{leader} leads by {}", self.amount(&lead.margin)),
-            tied => format!("{} are tied", tied.join(" and ")),
-        }
     }
 
     fn shift(&self, shift: &Shift) -> String {

@@ -343,5 +343,8 @@ async fn fetch(connections: &Connections, election: &Election) -> Outcome<(Publi
         added.extend(current_report::unit(connections, &id).await);
     }
     let published = PublishedSheets::of(rules, roster, added, &results.units).map_err(unfit)?;
-    Ok((published, results.tree_size))
+    Ok((
+        published.with_withdrawn(&results.withdrawn),
+        results.tree_size,
+    ))
 }
