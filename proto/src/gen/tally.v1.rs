@@ -977,7 +977,7 @@ pub struct Ranking {
     /// Who leads, in English sentences.
     #[prost(string, tag = "4")]
     pub headline: ::prost::alloc::string::String,
-    /// The precincts under review whose figures cannot be right, as `NAME (ID)`, if first place differs without them.
+    /// The ids of the precincts under review whose figures cannot be right, if first place differs without them.
     #[prost(string, repeated, tag = "5")]
     pub being_checked: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
