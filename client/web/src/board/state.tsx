@@ -5,6 +5,8 @@ import { ARCHIVED_AT, type Lag, type Totals } from "./documents.ts";
 import { areOld, type Live, serverTime } from "./live.ts";
 import { hasResults } from "./ranking.ts";
 
+const TAGS: Partial<Record<string, string>> = words.tag;
+
 /** The time and the age are those of the oldest document on the page. */
 export function State({ totals, live, lags }: { totals: Totals; live: Live; lags: readonly (Lag | null)[] }) {
   const at = lags.reduce<Date>((oldest, lag) => (lag instanceof Date && lag < oldest ? lag : oldest), live.at);
@@ -14,7 +16,7 @@ export function State({ totals, live, lags }: { totals: Totals; live: Live; lags
   const isOld = areOld({ seconds, isPolling });
   return (
     <p class="state">
-      <b class={`tag ${tag}`}>{totals.embargoed ? embargoWords.tag : words.tag[tag]}</b>
+      <b class={`tag ${tag}`}>{totals.embargoed ? embargoWords.tag : (TAGS[tag] ?? words.tag.unofficial)}</b>
       <span class="updated">
         {(ARCHIVED_AT === null ? words.updated : words.archived)(time(at), day(at))}
         {isPolling && !isOld && ` · ${words.ago(seconds)}`}
@@ -34,7 +36,7 @@ export function State({ totals, live, lags }: { totals: Totals; live: Live; lags
   );
 }
 
-function tagOf(totals: Totals, lags: readonly (Lag | null)[]): keyof typeof words.tag {
+function tagOf(totals: Totals, lags: readonly (Lag | null)[]): string {
   const { official = "unofficial", withheld } = totals;
   // A document that is older than the totals may have other figures than the certified ones.
   if (official === "certified" && lags.some((lag) => lag instanceof Date)) return "copy";
