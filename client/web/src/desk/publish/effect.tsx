@@ -61,11 +61,11 @@ function disclosureOf({ kind, scope }: Act, { before, exceptions }: Effect): str
     .join(" ");
 }
 
-/** The state after an act was recorded, in sentences. */
-export function stateOf(kind: Kind, effect: Effect): string {
+/** The state after an act was recorded, in sentences. `official` is the status of the results page. */
+export function stateOf(kind: Kind, effect: Effect, official: string): string {
   const { before: night, exceptions } = effect;
   if (night === undefined || night === null) return "";
-  const phase = say.isCertified[effect.summaries?.[0]?.official ?? night.certification] ?? say.isClosed;
+  const phase = say.isCertified[official] ?? say.isClosed;
   const shown = say.shows(count(night.published), count(night.reported));
   const access = night.embargoed ? say.embargo.continues : hasUnpublished(effect) ? say.notSecret : say.allReadable;
   return [shown, stays(kind, exceptions), night.closed ? phase : "", access].filter(Boolean).join(" ");

@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import { get } from "../../api.ts";
 import type { Totals } from "../../board/documents.ts";
 import { count } from "../../board/numbers.ts";
-import { publishedIn, rankingOf, setsOf } from "../../board/ranking.ts";
+import { hasResults, publishedIn, type Row, rankingOf, setsOf } from "../../board/ranking.ts";
 import { Says } from "../../frame.tsx";
 import { useRepeated } from "../../repeated.ts";
 import { words } from "../../words/index.ts";
@@ -192,6 +192,12 @@ function isSame({ now, next }: Pair): boolean {
 const valuesOf = ({ groups, whole }: Totals): Map<string, number> =>
   new Map(rankingOf(groups, whole, 0).rows.map(({ id, value }) => [id, value]));
 
+/** The rows in their order after the act, or in their current order if the act hides every figure. */
+function rowsOf({ now, next }: Pair): Row[] {
+  const { groups, whole } = hasResults(next) ? next : now;
+  return rankingOf(groups, whole, 0).rows;
+}
+
 function precinctsOf({ now, next }: Pair): string {
   const [before, after] = [publishedIn(now.whole.progress), publishedIn(next.whole.progress)];
   return say.precincts(count(before), count(after), count(after + next.whole.progress.unpublished));
@@ -200,8 +206,8 @@ function precinctsOf({ now, next }: Pair): string {
 function PartChange({ now, next }: Pair) {
   const [set] = setsOf(now);
   if (set === undefined) return null;
-  const old = valuesOf(now);
-  const { rows } = rankingOf(next.groups, next.whole, 0);
+  const [old, values] = [valuesOf(now), valuesOf(next)];
+  const rows = rowsOf({ now, next }).map((row) => ({ ...row, value: values.get(row.id) ?? 0 }));
   const shown = rows.filter(({ id, value }) => value > 0 || old.get(id) !== 0);
   const name = next.contest_name;
   return (

@@ -84,7 +84,9 @@ export function Publish({ desk, own, does }: Pick<Publisher, "desk" | "own" | "d
           <b>{say.embargo.ended}</b>
         </p>
       )}
-      {done !== null && (done.note !== undefined || ownNotes.length > 0) && <Done {...done} />}
+      {done !== null && (done.note !== undefined || ownNotes.length > 0) && (
+        <Done {...done} official={shown?.official ?? ""} />
+      )}
       {warning !== null && <Says what="again">{warning}</Says>}
       <div class={now.embargoed ? "publish embargoed" : "publish"}>
         {waiting === undefined || chosen !== null ? (
@@ -125,11 +127,13 @@ interface Outcome {
 }
 
 /** The outcome stays on the screen while others act, so the state behind it is kept current. */
-function Done({ sentence, note }: Outcome) {
+function Done({ sentence, note, official }: Outcome & { official: string }) {
   const effect = useEffectOf(note === undefined ? null : textIn(note));
   const act = actIn(note ?? "");
   return (
-    <Says what="done">{effect === null || act === null ? sentence : `${sentence} ${stateOf(act.kind, effect)}`}</Says>
+    <Says what="done">
+      {effect === null || act === null ? sentence : `${sentence} ${stateOf(act.kind, effect, official)}`}
+    </Says>
   );
 }
 
