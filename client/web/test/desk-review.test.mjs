@@ -282,9 +282,8 @@ test("a sheet that is not under review can be opened, and its correction names t
   await button(rita, say.sheets.correct).click();
   await button(rita, say.correct).click();
   await people.fill(String(attendees + 1));
-  await rita.getByText(say.keepsCertified).waitFor();
   const winner = groups.find(({ delegates }) => delegates > 0);
-  await rita.getByLabel(`${winner.name}, ${say.first}`).fill(String(winner.first_alignment + 1));
+  // This figure is in no total that ranks the candidates, but it was certified too.
   await rita.getByText(say.changesCertified).waitFor();
   await hold(rita, "desk-correct-certified");
   await button(rita, say.cancel).click();

@@ -61,7 +61,10 @@ test("publishers see every contest before they sign, and a campaign disputes two
   check(`${publish} --sign-only publish.note ${night.key("publisher", 0)} --yes`, ["Governor: Elm 54 instead of 0"]);
   const effect = await effectWithoutKey(`${night.text("publish.note").split("\n\n")[0]}\n`);
   assert.ok(effect.includes("publisher") && !effect.includes("Elm"), effect);
-  check(`${publish} ${night.both("publisher")}`, ["Governor: Elm 54 instead of 0", "lead House district 2: Yew"]);
+  check(`${publish} ${night.both("publisher")}`, [
+    "Governor: Elm 54 instead of 0",
+    "headline House district 2: Yew leads Ash by 37 votes.",
+  ]);
   await page.getByLabel(say.kinds.hold, { exact: true }).check();
   await page.getByLabel(say.scopes.unit, { exact: true }).check();
   await page.getByPlaceholder(atDesk.findPrecinct).fill("P-2");
@@ -76,7 +79,10 @@ test("publishers see every contest before they sign, and a campaign disputes two
   check(dispute, ["Elm leads Ash by 19 votes. With your figures: Ash leads Elm by 1 vote.", "Recorded: 2 of 2 disputes"]);
   check(dispute, ["Left out: 4 figures that this key has disputed already"]);
 
-  check(`close --reason over ${night.both("publisher")}`, ["total Governor: Elm 54", "lead Governor: Elm"]);
+  check(`close --reason over ${night.both("publisher")}`, [
+    "total Governor: Elm 54",
+    "headline Governor: Elm leads Ash by 19 votes.",
+  ]);
   // Only the number of ballots and of rejected ballots changes. The totals leaf has no row for these.
   night.send("correct", "P-2", [41, 5, 35, 1, 30, 10, 1, 1, 38, 2]);
   check(`certify ${night.both("publisher")}`, ["the results have changed"], 2);
@@ -87,8 +93,8 @@ test("publishers see every contest before they sign, and a campaign disputes two
   await hold(page, "contests-certify");
   check(`certify ${night.both("publisher")}`, [
     "Governor: 2 of 2 units",
-    "lead: Elm",
+    "Elm leads Ash by 19 votes.",
     "Fir and Oak are tied",
-    "lead: Yew",
+    "Yew leads Ash by 37 votes.",
   ]);
 });

@@ -41,9 +41,10 @@ async function checkStatement() {
   const page = await open(browser, board(`/check#code=${code}`), { size: DESK });
   await page.getByRole("table").waitFor();
   assert.match(await page.locator("main").innerText(), /This is a certification.*publisher-1.*publisher-2/s);
-  const rows = (await page.locator("tbody tr").allInnerTexts()).map((row) => row.replace(/\s+/g, " "));
+  const rows = (await page.locator("tbody tr").allInnerTexts()).map((row) => row.split("\t"));
   assert.ok(rows.length > 1);
-  for (const row of rows) assert.ok(printed.includes(`${row} `), `${row} is not in ${printed.slice(0, 2000)}`);
+  // The statement has both alignments between a name and its result.
+  for (const [name, result] of rows) assert.match(printed, new RegExp(`^ ?${name} [\\d,]+ [\\d,]+ ${result}\\s`, "m"));
   await hold(page, "check-certification");
   const body = await (await fetch(board(`/v1/receipts/${code}`))).text();
   await page.route(/receipts\/[0-9a-f]{64}$/, (route) => route.fulfill({ body }));
