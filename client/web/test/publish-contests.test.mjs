@@ -92,7 +92,7 @@ test("publishers see every contest before they sign, and a campaign disputes two
   await lines(page, "House district 2", say.included("1", "1"));
   await hold(page, "contests-certify");
   check(`certify ${night.both("publisher")}`, [
-    "Governor: 2 of 2 units",
+    "Governor: 2 of 2 precincts reported",
     "Elm leads Ash by 19 votes.",
     "Fir and Oak are tied",
     "Yew leads Ash by 37 votes.",
