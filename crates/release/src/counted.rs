@@ -23,7 +23,7 @@ use caucus::{
 };
 
 use crate::error::{ReleaseError, Wrong};
-use crate::table::{Row, Table};
+use crate::table::Table;
 use files::{files, name_of, turnout_of};
 use votes::{ListedPrecinct, Turnout, VOTES, VotesFile, key};
 
@@ -177,7 +177,7 @@ impl PlaceNames {
                 )?;
                 self.groups
                     .entry(group.clone())
-                    .or_insert(name(*row, "candidate")?);
+                    .or_insert(row.name("candidate")?);
                 votes.insert(group, *count);
             }
             let (unit, turnout) = (self.unit(listed)?, listed.turnout.unwrap_or_default());
@@ -214,10 +214,10 @@ impl PlaceNames {
         )?;
         self.counties
             .entry(county.clone())
-            .or_insert(name(row, "county")?);
+            .or_insert(row.name("county")?);
         self.precincts
             .entry(unit.clone())
-            .or_insert((county, name(row, "precinct")?));
+            .or_insert((county, row.name("precinct")?));
         Ok(unit)
     }
 
@@ -335,14 +335,6 @@ fn rules(
     Rules::parse(&text).map_err(|error| made(error.to_string()))
 }
 
-pub(crate) fn made(what: String) -> ReleaseError {
+fn made(what: String) -> ReleaseError {
     ReleaseError::NotMade { what }
-}
-
-pub(crate) fn name(row: Row<'_>, field: &str) -> Result<String, ReleaseError> {
-    row.parse(
-        field,
-        |text| caucus::parse_name(&row.unwrapped(text)),
-        Wrong::NotAName,
-    )
 }

@@ -18,14 +18,12 @@
 //! the nearest whole number of delegates is used. Coin tosses were not published at all, so sheets with ties lack their
 //! records.
 //!
-//! Other nights were simple counts. [`NightCount`] reads the files that remain of them, also of a night with
-//! several contests.
+//! Other nights were simple counts. [`NightCount`] reads the files that remain of them.
 //!
 //! This crate does not judge sheets; `caucus` does. It calculates with no floating-point numbers.
 
 mod arrivals;
 mod audit;
-mod contests;
 mod counted;
 mod error;
 mod places;
@@ -40,7 +38,6 @@ mod table;
 
 pub use arrivals::{Arrival, arrivals};
 pub use audit::{Audit, Part, PlacedFinding, Population, Reproduction, Subject, Worth};
-pub use contests::has_contests;
 pub use counted::{NightCount, State, has_votes, is_counted};
 pub use error::{Place, ReleaseError, SkippedLines, WorkbookError, Wrong};
 pub use places::{Places, UnitLabel};
@@ -50,4 +47,4 @@ pub use sheets::Sheets;
 pub use snapshot::{Equivalents, Snapshot};
 pub use stamp::Stamp;
 pub use sum_label::{is_sum_label, is_sum_word};
-pub use table::{Likeness, Row, Table};
+pub use table::{Likeness, Row, Table, table_in};

@@ -268,7 +268,7 @@ pub(crate) fn is_table(path: &Path) -> bool {
 }
 
 /// The table of this name in a folder; the CSV file if there is none.
-pub(crate) fn table_in(folder: &Path, name: &str) -> PathBuf {
+pub fn table_in(folder: &Path, name: &str) -> PathBuf {
     let path = |ending| folder.join(name).with_extension(ending);
     ENDINGS
         .into_iter()
@@ -348,7 +348,7 @@ impl<'a> Row<'a> {
     }
 
     /// A count, as [`whole_digits`] reads it.
-    pub(crate) fn count(self, field: &str) -> Result<u64, ReleaseError> {
+    pub fn count(self, field: &str) -> Result<u64, ReleaseError> {
         count(self.text(field), self.table.decimal_mark).map_err(|wrong| self.wrong(field, wrong))
     }
 
@@ -367,6 +367,12 @@ impl<'a> Row<'a> {
         }
     }
 
+    /// A name for people, such as that of a county or candidate.
+    pub fn name(self, field: &str) -> Result<String, ReleaseError> {
+        let name = |text| caucus::parse_name(&self.unwrapped(text));
+        self.parse(field, name, Wrong::NotAName)
+    }
+
     /// A number of delegates that is at least `least`.
     pub(crate) fn delegates(self, field: &str, least: u64) -> Result<Delegates, ReleaseError> {
         let number = self.count(field)?;
@@ -376,7 +382,7 @@ impl<'a> Row<'a> {
     }
 
     /// Parses a field. If `parse` returns nothing, `wrong` makes an error from the field's text.
-    pub(crate) fn parse<T, P: IntoIterator<Item = T>>(
+    pub fn parse<T, P: IntoIterator<Item = T>>(
         self,
         field: &str,
         parse: impl FnOnce(&'a str) -> P,
@@ -388,7 +394,7 @@ impl<'a> Row<'a> {
     }
 
     /// This row's error at a field.
-    pub(crate) fn wrong(self, field: &str, wrong: Wrong) -> ReleaseError {
+    pub fn wrong(self, field: &str, wrong: Wrong) -> ReleaseError {
         self.table.wrong(self.line, field, wrong)
     }
 }

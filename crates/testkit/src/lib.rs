@@ -19,6 +19,7 @@
 )]
 
 mod contest;
+mod contest_files;
 mod fixture;
 mod invented;
 mod mail_server;

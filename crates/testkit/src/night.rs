@@ -7,11 +7,11 @@ use caucus::{Roster, Rules, Unit, UnitId, Worksheet};
 use drill::Random;
 use drill::sheets::{Slip, slip};
 use release::{
-    NightCount, Places, Published, ReleaseError, Sheets, Snapshot, arrivals, has_contests,
-    is_counted, numbered,
+    NightCount, Places, Published, ReleaseError, Sheets, Snapshot, arrivals, is_counted, numbered,
 };
 
 use crate::contest::Contest;
+use crate::contest_files;
 use crate::places;
 use crate::scale::Scale;
 
@@ -132,8 +132,8 @@ impl Night {
 
     /// A real night, from a folder of any form.
     pub fn read(folder: &Path) -> Result<Self, ReleaseError> {
-        if has_contests(folder) {
-            NightCount::of_contests(folder).map(Self::of_count)
+        if contest_files::has_contests(folder) {
+            contest_files::read(folder).map(Self::of_count)
         } else if is_counted(folder) {
             Self::counted(folder)
         } else {

@@ -17,55 +17,50 @@ use caucus::{
     Cell, ColumnId, ContestId, County, CountyId, CountyWorth, GroupId, Kind, Roster, Rules,
     SheetId, TOKEN_MAX, Unit, UnitId, Worksheet,
 };
-
-use crate::counted::{NightCount, State, made, name};
-use crate::error::{ReleaseError, Wrong};
-use crate::table::{Row, Table, table_in};
+use release::{NightCount, ReleaseError, Row, State, Table, Wrong, table_in};
 
 /// Whether a folder contains files of this kind.
-pub fn has_contests(folder: &Path) -> bool {
+pub(crate) fn has_contests(folder: &Path) -> bool {
     table_in(folder, "contests").exists()
 }
 
-impl NightCount {
-    /// Reads a folder with contests. The count has one state.
-    pub fn of_contests(folder: &Path) -> Result<Self, ReleaseError> {
-        let read = |name, columns: &[&str]| Table::read(&table_in(folder, name), columns);
-        let contests = contests(&read("contests", &["contest", "name", "candidate"])?)?;
-        let precincts = read("precincts", &["county", "precinct_id", "precinct"])?;
-        let (roster, sheets) = roster(&precincts, &contests)?;
-        let turnout = table_in(folder, "turnout").exists();
-        let turnout = turnout
-            .then(|| {
-                read(
-                    "turnout",
-                    &["precinct_id", "contest", "ballots", "rejected"],
-                )
-            })
-            .transpose()?;
-        let rules = rules(&contests, &sheets, turnout.is_some())?;
-        let mut figures = Figures {
-            rules: &rules,
-            roster: &roster,
-            units: BTreeMap::new(),
-        };
-        let votes = read("votes", &["precinct_id", "contest", "candidate", "votes"])?;
-        votes.rows().try_for_each(|row| figures.add_votes(row))?;
-        for row in turnout.iter().flat_map(Table::rows) {
-            figures.add_turnout(row)?;
-        }
-        let state = State {
-            name: "votes".to_owned(),
-            sheets: figures.into_sheets(),
-            warnings: Vec::new(),
-        };
-        Ok(Self {
-            rules,
-            roster,
-            states: vec![state],
-            others: Vec::new(),
+/// Reads a folder with contests. The count has one state.
+pub(crate) fn read(folder: &Path) -> Result<NightCount, ReleaseError> {
+    let read = |name, columns: &[&str]| Table::read(&table_in(folder, name), columns);
+    let contests = contests(&read("contests", &["contest", "name", "candidate"])?)?;
+    let precincts = read("precincts", &["county", "precinct_id", "precinct"])?;
+    let (roster, sheets) = roster(&precincts, &contests)?;
+    let turnout = table_in(folder, "turnout").exists();
+    let turnout = turnout
+        .then(|| {
+            read(
+                "turnout",
+                &["precinct_id", "contest", "ballots", "rejected"],
+            )
         })
+        .transpose()?;
+    let rules = rules(&contests, &sheets, turnout.is_some())?;
+    let mut figures = Figures {
+        rules: &rules,
+        roster: &roster,
+        units: BTreeMap::new(),
+    };
+    let votes = read("votes", &["precinct_id", "contest", "candidate", "votes"])?;
+    votes.rows().try_for_each(|row| figures.add_votes(row))?;
+    for row in turnout.iter().flat_map(Table::rows) {
+        figures.add_turnout(row)?;
     }
+    let state = State {
+        name: "votes".to_owned(),
+        sheets: figures.into_sheets(),
+        warnings: Vec::new(),
+    };
+    Ok(NightCount {
+        rules,
+        roster,
+        states: vec![state],
+        others: Vec::new(),
+    })
 }
 
 struct ListedContest {
@@ -80,10 +75,10 @@ fn contests(table: &Table) -> Result<Vec<ListedContest>, ReleaseError> {
     for row in table.rows() {
         let id = row.parse("contest", ContestId::parse, Wrong::NotAContest)?;
         if contests.iter().all(|contest| contest.id != id) {
-            let (name, groups) = (name(row, "name")?, BTreeMap::new());
+            let (name, groups) = (row.name("name")?, BTreeMap::new());
             contests.push(ListedContest { id, name, groups });
         }
-        let candidate = name(row, "candidate")?;
+        let candidate = row.name("candidate")?;
         for contest in contests.iter_mut().filter(|contest| contest.id == id) {
             if contest.groups.values().any(|known| *known == candidate) {
                 return Err(row.wrong("candidate", Wrong::Twice(candidate)));
@@ -128,7 +123,7 @@ fn roster(table: &Table, contests: &[ListedContest]) -> Result<(Roster, Sheets),
     let mut counties: BTreeMap<String, CountyId> = BTreeMap::new();
     let mut units = BTreeMap::new();
     for (row, asked) in table.rows().zip(&asked) {
-        let county = name(row, "county")?;
+        let county = row.name("county")?;
         let is_taken = |id: &str| counties.values().any(|known| known.as_str() == id);
         let id = counties.get(&county).cloned();
         let id = id.or_else(|| CountyId::parse(&new_id(&county, TOKEN_MAX, is_taken)).ok());
@@ -141,7 +136,7 @@ fn roster(table: &Table, contests: &[ListedContest]) -> Result<(Roster, Sheets),
                 size: None,
                 sheet: sheets.get(asked).cloned(),
             },
-            name: name(row, "precinct")?,
+            name: row.name("precinct")?,
         };
         if let Some(earlier) = units.insert(unit.id.clone(), unit) {
             return Err(row.wrong("precinct_id", Wrong::Twice(earlier.id.to_string())));
@@ -209,7 +204,7 @@ struct Figures<'a> {
 impl<'a> Figures<'a> {
     fn add_votes(&mut self, row: Row<'_>) -> Result<(), ReleaseError> {
         let (unit, part) = self.subject(row)?;
-        let candidate = name(row, "candidate")?;
+        let candidate = row.name("candidate")?;
         let group = part.groups().iter().find(|group| group.name == candidate);
         let group = row.parse("candidate", |_| group, Wrong::UnknownGroup)?;
         match self.put(row, (unit, part), "votes", Some(&group.id))? {
@@ -267,4 +262,8 @@ impl<'a> Figures<'a> {
         });
         sheets.collect()
     }
+}
+
+fn made(what: String) -> ReleaseError {
+    ReleaseError::NotMade { what }
 }
