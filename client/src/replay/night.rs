@@ -74,10 +74,7 @@ impl<'d, 'k> Night<'d, 'k> {
     }
 
     pub(super) fn county_of(&self, unit: &UnitId) -> Option<CountyId> {
-        match &self.roster.unit(unit)?.kind {
-            Kind::Precinct { county, .. } => Some(county.clone()),
-            Kind::Satellite { .. } => None,
-        }
+        self.roster.unit(unit)?.county().cloned()
     }
 
     pub(super) fn sheet(&self, unit: &UnitId) -> Result<caucus::Worksheet, Error> {

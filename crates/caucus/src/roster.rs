@@ -422,6 +422,22 @@ impl Unit {
         Ok(Self { id, kind, name })
     }
 
+    /// The county of a precinct. A satellite has none.
+    pub const fn county(&self) -> Option<&CountyId> {
+        match &self.kind {
+            Kind::Precinct { county, .. } => Some(county),
+            Kind::Satellite { .. } => None,
+        }
+    }
+
+    /// The delegates or the voters of a precinct, if the roster has them.
+    pub const fn size(&self) -> Option<u64> {
+        match &self.kind {
+            Kind::Precinct { size, .. } => *size,
+            Kind::Satellite { .. } => None,
+        }
+    }
+
     /// The sheet that its line names.
     pub const fn sheet(&self) -> Option<&SheetId> {
         match &self.kind {

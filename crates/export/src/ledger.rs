@@ -143,10 +143,7 @@ fn gated(change: &LeafChange, roster: &Roster, leaf: LeafIndex) -> Vec<LoggedCha
     };
     let within = |unit: &&Unit| match &change.scope {
         Some(Scope::All) => true,
-        Some(Scope::County(of)) => match &unit.kind {
-            caucus::Kind::Precinct { county, .. } => county == of,
-            caucus::Kind::Satellite { .. } => false,
-        },
+        Some(Scope::County(of)) => unit.county() == Some(of),
         // If the scope is one unit, the ledger lists the change with that unit.
         Some(Scope::Unit(_)) | None => false,
     };

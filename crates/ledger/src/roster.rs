@@ -6,7 +6,7 @@
 use alloc::format;
 use alloc::string::String;
 
-use caucus::{CountyId, Delegates, GroupId, Kind, MAX_DELEGATES, Refusal, Rules, Unit, UnitId};
+use caucus::{Delegates, GroupId, Kind, MAX_DELEGATES, Refusal, Rules, Unit, UnitId};
 use merkle::LeafIndex;
 use receipt::leaf::{Amendment, RosterChange, Vouchers};
 
@@ -127,7 +127,7 @@ fn merge<T: Tables>(
     delegates: Delegates,
 ) -> Result<Outcome, Stop> {
     without_head(draft, &from.id)?;
-    let county = match (county_of(from), county_of(into)) {
+    let county = match (from.county(), into.county()) {
         (Some(one), Some(other)) if one == other => one.clone(),
         (Some(_), Some(_)) => return Err(bad("the two units are in different counties")),
         (None, _) | (_, None) => return Err(bad("a satellite cannot be merged")),
@@ -191,13 +191,6 @@ fn without_head<T: Tables>(tables: &T, unit: &UnitId) -> Result<(), Stop> {
         return Err(Refusal::HasHead.into());
     }
     Ok(())
-}
-
-const fn county_of(unit: &Unit) -> Option<&CountyId> {
-    match &unit.kind {
-        Kind::Precinct { county, .. } => Some(county),
-        Kind::Satellite { .. } => None,
-    }
 }
 
 /// Removes a unit from the roster in force.

@@ -12,7 +12,7 @@ mod rows;
 mod table;
 mod words;
 
-use caucus::{Cell, County, Kind, Rules, Unit, Worksheet};
+use caucus::{Cell, County, Rules, Unit, Worksheet};
 use receipt::{Election, ElectionKind};
 
 use self::canvas::Canvas;
@@ -141,13 +141,5 @@ impl Sheet for SheetPage<'_> {
         self.draw_figures(&mut canvas);
         self.draw_foot(&mut canvas);
         Ok(canvas.finish())
-    }
-}
-
-/// The delegates or the voters of a unit, if the roster has them.
-fn roster_size(unit: Option<&Unit>) -> Option<u64> {
-    match unit?.kind {
-        Kind::Precinct { size, .. } => size,
-        Kind::Satellite { .. } => None,
     }
 }

@@ -1,6 +1,6 @@
 //! The row of one unit in the results, with its current report.
 
-use caucus::{Basis, Kind, Roster, Rules, Standing, Unit};
+use caucus::{Basis, Roster, Rules, Standing, Unit};
 use export::NightUnit;
 use ledger::Release;
 use proto::v1::UnitResult;
@@ -68,9 +68,6 @@ impl UnitRow {
 
 /// The name of a unit's county; empty for a satellite.
 pub(crate) fn county_name(roster: &Roster, unit: &Unit) -> String {
-    let county = match &unit.kind {
-        Kind::Precinct { county, .. } => roster.county(county),
-        Kind::Satellite { .. } => None,
-    };
+    let county = unit.county().and_then(|id| roster.county(id));
     county.map(|county| county.name.clone()).unwrap_or_default()
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use axum::extract::{Extension, Path, Query, State};
 use axum::http::StatusCode;
 use axum::response::Response;
-use caucus::{Kind, Standing};
+use caucus::{CountyId, Standing};
 use note::b64;
 use proto::convert::answer::read_head;
 use proto::v1::{UnitResult, UnitTrace};
@@ -48,10 +48,7 @@ pub(super) async fn list(
             return Ok(Vec::new());
         };
         let named = roster.units().filter_map(|unit| {
-            let id = match &unit.kind {
-                Kind::Precinct { county, .. } => county.as_str(),
-                Kind::Satellite { .. } => "",
-            };
+            let id = unit.county().map_or("", CountyId::as_str);
             let county = county_name(&roster, unit);
             let fits = wanted.as_ref().is_none_or(|wanted| wanted == id);
             let place = match &search {
@@ -178,10 +175,7 @@ pub(super) async fn sheet(
             return Ok(None);
         };
         let active = core.manifests.at(view, view.tree_size()?)?;
-        let size = match &unit.kind {
-            Kind::Precinct { size, .. } => *size,
-            Kind::Satellite { .. } => None,
-        };
+        let size = unit.size();
         let opens = active.as_ref().map_or(0, |it| it.manifest.opens.get());
         let rehearsal = active.is_some_and(|active| active.is_rehearsal());
         let has_award = rules.award().is_some();

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
-use caucus::{CountyId, Kind, Roster, Rules, Unit, UnitId};
+use caucus::{CountyId, Roster, Rules, Unit, UnitId};
 use ceremony::import::WHOLE;
 use clap::Args;
 use pdf::ReportingSheet;
@@ -119,11 +119,12 @@ impl PrintSheets {
         let asked = units.iter().filter(|unit| {
             is_all && !unit.id.is_canary()
                 || self.unit.contains(&unit.id)
-                || county_of(unit).is_some_and(|id| counties.contains(id))
+                || unit.county().is_some_and(|id| counties.contains(id))
         });
         let named = asked.map(|unit| ReportingSheet {
             unit: Some(unit),
-            county: county_of(unit)
+            county: unit
+                .county()
                 .filter(|id| id.as_str() != WHOLE.0)
                 .and_then(|id| roster.county(id)),
             ..ReportingSheet::default()
@@ -140,7 +141,7 @@ impl PrintSheets {
             .filter(|id| units.iter().all(|unit| unit.id != **id));
         let empty = counties
             .iter()
-            .filter(|id| units.iter().all(|unit| county_of(unit) != Some(id)));
+            .filter(|id| units.iter().all(|unit| unit.county() != Some(id)));
         let causes: Vec<String> = unknown
             .map(|id| format!("unit `{id}` is not on the roster, or was closed or merged"))
             .chain(empty.map(|id| format!("no precinct of county `{id}` meets")))
@@ -151,13 +152,6 @@ impl PrintSheets {
         Err(Failure::new(Exit::Usage, "no sheet was printed").why_each(causes).now(
             "`tally election show --units` lists the ids; for a precinct that was added later, give --nodes or use --blank 1",
         ))
-    }
-}
-
-const fn county_of(unit: &Unit) -> Option<&CountyId> {
-    match &unit.kind {
-        Kind::Precinct { county, .. } => Some(county),
-        Kind::Satellite { .. } => None,
     }
 }
 

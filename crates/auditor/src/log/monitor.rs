@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 use std::io;
 use std::path::PathBuf;
 
-use caucus::{CountyId, Kind, UnitId};
+use caucus::{CountyId, UnitId};
 use client_core::cause::causes;
 use merkle::{Hash, TreeSize, sha256};
 use note::{Origin, SignedCheckpoint, UnixSeconds};
@@ -372,14 +372,8 @@ impl Monitor {
         let Some(id) = unit else {
             return false;
         };
-        let of_county = || {
-            let unit = self.election.latest().roster().unit(id)?;
-            match &unit.kind {
-                Kind::Precinct { county, .. } => Some(counties.contains(county)),
-                Kind::Satellite { .. } => None,
-            }
-        };
-        units.contains(id) || of_county().unwrap_or(false)
+        let county = || self.election.latest().roster().unit(id)?.county();
+        units.contains(id) || county().is_some_and(|county| counties.contains(county))
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use caucus::{Difference, GroupId, Kind, Roster, Rules, Standing, UnitId, Worksheet};
+use caucus::{Difference, GroupId, Roster, Rules, Standing, UnitId, Worksheet};
 use ledger::{Fault, Head, Release, Tables, UnitChange, UnitEvent, View};
 use merkle::LeafIndex;
 use serde::Serialize;
@@ -159,10 +159,7 @@ impl FigureChange {
 
     fn shown<T: Tables>(&self, view: &View<'_, T>, roster: &Roster) -> Result<Change, Fault> {
         let unit = roster.unit(&self.unit);
-        let county = unit.and_then(|unit| match &unit.kind {
-            Kind::Precinct { county, .. } => roster.county(county),
-            Kind::Satellite { .. } => None,
-        });
+        let county = unit.and_then(|unit| roster.county(unit.county()?));
         let is_released = view.released(&self.unit)? == Some(Release::Released);
         // A reason may contain figures. The reason for withholding figures is always shown.
         let reason = if is_released || self.kind == ChangeKind::Withheld {

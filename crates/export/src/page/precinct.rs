@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Kind, Rules, Standing, UnitId};
+use caucus::{Rules, Standing, UnitId};
 use ledger::{Fault, FindingState, Release, Tables, UnitView, View, Worth};
 use receipt::leaf::Scope;
 use serde::Serialize;
@@ -228,10 +228,7 @@ impl Sheet {
             answers: answers.collect(),
             rules: rules.to_string(),
             withdrawn: withdrawn.iter().map(ToString::to_string).collect(),
-            size: match recorded.unit.kind {
-                Kind::Precinct { size, .. } => size,
-                Kind::Satellite { .. } => None,
-            },
+            size: recorded.unit.size(),
             numbers: numbers.collect(),
             worth: equivalents
                 .map(|(group, sde)| (group.to_string(), sde.decimal(PLACES)))

@@ -4,7 +4,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{FindingCode, Kind, Standing, Unit, UnitId};
+use caucus::{FindingCode, Standing, UnitId};
 use ledger::{Fault, OpenUnit, RuleChange, Tables};
 use merkle::LeafIndex;
 use note::b64;
@@ -71,7 +71,8 @@ impl<T: Tables> Rows<'_, T> {
         });
         let order = |open: &OpenUnit| {
             let is_undecided = open.held_for.contains(&FindingCode::HeldByReview);
-            (is_undecided, Reverse(size_of(&open.unit)))
+            // How much a precinct can change the result: its delegates, or the people who may vote there.
+            (is_undecided, Reverse(open.unit.size()))
         };
         let next = held.min_by_key(order);
         Ok(next.map(|open| open.unit.id.to_string()))
@@ -134,12 +135,4 @@ impl<T: Tables> Rows<'_, T> {
 fn units_in_review(items: &[Item]) -> BTreeSet<&str> {
     let reviews = items.iter().filter(|item| item.queue() == Queue::Review);
     reviews.filter_map(|item| item.unit.as_deref()).collect()
-}
-
-/// How much a precinct can change the result: its delegates, or the people who may vote there.
-const fn size_of(unit: &Unit) -> Option<u64> {
-    match &unit.kind {
-        Kind::Precinct { size, .. } => *size,
-        Kind::Satellite { .. } => None,
-    }
 }

@@ -3,7 +3,7 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use caucus::{GroupId, Kind, Roster, Standing, Unit};
+use caucus::{GroupId, Roster, Standing, Unit};
 use merkle::LeafIndex;
 use receipt::leaf::Scope;
 
@@ -40,10 +40,7 @@ impl<T: Tables> View<'_, T> {
             }
         }
         let summaries = roster.units().map(|unit| {
-            let county = match &unit.kind {
-                Kind::Precinct { county, .. } => of_county.get(county),
-                Kind::Satellite { .. } => None,
-            };
+            let county = unit.county().and_then(|county| of_county.get(county));
             let gate = of_unit.get(&unit.id).or(county).copied().or(of_all);
             let sheet = rows::sheet(self.tables, &unit.id)?;
             let settled = sheet.settled.iter().map(|(code, _)| code);

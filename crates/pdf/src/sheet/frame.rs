@@ -5,7 +5,7 @@ use caucus::{AwardRules, Kind, Unit};
 use super::canvas::{Canvas, GREY, fit};
 use super::layout::{Area, BODY_BOTTOM, CHANCE, CODE, SIGNATURES, TALLEST_NOTES, WIDTH, count};
 use super::words::{self, printable};
-use super::{SheetPage, banner, roster_size};
+use super::{SheetPage, banner};
 use crate::fonts::{Fonts, Type};
 
 /// The type size of instructions.
@@ -70,7 +70,7 @@ impl SheetPage<'_> {
                 heading_line(89.0, 18.0),
                 "Delegates to elect / Delegados por elegir",
             );
-            match roster_size(self.sheet.unit) {
+            match self.sheet.unit.and_then(Unit::size) {
                 Some(delegates) => {
                     canvas.text(Type::Bold, 11.0, line, &format!("{label}: {delegates}"));
                 }

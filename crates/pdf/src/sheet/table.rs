@@ -1,10 +1,10 @@
 //! The figures of a sheet, in the order of phones and desks: the room, then a column for each number of a candidate.
 
-use caucus::{ColumnId, GroupId, Rules};
+use caucus::{ColumnId, GroupId, Rules, Unit};
 
 use super::canvas::{BLACK, Canvas};
 use super::layout::{self, Area, ROOM_LABEL, count};
-use super::{SheetPage, roster_size, words};
+use super::{SheetPage, words};
 use crate::fonts::Type;
 
 /// The shade of every second row, which leads the eye from a name to its boxes.
@@ -164,7 +164,8 @@ impl SheetPage<'_> {
 
     /// The number of boxes for a column's figures.
     pub(super) fn digits(&self, column: ColumnId) -> u16 {
-        let of_size = roster_size(self.sheet.unit).map(|size| count(size.to_string().as_bytes()));
+        let size = self.sheet.unit.and_then(Unit::size);
+        let of_size = size.map(|size| count(size.to_string().as_bytes()));
         let is_result = self.rules.form().result().columns().any(|id| id == column);
         match self.rules.award() {
             Some(_) if is_result => of_size.unwrap_or(3).max(2),

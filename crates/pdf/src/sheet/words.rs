@@ -5,7 +5,6 @@ use caucus::{
     ViabilityRule, Weight,
 };
 
-use super::roster_size;
 use crate::fonts::Fonts;
 
 pub(super) const HOW_TO_FILL: &str = "\
@@ -107,7 +106,7 @@ pub(super) fn notes(fonts: &Fonts, rules: &Rules, unit: Option<&Unit>) -> Vec<St
     if rules.award().is_none() {
         return notes;
     }
-    if let Some(delegates) = roster_size(unit).and_then(Delegates::new) {
+    if let Some(delegates) = unit.and_then(Unit::size).and_then(Delegates::new) {
         notes.extend(threshold(rules, delegates));
     } else {
         notes.extend(unit.map(|_| satellite_delegates(rules)));

@@ -1,7 +1,7 @@
 //! The texts of the sealed cards in English and Spanish: one sheet for each key, and one for the vouchers. The crate
 //! `pdf` draws them.
 
-use caucus::{Kind, Roster, Slot, Unit};
+use caucus::{Roster, Slot, Unit};
 use ceremony::import::WHOLE;
 use client_core::chair;
 use note::SignerKey;
@@ -11,10 +11,7 @@ use receipt::{Election, Fingerprint};
 
 /// How cards name a unit. Precincts of different counties often share a name.
 pub(super) fn place(roster: &Roster, unit: &Unit) -> String {
-    let county = match &unit.kind {
-        Kind::Precinct { county, .. } => roster.county(county),
-        Kind::Satellite { .. } => None,
-    };
+    let county = unit.county().and_then(|id| roster.county(id));
     let is_useful = |name: &str| !unit.name.contains(name) && pdf::unprintable(name).is_empty();
     match county.filter(|county| county.id.as_str() != WHOLE.0 && is_useful(&county.name)) {
         Some(county) => format!("{}, {} ({})", unit.name, county.name, unit.id),
