@@ -328,10 +328,6 @@ pub(crate) fn counted(number: u64, one: &str, many: &str) -> String {
 
 /// `biden`, `biden and sanders`, `biden, sanders and warren`.
 pub(crate) fn spoken(groups: &[GroupId]) -> String {
-    let names: Vec<&str> = groups.iter().map(GroupId::as_str).collect();
-    match names.split_last() {
-        None => String::new(),
-        Some((last, [])) => String::from(*last),
-        Some((last, before)) => alloc::format!("{} and {last}", before.join(", ")),
-    }
+    let names: Vec<String> = groups.iter().map(|id| id.as_str().into()).collect();
+    crate::headline::listed(&names, "and")
 }

@@ -10,7 +10,7 @@ use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio::time::timeout_at;
 
-use crate::config::Observer;
+use crate::config::{Observer, milliseconds};
 use crate::machine::Raft;
 use crate::membership::Members;
 use crate::seams::State;
@@ -140,10 +140,6 @@ impl From<&Metrics> for ReplicaStatus {
             failure,
         }
     }
-}
-
-fn milliseconds(duration: Duration) -> u64 {
-    u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
 }
 
 /// Minimum time between two reports while the leader and the members stay the same. Positions

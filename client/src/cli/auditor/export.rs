@@ -12,7 +12,9 @@ use serde_json::{Value, json};
 use super::contest::{self, ContestFlag};
 use crate::cli::shared::args::Network;
 use crate::cli::shared::output::print_bytes;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, ReadKeyFlag, files, names, print, warn};
+use crate::cli::shared::{
+    Exit, Failure, Outcome, Output, ReadKeyFlag, files, hex, names, print, warn,
+};
 
 /// Fetch the published results as a file: CSV, JSON or NIST SP 1500-100.
 #[derive(Debug, Args)]
@@ -226,10 +228,6 @@ fn described(path: &Path, head: &v1::ExportHead) -> Value {
         fields.insert("contest_name".to_owned(), json!(head.contest_name));
     }
     described
-}
-
-fn hex(hash: &[u8]) -> String {
-    merkle::Hash::from_slice(hash).map_or_else(String::new, |hash| hash.to_hex())
 }
 
 fn file_words(path: &Path, head: &v1::ExportHead) -> String {

@@ -8,7 +8,7 @@ use proto::v1::NodeStatus;
 use serde_json::{Value, json};
 
 use crate::cli::shared::args::Network;
-use crate::cli::shared::{Exit, Outcome, Output, table, without_nulls};
+use crate::cli::shared::{Exit, Outcome, Output, hex, table, without_nulls};
 
 /// Show every node: the leader, the progress of each, and whether they agree.
 #[derive(Debug, Args)]
@@ -142,10 +142,6 @@ fn role(says: &NodeStatus) -> &str {
         ("leader", Some(false)) => "was leader",
         (role, _) => role,
     }
-}
-
-fn hex(hash: &[u8]) -> String {
-    merkle::Hash::from_slice(hash).map_or_else(String::new, |hash| hash.to_hex())
 }
 
 /// A node's status as JSON. Earlier versions do not report whether there is a leader.

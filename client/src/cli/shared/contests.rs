@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use caucus::{Roster, Rules, SheetId};
 
 use super::Facts;
+use super::output::counted;
 
 /// Each candidate's name and id, in the order of the paper.
 pub(crate) fn candidates(rules: &Rules) -> Vec<String> {
@@ -36,10 +37,7 @@ pub(crate) fn sheets(rules: &Rules, roster: &Roster) -> Vec<String> {
         let count = counts.entry(unit.sheet()).or_default();
         *count = count.saturating_add(1);
     }
-    let precincts = |id| match counts.get(&id).copied().unwrap_or_default() {
-        1 => "1 precinct".to_owned(),
-        count => format!("{count} precincts"),
-    };
+    let precincts = |id| counted(counts.get(&id).copied().unwrap_or_default(), "precinct");
     if rules.sheets().next().is_none() {
         return vec![format!("one sheet with all contests ({})", precincts(None))];
     }

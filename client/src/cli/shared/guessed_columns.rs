@@ -128,8 +128,8 @@ const NAMED: usize = 8;
 /// The failure for a list with lines that cannot be used; `consequence` says what was not done.
 pub(crate) fn unusable(list: &Path, problems: &[Problem], consequence: &str) -> Failure {
     let (count, list) = (problems.len(), list.display());
-    let lines = if count == 1 { "line" } else { "lines" };
-    let what = format!("`{list}` has {count} {lines} that cannot be used; {consequence}");
+    let lines = super::output::counted(count, "line");
+    let what = format!("`{list}` has {lines} that cannot be used; {consequence}");
     let more = (count > NAMED).then(|| format!("and {} more", count.saturating_sub(NAMED)));
     Failure::new(Exit::Usage, what)
         .why_each(problems.iter().take(NAMED))

@@ -44,7 +44,7 @@ pub(crate) use client_core::cause::causes;
 pub(crate) use exit::Exit;
 pub(crate) use facts::Facts;
 pub(crate) use failure::{Advise, Failure, OrFail, Outcome};
-pub(crate) use output::{Output, print, warn, without_nulls};
+pub(crate) use output::{Output, hex, print, warn, without_nulls};
 pub(crate) use progress::Progress;
 pub(crate) use read_key::ReadKeyFlag;
 pub(crate) use secrets::Passphrases;

@@ -113,6 +113,11 @@ pub(crate) fn counted(number: impl std::fmt::Display, noun: &str) -> String {
     }
 }
 
+/// A hash from a node in hexadecimal; empty if the bytes are no hash.
+pub(crate) fn hex(hash: &[u8]) -> String {
+    merkle::Hash::from_slice(hash).map_or_else(String::new, |hash| hash.to_hex())
+}
+
 /// Removes the fields of an object that are null.
 pub(crate) fn without_nulls(mut object: Value) -> Value {
     if let Some(fields) = object.as_object_mut() {

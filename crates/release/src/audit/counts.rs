@@ -28,12 +28,7 @@ impl Part {
 
     /// The share in percent with two decimals, rounded half up. None if `of` is 0.
     pub fn percent(self) -> Option<String> {
-        let of = u128::from(self.of).checked_mul(2)?;
-        let doubled = u128::from(self.are)
-            .checked_mul(20_000)?
-            .checked_add(u128::from(self.of))?;
-        let hundredths = doubled.checked_div(of)?;
-        Some(format!("{}.{:02}", hundredths / 100, hundredths % 100))
+        caucus::percent(self.are, self.of, 2)
     }
 }
 
