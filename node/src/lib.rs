@@ -500,7 +500,7 @@ impl Core {
         match blocking::in_place(|| self.disk.cosigner.stop(stop)) {
             Ok(false) => {}
             Ok(true) => {
-                let kind = kind.name();
+                let kind = kind.as_str();
                 tracing::error!(kind, reason, "this node has stopped cosigning");
             }
             Err(error) => {

@@ -15,27 +15,28 @@ pub struct CosigningStop {
     pub reason: String,
 }
 
-/// The kind of problem that made a node stop.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum StopKind {
-    /// A majority of the nodes has another state after the same log entry. Nothing signed contradicts this node.
-    OtherState,
-    /// A majority of the nodes has signed another tree than this node's.
-    OtherTree,
-    /// Two published checkpoints of one size have different roots.
-    TwoCheckpoints,
-    /// This node's tree no longer begins with the tree that it signed.
-    TreeRewritten,
-    /// This node's key has signed two histories.
-    KeyMisused,
-    /// This node has signed a larger tree than its files record.
-    MemoryLost,
-    /// The state that another node sent is invalid.
-    SnapshotWrong,
-    /// A recovery has replaced the log.
-    LogReplaced,
-    /// A person or a later release has written the file.
-    Unknown,
+caucus::words! {
+    /// The kind of problem that made a node stop, with its name in the file and in a node's status.
+    pub StopKind {
+        /// A majority of the nodes has another state after the same log entry. Nothing signed contradicts this node.
+        OtherState "other-state",
+        /// A majority of the nodes has signed another tree than this node's.
+        OtherTree "other-tree",
+        /// Two published checkpoints of one size have different roots.
+        TwoCheckpoints "two-checkpoints",
+        /// This node's tree no longer begins with the tree that it signed.
+        TreeRewritten "tree-rewritten",
+        /// This node's key has signed two histories.
+        KeyMisused "key-misused",
+        /// This node has signed a larger tree than its files record.
+        MemoryLost "memory-lost",
+        /// The state that another node sent is invalid.
+        SnapshotWrong "snapshot-wrong",
+        /// A recovery has replaced the log.
+        LogReplaced "log-replaced",
+        /// A person or a later release has written the file.
+        Unknown "unknown",
+    }
 }
 
 impl CosigningStop {
@@ -51,45 +52,21 @@ impl CosigningStop {
         let last = text.rsplit_once('\n');
         let marked = last.and_then(|(reason, kind)| Some((reason, kind.strip_prefix("kind ")?)));
         match marked {
-            Some((reason, name)) => Self::new(StopKind::named(name), reason.trim_end()),
+            Some((reason, name)) => {
+                let kind = StopKind::parse(name).unwrap_or(StopKind::Unknown);
+                Self::new(kind, reason.trim_end())
+            }
             None => Self::new(StopKind::of_sentence(text), text),
         }
     }
 
     /// The text of the file.
     pub fn to_text(&self) -> String {
-        format!("{}\nkind {}\n", self.reason, self.kind.name())
+        format!("{}\nkind {}\n", self.reason, self.kind)
     }
 }
 
 impl StopKind {
-    const ALL: [Self; 9] = [
-        Self::OtherState,
-        Self::OtherTree,
-        Self::TwoCheckpoints,
-        Self::TreeRewritten,
-        Self::KeyMisused,
-        Self::MemoryLost,
-        Self::SnapshotWrong,
-        Self::LogReplaced,
-        Self::Unknown,
-    ];
-
-    /// Its name in the file and in a node's status.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::OtherState => "other-state",
-            Self::OtherTree => "other-tree",
-            Self::TwoCheckpoints => "two-checkpoints",
-            Self::TreeRewritten => "tree-rewritten",
-            Self::KeyMisused => "key-misused",
-            Self::MemoryLost => "memory-lost",
-            Self::SnapshotWrong => "snapshot-wrong",
-            Self::LogReplaced => "log-replaced",
-            Self::Unknown => "unknown",
-        }
-    }
-
     /// Whether an order can lift the stop after the states were compared again.
     pub const fn is_lifted(self) -> bool {
         matches!(self, Self::OtherState)
@@ -130,12 +107,6 @@ impl StopKind {
                  the node again"
             }
         }
-    }
-
-    fn named(name: &str) -> Self {
-        let mut all = Self::ALL.into_iter();
-        all.find(|kind| kind.name() == name)
-            .unwrap_or(Self::Unknown)
     }
 
     fn of_sentence(sentence: &str) -> Self {

@@ -82,7 +82,7 @@ fn message(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> NodeStat
         side_digest: tree.side_digest.into(),
         checkpoint_size,
         receipts_pending: tree.size.saturating_sub(checkpoint_size),
-        cosigning_stop_kind: stop.map_or("", |stop| stop.kind.name()).to_owned(),
+        cosigning_stop_kind: stop.map_or("", |stop| stop.kind.as_str()).to_owned(),
         cosigning_advice: stop.map_or("", |stop| stop.kind.advice()).to_owned(),
         cosigning_stopped: stop.map_or_else(String::new, |stop| stop.reason.clone()),
         version: crate::build().to_owned(),
