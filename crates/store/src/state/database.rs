@@ -127,21 +127,6 @@ impl StateDb {
         self.walk(iterator, prefix, visit)
     }
 
-    /// Like [`StateDb::scan`], beginning with the first key that is not below `start`.
-    pub fn scan_from(
-        &self,
-        table: &str,
-        prefix: &[u8],
-        start: &[u8],
-        visit: &mut Visit<'_>,
-    ) -> Result<(), Error> {
-        let reading = within(prefix);
-        let iterator = self
-            .database
-            .raw_iterator_cf_opt(self.family(table)?, reading);
-        self.walk(iterator, start.max(prefix), visit)
-    }
-
     /// Writes a batch, completely or, after a crash, not at all. It survives the end of the process
     /// at once, but a power cut only after [`StateDb::sync_wal`]. Lost batches are applied again
     /// from the log. If a batch changes a key twice, the last change counts.
@@ -337,20 +322,9 @@ impl StateSnapshot<'_> {
 
     /// Like [`StateDb::scan`], at that moment.
     pub fn scan(&self, table: &str, prefix: &[u8], visit: &mut Visit<'_>) -> Result<(), Error> {
-        self.scan_from(table, prefix, prefix, visit)
-    }
-
-    /// Like [`StateDb::scan_from`], at that moment.
-    pub fn scan_from(
-        &self,
-        table: &str,
-        prefix: &[u8],
-        start: &[u8],
-        visit: &mut Visit<'_>,
-    ) -> Result<(), Error> {
         let family = self.state.family(table)?;
         let iterator = self.snapshot.raw_iterator_cf_opt(family, within(prefix));
-        self.state.walk(iterator, start.max(prefix), visit)
+        self.state.walk(iterator, prefix, visit)
     }
 }
 

@@ -96,7 +96,7 @@ fn a_batch_with_an_unknown_table_changes_nothing() {
 }
 
 #[test]
-fn a_scan_keeps_to_its_prefix_in_order_and_can_begin_inside() {
+fn a_scan_keeps_to_its_prefix_in_order() {
     let folder = tempfile::tempdir().unwrap();
     let state = opened(&folder).current();
     for key in ["P-2", "Q-1", "P-1", "O-9", "P-3"] {
@@ -105,10 +105,6 @@ fn a_scan_keeps_to_its_prefix_in_order_and_can_begin_inside() {
     assert_eq!(
         keys(|visit| state.scan("unit", b"P-", visit).unwrap()),
         ["P-1", "P-2", "P-3"]
-    );
-    assert_eq!(
-        keys(|visit| state.scan_from("unit", b"P-", b"P-2", visit).unwrap()),
-        ["P-2", "P-3"]
     );
     assert_eq!(
         keys(|visit| state.scan("unit", b"", visit).unwrap()).len(),

@@ -16,7 +16,6 @@ export const en = {
   meaning: { done: "Done.", again: "Look again.", wrong: "Wrong.", wait: "No connection." },
   noAnswer: "No answer yet. This page tries again by itself.",
   waitingForNode: "Loading …",
-  ofAll: (part: string, all: string) => `${part} of ${all}`,
   /** Heads of narrow columns, with the places where a word may be divided. */
   heads: { first: "First align\u00adment", final: "Final align\u00adment", delegates: "Dele\u00adgates" },
   sheet: "The sheet",

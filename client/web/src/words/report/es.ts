@@ -17,7 +17,6 @@ export const es: Words = {
   meaning: { done: "Listo.", again: "Revise.", wrong: "Incorrecto.", wait: "Sin conexión." },
   noAnswer: "Todavía no hay respuesta. Esta página lo intenta otra vez sola.",
   waitingForNode: "Cargando …",
-  ofAll: (part, all) => `${part} de ${all}`,
   heads: { first: "Primera alinea\u00adción", final: "Alinea\u00adción final", delegates: "Dele\u00adgados" },
   sheet: "La hoja",
   group: "Grupo",
