@@ -1,7 +1,7 @@
 //! Fetches a unit's current report from a node.
 
 use caucus::{Difference, Rules, Unit, UnitId, Worksheet};
-use client_core::connection::Connections;
+use client_core::connection::{Connections, Error};
 use merkle::{LeafHash, leaf_hash};
 use proto::v1;
 use receipt::Leaf;
@@ -36,18 +36,7 @@ pub(crate) async fn find(
     connections: &Connections,
     unit: &UnitId,
 ) -> Outcome<Option<CurrentReport>> {
-    let request = v1::GetUnitRequest {
-        unit: unit.to_string(),
-        local: false,
-        ..v1::GetUnitRequest::default()
-    };
-    let trace = connections
-        .any(|channel| async {
-            v1::trace_client::TraceClient::new(channel)
-                .max_decoding_message_size(LARGEST)
-                .get_unit(connections.request(request.clone()))
-                .await
-        })
+    let trace = trace(connections, unit, false)
         .await
         .map_err(|error| trust::no_answer("fetch the unit's current report", &error))?;
     let (Some(found), Some(head)) = (&trace.result, &trace.head) else {
@@ -83,17 +72,7 @@ pub(crate) async fn find(
 
 /// A unit as it is on the roster now, by the first node that answers. Warns if its reports no longer count.
 pub(crate) async fn unit(connections: &Connections, id: &UnitId) -> Option<Unit> {
-    let trace = connections.any(|channel| async {
-        let request = v1::GetUnitRequest {
-            unit: id.to_string(),
-            local: true,
-            ..v1::GetUnitRequest::default()
-        };
-        let client = v1::trace_client::TraceClient::new(channel);
-        let mut client = client.max_decoding_message_size(LARGEST);
-        client.get_unit(connections.request(request)).await
-    });
-    let trace = trace.await.ok()?;
+    let trace = trace(connections, id, true).await.ok()?;
     let unit = Unit::parse_line(&trace.roster_line).ok();
     let unit = unit.filter(|unit| unit.id == *id)?;
     if !trace.open {
@@ -103,6 +82,25 @@ pub(crate) async fn unit(connections: &Connections, id: &UnitId) -> Option<Unit>
         ));
     }
     Some(unit)
+}
+
+async fn trace(
+    connections: &Connections,
+    id: &UnitId,
+    local: bool,
+) -> Result<v1::UnitTrace, Error> {
+    let request = v1::GetUnitRequest {
+        unit: id.to_string(),
+        local,
+        ..v1::GetUnitRequest::default()
+    };
+    let trace = connections.any(|channel| async {
+        v1::trace_client::TraceClient::new(channel)
+            .max_decoding_message_size(LARGEST)
+            .get_unit(connections.request(request.clone()))
+            .await
+    });
+    trace.await
 }
 
 fn contradiction(why: &str) -> Failure {
