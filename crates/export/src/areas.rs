@@ -27,12 +27,12 @@ pub struct Counts {
 impl Counts {
     /// Percent reporting with two decimals.
     pub fn percent_reporting(&self) -> String {
-        percent(self.reported, self.units)
+        percent_rounded_down(self.reported, self.units)
     }
 
     /// Percent verified with two decimals.
     pub fn percent_verified(&self) -> String {
-        percent(self.verified, self.units)
+        percent_rounded_down(self.verified, self.units)
     }
 
     fn count(&mut self, row: &UnitRow) {
@@ -52,8 +52,8 @@ impl Counts {
     }
 }
 
-/// Rounded down, so that only all units give 100.00.
-fn percent(part: u64, whole: u64) -> String {
+/// A percentage with two decimals. It is rounded down, so that only all units give 100.00.
+pub fn percent_rounded_down(part: u64, whole: u64) -> String {
     let hundredths = u128::from(part) * 10_000;
     let hundredths = hundredths.checked_div(u128::from(whole)).unwrap_or(0);
     format!("{}.{:02}", hundredths / 100, hundredths % 100)
@@ -162,10 +162,10 @@ mod tests {
 
     #[test]
     fn a_hundred_percent_is_all_of_them() {
-        assert_eq!(percent(1764, 1765), "99.94");
-        assert_eq!(percent(199_999, 200_000), "99.99");
-        assert_eq!(percent(1765, 1765), "100.00");
-        assert_eq!(percent(0, 1765), "0.00");
-        assert_eq!(percent(0, 0), "0.00");
+        assert_eq!(percent_rounded_down(1764, 1765), "99.94");
+        assert_eq!(percent_rounded_down(199_999, 200_000), "99.99");
+        assert_eq!(percent_rounded_down(1765, 1765), "100.00");
+        assert_eq!(percent_rounded_down(0, 1765), "0.00");
+        assert_eq!(percent_rounded_down(0, 0), "0.00");
     }
 }

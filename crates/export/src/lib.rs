@@ -46,7 +46,7 @@ mod table;
 mod tidy;
 mod wide;
 
-pub use areas::Counts;
+pub use areas::{Counts, percent_rounded_down};
 pub use caucus::with_commas;
 pub use day::{Day, Moment};
 pub use download::{Download, DownloadFault};

@@ -4,7 +4,7 @@ use caucus::{GroupId, ResultRow, Rules, Standing};
 use clap::Args;
 use client_core::clock::timestamp;
 use client_core::connection::Connections;
-use export::Official;
+use export::{Official, percent_rounded_down};
 use note::UnixSeconds;
 use proto::v1;
 use release::Equivalents;
@@ -114,19 +114,11 @@ pub(crate) fn progress(results: &v1::ResultsSnapshot) -> v1::Progress {
 impl From<v1::ResultsSnapshot> for Snapshot {
     fn from(wire: v1::ResultsSnapshot) -> Snapshot {
         Snapshot {
-            percent_reporting: percent(wire.units_reported, wire.units_total),
-            percent_verified: percent(wire.units_verified, wire.units_total),
+            percent_reporting: percent_rounded_down(wire.units_reported, wire.units_total),
+            percent_verified: percent_rounded_down(wire.units_verified, wire.units_total),
             wire,
         }
     }
-}
-
-/// A percentage with two decimals. It is rounded down, so that 100 means all.
-pub(crate) fn percent(part: u64, whole: u64) -> String {
-    let scaled = u128::from(part).saturating_mul(10_000);
-    let hundredths = scaled.checked_div(u128::from(whole)).unwrap_or(0);
-    let (units, rest) = (hundredths / 100, hundredths % 100);
-    format!("{units}.{rest:02}")
 }
 
 fn area_words(area: &v1::AreaResult) -> String {

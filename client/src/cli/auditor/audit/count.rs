@@ -7,7 +7,7 @@ use client_core::disk::folder_of;
 use release::{Equivalents, NightCount, State, has_votes, is_counted};
 use serde_json::{Value, json};
 
-use super::super::results::{contest_totals, percent};
+use super::super::results::contest_totals;
 use crate::cli::shared::{
     Exit, Failure, OrFail as _, Outcome, Output, describe, table, warn, without_nulls,
 };
@@ -124,7 +124,7 @@ impl<'c> CountAudit<'c> {
             "{}: {units} of {} precincts\n  with an error  {errors} of {units} ({} %)",
             self.state.name,
             roster.unit_count(),
-            percent(errors, units)
+            export::percent_rounded_down(errors, units)
         );
         let mut rows: Vec<_> = self.results.statewide.iter().collect();
         rows.sort_by(|one, other| other.sde.cmp(&one.sde));
