@@ -6,7 +6,7 @@ use headquarters::{DeskKey, Offer, PersonNumber};
 use note::{KeyName, VerifierKey, b64};
 use receipt::{Election, Leaf};
 
-use super::{desks, not_done};
+use super::not_done;
 use crate::cli::shared::send::SendResult;
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, Outcome, Output, Signers, SigningSession, warn,
@@ -42,7 +42,7 @@ pub(super) struct Enrolment {
 
 impl Admit {
     pub(super) async fn run(self: Box<Self>, output: Output) -> Outcome {
-        let desks = desks(&self.signers.options.remote.network)?;
+        let desks = self.signers.options.remote.network.desks()?;
         let session = self.signers.open(output).await?;
         let mut waiting = Vec::new();
         for offer in offered(&desks, &session).await? {

@@ -15,7 +15,7 @@ use receipt::Election;
 
 use self::numbers::NumberedPerson;
 use super::admit::{self, Enrolment, Sending};
-use super::{desks, not_done, restore};
+use super::{not_done, restore};
 use crate::cli::on_network;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
@@ -90,7 +90,7 @@ impl StaffCards {
         let registrars = self.passphrases.signers(output, &self.keys)?;
         let election = trust::open_folder(&self.remote.trust)?.election;
         let (numbered, proven, signing) = on_network(async {
-            let desks = desks(&self.remote.network)?;
+            let desks = self.remote.network.desks()?;
             let no_key = || Failure::new(Exit::Usage, "no registrar's key was given");
             let registrar = registrars.first().ok_or_else(no_key)?;
             let known = card_holders(&desks, &election, registrar).await?;

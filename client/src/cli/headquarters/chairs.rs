@@ -12,7 +12,7 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use receipt::{Election, ElectionKind};
 
-use super::{desks, not_done};
+use super::not_done;
 use crate::cli::on_network;
 use crate::cli::shared::calendar::zone;
 use crate::cli::shared::guessed_columns::{GuessedColumns, known_columns, read_list, unusable};
@@ -84,7 +84,7 @@ impl SendChairList {
         let chairs = self.chairs(output, &election, &clock)?;
         let registrar = self.passphrases.signer(output, &self.key)?;
         on_network(async {
-            let desks = desks(&self.remote.network)?;
+            let desks = self.remote.network.desks()?;
             let shown = desks.desk(None).await;
             let shown = shown.map_err(|error| not_done("the list was not loaded", &error))?;
             if !shown.proofs {
@@ -132,7 +132,7 @@ impl SendChairList {
         let zone = match &self.time_zone {
             Some(zone) => Some(zone.clone()),
             None => on_network(async {
-                let name = desks(&self.remote.network)?.time_zone().await;
+                let name = self.remote.network.desks()?.time_zone().await;
                 Ok(name.and_then(|name| zone(&name).ok()))
             })?,
         };

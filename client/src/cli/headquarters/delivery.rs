@@ -13,7 +13,7 @@ use mailbox::mail::{Taken, unreadable};
 use mailbox::subprocess::take_apart;
 use receipt::{Election, VoucherCode};
 
-use super::{desks, not_done};
+use super::not_done;
 use crate::cli::shared::{Advise, Exit, OrFail, Outcome, Remote, secrets, trust};
 
 /// The PIN of the program. Its card is in a file, so a secret PIN would protect nothing.
@@ -36,7 +36,7 @@ impl Delivery {
         remote: &Remote,
         connections: Connections,
     ) -> Outcome<Self> {
-        let desks = desks(&remote.network)?;
+        let desks = remote.network.desks()?;
         let given = trust::open_folder(&remote.trust)?.election;
         // The bundle of a service may be older than a recovery of the log.
         let election = match fetch_newer(&connections, &given).await {

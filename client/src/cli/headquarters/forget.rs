@@ -10,7 +10,7 @@ use headquarters::{DeskRequest, Forget as Says, parse_signed_text, signed_text};
 use note::b64;
 use receipt::Election;
 
-use super::{desks, half_signed, not_done, sign_or_save};
+use super::{half_signed, not_done, sign_or_save};
 use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, Signers, warn};
 
 /// The pause between two checks of what the nodes have deleted.
@@ -60,7 +60,7 @@ impl Forget {
             signers,
         } = *self;
         let wait = Duration::from_secs(signers.options.patience.wait);
-        let desks = desks(&signers.options.remote.network)?;
+        let desks = signers.options.remote.network.desks()?;
         let session = signers.open(output).await?;
         let done = deletions(&desks).await;
         if check {

@@ -28,14 +28,14 @@ use std::path::Path;
 use ::mailbox::subprocess;
 use clap::Subcommand;
 use client_core::shell;
-use desk_client::{Desks, NotDone};
+use desk_client::NotDone;
 use headquarters::{Signable, parse_signed_text, signed_text};
 use note::{SignatureLine, SignedNote};
 use receipt::Election;
 
 use super::on_network;
 use super::shared::files;
-use crate::cli::shared::{Exit, Failure, Network, OrFail, Outcome, Output, SigningSession};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, SigningSession};
 
 /// Prepare headquarters: cards to sign in with, signing keys for the night, photographs from a mailbox.
 #[derive(Debug, Subcommand)]
@@ -68,15 +68,6 @@ impl HeadquartersCommand {
             }
         }
     }
-}
-
-/// The clients for headquarters on each node. Call this inside the runtime that drives the connections.
-pub(crate) fn desks(network: &Network) -> Outcome<Desks> {
-    // Fails with the same messages as other commands if a flag is missing.
-    network.connect()?;
-    let ca = network.ca.as_deref().map(files::read).transpose()?;
-    Desks::open(&network.nodes, &ca.unwrap_or_default())
-        .or_fail(Exit::Usage, "cannot set up the connections")
 }
 
 pub(crate) fn not_done(what: &str, error: &NotDone) -> Failure {

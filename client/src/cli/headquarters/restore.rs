@@ -12,7 +12,7 @@ use note::b64;
 use serde::Serialize;
 
 use super::delivery::Delivery;
-use super::{desks, not_done};
+use super::not_done;
 use crate::cli::on_network;
 use crate::cli::shared::{
     Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, Remote, files, warn,
@@ -65,7 +65,7 @@ impl RestoreReport {
         let restored = on_network(async {
             let mut restored = RestoredReport::default();
             if !self.lists.is_empty() {
-                restored.lists = list_again(&desks(&self.remote.network)?, &self.lists).await?;
+                restored.lists = list_again(&self.remote.network.desks()?, &self.lists).await?;
             }
             if let (Some(images), Some(card)) = (&self.images, &self.card_file) {
                 let connections = self.reader.connect(output, &self.remote.network)?;

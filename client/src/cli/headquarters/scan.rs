@@ -10,7 +10,7 @@ use mailbox::photo;
 use merkle::{Hash, sha256};
 use note::{SignedNote, b64};
 
-use super::{desks, half_signed, not_done, sign_or_save};
+use super::{half_signed, not_done, sign_or_save};
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, Outcome, Output, Signers, SigningSession, files,
 };
@@ -57,7 +57,7 @@ pub(crate) struct Scan {
 
 impl Scan {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let desks = desks(&self.signers.options.remote.network)?;
+        let desks = self.signers.options.remote.network.desks()?;
         let picture = match &self.copy {
             Some(file) => {
                 let copy = photo::covered(&files::read(file)?);

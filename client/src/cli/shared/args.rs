@@ -7,6 +7,7 @@ use clap::Args;
 use client_core::connection::{Connections, NodeAddress};
 use client_core::disk::Directory;
 use client_core::outbox::Outbox;
+use desk_client::Desks;
 use receipt::Fingerprint;
 
 use super::{Advise, Exit, Failure, OrFail, Outcome, Output, files};
@@ -42,6 +43,14 @@ impl Network {
     pub(crate) fn connect(&self) -> Outcome<Connections> {
         let ca = files::read(self.authority()?)?;
         Connections::open(&self.nodes, &ca).or_fail(Exit::Usage, "cannot set up the connections")
+    }
+
+    /// The clients for headquarters on each node. Call this inside the runtime that drives the connections.
+    pub(crate) fn desks(&self) -> Outcome<Desks> {
+        // Fails with the same messages as other commands if a flag is missing.
+        self.connect()?;
+        let ca = files::read(self.authority()?)?;
+        Desks::open(&self.nodes, &ca).or_fail(Exit::Usage, "cannot set up the connections")
     }
 
     /// The file with the authority's certificate. Fails if no nodes were given.

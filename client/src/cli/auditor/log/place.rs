@@ -12,6 +12,11 @@ use tempfile::TempDir;
 use crate::cli::shared::args::{Network, Trust};
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, files, trust};
 
+/// Whether `--from` names a web server.
+pub(super) fn is_web(from: &str) -> bool {
+    from.starts_with("http://") || from.starts_with("https://")
+}
+
 /// The web servers at these addresses, or the nodes if no address was given. Only nodes get signed requests: a web
 /// server could read the figures with them.
 pub(in crate::cli) fn sources(

@@ -6,8 +6,6 @@ use jiff::tz::{TimeZone, TimeZoneDatabase};
 use serde_json::Value;
 
 use super::place;
-use super::verify::is_web;
-use crate::cli::headquarters::desks;
 use crate::cli::shared::args::Network;
 
 /// The file of an archive with the zone's name. It is not signed.
@@ -23,8 +21,8 @@ pub(in crate::cli) fn parse(name: &str) -> Result<TimeZone, String> {
 /// The zone of the folder or web server `from`, or else of the nodes. `None` if they name no known zone.
 pub(in crate::cli) async fn read(from: Option<&str>, network: &Network) -> Option<TimeZone> {
     let name = match from {
-        None => desks(network).ok()?.time_zone().await?,
-        Some(address) if is_web(address) => {
+        None => network.desks().ok()?.time_zone().await?,
+        Some(address) if place::is_web(address) => {
             of_web(place::webs(&[address.to_owned()], network).ok()?.first()?).await?
         }
         Some(folder) => String::from_utf8(Folder::at(folder).read(FILE).ok()?).ok()?,

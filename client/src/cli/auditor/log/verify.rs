@@ -69,7 +69,7 @@ impl LogSource {
     ) -> Outcome<R> {
         let trust = &self.remote.trust;
         trust.remark(output);
-        if let Some(folder) = self.from.as_deref().filter(|from| !is_web(from)) {
+        if let Some(folder) = self.from.as_deref().filter(|from| !place::is_web(from)) {
             return read(Path::new(folder), trust);
         }
         let passing = place::temporary_folder()?;
@@ -79,11 +79,6 @@ impl LogSource {
         archive::fill(passing.path(), &sources, pin, InForce::ByReplay).await?;
         read(passing.path(), trust)
     }
-}
-
-/// Whether `--from` names a web server.
-pub(super) fn is_web(from: &str) -> bool {
-    from.starts_with("http://") || from.starts_with("https://")
 }
 
 /// A valid log, and the election with which it was verified.

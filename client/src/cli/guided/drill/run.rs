@@ -28,7 +28,6 @@ use super::units::are_in_force;
 use super::watch::Watch;
 use super::words::{self, clock};
 use crate::cli::guided::folder::Folder;
-use crate::cli::headquarters::desks;
 use crate::cli::on_network;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::{
@@ -220,7 +219,7 @@ impl RunDrill {
             patience: schedule.budget,
             client: Client::new(network.connect()?, Arc::clone(&cast.election))
                 .with_schedule(schedule),
-            desks: desks(network)?,
+            desks: network.desks()?,
             outbox: drill.outbox()?,
             keys: &cast.keys,
             album: drill.album()?,

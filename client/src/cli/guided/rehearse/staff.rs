@@ -7,7 +7,7 @@ use receipt::VoucherCode;
 
 use super::rehearsal::{Rehearsal, SavedCard};
 use crate::cli::headquarters::cards::{first_cards, proofs_since};
-use crate::cli::headquarters::{desks, not_done};
+use crate::cli::headquarters::not_done;
 use crate::cli::on_network;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, Passphrases};
 
@@ -48,7 +48,7 @@ pub(super) fn activate(output: Output, rehearsal: &Rehearsal) -> Outcome<()> {
     let registrar = Passphrases::default().signer(output, &key(1))?;
     on_network(async {
         let failed = "headquarters' cards do not work";
-        let desks = desks(&cluster.network()?)?;
+        let desks = cluster.network()?.desks()?;
         let time = proofs_since(&desks).await.ok_or_else(|| {
             Failure::new(Exit::NoAnswer, failed)
                 .now("check that `tally` and `tally-node` have the same --version, and run the command again")

@@ -13,7 +13,7 @@ use proto::v1::NodeStatus;
 
 use super::alerts::AlertFlags;
 use super::{Checkup, backups, checklist, health, name_documents};
-use crate::cli::headquarters::{desks, not_done};
+use crate::cli::headquarters::not_done;
 use crate::cli::operator::status::ended;
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{Exit, OrFail, Outcome, Output, Passphrases, warn};
@@ -79,7 +79,7 @@ impl ReadinessFlags {
             .chain(others)
             .map(|it| it.address.clone())
             .collect();
-        let desks = desks(&responding)?;
+        let desks = responding.desks()?;
         let list = match key {
             Some(key) => share(output, &desks, node.says, found, &key).await?,
             None => fetch(&desks).await.with(found),
