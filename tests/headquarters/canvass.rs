@@ -23,7 +23,7 @@ pub(crate) async fn paper_without_a_report_is_adopted(night: &Night) {
     assert_eq!(night.done("trace 4").await.json["paper"], "agrees");
 
     let lines = "1 of 3 precincts agrees with paper. 2 are missing.\n\
-        Ada leads by 2. The missing paper sheets could change who leads.\n";
+        Ada leads Ben by 2 votes. The missing paper sheets could change who leads.\n";
     let list = printed(night, "canvass").await;
     assert!(list.ends_with(lines), "{list}");
     assert!(

@@ -36,6 +36,7 @@ mod names;
 mod night;
 mod nist;
 mod number;
+mod official;
 pub mod page;
 mod place;
 mod press;
@@ -56,13 +57,14 @@ pub use ledger::{Edition, change_kinds, logged};
 pub use names::{as_name, as_text};
 pub use night::{Night, NightUnit, Shown};
 pub use nist::{Problem, ProblemKind, check as check_nist};
+pub use official::Official;
 pub use press::PressFault;
 pub use progress::Progress;
 pub use publication::{
     Certified, Figures, Head, Issuer, LogHead, Mark, Mode, NationalRow, Publication, Published,
     Report, ResultStatus, Set, UnitRow,
 };
-pub use summary::{Official, Summary, precincts};
+pub use summary::{Summary, precincts};
 
 use std::borrow::Cow;
 

@@ -14,7 +14,7 @@ use caucus::{
 use merkle::{Hash, LeafHash, LeafIndex, TreeSize};
 
 use crate::day::{Day, Moment};
-use crate::summary::Official;
+use crate::official::Official;
 
 /// Everything that is published about one contest at one size of the log. For NIST's file it may also be about a whole
 /// election with contests: its `rules` say which.
@@ -223,7 +223,11 @@ impl Publication {
 
     /// The same, as data files state it.
     pub fn status(&self) -> ResultStatus {
-        self.official().status()
+        match self.official() {
+            Official::Unofficial | Official::Withheld => ResultStatus::Unofficial,
+            Official::Certified => ResultStatus::Certified,
+            Official::Corrected => ResultStatus::Corrected,
+        }
     }
 
     /// The name of its files, without their ending: the election, the contest if it is one of several, and the size of

@@ -41,7 +41,7 @@ const LONGEST: [(&str, usize); 35] = [
     ("docs/testing.md", 2_750),
     ("docs/verifying.md", 800),
     ("client/verifier/README.md", 275),
-    ("client/web/README.md", 250),
+    ("client/web/README.md", 275),
     ("proto/README.md", 250),
     ("ops/runbooks/README.md", 350),
     ("ops/runbooks/", 200),

@@ -223,7 +223,8 @@ fn canvass_has_no_margin_and_no_reason_of_withheld_units() {
     assert_eq!(reasons(&poll), 0);
     assert_eq!(
         poll.outlook(),
-        "José Núñez leads by 18. The missing paper sheets and unpublished precinct could change who leads."
+        "José Núñez leads Ann Ames by 18 votes. Write-ins have more votes than José Núñez. They are not counted by name. \
+         The missing paper sheets and unpublished precinct could change who leads."
     );
     poll.decide(Leaf::Hold, Scope::All);
     assert_eq!(poll.outlook(), "No figures are published.");
@@ -293,7 +294,7 @@ fn canvass_keeps_a_voided_unit_open_by_its_number_of_voters() {
         assert_eq!(summary, "1 of 2 precincts agrees with paper. 1 is missing.");
         assert_eq!(
             poll.outlook(),
-            format!("Ada leads by 1,034. The missing paper sheet {verdict}")
+            format!("Ada leads Ben by 1,034 votes. The missing paper sheet {verdict}")
         );
     }
 }
@@ -367,7 +368,7 @@ fn canvass_turns_the_quick_count_of_potosi_into_the_official_count() {
     );
     assert_eq!(
         canvass.lead.outlook,
-        "MAS leads by 60,177. No open question can change that."
+        "MAS leads CC by 60,177 votes. No open question can change that."
     );
     let results = poll.view().results(Basis::Reported).unwrap().unwrap();
     let votes = ["mas", "cc"].map(|party| {

@@ -1,0 +1,63 @@
+//! How official the results are.
+
+use std::fmt;
+
+/// How official the results are.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Official {
+    /// The publishers have not certified them.
+    Unofficial,
+    /// They have certified these figures under these names, and withhold none.
+    Certified,
+    /// A figure, a name, the roster or a withdrawal has changed since the certification.
+    Corrected,
+    /// The results are certified, but the figures of a precinct are not published.
+    Withheld,
+}
+
+impl Official {
+    const ALL: [Self; 4] = [
+        Self::Unofficial,
+        Self::Certified,
+        Self::Corrected,
+        Self::Withheld,
+    ];
+
+    /// `is_corrected` is `None` without a certification.
+    pub(crate) const fn of(is_corrected: Option<bool>, is_any_withheld: bool) -> Self {
+        match is_corrected {
+            None => Self::Unofficial,
+            Some(true) => Self::Corrected,
+            Some(false) if is_any_withheld => Self::Withheld,
+            Some(false) => Self::Certified,
+        }
+    }
+
+    /// The word in page documents and messages.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Unofficial => "unofficial",
+            Self::Certified => "certified",
+            Self::Corrected => "corrected",
+            Self::Withheld => "withheld",
+        }
+    }
+
+    /// Reads that word.
+    pub fn parse(word: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|it| it.as_str() == word)
+    }
+}
+
+/// The words that people read.
+impl fmt::Display for Official {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Unofficial => "Unofficial",
+            Self::Certified => "Certified",
+            Self::Corrected => "Corrected since certification",
+            Self::Withheld => "Unofficial while results are withheld",
+        })
+    }
+}
