@@ -33,8 +33,8 @@ export interface Version {
   rules: Rules | null;
 }
 
-/** `edits` are the authority's changes that the bundle proves, the oldest first. */
-export interface Election { id: string; genesis: Uint8Array; genesisText: string; versions: Version[]; edits: Edit[] }
+/** `edits` are the authority's changes that the bundle proves, the oldest first. `amendments` has them by the index of their leaf. */
+export interface Election { id: string; genesis: Uint8Array; genesisText: string; versions: Version[]; edits: Edit[]; amendments: [bigint, Edit[]][] }
 
 type Link = Pick<Version, "manifest" | "note" | "hash" | "leaf">;
 
@@ -71,6 +71,7 @@ export function openBundle(files: readonly Uint8Array[], pinned: Fingerprint | n
     genesisText: first.hash,
     versions: links.map((link) => (extent === "whole" ? withFiles(link, byHash, parsed) : withoutFiles(link))),
     edits: [],
+    amendments: [],
   };
   settle(election, receipts);
   amend(election, receipts);
@@ -85,7 +86,8 @@ function amend(election: Election, receipts: Receipt[]): void {
     const holds = verdict.kind === "recorded" && verdict.lost === null && checks.every(({ result }) => result === "passed");
     if (holds && leaf?.type === "amend") proven.set(receipt.index, leaf.edits);
   }
-  election.edits = [...proven].sort(([one], [other]) => Number(one - other)).flatMap(([, edits]) => edits);
+  election.amendments = [...proven].sort(([one], [other]) => Number(one - other));
+  election.edits = election.amendments.flatMap(([, edits]) => edits);
   for (const { kind, id, text } of election.edits) {
     const unit = kind === "unit" ? latest(election).roster.get(id) : undefined;
     if (unit !== undefined) unit.name = text;

@@ -76,7 +76,10 @@ test("publishers see every contest before they sign, and a campaign disputes two
   check("compare ours.csv --contest levy", ["South, Alder (P-2): Shall", "Yes, Votes: published 10, yours 11"]);
   check("compare ours.csv --contest mayor", ["no contest `mayor`", "`house-2`"], 2);
   const dispute = `compare ours.csv --dispute copied ${night.key("observer", 0)} --yes`;
-  check(dispute, ["Elm leads Ash by 19 votes. With your figures: Ash leads Elm by 1 vote.", "Recorded: 2 of 2 disputes"]);
+  check(dispute, [
+    "Elm leads Ash by 19 votes. With your figures: Ash leads Elm by 1 vote.",
+    "Recorded: 2 of 2 disputes",
+  ]);
   check(dispute, ["Left out: 4 figures that this key has disputed already"]);
 
   check(`close --reason over ${night.both("publisher")}`, [

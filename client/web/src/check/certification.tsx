@@ -6,10 +6,11 @@ import { Says } from "../frame.tsx";
 import { words } from "../words/report/index.ts";
 import { type Certification, fourDecimals, type GroupTotals, grouped, rowsOf, totalsIn } from "./certified.ts";
 import { ByContest } from "./contests.tsx";
+import { rulesAt } from "./election.ts";
 import { type Judgement, judgeText } from "./judge.ts";
 import { say } from "./words.ts";
 
-export function Certified({ keys, totals }: Certification): JSX.Element {
+export function Certified({ keys, totals, index }: Certification): JSX.Element {
   const [judgement, setJudgement] = useState<Judgement | null>(null);
   useEffect(() => void judgeText(totals).then(setJudgement), [totals]);
   return (
@@ -21,7 +22,11 @@ export function Certified({ keys, totals }: Certification): JSX.Element {
         ))}
       </ul>
       <h2>{say.certification.totals}</h2>
-      {judgement === null ? <p role="status">{say.checking}</p> : <VerifiedTotals judgement={judgement} />}
+      {judgement === null ? (
+        <p role="status">{say.checking}</p>
+      ) : (
+        <VerifiedTotals judgement={judgement} index={index} />
+      )}
       <p>
         <a href="/">{say.certification.since}</a>
       </p>
@@ -29,14 +34,14 @@ export function Certified({ keys, totals }: Certification): JSX.Element {
   );
 }
 
-function VerifiedTotals({ judgement }: { judgement: Judgement }): JSX.Element {
+function VerifiedTotals({ judgement, index }: { judgement: Judgement; index: bigint }): JSX.Element {
   if (judgement.kind === "embargoed") return <Says what="again">{say.embargo.closed}</Says>;
   if (judgement.kind === "checked") {
     const { verdict, leaf } = judgement.found;
     if (verdict.kind === "recorded" && verdict.lost === null && leaf?.type === "totals") {
       const rows = totalsIn(leaf);
       return (
-        <ByContest rules={judgement.opened.rules} rows={rows.map(({ group }) => group)} as="h3">
+        <ByContest rules={rulesAt(judgement.opened, index)} rows={rows.map(({ group }) => group)} as="h3">
           {(part) => <Table rows={rowsOf(part, rows)} rules={part} />}
         </ByContest>
       );

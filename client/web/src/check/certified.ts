@@ -10,6 +10,8 @@ export interface Certification {
   keys: string[];
   /** The hash of the totals leaf, in hexadecimal. */
   totals: string;
+  /** The index of its own leaf. Names that were amended later are not certified. */
+  index: bigint;
 }
 
 export interface GroupTotals {
@@ -20,11 +22,11 @@ export interface GroupTotals {
 }
 
 /** `leaf` is the entry as the verifier has read it. Null if it is no certification. */
-export function certificationIn({ entry }: Receipt, leaf: Leaf | null): Certification | null {
+export function certificationIn({ entry, index }: Receipt, leaf: Leaf | null): Certification | null {
   if (entry === null || leaf?.type !== "close") return null;
   const hash = fromHash(/^reason certified totals \d+ (\S+)$/m.exec(leaf.text)?.[1] ?? "");
   if (hash === null) return null;
-  return { keys: (parseEntry(entry).note?.signatures ?? []).map(({ name }) => name), totals: hex(hash) };
+  return { keys: (parseEntry(entry).note?.signatures ?? []).map(({ name }) => name), totals: hex(hash), index };
 }
 
 /** The results of a totals leaf, in the order of the paper. Its other sums include the test line, so they are not read. */

@@ -10,8 +10,12 @@ import { edited } from "../caucus/edits.ts";
 import { type Rules, parseRules } from "../caucus/rules.ts";
 import { type Embargo, embargoIn } from "../embargo.ts";
 
-/** `rules` contain the names of groups and columns, `names` those of precincts. */
-export interface Opened { election: Election; rules: Rules; names: ReadonlyMap<string, string>; place: { rehearsal: boolean; title: string } }
+/** `rules` contain the names of groups and columns, `names` those of precincts. `signed` are the rules without amendments. */
+export interface Opened { election: Election; rules: Rules; signed: Rules; names: ReadonlyMap<string, string>; place: { rehearsal: boolean; title: string } }
+
+/** The rules with the names that were in force at a leaf. */
+export const rulesAt = ({ election, signed }: Opened, leaf: bigint): Rules =>
+  election.amendments.flatMap(([index, edits]) => (index < leaf ? edits : [])).reduce(edited, signed);
 
 const KEPT = "tally-election";
 
@@ -71,10 +75,12 @@ async function open(): Promise<Opened> {
   const election = openBundle(files, null);
   const { manifest, roster } = latest(election);
   const text = files.find((file) => base64(sha256(file)) === manifest.rules) ?? new Uint8Array();
-  const rules = election.edits.reduce(edited, parseRules(fromUtf8(text) ?? ""));
+  const signed = parseRules(fromUtf8(text) ?? "");
+  const rules = election.edits.reduce(edited, signed);
   return {
     election,
     rules,
+    signed,
     names: new Map([...roster.values()].map(({ id, name }) => [id, name])),
     place: { rehearsal: manifest.kind === "rehearsal", title: rules.title },
   };
