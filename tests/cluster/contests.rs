@@ -132,9 +132,9 @@ fn tally(stage: &Stage, line: &str, code: i32) -> String {
 fn check_commands(stage: &Stage) {
     let others = "house13  House district 13";
     for (line, shown) in [
-        ("results", "Governor: 12 of 12 units"),
+        ("results", "Governor: 12 of 12 precincts"),
         ("outlook", "Governor: ash leads"),
-        ("watch --changes 1", "Governor: 12 of 12 units"),
+        ("watch --changes 1", "Governor: 12 of 12 precincts"),
         ("export --format press", ",Governor\r\n"),
     ] {
         let first = tally(stage, line, 0);

@@ -153,7 +153,10 @@ async fn reports_and_publishers_acts_show_their_real_effect() {
     let close = night
         .done("close --reason early publishers --dry-run")
         .await;
-    assert!(close.warned.contains("3 of 3 units have not"), "{close:?}");
+    assert!(
+        close.warned.contains("3 of 3 precincts have not"),
+        "{close:?}"
+    );
     for (unit, votes) in [(2, 73), (3, 20), (4, 30)] {
         let sent = night.submit(unit, votes, "--yes").await;
         assert_eq!(

@@ -130,6 +130,6 @@ fn setup_leads_from_a_rehearsal_to_a_cluster_in_twelve_commands() {
         section.starts_with("The night")
     });
     let results = run(&desk, "tally results");
-    assert!(results.contains("0 of 3 units reported"), "{results}");
+    assert!(results.contains("0 of 3 precincts reported"), "{results}");
     assert!(run(&desk, "cat results.csv").contains("Jo Parke"));
 }

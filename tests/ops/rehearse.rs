@@ -291,6 +291,9 @@ fn commands_under_an_embargo_compare_second_entries_and_warn_of_an_early_release
 
     let publish = "tally publish --all --reason end --yes --key keys/publisher/publisher-1.key --key keys/publisher/publisher-2.key";
     let said = check(0, publish, "EARLY: the release is planned for Saturday");
-    assert!(said.contains("11 of 12 units have not reported"), "{said}");
+    assert!(
+        said.contains("11 of 12 precincts have not reported"),
+        "{said}"
+    );
     assert!(!check(0, publish, "The state now").contains("EARLY"));
 }

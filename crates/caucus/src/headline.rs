@@ -1,11 +1,12 @@
 //! A ranking in sentences that can be quoted. Pages translate them by their kind.
 
-use alloc::string::{String, ToString};
+use alloc::string::String;
 use alloc::vec::Vec;
 use alloc::{format, vec};
 use core::fmt;
 
 use crate::id::GroupId;
+use crate::phrases::{listed, with_commas};
 use crate::ranking::{Line, Measure, Ranking};
 use crate::sde::Sde;
 
@@ -138,25 +139,4 @@ fn rounded(margin: &Sde) -> String {
     let mut texts = (1..=u8::MAX).map(|places| margin.decimal(places));
     let text = texts.find(|text| text.contains(|digit| !matches!(digit, '0' | '.')));
     with_commas(&text.unwrap_or_default())
-}
-
-/// A number for a sentence: `1,774` or `1,060.2500`.
-pub fn with_commas(number: &impl ToString) -> String {
-    let mut text = number.to_string();
-    let mut place = text.find('.').unwrap_or(text.len());
-    while place > 3 {
-        place = place.saturating_sub(3);
-        text.insert(place, ',');
-    }
-    text
-}
-
-/// Words for a sentence: `a, b and c` if `joint` is `and`.
-pub fn listed(words: &[String], joint: &str) -> String {
-    match words.split_last() {
-        Some((last, others)) if !others.is_empty() => {
-            format!("{} {joint} {last}", others.join(", "))
-        }
-        Some(_) | None => words.concat(),
-    }
 }

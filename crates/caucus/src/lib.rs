@@ -54,6 +54,7 @@ mod lines;
 mod local_time;
 mod national;
 mod outlook;
+mod phrases;
 mod published;
 mod ranking;
 mod recomputed;
@@ -88,7 +89,7 @@ pub use finding::{Finding, FindingCode, Severity};
 pub use findings::findings;
 pub use form::{Check, Form, MAX_CELLS, MAX_COLUMNS, MAX_ROOM, Relation, Sum, Weight};
 pub use group_total::{GroupTotal, Sign, TotalsError};
-pub use headline::{Sentence, listed, with_commas};
+pub use headline::Sentence;
 pub use id::{
     BadToken, ContestId, CountyId, DistrictId, ElectionId, GroupId, PoolId, SheetId, SubmissionId,
     TOKEN_MAX, UnitId,
@@ -100,6 +101,7 @@ pub use outlook::{
     Decision, Dispute, OpenKind, OpenQuestion, OpenSizes, Outlook, OutlookArea, Rival, UnitState,
     outlook,
 };
+pub use phrases::{listed, with_commas};
 pub use published::{
     PublishedFigure, PublishedRow, PublishedSite, changed_after_publication, published_county,
     published_empty, published_pool, published_precinct, published_site,

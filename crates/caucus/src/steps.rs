@@ -329,5 +329,5 @@ pub(crate) fn counted(number: u64, one: &str, many: &str) -> String {
 /// `biden`, `biden and sanders`, `biden, sanders and warren`.
 pub(crate) fn spoken(groups: &[GroupId]) -> String {
     let names: Vec<String> = groups.iter().map(|id| id.as_str().into()).collect();
-    crate::headline::listed(&names, "and")
+    crate::phrases::listed(&names, "and")
 }

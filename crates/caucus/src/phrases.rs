@@ -1,0 +1,25 @@
+//! Numbers and lists as they stand in sentences.
+
+use alloc::format;
+use alloc::string::{String, ToString};
+
+/// A number for a sentence: `1,774` or `1,060.2500`.
+pub fn with_commas(number: &impl ToString) -> String {
+    let mut text = number.to_string();
+    let mut place = text.find('.').unwrap_or(text.len());
+    while place > 3 {
+        place = place.saturating_sub(3);
+        text.insert(place, ',');
+    }
+    text
+}
+
+/// Words for a sentence: `a, b and c` if `joint` is `and`.
+pub fn listed(words: &[String], joint: &str) -> String {
+    match words.split_last() {
+        Some((last, others)) if !others.is_empty() => {
+            format!("{} {joint} {last}", others.join(", "))
+        }
+        Some(_) | None => words.concat(),
+    }
+}
