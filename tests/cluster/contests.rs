@@ -133,7 +133,7 @@ fn check_commands(stage: &Stage) {
     let others = "house13  House district 13";
     for (line, shown) in [
         ("results", "Governor: 12 of 12 precincts"),
-        ("outlook", "Governor: ash leads"),
+        ("outlook", "Governor: Ash leads "),
         ("watch --changes 1", "Governor: 12 of 12 precincts"),
         ("export --format press", ",Governor\r\n"),
     ] {
