@@ -156,7 +156,11 @@ async fn reset_empties_the_log_and_keeps_cards_and_amendments() {
         tally key replace --unit mill --out mill.key --reason lost $keys
         tally election amend --add-candidate 'Bo Best' --reason late --yes --key=keys/authority/A{1,2}.key");
     run(report);
-    let counts = |command: &str| run(&format!("tally {command} | grep -o '1 of [0-9]* units'"));
+    let counts = |command: &str| {
+        run(&format!(
+            "tally {command} | grep -o '1 of [0-9]* precincts'"
+        ))
+    };
     assert_eq!(counts("watch --changes 1"), counts("results"));
     let welcome = first.welcome.clone();
     drop(first);
