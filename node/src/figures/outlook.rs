@@ -4,8 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
-    Decision, Dispute, OpenKind, OpenQuestion, Outlook, OutlookArea, Rival, Roster, Standing,
-    UnitId, UnitState,
+    Decision, Dispute, OpenKind, Outlook, OutlookArea, Rival, Roster, Rules, Standing, UnitId,
+    UnitState,
 };
 use export::{Shown, Summary};
 use ledger::{Fault, Release, Table, Tables, UnitView, View};
@@ -66,16 +66,58 @@ pub(crate) fn of<T: Tables>(
             Dispute::Settled
         },
     });
-    let outlooks =
-        caucus::outlook(summary.rules(), &roster, units).map_err(|_| Fault::Corrupt {
-            table: Table::CountyTotal,
-            what: "the sums are beyond 64 bits",
-        })?;
+    let units: Vec<UnitState<'_>> = units.collect();
+    let outlooks = caucus::outlook(summary.rules(), &roster, units.iter().copied());
+    let outlooks = outlooks.map_err(|_| Fault::Corrupt {
+        table: Table::CountyTotal,
+        what: "the sums are beyond 64 bits",
+    })?;
     answer.contests = outlooks
         .iter()
-        .map(|outlook| contest(outlook, &summary, &roster, (questions, listed), &withheld))
+        .map(|outlook| v1::ContestOutlook {
+            questions: count_questions(outlook, summary.rules(), &roster, &units, &withheld),
+            ..contest(outlook, &summary, &roster, (questions, listed), &withheld)
+        })
         .collect();
     Ok(answer)
+}
+
+/// Screens print these numbers beside the progress. So a precinct that is missing or under review counts even if it
+/// cannot help the nearest rival, although the outlook does not list it.
+fn count_questions(
+    outlook: &Outlook,
+    rules: &Rules,
+    roster: &Roster,
+    units: &[UnitState<'_>],
+    withheld: &BTreeSet<UnitId>,
+) -> BTreeMap<String, u64> {
+    let listed = outlook.questions.iter().map(|it| (&it.unit, it.kind));
+    let mut kinds: BTreeMap<&UnitId, OpenKind> = listed.collect();
+    let inside = units.iter().filter(|it| match &outlook.contest {
+        OutlookArea::Statewide => true,
+        OutlookArea::District(id) => roster.district_of(rules, it.unit) == Some(id),
+    });
+    kinds.extend(inside.filter_map(|it| match it.standing {
+        Standing::Silent => Some((&it.unit.id, OpenKind::Silent)),
+        Standing::Held => Some((&it.unit.id, OpenKind::Held)),
+        Standing::Received | Standing::Verified => None,
+    }));
+    let mut counts = BTreeMap::new();
+    for (unit, kind) in kinds {
+        let word = word(unit, kind, withheld);
+        *counts.entry(word.to_owned()).or_default() += 1;
+    }
+    counts
+}
+
+fn word(unit: &UnitId, kind: OpenKind, withheld: &BTreeSet<UnitId>) -> &'static str {
+    match kind {
+        OpenKind::Held => "held",
+        OpenKind::Disputed => "disputed",
+        OpenKind::Silent if withheld.contains(unit) => "unreleased",
+        OpenKind::Silent => "silent",
+        OpenKind::Chance => "coin",
+    }
 }
 
 fn contest(
@@ -104,20 +146,9 @@ fn contest(
     let units = units.filter(|question| asked(question.kind)).take(listed);
     let tied: Vec<String> = outlook.tied().iter().map(ToString::to_string).collect();
     let leader = tied.is_empty().then(|| outlook.leader.to_string());
-    let word = |question: &OpenQuestion| match question.kind {
-        OpenKind::Held => "held",
-        OpenKind::Disputed => "disputed",
-        OpenKind::Silent if withheld.contains(&question.unit) => "unreleased",
-        OpenKind::Silent => "silent",
-        OpenKind::Chance => "coin",
-    };
-    let mut counts = BTreeMap::new();
-    for question in &outlook.questions {
-        *counts.entry(word(question).to_owned()).or_default() += 1;
-    }
     v1::ContestOutlook {
         headline: ranking.map(|it| it.headline_text()).unwrap_or_default(),
-        questions: counts,
+        questions: BTreeMap::new(),
         id,
         name,
         leader: leader.unwrap_or_default(),
@@ -131,7 +162,7 @@ fn contest(
                     .unit(&question.unit)
                     .map(|unit| unit.name.clone())
                     .unwrap_or_default(),
-                question: word(question).to_owned(),
+                question: word(&question.unit, question.kind, withheld).to_owned(),
                 effect: question.effect.decimal(places),
                 pool: question
                     .pool
@@ -156,5 +187,34 @@ fn rival(rival: &Rival, places: u8) -> v1::RivalOutlook {
         open_silent: rival.open.silent.decimal(places),
         open_coins: rival.open.chance.decimal(places),
         decided: rival.decision == Decision::Decided,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use ledger::{Command, Memory, UnixMillis};
+    use testkit::{Fixture, Night, Scale};
+
+    use super::*;
+
+    #[test]
+    fn reasons_count_the_same_precincts_as_the_progress() {
+        let night = Night::generate(2020, &Scale::iowa_2020());
+        let (fixture, now) = (Fixture::new(night, 3, 1), UnixMillis::new(1));
+        let manifest = Command::manifest(now, fixture.manifest.bytes(), fixture.files.clone());
+        let reports = fixture.night.reports.iter().skip(30);
+        let reports = reports.map(|it| Command::note(now, fixture.submission(it).bytes()));
+        let mut state = Memory::new();
+        for command in std::iter::once(manifest).chain(reports) {
+            state.absorb(ledger::apply(&state, &command).unwrap().1);
+        }
+        let view = View::new(&state);
+        let summary = Summary::read(&view, Shown::Everything).unwrap().unwrap();
+        let outlook = of(&view, Shown::Everything, Questions::Held, usize::MAX).unwrap();
+        let (whole, progress) = (&outlook.contests[0], summary.progress());
+        assert_eq!(whole.questions["held"], progress.under_review);
+        assert_eq!(whole.questions["silent"], progress.not_reported);
+        let listed = u64::try_from(whole.units.len()).unwrap();
+        assert!(listed < progress.under_review, "some have no effect");
     }
 }

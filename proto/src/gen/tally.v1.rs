@@ -1242,7 +1242,7 @@ pub struct ContestOutlook {
     #[prost(uint64, tag = "8")]
     #[serde(skip_serializing_if = "crate::json::is_zero")]
     pub units_unbounded: u64,
-    /// How many of all open units have each `question`.
+    /// How many units have each `question`. Those that are missing or under review count even if they have no effect.
     #[prost(btree_map = "string, uint64", tag = "10")]
     pub questions: ::prost::alloc::collections::BTreeMap<
         ::prost::alloc::string::String,
