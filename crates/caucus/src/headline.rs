@@ -44,6 +44,8 @@ impl Ranking {
         if first.is_empty() {
             let (kind, text) = if are_write_ins_ahead {
                 ("only_write_ins", "All votes so far are write-ins")
+            } else if self.omits_reports {
+                ("not_published", "No votes are published")
             } else {
                 ("no_votes", "No votes have been reported yet")
             };

@@ -17,6 +17,7 @@ pub struct Ranking {
     lines: Vec<Line>,
     pub(crate) measure: Measure,
     being_checked: Vec<Unit>,
+    pub(crate) omits_reports: bool,
 }
 
 /// One group in a ranking.
@@ -104,6 +105,7 @@ impl Ranking {
             lines: seated(lines.collect()),
             measure,
             being_checked: Vec::new(),
+            omits_reports: false,
         })
     }
 
@@ -130,6 +132,13 @@ impl Ranking {
         if is_opposed && !without.eq(self.first().0.iter().map(place)) {
             self.being_checked = units;
         }
+        self
+    }
+
+    /// Says whether the totals leave out reports that are not published. The headline must not deny those.
+    #[must_use]
+    pub const fn omitting_reports(mut self, omits_reports: bool) -> Self {
+        self.omits_reports = omits_reports;
         self
     }
 

@@ -50,6 +50,7 @@ fn ranking(case: &Value) -> Ranking {
     let sheets: Vec<BTreeMap<GroupId, Sde>> = sheets.collect();
     let unit = Unit::parse_line("unit mill precinct alder - Mill").unwrap();
     let ranking = Ranking::of(&Rules::parse(&text).unwrap(), &rows, &withdrawn).unwrap();
+    let ranking = ranking.omitting_reports(case["unpublished"] == true);
     ranking.doubting(sheets.iter().map(|sheet| (&unit, sheet)))
 }
 

@@ -145,6 +145,7 @@ impl Summary {
             rows.map_or(&[], Vec::as_slice),
             &self.withdrawn,
         )?;
+        let ranking = ranking.omitting_reports(self.progress.unpublished > 0);
         Some(ranking.doubting(sheets.map(|(unit, worth)| (unit, worth))))
     }
 }

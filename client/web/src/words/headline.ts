@@ -15,6 +15,7 @@ function inSpanish({ kind, groups: ids, number, text }: Sentence, groups: readon
   const votes = `${number} ${number === "1" ? "voto" : "votos"}`;
   const sentences: Record<string, string> = {
     no_votes: "Todavía no se ha reportado ningún voto",
+    not_published: "No hay votos publicados",
     only_write_ins: "Hasta ahora todos los votos son por nombres escritos a mano",
     being_checked: `Aún nadie va primero: ${number === "1" ? "se comprueba 1 precinto" : `se comprueban ${number} precintos`}`,
     unopposed: `${ahead} es la única candidatura`,
