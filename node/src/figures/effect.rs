@@ -80,8 +80,8 @@ fn of<T: Tables>(tables: &T, leaf: Option<&Leaf>) -> Result<ActEffect, Fault> {
             let (after, index) = (View::new(&then), LeafIndex::new(effect.tree_size));
             effect.after = Some(night(&after)?);
             list_units(&mut effect, leaf, Some(index), &view, &after)?;
-            if let (Leaf::Review(_) | Leaf::Recanvass(_) | Leaf::Recount(_), Some(unit)) =
-                (leaf, leaf.unit())
+            if let Leaf::Review(_) | Leaf::Recanvass(_) | Leaf::Recount(_) | Leaf::Void(_) = leaf
+                && let Some(unit) = leaf.unit()
             {
                 totals::compare(&mut effect, unit, &view, &after)?;
             } else if decision(leaf).is_some() {

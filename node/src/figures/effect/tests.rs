@@ -243,6 +243,29 @@ fn effect_has_the_refusal_of_an_act_that_comes_too_late() {
 }
 
 #[test]
+fn effect_of_a_void_has_the_totals_and_the_headline() {
+    let mut night = Night::reported();
+    let (unit, _) = night.precinct();
+    let void = night.void(&unit);
+    let effect = night.sign(&void, Role::Registrar);
+    let after = Summary::read(&View::new(&night.state), Shown::Everything);
+    let headline = after.unwrap().unwrap().ranking().unwrap().headline_text();
+    assert!(!effect.totals.is_empty());
+    assert_eq!(
+        effect.summaries[0].ranking.as_ref().unwrap().headline,
+        headline
+    );
+}
+
+#[test]
+fn headline_of_a_hold_of_all_does_not_deny_the_reports() {
+    let mut night = Night::reported();
+    let effect = night.hold(Scope::All);
+    let ranking = effect.summaries[0].ranking.as_ref().unwrap();
+    assert_eq!(ranking.headline, "No votes are published.");
+}
+
+#[test]
 fn effect_of_a_correction_has_the_totals_and_the_broken_rules() {
     let mut night = Night::reported();
     let (unit, _) = night.precinct();

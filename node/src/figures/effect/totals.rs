@@ -1,4 +1,4 @@
-//! What a reviewer's act does to the totals: which groups gain or lose, where the lead changes, and which rules the
+//! What a review or a void does to the totals: which groups gain or lose, where the lead changes, and which rules the
 //! new figures break. The totals are those of all reports, published or not.
 //!
 //! With contests, publishers see every contest's totals and leader. Candidates then have the names of the whole
