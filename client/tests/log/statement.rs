@@ -110,7 +110,7 @@ fn statement_depends_only_on_leaves_up_to_certification() {
     let later = log.copy(&[2, 3]);
     let (exit, said) = statement(&later, "Asia/Tokyo");
     assert!(
-        exit == 0 && said.contains("Now: 1 of 9 precincts"),
+        exit == 0 && said.contains("Now:\n1 of 9 precincts"),
         "{said}"
     );
     assert!(pdf_of(&later) == pdf_of(&first));

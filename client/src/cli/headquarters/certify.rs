@@ -219,9 +219,23 @@ async fn contests(
         {
             return Err(close_first(CHANGED));
         }
+        warn_of_no_leader(part, &results);
         shown.push(Snapshot::from(results).words(false));
     }
     Ok(shown.join("\n\n"))
+}
+
+/// The statement keeps the headline of this moment, whatever reviewers decide later.
+fn warn_of_no_leader(part: &Rules, results: &v1::ResultsSnapshot) {
+    let ranking = results.summary.as_ref().and_then(|it| it.ranking.as_ref());
+    if let Some(ranking) = ranking.filter(|it| !it.being_checked.is_empty()) {
+        let name = part.contest().map_or_else(|| part.title(), |it| &it.name);
+        warn(&format!(
+            "the statement will name no leader of `{name}`, because the figures of {} cannot be right; \
+             let reviewers settle them first",
+            caucus::listed(&ranking.being_checked, "and")
+        ));
+    }
 }
 
 /// Whether a row of the totals has the result that is shown. Its other numbers include the test line.

@@ -216,8 +216,15 @@ fn coverage(all: Progress, public: Progress) -> String {
         0 => String::new(),
         count => format!(" Not published: {} of them.", with_commas(&count)),
     };
+    let impossible = match all.impossible {
+        0 => String::new(),
+        count => format!(
+            " The figures of {} of them cannot be right.",
+            with_commas(&count)
+        ),
+    };
     format!(
-        "The totals include the reports of {} of {} precincts: {} confirmed, {} reported once, {} under review.{unpublished}",
+        "The totals include the reports of {} of {} precincts: {} confirmed, {} reported once, {} under review.{unpublished}{impossible}",
         with_commas(&all.included()),
         with_commas(&all.units),
         with_commas(&all.confirmed),

@@ -94,8 +94,8 @@ impl Statement {
             now.units != then.units || now.lead != then.lead || now.contests != then.contests
         }) {
             warn(&format!(
-                "the statement lacks what was recorded after the certification. Now: {} {}",
-                now.summary, now.lead.outlook
+                "the statement lacks what was recorded after the certification; certify again to include it. Now:\n{}",
+                two_lines(&now)
             ));
         }
         if extent.is_embargoed {
