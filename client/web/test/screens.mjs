@@ -214,6 +214,7 @@ export class Screens {
   /** Two publishers sign an act. Without contests, only the preview of a certification has totals. */
   act(outcome, words) {
     const [preview] = this.night.tally(`${words} ${this.night.both("publisher")}`).split("; sending");
+    this.preview = preview;
     const hasTotals = outcome.contests.length > 1 || words === "certify";
     const aspects = previewAspects(outcome).filter((aspect) => hasTotals || aspect !== "ranked");
     return this.compareText(`tally ${words.split(" ")[0]}`, outcome, () => preview, aspects);

@@ -187,6 +187,7 @@ test("every screen agrees on one race, from its publication to a renaming after 
     await screens.act(withheld, "hold --unit P-2 --reason checking");
     await screens.published(withheld);
     await screens.recorded(certified);
+    assert.match(night.tally("outlook"), /all recorded figures, published or not/);
     await screens.certified(certified);
   });
   await step("published again", async () => {
@@ -231,6 +232,7 @@ test("every screen agrees on a withdrawn leader, abstentions, an impossible shee
     await screens.act(unofficial, "close --reason over");
     await screens.deskPreview(certified, "certify");
     await screens.act(certified, "certify");
+    assert.match(screens.preview, /warning: the statement will name no leader of `Mayor`, because the figures of P-3 /);
     night.tally(`roster withdraw sheriff.yew --reason moved ${night.both("registrar")}`);
     const sheriff = { ...SHERIFF, headline: ["Ed Oak and Cy Yew (withdrawn) are tied"] };
     await screens.published({ contests: [sheriff], progress, official: "corrected" });

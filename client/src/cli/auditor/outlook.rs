@@ -62,7 +62,11 @@ fn words(outlook: &v1::Outlook) -> String {
     if outlook.contests.is_empty() {
         return "nothing to compare yet: no precinct has reported".to_owned();
     }
-    let parts: Vec<String> = outlook.contests.iter().map(contest_words).collect();
+    let mut parts: Vec<String> = outlook.contests.iter().map(contest_words).collect();
+    if outlook.unreleased {
+        let shown = "These are all recorded figures, published or not. For the published ones, see `tally results`.";
+        parts.push(shown.to_owned());
+    }
     parts.join("\n\n")
 }
 
