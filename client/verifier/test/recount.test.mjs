@@ -112,6 +112,12 @@ const SILENT = { published: "silent", standing: "silent", head: null, figures: n
 /** @type {[string, (file: Json) => unknown, string | RegExp][]} */
 const FORGERIES = [
   [
+    "another day of the certification",
+    (file) => Object.assign(file, { certified_at: "2026-12-01T00:00:00Z" }),
+    /`certified_at` is 2026-12-01T00:00:00Z, but leaf \d+ has /,
+  ],
+  ["a denied certification", (file) => Object.assign(file, { result_status: "unofficial" }), 'says "unofficial"'],
+  [
     "swapped names",
     ({ groups: [ash, elm] }) => ([ash.name, elm.name] = [elm.name, ash.name]),
     "candidate ash, `name`: the file has Al Elm, the log has Di Aşh",

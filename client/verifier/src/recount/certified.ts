@@ -22,17 +22,26 @@ export function compareCertified(night: Night, contests: ContestRecount[]): Outc
   const says = (status: string): boolean => contests.some(({ file }) => shown(file.json.result_status) === status);
   const { certification } = night;
   if (certification === null) {
-    return says("certified") || says("corrected")
+    return says("certified") || says("corrected") || contests.some(({ file }) => file.json.certified_at)
       ? {
           result: "failed",
           sentence: "The file says that the results were certified, but the log has no certification.",
         }
       : { result: "not_checked", sentence: "The results are not certified." };
   }
+  const signed = new Date(1000 * Number(field(certification.by, "time"))).toISOString().replace(".000Z", "Z");
+  const dated = contests.map(({ file }) => shown(file.json.certified_at)).find((time) => time !== signed);
+  if (dated !== undefined) {
+    const sentence = `The file's \`certified_at\` is ${dated}, but leaf ${certification.by.index} has ${signed}.`;
+    return { result: "failed", sentence };
+  }
   const totals = `the totals that were certified in leaf ${certification.by.index}`;
   const units = contests.flatMap(({ heads }) => [...heads.keys()]);
   if (units.some((unit) => !night.isPublished(unit) && !night.isTestLine(unit))) {
     return { result: "not_checked", sentence: `Precincts are withheld, so the sums were not compared with ${totals}.` };
+  }
+  if (says("unofficial")) {
+    return { result: "failed", sentence: `The file says "unofficial", but the log has ${totals}.` };
   }
   const change = changeSince(certification, night, contests);
   if (change === null) return { result: "passed", sentence: `The sums equal ${totals}.` };
