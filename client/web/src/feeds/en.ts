@@ -55,7 +55,7 @@ export const en = {
   formatsTitle: "Other formats",
   formats: [
     ["One figure a row, with totals by county, district and state. Filter “level” and “basis” before you add anything up.", "/v1/exports/csv"],
-    ["JSON", "/v1/exports/json"],
+    ["JSON. Here and in the file above, “units” and percentages also count the test line, which has no votes in the totals.", "/v1/exports/json"],
     ["NIST 1500-100, the common data format for election results", "/v1/exports/nist"],
     ["Totals now, by county", "/v1/results"],
     ["Reports over time, and every correction with the figures before and after it", "/v1/timeline"],

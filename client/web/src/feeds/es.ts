@@ -57,7 +57,7 @@ export const es: Words = {
   formatsTitle: "Otros formatos",
   formats: [
     ["Una cifra por fila, con totales por condado, distrito y estado. Filtre «level» y «basis» antes de sumar.", "/v1/exports/csv"],
-    ["JSON", "/v1/exports/json"],
+    ["JSON. Aquí y en el archivo de arriba, «units» y los porcentajes cuentan también la línea de prueba, que no suma votos a los totales.", "/v1/exports/json"],
     ["NIST 1500-100, el formato común de resultados electorales", "/v1/exports/nist"],
     ["Los totales de ahora, por condado", "/v1/results"],
     ["Los reportes por hora, y cada corrección con las cifras de antes y de después", "/v1/timeline"],
