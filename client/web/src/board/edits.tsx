@@ -1,4 +1,4 @@
-/** What the authority has changed since it signed the election: names, the title, the telephone number, candidates. */
+/** What has changed since the election was signed: names, the title, the telephone number, candidates. */
 import { day, minute, words } from "../words/index.ts";
 import { type Corrections, pathOf, type Totals, useKnown } from "./documents.ts";
 
@@ -24,7 +24,7 @@ export function Edits({ edits = [] }: { edits: Corrections["edits"] | undefined 
                 <span translate={false}>{before}</span>)
               </>
             )}
-            . <q>{reason}</q>
+            . {reason && <q>{reason}</q>}
           </li>
         ))}
       </ul>

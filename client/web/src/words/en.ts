@@ -106,6 +106,7 @@ export const en = {
   edits: "Changes to the election",
   edit: {
     add: "Candidate added",
+    withdraw: "Candidate withdrawn",
     group: "Candidate’s name",
     contest: "Contest’s name",
     county: "County’s name",
@@ -120,6 +121,7 @@ export const en = {
   moreCells: (cells: number) => `${one(cells, "more figure", "more figures")} changed.`,
   reviewEnded: "The review has ended.",
   change: table({
+    report: "reported after the close",
     correction: "corrected its report",
     void: "had a report taken out by two registrars",
     take: "has the figures of another record now, by a review",

@@ -105,6 +105,7 @@ export const es: Words = {
   edits: "Cambios en la elección",
   edit: {
     add: "Candidato añadido",
+    withdraw: "Candidato retirado",
     group: "Nombre de candidato",
     contest: "Nombre de contienda",
     county: "Nombre de condado",
@@ -119,6 +120,7 @@ export const es: Words = {
   moreCells: (cells) => `${cells === 1 ? "Cambió 1 cifra" : `Cambiaron ${cells} cifras`} más.`,
   reviewEnded: "La revisión terminó.",
   change: {
+    report: "reportó después del cierre",
     correction: "corrigió su reporte",
     void: "tuvo un reporte anulado por dos registradores",
     take: "tiene ahora las cifras de otro registro, tras una revisión",

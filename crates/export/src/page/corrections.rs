@@ -1,4 +1,4 @@
-//! The changes of units that already had figures, each with its cells before and after.
+//! The changes of units that already had figures, and all changes after the close, each with its cells before and after.
 
 use std::sync::Arc;
 
@@ -46,7 +46,7 @@ pub struct Corrections {
     edits: Vec<ListedEdit>,
 }
 
-/// A change of a unit that already had figures.
+/// A change of a unit that already had figures, or any change after the close.
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Change {
@@ -90,13 +90,17 @@ impl CorrectionLog {
         (leaf, time): (LeafIndex, u64),
         change: &UnitChange,
     ) -> Result<(), Fault> {
+        // First reports of the night are omitted: there are hundreds, and the figures already show them.
+        let before = change.before.head;
+        if before.is_none() && view.closed()?.is_none_or(|close| leaf < close) {
+            return Ok(());
+        }
         let mut kinds = crate::change_kinds(change).into_iter();
-        let kind = kinds.find(|kind| is_told(*kind));
-        let (Some(before), Some(kind)) = (change.before.head, kind) else {
+        let Some(kind) = kinds.find(|kind| is_told(*kind, before.is_none())) else {
             return Ok(());
         };
         let cells = match change.after.head {
-            Some(after) if after != before => cells_between(view, &before, &after)?,
+            Some(after) if Some(after) != before => cells_between(view, before.as_ref(), &after)?,
             Some(_) | None => None,
         };
         // A chair may send the same figures again.
@@ -158,7 +162,11 @@ impl FigureChange {
     }
 
     fn shown<T: Tables>(&self, view: &View<'_, T>, roster: &Roster) -> Result<Change, Fault> {
-        let unit = roster.unit(&self.unit);
+        let closed = match roster.unit(&self.unit) {
+            Some(_) => None,
+            None => view.unit(&self.unit)?.map(|it| it.unit),
+        };
+        let unit = roster.unit(&self.unit).or(closed.as_ref());
         let county = unit.and_then(|unit| roster.county(unit.county()?));
         let is_released = view.released(&self.unit)? == Some(Release::Released);
         // A reason may contain figures. The reason for withholding figures is always shown.
@@ -203,13 +211,17 @@ impl ChangedCell {
     }
 }
 
-/// The cells in which two reports differ; `None` if their sheets are equal.
+/// The cells in which two reports differ; `None` if their sheets are equal. Without a report every cell is 0.
 fn cells_between<T: Tables>(
     view: &View<'_, T>,
-    before: &Head,
+    before: Option<&Head>,
     after: &Head,
 ) -> Result<Option<Vec<Difference>>, Fault> {
-    let sheets = (view.figures_of(before)?, view.figures_of(after)?);
+    let before = match before {
+        Some(head) => view.figures_of(head)?,
+        None => Some(Worksheet::new([], Vec::new())),
+    };
+    let sheets = (before, view.figures_of(after)?);
     Ok(match (view.shared_rules()?, sheets) {
         (Some(rules), (Some(before), Some(after))) if before != after => {
             Some(cells(&rules, &before, &after))
@@ -218,9 +230,9 @@ fn cells_between<T: Tables>(
     })
 }
 
-/// First reports are omitted: there are hundreds, and the figures already show them.
-fn is_told(kind: ChangeKind) -> bool {
+fn is_told(kind: ChangeKind, is_first: bool) -> bool {
     match kind {
+        ChangeKind::Report => is_first,
         ChangeKind::Correction
         | ChangeKind::Void
         | ChangeKind::Take
@@ -232,8 +244,7 @@ fn is_told(kind: ChangeKind) -> bool {
         | ChangeKind::Recounted
         | ChangeKind::Withheld
         | ChangeKind::Roster => true,
-        ChangeKind::Report
-        | ChangeKind::Rival
+        ChangeKind::Rival
         | ChangeKind::Verified
         | ChangeKind::Received
         | ChangeKind::Released

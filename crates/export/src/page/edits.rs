@@ -1,17 +1,19 @@
-//! The public list of what the authority has changed since it signed the election.
+//! The public list of what the authority has changed since it signed the election, and of withdrawals.
+
+use std::cmp::Reverse;
 
 use caucus::{AppliedEdit, ContestId, EditSubject, Rules};
 use ledger::{Fault, Tables, View};
 use serde::Serialize;
 
-/// A corrected name, title or telephone number, or an added candidate.
+/// A corrected name, title or telephone number, or a candidate who was added or has withdrawn.
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageEdit"))]
 pub(super) struct ListedEdit {
     leaf: u64,
-    /// When the authority signed it, in Unix seconds.
+    /// When it was signed, in Unix seconds.
     time: u64,
-    /// `add` for an added candidate, or what was corrected: `group`, `contest`, `county`, `unit`, `title` or
+    /// `add` or `withdraw` for a candidate, or what was corrected: `group`, `contest`, `county`, `unit`, `title` or
     /// `telephone`.
     kind: &'static str,
     /// The id of the candidate, contest, county or unit.
@@ -58,6 +60,28 @@ pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fau
             });
         }
     }
+    for (row, leaf) in view.withdrawals()? {
+        let contest = contest_of(&rules, &EditSubject::Group(row.clone())).map(|(id, _)| id);
+        let part = contest.map_or(Some(&rules), |id| rules.part(id));
+        let part = part.filter(|_| view.contest().is_none_or(|own| Some(own) == contest));
+        let Some((part, group)) = part.and_then(|it| Some((it, it.group(&it.part_group(&row)?)?)))
+        else {
+            continue;
+        };
+        let signed = view.changes(leaf, 1)?.pop().and_then(|it| it.claimed);
+        let reason = view.public_reason_of(leaf)?;
+        listed.push(ListedEdit {
+            leaf: leaf.get(),
+            time: signed.unwrap_or_default().get(),
+            kind: "withdraw",
+            id: Some(row.to_string()),
+            contest_name: part.contest().map(|it| it.name.clone()),
+            before: None,
+            after: group.name.clone(),
+            reason: reason.map(|it| it.to_string()).unwrap_or_default(),
+        });
+    }
+    listed.sort_by_key(|it| Reverse(it.leaf));
     Ok(listed)
 }
 

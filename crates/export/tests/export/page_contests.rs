@@ -6,7 +6,7 @@ use export::page::{Colours, Contests, CorrectionLog, Counties, DisputeLog, Preci
 use ledger::{Memory, View};
 use merkle::LeafIndex;
 use receipt::Leaf;
-use receipt::leaf::{ClaimedCell, Dispute, Role, Scope};
+use receipt::leaf::{Amendment, ClaimedCell, Close, Dispute, Role, RosterChange, Scope};
 use serde_json::{Value, json};
 use testkit::Person;
 
@@ -255,6 +255,62 @@ fn corrections_of_a_contest_leave_out_the_others() {
     assert_eq!(counts(&poll), [0, 1, 0]);
     poll.decide(Leaf::Hold, Scope::All);
     assert_eq!(counts(&poll), [1, 1, 0]);
+}
+
+fn change_roster(poll: &mut Poll, amendment: Amendment) {
+    let (header, reason) = (poll.header(), reason("by letter"));
+    let change = RosterChange {
+        header,
+        amendment,
+        reason,
+    };
+    poll.sign(&Leaf::Roster(change), Role::Registrar);
+}
+
+#[test]
+fn corrections_list_everything_that_changes_a_result_after_the_close() {
+    let mut poll = published();
+    let (header, reason) = (poll.header(), reason("the night is over"));
+    poll.sign(&Leaf::Close(Close { header, reason }), Role::Publisher);
+    report(&mut poll, "b2", [9, 9, 0, 0, 0, 4, 5, 0]);
+    poll.void("a2");
+    change_roster(&mut poll, Amendment::Close(id("a2")));
+    change_roster(
+        &mut poll,
+        Amendment::Withdraw(GroupId::parse("house.oak").unwrap()),
+    );
+    let mut log = CorrectionLog::default();
+    for leaf in (0..poll.view().tree_size().unwrap().get()).map(LeafIndex::new) {
+        for change in poll.view().unit_changes(leaf).unwrap() {
+            log.add(&poll.view(), (leaf, 0), &change).unwrap();
+        }
+    }
+    let list = |contest| json!(log.newest(&view(&poll, contest), 9).unwrap());
+    let governor = list("governor");
+    assert_eq!(
+        pick(&governor["changes"], &["name", "kind"]),
+        json!([
+            ["Alder 2", "roster"],
+            ["Alder 2", "void"],
+            ["Birch 2", "report"]
+        ])
+    );
+    let cells = pick(
+        &governor["changes"][2]["cells"],
+        &["group", "before", "after"],
+    );
+    assert_eq!(cells, json!([["", 0, 9], ["Ash", 0, 9]]));
+    let edits = |contest| {
+        pick(
+            &list(contest)["edits"],
+            &["kind", "contest_name", "after", "reason"],
+        )
+    };
+    assert_eq!(
+        edits(""),
+        json!([["withdraw", "House", "Oak", "by letter"]])
+    );
+    assert_eq!((edits("house"), edits("governor")), (edits(""), json!([])));
 }
 
 #[test]

@@ -137,7 +137,7 @@ impl<T: Tables> View<'_, T> {
 
     /// Whether a candidate has withdrawn or was added, or a name or the title has changed, after the leaf `signed`.
     fn have_names_changed(&self, signed: LeafIndex) -> Result<bool, Fault> {
-        let withdrawals = rows::WITHDRAWN.all(self.tables)?;
+        let withdrawals = self.withdrawals()?;
         let amendments = self.amendments()?;
         let later = amendments.iter().filter(|it| it.leaf.index > signed);
         let mut edits = later.flat_map(|it| &it.edits);

@@ -67,9 +67,14 @@ impl<T: Tables> View<'_, T> {
         Ok(findings.any(|it| it.finding.code.is_impossible() && !it.finding.cells.is_empty()))
     }
 
+    /// The withdrawals of the whole election, each with its leaf.
+    pub fn withdrawals(&self) -> Result<Vec<(GroupId, LeafIndex)>, Fault> {
+        rows::WITHDRAWN.all(self.tables)
+    }
+
     /// The groups that have withdrawn, ascending.
     pub fn withdrawn_groups(&self) -> Result<Vec<GroupId>, Fault> {
-        let all = rows::WITHDRAWN.all(self.tables)?.into_iter();
+        let all = self.withdrawals()?.into_iter();
         let Some(rules) = self.shared_rules()? else {
             return Ok(Vec::new());
         };
