@@ -131,6 +131,31 @@ fn statement_depends_only_on_leaves_up_to_certification() {
 }
 
 #[test]
+fn statement_keeps_changes_of_closed_precinct_and_warns_of_later_dispute() {
+    let (fixture, bundle) = election(9);
+    let mut log = Log::new(&fixture, &bundle);
+    log.report(0, [1, 2, 3]);
+    log.report(1, [4, 5, 6]);
+    log.close(reason("the night is over"));
+    log.void(1);
+    log.act(Role::Registrar, 2, |header| {
+        Leaf::Roster(RosterChange {
+            header,
+            amendment: Amendment::Close(id(1)),
+            reason: reason("it did not meet"),
+        })
+    });
+    log.certify();
+    let copy = log.copy(&[1, 2]);
+    let warning = "lacks what was recorded after the certification";
+    assert!(!statement(&copy, "UTC").1.contains(warning));
+    assert!(text_of(&copy).contains("Paul: 4 to 0 Report voided"));
+
+    log.dispute(0);
+    assert!(statement(&log.copy(&[1, 2]), "UTC").1.contains(warning));
+}
+
+#[test]
 fn statement_has_times_in_zone_of_flag_or_archive() {
     let (fixture, bundle) = election(9);
     let mut log = Log::new(&fixture, &bundle);

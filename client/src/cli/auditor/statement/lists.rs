@@ -99,8 +99,12 @@ fn change_row(
 ) -> Result<Option<Vec<String>>, Fault> {
     let figures = |head: Option<Head>| head.map_or(Ok(None), |it| view.figures_of(&it));
     let (before, after) = (figures(change.before.head)?, figures(change.after.head)?);
-    let unit = night.roster.unit(&change.unit);
-    let Some(unit) = unit.filter(|it| before != after && !night.roster.is_test_line(it)) else {
+    // The roster no longer has a precinct that was closed.
+    let unit = view.unit(&change.unit)?.map(|it| it.unit);
+    let Some(unit) = unit
+        .as_ref()
+        .filter(|it| before != after && !night.roster.is_test_line(it))
+    else {
         return Ok(None);
     };
     let reason = view.reason_of(leaf)?;

@@ -8,12 +8,13 @@ use std::path::{Path, PathBuf};
 
 use auditor::log::folder::Folder;
 use auditor::log::verify::{State, verify_and_read};
+use caucus::UnitId;
 use clap::Args;
 use export::canvass::Canvass;
 use export::{Official, Shown, Summary};
 use jiff::tz::TimeZone;
 use ledger::{Fault, Memory, View};
-use merkle::{Hash, TreeSize};
+use merkle::{Hash, LeafIndex, TreeSize};
 use serde_json::json;
 
 use self::document::Document;
@@ -91,7 +92,7 @@ impl Statement {
         })?;
         if let Some(now) = extent.canvass.filter(|now| {
             let then = &document.canvass;
-            now.units != then.units || now.lead != then.lead || now.contests != then.contests
+            extent.has_later_records || now.lead != then.lead || now.contests != then.contests
         }) {
             warn(&format!(
                 "the statement lacks what was recorded after the certification; certify again to include it. Now:\n{}",
@@ -148,6 +149,8 @@ struct Extent {
     /// How official the results are at the end of the log.
     official: Official,
     is_embargoed: bool,
+    /// Whether a later leaf is about a precinct.
+    has_later_records: bool,
     /// The canvass at the end of the log.
     canvass: Option<Canvass>,
 }
@@ -160,8 +163,20 @@ impl Extent {
             Some(it) => TreeSize::new(it.by.get().saturating_add(2)),
             None => view.tree_size()?,
         };
+        let (roster, mut has_later_records) = (view.shared_roster()?, false);
+        let is_precinct = |id: &UnitId| {
+            let unit = roster.as_ref().and_then(|it| Some((it, it.unit(id)?)));
+            unit.is_none_or(|(roster, unit)| !roster.is_test_line(unit))
+        };
+        for leaf in (size.get()..view.tree_size()?.get()).map(LeafIndex::new) {
+            has_later_records |= view
+                .unit_changes(leaf)?
+                .iter()
+                .any(|it| is_precinct(&it.unit));
+        }
         Ok(Self {
             size,
+            has_later_records,
             root: view.root_at(size)?,
             official: summary.map_or(Official::Unofficial, |it| it.official()),
             is_embargoed: view.is_embargoed()?,
