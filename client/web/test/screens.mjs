@@ -135,8 +135,11 @@ export class Screens {
     await this.compareText("tally canvass", outcome, () => this.night.tally("canvass"), aspects);
   }
 
-  /** The statement and /check show the result as it was certified. The command ends with 1 after a correction. */
-  async certified(outcome, exit = 0) {
+  /**
+   * The statement and /check show the result as it was certified. The command ends with 1 after a correction.
+   * /check also says how official the results are `now`.
+   */
+  async certified(outcome, exit = 0, now = exit === 0 ? "its results stand" : "Corrected since certification") {
     let said;
     const print = () => {
       rmSync(this.night.path("statement.pdf"), { force: true });
@@ -145,16 +148,20 @@ export class Screens {
     };
     await this.compareText("statement", outcome, print, [...TABLE, "beingChecked", "included"]);
     await this.compareText("tally statement", outcome, () => said, LEAD);
-    const page = await open(this.browser, "about:blank", BROWSER);
+    const page = await this.checkStatement();
     const check = async () => {
-      await page.goto(
-        `${this.night.pages}/check#code=${/Certification ([\w-]{22})/.exec(this.pdf("statement.pdf"))[1]}`,
-      );
       await page.getByRole("table").first().waitFor();
+      await page.getByText(now).waitFor();
       return page.getByRole("main").innerText();
     };
     await this.compareText("/check", outcome, check, ["inPaperOrder"]);
     await page.context().close();
+  }
+
+  /** Opens /check with the code of the statement that was printed last. */
+  checkStatement() {
+    const [, code] = /Certification ([\w-]{22})/.exec(this.pdf("statement.pdf"));
+    return open(this.browser, `${this.night.pages}/check#code=${code}`, BROWSER);
   }
 
   /** Lets a drill send these sheets at once, instead of invented ones. Numbers are in the order of `tally sheet`. */

@@ -188,7 +188,7 @@ test("every screen agrees on one race, from its publication to a renaming after 
     await screens.published(withheld);
     await screens.recorded(certified);
     assert.match(night.tally("outlook"), /all recorded figures, published or not/);
-    await screens.certified(certified);
+    await screens.certified(certified, 0, "Unofficial while results are withheld");
   });
   await step("published again", async () => {
     await screens.act({ ...certified, changesLeader: true }, "publish --unit P-2 --reason checked");
@@ -200,6 +200,12 @@ test("every screen agrees on one race, from its publication to a renaming after 
     await screens.published(corrected);
     await screens.recorded(corrected);
     await screens.certified(certified, 1);
+  });
+  await step("certified again", async () => {
+    night.tally(`certify ${night.both("publisher")}`);
+    const page = await screens.checkStatement();
+    await page.getByText("That certification replaces this one").waitFor();
+    await page.context().close();
   });
 });
 

@@ -1,8 +1,10 @@
 /** The signers of a certification and its totals, to be compared with the printed statement. */
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
+import { askAnyNode } from "../anywhere.ts";
 import type { Rules } from "../caucus/rules.ts";
 import { Says } from "../frame.tsx";
+import type { components } from "../schema.d.ts";
 import { words } from "../words/report/index.ts";
 import { type Certification, fourDecimals, type GroupTotals, grouped, rowsOf, totalsIn } from "./certified.ts";
 import { ByContest } from "./contests.tsx";
@@ -15,6 +17,7 @@ export function Certified({ keys, totals, index }: Certification): JSX.Element {
   useEffect(() => void judgeText(totals).then(setJudgement), [totals]);
   return (
     <>
+      <Since index={index} />
       <h2>{say.certification.keys}</h2>
       <ul class="signers" translate={false}>
         {keys.map((name) => (
@@ -32,6 +35,19 @@ export function Certified({ keys, totals, index }: Certification): JSX.Element {
       </p>
     </>
   );
+}
+
+/** What a node says has become of the certification in this leaf. Nothing if no node answers. */
+function Since({ index }: { index: bigint }): JSX.Element | null {
+  const [now, setNow] = useState<components["schemas"]["PageTotals"] | null>(null);
+  useEffect(() => {
+    const totals = askAnyNode("/v1/page/totals", { cache: "no-cache" });
+    void totals.then((answer) => (answer.ok ? answer.json() : null)).then(setNow, () => undefined);
+  }, []);
+  if (now?.certified == null || now.certified.leaf < index) return null;
+  const since = say.certification.now[now.certified.leaf > index ? "replaced" : now.official];
+  if (since === undefined) return null;
+  return since === say.certification.now.certified ? <p>{since}</p> : <Says what="again">{since}</Says>;
 }
 
 function VerifiedTotals({ judgement, index }: { judgement: Judgement; index: bigint }): JSX.Element {
