@@ -133,13 +133,14 @@ test("status says why the lead can change", () => {
   assert.equal(said({ questions: undefined }), "This can still change. 82% of precincts are in.", "an earlier release");
 });
 
-test("status of certified results names what was open, and never that the lead can change", () => {
+test("status of certified results names what was open, and that the lead can change only after a correction", () => {
   const certified = { time: Date.UTC(2020, 1, 9, 18) / 1000 };
   const expected =
     /^Certified on February 9, 2020 \(\d+:\d\d.+\)\. 180 precincts have not reported\. 20 precincts are included while under review\.$/;
   assert.match(status(night([1, 2, 0], { certified, official: "certified" }), outlook("bo best", false)), expected);
   const corrected = night([1, 2, 0], { certified, official: "corrected" });
   assert.match(status(corrected, null), /corrected after their certification on February 9, 2020 \(.+\)\.$/);
+  assert.match(status(corrected, outlook("bo best", false)), /^This can still change\./);
   assert.doesNotMatch(status(night([1, 2, 0], { certified, official: "withheld" }), null), /Certified/);
 });
 

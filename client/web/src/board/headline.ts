@@ -41,9 +41,9 @@ export function status(totals: Totals, outlook: Outlook | null): string {
       ? words.fewIn(published)
       : (unpublished > 0 ? words.sharePublished : words.shareIn)(percent(published, units).replace(" ", ""));
   const progress = published === units ? words.allIn : part;
-  if (official === "corrected") return `${progress} ${words.correctedSince(signed)}`;
+  const corrected = official === "corrected" ? [words.correctedSince(signed)] : [];
   // The outlook refers to the headline, so it comes first.
-  return [...prospect(totals, outlook), progress].join(" ");
+  return [...prospect(totals, outlook), progress, ...corrected].join(" ");
 }
 
 /** Whether open precincts can change the lead, and why. Empty unless the outlook is about the page's first place. */
