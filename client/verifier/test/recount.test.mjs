@@ -6,7 +6,9 @@ import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { fromUtf8, parseFingerprint, utf8 } from "../dist/index.js";
 import { entriesPath, openArchive } from "../dist/recount/archive.js";
+import { compareCertified } from "../dist/recount/certified.js";
 import { recount } from "../dist/recount/index.js";
+import { Night } from "../dist/recount/night.js";
 import { Records } from "../dist/recount/records.js";
 
 /** @typedef {Record<string, any>} Json */
@@ -93,9 +95,34 @@ test("recount leaves the test line out of the total, and names a total that incl
 test("recount refuses `certified` after an adopted recount or a renaming, and without a certification", () => {
   check(run("caucus", [caucus("corrected")]), 0, "– The results were corrected");
   const claim = (file) => [{ ...file, result_status: "certified" }];
-  check(run("caucus", claim(caucus("corrected"))), 10, /says "certified", but totals leaf \d+ lacks .*`row ash /);
+  check(
+    run("caucus", claim(caucus("corrected"))),
+    10,
+    /says "certified", but totals leaf \d+ has `row ash .*`row ash /,
+  );
   check(run("contests", claim(contests("renamed")[1])), 10, /says "certified", but leaf \d+ has changed a name/);
   check(run("caucus", claim(caucus("early"))), 10, "the log has no certification");
+});
+
+function caucusNight() {
+  const archive = openArchive(folder("caucus"), parseFingerprint(fingerprint("caucus")));
+  return new Night(new Records(archive), archive.entries.length);
+}
+
+test("compareCertified refuses `certified` while a precinct is withheld", () => {
+  const night = Object.assign(caucusNight(), { isPublished: () => false });
+  const heads = new Map([[night.roster.units.get("mill"), null]]);
+  const judge = (status) =>
+    compareCertified(night, [{ heads, file: { json: { ...caucus("certified"), result_status: status } } }]).result;
+  assert.deepEqual(["certified", "unofficial"].map(judge), ["failed", "not_checked"]);
+});
+
+test("Night keeps the reports of a precinct that is no longer on the roster", () => {
+  const night = caucusNight();
+  const units = () => new Set(night.reportsOfRemovedUnits().map(({ unit }) => unit));
+  assert.ok(!units().has("mill"));
+  night.roster.units.delete("mill");
+  assert.ok(units().has("mill"));
 });
 
 test("recount ignores members that it does not know", () => {

@@ -36,8 +36,13 @@ export function compareCertified(night: Night, contests: ContestRecount[]): Outc
     return { result: "failed", sentence };
   }
   const totals = `the totals that were certified in leaf ${certification.by.index}`;
-  const units = contests.flatMap(({ heads }) => [...heads.keys()]);
-  if (units.some((unit) => !night.isPublished(unit) && !night.isTestLine(unit))) {
+  const withheld = contests.filter(({ heads }) =>
+    [...heads.keys()].some((unit) => !night.isPublished(unit) && !night.isTestLine(unit)),
+  );
+  if (withheld.some(({ file }) => file.json.result_status === "certified")) {
+    return { result: "failed", sentence: 'The file says "certified", but it lacks precincts that are withheld.' };
+  }
+  if (withheld.length > 0) {
     return { result: "not_checked", sentence: `Precincts are withheld, so the sums were not compared with ${totals}.` };
   }
   if (says("unofficial")) {
@@ -90,7 +95,9 @@ function changedSum({ totals }: Certification, night: Night, parts: Part[], shee
     for (const row of areas.get("state") ?? []) {
       if (row.group === null) continue;
       const line = `row ${rowOf(part, row.group)} ${numbersOf(row)}`;
-      if (!certified.includes(line)) return `totals leaf ${totals.index} lacks the recounted line \`${line}\``;
+      if (certified.includes(line)) continue;
+      const then = certified.find((one) => one.startsWith(`row ${rowOf(part, row.group ?? "")} `)) ?? "no such row";
+      return `totals leaf ${totals.index} has \`${then}\`, and the recount \`${line}\``;
     }
     if (part.id !== null) file += `contest ${part.id}\n`;
     for (const [area, rows] of areas)

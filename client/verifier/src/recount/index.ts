@@ -123,6 +123,7 @@ function remarks(night: Night, contests: ContestRecount[]): string[] {
   const others = real.flatMap((unit) =>
     uncounted(night.history(unit), heads.get(unit) ?? null).map(({ index }) => `leaf ${index} of ${label(unit)}`),
   );
+  others.push(...night.reportsOfRemovedUnits().map(({ index, unit }) => `leaf ${index} of removed precinct ${unit}`));
   const missing = night.parts.filter((part) => contests.every((contest) => contest.part !== part));
   const later = night.records.all.slice(night.size);
   const changed = new Set(later.filter(changesFigures).map(({ unit }) => unit));

@@ -48,6 +48,12 @@ export class Night {
     return this.histories.get(unit.id) ?? [];
   }
 
+  /** The reports of precincts that were closed or merged. */
+  reportsOfRemovedUnits(): LogRecord[] {
+    const removed = [...this.histories].filter(([id]) => !this.roster.units.has(id));
+    return removed.flatMap(([, history]) => history.filter(({ type }) => type === "submission"));
+  }
+
   /** The units that have this contest on their sheet. */
   unitsOf(part: Part): Unit[] {
     const has = ({ sheet }: Unit): boolean =>
