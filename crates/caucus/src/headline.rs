@@ -53,6 +53,8 @@ impl Ranking {
         }
         let write_ins = are_write_ins_ahead.then(|| {
             let names = self.names(first, "or");
+            // A name such as `Al Elm, Jr.` brings its own full stop.
+            let names = names.trim_end_matches('.');
             let text =
                 format!("Write-ins have more votes than {names}. They are not counted by name");
             Sentence::new("write_ins_ahead", first, String::new(), text)

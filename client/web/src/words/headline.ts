@@ -24,7 +24,7 @@ function inSpanish({ kind, groups: ids, number, text }: Sentence, groups: readon
     tied: `Hay un empate entre ${listed(names, "y")}`,
     answer_leads: `${answers[0]} va primero por ${votes}`,
     answers_tied: `Hay un empate entre ${listed(answers, "y")}`,
-    write_ins_ahead: `Los nombres escritos a mano tienen más votos que ${listed(names, "o")}. No se cuentan por nombre`,
+    write_ins_ahead: `Los nombres escritos a mano tienen más votos que ${listed(names, "o").replace(/\.$/, "")}. No se cuentan por nombre`,
   };
   return (named.length === ids.length ? sentences[kind] : undefined) ?? text;
 }
@@ -34,4 +34,4 @@ export const sentencesOf = (headline: readonly Sentence[] | undefined, groups: r
   (headline ?? []).map((sentence) => (language === "es" ? inSpanish(sentence, groups) : sentence.text));
 
 export const withFullStops = (sentences: readonly string[]): string =>
-  sentences.map((sentence) => `${sentence}.`).join(" ");
+  sentences.map((sentence) => sentence.replace(/\.?$/, ".")).join(" ");
