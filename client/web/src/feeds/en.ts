@@ -25,7 +25,7 @@ export const en = {
     ["published, standing, marks, findings", "Codes: see below."],
     ["seq", "1 for the first report, 2 for its first correction, and so on."],
     ["leaf, leaf_hash", "Where the report is in the public log, and its fingerprint."],
-    ["result_status, certified_at", "The last two columns. “unofficial”, “certified”, or “corrected” after it was certified; and when two publishers signed."],
+    ["result_status, certified_at", "The last two columns. “unofficial”, “certified”, or “corrected” after it was certified; and when the first of two publishers signed."],
   ],
   awardColumns: [
     ["attendees", "People who signed in."],

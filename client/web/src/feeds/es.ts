@@ -27,7 +27,7 @@ export const es: Words = {
     ["published, standing, marks, findings", "Códigos: vea abajo."],
     ["seq", "1 para el primer reporte, 2 para su primera corrección, y así sucesivamente."],
     ["leaf, leaf_hash", "Dónde está el reporte en el registro público, y su huella."],
-    ["result_status, certified_at", "Las dos últimas columnas. «unofficial» (no oficial), «certified» (certificado) o «corrected» (corregido después de certificarse); y cuándo firmaron dos editores."],
+    ["result_status, certified_at", "Las dos últimas columnas. «unofficial» (no oficial), «certified» (certificado) o «corrected» (corregido después de certificarse); y cuándo firmó el primero de dos editores."],
   ],
   awardColumns: [
     ["attendees", "Personas que se registraron."],
