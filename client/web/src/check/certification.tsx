@@ -45,9 +45,10 @@ function Since({ index }: { index: bigint }): JSX.Element | null {
     void totals.then((answer) => (answer.ok ? answer.json() : null)).then(setNow, () => undefined);
   }, []);
   if (now?.certified == null || now.certified.leaf < index) return null;
-  const since = say.certification.now[now.certified.leaf > index ? "replaced" : now.official];
+  const status = now.certified.leaf > index ? "replaced" : now.official;
+  const since = say.certification.now[status];
   if (since === undefined) return null;
-  return since === say.certification.now.certified ? <p>{since}</p> : <Says what="again">{since}</Says>;
+  return status === "certified" ? <p>{since}</p> : <Says what="again">{since}</Says>;
 }
 
 function VerifiedTotals({ judgement, index }: { judgement: Judgement; index: bigint }): JSX.Element {
