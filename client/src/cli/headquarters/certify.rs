@@ -225,7 +225,7 @@ async fn contests(
     Ok(shown.join("\n\n"))
 }
 
-/// The statement keeps the headline of this moment, whatever reviewers decide later.
+/// The statement has the headline at the time of the certification. A later review does not change it.
 fn warn_of_no_leader(part: &Rules, results: &v1::ResultsSnapshot) {
     let ranking = results.summary.as_ref().and_then(|it| it.ranking.as_ref());
     if let Some(ranking) = ranking.filter(|it| !it.being_checked.is_empty()) {

@@ -8,7 +8,7 @@ export interface Fraction {
 
 export const ZERO: Fraction = { above: 0n, below: 1n };
 
-/** Zero if `below` is zero: a share of nobody is worth nothing. */
+/** Returns zero if the denominator `below` is zero. */
 export function fraction(above: bigint, below: bigint): Fraction {
   if (below === 0n) return ZERO;
   let [divisor, rest] = [below, above % below];
