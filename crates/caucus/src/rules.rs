@@ -2,6 +2,7 @@
 //!
 //! ```abnf
 //! rules     = %s"precinct-tally/rules/v1" LF %s"title " name LF [telephone] [expected]
+//!             [%s"safeguards" LF]                                   ; the ledger keeps the guarantees of `guarantees.md`
 //!             (iowa / form) (1*group [national] / contests)         ; national with an award, contests without
 //! telephone = %s"telephone " 3*32(DIGIT / SP / "+" / "(" / ")" / "-" / "." / "/") LF  ; headquarters; see `telephone.rs`
 //! expected  = %s"first-results " 4DIGIT "-" 2DIGIT "-" 2DIGIT "T" 2DIGIT ":" 2DIGIT ("+" / "-") 2DIGIT ":" 2DIGIT LF
@@ -86,6 +87,7 @@ pub struct Rules {
     telephone: Option<Telephone>,
     first_results: Option<LocalTime>,
     has_embargo: bool,
+    has_safeguards: bool,
     form: Form,
     award: Option<AwardRules>,
     groups: Vec<Group>,
@@ -161,6 +163,31 @@ impl Rules {
     pub fn without_embargo(self) -> Self {
         Self {
             has_embargo: false,
+            ..self
+        }
+        .with_shared_heading()
+    }
+
+    /// Whether the ledger applies the stricter rules that keep one key from changing a result or lifting a hold.
+    pub const fn has_safeguards(&self) -> bool {
+        self.has_safeguards
+    }
+
+    /// The same rules with safeguards. Releases up to 2055c55a cannot read them.
+    #[must_use]
+    pub fn with_safeguards(self) -> Self {
+        Self {
+            has_safeguards: true,
+            ..self
+        }
+        .with_shared_heading()
+    }
+
+    /// The same rules without safeguards.
+    #[must_use]
+    pub fn without_safeguards(self) -> Self {
+        Self {
+            has_safeguards: false,
             ..self
         }
         .with_shared_heading()
@@ -270,6 +297,9 @@ impl fmt::Display for Rules {
         }
         if self.has_embargo {
             writeln!(f, "embargo")?;
+        }
+        if self.has_safeguards {
+            writeln!(f, "safeguards")?;
         }
         if self.form.is_written() {
             write!(f, "{}", self.form)?;
@@ -394,6 +424,17 @@ mod tests {
         let with = Rules::parse(&text).unwrap();
         assert_eq!(with, Rules::iowa_2020().with_first_results(time));
         assert_eq!(with.to_string(), text);
+    }
+
+    #[test]
+    fn parse_reads_safeguards_above_the_form() {
+        let text = changed("2020\n", "2020\nsafeguards\n");
+        let with = Rules::parse(&text).unwrap();
+        assert_eq!(with, Rules::iowa_2020().with_safeguards());
+        assert_eq!(alloc::format!("{with}"), text);
+        assert!(!with.without_safeguards().has_safeguards());
+        let error = Rules::parse(&changed("2020\n", "2020\nsafeguards yes\n")).unwrap_err();
+        assert!(alloc::format!("{error}").contains("write `safeguards` alone"));
     }
 
     #[test]

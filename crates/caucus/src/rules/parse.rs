@@ -34,6 +34,7 @@ impl Rules {
         let time = "a time such as 2020-02-03T20:30-06:00";
         let first_results = optional(&mut lines, "first-results", time, LocalTime::parse)?;
         let has_embargo = embargo(&mut lines, first_results.as_ref())?;
+        let has_safeguards = safeguards(&mut lines)?;
         let first_pool;
         let (form, award) = if form::is_next(&lines) {
             let form = form::read(&mut lines)?;
@@ -72,6 +73,7 @@ impl Rules {
             telephone,
             first_results,
             has_embargo,
+            has_safeguards,
             form,
             award,
             groups,
@@ -117,6 +119,20 @@ fn embargo(lines: &mut Lines<'_>, expected: Option<&LocalTime>) -> Result<bool, 
         }
         Some(line) if line.starts_with("embargo") => {
             Err(lines.error("write `embargo` alone on the line below `first-results TIME`"))
+        }
+        Some(_) | None => Ok(false),
+    }
+}
+
+/// Reads the line `safeguards` if it comes next.
+fn safeguards(lines: &mut Lines<'_>) -> Result<bool, LineError> {
+    match lines.peek() {
+        Some("safeguards") => {
+            lines.advance();
+            Ok(true)
+        }
+        Some(line) if line.starts_with("safeguard") => {
+            Err(lines.error("write `safeguards` alone on its line"))
         }
         Some(_) | None => Ok(false),
     }
