@@ -4,7 +4,7 @@ use alloc::string::String;
 use core::fmt;
 
 use caucus::{ElectionId, Rules, SubmissionId, parse_number};
-use merkle::Hash;
+use merkle::{Hash, LeafHash};
 use note::{KeyId, KeyName, SignatureLine, UnixSeconds, VerifierKey};
 
 use crate::lines::{self, Lines, Malformed};
@@ -18,13 +18,30 @@ pub struct Header {
     /// SHA-256 of the text of manifest version 1. It binds the note to one instance of the election, so that
     /// a note signed for a rehearsal cannot be replayed. Only version 1 of the manifest has none.
     pub genesis: Option<Hash>,
-    /// 128 random bits of the signer. A retry is recognised by this id.
+    /// 128 bits that the signer chooses, of which at least the last 64 are random. A retry is recognised by this id.
     pub id: SubmissionId,
-    /// The time that the signer claims. No decision depends on it.
+    /// The time that the signer claims. With safeguards it decides about an act that [names](Header::name) no leaf.
     pub time: UnixSeconds,
 }
 
 impl Header {
+    /// How many bytes of a leaf's hash an id can begin with.
+    const NAMED_BYTES: usize = 8;
+
+    /// Lets the id begin like the hash of `seen`: the newest leaf that the signer was shown before she decided.
+    pub fn name(&mut self, seen: &LeafHash) {
+        let mut id = *self.id.as_bytes();
+        for (byte, of_hash) in id.iter_mut().zip(seen.as_bytes()).take(Self::NAMED_BYTES) {
+            *byte = *of_hash;
+        }
+        self.id = SubmissionId::from_bytes(id);
+    }
+
+    /// The first bytes of the hash of the leaf that the id [names](Header::name). In other ids they are random.
+    pub fn named(&self) -> &[u8] {
+        self.id.as_bytes().split_at(Self::NAMED_BYTES).0
+    }
+
     /// Reads the four lines. `genesis -` is accepted here; the caller checks whether the leaf's type allows
     /// it.
     pub(crate) fn read(lines: &mut Lines<'_>) -> Result<Self, Malformed> {

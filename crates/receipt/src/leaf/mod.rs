@@ -410,6 +410,16 @@ macro_rules! signed_leaves {
                 }
             }
 
+            /// The same leaf, with an id that [names](Header::name) the leaf `seen`.
+            #[must_use]
+            pub fn naming(mut self, seen: &merkle::LeafHash) -> Self {
+                match &mut self {
+                    $(Self::$kind(leaf) => leaf.header.name(seen),)+
+                    Self::Totals(_) => {}
+                }
+                self
+            }
+
             /// Writes the lines after the header.
             fn write_body(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 match self {
