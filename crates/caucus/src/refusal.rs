@@ -149,7 +149,7 @@ refusals! {
         got: u32,
     }, Unfit, "too_few_signers",
         "the note needs {need} different signers and has {got}",
-        "have another person with the same role sign the same text";
+        "have another person with the same role sign the same text; both must use key files, or both their cards";
     /// A signature is by a key that was revoked.
     RevokedKey, Revoked, "revoked_key",
         "the note is signed with a revoked key",
@@ -177,11 +177,12 @@ refusals! {
     }, Unfit, "voucher_used",
         "the voucher was used in leaf {leaf}",
         "use another voucher; if nobody here used this one, tell headquarters";
-    /// The act names a report that is no longer the unit's head.
+    /// The act names a report that is no longer the unit's head. With safeguards also: a record, a hold or a recovery
+    /// has followed its signing, or it certifies totals that are outdated.
     Stale, Conflict, "stale",
-        "the unit's report has changed since",
-        "look at the unit's current report and decide again";
-    /// One key has sent too many reports for one unit that do not follow its head.
+        "a report, a hold or another change was recorded after this was signed",
+        "look at the current state, and sign a new act if it is still right";
+    /// One key has sent too many reports for one unit that do not follow its head, or too many second entries.
     TooMany, Unfit, "too_many",
         "too many reports by one key that do not follow the unit's report",
         "stop sending and call headquarters: two reports for this unit contradict each other";

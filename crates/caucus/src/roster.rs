@@ -244,21 +244,10 @@ impl Roster {
             .is_some_and(|it| self.is_test_county(it))
     }
 
-    /// Whether a county is worth nothing and is there for tests. In an award a real county may send no delegate, so only
-    /// the canary's is a test.
+    /// Whether a county [is there for tests](County::is_for_tests).
     pub fn is_test_county(&self, county: &County) -> bool {
-        match county.worth {
-            CountyWorth::Nothing => true,
-            CountyWorth::Votes => false,
-            CountyWorth::Delegates { state, .. } => {
-                let has_canary = || {
-                    let canary = UnitId::parse("canary").ok();
-                    let canary = canary.and_then(|id| self.unit(&id));
-                    canary.is_some_and(|unit| unit.kind.area() == county.id.as_str())
-                };
-                state == Delegates::ZERO && has_canary()
-            }
-        }
+        let canary = (county.ratio().0 == 0).then(|| UnitId::parse("canary").ok());
+        county.is_for_tests(canary.flatten().and_then(|id| self.unit(&id)))
     }
 
     /// How many units there are, with the test line.
@@ -319,6 +308,18 @@ impl Roster {
 }
 
 impl County {
+    /// Whether it is worth nothing and is there for tests. In an award a real county may send no delegate, so only that
+    /// of the unit `canary` is a test.
+    pub fn is_for_tests(&self, canary: Option<&Unit>) -> bool {
+        match self.worth {
+            CountyWorth::Nothing => true,
+            CountyWorth::Votes => false,
+            CountyWorth::Delegates { state, .. } => {
+                state == Delegates::ZERO && canary.and_then(Unit::county) == Some(&self.id)
+            }
+        }
+    }
+
     /// Reads one `county …` line, without its LF.
     pub fn parse_line(line: &str) -> Result<Self, String> {
         let mut words = line.splitn(6, ' ');

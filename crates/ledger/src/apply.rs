@@ -15,8 +15,8 @@ use crate::rows::{self, CountKind, Release};
 use crate::stop::Stop;
 use crate::tables::{Fault, Tables};
 use crate::{
-    amend, attest, close, count_again, dispute, keys, manifest, publish, review, roster, side,
-    submit,
+    amend, attest, close, count_again, dispute, keys, manifest, publish, review, roster, seen,
+    side, submit,
 };
 
 /// Applies a command to the state in `tables`.
@@ -82,6 +82,7 @@ pub(crate) fn act<T: Tables>(
     files: &[Vec<u8>],
 ) -> Result<Outcome, Stop> {
     intake::check_id(draft, authentic)?;
+    seen::check(draft, &authentic.leaf)?;
     match &*authentic.leaf {
         Leaf::Manifest(manifest) => manifest::put_in_force(draft, authentic, manifest, files),
         Leaf::Activate(activate) => manifest::activate(draft, authentic, activate),
@@ -89,7 +90,7 @@ pub(crate) fn act<T: Tables>(
         Leaf::Attest(attest) => attest::record(draft, authentic, attest),
         Leaf::Enrol(enrol) => keys::enrol(draft, authentic, enrol),
         Leaf::Revoke(revoke) => keys::revoke(draft, authentic, revoke),
-        Leaf::Close(_) => close::close(draft, authentic),
+        Leaf::Close(act) => close::close(draft, authentic, act),
         Leaf::Review(review) => review::review(draft, authentic, review),
         Leaf::Void(void) => review::void(draft, authentic, void),
         Leaf::Dispute(dispute) => dispute::dispute(draft, authentic, dispute),

@@ -15,7 +15,6 @@ use alloc::vec::Vec;
 
 use caucus::{FindingCode, Rules, Severity, Standing, Unit, UnitId, Worksheet};
 use merkle::{Hash, LeafIndex};
-use receipt::Leaf;
 
 use crate::added_groups;
 use crate::count_hashes::{self, CountHashes};
@@ -291,17 +290,16 @@ impl Comparison<'_> {
         rules: &Rules,
     ) -> Result<(), Fault> {
         for (signer, index) in rows::attests(draft, &self.unit.id)? {
-            let content = rows::content(draft, index)?;
-            let Leaf::Attest(attest) = &*content else {
-                return Err(Fault::Corrupt {
-                    table: Table::Attest,
-                    what: "a row names a leaf that is not an attestation",
-                });
-            };
-            let figures = &attest.figures;
-            if second_entry::differs_from(figures, self.worksheet) {
-                self.raised.raise(FindingCode::AttestDiffers, index);
-            } else if second_entry::states_enough(figures, self.unit, rules) {
+            let entries =
+                second_entry::compared_entries(draft, rules, &self.unit.id, (&signer, index))?;
+            let mut newest_first = entries.iter().rev();
+            let differing =
+                newest_first.find(|(_, it)| second_entry::differs_from(it, self.worksheet));
+            if let Some((leaf, _)) = differing {
+                self.raised.raise(FindingCode::AttestDiffers, *leaf);
+            } else if let Some((_, newest)) = entries.last()
+                && second_entry::states_enough(newest, self.unit, rules)
+            {
                 self.add_witness(draft, index, &[signer])?;
             }
         }

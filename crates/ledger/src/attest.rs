@@ -1,7 +1,7 @@
 //! Attestations: second entries of a sheet, made without seeing the first. They need no head, and are compared with
 //! the current head and with every later one.
 
-use caucus::Refusal;
+use caucus::{Refusal, Slot};
 use receipt::leaf::Attest;
 
 use crate::added_groups;
@@ -10,7 +10,7 @@ use crate::draft::Draft;
 use crate::intake::Authentic;
 use crate::outcome::Outcome;
 use crate::rows::history::UnitEvent;
-use crate::rows::{self, AttestRow};
+use crate::rows::{self, AttestRow, MAX_RIVALS};
 use crate::stop::Stop;
 use crate::stray;
 use crate::tables::Tables;
@@ -22,9 +22,13 @@ pub(crate) fn record<T: Tables>(
     attest: &Attest,
 ) -> Result<Outcome, Stop> {
     let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
-    let unit = rows::UNITS.get(draft, &attest.unit)?;
+    let mut cells = attest.figures.worksheet.cells().iter();
+    let has_votes = cells.any(|(_, stated)| *stated > Some(0));
+    let unit = stray::counted_unit(draft, &rules, &attest.unit, has_votes)?;
     if unit.is_none() {
         stray::check(draft, authentic, &attest.unit)?;
+    } else if rules.has_safeguards() {
+        check_entries(draft, authentic)?;
     }
     added_groups::check_cells(draft, &rules, &attest.unit, &attest.figures.worksheet)?;
     let Some(unit) = unit else {
@@ -44,4 +48,17 @@ pub(crate) fn record<T: Tables>(
     assess::settle(draft, &unit, &rules, sheet, None)?;
     draft.seal_leaf(leaf.index)?;
     Ok(draft.applied(authentic, leaf)?)
+}
+
+/// Limits a secretary to as many entries as a chair may send rivals. Each one overtakes a waiting decision, and may be
+/// compared for the rest of the night.
+fn check_entries<T: Tables>(tables: &T, authentic: &Authentic) -> Result<(), Stop> {
+    for signer in &authentic.signers {
+        if signer.slot == Some(Slot::S)
+            && rows::SIGNER_IDS.of(tables, &signer.key)?.len() >= MAX_RIVALS
+        {
+            return Err(Refusal::TooMany.into());
+        }
+    }
+    Ok(())
 }

@@ -4,10 +4,11 @@
 use alloc::string::String;
 use core::fmt::Write as _;
 
-use caucus::{Basis, ElectionId, Refusal, ResultRow, Results, Rules};
+use caucus::{Basis, ElectionId, Refusal, ResultRow, Results};
 use merkle::{Hash, LeafIndex};
+use note::b64;
 use receipt::Leaf;
-use receipt::leaf::{DerivedTotals, Scope, TotalsRow};
+use receipt::leaf::{Close, DerivedTotals, Scope, TotalsRow};
 
 use crate::draft::Draft;
 use crate::intake::Authentic;
@@ -16,32 +17,51 @@ use crate::rows;
 use crate::stop::Stop;
 use crate::tables::Tables;
 use crate::totals;
+use crate::view::View;
 
-/// Closes the night. A second close only derives the totals again.
+/// Closes the night. A second close only derives the totals again. With safeguards a certification must name current
+/// totals.
 pub(crate) fn close<T: Tables>(
     draft: &mut Draft<'_, T>,
     authentic: &Authentic,
+    close: &Close,
 ) -> Result<Outcome, Stop> {
+    if let Some(named) = close.certified()
+        && rows::has_safeguards(draft)?
+        && !View::new(&*draft).are_current(&named)?
+    {
+        return Err(Refusal::Stale.into());
+    }
     let leaf = draft.append_note(authentic)?;
     if rows::CLOSED.get(draft)?.is_none() {
         draft.set(rows::CLOSED, leaf.index);
     }
     draft.about(Scope::All);
     draft.seal_leaf(leaf.index)?;
-    derive_totals(draft, leaf.index)?;
+    derive_totals(draft, leaf.index, authentic)?;
     Ok(draft.applied(authentic, leaf)?)
 }
 
-/// Appends the totals after leaf `of`. They are not signed: the same leaves always give the same bytes.
+/// Appends the totals after `act`, which is the leaf `of`. They are not signed: the same leaves always give the same bytes.
 pub(crate) fn derive_totals<T: Tables>(
     draft: &mut Draft<'_, T>,
     of: LeafIndex,
+    act: &Authentic,
 ) -> Result<(), Stop> {
     let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
     let parts = totals::results(draft, &rules, Basis::Reported)?;
     let genesis = rows::GENESIS.get(draft)?.ok_or(Refusal::NoManifest)?;
     let election = rows::ELECTION.get(draft)?.ok_or(Refusal::NoManifest)?;
-    let file = results_file_of_parts(&election, &genesis, of, &parts);
+    let mut file = heading(&election, &genesis, of);
+    if rules.has_safeguards() && rules.embargo().is_some() {
+        write_salt(&mut file, act.note.bytes());
+    }
+    for (part, results) in &parts {
+        if let Some(contest) = part.contest() {
+            file.extend(["contest ", contest.id.as_str(), "\n"]);
+        }
+        write_rows(&mut file, results);
+    }
     let results = totals::joined(&rules, Basis::Reported, parts);
     let derived = DerivedTotals {
         election,
@@ -87,37 +107,42 @@ fn totals_row(row: &ResultRow) -> TotalsRow {
 /// ```
 /// Starred lines can repeat, and ascend by their ids. For the format of a row see [`TotalsRow`]. With contests the
 /// starred lines stand once for each, in the order of the paper and below a line `contest <contest>`. Their groups have
-/// the ids that they have in the rule file.
+/// the ids that they have in the rule file. For an embargo with safeguards see [`salted_results_file`].
 pub fn results_file(
     election: &ElectionId,
     genesis: &Hash,
     of: LeafIndex,
     results: &Results,
 ) -> String {
-    let mut text = results_file_of_parts(election, genesis, of, &[]);
+    let mut text = heading(election, genesis, of);
     write_rows(&mut text, results);
     text
 }
 
-/// As [`results_file`], from the results of each part of the rules.
-fn results_file_of_parts(
+/// The [`results_file`] of an election with an embargo and safeguards. `act` is the leaf `of`.
+///
+/// The hash of the totals is public, and few sums can be guessed from it. So the line `salt <hash>` follows `of`, with
+/// the plain SHA-256 of `act`, which the public cannot read under the embargo.
+pub fn salted_results_file(
     election: &ElectionId,
     genesis: &Hash,
     of: LeafIndex,
-    parts: &[(&Rules, Results)],
+    act: &[u8],
+    results: &Results,
 ) -> String {
-    let genesis = note::b64::encode_hash(genesis);
-    let mut text = alloc::format!(
-        "precinct-tally/results/v1\nelection {election}\ngenesis {genesis}\nof {}\n",
-        of.get()
-    );
-    for (part, results) in parts {
-        if let Some(contest) = part.contest() {
-            text.extend(["contest ", contest.id.as_str(), "\n"]);
-        }
-        write_rows(&mut text, results);
-    }
+    let mut text = heading(election, genesis, of);
+    write_salt(&mut text, act);
+    write_rows(&mut text, results);
     text
+}
+
+fn heading(election: &ElectionId, genesis: &Hash, of: LeafIndex) -> String {
+    let genesis = b64::encode_hash(genesis);
+    alloc::format!("precinct-tally/results/v1\nelection {election}\ngenesis {genesis}\nof {of}\n")
+}
+
+fn write_salt(text: &mut String, act: &[u8]) {
+    text.extend(["salt ", &b64::encode_hash(&merkle::sha256(act)), "\n"]);
 }
 
 fn write_rows(text: &mut String, results: &Results) {

@@ -26,7 +26,8 @@ pub(crate) fn record<T: Tables>(
     kind: CountKind,
 ) -> Result<Outcome, Stop> {
     let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
-    let unit = rows::UNITS.get(draft, &count.unit)?;
+    let has_votes = !count.figures.worksheet.is_zero();
+    let unit = stray::counted_unit(draft, &rules, &count.unit, has_votes)?;
     if unit.is_none() {
         stray::check(draft, authentic, &count.unit)?;
     }

@@ -21,6 +21,9 @@
 //! bytes and trusts no result of the proposing node. If a note is not recorded, the [`Outcome`] contains a
 //! [`Refusal`](caucus::Refusal). A [`Fault`] means that the state cannot be read.
 //!
+//! If the rules have [safeguards](caucus::Rules::has_safeguards), more reports are rivals and more acts are refused.
+//! These rules also read the tables of trails and moves. `docs/guarantees.md` lists what they promise.
+//!
 //! The state is plain rows ([`Table`], [`Tables`]). [`Memory`] keeps them in maps; a node keeps them in its database.
 //! [`Overlay`] puts unwritten changes on top of either. [`View`] reads typed values, [`check`] verifies the
 //! invariants, and [`replay()`] rebuilds the state from the leaves alone.
@@ -71,6 +74,7 @@ mod roster;
 mod rows;
 mod rule_level;
 mod second_entry;
+mod seen;
 mod side;
 mod signers;
 mod stop;
@@ -83,7 +87,7 @@ mod view;
 
 pub use apply::{apply, apply_examined, screen};
 pub use changes::{Changes, EMPTY_DIGEST, Row};
-pub use close::results_file;
+pub use close::{results_file, salted_results_file};
 pub use command::{Act, Command, UnixMillis};
 pub use dispute::MAX_DISPUTES;
 pub use examined::{Examined, KnownKeys};

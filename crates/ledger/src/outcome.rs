@@ -36,7 +36,7 @@ pub enum Effect {
     Rival,
     /// A late submission: the head's own chain already named it as a predecessor.
     Superseded,
-    /// A note for a closed or merged unit was recorded. It counts nowhere.
+    /// A note for a closed or merged unit, or with votes for the test line, was recorded. It counts nowhere.
     Stray,
     /// This text is already a leaf. That is the answer even if its signer's key was revoked since.
     AlreadyRecorded,

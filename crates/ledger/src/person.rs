@@ -10,10 +10,11 @@
 //! count as one signer of a note.
 
 use alloc::collections::BTreeSet;
+use alloc::vec::Vec;
 
 use caucus::Refusal;
 use note::KeyName;
-use receipt::leaf::{Enrol, KeyReference};
+use receipt::leaf::{Enrol, KeyReference, Leaf};
 
 use crate::rows;
 use crate::rule_level::RuleChange;
@@ -60,19 +61,28 @@ pub(crate) fn is_one_witness(one: &KeyReference, other: &KeyReference) -> bool {
     }
 }
 
-/// How many people these keys belong to. Each key must appear only once.
+/// How many people have signed `leaf` with these keys. Each key must appear only once.
+///
+/// Nothing shows whose key file it is, so a key file and a desk's key may be one person's. With safeguards they count
+/// together only for a hold: the emergency stop must always work.
 pub(crate) fn signers<'k, T: Tables>(
     tables: &T,
+    leaf: &Leaf,
     keys: impl ExactSizeIterator<Item = &'k KeyReference>,
 ) -> Result<usize, Fault> {
     let count = keys.len();
-    if !RuleChange::OnePersonOneSigner.holds(tables)? {
+    let has_safeguards = count > 1 && rows::has_safeguards(tables)?;
+    if !has_safeguards && !RuleChange::OnePersonOneSigner.holds(tables)? {
         return Ok(count);
     }
-    let mut seen = BTreeSet::new();
-    let again = keys.filter_map(|key| person(&key.name));
-    let again = again.filter(|(person, _)| !seen.insert(*person)).count();
-    Ok(count.saturating_sub(again))
+    let at_desks: Vec<_> = keys.filter_map(|key| person(&key.name)).collect();
+    let files = count.saturating_sub(at_desks.len());
+    let people: BTreeSet<_> = at_desks.into_iter().map(|(person, _)| person).collect();
+    Ok(if has_safeguards && !matches!(leaf, Leaf::Hold(_)) {
+        files.max(people.len())
+    } else {
+        files.saturating_add(people.len())
+    })
 }
 
 /// Refuses a second key of the older name for one person, because the two would count as two people.

@@ -56,6 +56,6 @@ pub(crate) fn set<T: Tables>(
         Scope::All | Scope::County(_) => draft.about(scope.clone()),
     }
     draft.seal_leaf(leaf.index)?;
-    close::derive_totals(draft, leaf.index)?;
+    close::derive_totals(draft, leaf.index, authentic)?;
     Ok(draft.applied(authentic, leaf)?)
 }

@@ -2,13 +2,13 @@
 
 use alloc::vec::Vec;
 
-use caucus::{Kind, Rules, Slot, Unit, Worksheet};
+use caucus::{Kind, Rules, Slot, Unit, UnitId, Worksheet};
 use merkle::LeafIndex;
-use receipt::leaf::{AttestedFigures, KeyReference};
+use receipt::leaf::{AttestedFigures, KeyReference, Leaf, Scope};
 
 use crate::person;
 use crate::rows::{self, Revocation, Signer};
-use crate::tables::{Fault, Tables};
+use crate::tables::{Fault, Table, Tables};
 
 /// Whether the two records have no signer in common. The chair's key and the spare count as one signer. So do the
 /// spare and the secretary's key, because the secretary may have the envelope with the spare.
@@ -73,6 +73,43 @@ pub(crate) fn states_enough(figures: &AttestedFigures, unit: &Unit, rules: &Rule
             Kind::Precinct { .. } => true,
             Kind::Satellite { .. } => figures.as_worksheet().is_some(),
         }
+}
+
+/// The entries of a signer that are compared with the head, ascending by leaf. That is her `newest` one.
+///
+/// Under an embargo with safeguards, a secretary can read the precinct after her first entry, and could then copy it. So
+/// her replaced entries are compared too, unless she replaced them while there was nothing else to read.
+pub(crate) fn compared_entries<T: Tables>(
+    tables: &T,
+    rules: &Rules,
+    unit: &UnitId,
+    (signer, newest): (&Signer, LeafIndex),
+) -> Result<Vec<(LeafIndex, AttestedFigures)>, Fault> {
+    let mut entries = alloc::vec![newest];
+    if rules.has_safeguards() && rules.embargo().is_some() && signer.slot == Some(Slot::S) {
+        let signed = rows::SIGNER_IDS.of(tables, &signer.key)?.into_iter();
+        entries = signed.map(|(_, leaf)| leaf).collect();
+        entries.sort_unstable();
+    }
+    if entries.len() > 1 {
+        let trail = rows::TRAILS.of(tables, &Scope::Unit(unit.clone()))?;
+        let in_a_row = trail.iter().zip(&entries);
+        let unread = in_a_row.take_while(|((leaf, ()), entry)| leaf == *entry);
+        entries = entries.split_off(unread.count().saturating_sub(1));
+    }
+    let read = |index| Ok((index, attested(tables, index)?));
+    entries.into_iter().map(read).collect()
+}
+
+/// The figures of a second entry.
+pub(crate) fn attested<T: Tables>(tables: &T, index: LeafIndex) -> Result<AttestedFigures, Fault> {
+    let Leaf::Attest(attest) = &*rows::content(tables, index)? else {
+        return Err(Fault::Corrupt {
+            table: Table::Attest,
+            what: "a row names a leaf that is not an attestation",
+        });
+    };
+    Ok(attest.figures.clone())
 }
 
 /// The keys that signed a leaf, in the note's order.

@@ -9,19 +9,17 @@ use alloc::string::ToString;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use caucus::{Refusal, Slot};
+use caucus::{Refusal, Slot, Unit};
 use receipt::Manifest;
 use receipt::leaf::{KeyReference, Leaf, Place, Role, Signers};
 
 use crate::examined::ReadNote;
 use crate::person;
 use crate::release;
-use crate::rows::{self, Grant, KeyRow, Release, Signer, Tenure};
+use crate::rows::{self, GateRow, Grant, KeyRow, Release, Signer, Tenure};
 use crate::stop::Stop;
 use crate::tables::{Fault, Table, Tables};
-
-/// How many reviewers sign a review of a unit whose figures are released.
-const REVIEWERS_OF_RELEASED: usize = 2;
+use crate::view::View;
 
 /// Checks the signers of a note and returns them in the note's order. `first` is the manifest that creates the
 /// election; it is signed by the authority that it names.
@@ -49,7 +47,7 @@ pub(crate) fn check<T: Tables>(
     if keys.len() > required.most() {
         return Err(Refusal::WrongRole.into());
     }
-    let people = person::signers(tables, keys.iter().map(|(key, _)| key))?;
+    let people = person::signers(tables, leaf, keys.iter().map(|(key, _)| key))?;
     let (need, got) = (least(tables, required, leaf)?, count(people));
     if got < need {
         return Err(Refusal::TooFewSigners { need, got }.into());
@@ -128,13 +126,12 @@ const fn slot_of(place: &Place) -> Option<Slot> {
 }
 
 /// How many people must sign. For the authority the version in force sets the number; the first manifest sets its own.
-/// A review of released figures needs two reviewers.
-fn least<T: Tables>(tables: &T, required: Signers, leaf: &Leaf) -> Result<u32, Fault> {
+pub(crate) fn least<T: Tables>(tables: &T, required: Signers, leaf: &Leaf) -> Result<u32, Fault> {
     if let Leaf::Review(review) = leaf
         && let Some(unit) = rows::UNITS.get(tables, &review.unit)?
-        && release::release_of(tables, &unit)? == Release::Released
+        && needs_two_reviewers(tables, &unit)?
     {
-        return Ok(count(REVIEWERS_OF_RELEASED));
+        return Ok(2);
     }
     if required != Signers::Authority {
         return Ok(count(required.least()));
@@ -143,6 +140,17 @@ fn least<T: Tables>(tables: &T, required: Signers, leaf: &Leaf) -> Result<u32, F
     let deciding = in_force.as_ref().or_else(|| leaf.manifest());
     let threshold = deciding.map_or(u64::MAX, |manifest| manifest.authority.threshold);
     Ok(u32::try_from(threshold).unwrap_or(u32::MAX))
+}
+
+/// One reviewer cannot decide about released figures. With safeguards neither can she about figures that were released
+/// once, nor in an election that has an embargo or a certification.
+fn needs_two_reviewers<T: Tables>(tables: &T, unit: &Unit) -> Result<bool, Fault> {
+    let Some(rules) = rows::rules(tables)?.filter(|rules| rules.has_safeguards()) else {
+        return Ok(release::release_of(tables, unit)? == Release::Released);
+    };
+    Ok(rules.embargo().is_some()
+        || release::of_unit(tables, unit)?.is_some_and(GateRow::was_released)
+        || View::new(tables).has_certification()?)
 }
 
 fn count(number: usize) -> u32 {

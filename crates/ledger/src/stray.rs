@@ -1,6 +1,6 @@
-//! Notes for closed or merged units. They are recorded and get a receipt, but count nowhere.
+//! Notes for closed or merged units, and with safeguards votes for the test line. They are recorded and get a receipt, but count nowhere.
 
-use caucus::{Refusal, UnitId};
+use caucus::{Refusal, Rules, Unit, UnitId};
 
 use crate::draft::Draft;
 use crate::intake::Authentic;
@@ -8,7 +8,22 @@ use crate::outcome::{Effect, Outcome};
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, MAX_RIVALS, OtherRecords, RivalRow, RivalStanding};
 use crate::stop::Stop;
-use crate::tables::Tables;
+use crate::tables::{Fault, Tables};
+
+/// The unit for which a note counts; `None` makes the note a stray. `has_votes`: one of its figures is not zero.
+pub(crate) fn counted_unit<T: Tables>(
+    tables: &T,
+    rules: &Rules,
+    id: &UnitId,
+    has_votes: bool,
+) -> Result<Option<Unit>, Fault> {
+    Ok(match rows::UNITS.get(tables, id)? {
+        Some(unit) if rules.has_safeguards() && has_votes && rows::is_test_line(tables, &unit)? => {
+            None
+        }
+        unit => unit,
+    })
+}
 
 /// Limits the strays of one key to as many as it may send rivals.
 pub(crate) fn check<T: Tables>(
@@ -29,7 +44,7 @@ pub(crate) fn check<T: Tables>(
     Ok(())
 }
 
-/// Records a note for a closed or merged unit.
+/// Records a stray.
 pub(crate) fn record<T: Tables>(
     draft: &mut Draft<'_, T>,
     authentic: &Authentic,

@@ -23,6 +23,7 @@ use crate::rows::{
 use crate::stop::Stop;
 use crate::stray;
 use crate::tables::{Fault, Tables};
+use crate::view::View;
 
 /// How a report relates to the unit's head when it arrives.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -33,7 +34,7 @@ enum Rank {
     Extends,
     /// The head's own chain names it.
     Superseded,
-    /// None of these: it is recorded beside the head.
+    /// None of these, or the unit [is settled](is_settled): it waits for reviewers.
     Rival,
 }
 
@@ -44,7 +45,8 @@ pub(crate) fn record<T: Tables>(
     submission: &Submission,
 ) -> Result<Outcome, Stop> {
     let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
-    let unit = rows::UNITS.get(draft, &submission.unit)?;
+    let has_votes = !submission.figures.worksheet.is_zero();
+    let unit = stray::counted_unit(draft, &rules, &submission.unit, has_votes)?;
     let sheet = rows::sheet(draft, &submission.unit)?;
     let rank = match &unit {
         Some(unit) => Some(rank(draft, authentic, submission, unit, &sheet)?),
@@ -111,13 +113,14 @@ fn rank<T: Tables>(
             return Ok(Rank::Rival);
         }
     }
-    let Some(row) = &sheet.head else {
+    if is_settled(draft, unit, sheet)? {
+        return Ok(Rank::Rival);
+    }
+    let Some(head) = sheet.head() else {
         return Ok(Rank::First);
     };
-    let head = row.head;
     let next = head.seq.checked_add(1) == Some(submission.seq);
-    let names_head = submission.supersedes == Some(head.hash);
-    Ok(if next && names_head && !is_settled(draft, unit, sheet)? {
+    Ok(if next && submission.supersedes == Some(head.hash) {
         Rank::Extends
     } else {
         Rank::Rival
@@ -125,12 +128,20 @@ fn rank<T: Tables>(
 }
 
 /// A chair alone cannot replace figures that come from a review, recanvass or recount, or that are both verified and
-/// released.
+/// released. With safeguards she cannot replace figures that a second person has agreed with, whatever has happened
+/// since, and after a certification she changes no figure at all.
 pub(crate) fn is_settled<T: Tables>(
     tables: &T,
     unit: &Unit,
     sheet: &SheetRow,
 ) -> Result<bool, Fault> {
+    if rows::has_safeguards(tables)? {
+        let is_confirmed = !sheet.witnesses.is_empty() || sheet.accepted.is_some();
+        let is_guarded = is_confirmed || View::new(tables).has_certification()?;
+        if is_guarded && !rows::is_test_line(tables, unit)? {
+            return Ok(true);
+        }
+    }
     let Some(row) = &sheet.head else {
         return Ok(false);
     };

@@ -16,3 +16,5 @@ mod preview;
 mod properties;
 mod refusals;
 mod rows_digest;
+#[cfg(test)]
+mod search;

@@ -12,8 +12,8 @@ use super::folder::Folder;
 use super::hashes::Hashes;
 use super::ids::Ids;
 
-/// Whether a state has the trails and moves of units. No rule reads them, and every leaf adds some. Without them a view
-/// finds no history, no correction and no certification.
+/// Whether a state has the trails and moves of units. Every leaf adds some, and only the rules of an election with
+/// safeguards read them. Without them a view finds no history, no correction and no certification.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum History {
     Kept,
@@ -28,7 +28,7 @@ pub struct State<'f> {
     folder: &'f Folder,
     tree: &'f Hashes,
     /// The index of a leaf, by the leaf's hash and by the hash of its text.
-    by_hash: HashMap<[u8; 32], u64>,
+    by_hash: BTreeMap<[u8; 32], u64>,
     by_text: HashMap<[u8; 32], u64>,
     ids: Ids,
     /// The offset of each leaf in its file, and its length.
@@ -48,7 +48,7 @@ impl<'f> State<'f> {
             history,
             folder,
             tree,
-            by_hash: HashMap::new(),
+            by_hash: BTreeMap::new(),
             by_text: HashMap::new(),
             ids: Ids::default(),
             places: Vec::new(),
@@ -141,18 +141,15 @@ impl Tables for State<'_> {
         reason = "every other table is kept in memory, including future ones"
     )]
     fn read(&self, table: Table, key: &[u8]) -> Result<Option<Value>, Fault> {
-        let by = |rows: &HashMap<[u8; 32], u64>| {
-            let hash: Option<[u8; 32]> = key.try_into().ok();
-            let index = hash.and_then(|hash| rows.get(&hash));
-            index.map(|index| index.to_be_bytes().to_vec().into())
-        };
+        let hash = <&[u8; 32]>::try_from(key).ok();
+        let row = |index: Option<&u64>| index.map(|index| index.to_be_bytes().to_vec().into());
         match table {
             Table::Leaf => match key.try_into().map(u64::from_be_bytes) {
                 Ok(index) => self.leaf(index),
                 Err(_) => Ok(None),
             },
-            Table::LeafHash => Ok(by(&self.by_hash)),
-            Table::Text => Ok(by(&self.by_text)),
+            Table::LeafHash => Ok(row(hash.and_then(|hash| self.by_hash.get(hash)))),
+            Table::Text => Ok(row(hash.and_then(|hash| self.by_text.get(hash)))),
             Table::SignerId => match self.ids.read(key) {
                 Some(leaf) => Ok(Some(leaf.into())),
                 None => self.memory.read(table, key),
@@ -176,6 +173,12 @@ impl Tables for State<'_> {
                 flow = visit(key, value);
                 flow
             });
+        }
+        if table == Table::LeafHash {
+            let first = std::array::from_fn(|place| prefix.get(place).copied().unwrap_or(0));
+            let later = self.by_hash.range::<[u8; 32], _>(first..);
+            let mut found = later.take_while(|(hash, _)| hash.starts_with(prefix));
+            flow = found.try_for_each(|(hash, index)| visit(hash, &index.to_be_bytes()));
         }
         if flow.is_break() {
             return Ok(());

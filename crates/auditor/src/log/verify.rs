@@ -117,9 +117,12 @@ pub fn verify(
     bundle: &Bundle,
     election: &Election,
 ) -> Result<Verified, VerifyError> {
-    verify_with(folder, bundle, election, History::Dropped, |verified, _| {
-        verified
-    })
+    let history = if election.latest().rules().has_safeguards() {
+        History::Kept
+    } else {
+        History::Dropped
+    };
+    verify_with(folder, bundle, election, history, |verified, _| verified)
 }
 
 /// Verifies the folder, and lets `read` look at the state that its leaves give. That state has the histories of all

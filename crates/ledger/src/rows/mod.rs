@@ -156,6 +156,24 @@ pub(crate) fn rules<T: Tables>(tables: &T) -> Result<Option<Arc<Rules>>, Fault> 
     once(tables, &hash, read).map(Some)
 }
 
+/// Whether the rules in force have safeguards.
+pub(crate) fn has_safeguards<T: Tables>(tables: &T) -> Result<bool, Fault> {
+    Ok(rules(tables)?.is_some_and(|rules| rules.has_safeguards()))
+}
+
+/// Whether a unit is in a county that is there for tests.
+pub(crate) fn is_test_line<T: Tables>(tables: &T, unit: &Unit) -> Result<bool, Fault> {
+    let county = unit.county().map(|id| COUNTIES.shared(tables, id));
+    let Some(county) = county.transpose()?.flatten() else {
+        return Ok(false);
+    };
+    let canary = match UnitId::parse("canary") {
+        Ok(id) if county.ratio().0 == 0 => UNITS.shared(tables, &id)?,
+        Ok(_) | Err(_) => None,
+    };
+    Ok(county.is_for_tests(canary.as_deref()))
+}
+
 /// The rules with the contests of a unit, also of one that was closed or merged.
 pub(crate) fn rules_of<'r, T: Tables>(
     tables: &T,

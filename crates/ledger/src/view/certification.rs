@@ -1,12 +1,12 @@
 //! The certification of results by two publishers, and whether the results have changed since.
 //!
 //! A certification is a close whose reason names a totals leaf ([`CertifiedTotals`](receipt::leaf::CertifiedTotals)).
-//! It changes the state like every other close, so nodes and auditors of every release treat it in the same way. This
-//! module reads which totals it certifies.
+//! It writes the same rows as every other close. This module reads which totals it certifies.
 
 use alloc::collections::BTreeMap;
+use alloc::vec::Vec;
 
-use caucus::EditSubject;
+use caucus::{EditSubject, UnitId};
 use merkle::LeafIndex;
 use note::UnixSeconds;
 use receipt::Leaf;
@@ -14,8 +14,8 @@ use receipt::leaf::{CertifiedTotals, Scope};
 
 use super::View;
 use crate::outcome::Head;
-use crate::rows;
 use crate::rows::history::UnitEvent;
+use crate::rows::{self, OtherRecords};
 use crate::tables::{Fault, Tables};
 
 /// A certification of the results by two publishers.
@@ -48,6 +48,26 @@ impl<T: Tables> View<'_, T> {
     /// Whether two publishers have signed a certification. Unlike [`Self::certification`], this reads no later leaf.
     pub fn has_certification(&self) -> Result<bool, Fault> {
         Ok(self.closed()?.is_some() && self.certification_as_signed()?.is_some())
+    }
+
+    /// The units whose first report has come after a certification with safeguards, and that reviewers have not counted
+    /// since. They have no head, so they are not under review.
+    pub fn uncounted_units(&self) -> Result<Vec<UnitId>, Fault> {
+        let mut units = Vec::new();
+        if !self.has_safeguards()? || !self.has_certification()? {
+            return Ok(units);
+        }
+        for ((records, leaf), _) in rows::RIVALS.all(self.tables)? {
+            if let OtherRecords::Rivals(unit) = records
+                && units.last() != Some(&unit)
+                && self.head(&unit)?.is_none()
+                && rows::UNITS.has(self.tables, &unit)?
+                && (rows::COUNTS_AGAIN.of(self.tables, &unit)?.last()).is_none_or(|it| it.0 < leaf)
+            {
+                units.push(unit);
+            }
+        }
+        Ok(units)
     }
 
     /// The latest certification at the moment of signing.
@@ -86,10 +106,18 @@ impl<T: Tables> View<'_, T> {
         Ok(hash.map(|hash| CertifiedTotals { index, hash }))
     }
 
-    /// Whether the log has these totals, and no precinct's figures have changed since.
+    /// Whether the log has these totals, and no precinct's figures have changed since. With safeguards the roster, the
+    /// names and the withdrawals must be unchanged too.
     pub fn are_current(&self, named: &CertifiedTotals) -> Result<bool, Fault> {
         let end = LeafIndex::new(self.tree_size()?.get());
-        Ok(self.has_totals(named, end)? && !self.have_units_changed(named.index, end)?)
+        let signed = if self.has_safeguards()? {
+            named.index
+        } else {
+            end
+        };
+        Ok(self.has_totals(named, end)?
+            && !self.have_names_changed(signed)?
+            && !self.have_units_changed(named.index, signed)?)
     }
 
     /// Whether the log had these totals before the leaf `by`.

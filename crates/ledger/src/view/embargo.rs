@@ -7,9 +7,9 @@ use receipt::leaf::{KeyReference, Place, Role, StatedReason};
 use receipt::{Leaf, ReadRequest};
 
 use super::View;
-use crate::embargo;
 use crate::rows::{self, Tenure};
 use crate::tables::{Fault, Tables};
+use crate::{embargo, second_entry};
 
 /// The figures that a caller may read, from least to most.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -105,7 +105,7 @@ impl<T: Tables> View<'_, T> {
             Place::Slot {
                 unit,
                 slot: Slot::S,
-            } if !rows::ATTESTS.has(self.tables, &(unit.clone(), key.clone()))? => Reach::Nothing,
+            } if !self.has_full_entry(unit, key)? => Reach::Nothing,
             Place::Slot { unit, .. } => Reach::Unit(unit.clone()),
             Place::Role(Role::Authority | Role::Observer) => Reach::Nothing,
             Place::Role(
@@ -117,5 +117,18 @@ impl<T: Tables> View<'_, T> {
                 | Role::Reviewer,
             ) => Reach::Everything,
         })
+    }
+
+    /// Whether a key's newest entry for a unit states enough to confirm a report.
+    fn has_full_entry(&self, unit: &UnitId, key: &KeyReference) -> Result<bool, Fault> {
+        let (Some(entry), Some(unit), Some(rules)) = (
+            rows::ATTESTS.get(self.tables, &(unit.clone(), key.clone()))?,
+            rows::known_unit(self.tables, unit)?,
+            rows::rules(self.tables)?,
+        ) else {
+            return Ok(false);
+        };
+        let figures = second_entry::attested(self.tables, entry.leaf)?;
+        Ok(second_entry::states_enough(&figures, &unit, &rules))
     }
 }

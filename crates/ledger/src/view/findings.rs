@@ -179,13 +179,12 @@ impl<T: Tables> View<'_, T> {
                 RivalStanding::Superseded | RivalStanding::Voided | RivalStanding::Stray => {}
             }
         }
-        for (_, index) in rows::attests(self.tables, &unit.id)? {
-            let content = rows::content(self.tables, index)?;
-            let Leaf::Attest(attest) = &*content else {
-                continue;
-            };
-            if second_entry::differs_from(&attest.figures, head) {
-                let differences = caucus::differences(rules, head, &attest.figures.worksheet);
+        for (signer, index) in rows::attests(self.tables, &unit.id)? {
+            let entries =
+                second_entry::compared_entries(self.tables, rules, &unit.id, (&signer, index))?;
+            let mut newest_first = entries.iter().rev().map(|(_, entry)| entry);
+            if let Some(entry) = newest_first.find(|it| second_entry::differs_from(it, head)) {
+                let differences = caucus::differences(rules, head, &entry.worksheet);
                 found.push(Finding::attest_differs(differences));
             }
         }

@@ -1,5 +1,6 @@
 //! Typed reads of the state. A view borrows the tables; it changes and caches nothing.
 
+mod acts;
 mod amendments;
 mod certification;
 mod contest;
@@ -206,7 +207,7 @@ impl<'a, T: Tables> View<'a, T> {
         Ok(rows::sheet(self.tables, unit)?.head())
     }
 
-    /// Whether a correction would stand beside the unit's figures until reviewers decide, instead of replacing them.
+    /// Whether a chair's next report would wait for reviewers instead of counting at once.
     pub fn is_settled(&self, unit: &Unit) -> Result<bool, Fault> {
         crate::submit::is_settled(self.tables, unit, &rows::sheet(self.tables, &unit.id)?)
     }

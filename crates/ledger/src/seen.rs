@@ -1,0 +1,193 @@
+//! What the signers of an act had seen, and whether a later leaf has overtaken the act.
+//!
+//! An act [names](receipt::Header::name) the newest leaf that its first signer was shown. Released programs and offline
+//! signers name none. They count as having seen the leaves whose signed time is earlier than theirs.
+//!
+//! ```text
+//! a publish                        is overtaken by a hold in force, and by a recovery
+//! accept, take, void, adopt,       are overtaken by a record of the unit: a report, a second entry,
+//! and the publish of one unit      a review, a void or a count
+//! ```
+//! Nothing overtakes a hold, because the emergency stop must always work. A dispute is no record, so that an observer
+//! cannot delay a decision.
+
+use alloc::vec::Vec;
+
+use caucus::{Refusal, UnitId};
+use merkle::{LeafHash, LeafIndex};
+use note::UnixSeconds;
+use receipt::Leaf;
+use receipt::leaf::{Answered, Decision, Scope};
+
+use crate::rows::{self, Release};
+use crate::stop::Stop;
+use crate::tables::{Fault, Tables};
+
+/// How much of the log the signers of an act had seen.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Seen {
+    /// The leaf that the act's id names.
+    pub(crate) named: Option<LeafIndex>,
+    time: UnixSeconds,
+}
+
+impl Seen {
+    pub(crate) fn by<T: Tables>(tables: &T, act: &Leaf) -> Result<Self, Fault> {
+        let Some(header) = act.header() else {
+            let (named, time) = (None, UnixSeconds::new(0));
+            return Ok(Self { named, time });
+        };
+        let found = rows::LEAF_HASHES.under(tables, header.named(), 1)?;
+        Ok(Self {
+            named: found.first().map(|(_, index)| *index),
+            time: header.time,
+        })
+    }
+
+    pub(crate) fn includes<T: Tables>(self, tables: &T, leaf: LeafIndex) -> Result<bool, Fault> {
+        match self.named {
+            Some(named) => Ok(leaf <= named),
+            None => Ok(signed_at(tables, leaf)?.is_some_and(|time| time < self.time)),
+        }
+    }
+
+    /// As [`Self::includes`]. A leaf that was lost and sent again follows the recovery, although it is older.
+    fn includes_recovery<T: Tables>(self, tables: &T, recovery: LeafIndex) -> Result<bool, Fault> {
+        let Some(named) = self.named.filter(|named| *named > recovery) else {
+            return self.includes(tables, recovery);
+        };
+        Ok(signed_at(tables, named)?.max(Some(self.time)) > signed_at(tables, recovery)?)
+    }
+}
+
+/// With safeguards, refuses an act that a later leaf has overtaken.
+pub(crate) fn check<T: Tables>(tables: &T, act: &Leaf) -> Result<(), Stop> {
+    if can_be_overtaken(act) && rows::has_safeguards(tables)? && overtaking(tables, act)?.is_some()
+    {
+        return Err(Refusal::Stale.into());
+    }
+    Ok(())
+}
+
+fn can_be_overtaken(act: &Leaf) -> bool {
+    matches!(act, Leaf::Publish(_)) || decided_unit(act).is_some()
+}
+
+/// The newest leaf that has overtaken an act.
+pub(crate) fn overtaking<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<LeafIndex>, Fault> {
+    let seen = Seen::by(tables, act)?;
+    let mut later = Vec::new();
+    let mut newest = None;
+    if let Leaf::Publish(_) = act {
+        let gates = rows::GATES.all(tables)?.into_iter();
+        let holds = gates.filter(|(_, row)| row.release == Release::Withheld);
+        later.extend(holds.map(|(_, row)| row.by));
+        if let Some(recovery) = newest_recovery(tables)?
+            && !seen.includes_recovery(tables, recovery)?
+        {
+            newest = Some(recovery);
+        }
+    }
+    if let Some(unit) = decided_unit(act) {
+        let mut quoted = seen.named;
+        for hash in quoted_leaves(act) {
+            quoted = quoted.max(rows::LEAF_HASHES.get(tables, &hash)?);
+        }
+        later.extend(records(tables, unit, quoted)?);
+    }
+    for leaf in later {
+        if !seen.includes(tables, leaf)? {
+            newest = newest.max(Some(leaf));
+        }
+    }
+    Ok(newest)
+}
+
+/// The leaf that a new act must name, if it is signed together with the same act for the scopes `others`.
+pub(crate) fn leaf_to_name<T: Tables>(
+    tables: &T,
+    act: &Leaf,
+    others: &[Scope],
+) -> Result<LeafIndex, Fault> {
+    let mut newest = newest_recovery(tables)?;
+    let mut units: Vec<&UnitId> = decided_unit(act).into_iter().collect();
+    if let Leaf::Publish(_) | Leaf::Hold(_) = act {
+        let gates = rows::GATES.all(tables)?.into_iter();
+        newest = newest.max(gates.map(|(_, row)| row.by).max());
+    }
+    if let Leaf::Publish(_) = act {
+        units.extend(others.iter().filter_map(unit_of));
+    }
+    for unit in units {
+        newest = newest.max(records(tables, unit, newest)?.pop());
+    }
+    Ok(newest.unwrap_or(LeafIndex::new(0)))
+}
+
+/// The unit whose records an act settles or vouches for.
+fn decided_unit(act: &Leaf) -> Option<&UnitId> {
+    let decides = if let Leaf::Review(review) = act {
+        matches!(review.decision, Decision::Accept | Decision::Take(_))
+    } else if let Leaf::Recanvass(count) | Leaf::Recount(count) = act {
+        count.adopt == Answered::Yes
+    } else if let Leaf::Publish(gate) = act {
+        return unit_of(&gate.scope);
+    } else {
+        matches!(act, Leaf::Void(_))
+    };
+    act.unit().filter(|_| decides)
+}
+
+const fn unit_of(scope: &Scope) -> Option<&UnitId> {
+    match scope {
+        Scope::Unit(unit) => Some(unit),
+        Scope::All | Scope::County(_) => None,
+    }
+}
+
+/// The leaves whose hashes an act contains. Its signers have seen them, whatever the clocks say.
+fn quoted_leaves(act: &Leaf) -> Vec<LeafHash> {
+    let mut quoted = Vec::new();
+    if let Leaf::Void(void) = act {
+        quoted.push(void.of);
+    } else if let Leaf::Review(review) = act {
+        quoted.push(review.of);
+        if let Decision::Take(taken) = review.decision {
+            quoted.push(taken);
+        }
+    }
+    quoted
+}
+
+/// The records of a unit that follow the leaf `after`, ascending.
+fn records<T: Tables>(
+    tables: &T,
+    unit: &UnitId,
+    after: Option<LeafIndex>,
+) -> Result<Vec<LeafIndex>, Fault> {
+    let mut records = Vec::new();
+    for (index, ()) in rows::TRAILS.of(tables, &Scope::Unit(unit.clone()))? {
+        if Some(index) > after {
+            let leaf = rows::content(tables, index)?;
+            if leaf.unit() == Some(unit) && !matches!(*leaf, Leaf::Dispute(_)) {
+                records.push(index);
+            }
+        }
+    }
+    Ok(records)
+}
+
+fn newest_recovery<T: Tables>(tables: &T) -> Result<Option<LeafIndex>, Fault> {
+    for (_, row) in rows::MANIFESTS.all(tables)?.into_iter().skip(1).rev() {
+        let leaf = rows::content(tables, row.index)?;
+        if leaf.manifest().is_some_and(|it| it.recovered.is_some()) {
+            return Ok(Some(row.index));
+        }
+    }
+    Ok(None)
+}
+
+/// The time that a leaf's signers state. Totals have none.
+fn signed_at<T: Tables>(tables: &T, leaf: LeafIndex) -> Result<Option<UnixSeconds>, Fault> {
+    Ok(rows::content(tables, leaf)?.header().map(|it| it.time))
+}
