@@ -6,6 +6,7 @@ use caucus::{Basis, ColumnId};
 use crate::Format;
 use crate::facts::{Column, ExpectedFacts, Fact};
 use crate::fault::{Difference, ExportFault};
+use crate::names::as_text;
 use crate::place::{Level, Place, place_of};
 
 /// The content of a column.
@@ -88,10 +89,19 @@ impl Heading<'_> {
             Self::Fact(fact) => (place, Column::Fact(fact)),
             Self::Figure(basis, set, group) => (place, Column::Cell(basis, set, group)),
         };
-        if once && place != Place::WHOLE {
-            return expected.meet(place, column, text);
+        let meet = |text| {
+            if once && place != Place::WHOLE {
+                return expected.meet(place, column, text);
+            }
+            expected.repeat(place, column, text).map(drop)
+        };
+        // A name that begins like a formula is written with an apostrophe.
+        match text.strip_prefix('\'') {
+            Some(name) if self == Self::Fact(Fact::Name) && as_text(name) == text => {
+                meet(name).or_else(|_| meet(text))
+            }
+            Some(_) | None => meet(text),
         }
-        expected.repeat(place, column, text).map(drop)
     }
 }
 

@@ -25,6 +25,7 @@ use serde::Serialize;
 use crate::areas::{areas, rows};
 use crate::cells::{Cell, of_area, of_unit};
 use crate::facts::{certified_at, joined};
+use crate::names::as_text;
 use crate::publication::{Figures, Publication};
 
 /// A row; its fields are the columns, in their order.
@@ -35,7 +36,7 @@ struct CsvRow<'a> {
     log_size: u64,
     level: &'static str,
     place: &'a str,
-    name: &'a str,
+    name: String,
     within: &'a str,
     published: &'static str,
     standing: &'static str,
@@ -73,7 +74,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     };
     for area in areas(publication) {
         let row = CsvRow {
-            name: area.name,
+            name: as_text(area.name),
             within: area.within.map_or("", DistrictId::as_str),
             units: Some(area.counts.units),
             reported: Some(area.counts.reported),
@@ -99,7 +100,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     for (unit, shown) in publication.listed() {
         let head = shown.report.head();
         let row = CsvRow {
-            name: &unit.name,
+            name: as_text(&unit.name),
             within: unit.kind.area(),
             published: shown.report.published().as_str(),
             standing: shown.standing.as_str(),

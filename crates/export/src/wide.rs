@@ -112,7 +112,7 @@ fn facts(publication: &Publication, unit: &Unit, row: &UnitRow) -> [String; 14] 
         publication.log.size.to_string(),
         row.unit.to_string(),
         unit.kind.as_str().to_owned(),
-        unit.name.clone(),
+        crate::names::as_text(&unit.name),
         unit.kind.area().to_owned(),
         row.report.published().to_string(),
         row.standing.to_string(),

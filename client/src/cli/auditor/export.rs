@@ -12,9 +12,7 @@ use serde_json::{Value, json};
 use super::contest::{self, ContestFlag};
 use crate::cli::shared::args::Network;
 use crate::cli::shared::output::print_bytes;
-use crate::cli::shared::{
-    Exit, Failure, Outcome, Output, ReadKeyFlag, files, hex, names, print, warn,
-};
+use crate::cli::shared::{Exit, Failure, Outcome, Output, ReadKeyFlag, files, hex, print, warn};
 
 /// Fetch the published results as a file: CSV, JSON or NIST SP 1500-100.
 #[derive(Debug, Args)]
@@ -132,10 +130,6 @@ impl ExportResults {
         let all = download_all(&connections, request).await?;
         for file in &all {
             self.check(file)?;
-        }
-        if matches!(self.format, Format::Csv | Format::CsvWide) {
-            let bytes = all.iter().flat_map(|(_, bytes)| bytes).copied();
-            names::warn_of_formulas(&String::from_utf8_lossy(&bytes.collect::<Vec<_>>()));
         }
         if self.reader.reads_secrets(&self.network).await {
             warn(

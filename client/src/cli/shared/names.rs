@@ -4,8 +4,6 @@
 
 use caucus::{LineError, Roster, Rules};
 
-use super::warn;
-
 /// Characters with which a formula begins in spreadsheets.
 const FORMULA: [char; 5] = ['=', '+', '-', '@', '\t'];
 
@@ -62,31 +60,6 @@ pub(crate) fn printed(name: &str) -> Option<String> {
             )
         })
     })
-}
-
-/// Warns if an exported table has cells that spreadsheets would calculate. The cells are not changed, because other
-/// programs compare the names.
-pub(crate) fn warn_of_formulas(table: &str) {
-    let mut quoted = false;
-    let cells = table.split(|sign| {
-        quoted ^= sign == '"';
-        !quoted && matches!(sign, ',' | '\n')
-    });
-    let cells = cells.map(|cell| cell.trim_start_matches('"'));
-    let is_name =
-        |cell: &&str| cell.starts_with(FORMULA) && cell.trim_end().parse::<f64>().is_err();
-    let mut names: Vec<&str> = cells
-        .filter(is_name)
-        .map(|cell| cell.trim_end_matches(['"', '\r']))
-        .collect();
-    names.sort_unstable();
-    names.dedup();
-    if let Some(first) = names.first() {
-        warn(&format!(
-            "{} names in this file begin like a formula, such as `{first}`; import them as text, or a spreadsheet calculates them",
-            names.len()
-        ));
-    }
 }
 
 /// The error for the first name with a fault, with its line.

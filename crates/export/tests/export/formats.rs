@@ -165,3 +165,19 @@ fn a_publication_that_contradicts_itself_is_not_written() {
         }
     }
 }
+
+#[test]
+fn tables_keep_a_name_from_becoming_a_formula() {
+    let mut night = Night::small(1);
+    let roster = night.roster.to_string();
+    let name = &night.unit(&night.reports[0]).name;
+    let roster = roster.replace(&format!(" {name}\n"), " =1+1\n");
+    night.roster = caucus::Roster::parse(&roster).unwrap();
+    for format in [Format::CsvTidy, Format::CsvWide] {
+        let text = String::from_utf8(checked(format, &whole(&night)).unwrap()).unwrap();
+        assert!(
+            text.contains(",'=1+1,") && !text.contains(",=1+1"),
+            "{text}"
+        );
+    }
+}
