@@ -286,3 +286,38 @@ async fn monitor_finds_a_log_that_was_rewritten_under_an_embargo() {
     std::fs::remove_file(rewritten.path().join(EMBARGO)).unwrap();
     assert!(matches!(fork(&poll(&mut monitor).await), (40, 30, _)));
 }
+
+/// The proof from such a size leaves the old root out.
+#[tokio::test]
+async fn monitor_finds_a_fork_after_a_power_of_two_under_an_embargo() {
+    let fixture = fixture(20);
+    for size in [8, 16, 32] {
+        let (first, rewritten, kept) = three();
+        publish(&fixture, size, first.path());
+        let other = publish_without(&fixture, 5, 40, rewritten.path());
+        for folder in [&first, &rewritten] {
+            std::fs::write(folder.path().join(EMBARGO), "").unwrap();
+        }
+        let (honest, lying) = (serve(first.path()).await, serve(rewritten.path()).await);
+        let mut monitor = watch(kept.path(), &fixture, &[&honest, &lying], &[]);
+        assert!(poll(&mut monitor).await.iter().any(Event::is_unproven));
+        assert!(
+            kept.path()
+                .join(format!("evidence/unproven-{size}.txt"))
+                .exists()
+        );
+
+        let log = Archive::open(Folder::at(rewritten.path())).unwrap();
+        for old in [size - 1, size] {
+            let proof =
+                merkle::prove_consistency(log.tree(), TreeSize::new(old), TreeSize::new(40));
+            let hashes = proof.unwrap().hashes;
+            let lines: Vec<_> = hashes.iter().map(note::b64::encode_hash).collect();
+            let proof = format!("old {old}\n{}\n\n", lines.join("\n"));
+            let proof = [proof.into_bytes(), other.to_bytes()].concat();
+            let file = format!("v1/consistency?from={old}&to=40");
+            Folder::at(rewritten.path()).write(&file, &proof).unwrap();
+        }
+        assert_eq!(fork(&poll(&mut monitor).await).0, size);
+    }
+}

@@ -27,7 +27,10 @@ pub(crate) async fn serve(folder: impl Into<PathBuf>) -> Served {
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
     let url = format!("http://{}", listener.local_addr().unwrap());
     let file = move |uri: Uri| {
-        let file = folder.join(uri.path().trim_start_matches('/'));
+        // A file with the query in its name comes first.
+        let file = Some(folder.join(uri.to_string().trim_start_matches('/')))
+            .filter(|file| file.exists())
+            .unwrap_or_else(|| folder.join(uri.path().trim_start_matches('/')));
         let is_closed = uri.path().starts_with("/tile/") && folder.join(EMBARGO).exists();
         std::future::ready(if is_closed {
             Err((StatusCode::FORBIDDEN, notice().to_headers()))

@@ -390,7 +390,7 @@ enum Leftovers {
 }
 
 /// The folder for the evidence of forks.
-const EVIDENCE: &str = "evidence";
+pub(super) const EVIDENCE: &str = "evidence";
 
 /// Writes both checkpoints of a fork into a file and returns its path. Anyone who has the bundle
 /// can then verify that they contradict each other.

@@ -1,16 +1,23 @@
 //! Follows a log whose leaves are under embargo, by checkpoints and consistency proofs. The newest checkpoint stays in
 //! the folder. It covers all earlier ones, and the leaves are compared with it when they are released.
 
+use std::io;
+use std::path::PathBuf;
+
 use client_core::answer::Trouble;
-use note::SignedCheckpoint;
+use merkle::{ConsistencyProof, Hash, TreeSize, node_hash};
+use note::{Checkpoint, SignedCheckpoint};
 use receipt::Election;
 
-use super::archive::{Archive, ArchiveError, Followed, Fork, valid_checkpoint};
-use super::folder::FileError;
+use super::archive::{Archive, ArchiveError, EVIDENCE, Followed, Fork, valid_checkpoint};
+use super::folder::{FileError, Folder};
 use super::source::Source;
 
 /// The file with the newest checkpoint whose leaves could not be read.
 pub(super) const FILE: &str = "checkpoint-under-embargo";
+
+/// What the monitor says of two checkpoints that no proof connects.
+pub(super) const UNPROVEN: &str = "cannot be shown to be one log";
 
 /// The largest checkpoint in the folder, with or without its leaves.
 pub(super) fn newest(archive: &Archive) -> Result<Option<SignedCheckpoint>, FileError> {
@@ -34,7 +41,7 @@ pub(super) async fn follow(
     };
     let (ours, size) = (newest(archive)?, theirs.checkpoint().size);
     if let Some(ours) = &ours {
-        compare(ours, &theirs, all).await?;
+        compare(archive.folder(), ours, &theirs, all).await?;
     }
     if ours.is_none_or(|ours| ours.checkpoint().size < size) {
         archive.folder().write(FILE, &bytes)?;
@@ -45,6 +52,7 @@ pub(super) async fn follow(
 /// Checks that two checkpoints are of one log. One proof that leads to the larger checkpoint decides. Anybody can
 /// make up another, so that is no evidence of a fork.
 pub(super) async fn compare(
+    folder: &Folder,
     ours: &SignedCheckpoint,
     theirs: &SignedCheckpoint,
     sources: &[Source],
@@ -67,13 +75,53 @@ pub(super) async fn compare(
             .ok_or_else(|| fork(Some(ours.checkpoint().root)));
     }
     for source in sources {
-        if let Ok(proof) = source.consistency(old.size, new.size).await
-            && let Ok(root) = proof.old_root(old.size, new.size, &old.root, &new.root)
-        {
+        if let Some(root) = proven_root(source, old, new).await {
             return (root == old.root).then_some(()).ok_or_else(|| fork(None));
         }
     }
-    Err(ArchiveError::Source(Trouble::Unavailable(
-        "no source sends a valid consistency proof".to_owned(),
-    )))
+    let file = keep_both(folder, ours, theirs)?;
+    Err(ArchiveError::Source(Trouble::Unavailable(format!(
+        "checkpoints of {} and {} leaves {UNPROVEN}: no source sends a valid consistency proof; both are in `{}`",
+        old.size,
+        new.size,
+        file.display()
+    ))))
+}
+
+/// The root that the tree of `new` had at the size of `old`, if the source proves it.
+async fn proven_root(source: &Source, old: &Checkpoint, new: &Checkpoint) -> Option<Hash> {
+    let proves =
+        |proof: &ConsistencyProof, root| proof.old_root(old.size, new.size, root, &new.root);
+    let direct = source.consistency(old.size, new.size).await;
+    if let Some(root) = direct.ok().and_then(|it| proves(&it, &old.root).ok()) {
+        return Some(root);
+    }
+    // At a power of two the proof leaves that root out, so the true proof of another log looks like a bad one. The
+    // proof for one leaf less begins with the nodes that make up the root: two leaves, then their left siblings.
+    let size = Some(old.size.get()).filter(|size| size.is_power_of_two() && *size > 2)?;
+    let smaller = TreeSize::new(size.saturating_sub(1));
+    let hashes = source.consistency(smaller, new.size).await.ok()?.hashes;
+    let levels = usize::try_from(size.ilog2()).ok()?;
+    let ([left, right, siblings @ ..], above) = hashes.split_at_checked(levels.checked_add(1)?)?
+    else {
+        return None;
+    };
+    let siblings = siblings.iter();
+    let root = siblings.fold(node_hash(left, right), |below, it| node_hash(it, &below));
+    let hashes = above.to_vec();
+    proves(&ConsistencyProof { hashes }, &root).ok()
+}
+
+/// Saves two checkpoints that no proof connects. There is one file for each checkpoint of the folder, so a source that
+/// never sends a proof cannot fill the disk.
+fn keep_both(
+    folder: &Folder,
+    ours: &SignedCheckpoint,
+    theirs: &SignedCheckpoint,
+) -> io::Result<PathBuf> {
+    let file = format!("{EVIDENCE}/unproven-{}.txt", ours.checkpoint().size);
+    let heading = format!("Two checkpoints, each with enough signatures, that {UNPROVEN}.\n");
+    let parts = [heading.into_bytes(), ours.to_bytes(), theirs.to_bytes()];
+    folder.write(&file, &parts.join(&b'\n'))?;
+    Ok(folder.path().join(file))
 }

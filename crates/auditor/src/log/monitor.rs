@@ -11,6 +11,7 @@ use std::io;
 use std::path::PathBuf;
 
 use caucus::{CountyId, UnitId};
+use client_core::answer::Trouble;
 use client_core::cause::causes;
 use merkle::{Hash, TreeSize, sha256};
 use note::{Origin, SignedCheckpoint, UnixSeconds};
@@ -97,6 +98,14 @@ pub enum Event {
         /// What is wrong.
         what: String,
     },
+}
+
+impl Event {
+    /// Whether this is the [trouble](Self::Trouble) that no proof connects two valid checkpoints. That is no evidence of
+    /// a fork, but the source may be hiding one.
+    pub fn is_unproven(&self) -> bool {
+        matches!(self, Self::Trouble { what, .. } if what.contains(embargoed::UNPROVEN))
+    }
 }
 
 /// Why the monitor cannot continue.
@@ -286,7 +295,7 @@ impl Monitor {
             return Ok(());
         }
         let compared = if size > self.archive.tree().size() {
-            embargoed::compare(&ours, &signed, &self.watched.sources).await
+            embargoed::compare(self.archive.folder(), &ours, &signed, &self.watched.sources).await
         } else {
             self.archive.compare(&signed)
         };
@@ -322,6 +331,11 @@ impl Monitor {
             },
             ArchiveError::File(error) => return Err(error.into()),
             ArchiveError::Disk(error) => return Err(error.into()),
+            ArchiveError::Source(Trouble::Unavailable(what))
+                if what.contains(embargoed::UNPROVEN) =>
+            {
+                Event::Trouble { source, what }
+            }
             error @ (ArchiveError::Source(_)
             | ArchiveError::Checkpoint(_)
             | ArchiveError::Recovered { .. }
