@@ -8,21 +8,22 @@ use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use caucus::{Edit, EditSubject, Refusal, Roster, Rules};
-use receipt::leaf::Amend;
+use receipt::leaf::{Amend, Leaf};
 
 use crate::added_groups::is_of_canary;
 use crate::assess::sums::{self, CountedHead};
 use crate::codec::Bytes;
 use crate::draft::Draft;
-use crate::intake::Authentic;
+use crate::examined::Examined;
+use crate::intake::{self, Admission, Authentic};
 use crate::outcome::Outcome;
 use crate::roster::bad;
 use crate::rows;
 use crate::stop::Stop;
-use crate::tables::Tables;
+use crate::tables::{Fault, Tables};
 use crate::view::View;
 
-/// Applies all edits of an amendment.
+/// Applies all edits of an amendment. It writes nothing before its last refusal.
 pub(crate) fn record<T: Tables>(
     draft: &mut Draft<'_, T>,
     authentic: &Authentic,
@@ -61,6 +62,22 @@ pub(crate) fn record<T: Tables>(
     draft.set(rows::AMENDMENTS, amendments);
     draft.seal_leaf(leaf.index)?;
     Ok(draft.applied(authentic, leaf)?)
+}
+
+/// Records the amendments among the files of a recovering manifest, directly after it. A report between the two could
+/// keep a lost candidate from being added again. An amendment that is refused changes nothing.
+pub(crate) fn restore<T: Tables>(draft: &mut Draft<'_, T>, files: &[Vec<u8>]) -> Result<(), Fault> {
+    for file in files.iter().filter(|file| Amend::begins(file)) {
+        let examined = Examined::with(&*draft, file);
+        if let Admission::Authentic(authentic) = intake::admit(&*draft, examined)?
+            && let Leaf::Amend(amend) = &*authentic.leaf
+            && let Err(Stop::Fault(fault)) =
+                intake::check_id(draft, &authentic).and_then(|()| record(draft, &authentic, amend))
+        {
+            return Err(fault);
+        }
+    }
+    Ok(())
 }
 
 /// Writes the row of the county or unit that an edit has renamed.

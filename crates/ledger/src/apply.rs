@@ -57,7 +57,12 @@ pub fn apply_examined<T: Tables>(
     let outcome = match intake::admit(tables, examined)? {
         Admission::Settled(outcome) => outcome,
         Admission::Authentic(authentic) => match act(&mut draft, &authentic, files) {
-            Ok(outcome) => outcome,
+            Ok(outcome) => {
+                if (authentic.leaf.manifest()).is_some_and(|it| it.recovered.is_some()) {
+                    amend::restore(&mut draft, files)?;
+                }
+                outcome
+            }
             Err(Stop::Fault(fault)) => return Err(fault),
             Err(Stop::Refused(refusal)) => {
                 // Drop everything that the refused act has written so far.

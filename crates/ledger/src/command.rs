@@ -43,7 +43,8 @@ pub enum Act {
     Manifest {
         /// The manifest's note as received.
         note: Vec<u8>,
-        /// The files, in any order. Files that the manifest does not name are ignored.
+        /// The files, in any order. Files that the manifest does not name are ignored. A manifest that recovers a log
+        /// may also come with signed amendments, which are recorded directly after it, in their order.
         files: Vec<Vec<u8>>,
     },
 }

@@ -320,6 +320,51 @@ mod tests {
         assert_eq!(night.apply(&command(&report)).name(), "recorded");
     }
 
+    #[test]
+    fn recovery_restores_amendments_and_makes_an_earlier_publish_stale() {
+        let mut election = Election::with_safeguards("night");
+        let mut night = Night::of(&election);
+        let act = |kind: &str, line: &str, signers: [&str; 2]| {
+            let header = election.header(line);
+            let text = format!("precinct-tally/{kind}/v1\n{header}{line}\nreason test\n");
+            election.sign(&Leaf::parse_text(&text).unwrap(), &signers)
+        };
+        let saved = act("publish", "scope all", ["publisher1", "publisher2"]);
+        let added = act("amend", "edit add ames Ann Ames", ["A1", "A2"]);
+        let forged = act(
+            "amend",
+            "edit add best Bo Best",
+            ["publisher1", "publisher2"],
+        );
+        let view = View::new(&night.state);
+        let mut version = next(&election, &election.manifest);
+        version.recovered = Some(Recovered {
+            origin: version.origin.clone(),
+            size: view.tree_size().unwrap(),
+            root: view.root().unwrap(),
+        });
+        version.origin = note::Origin::parse_election("tally.example/night/r2").unwrap();
+        version.nodes = (5..=7).map(|it| node_line(&version.origin, it)).collect();
+        version.spares = Vec::new();
+        policies(&mut election, &mut version);
+        for note in [&added, &forged] {
+            bind(
+                &mut election,
+                String::from_utf8(note.bytes().to_vec()).unwrap(),
+            );
+        }
+        applied(
+            &mut night,
+            &election.manifest_command(&version, &["A1", "A2"]),
+        );
+
+        let view = View::new(&night.state);
+        assert_eq!(view.tree_size().unwrap().get(), 3);
+        let restored = view.leaf(LeafIndex::new(2)).unwrap().unwrap();
+        assert_eq!(restored, added.bytes());
+        assert_eq!(refused(&mut night, &command(&saved)), "stale");
+    }
+
     /// Replay does not trust a totals leaf: its bytes must equal the derived ones.
     #[test]
     fn replay_compares_derived_leaves_and_misses_files() {

@@ -391,6 +391,12 @@ impl<'a, T: Tables> View<'a, T> {
         Ok(in_force.map(|(key, _)| key).collect())
     }
 
+    /// Whether a key of this name was revoked.
+    pub fn knows_revoked_key_named(&self, name: &str) -> Result<bool, Fault> {
+        let mut named = rows::keys_named(self.tables, name)?.into_iter();
+        Ok(named.any(|(_, row)| row.revoked.is_some()))
+    }
+
     /// The keys that may sign for a unit now, as text: its chair's, the spare's, the secretary's.
     pub fn keys_of_unit(&self, unit: &UnitId) -> Result<Vec<String>, Fault> {
         let Some(election) = rows::ELECTION.get(self.tables)? else {

@@ -53,6 +53,13 @@ impl Election {
         Self::with_roster(name, ROSTER)
     }
 
+    /// An election with safeguards and a test line.
+    pub(crate) fn with_safeguards(name: &str) -> Self {
+        let county = "county canary 1 0 - Test line\nunit P-1";
+        let roster = ROSTER.replace("unit P-1", county) + "unit canary precinct canary 1 Test\n";
+        Self::with_rules(name, Rules::iowa_2020().with_safeguards(), &roster)
+    }
+
     /// An election with these units.
     pub(crate) fn with_roster(name: &str, roster: &str) -> Self {
         Self::with_rules(name, Rules::iowa_2020(), roster)

@@ -4,12 +4,15 @@
 //! one: only the log shows whether a bundle has them all.
 
 use alloc::collections::BTreeMap;
+use alloc::vec::Vec;
+
+use merkle::LeafIndex;
 
 use super::Bundle;
 use crate::election::Election;
 use crate::leaf::{Amend, Leaf};
 use crate::proof::UnverifiedReceipt;
-use crate::verify::Author;
+use crate::verify::{Author, Receipt};
 
 /// The most receipts that are verified. Bundles that were joined have several for one leaf.
 const MOST_RECEIPTS: usize = 4 * Amend::MAX_LEAVES;
@@ -20,10 +23,24 @@ impl Bundle {
         let receipt = UnverifiedReceipt::parse(file).ok()?;
         Amend::begins(receipt.entry()).then_some(receipt)
     }
+
+    /// The receipts of the amendments that a recovery has lost, in the order of their log.
+    pub fn lost_amendments(&self, election: &Election) -> Vec<Receipt> {
+        proven(election, self, true).into_values().collect()
+    }
 }
 
 /// Applies, in the order of the log, the amendments that the authority has signed and that no recovery has lost.
 pub(super) fn apply(election: &mut Election, bundle: &Bundle) {
+    for receipt in proven(election, bundle, false).values() {
+        if let Leaf::Amend(amend) = receipt.leaf() {
+            amend.edits.iter().for_each(|edit| election.edit(edit));
+        }
+    }
+}
+
+/// The valid receipts of either the lost amendments or the others, by their leaves.
+fn proven(election: &Election, bundle: &Bundle, are_lost: bool) -> BTreeMap<LeafIndex, Receipt> {
     let receipts = bundle
         .files
         .values()
@@ -31,13 +48,11 @@ pub(super) fn apply(election: &mut Election, bundle: &Bundle) {
     let mut proven = BTreeMap::new();
     for receipt in receipts.take(MOST_RECEIPTS) {
         if let Some(receipt) = receipt.verify(election).receipt()
-            && let (Leaf::Amend(amend), Author::Known(_)) = (receipt.leaf(), receipt.author())
-            && receipt.lost().is_none()
+            && let Author::Known(_) = receipt.author()
+            && receipt.lost().is_some() == are_lost
         {
-            proven.insert(receipt.index(), amend.edits.clone());
+            proven.insert(receipt.index(), receipt.clone());
         }
     }
-    for edit in proven.values().flatten() {
-        election.edit(edit);
-    }
+    proven
 }
