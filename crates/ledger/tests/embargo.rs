@@ -1,7 +1,8 @@
 //! The embargo: when it ends, and what each key reads until then.
 
-use caucus::{LocalTime, UnitId};
+use caucus::{Basis, LocalTime, Refusal, Standing, UnitId};
 use ledger::{Memory, Outcome, Reach, Release, View, as_if_decided};
+use merkle::{LeafIndex, sha256};
 use note::{SignedNote, UnixSeconds};
 use receipt::leaf::{Attest, Channel, KeyReference, Leaf, Role, Scope};
 use receipt::{PersonKey, ReadRequest};
@@ -24,7 +25,10 @@ impl Stage {
     }
 
     fn embargoed() -> Self {
-        let mut election = Election::new("embargoed");
+        Self::embargoed_from(Election::new("embargoed"))
+    }
+
+    fn embargoed_from(mut election: Election) -> Self {
         let time = LocalTime::parse("2028-01-31T21:00-06:00").unwrap();
         election.rules = election
             .rules
@@ -32,7 +36,7 @@ impl Stage {
             .with_embargo()
             .unwrap();
         let file = election.rules.to_string().into_bytes();
-        election.manifest.rules = merkle::sha256(&file);
+        election.manifest.rules = sha256(&file);
         election.files.insert(election.manifest.rules, file);
         Self::of(election)
     }
@@ -54,6 +58,19 @@ impl Stage {
             Outcome::Refused { refusal, .. } => refusal.code(),
             recorded @ Outcome::Recorded { .. } => recorded.name(),
         }
+    }
+
+    /// The secretary of P-1 enters these counts.
+    fn enter(&mut self, id: &str, counts: &[u64]) -> Outcome {
+        let entry = self.election.submission(id, "P-1", counts);
+        let second = Leaf::Attest(Box::new(Attest {
+            figures: entry.figures.attested(),
+            header: entry.header,
+            unit: entry.unit,
+            channel: Channel::Room,
+        }));
+        let note = self.election.sign(&second, &["P-1/s"]);
+        self.night.apply(&command(&note))
     }
 
     fn enrol_reader(&mut self) -> &'static str {
@@ -126,16 +143,7 @@ fn reach_of_follows_the_place_of_the_key() {
         keys.split(' ')
             .for_each(|key| assert_eq!(stage.reach(key), *reach, "{key}"));
     }
-    let entry = stage.election.submission("second", "P-1", &[16, 24]);
-    let second = Leaf::Attest(Box::new(Attest {
-        figures: entry.figures.attested(),
-        header: entry.header,
-        unit: entry.unit,
-        channel: Channel::Room,
-    }));
-    stage
-        .night
-        .apply(&command(&stage.election.sign(&second, &["P-1/s"])));
+    stage.enter("second", &[16, 24]);
     assert_eq!(stage.reach("P-1/s"), own);
 
     assert_eq!(stage.enrol_reader(), "applied");
@@ -156,7 +164,7 @@ fn reach_of_refuses_other_times_and_elections() {
         |it| it.until = it.header.time,
         |it| it.until = UnixSeconds::new(it.until.get() + 1),
         |it| it.header.time = UnixSeconds::new(it.header.time.get() + 61),
-        |it| it.header.genesis = Some(merkle::sha256(b"a rehearsal")),
+        |it| it.header.genesis = Some(sha256(b"a rehearsal")),
         |it| it.header.genesis = None,
     ];
     for change in changes {
@@ -180,4 +188,54 @@ fn reader_without_an_embargo_is_refused_without_a_trace() {
     assert!(
         matches!(first, Outcome::Refused { refusal, .. } if refusal.to_string().contains("has readers"))
     );
+}
+
+#[test]
+fn totals_under_an_embargo_cannot_be_guessed_with_safeguards() {
+    for (election, is_salted) in [
+        (Election::new("open"), false),
+        (Election::with_safeguards("guarded"), true),
+    ] {
+        let mut stage = Stage::embargoed_from(election);
+        let report = stage.election.report("a", "P-1", &[16, 24]);
+        stage.night.apply(&command(&report));
+        assert_eq!(stage.act("hold", "scope all", &PUBLISHERS), "applied");
+        let (view, of) = (stage.view(), LeafIndex::new(2));
+        let results = view.results(Basis::Reported).unwrap().unwrap();
+        let (id, genesis) = (&stage.election.id, stage.election.genesis());
+        let act = view.leaf(of).unwrap().unwrap();
+        let totals = view.leaf(LeafIndex::new(3)).unwrap().unwrap();
+        let totals = String::from_utf8(totals).unwrap();
+        let names =
+            |file: String| totals.contains(&note::b64::encode_hash(&sha256(file.as_bytes())));
+        let guessed = ledger::results_file(id, &genesis, of, &results);
+        let salted = ledger::salted_results_file(id, &genesis, of, &act, &results);
+        assert_eq!((names(guessed), names(salted)), (!is_salted, is_salted));
+    }
+}
+
+#[test]
+fn secretary_may_mend_a_slip_before_the_report_and_has_sixteen_entries() {
+    let mut stage = Stage::embargoed_from(Election::with_safeguards("guarded"));
+    stage.enter("slip", &[61, 24]);
+    stage.enter("mended", &[16, 24]);
+    let report = stage.election.report("a", "P-1", &[16, 24]);
+    stage.night.apply(&command(&report));
+    let unit = stage.view().unit(&UnitId::parse("P-1").unwrap());
+    assert_eq!(unit.unwrap().unwrap().standing, Standing::Verified);
+
+    for number in 3..=16 {
+        assert_eq!(
+            stage.enter(&format!("{number}"), &[number]).name(),
+            "applied"
+        );
+    }
+    let refused = stage.enter("17", &[17]);
+    assert!(matches!(
+        refused,
+        Outcome::Refused {
+            refusal: Refusal::TooMany,
+            ..
+        }
+    ));
 }

@@ -20,12 +20,14 @@
 //! <unit> owns                                      -> <its own leaves> entered=<leaf by operators>
 //! night  is                                        -> <facts…>
 //! night  certified                                 -> <by which leaf, which totals>
+//! night  uncounted                                 -> <units whose first report waits>
+//! night  has safeguards                                              in the first line; adds the test line
 //! night  judges <rule level>                                         from the next line on
 //! ```
 //! A sheet is the counts of the first four groups, in both alignments, with the delegates that the
 //! rules award. Options: `of=<id>` the report it corrects, `seq=<n>`, `by=<key+key>`,
 //! `channel=<word>`, `voucher=<n>`, `photo`, `fewer` (a group is left out), `attendees=<n>`,
-//! `earlier=<word>`, `replaces=<key>`, `role=<word>`, `unit=<unit>`.
+//! `earlier=<word>`, `replaces=<key>`, `role=<word>`, `unit=<unit>`, `saw=<leaf>` (with safeguards; else the newest).
 
 mod acts;
 mod answers;
@@ -134,6 +136,12 @@ impl Stage {
         let words = Words::of(rest);
         match *act {
             "is" if *subject == "night" => Some(self.night_is()),
+            "has" if *subject == "night" => {
+                self.election = Election::with_safeguards("night");
+                self.night = Night::of(&self.election);
+                None
+            }
+            "uncounted" => Some(self.night_uncounted()),
             "certified" => Some(self.night_certified()),
             "judges" => {
                 self.night

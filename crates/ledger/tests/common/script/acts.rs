@@ -17,7 +17,7 @@ use super::{Stage, Words};
 impl Stage {
     /// The signed note of an act.
     pub(super) fn note(&self, subject: &str, act: &str, words: &Words<'_>) -> SignedNote {
-        let (leaf, default) = match act {
+        let (mut leaf, default) = match act {
             "submit" | "draft" => (
                 self.submission(subject, words).into(),
                 format!("{subject}/a"),
@@ -33,6 +33,13 @@ impl Stage {
             ),
             act => self.other(subject, act, words),
         };
+        if self.election.rules.has_safeguards() {
+            let view = View::new(&self.night.state);
+            let newest = view.tree_size().unwrap().get() - 1;
+            let seen = words.option("saw").map_or(newest, |it| it.parse().unwrap());
+            let seen = view.leaf(LeafIndex::new(seen)).unwrap().unwrap();
+            leaf = leaf.naming(&merkle::leaf_hash(&seen));
+        }
         let signers = words.signers(&default);
         let signers: Vec<&str> = signers.iter().map(String::as_str).collect();
         self.election.sign(&leaf, &signers)

@@ -69,6 +69,15 @@ impl Stage {
         )
     }
 
+    pub(super) fn night_uncounted(&self) -> String {
+        let units = View::new(&self.night.state).uncounted_units().unwrap();
+        let units: Vec<&str> = units.iter().map(UnitId::as_str).collect();
+        if units.is_empty() {
+            return "none".to_owned();
+        }
+        units.join(" ")
+    }
+
     /// The other records of a unit: notes beside its head, attestations and findings.
     pub(super) fn unit_has(&self, unit: &str) -> String {
         let unit = UnitId::parse(unit).unwrap();
