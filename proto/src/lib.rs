@@ -16,6 +16,7 @@ pub mod embargo;
 mod generated;
 pub mod json;
 pub mod members;
+pub mod warning;
 
 pub use generated::{log, raft, v1};
 

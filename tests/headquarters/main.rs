@@ -1,6 +1,8 @@
 //! Headquarters on a real cluster: signed-in people, waiting calls and photographs, and failing nodes.
 
 #[cfg(test)]
+mod access;
+#[cfg(test)]
 mod busy;
 #[cfg(test)]
 mod calls;

@@ -25,7 +25,7 @@ use std::time::{Duration, Instant};
 
 use client_core::connection::NodeAddress;
 use futures::stream::{FuturesUnordered, StreamExt as _};
-use headquarters::{Desk, DeskRequest, Signable, signed_text};
+use headquarters::{Desk, DeskRequest, Photograph, Signable, signed_text};
 use merkle::{Hash, sha256};
 use note::{NoteError, SignedNote, SignerKey};
 use reqwest::{RequestBuilder, StatusCode};
@@ -220,6 +220,31 @@ impl Desks {
         let path = format!("/v1/images/{}", hash.to_hex());
         self.ask_all(|client, node| signed_in(client.get(format!("{node}{path}")), Some(session)))
             .await
+    }
+
+    /// Every stored photograph. `request` is a registrar's signed request to read.
+    pub async fn photographs(&self, request: &SignedNote) -> Result<Vec<Photograph>, NotDone> {
+        read(
+            &self
+                .read_signed(request, "/v1/headquarters/photographs")
+                .await?,
+        )
+    }
+
+    /// As [`Self::image`], for a registrar.
+    pub async fn photograph(&self, request: &SignedNote, hash: &Hash) -> Result<Vec<u8>, NotDone> {
+        self.read_signed(request, &format!("/v1/images/{}", hash.to_hex()))
+            .await
+    }
+
+    async fn read_signed(&self, request: &SignedNote, path: &str) -> Result<Vec<u8>, NotDone> {
+        let signed = format!("Note {}", note::b64::encode(request.bytes()));
+        self.ask_all(|client, node| {
+            client
+                .get(format!("{node}{path}"))
+                .header("authorization", &signed)
+        })
+        .await
     }
 
     /// Asks one node after the other until one has an answer.

@@ -77,7 +77,7 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     /// Why personal data may still be needed: the election has no `close` leaf, or a dispute has no answer.
-    fn still_open(&self) -> Result<Option<String>, Fault> {
+    pub(crate) fn still_open(&self) -> Result<Option<String>, Fault> {
         let ledger = self.ledger();
         if ledger.closed()?.is_none() {
             let why = "the election is open: two publishers end it with `tally close`";

@@ -80,7 +80,8 @@ pub use state::rows::{Forgotten, KnownImage};
 pub use state::secret::SecretHash;
 pub use state::security_key::{AddedKey, SecurityKey, Touch};
 pub use view::{
-    AdmissionRequestView, CallProgress, DecisionView, Headquarters, QueueView, StationView,
+    AdmissionRequestView, CallProgress, DecisionView, Headquarters, KeyStanding, QueueView,
+    StationView,
 };
 pub use views::card_holders::{CardHolder, CardHolders};
 pub use views::desk::{
@@ -90,6 +91,7 @@ pub use views::forecast::{Forecast, Pace};
 pub use views::history::ItemOfUnit;
 pub use views::item_view::{Difference, ItemView, QuestionView, RemarkView, SheetView};
 pub use views::open_items::{ItemKind, OpenItem, WaitReason};
+pub use views::photographs::Photograph;
 pub use views::responses::{
     ActRefusal, CallStatus, CodeLookup, EnteredReport, ListedScan, Machines, MessageToChair, Room,
     ScanList, SheetNotes,

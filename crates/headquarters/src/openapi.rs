@@ -34,6 +34,7 @@ fn openapi_file_describes_headquarters() {
     });
     let responses = responses(|generator| {
         generator.subschema_for::<(Desk, ItemOfUnit, ChairsBoard, Room, ScanList, SheetNotes)>();
+        generator.subschema_for::<crate::Photograph>();
         generator.subschema_for::<(CallStatus, CodeLookup, ActRefusal<'_>, Readiness)>();
     });
     for (name, schema) in responses {

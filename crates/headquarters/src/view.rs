@@ -136,6 +136,17 @@ pub struct CallProgress {
     pub signatures: usize,
 }
 
+/// Whether a person at headquarters has a key that signs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum KeyStanding {
+    /// Two registrars have not admitted a key yet.
+    NotAdmitted,
+    /// At least one key is in force.
+    InForce,
+    /// Registrars have revoked a key, and no other is in force.
+    Revoked,
+}
+
 impl<'a, T: Tables> Headquarters<'a, T> {
     /// Reads the work from `tables`. `now` is Unix time in milliseconds.
     pub fn new(tables: &'a T, now: u64) -> Self {
@@ -205,6 +216,22 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         // A deletion also removes the record of lost cards, so only keys of cards made since then count.
         let is_deleted = self.forgotten()?.is_some() && !person.as_ref().is_some_and(is_own);
         Ok(is_deleted || person.as_ref().is_some_and(is_lost))
+    }
+
+    /// What the registrars have decided about a person's keys.
+    pub fn key_standing(&self, election: &str, number: PersonNumber) -> Result<KeyStanding, Fault> {
+        let (ledger, mut standing) = (self.rows.ledger(), KeyStanding::NotAdmitted);
+        for name in ["person", "desk"].map(|kind| format!("{election}/{kind}/{}", number.0)) {
+            for key in ledger.keys_in_force(&name)? {
+                if !self.refuses_key(&key.name, key.id)? {
+                    return Ok(KeyStanding::InForce);
+                }
+            }
+            if ledger.knows_revoked_key_named(&name)? {
+                standing = KeyStanding::Revoked;
+            }
+        }
+        Ok(standing)
     }
 
     /// Whether nodes refuse one of the signatures of a note.
@@ -383,6 +410,11 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     /// When all personal data was deleted, if it was.
     pub fn forgotten(&self) -> Result<Option<Forgotten>, Fault> {
         self.rows.get(FORGOTTEN, "")
+    }
+
+    /// Why the personal data cannot be deleted yet.
+    pub fn still_open(&self) -> Result<Option<String>, Fault> {
+        self.rows.still_open()
     }
 
     /// An announced image.

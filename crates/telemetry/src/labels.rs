@@ -56,6 +56,22 @@ label! {
 }
 
 label! {
+    /// How a person got or lost access to headquarters.
+    DeskAccess {
+        /// With a card and its PIN, or with a security key.
+        SignedIn = "signed_in",
+        /// A sign-in failed: a wrong PIN, or a card that is unknown, locked or out of use.
+        Refused = "refused",
+        /// A supervisor admitted a person without a card.
+        Admitted = "admitted",
+        /// A supervisor unlocked a card.
+        Unlocked = "unlocked",
+        /// A supervisor took a card out of use.
+        Dismissed = "dismissed",
+    }
+}
+
+label! {
     /// Why a photograph was not kept.
     ImageRefusal {
         /// The space that is left on the disk is reserved for reports.

@@ -16,7 +16,7 @@ pub mod traces;
 pub use error::MetricsError;
 pub use kinds::{Counter, CounterBy, Gauge, GaugeBy, NamedCounter, NamedGauge, Seconds, Timer};
 pub use labels::{
-    CertificateUse, CosignResult, ExportFormat, ForwardResult, ImageRefusal, Label, Lane, Level,
-    NodeCheck, RejectReason, Standing, SubmissionOutcome, WorkQueue,
+    CertificateUse, CosignResult, DeskAccess, ExportFormat, ForwardResult, ImageRefusal, Label,
+    Lane, Level, NodeCheck, RejectReason, Standing, SubmissionOutcome, WorkQueue,
 };
 pub use metrics::{Metrics, Names};

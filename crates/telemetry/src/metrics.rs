@@ -9,8 +9,8 @@ use crate::kinds::{
     Builder, Counter, CounterBy, Gauge, GaugeBy, NamedCounter, NamedGauge, Seconds, Timer,
 };
 use crate::labels::{
-    CertificateUse, CosignResult, ExportFormat, ForwardResult, ImageRefusal, Label, Lane, Level,
-    NodeCheck, RejectReason, Standing, SubmissionOutcome, WorkQueue,
+    CertificateUse, CosignResult, DeskAccess, ExportFormat, ForwardResult, ImageRefusal, Label,
+    Lane, Level, NodeCheck, RejectReason, Standing, SubmissionOutcome, WorkQueue,
 };
 
 /// Names that become label values, known when a node starts.
@@ -152,6 +152,8 @@ metrics! { |names|
         "For how long an embargo has lasted beyond the time of the first results; otherwise 0.";
     mailbox_silent: Gauge = gauge("tally_mailbox_silent_seconds"),
         "For how long no program has looked into the mailbox of photographs; 0 where none is signed in.";
+    desk_access: CounterBy<DeskAccess> = counter_by("tally_desk_access_total", "event"),
+        "Sign-ins at headquarters through this node, refused ones, admissions, and cards that were unlocked or taken out of use.";
     images_refused: CounterBy<ImageRefusal> = counter_by("tally_images_refused_total", "reason"),
         "Photographs that this node's disk did not take: `no_room` below the mark that keeps room for reports, `disk` when writing failed.";
     exports_failed: CounterBy<ExportFormat> = counter_by("tally_exports_failed_total", "format"),

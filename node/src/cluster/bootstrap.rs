@@ -9,7 +9,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use ledger::RuleLevel;
 use merkle::Hash;
 use proto::v1::Member;
 use receipt::Manifest;
@@ -19,6 +18,7 @@ use store::Incarnation;
 use tonic::Status;
 
 use crate::Core;
+use crate::consensus::peer_calls::Support;
 use crate::directory::admitted::NotAdmitted;
 
 /// The members of a new cluster.
@@ -112,11 +112,11 @@ impl InitialMembers {
             .map_err(|error| not_admitted(core, &error))
     }
 
-    /// Founds the cluster, unless that was done before. Returns the rule level to start with: the highest that every
-    /// member supports, or the first if the members were not asked.
-    pub(crate) async fn found(&self, core: &Arc<Core>) -> Result<RuleLevel, Status> {
+    /// Founds the cluster, unless that was done before. Returns what every member supports, or what the first
+    /// release did if the members were not asked.
+    pub(crate) async fn found(&self, core: &Arc<Core>) -> Result<Support, Status> {
         if core.initialized() {
-            return Ok(RuleLevel::FIRST);
+            return Ok(Support::FIRST);
         }
         let hash = self.hash();
         core.disk
@@ -125,7 +125,7 @@ impl InitialMembers {
             .map_err(|error| not_admitted(core, &error))?;
         let others = self.0.iter();
         let others = others.filter(|(ordinal, _)| **ordinal != core.whoami.ordinal);
-        let mut level = RuleLevel::NEWEST;
+        let mut all = Support::OWN;
         for (ordinal, node) in others {
             let agreed = core.peers.agree(*ordinal, node, hash).await;
             let knows = agreed.map_err(|why| {
@@ -133,13 +133,14 @@ impl InitialMembers {
                     "the cluster was not founded because node {ordinal} does not agree: {why}"
                 ))
             })?;
-            level = level.min(knows);
+            all.level = all.level.min(knows.level);
+            all.restores_amendments &= knows.restores_amendments;
         }
         tracing::info!(members = self.0.len(), "founding the cluster");
         core.disk.freeze.note_heard();
         let founded = core.replica.initialize(self.0.clone()).await;
         founded.map_err(|error| Status::failed_precondition(error.to_string()))?;
-        Ok(level)
+        Ok(all)
     }
 }
 

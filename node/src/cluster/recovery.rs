@@ -17,6 +17,7 @@ use tonic::Status;
 use crate::Core;
 use crate::cluster::bootstrap::InitialMembers;
 use crate::cluster::bundles;
+use crate::consensus::peer_calls::Support;
 use crate::identity::whoami;
 use crate::submission;
 
@@ -29,6 +30,9 @@ pub(crate) struct Succession {
     bundle: Bundle,
     note: Vec<u8>,
     recovered: Recovered,
+    /// The signed amendments that the bundle has and the recovered leaves lack.
+    amendments: Vec<Vec<u8>>,
+    has_safeguards: bool,
 }
 
 /// Opens the chain of versions in a bundle and checks it against the pinned manifest. This takes a while and should run
@@ -74,7 +78,10 @@ pub(crate) fn check(
         .find(|bundled| bundled.note.text_hash() == *version.hash())
         .map(|bundled| bundled.note.bytes().to_vec())
         .ok_or_else(|| Status::invalid_argument("the recovering version is not in the bundle"))?;
+    let amendments = bundle.lost_amendments(&election).into_iter();
     Ok(Succession {
+        amendments: amendments.map(|it| it.entry().to_vec()).collect(),
+        has_safeguards: election.latest().rules().has_safeguards(),
         members: InitialMembers::of(&manifest, members)?,
         bundle,
         manifest,
@@ -133,16 +140,23 @@ impl Succession {
 
     /// Ends the recovery with the version that describes it. The log must be the one that this version names. The
     /// recovered leaves were judged by the first rules, which accept everything that later rules accept. New leaves are
-    /// judged by the rules of `level`.
-    pub(crate) async fn finish(
-        &self,
-        core: &Arc<Core>,
-        level: RuleLevel,
-    ) -> Result<Outcome, Status> {
-        let at = core.stamp();
-        let files = self.files_of(&self.manifest);
-        let command = Command::manifest(at, self.note.clone(), files);
-        Ok(submission::record_first(core, command, level).await?)
+    /// judged by the level that all members support.
+    ///
+    /// The lost amendments go into the same entry, so that no report comes between. A member of an earlier release
+    /// would ignore them there, so they then follow one by one. No such member can read rules with safeguards.
+    pub(crate) async fn finish(&self, core: &Arc<Core>, all: Support) -> Result<Outcome, Status> {
+        let mut files = self.files_of(&self.manifest);
+        let mut later = self.amendments.clone();
+        if all.restores_amendments || self.has_safeguards {
+            files.append(&mut later);
+        }
+        let command = Command::manifest(core.stamp(), self.note.clone(), files);
+        let outcome = submission::record_first(core, command, all.level).await?;
+        for note in later.into_iter().filter(|_| outcome.leaf().is_some()) {
+            let command = Command::note(core.stamp(), note);
+            submission::record_first(core, command, RuleLevel::FIRST).await?;
+        }
+        Ok(outcome)
     }
 
     fn files_of(&self, manifest: &Manifest) -> Vec<Vec<u8>> {

@@ -37,6 +37,27 @@ const IMAGE: Duration = Duration::from_secs(10);
 /// The deadline for all other calls.
 const ASIDE: Duration = Duration::from_millis(800);
 
+/// What the release of a new cluster's member supports.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Support {
+    pub(crate) level: RuleLevel,
+    /// Whether it applies the amendments that come with a recovering manifest.
+    pub(crate) restores_amendments: bool,
+}
+
+impl Support {
+    pub(crate) const OWN: Self = Self {
+        level: RuleLevel::NEWEST,
+        restores_amendments: true,
+    };
+
+    /// What every release supports.
+    pub(crate) const FIRST: Self = Self {
+        level: RuleLevel::FIRST,
+        restores_amendments: false,
+    };
+}
+
 /// The result of forwarding a command to the presumed leader.
 #[derive(Debug)]
 pub(crate) enum ForwardAnswer<A> {
@@ -223,7 +244,7 @@ impl PeerCalls {
         peer: u64,
         node: &PeerNode,
         members: Hash,
-    ) -> Result<RuleLevel, String> {
+    ) -> Result<Support, String> {
         let request = AgreeRequest {
             members: members.as_bytes().to_vec().into(),
         };
@@ -231,7 +252,10 @@ impl PeerCalls {
             client.agree(request).await
         });
         let agreed = asked.await?;
-        Ok(RuleLevel::new(agreed.rule_level))
+        Ok(Support {
+            level: RuleLevel::new(agreed.rule_level),
+            restores_amendments: agreed.restores_amendments,
+        })
     }
 
     async fn ask<T, F>(

@@ -1,99 +1,202 @@
 //! The effect of an act: the state before and after it, and what it leaves as it is. Commands and desks show this before
 //! a signature, and ask again afterwards.
 
+mod open_work;
 mod totals;
+mod warnings;
 
 use std::collections::BTreeSet;
+use std::iter::once;
 use std::sync::Arc;
 
-use caucus::{Roster, Standing, UnitId};
+use caucus::{Refusal, Roster, Standing, UnitId};
 use export::{Shown, Summary};
 use ledger::{Fault, Preview, Release, Tables, View};
 use merkle::{LeafIndex, sha256};
 use note::UnixSeconds;
-use proto::v1::{ActEffect, Exception, NightState, UnitEffect};
+use proto::v1::{
+    ActEffect, ActToSign, EarlyReport, Exception, GetEffectRequest, NightState, UnitEffect,
+};
 use receipt::Leaf;
-use receipt::leaf::{Answered, Decision, Enrol, Gate, Role, Scope};
+use receipt::leaf::{Answered, CertifiedTotals, Decision, Enrol, Gate, Role, Scope};
 
 use super::early;
 use crate::{Core, ReadError, ReadFor};
+use warnings::Warnings;
 
 /// The largest number of units that are listed.
 const MOST_UNITS: usize = 20;
 
-/// The act in a request; `None` for an empty text.
-pub(crate) fn parse(text: &str) -> Result<Option<Leaf>, String> {
-    let leaf = (!text.is_empty()).then(|| Leaf::parse_text(text));
-    leaf.transpose()
-        .map_err(|error| format!("this is not the text of an act: {error}"))
+/// The act that a caller asks about.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Question {
+    /// `None` asks for the state.
+    pub(crate) leaf: Option<Leaf>,
+    with_named: bool,
+    is_new: bool,
+}
+
+impl Question {
+    pub(crate) fn parse(request: &GetEffectRequest) -> Result<Self, String> {
+        let text = &request.text;
+        let leaf = (!text.is_empty())
+            .then(|| Leaf::parse_text(text))
+            .transpose();
+        Ok(Self {
+            leaf: leaf.map_err(|error| format!("this is not the text of an act: {error}"))?,
+            with_named: request.with_named,
+            is_new: request.is_new,
+        })
+    }
+}
+
+/// What a node knows beside the replicated state.
+struct NodeFacts<'n> {
+    now: UnixSeconds,
+    early: Vec<EarlyReport>,
+    /// When a leaf was cosigned, if this node has that checkpoint.
+    recorded_at: &'n dyn Fn(LeafIndex) -> Option<UnixSeconds>,
 }
 
 /// The effect of an act on this node's state. Without an act it is the current state.
 pub(crate) async fn read(
     core: &Arc<Core>,
     reader: ReadFor,
-    leaf: Option<Leaf>,
+    question: Question,
 ) -> Result<ActEffect, ReadError> {
     let reading = core.read_tables(reader, move |core, tables| {
-        let mut effect = of(tables, leaf.as_ref())?;
-        if matches!(leaf, None | Some(Leaf::Publish(_) | Leaf::Close(_))) {
-            effect.early = early::reports(core, &View::new(tables))?;
+        let mut node = NodeFacts {
+            now: core.clock.seconds(),
+            early: Vec::new(),
+            recorded_at: &|index| core.disk.checkpoints.time_of(index),
+        };
+        if matches!(
+            question.leaf,
+            None | Some(Leaf::Publish(_) | Leaf::Close(_))
+        ) {
+            node.early = early::reports(core, &View::new(tables))?;
         }
-        if let Some(leaf) = leaf.filter(|_| !effect.recorded) {
-            let recorded_at = |index| core.disk.checkpoints.time_of(index);
-            let undone = undone(&View::new(tables), &leaf, recorded_at)?;
-            effect.undoes = undone.map_or(0, UnixSeconds::get);
-        }
-        Ok(effect)
+        of(tables, question, &node)
     });
     reading.await
 }
 
-fn of<T: Tables>(tables: &T, leaf: Option<&Leaf>) -> Result<ActEffect, Fault> {
+fn of<T: Tables>(tables: &T, question: Question, node: &NodeFacts<'_>) -> Result<ActEffect, Fault> {
     let view = View::new(tables);
-    let now = night(&view)?;
+    let before = night(&view)?;
     let mut effect = ActEffect {
         tree_size: view.tree_size()?.get(),
-        before: Some(now.clone()),
-        after: Some(now),
+        before: Some(before.clone()),
+        after: Some(before.clone()),
+        early: node.early.clone(),
         ..ActEffect::default()
     };
-    let Some(leaf) = leaf else {
+    let Some((leaf, named)) = plan(&view, question, &mut effect)? else {
         return Ok(effect);
     };
-    effect.exceptions = exceptions(&view, leaf)?;
-    if let Leaf::Close(close) = leaf
-        && let Some(named) = close.certified()
-    {
-        effect.totals_outdated = !view.are_current(&named)?;
+    effect.signers = view.signers_needed(&leaf)?;
+    if let Some(totals) = certified(&leaf) {
+        effect.totals_outdated = !view.are_current(&totals)?;
     }
+    let mut refusal = None;
     if let Some(recorded) = view.leaf_by_text(&sha256(leaf.text().as_bytes()))? {
         effect.recorded = true;
-        list_units(&mut effect, leaf, Some(recorded.index), &view, &view)?;
-        return Ok(effect);
+        list_units(&mut effect, &leaf, Some(recorded.index), &view, &view)?;
+    } else {
+        let undone = undone(&view, &leaf, node.recorded_at)?;
+        effect.undoes = undone.map_or(0, |(_, time)| time.get());
+        refusal = preview(tables, &leaf, &named, &mut effect)?;
     }
+    let warnings = Warnings {
+        tables,
+        node,
+        leaf: &leaf,
+        named: &named,
+        effect: &effect,
+        before: &before,
+        after: effect.after.as_ref().unwrap_or(&before),
+        found: Vec::new(),
+    };
+    effect.warnings = warnings.list(refusal.as_ref())?;
+    Ok(effect)
+}
+
+/// Lists the acts to sign. Returns the first as it will be signed, and the scopes of the others.
+fn plan<T: Tables>(
+    view: &View<'_, T>,
+    question: Question,
+    effect: &mut ActEffect,
+) -> Result<Option<(Leaf, Vec<Scope>)>, Fault> {
+    let Some(mut leaf) = question.leaf.filter(|_| effect.tree_size > 0) else {
+        return Ok(None);
+    };
+    let mut named = Vec::new();
+    if let Some((gate, release)) = decision(&leaf) {
+        let roster = view.shared_roster()?;
+        for exception in view.exceptions(&gate.scope, release)? {
+            effect.exceptions.push(Exception {
+                name: name_of(roster.as_deref(), &exception.scope),
+                scope: exception.scope.to_string(),
+                reported: exception.reported,
+            });
+            let by = view.gate(&exception.scope)?.by;
+            let is_seen = || by.map_or(Ok(true), |by| view.has_seen(&leaf, by));
+            if question.with_named && (question.is_new || is_seen()?) {
+                named.push(exception.scope);
+            }
+        }
+    }
+    // Scopes sort from wide to narrow. An interrupted emergency stop has then withheld the most.
+    named.sort_unstable();
+    let seen = view.leaf_to_name(&leaf, &named)?.hash;
+    let own = decision(&leaf).map(|(gate, _)| gate.scope.to_string());
+    let scopes = once(own.unwrap_or_default()).chain(named.iter().map(Scope::to_string));
+    let acts = scopes.map(|scope| ActToSign {
+        scope,
+        leaf: seen.to_hex(),
+    });
+    effect.acts = acts.collect();
+    if question.is_new {
+        leaf = leaf.naming(&seen);
+    }
+    Ok(Some((leaf, named)))
+}
+
+/// Adds the state after an act, and after the same act for the scopes `named`. Returns the refusal if there is one.
+fn preview<T: Tables>(
+    tables: &T,
+    leaf: &Leaf,
+    named: &[Scope],
+    effect: &mut ActEffect,
+) -> Result<Option<Refusal>, Fault> {
+    let view = View::new(tables);
     if let Leaf::Enrol(enrol) = leaf {
         effect.other_keys = other_keys(&view, enrol)?;
     }
     match ledger::as_if_signed(tables, leaf)? {
-        Preview::Recorded(then) => {
+        Preview::Recorded(first) => {
+            let release = decision(leaf).map_or(Release::Withheld, |(_, release)| release);
+            let then = ledger::as_if_each_decided(&first, named, release)?;
             let (after, index) = (View::new(&then), LeafIndex::new(effect.tree_size));
             effect.after = Some(night(&after)?);
-            list_units(&mut effect, leaf, Some(index), &view, &after)?;
+            list_units(effect, leaf, Some(index), &view, &after)?;
             if let Leaf::Review(_) | Leaf::Recanvass(_) | Leaf::Recount(_) | Leaf::Void(_) = leaf
                 && let Some(unit) = leaf.unit()
             {
-                totals::compare(&mut effect, unit, &view, &after)?;
+                totals::compare(effect, unit, &view, &after)?;
             } else if decision(leaf).is_some() {
-                totals::list_contests(&mut effect, Shown::Released, &view, &after)?;
+                totals::list_contests(effect, Shown::Released, &view, &after)?;
             } else if matches!(leaf, Leaf::Close(close) if close.certified().is_none()) {
-                totals::list_contests(&mut effect, Shown::Everything, &view, &after)?;
+                totals::list_contests(effect, Shown::Everything, &view, &after)?;
             }
         }
-        Preview::Refused(refusal) => effect.refusal = refusal.to_string(),
-        Preview::Unknown => list_units(&mut effect, leaf, None, &view, &view)?,
+        Preview::Refused(refusal) => {
+            effect.refusal = refusal.to_string();
+            return Ok(Some(refusal));
+        }
+        Preview::Unknown => list_units(effect, leaf, None, &view, &view)?,
     }
-    Ok(effect)
+    Ok(None)
 }
 
 fn night<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
@@ -140,39 +243,47 @@ const fn decision(leaf: &Leaf) -> Option<(&Gate, Release)> {
     }
 }
 
-/// When the newest act that `leaf` would undo was recorded, unless that was before `leaf` was made. An act's own time
-/// is only that of its first signature; it counts where this node lacks the checkpoint.
+/// The totals that an act certifies.
+fn certified(leaf: &Leaf) -> Option<CertifiedTotals> {
+    if let Leaf::Close(close) = leaf {
+        close.certified()
+    } else {
+        None
+    }
+}
+
+/// The newest act or record that `leaf` would undo, and when it was recorded, unless its signers had seen it. If `leaf`
+/// names no leaf, times decide. An act's own time is only that of its first signature; it counts where this node lacks
+/// the checkpoint.
 fn undone<T: Tables>(
     view: &View<'_, T>,
     leaf: &Leaf,
-    recorded_at: impl Fn(LeafIndex) -> Option<UnixSeconds>,
-) -> Result<Option<UnixSeconds>, Fault> {
-    if let Some((unit, made)) = settled_unit(leaf) {
-        let Some(newest) = newest_record(view, unit)? else {
-            return Ok(None);
-        };
-        let recorded = recorded_at(newest).or(early::claimed(view, newest)?);
-        return Ok(recorded.filter(|time| *time > made));
-    }
-    let Some((gate, release)) = decision(leaf) else {
+    recorded_at: &dyn Fn(LeafIndex) -> Option<UnixSeconds>,
+) -> Result<Option<(LeafIndex, UnixSeconds)>, Fault> {
+    let newest = match (settled_unit(leaf), decision(leaf)) {
+        (Some(unit), _) => newest_record(view, unit)?,
+        (None, Some((gate, release))) => view.overruled(&gate.scope, release)?.into_iter().max(),
+        (None, None) => None,
+    };
+    let (Some(newest), Some(header)) = (newest, leaf.header()) else {
         return Ok(None);
     };
-    let mut newest = None;
-    for index in view.overruled(&gate.scope, release)? {
-        newest = newest.max(recorded_at(index).or(early::claimed(view, index)?));
-    }
-    // Within one second the order is unknown, and withholding is the safe side.
-    let (made, publishes) = (gate.header.time, release == Release::Released);
-    Ok(newest.filter(|time| *time > made || (*time == made && publishes)))
+    let time = recorded_at(newest).or(early::claimed(view, newest)?);
+    let named = view.named_by(leaf)?;
+    let is_later = |time: &UnixSeconds| match named {
+        Some(named) => newest > named,
+        // Within one second the order is unknown, and withholding is the safe side.
+        None => *time > header.time || *time == header.time && matches!(leaf, Leaf::Publish(_)),
+    };
+    Ok(time.filter(is_later).map(|time| (newest, time)))
 }
 
-/// The unit whose records an act settles, and when the act was made.
-fn settled_unit(leaf: &Leaf) -> Option<(&UnitId, UnixSeconds)> {
+/// The unit whose records an act settles.
+fn settled_unit(leaf: &Leaf) -> Option<&UnitId> {
     if let Leaf::Recanvass(again) | Leaf::Recount(again) = leaf {
-        (again.adopt == Answered::Yes).then_some((&again.unit, again.header.time))
+        (again.adopt == Answered::Yes).then_some(&again.unit)
     } else if let Leaf::Review(review) = leaf {
-        let settles = matches!(review.decision, Decision::Accept | Decision::Take(_));
-        settles.then_some((&review.unit, review.header.time))
+        matches!(review.decision, Decision::Accept | Decision::Take(_)).then_some(&review.unit)
     } else {
         None
     }
@@ -192,20 +303,6 @@ fn other_keys<T: Tables>(view: &View<'_, T>, enrol: &Enrol) -> Result<Vec<String
     let mut keys = view.keys_in_force(enrol.key.name().as_str())?;
     keys.retain(|key| key.id != enrol.key.id() && Some(key) != enrol.replaces.as_ref());
     Ok(keys.iter().map(|key| key.id.to_string()).collect())
-}
-
-fn exceptions<T: Tables>(view: &View<'_, T>, leaf: &Leaf) -> Result<Vec<Exception>, Fault> {
-    let Some((gate, release)) = decision(leaf) else {
-        return Ok(Vec::new());
-    };
-    let found = view.exceptions(&gate.scope, release)?;
-    let roster = view.shared_roster()?;
-    let named = found.into_iter().map(|exception| Exception {
-        name: name_of(roster.as_deref(), &exception.scope),
-        scope: exception.scope.to_string(),
-        reported: exception.reported,
-    });
-    Ok(named.collect())
 }
 
 fn name_of(roster: Option<&Roster>, scope: &Scope) -> String {

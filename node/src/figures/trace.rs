@@ -99,15 +99,14 @@ fn of<T: Tables>(
         district: district.map(ToString::to_string).unwrap_or_default(),
         roster_line: recorded.unit.to_line(),
         open: recorded.membership == Membership::InForce,
+        head: recorded.head.map(Into::into),
+        settled: view.is_settled(of)?,
         findings: recorded.findings.iter().map(finding).collect(),
         witnesses: recorded.witnesses.iter().map(|leaf| leaf.get()).collect(),
         beside: other_reports(view, &recorded)?,
         paper: view.paper(of)?.state.to_string(),
         ..with_contests(view, of)?
     };
-    if let Some(head) = recorded.head {
-        trace.head = Some(head.into());
-    }
     if let Some(source) = &recorded.source {
         trace.origin.push_str(match source.origin {
             HeadOrigin::Submitted => "submitted",

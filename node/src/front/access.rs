@@ -8,7 +8,7 @@ use std::time::Instant;
 use axum::http::request::Parts;
 use caucus::UnitId;
 use export::Shown;
-use headquarters::{Headquarters, PersonNumber, Role, SecretHash};
+use headquarters::{Headquarters, KeyStanding, PersonNumber, Role, SecretHash};
 use ledger::{Fault, Reach, Tables, View};
 use merkle::LeafIndex;
 use note::SignedNote;
@@ -187,13 +187,19 @@ impl Credential {
     fn reach<T: Tables>(&self, core: &Core, tables: &T) -> Result<Reach, Fault> {
         match self {
             Self::Session(session) => {
-                let signed_in = Headquarters::new(tables, 0).signed_in(session)?;
-                Ok(match signed_in.map(|(person, _)| person.role) {
-                    Some(Role::Operator | Role::Reviewer | Role::Supervisor | Role::Publisher) => {
+                let work = Headquarters::new(tables, 0);
+                let Some((person, _)) = work.signed_in(session)? else {
+                    return Ok(Reach::Nothing);
+                };
+                // One supervisor can admit a person. Only two registrars can let her read.
+                let key = work.key_standing(&core.whoami.election, person.number)?;
+                Ok(
+                    if key == KeyStanding::InForce && person.role != Role::Mailbox {
                         Reach::Everything
-                    }
-                    Some(Role::Mailbox) | None => Reach::Nothing,
-                })
+                    } else {
+                        Reach::Nothing
+                    },
+                )
             }
             Self::Request(source, note) => {
                 let reach = View::new(tables).reach_of(note, core.clock.seconds())?;

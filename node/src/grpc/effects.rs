@@ -19,17 +19,17 @@ impl Effects for Service {
         request: Request<GetEffectRequest>,
     ) -> Result<Response<ActEffect>, Status> {
         let access = Access::of(&request)?;
-        let leaf =
-            effect::parse(&request.into_inner().text).map_err(|why| status::invalid(&why))?;
+        let question =
+            effect::Question::parse(request.get_ref()).map_err(|why| status::invalid(&why))?;
         // The effects of these acts need no figure. The authority and `tally outbox send` have no key that reads.
         if !matches!(
-            leaf,
+            question.leaf,
             None | Some(Leaf::Amend(_) | Leaf::Enrol(_) | Leaf::Publish(_) | Leaf::Hold(_))
         ) {
             access.check_all()?;
         }
         confirm(&self.core, false).await?;
-        let mut effect = effect::read(&self.core, ReadFor::Public, leaf).await?;
+        let mut effect = effect::read(&self.core, ReadFor::Public, question).await?;
         // The effect of a publish has the totals and leaders that the embargo still hides.
         if access.check_all().is_err() {
             effect.totals.clear();

@@ -58,7 +58,7 @@ impl Service {
         let succession = examined.await?;
         let _alone = self.alone()?;
         succession.members.admit(&self.core)?;
-        let level = succession.members.found(&self.core).await?;
+        let all = succession.members.found(&self.core).await?;
         let mut index = 0_u64;
         while let Some(part) = parts_of_log.message().await? {
             let Some(recover_request::Part::Leaves(leaves)) = part.part else {
@@ -72,7 +72,7 @@ impl Service {
             }
         }
         authority::examine_succession(&self.core, &ordered_by, &succession.manifest).await?;
-        let outcome = succession.finish(&self.core, level).await?;
+        let outcome = succession.finish(&self.core, all).await?;
         Ok(answer(&self.core, &outcome))
     }
 }
@@ -132,7 +132,7 @@ impl Election for Service {
                 return Err(Status::already_exists(what).into());
             }
             start.members.admit(&self.core)?;
-            let level = start.members.found(&self.core).await?;
+            let level = start.members.found(&self.core).await?.level;
             submission::open_for_notes(&self.core)?;
             let command = Command::manifest(self.core.stamp(), start.note, start.files);
             let outcome = submission::record_first(&self.core, command, level).await?;

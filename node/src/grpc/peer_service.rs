@@ -4,7 +4,7 @@
 use std::net::TcpListener;
 use std::sync::Arc;
 
-use ledger::{Outcome, RuleLevel};
+use ledger::Outcome;
 use merkle::Hash;
 use proto::raft::cosign_response::Refusal;
 use proto::raft::peer_server::{Peer, PeerServer};
@@ -24,6 +24,7 @@ use tonic::{Request, Response, Status};
 use tracing::{Instrument as _, trace_span};
 
 use crate::cluster::bootstrap;
+use crate::consensus::peer_calls::Support;
 use crate::cosigning::answer;
 use crate::cosigning::gossip;
 use crate::front::listeners::{ANSWER, ASK, HEADERS, STREAMS};
@@ -240,8 +241,10 @@ impl Peer for PeerService {
             peer = from,
             "agreed to start with the members that it names"
         );
-        let rule_level = RuleLevel::NEWEST.get();
-        Ok(self.guard.answer(AgreeResponse { rule_level }))
+        Ok(self.guard.answer(AgreeResponse {
+            rule_level: Support::OWN.level.get(),
+            restores_amendments: Support::OWN.restores_amendments,
+        }))
     }
 }
 

@@ -68,9 +68,10 @@ pub(crate) async fn findings(
 
 async fn own_list(core: &Arc<Core>, waiting: &Waiting) -> Result<Readiness, Problem> {
     let people = waiting.headcount(core).await?;
-    let canary = core
+    let (canary, has_safeguards) = core
         .read_tables(ReadFor::Chair, |core, tables| {
-            canary(core, &View::new(tables))
+            let view = View::new(tables);
+            Ok((canary(core, &view)?, view.has_safeguards()?))
         })
         .await?;
     let checks = health::newest(core).await;
@@ -87,7 +88,10 @@ async fn own_list(core: &Arc<Core>, waiting: &Waiting) -> Result<Readiness, Prob
         excluded: members.filter(|it| it.excluded).map(|it| it.name).collect(),
         canary,
     };
-    Ok(Readiness::of_node(&cluster, (*people).clone()))
+    Ok(Readiness {
+        lacks_safeguards: !has_safeguards,
+        ..Readiness::of_node(&cluster, (*people).clone())
+    })
 }
 
 /// Follows the canary's chain of reports backwards.

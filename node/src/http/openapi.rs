@@ -86,6 +86,10 @@ fn document_without_schemas() -> Value {
                     "type": "apiKey", "in": "header", "name": "authorization",
                     "description": "`Note`, a space, and the base64 of a `CallQuestion` that the chair has signed",
                 },
+                "registrar": {
+                    "type": "apiKey", "in": "header", "name": "authorization",
+                    "description": "`Note`, a space, and the base64 of a request to read that a registrar has signed",
+                },
             },
         },
     })

@@ -17,7 +17,7 @@ use crate::front::policy::{
     DESK, EVENTS, PHOTOGRAPH, POSTED_NOTE, PUBLIC, PUBLIC_RESULTS, REPORT, SHEET, WORK,
 };
 use crate::headquarters::http::{
-    acts, calls, chairs, desk, images, lookups, preview, room, scans, sheets,
+    acts, calls, chairs, desk, images, lookups, photographs, preview, room, scans, sheets,
 };
 
 const EVENTS_SUMMARY: &str = "Server-sent events: `results` with the statewide figures after each change, and \
@@ -349,6 +349,12 @@ fn previews() -> Vec<Route> {
                 Text,
                 "The text of the act, without signatures; by default none",
             )
+            .query(
+                "named",
+                Flag,
+                "true: also for the counties and units that earlier acts have named",
+            )
+            .query("new", Flag, "true: nobody has signed the act yet")
             .json("ActEffect"),
         Route::get("/v1/headquarters/totals", DESK, preview::totals)
             .summary("The totals in the log that publishers can certify")
@@ -413,9 +419,13 @@ fn calls_and_images() -> Vec<Route> {
             .security(&[Some("chair"), None])
             .json("Call"),
         Route::get("/v1/images/{image}", DESK, images::image)
-            .summary("A photograph of a sheet, for signed-in people")
-            .security(SIGNED_IN)
+            .summary("A photograph of a sheet, for signed-in people and registrars")
+            .security(&[Some("session"), Some("registrar")])
             .bytes(&[BYTES]),
+        Route::get("/v1/headquarters/photographs", DESK, photographs::list)
+            .summary("Every stored photograph with its precinct, for registrars")
+            .security(&[Some("registrar")])
+            .list("Photograph"),
         Route::post(
             "/v1/images/{image}/from/{at}",
             PHOTOGRAPH.open(),

@@ -196,6 +196,17 @@ groups:
           runbook: ops/runbooks/TallyMailboxUnread.md
           runbook_url: "{{ $externalURL }}/user/runbooks/TallyMailboxUnread.md"
 
+      # A room of volunteers mistypes a few PINs. Five wrong ones already lock a card for a while.
+      - alert: TallySignInsFailing
+        expr: sum(increase(tally_desk_access_total{job="tally", event="refused"}[10m])) >= 15
+        labels:
+          severity: ticket
+        annotations:
+          summary: "Many sign-ins at headquarters were refused in the last ten minutes."
+          description: "Somebody may be guessing the PINs of cards. The nodes' journals name the cards."
+          runbook: ops/runbooks/TallySignInsFailing.md
+          runbook_url: "{{ $externalURL }}/user/runbooks/TallySignInsFailing.md"
+
       - alert: TallyWitnessLagging
         expr: max by (witness) (tally_witness_lag_entries{job="tally"} and on (instance, witness) tally_clock_timestamp_seconds{job="tally"} - on (instance) group_right () tally_witness_pending_since_timestamp_seconds{job="tally"} > 120) > 0
         for: 15s

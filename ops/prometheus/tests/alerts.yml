@@ -191,6 +191,29 @@ tests:
               runbook: ops/runbooks/TallyMailboxUnread.md
               runbook_url: "/user/runbooks/TallyMailboxUnread.md"
 
+  - name: a few wrong PINs, and then twenty through two nodes
+    interval: 15s
+    input_series:
+      - series: tally_desk_access_total{job="tally", instance="n1", event="refused"}
+        values: 0x8 4x60 14x20
+      - series: tally_desk_access_total{job="tally", instance="n2", event="refused"}
+        values: 0x69 10x20
+      - series: tally_desk_access_total{job="tally", instance="n1", event="signed_in"}
+        values: 0+5x90
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: TallySignInsFailing
+        exp_alerts: []
+      - eval_time: 19m
+        alertname: TallySignInsFailing
+        exp_alerts:
+          - exp_labels: { severity: ticket }
+            exp_annotations:
+              summary: "Many sign-ins at headquarters were refused in the last ten minutes."
+              description: "Somebody may be guessing the PINs of cards. The nodes' journals name the cards."
+              runbook: ops/runbooks/TallySignInsFailing.md
+              runbook_url: "/user/runbooks/TallySignInsFailing.md"
+
   - name: one node that knows a leader is enough
     interval: 5s
     input_series:

@@ -486,6 +486,9 @@ pub struct AgreeResponse {
     /// The highest rule level that the answering node supports.
     #[prost(uint32, tag = "1")]
     pub rule_level: u32,
+    /// Whether it applies the amendments that come with a recovering manifest. Earlier releases ignore them.
+    #[prost(bool, tag = "2")]
+    pub restores_amendments: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct WorkRequest {

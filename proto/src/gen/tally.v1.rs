@@ -1839,6 +1839,9 @@ pub struct UnitTrace {
     #[prost(message, repeated, tag = "26")]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub contests: ::prost::alloc::vec::Vec<ContestName>,
+    /// Whether its chair's next report would wait for reviewers instead of counting at once.
+    #[prost(bool, tag = "27")]
+    pub settled: bool,
 }
 /// One finding about a unit, from the rules, from other units or from the record.
 #[derive(serde::Serialize)]
@@ -2237,6 +2240,13 @@ pub struct GetEffectRequest {
     /// The text of a note, without signatures. If it is empty, the answer is the current state.
     #[prost(string, tag = "1")]
     pub text: ::prost::alloc::string::String,
+    /// For a publish or hold: the same act is also signed for the narrower scopes that earlier acts have named. Scopes
+    /// that were named after the first signature stay as they are.
+    #[prost(bool, tag = "2")]
+    pub with_named: bool,
+    /// Nobody has signed the act yet. The node treats it as if its id named the leaf in `acts`.
+    #[prost(bool, tag = "3")]
+    pub is_new: bool,
 }
 /// The effect of an act. If the act is recorded or would be refused, both states are the current one.
 #[derive(serde::Serialize)]
@@ -2289,6 +2299,47 @@ pub struct ActEffect {
     /// Each contest after the act: the published figures for a publish or hold, and all reports for a close or a review.
     #[prost(message, repeated, tag = "16")]
     pub summaries: ::prost::alloc::vec::Vec<Summary>,
+    /// What a signer would not expect, the gravest first.
+    #[prost(message, repeated, tag = "17")]
+    pub warnings: ::prost::alloc::vec::Vec<Warning>,
+    /// The acts to sign and to send in this order: the one in the request, then those for narrower scopes. The state
+    /// afterwards and the totals cover all of them.
+    #[prost(message, repeated, tag = "18")]
+    pub acts: ::prost::alloc::vec::Vec<ActToSign>,
+    /// How many people must sign. Zero without an act, and in answers of earlier versions, which have no warnings.
+    #[prost(uint32, tag = "19")]
+    pub signers: u32,
+}
+/// One thing that a signer must know. The library `proto::warning` lists the codes with the meaning of their values.
+#[derive(serde::Serialize)]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Warning {
+    #[prost(string, tag = "1")]
+    pub code: ::prost::alloc::string::String,
+    /// stop: do not sign. confirm: sign only if the person confirms. note: show it.
+    #[prost(string, tag = "2")]
+    pub weight: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "3")]
+    pub count: u64,
+    #[prost(string, repeated, tag = "4")]
+    pub names: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// In Unix seconds; zero if the code has no time.
+    #[prost(uint64, tag = "5")]
+    pub time: u64,
+    /// The warning in English, for clients that do not know the code.
+    #[prost(string, tag = "6")]
+    pub text: ::prost::alloc::string::String,
+}
+/// One of the acts of a confirmation.
+#[derive(serde::Serialize)]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ActToSign {
+    /// The scope of a publish or hold, as in a note; empty for other acts.
+    #[prost(string, tag = "1")]
+    pub scope: ::prost::alloc::string::String,
+    /// The hash of the leaf that a new act must name, in hexadecimal digits. The act's id begins with the first 16.
+    #[prost(string, tag = "2")]
+    pub leaf: ::prost::alloc::string::String,
 }
 /// A group's total before and after an act.
 #[derive(serde::Serialize)]

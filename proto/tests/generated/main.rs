@@ -28,9 +28,11 @@ const FILES: [&str; 14] = [
 ];
 
 /// Messages of `tally.v1` that are shown as JSON. Their fields keep their names, except those in [`FIELDS`].
-const SHOWN: [&str; 27] = [
+const SHOWN: [&str; 29] = [
     "ContestName",
     "ActEffect",
+    "Warning",
+    "ActToSign",
     "NightState",
     "UnitEffect",
     "TotalEffect",

@@ -18,6 +18,7 @@ use crate::queue::Queue;
 use crate::state::item::{DisplaySettings, Image, Item, ItemContent, Reading};
 use crate::state::rows::{IMAGES, Rows};
 use crate::stop::Stop;
+use crate::view::count;
 
 impl<T: Tables> Author<'_, '_, T> {
     /// Leaves a review with its first signature to a second reviewer.
@@ -63,11 +64,12 @@ impl<T: Tables> Author<'_, '_, T> {
 }
 
 impl<T: Tables> Rows<'_, T> {
-    /// The largest unit under review that has no item yet. Units that a reviewer has left undecided come last.
+    /// The largest unit that waits for reviewers and has no item yet. Units that a reviewer has left undecided come last.
     pub(crate) fn next_held(&self, items: &[Item]) -> Result<Option<String>, Fault> {
-        let known = units_in_review(items);
+        let (known, uncounted) = (units_in_review(items), self.ledger().uncounted_units()?);
         let held = self.ledger().open_questions()?.into_iter().filter(|open| {
-            open.standing == Standing::Held && !known.contains(open.unit.id.as_str())
+            (open.standing == Standing::Held || uncounted.contains(&open.unit.id))
+                && !known.contains(open.unit.id.as_str())
         });
         let order = |open: &OpenUnit| {
             let is_undecided = open.held_for.contains(&FindingCode::HeldByReview);
@@ -78,14 +80,16 @@ impl<T: Tables> Rows<'_, T> {
         Ok(next.map(|open| open.unit.id.to_string()))
     }
 
-    /// How many units under review have no item yet.
+    /// How many units wait for reviewers and have no item yet.
     pub(crate) fn held_beside(&self, items: &[Item]) -> Result<u64, Fault> {
         if !self.follows(RuleChange::SettledReadings)? {
             return Ok(0);
         }
         let ledger = self.ledger();
-        let mut held = ledger.counts()?.held;
-        for unit in units_in_review(items) {
+        let (known, mut uncounted) = (units_in_review(items), ledger.uncounted_units()?);
+        uncounted.retain(|unit| !known.contains(unit.as_str()));
+        let mut held = ledger.counts()?.held.saturating_add(count(uncounted.len()));
+        for unit in known {
             let id = UnitId::parse(unit).ok();
             let standing = match id {
                 Some(id) => ledger.standing(&id)?,

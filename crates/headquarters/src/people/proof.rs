@@ -26,8 +26,8 @@ use note::{KeyName, SignerKey, VerifierKey};
 use receipt::VoucherCode;
 use serde::{Deserialize, Serialize};
 
-use crate::command::Act;
-use crate::signed::{Signable, has_signed, parse};
+use crate::command::{Act, Command};
+use crate::signed::{Signable, has_signed, parse, parse_signed_text};
 use crate::state::person::PersonNumber;
 use crate::state::secret::SecretHash;
 
@@ -124,6 +124,32 @@ pub struct DeskKey {
     pub genesis: String,
     /// The signing key's public half.
     pub vkey: String,
+}
+
+impl Command {
+    /// The session and the act of a person who is signed in, as the command states them. No signature is verified.
+    pub fn session_act(&self) -> Option<(SecretHash, Act)> {
+        if let Self::Act { session, act } = self {
+            Some((session.clone(), act.clone()))
+        } else if let Self::ProvenAct { note } = self {
+            parse::<SessionAct>(note).map(|(_, says)| (says.session, says.act))
+        } else {
+            None
+        }
+    }
+}
+
+impl NewSession {
+    /// The session that a proven sign-in asks for. No signature is verified.
+    pub fn of(command: &Command) -> Option<Self> {
+        if let Command::ProvenSignIn { note } = command {
+            parse(note).map(|(_, says)| says)
+        } else if let Command::ProvenTouch { text, .. } = command {
+            parse_signed_text(text)
+        } else {
+            None
+        }
+    }
 }
 
 impl DeskKey {

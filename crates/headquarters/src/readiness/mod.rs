@@ -29,6 +29,9 @@ pub struct Readiness {
     pub counties: Vec<CountyChairs>,
     /// The people of each role.
     pub roles: Vec<RoleCards>,
+    /// Whether the election was signed without safeguards. They cannot be added, so the verdict does not depend on it.
+    #[serde(default)]
+    pub lacks_safeguards: bool,
 }
 
 /// Whether the night can begin.
@@ -163,6 +166,7 @@ impl Readiness {
             ],
             counties: Vec::new(),
             roles: Vec::new(),
+            lacks_safeguards: false,
         }
     }
 

@@ -57,9 +57,16 @@ pub struct Desk {
     /// Acts that wait for a second publisher. Only for publishers.
     #[serde(default)]
     pub proposals: Vec<ProposalView>,
+    /// For reviewers and supervisors: the names of the precincts whose first report came after the certification and
+    /// waits for a decision, by their ids.
+    #[serde(default)]
+    pub uncounted: std::collections::BTreeMap<String, String>,
     /// When all personal data was deleted, if it was.
     #[serde(default)]
     pub forgotten: Option<ForgottenHere>,
+    /// Why it cannot be deleted yet, as a sentence.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub still_open: Option<String>,
 }
 
 /// The chairs, for people at headquarters who may have to call them.

@@ -6,4 +6,5 @@ pub(crate) mod forecast;
 pub(crate) mod history;
 pub(crate) mod item_view;
 pub(crate) mod open_items;
+pub(crate) mod photographs;
 pub(crate) mod responses;

@@ -24,7 +24,7 @@ impl Night {
         let manifest = Command::manifest(now, fixture.manifest.bytes(), fixture.files.clone());
         let reports = fixture.night.reports.iter();
         let reports = reports.map(|it| Command::note(now, fixture.submission(it).bytes()));
-        for command in std::iter::once(manifest).chain(reports) {
+        for command in once(manifest).chain(reports) {
             state.absorb(ledger::apply(&state, &command).unwrap().1);
         }
         let acts = 0;
@@ -63,7 +63,27 @@ impl Night {
     }
 
     fn effect(&self, leaf: &Leaf) -> ActEffect {
-        of(&self.state, Some(leaf)).unwrap()
+        self.ask(leaf, false, false)
+    }
+
+    fn ask(&self, leaf: &Leaf, with_named: bool, is_new: bool) -> ActEffect {
+        let question = Question {
+            leaf: Some(leaf.clone()),
+            with_named,
+            is_new,
+        };
+        let node = NodeFacts {
+            now: self.fixture.header("now").time,
+            early: Vec::new(),
+            recorded_at: &|_| None,
+        };
+        of(&self.state, question, &node).unwrap()
+    }
+
+    /// An act as a client signs it: it names the leaf that the node asks for.
+    fn named(&self, leaf: Leaf) -> Leaf {
+        let seen = merkle::Hash::from_hex(&self.ask(&leaf, true, true).acts[0].leaf);
+        leaf.naming(&merkle::LeafHash::from_hash(seen.unwrap()))
     }
 
     /// Signs and applies an act, and returns its preview.
@@ -111,6 +131,10 @@ fn published(effect: &ActEffect) -> u64 {
     effect.after.as_ref().unwrap().published
 }
 
+fn codes(effect: &ActEffect) -> Vec<&str> {
+    effect.warnings.iter().map(|it| it.code.as_str()).collect()
+}
+
 fn scopes(effect: &ActEffect) -> Vec<(&str, u64)> {
     let exceptions = effect.exceptions.iter();
     exceptions
@@ -149,7 +173,7 @@ fn effect_names_the_later_act_that_an_old_one_would_undo() {
     let made = everywhere.header.time.get();
     let undoes = |night: &Night, leaf: Leaf, recorded: u64| {
         let recorded_at = |_| Some(UnixSeconds::new(recorded));
-        let undone = undone(&View::new(&night.state), &leaf, recorded_at);
+        let undone = undone(&View::new(&night.state), &leaf, &recorded_at);
         undone.unwrap().is_some()
     };
     night.hold(Scope::All);
@@ -191,7 +215,7 @@ fn effect_names_the_later_rival_that_an_acceptance_would_settle() {
         reason,
     });
     let recorded_at = |index| Some(if index == head.index { made } else { later });
-    let undoes = |night: &Night| undone(&View::new(&night.state), &acceptance, recorded_at);
+    let undoes = |night: &Night| undone(&View::new(&night.state), &acceptance, &recorded_at);
     assert_eq!(undoes(&night).unwrap(), None);
 
     report.worksheet = night.fixture.night.reports[1].worksheet.clone();
@@ -204,7 +228,7 @@ fn effect_names_the_later_rival_that_an_acceptance_would_settle() {
     let command = Command::note(UnixMillis::new(2), note.bytes());
     let (_, changes) = ledger::apply(&night.state, &command).unwrap();
     night.state.absorb(changes);
-    assert_eq!(undoes(&night).unwrap(), Some(later));
+    assert_eq!(undoes(&night).unwrap().unwrap().1, later);
 }
 
 #[test]
@@ -223,6 +247,7 @@ fn certification_closes_an_open_night_and_is_outdated_by_a_changed_figure() {
     let voided = night.sign(&void, Role::Registrar);
     assert_eq!(voided.units[0].standing_after, "silent");
     assert!(night.effect(&certify).totals_outdated);
+    assert_eq!(codes(&night.effect(&certify)), ["totals_outdated"]);
 
     let close = night.close(None);
     night.sign(&close, Role::Publisher);
@@ -238,7 +263,7 @@ fn effect_has_the_refusal_of_an_act_that_comes_too_late() {
     let (first, second) = (night.void(&unit), night.void(&unit));
     night.sign(&first, Role::Registrar);
     let effect = night.effect(&second);
-    assert!(!effect.refusal.is_empty());
+    assert_eq!(codes(&effect), ["refused"]);
     assert_eq!(effect.before, effect.after);
 }
 
@@ -298,6 +323,7 @@ fn effect_of_a_correction_has_the_totals_and_the_broken_rules() {
     assert_eq!(effect.leads[0].after, ["Andrew Yang"]);
     let is_over = |rule: &String| rule.starts_with("E_over_awarded");
     assert!(effect.broken_rules.iter().any(is_over), "{effect:?}");
+    assert_eq!(codes(&effect), ["breaks_rule", "changes_leader"]);
 }
 
 #[test]
@@ -351,4 +377,92 @@ fn effect_ranks_candidates_within_each_contest() {
         leads(&effect),
         ["House district 13: Pine>House district 13: Yew"; 2]
     );
+}
+
+#[test]
+fn hold_with_named_lists_the_widest_act_first_and_covers_all() {
+    let mut night = Night::reported();
+    let (unit, county) = night.precinct();
+    night.publish(Scope::Unit(unit.clone()));
+    let early = Leaf::Hold(night.gate(Scope::All));
+    let early = night.named(early);
+    night.publish(Scope::County(county.clone()));
+
+    let hold = Leaf::Hold(night.gate(Scope::All));
+    let effect = night.ask(&hold, true, true);
+    let acts: Vec<&str> = effect.acts.iter().map(|it| it.scope.as_str()).collect();
+    assert_eq!(
+        acts,
+        ["all", &format!("county {county}"), &format!("unit {unit}")]
+    );
+    assert_eq!((published(&effect), effect.signers), (0, 2));
+    assert_eq!(codes(&effect), ["hold_not_secret"]);
+
+    // The first signer of this one has not seen the county's release.
+    let effect = night.ask(&early, true, false);
+    assert_eq!(effect.acts.len(), 2);
+    assert_eq!(codes(&effect), ["stays_public", "hold_not_secret"]);
+}
+
+#[test]
+fn publish_that_names_a_leaf_is_overtaken_by_a_hold_without_safeguards_too() {
+    let mut night = Night::reported();
+    let random = Leaf::Publish(night.gate(Scope::All));
+    let named = night.named(random.clone());
+    assert_eq!(codes(&night.effect(&named)), [""; 0]);
+    night.hold(Scope::All);
+    let effect = night.effect(&named);
+    assert!(codes(&effect) == ["overtaken"] && effect.warnings[0].stops());
+    assert_eq!(codes(&night.effect(&random)), ["may_undo"]);
+    assert_eq!(codes(&night.ask(&random, false, true)), [""; 0]);
+}
+
+#[test]
+fn publish_without_a_named_leaf_is_warned_of_a_clock_that_is_ahead() {
+    let mut night = Night::reported();
+    let mut gate = night.gate(Scope::All);
+    gate.header.time = UnixSeconds::new(gate.header.time.get() + 3600);
+    let publish = Leaf::Publish(gate);
+    assert_eq!(codes(&night.effect(&publish)), ["signed_ahead"]);
+    assert_eq!(codes(&night.effect(&night.named(publish))), [""; 0]);
+}
+
+#[test]
+fn certification_lists_open_work_and_later_acts_say_what_they_do_to_it() {
+    let mut night = Night::reported();
+    let (unit, _) = night.precinct();
+    let void = night.void(&unit);
+    night.sign(&void, Role::Registrar);
+    night.hold(Scope::All);
+    let totals = View::new(&night.state).newest_totals().unwrap().unwrap();
+    let certify = night.close(Some(totals.reason()));
+    let effect = night.sign(&certify, Role::Publisher);
+    let counts = effect
+        .warnings
+        .iter()
+        .map(|it| (it.code.as_str(), it.count));
+    let counts: Vec<_> = counts.collect();
+    for expected in [("closes_night", 0), ("withheld", 19), ("unreported", 1)] {
+        assert!(counts.contains(&expected), "{counts:?}");
+    }
+
+    night.publish(Scope::All);
+    let hold = Leaf::Hold(night.gate(Scope::All));
+    assert_eq!(
+        codes(&night.ask(&hold, true, true)),
+        ["hides_certified", "hold_not_secret"]
+    );
+    let mut others = night.fixture.night.reports.iter().map(|it| it.unit.clone());
+    let other = others.rfind(|it| *it != unit).unwrap();
+    let void = night.void(&other);
+    assert!(codes(&night.effect(&void)).contains(&"changes_certified"));
+}
+
+#[test]
+fn desks_have_a_text_for_every_code() {
+    let texts = include_str!("../../../../client/web/src/desk/act-warnings/en.ts");
+    let lacks =
+        |code: &&proto::warning::Code| !texts.contains(&format!("\n    {}: ", code.as_str()));
+    let missing: Vec<_> = proto::warning::Code::ALL.iter().filter(lacks).collect();
+    assert!(missing.is_empty(), "{missing:?}");
 }

@@ -8,18 +8,17 @@ use axum::extract::State;
 use axum::http::{Extensions, HeaderMap, StatusCode};
 use axum::response::Response;
 use headquarters::{
-    Act, AddedKey, Answer, Command, DeskRequest, Person, PersonNumber, Refusal, SecretHash,
-    SecurityKey,
+    Act, AddedKey, Answer, Command, DeskRequest, KeyStanding, Person, PersonNumber, Refusal,
+    SecretHash, SecurityKey, Touch,
 };
 use receipt::VoucherCode;
 use serde::Serialize;
-use telemetry::Lane;
+use telemetry::{DeskAccess, Lane};
 
 use super::desk::{CallerKind, shown};
-use super::lookups;
 use super::refused::refused;
-use super::sign_in;
 use super::waiting::Waiting;
+use super::{access_log, lookups, sign_in, signed_in};
 use crate::Core;
 use crate::consensus::barrier;
 use crate::front::Caller;
@@ -91,14 +90,11 @@ pub(crate) async fn act(
         // The state limits how many waiting desks one source can have.
         *source = Some(SecretHash::of_source(&caller.source.to_string()));
     }
-    match work::take(&core, &command).await? {
+    match carry_out(&core, command).await? {
         Answer::Done { item } => {
             if caller.lane == Lane::Desk {
                 core.admission.judged(&caller, true);
             }
-            // The leader has recorded the action. This waits until this node has applied it as well, so that the answer
-            // shows it.
-            let _ = barrier::pass(&core).await;
             shown(&core, &waiting, session, by, item).await
         }
         Answer::Refused(refusal) => {
@@ -108,6 +104,29 @@ pub(crate) async fn act(
             Ok(refused(&refusal))
         }
     }
+}
+
+/// Brings a command to its answer, and logs who got access. A person whose key was revoked can only leave, or offer
+/// another key.
+async fn carry_out(core: &Arc<Core>, command: Command) -> Result<Answer, Problem> {
+    let mut author = None;
+    if let Some((session, act)) = command.session_act()
+        && let Some((person, key)) = signed_in::with_key(core, session).await?
+    {
+        let is_work = !matches!(act, Act::Stay | Act::SignOut | Act::OfferKey { .. });
+        if is_work && key == KeyStanding::Revoked {
+            return Ok(Answer::Refused(Refusal::Dismissed));
+        }
+        author = Some(person.number);
+    }
+    let answer = work::take(core, &command).await?;
+    if matches!(answer, Answer::Done { .. }) {
+        // The leader has recorded the action. This waits until this node has applied it as well, so that the answer
+        // shows it.
+        let _ = barrier::pass(core).await;
+    }
+    access_log::record(core, command, &answer, author).await;
+    Ok(answer)
 }
 
 /// Whether a card that is out of use has signed a note. The ledger still lists the keys of such cards.
@@ -182,11 +201,7 @@ async fn command(
             session,
             station,
         } => {
-            let keys = security_keys(core, number).await?;
-            let answers = |key| challenges.is_answered(&touch, key, Instant::now());
-            if !keys.iter().any(|key| key.id == touch.id && answers(key)) {
-                return Err(untouched());
-            }
+            check_touch(core, challenges, number, &touch).await?;
             vouched(number, new_session(&session)?, station)
         }
         DeskRequest::Knock {
@@ -226,6 +241,23 @@ async fn command(
         DeskRequest::Chairs { note } => (Command::Chairs { note }, None),
         DeskRequest::Chair { note } => (Command::Chair { note }, None),
     })
+}
+
+/// Refuses a sign-in unless one of the person's security keys has answered a challenge.
+async fn check_touch(
+    core: &Arc<Core>,
+    challenges: &Challenges,
+    number: PersonNumber,
+    touch: &Touch,
+) -> Result<(), Problem> {
+    let keys = security_keys(core, number).await?;
+    let answers = |key| challenges.is_answered(touch, key, Instant::now());
+    if keys.iter().any(|key| key.id == touch.id && answers(key)) {
+        return Ok(());
+    }
+    let reason = Some(Refusal::BadSignature.code());
+    access_log::write(core, DeskAccess::Refused, Some(number), reason, None);
+    Err(untouched())
 }
 
 /// The command for signing in with a security key that this node has checked.

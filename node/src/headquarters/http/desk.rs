@@ -7,8 +7,8 @@ use axum::extract::State;
 use axum::http::{Extensions, HeaderMap, StatusCode};
 use axum::response::Response;
 use headquarters::{
-    DecisionView, Desk, Headquarters, ItemId, Me, Offer, OfferedKey, Person, Role, SecretHash,
-    SecurityKeyView, Session,
+    DecisionView, Desk, Headquarters, ItemId, KeyStanding, Me, Offer, OfferedKey, Person, Queue,
+    Role, SecretHash, SecurityKeyView, Session,
 };
 use ledger::{Fault, RuleChange, Tables, View};
 use note::b64;
@@ -79,6 +79,7 @@ pub(super) async fn shown(
             mailbox_silent_seconds: waits.mailbox_silent,
             made,
             forgotten: erase::forgotten_here(core, &work)?,
+            still_open: work.still_open()?,
             ..Desk::default()
         };
         match by {
@@ -90,11 +91,20 @@ pub(super) async fn shown(
             CallerKind::AnybodyElse => {}
         }
         if let Some((person, session)) = signed_in {
-            desk.item = work.item_of(person.number)?;
-            desk.given = work.given_to(person.number)?;
+            if work.key_standing(&desk.election, person.number)? != KeyStanding::Revoked {
+                desk.item = work.item_of(person.number)?;
+                desk.given = work.given_to(person.number)?;
+            }
             if person.role == Role::Supervisor {
                 desk.stations = work.stations()?;
                 desk.doors = work.doors()?;
+            }
+            if person.role.works_on(Queue::Review) {
+                for id in view.uncounted_units()? {
+                    let name = view.unit(&id)?.map(|it| it.unit.name);
+                    desk.uncounted
+                        .insert(id.to_string(), name.unwrap_or_default());
+                }
             }
             if person.role == Role::Publisher {
                 desk.proposals = work.proposals()?;

@@ -5,10 +5,11 @@ use std::sync::Arc;
 
 use axum::body::Bytes;
 use axum::extract::{Path, State};
-use axum::http::{StatusCode, header};
+use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use serde::Serialize;
 
+use super::photographs;
 use super::signed_in::SignedIn;
 use crate::Core;
 use crate::front::answer;
@@ -52,14 +53,18 @@ pub(crate) async fn part(
     Ok(answer::json(StatusCode::OK, &received))
 }
 
-/// `GET /v1/images/{image}`: for signed-in people only, because a photograph may show names.
+/// `GET /v1/images/{image}`: for signed-in people and registrars only, because a photograph may show names.
 pub(crate) async fn image(
     State(core): State<Arc<Core>>,
     Path(image): Path<String>,
     caller: Result<SignedIn, Problem>,
+    headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let hash = image_hash(&image)?;
-    check_viewer(&caller?)?;
+    let caller = caller?;
+    if !photographs::is_registrar(&core, &headers).await? {
+        check_viewer(&caller)?;
+    }
     let bytes = find(&core, hash).await?;
     let bytes = bytes.ok_or_else(|| Problem::not_found("no node has this image yet"))?;
     // The media type is generic, so that browsers show the image only when a page draws it, and never run its content.

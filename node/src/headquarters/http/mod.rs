@@ -1,11 +1,13 @@
 //! The handlers of headquarters' routes. `crate::http` lists the routes with their limits.
 
+mod access_log;
 pub(crate) mod acts;
 pub(crate) mod calls;
 pub(crate) mod chairs;
 pub(crate) mod desk;
 pub(crate) mod images;
 pub(crate) mod lookups;
+pub(crate) mod photographs;
 pub(crate) mod preview;
 mod refused;
 pub(crate) mod room;

@@ -11,6 +11,7 @@ use caucus::{CountyId, UnitId};
 use export::Shown;
 use ledger::{Fault, Overlay, Release, Tables, View, as_if_each_decided};
 use note::b64;
+use proto::v1::GetEffectRequest;
 use receipt::leaf::Scope;
 use serde::Serialize;
 
@@ -90,12 +91,10 @@ impl Decision {
         };
         let scope =
             scope.map_err(|_| Problem::bad("this cannot be the id of a county or a unit"))?;
-        let with_named = query.get("named").map_or(Ok(false), |named| named.parse());
-        let with_named = with_named.map_err(|_| Problem::bad("`named` is true or false"))?;
         Ok(Self {
             release,
             scope,
-            with_named,
+            with_named: flag(query, "named")?,
         })
     }
 
@@ -109,16 +108,25 @@ impl Decision {
     }
 }
 
-/// `GET /v1/headquarters/effect?text=`
+fn flag(query: &BTreeMap<String, String>, name: &str) -> Result<bool, Problem> {
+    let flag = query.get(name).map_or(Ok(false), |value| value.parse());
+    flag.map_err(|_| Problem::bad(format!("`{name}` is true or false")))
+}
+
+/// `GET /v1/headquarters/effect?text=&named=&new=`
 pub(crate) async fn effect(
     State(core): State<Arc<Core>>,
     Query(query): Query<BTreeMap<String, String>>,
 ) -> Result<Response, Problem> {
-    let text = query.get("text").map_or("", String::as_str);
-    let leaf = effect::parse(text).map_err(Problem::bad)?;
+    let request = GetEffectRequest {
+        text: query.get("text").cloned().unwrap_or_default(),
+        with_named: flag(&query, "named")?,
+        is_new: flag(&query, "new")?,
+    };
+    let question = effect::Question::parse(&request).map_err(Problem::bad)?;
     // Another node may have recorded an act a moment ago. Without a leader, this node's state is the best there is.
     let _ = barrier::pass(&core).await;
-    let effect = effect::read(&core, ReadFor::Chair, leaf).await?;
+    let effect = effect::read(&core, ReadFor::Chair, question).await?;
     Ok(answer::json(StatusCode::OK, &effect))
 }
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use axum::extract::{FromRef, FromRequestParts};
 use axum::http::HeaderMap;
 use axum::http::request::Parts;
-use headquarters::Person;
+use headquarters::{KeyStanding, Person, SecretHash};
 
 use crate::Core;
 use crate::front::claim::session;
@@ -29,14 +29,31 @@ where
     }
 }
 
-/// The person of a request's session, if the session is still valid.
+/// The person of a request's session, if the session is still valid and her key was not revoked.
 pub(super) async fn person(
     core: &Arc<Core>,
     headers: &HeaderMap,
 ) -> Result<Option<Person>, Problem> {
-    let Some(session) = session(headers) else {
-        return Ok(None);
+    let found = match session(headers) {
+        Some(session) => with_key(core, session).await?,
+        None => None,
     };
-    let signed_in = work::read(core, move |work| work.signed_in(&session)).await?;
-    Ok(signed_in.map(|(person, _)| person))
+    let found = found.filter(|(_, key)| *key != KeyStanding::Revoked);
+    Ok(found.map(|(person, _)| person))
+}
+
+/// The person of a session, with the standing of her key.
+pub(super) async fn with_key(
+    core: &Arc<Core>,
+    session: SecretHash,
+) -> Result<Option<(Person, KeyStanding)>, Problem> {
+    let election = core.whoami.election.clone();
+    let reading = work::read(core, move |work| {
+        let Some((person, _)) = work.signed_in(&session)? else {
+            return Ok(None);
+        };
+        let key = work.key_standing(&election, person.number)?;
+        Ok(Some((person, key)))
+    });
+    Ok(reading.await?)
 }

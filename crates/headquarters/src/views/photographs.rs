@@ -1,0 +1,68 @@
+//! Every stored photograph with its precinct, for organisations that must keep them.
+
+use std::collections::BTreeSet;
+
+use ledger::{Fault, Tables};
+use serde::{Deserialize, Serialize};
+
+use crate::state::item::ItemContent;
+use crate::state::person::PersonNumber;
+use crate::state::rows::{ENDED, OPEN};
+use crate::view::Headquarters;
+
+/// A photograph as a record of the election. It has the numbers of cards, and no names.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct Photograph {
+    /// SHA-256 of its bytes, in base64.
+    pub hash: String,
+    /// Its precinct. None if nobody has placed it.
+    pub unit: Option<String>,
+    /// When it came into a queue, in Unix milliseconds. None if it only came with a report.
+    pub came: Option<u64>,
+    /// The people who have read it or ended its item.
+    pub readers: BTreeSet<PersonNumber>,
+}
+
+impl<T: Tables> Headquarters<'_, T> {
+    /// The stored photographs. One that shows the sheets of several precincts is listed for each.
+    pub fn photographs(&self) -> Result<Vec<Photograph>, Fault> {
+        let stored = self.images()?.into_iter().filter(|image| image.stored);
+        let stored: Vec<_> = stored.collect();
+        let hashes: BTreeSet<&String> = stored.iter().map(|image| &image.hash).collect();
+        let mut listed = Vec::new();
+        for item in self
+            .rows
+            .all(ENDED)?
+            .into_iter()
+            .chain(self.rows.all(OPEN)?)
+        {
+            let ItemContent::Photo { images, .. } = &item.matter else {
+                continue;
+            };
+            let readers = item.readings.iter().map(|reading| reading.by);
+            let readers = readers.chain(item.end.as_ref().and_then(|end| end.by));
+            let images = images.iter().filter(|image| hashes.contains(&image.hash));
+            listed.extend(images.map(|image| Photograph {
+                hash: image.hash.clone(),
+                unit: item.unit.clone(),
+                came: Some(item.came),
+                readers: readers.clone().collect(),
+            }));
+        }
+        let in_items: BTreeSet<String> = listed.iter().map(|it| it.hash.clone()).collect();
+        for image in stored.iter().filter(|it| !in_items.contains(&it.hash)) {
+            let unit = image
+                .from
+                .as_deref()
+                .and_then(|it| it.strip_prefix("unit "));
+            listed.push(Photograph {
+                hash: image.hash.clone(),
+                unit: unit.filter(|it| !it.is_empty()).map(str::to_owned),
+                came: None,
+                readers: BTreeSet::new(),
+            });
+        }
+        Ok(listed)
+    }
+}

@@ -1,0 +1,158 @@
+//! The warnings about work that is unfinished when publishers release, close or certify.
+
+use std::collections::BTreeSet;
+
+use caucus::{FindingCode, Ranking, listed};
+use export::canvass::PaperStates;
+use export::{Shown, Summary};
+use headquarters::{Headquarters, ItemKind, OpenItem};
+use ledger::{Fault, Tables};
+use proto::v1::Warning;
+use proto::warning::Code;
+use receipt::Leaf;
+use receipt::leaf::Scope;
+
+use super::warnings::{Warnings, warning};
+use super::{certified, count, name_of};
+
+/// How many precincts a warning names.
+const MOST_NAMED: usize = 10;
+
+impl<T: Tables> Warnings<'_, T> {
+    pub(super) fn of_open_work(&mut self) -> Result<(), Fault> {
+        let (night, closes) = (self.before, matches!(self.leaf, Leaf::Close(_)));
+        let certifies = certified(self.leaf).is_some();
+        if certifies {
+            self.of_certified_figures()?;
+        }
+        if certifies || !night.closed && (closes || self.ends_embargo()) {
+            let risk = match (certifies, closes) {
+                (true, _) => "the certified results lack them",
+                (false, true) => "a close is for good, and their reports will be marked as late",
+                (false, false) => "their rooms may still be voting",
+            };
+            let (missing, units) = (night.units.saturating_sub(night.reported), night.units);
+            let text = format!("{missing} of {units} precincts have not reported; {risk}");
+            self.add_count(Code::Unreported, missing, text);
+        }
+        if closes {
+            self.of_headquarters()?;
+        } else if self.ends_embargo() {
+            self.add_reviews(night.under_review);
+        }
+        let early = self.effect.early.iter();
+        let names = early.map(|it| format!("{} ({})", it.name, it.unit));
+        let text = "these reports came before the election opened, and they count";
+        self.add_first(Code::EarlyReports, names.collect(), text);
+        Ok(())
+    }
+
+    fn of_certified_figures(&mut self) -> Result<(), Fault> {
+        let mut doubted = BTreeSet::new();
+        for summary in Summary::of_contests(&self.view(), Shown::Everything)? {
+            let ranking = summary.ranking();
+            let units = ranking.iter().flat_map(Ranking::being_checked);
+            doubted.extend(units.map(|unit| unit.name.clone()));
+        }
+        let names = Vec::from_iter(doubted);
+        if !names.is_empty() {
+            let text = format!(
+                "the statement will name no leader, because the figures of {} cannot be right",
+                listed(&names, "and")
+            );
+            self.add_names(Code::NoLeader, names, text);
+        }
+        let mut papers = PaperStates::default();
+        papers.read(&self.view())?;
+        if let Some(paper) = papers.counts() {
+            let unchecked = paper.units.saturating_sub(paper.checked);
+            let text = format!("precincts that do not agree with their paper yet: {unchecked}");
+            self.add_count(Code::PaperUnchecked, unchecked, text);
+        }
+        let withheld = self.before.reported.saturating_sub(self.before.published);
+        let text = format!("precincts that are certified without being published: {withheld}");
+        self.add_count(Code::Withheld, withheld, text);
+        Ok(())
+    }
+
+    fn of_headquarters(&mut self) -> Result<(), Fault> {
+        let now = self.node.now.get().saturating_mul(1000);
+        let items = Headquarters::new(self.tables, now).open_items()?;
+        let open = |is_wanted: &dyn Fn(&OpenItem) -> bool| {
+            count(items.iter().filter(|it| is_wanted(it)).count())
+        };
+        // The queue also has the reviews that people have asked for.
+        let reviews = open(&|it| it.kind == ItemKind::Review);
+        self.add_reviews(self.before.under_review.max(reviews));
+        let text = "a report waits for reviewers, and does not count";
+        self.add_first(Code::RivalsWaiting, self.with_rivals()?, text);
+        let decisions = open(&|it| it.kind == ItemKind::Review && !it.read_by.is_empty());
+        let disputes = self.view().counts()?.disputed;
+        let [calls, photographs] =
+            [ItemKind::Call, ItemKind::Photo].map(|kind| open(&|it| it.kind == kind));
+        for (code, number, what) in [
+            (
+                Code::DecisionsWaiting,
+                decisions,
+                "decisions that wait for a second reviewer",
+            ),
+            (
+                Code::DisputesOpen,
+                disputes,
+                "precincts with an unanswered dispute",
+            ),
+            (Code::CallsOpen, calls, "open calls"),
+            (
+                Code::PhotographsOpen,
+                photographs,
+                "photographs that are not typed yet",
+            ),
+        ] {
+            self.add_count(code, number, format!("{what}: {number}"));
+        }
+        Ok(())
+    }
+
+    /// The names of the precincts whose chairs have sent other figures than those that count.
+    fn with_rivals(&self) -> Result<Vec<String>, Fault> {
+        let (view, roster) = (self.view(), self.view().shared_roster()?);
+        let open = view.open_questions()?.into_iter();
+        let differing = open.filter(|it| it.held_for.contains(&FindingCode::RivalDiffers));
+        let units = differing
+            .map(|it| it.unit.id)
+            .chain(view.uncounted_units()?);
+        let names = units.map(|id| name_of(roster.as_deref(), &Scope::Unit(id)));
+        Ok(names.collect())
+    }
+
+    fn add_reviews(&mut self, number: u64) {
+        let reported = self.before.reported;
+        let text = format!(
+            "under review: {number} of {reported} reported precincts; their figures may be wrong"
+        );
+        self.add_count(Code::UnderReview, number, text);
+    }
+
+    fn add_count(&mut self, code: Code, count: u64, text: String) {
+        let found = Warning {
+            count,
+            ..warning(code, text)
+        };
+        self.found.extend((count > 0).then_some(found));
+    }
+
+    /// Adds a warning that counts these precincts and names the first.
+    fn add_first(&mut self, code: Code, mut names: Vec<String>, text: &str) {
+        let number = names.len();
+        names.truncate(MOST_NAMED);
+        let more = number.saturating_sub(MOST_NAMED);
+        let more = (more > 0).then(|| format!(" and {more} more"));
+        let text = format!("{text}: {}{}", names.join(", "), more.unwrap_or_default());
+        let found = Warning {
+            count: count(number),
+            names,
+            ..warning(code, text)
+        };
+        self.found.extend((number > 0).then_some(found));
+    }
+}

@@ -1,0 +1,307 @@
+//! What a signer would not expect of an act. This is the only place that decides it: commands and desks translate the
+//! codes. `open_work.rs` has the warnings about unfinished work.
+
+use caucus::{Basis, Refusal, listed};
+use export::{Moment, Official};
+use ledger::{Fault, Release, Tables, View};
+use merkle::LeafIndex;
+use proto::v1::{ActEffect, NightState, Warning};
+use proto::warning::Code;
+use receipt::Leaf;
+use receipt::leaf::{Amendment, CertifiedTotals, Gate, Role, Scope};
+
+use super::{NodeFacts, certified, decision, name_of};
+use crate::figures::early;
+
+/// Most acts need two signers of one role.
+const PAIRED_ROLES: [Role; 5] = [
+    Role::Admin,
+    Role::Operator,
+    Role::Publisher,
+    Role::Registrar,
+    Role::Reviewer,
+];
+
+/// How far a signer's clock may be ahead of the node's without a warning.
+const CLOCK_SECONDS: u64 = 60;
+
+/// An act with its effect, and the warnings found so far.
+pub(super) struct Warnings<'w, T> {
+    pub(super) tables: &'w T,
+    pub(super) node: &'w NodeFacts<'w>,
+    pub(super) leaf: &'w Leaf,
+    /// The narrower scopes for which the same act is signed.
+    pub(super) named: &'w [Scope],
+    pub(super) effect: &'w ActEffect,
+    pub(super) before: &'w NightState,
+    pub(super) after: &'w NightState,
+    pub(super) found: Vec<Warning>,
+}
+
+impl<T: Tables> Warnings<'_, T> {
+    /// The warnings, the gravest first. An act that cannot be signed has only the one that says why, and a recorded
+    /// act only those about what stays.
+    pub(super) fn list(mut self, refusal: Option<&Refusal>) -> Result<Vec<Warning>, Fault> {
+        if !self.effect.recorded {
+            self.of_obstacles(refusal)?;
+            if !self.found.is_empty() {
+                return Ok(self.found);
+            }
+            self.of_times()?;
+            self.of_embargo()?;
+            self.of_results();
+            self.of_open_work()?;
+            self.of_keys();
+        }
+        self.of_what_stays();
+        Ok(self.found)
+    }
+
+    pub(super) const fn view(&self) -> View<'_, T> {
+        View::new(self.tables)
+    }
+
+    pub(super) fn add(&mut self, code: Code, text: impl Into<String>) {
+        self.found.push(warning(code, text));
+    }
+
+    pub(super) fn add_names(&mut self, code: Code, names: Vec<String>, text: impl Into<String>) {
+        let count = super::count(names.len());
+        self.found.push(Warning {
+            count,
+            names,
+            ..warning(code, text)
+        });
+    }
+
+    pub(super) const fn ends_embargo(&self) -> bool {
+        self.before.embargoed && !self.after.embargoed
+    }
+
+    fn of_obstacles(&mut self, refusal: Option<&Refusal>) -> Result<(), Fault> {
+        let view = View::new(self.tables);
+        let is_judged = view.has_safeguards()? || view.named_by(self.leaf)?.is_some();
+        if refusal == Some(&Refusal::Embargoed) {
+            self.add(Code::Embargoed, Refusal::Embargoed.to_string());
+        } else if is_judged && let Some(later) = self.overtaking()? {
+            self.found.push(self.later_leaf(Code::Overtaken, later)?);
+        } else if self.effect.totals_outdated {
+            let text = "the results have changed since the totals in the log";
+            self.add(Code::TotalsOutdated, text);
+        } else if let Some(refusal) = refusal {
+            let is_amendment = matches!(self.leaf, Leaf::Amend(_));
+            let code = if is_amendment {
+                Code::AmendmentRefused
+            } else {
+                Code::Refused
+            };
+            self.add(code, refusal.to_string());
+        } else if let Some(totals) = certified(self.leaf)
+            && has_test_votes(&view, &totals)?
+        {
+            let text = "the totals in the log include votes of the test line";
+            self.add(Code::TestLineVotes, text);
+        }
+        Ok(())
+    }
+
+    /// The newest leaf that has overtaken the act, or one of those that are signed with it.
+    fn overtaking(&self) -> Result<Option<LeafIndex>, Fault> {
+        let mut newest = self.view().overtaking(self.leaf)?;
+        if let Leaf::Publish(gate) = self.leaf {
+            for scope in self.named.iter().cloned() {
+                let act = Leaf::Publish(Gate {
+                    scope,
+                    ..gate.clone()
+                });
+                newest = newest.max(self.view().overtaking(&act)?);
+            }
+        }
+        Ok(newest)
+    }
+
+    /// A warning about a leaf that has followed the first signature.
+    fn later_leaf(&self, code: Code, index: LeafIndex) -> Result<Warning, Fault> {
+        let view = self.view();
+        let entry = view.leaf(index)?.unwrap_or_default();
+        let later = Leaf::parse_entry(&entry).ok().map(|(leaf, _)| leaf);
+        let unit = later.as_ref().and_then(Leaf::unit).cloned();
+        let roster = view.shared_roster()?;
+        let names = Vec::from_iter(unit.map(|id| name_of(roster.as_deref(), &Scope::Unit(id))));
+        let what = match (&later, names.first()) {
+            (_, Some(name)) => format!("{name} got a new record"),
+            (Some(Leaf::Publish(_)), _) => "these results were published".to_owned(),
+            (Some(Leaf::Manifest(_)), _) => "the log was recovered".to_owned(),
+            _ => "results were withheld".to_owned(),
+        };
+        let time = (self.node.recorded_at)(index).or(early::claimed(&view, index)?);
+        Ok(Warning {
+            names,
+            time: time.map_or(0, note::UnixSeconds::get),
+            ..warning(code, format!("{what} after this act was made"))
+        })
+    }
+
+    fn of_times(&mut self) -> Result<(), Fault> {
+        let view = View::new(self.tables);
+        if let Some((later, _)) = super::undone(&view, self.leaf, self.node.recorded_at)? {
+            self.found.push(self.later_leaf(Code::MayUndo, later)?);
+        }
+        let time = self.leaf.header().map_or(0, |it| it.time.get());
+        let is_ahead = time > self.node.now.get().saturating_add(CLOCK_SECONDS);
+        if is_ahead && matches!(self.leaf, Leaf::Publish(_)) && view.named_by(self.leaf)?.is_none()
+        {
+            let text = "the first signer's clock is ahead, so a hold might not cancel this act";
+            self.found.push(Warning {
+                time,
+                ..warning(Code::SignedAhead, text)
+            });
+        }
+        Ok(())
+    }
+
+    fn of_embargo(&mut self) -> Result<(), Fault> {
+        let view = View::new(self.tables);
+        if self.ends_embargo() {
+            let text =
+                "This ends the embargo. Every report becomes public and cannot be hidden again.";
+            self.add_names(Code::EndsEmbargo, self.staying(), text);
+            let planned = view.embargo()?;
+            let time = planned
+                .as_ref()
+                .and_then(Moment::of_local)
+                .map(Moment::unix);
+            if let Some((planned, time)) = planned.zip(time).filter(|it| self.node.now.get() < it.1)
+            {
+                let text = format!("the release is planned for {planned}");
+                self.found.push(Warning {
+                    time,
+                    ..warning(Code::BeforePlannedTime, text)
+                });
+            }
+        }
+        let derives_totals = matches!(self.leaf, Leaf::Hold(_) | Leaf::Close(_));
+        if self.after.embargoed && derives_totals && !view.has_safeguards()? {
+            let text = "this puts a public hash of the totals into the log; with few candidates and counties the totals can be guessed from it in spite of the embargo";
+            self.add(Code::TotalsGuessable, text);
+        }
+        Ok(())
+    }
+
+    fn of_results(&mut self) {
+        let (effect, before, after) = (self.effect, self.before, self.after);
+        if certified(self.leaf).is_some() && !before.closed {
+            let text = "the night is open, and certifying closes it for good";
+            self.add(Code::ClosesNight, text);
+        }
+        if !effect.broken_rules.is_empty() {
+            let rules = effect.broken_rules.join("; ");
+            let text = format!("the new figures break a rule: {rules}");
+            self.add_names(Code::BreaksRule, effect.broken_rules.clone(), text);
+        }
+        let whole = effect.leads.iter().filter(|lead| lead.area.is_empty());
+        for lead in whole.filter(|_| self.leaf.unit().is_some()) {
+            let [old, new] = [&lead.before, &lead.after].map(|names| match names.as_slice() {
+                [] => "no candidate".to_owned(),
+                names => listed(names, "and"),
+            });
+            let text = format!("this changes who leads: {new} instead of {old}");
+            self.add_names(Code::ChangesLeader, lead.after.clone(), text);
+        }
+        if before.certification == "certified" && after.certification == "corrected" {
+            let text = "the results are certified, and this marks them as corrected since";
+            self.add(Code::ChangesCertified, text);
+        }
+        let [old, new] = [before, after].map(|it| Official::parse(&it.official));
+        if decision(self.leaf).is_some() && old != new && new == Some(Official::Withheld) {
+            let text = "the results are certified, but the results page calls them unofficial while any are withheld";
+            self.add(Code::HidesCertified, text);
+        }
+        if let Leaf::Roster(change) = self.leaf
+            && let Amendment::Merge { from, into, .. } = &change.amendment
+            && let Some(unit) = effect.units.iter().find(|it| it.unit == into.as_str())
+            && unit.report_before > 0
+        {
+            let text =
+                format!("{into} has reported already, and its report will stand for {from} too");
+            self.add_names(Code::MergedAfterReport, vec![unit.name.clone()], text);
+        }
+    }
+
+    fn of_keys(&mut self) {
+        let (before, after) = (self.before, self.after);
+        let keys = |night: &NightState, role: Role| night.keys.get(role.as_str()).copied();
+        for role in PAIRED_ROLES {
+            if keys(after, role) < keys(before, role).min(Some(2)) {
+                let text =
+                    format!("fewer than two {role}s' keys will be left, and their acts need two");
+                self.add_names(Code::FewKeys, vec![role.to_string()], text);
+            }
+        }
+        let readers = [before, after].map(|night| keys(night, Role::Reader));
+        if after.embargoed && matches!(readers, [Some(1..), Some(0)]) {
+            let text = "no reader will be left, and the backup service needs one under the embargo";
+            self.add(Code::NoReader, text);
+        }
+        let others = &self.effect.other_keys;
+        if !others.is_empty() {
+            let ids = others.join(", ");
+            let text =
+                format!("the same place has the key {ids}, which stays valid beside the new one");
+            self.add_names(Code::OtherKeyStays, others.clone(), text);
+        }
+    }
+
+    fn of_what_stays(&mut self) {
+        let Some((_, release)) = decision(self.leaf) else {
+            return;
+        };
+        let (code, stays) = match release {
+            Release::Withheld => (Code::StaysPublic, "still public"),
+            Release::Released => (Code::StaysWithheld, "still withheld"),
+        };
+        let names = self.staying();
+        if !names.is_empty() {
+            let text = format!("{stays}, by name: {}", names.join(", "));
+            self.add_names(code, names, text);
+        }
+        if release == Release::Withheld && !self.after.embargoed && !self.effect.recorded {
+            let text = "a hold affects only the results page and the feeds; anybody can still read the figures in the log";
+            self.add(Code::HoldNotSecret, text);
+        }
+    }
+
+    /// The places that keep the opposite decision.
+    fn staying(&self) -> Vec<String> {
+        let is_signed = |scope: &str| self.effect.acts.iter().any(|act| act.scope == scope);
+        let staying = self.effect.exceptions.iter();
+        let staying = staying.filter(|it| !is_signed(&it.scope));
+        staying
+            .map(|it| format!("{} ({}, {} reported)", it.name, it.scope, it.reported))
+            .collect()
+    }
+}
+
+pub(super) fn warning(code: Code, text: impl Into<String>) -> Warning {
+    Warning {
+        code: code.as_str().to_owned(),
+        weight: code.weight().as_str().to_owned(),
+        text: text.into(),
+        ..Warning::default()
+    }
+}
+
+/// Whether current totals differ from the published sums, which leave out the test line.
+fn has_test_votes<T: Tables>(view: &View<'_, T>, named: &CertifiedTotals) -> Result<bool, Fault> {
+    let entry = view.leaf(named.index)?.unwrap_or_default();
+    let (Ok((Leaf::Totals(totals), _)), Some(counted)) = (
+        Leaf::parse_entry(&entry),
+        view.counted_results(Basis::Reported)?,
+    ) else {
+        return Ok(false);
+    };
+    Ok(totals.rows.iter().any(|row| {
+        let mut shown = counted.statewide.iter();
+        shown.any(|it| it.group == row.group && it.numbers != row.numbers)
+    }))
+}

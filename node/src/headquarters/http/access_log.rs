@@ -1,0 +1,99 @@
+//! Logs and counts who gets access to headquarters. A line has the number of a card and never a name, because the
+//! journal outlasts `tally headquarters forget`. The node that took the request writes it.
+
+use std::sync::Arc;
+
+use headquarters::{
+    Act, Answer, Command, Headquarters, NewSession, PersonNumber, Refusal, SecretHash, SignInWith,
+};
+use ledger::{Fault, Tables};
+use telemetry::DeskAccess;
+
+use crate::Core;
+use crate::headquarters::work;
+
+/// Logs a command if it signs in, admits, unlocks or dismisses. `caller` is the person whose session has sent it.
+pub(super) async fn record(
+    core: &Arc<Core>,
+    command: Command,
+    answer: &Answer,
+    caller: Option<PersonNumber>,
+) {
+    let Some(event) = event(&command, answer) else {
+        return;
+    };
+    let card = work::read(core, move |work| card(work, &command)).await;
+    let reason = match answer {
+        Answer::Refused(refusal) => Some(refusal.code()),
+        Answer::Done { .. } => None,
+    };
+    let is_supervised = !matches!(event, DeskAccess::SignedIn | DeskAccess::Refused);
+    write(
+        core,
+        event,
+        card.ok().flatten(),
+        reason,
+        caller.filter(|_| is_supervised),
+    );
+}
+
+/// Logs an event that no command follows.
+pub(super) fn write(
+    core: &Core,
+    event: DeskAccess,
+    card: Option<PersonNumber>,
+    reason: Option<&'static str>,
+    supervisor: Option<PersonNumber>,
+) {
+    let [card, supervisor] = [card, supervisor].map(|number| number.map(|it| it.0));
+    let what = match event {
+        DeskAccess::SignedIn => "a person signed in at headquarters",
+        DeskAccess::Refused => "a sign-in at headquarters was refused",
+        DeskAccess::Admitted => "a person without a card was admitted at headquarters",
+        DeskAccess::Unlocked => "a card of headquarters was unlocked",
+        DeskAccess::Dismissed => "a card of headquarters was taken out of use",
+    };
+    tracing::info!(card, reason, supervisor, "{what}");
+    core.metrics.desk_access.increment(event);
+}
+
+fn event(command: &Command, answer: &Answer) -> Option<DeskAccess> {
+    let signs_in = matches!(
+        command,
+        Command::SignIn { .. }
+            | Command::ProvenSignIn { .. }
+            | Command::ProvenTouch { .. }
+            | Command::Vouched { .. }
+    );
+    match (answer, command.session_act().map(|(_, act)| act)) {
+        (Answer::Refused(Refusal::Malformed { .. }), _) => None,
+        (Answer::Refused(_), _) => signs_in.then_some(DeskAccess::Refused),
+        (Answer::Done { .. }, Some(Act::Admit { .. })) => Some(DeskAccess::Admitted),
+        (Answer::Done { .. }, Some(Act::Unlock { .. })) => Some(DeskAccess::Unlocked),
+        (Answer::Done { .. }, Some(Act::Dismiss { .. })) => Some(DeskAccess::Dismissed),
+        (Answer::Done { .. }, _) => signs_in.then_some(DeskAccess::SignedIn),
+    }
+}
+
+/// The card that a command is about.
+fn card<T: Tables>(
+    work: &Headquarters<'_, T>,
+    command: &Command,
+) -> Result<Option<PersonNumber>, Fault> {
+    let holder = |key, card| Ok(work.holder_of(key, card)?.map(|it| it.number));
+    if let Command::SignIn { card, .. } = command {
+        return holder(None, card);
+    }
+    if let Command::Vouched { person, .. } = command {
+        return Ok(Some(*person));
+    }
+    match (NewSession::of(command), command.session_act()) {
+        (Some(new), _) => match &new.with {
+            SignInWith::Card { key, .. } => holder(Some(key), &SecretHash::of_card("")),
+            SignInWith::SecurityKey { person } => Ok(Some(*person)),
+        },
+        (None, Some((_, Act::Unlock { person } | Act::Dismiss { person }))) => Ok(Some(person)),
+        // An admitted person gets the next number.
+        (None, _) => Ok(work.people()?.iter().map(|it| it.number).max()),
+    }
+}

@@ -1,0 +1,52 @@
+//! The list of all photographs, for registrars who save them before the personal data is deleted.
+
+use std::sync::Arc;
+
+use axum::extract::State;
+use axum::http::{HeaderMap, StatusCode};
+use axum::response::Response;
+use ledger::Reach;
+use note::{SignedNote, VerifierKey};
+use receipt::leaf::Role;
+
+use super::signed_in::SignedIn;
+use crate::Core;
+use crate::front::problem::Problem;
+use crate::front::{answer, claim};
+use crate::headquarters::work;
+
+/// `GET /v1/headquarters/photographs`
+#[expect(
+    clippy::redundant_closure_for_method_calls,
+    reason = "a closure accepts any lifetime, but the path of a method only one"
+)]
+pub(crate) async fn list(
+    State(core): State<Arc<Core>>,
+    _inside_headquarters: SignedIn,
+    headers: HeaderMap,
+) -> Result<Response, Problem> {
+    if !is_registrar(&core, &headers).await? {
+        let sentence = "the list of photographs needs a request that a registrar has signed";
+        return Err(Problem::new(StatusCode::UNAUTHORIZED, sentence));
+    }
+    let photographs = work::read(&core, |work| work.photographs()).await?;
+    Ok(answer::json(StatusCode::OK, &photographs))
+}
+
+/// Whether a registrar's valid request to read came with a call.
+pub(super) async fn is_registrar(core: &Arc<Core>, headers: &HeaderMap) -> Result<bool, Problem> {
+    let request = claim::question(headers).and_then(|it| SignedNote::parse(it.as_bytes()).ok());
+    let Some(request) = request else {
+        return Ok(false);
+    };
+    let checking = core.read_for_caller(move |core, view| {
+        let [line] = request.signatures() else {
+            return Ok(false);
+        };
+        let keys = view.keys_named(Role::Registrar, line.name.as_str())?;
+        let is_signer = |key: &String| VerifierKey::parse(key).is_ok_and(|key| key.claims(line));
+        Ok(keys.iter().any(is_signer)
+            && view.reach_of(&request, core.clock.seconds())? == Some(Reach::Everything))
+    });
+    Ok(checking.await?)
+}

@@ -1,0 +1,144 @@
+//! The warnings that nodes send with the effect of an act. Nodes decide which apply; commands and desks only translate.
+
+/// What a client must do about a warning.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum Weight {
+    /// Show it.
+    Note,
+    /// Show it, and sign only if the person confirms.
+    Confirm,
+    /// Do not sign, whatever the person or `--yes` says.
+    Stop,
+}
+
+impl Weight {
+    /// Its name on the wire.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Note => "note",
+            Self::Confirm => "confirm",
+            Self::Stop => "stop",
+        }
+    }
+
+    /// The weight with this name. A person must confirm a warning whose weight is unknown.
+    pub fn parse(name: &str) -> Self {
+        let mut all = [Self::Note, Self::Stop].into_iter();
+        all.find(|it| it.as_str() == name).unwrap_or(Self::Confirm)
+    }
+}
+
+macro_rules! codes {
+    ($($(#[$doc:meta])* $code:ident = $name:literal, $weight:ident;)+) => {
+        /// What a warning is about. Later nodes may send other codes; a client then shows their text.
+        #[derive(Debug, Clone, Copy, PartialEq, Eq)]
+        #[non_exhaustive]
+        pub enum Code {
+            $($(#[$doc])* $code,)+
+        }
+
+        impl Code {
+            /// Every code.
+            pub const ALL: &'static [Self] = &[$(Self::$code,)+];
+
+            /// Its name on the wire. It never changes.
+            pub const fn as_str(self) -> &'static str {
+                match self { $(Self::$code => $name,)+ }
+            }
+
+            /// The weight with which this release sends it.
+            pub const fn weight(self) -> Weight {
+                match self { $(Self::$code => Weight::$weight,)+ }
+            }
+
+            /// The code with this name.
+            pub fn parse(name: &str) -> Option<Self> {
+                Self::ALL.iter().copied().find(|code| code.as_str() == name)
+            }
+        }
+    };
+}
+
+codes! {
+    /// A hold, a recovery or a record of the precinct in `names` was recorded at `time`, after the first signature.
+    Overtaken = "overtaken", Stop;
+    /// A certification names totals that are no longer current.
+    TotalsOutdated = "totals_outdated", Stop;
+    /// A part of the results cannot be published under an embargo.
+    Embargoed = "embargoed", Stop;
+    /// The election cannot be amended like this.
+    AmendmentRefused = "amendment_refused", Stop;
+    /// The totals that a certification names include votes of the test line.
+    TestLineVotes = "test_line_votes", Stop;
+    /// The nodes would refuse the act now.
+    Refused = "refused", Confirm;
+    /// The act would undo one that was recorded at `time`, after its first signature.
+    MayUndo = "may_undo", Confirm;
+    /// The act names no leaf, and its `time` lies ahead. Until then no hold or record would overtake it.
+    SignedAhead = "signed_ahead", Confirm;
+    /// The act ends the embargo. `names` are withheld from the pages, and become readable too.
+    EndsEmbargo = "ends_embargo", Confirm;
+    /// The release is planned for the later `time`.
+    BeforePlannedTime = "before_planned_time", Confirm;
+    /// A certification also closes the night.
+    ClosesNight = "closes_night", Confirm;
+    /// Without safeguards, the act's public hash may give away the totals.
+    TotalsGuessable = "totals_guessable", Confirm;
+    /// The new figures break the rules in `names`.
+    BreaksRule = "breaks_rule", Confirm;
+    /// The candidates in `names` lead afterwards, and did not before.
+    ChangesLeader = "changes_leader", Confirm;
+    /// The results will be marked as corrected since their certification.
+    ChangesCertified = "changes_certified", Confirm;
+    /// A hold makes certified results unofficial.
+    HidesCertified = "hides_certified", Confirm;
+    /// The precinct in `names` has reported before another is merged with it.
+    MergedAfterReport = "merged_after_report", Confirm;
+    /// The certified statement would name no leader, because the figures of `names` cannot be right.
+    NoLeader = "no_leader", Confirm;
+    /// `count` precincts were not checked against their paper.
+    PaperUnchecked = "paper_unchecked", Confirm;
+    /// `count` precincts have not reported.
+    Unreported = "unreported", Confirm;
+    /// `count` precincts are under review.
+    UnderReview = "under_review", Confirm;
+    /// `count` precincts are certified without being published.
+    Withheld = "withheld", Confirm;
+    /// `count` reports came before the election opened; the first are in `names`.
+    EarlyReports = "early_reports", Confirm;
+    /// `count` precincts have a report that waits for reviewers; the first are in `names`.
+    RivalsWaiting = "rivals_waiting", Confirm;
+    /// `count` decisions wait for a second reviewer.
+    DecisionsWaiting = "decisions_waiting", Confirm;
+    /// `count` precincts have an unanswered dispute.
+    DisputesOpen = "disputes_open", Confirm;
+    /// `count` calls are open at headquarters.
+    CallsOpen = "calls_open", Confirm;
+    /// `count` photographs are not typed yet.
+    PhotographsOpen = "photographs_open", Confirm;
+    /// The roles in `names` keep fewer than two keys.
+    FewKeys = "few_keys", Confirm;
+    /// No reader is left under the embargo.
+    NoReader = "no_reader", Confirm;
+    /// The keys with the ids in `names` stay valid beside the new one.
+    OtherKeyStays = "other_key_stays", Confirm;
+    /// The places in `names` were published by name, and stay public.
+    StaysPublic = "stays_public", Note;
+    /// The places in `names` were withheld by name, and stay withheld.
+    StaysWithheld = "stays_withheld", Note;
+    /// Without an embargo a hold keeps nothing secret.
+    HoldNotSecret = "hold_not_secret", Note;
+}
+
+impl crate::v1::Warning {
+    /// Whether it has this code.
+    pub fn is(&self, code: Code) -> bool {
+        self.code == code.as_str()
+    }
+
+    /// Whether a client must not sign.
+    pub fn stops(&self) -> bool {
+        Weight::parse(&self.weight) == Weight::Stop
+    }
+}

@@ -1,0 +1,90 @@
+//! Who gets access to headquarters is logged by card, and a session reads figures only while its key is in force.
+
+use client_core::chair;
+use client_core::clock::Clock as _;
+use client_core::random::SystemRandom;
+use desk_client::Session;
+use headquarters::{Act, PersonNumber, Queue, Role};
+use receipt::Leaf;
+use receipt::leaf::{Earlier, Revoke, Role as Place, StatedReason};
+use reqwest::{Certificate, StatusCode};
+use testkit::{Night, Scale};
+use tests::desks::{Headquarters, Person};
+use tests::metrics::metric;
+use tests::stage::{PATIENT_RAFT, Stage};
+
+const PEOPLE: [(&str, Role); 2] = [("Wqzx", Role::Operator), ("Jkvp", Role::Supervisor)];
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn nodes_log_and_count_sign_ins_by_card_and_without_names() {
+    let stage = Stage::open(2).await.unwrap();
+    let place = Headquarters::open(&stage.cluster, &PEOPLE).await.unwrap();
+    place.sign_in(1, "desk 1").await.unwrap();
+    let supervisor = place.sign_in(2, "desk 2").await.unwrap();
+    let (election, card) = (&stage.cluster.election, &place.cards[0].code);
+    let guess = Session::begin(&place.desks, election, card, "9999", "desk 3");
+    guess.await.unwrap_err();
+    let person = PersonNumber(1);
+    supervisor.act(Act::Unlock { person }).await.unwrap();
+
+    let (mut log, mut refused) = (String::new(), 0);
+    for ordinal in stage.cluster.ordinals() {
+        let file = stage.cluster.folder(ordinal).unwrap().join("node.log");
+        log += &std::fs::read_to_string(file).unwrap();
+        let name = "tally_desk_access_total{event=\"refused\"}";
+        refused += metric(&stage, ordinal, name).await.unwrap();
+    }
+    assert_eq!(refused, 1);
+    for (event, count) in [("signed in at", 2), ("was refused", 1), ("was unlocked", 1)] {
+        let lines = log.lines().filter(|line| line.contains(event));
+        let lines = lines.filter(|line| line.contains("card=") || line.contains("\"card\":"));
+        assert_eq!(lines.count(), count, "{event}: {log}");
+    }
+    assert!(PEOPLE.iter().all(|(name, _)| !log.contains(name)), "{log}");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn session_reads_under_an_embargo_only_while_its_key_is_in_force() {
+    let night = Night::generate(7, &Scale::units(2));
+    let stage = Stage::prepare_embargoed(night, Vec::new()).unwrap();
+    stage.configure(PATIENT_RAFT).unwrap();
+    let stage = stage.run().await.unwrap();
+    stage.report(0).await.unwrap();
+    let place = Headquarters::open(&stage.cluster, &PEOPLE).await.unwrap();
+    let operator = place.sign_in(1, "desk 1").await.unwrap();
+    assert_eq!(read(&stage, &operator).await, StatusCode::FORBIDDEN);
+    place.let_sign(&stage.cluster).await.unwrap();
+    assert_eq!(read(&stage, &operator).await, StatusCode::OK);
+
+    let election = &stage.cluster.election;
+    let revoke = Leaf::Revoke(Revoke {
+        header: chair::header(election, &mut SystemRandom, stage.desk.clock.unix()),
+        key: place.cards[0]
+            .signing_key(election)
+            .unwrap()
+            .verifier()
+            .into(),
+        earlier: Earlier::Stand,
+        reason: StatedReason::parse("has left").unwrap(),
+    });
+    let registrars = stage.people(Place::Registrar).unwrap();
+    let signers = [&registrars[0], &registrars[1]];
+    let revoked = stage.act(&revoke, &signers).await.unwrap();
+    revoked.receipted().unwrap();
+    assert_eq!(read(&stage, &operator).await, StatusCode::FORBIDDEN);
+    operator.next(Queue::Photos).await.unwrap_err();
+}
+
+/// Asks the leader for the figures of the first unit.
+async fn read(stage: &Stage, person: &Person) -> StatusCode {
+    let authority = std::fs::read(&stage.cluster.written.authority).unwrap();
+    let client = reqwest::Client::builder()
+        .tls_certs_only([Certificate::from_pem(&authority).unwrap()])
+        .build()
+        .unwrap();
+    let leader = usize::try_from(stage.cluster.leader().await.unwrap()).unwrap();
+    let node = &stage.cluster.made.plan.nodes[leader - 1].api;
+    let url = format!("https://{node}/v1/units/{}", stage.unit(0).unwrap().0);
+    let asking = client.get(url).bearer_auth(person.token());
+    asking.send().await.unwrap().status()
+}
