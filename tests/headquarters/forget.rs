@@ -151,6 +151,18 @@ async fn nothing_is_deleted_while_the_election_is_open(stage: &Stage) {
     assert!(is_everywhere(stage));
 }
 
+fn has_photographs_by_precinct(stage: &Stage, records: &Path) {
+    let unit = stage.unit(0).unwrap().0.to_string();
+    let list = fs::read_to_string(records.join("photographs.csv")).unwrap();
+    for (place, number) in [(unit.as_str(), 1), ("no precinct", 2)] {
+        let mut files = Vec::new();
+        files_below(&records.join(place), &mut files);
+        assert_eq!(files.len(), 1, "{list}");
+        assert_eq!(fs::read(&files[0]).unwrap(), picture(number));
+        assert!(list.contains(&sha256(&picture(number)).to_hex()), "{list}");
+    }
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn personal_data_leaves_every_disk_also_of_a_node_that_was_down() {
     let stage = Stage::open(4).await.unwrap();
@@ -175,9 +187,16 @@ async fn personal_data_leaves_every_disk_also_of_a_node_that_was_down() {
     .await;
     closed.done().unwrap();
     let begun = Instant::now();
-    let words = ["headquarters", "forget", "--wait", "30"];
+    let records = stage.folder().join("records");
+    let saving = ["--save-photographs", records.to_str().unwrap()];
+    let words = [
+        ["headquarters", "forget", "--wait", "30"].as_slice(),
+        &saving,
+    ]
+    .concat();
     let forgotten = tally(&stage, "registrar", &words).await.done().unwrap();
     let took = begun.elapsed();
+    has_photographs_by_precinct(&stage, &records);
     assert_eq!(
         forgotten.list("missing"),
         [format!("n{down}")],

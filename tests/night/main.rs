@@ -15,3 +15,5 @@ mod keys;
 mod laptop;
 #[cfg(test)]
 mod recovery;
+#[cfg(test)]
+mod safeguards;

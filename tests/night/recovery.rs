@@ -4,6 +4,8 @@
 use std::path::Path;
 use std::time::Duration;
 
+use caucus::{Cell, ColumnId, GroupId};
+use client_core::sheet::Sheet;
 use serde_json::Value;
 use testkit::{Night, Scale};
 use tests::cluster::beside_this_program;
@@ -12,6 +14,7 @@ use tests::process::NodeProcess;
 use tests::stage::Stage;
 
 use crate::laptop::{Laptop, keys};
+use crate::safeguards::sign;
 
 /// Number of reports before and after the copy was made.
 const COPIED: usize = 4;
@@ -263,4 +266,70 @@ async fn recovery_from_a_backup_keeps_the_embargo() {
         (&read["units_reported"], &read["embargoed"]),
         (&COPIED.into(), &true.into())
     );
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn recovery_restores_an_added_candidate_and_publishes_nothing() {
+    let mut night = Night::of(testkit::Contest::Count, 7, &Scale::units(6));
+    night.rules = night.rules.with_safeguards();
+    let stage = Stage::prepare_night_of(night, 3).unwrap();
+    let stage = stage.run().await.unwrap();
+    let (folders, laptop) = (Folders::of(&stage), laptop(&stage));
+    for n in 0..COPIED {
+        stage.report(n).await.unwrap();
+    }
+    laptop.json(&["log", "archive", &folders.copy], 0);
+    let amend = ["election", "amend", "--add-candidate", "best=Bo Best"];
+    sign(
+        &laptop,
+        "authority",
+        &[&amend[..], &["--reason", "late"]].concat(),
+        0,
+    );
+    let (path, key) = crate::laptop::sheet(&stage, COPIED, stage.folder());
+    let (unit, worksheet) = stage.unit(COPIED).unwrap();
+    let votes = ColumnId::parse("votes").unwrap();
+    let added = Cell::of(votes, &GroupId::parse("best").unwrap());
+    let sheet = Sheet::of(&unit, &worksheet.with([(added, 3)]));
+    std::fs::write(&path, serde_json::to_string(&sheet).unwrap()).unwrap();
+    let (path, key) = (path.to_str().unwrap(), key.to_str().unwrap());
+    laptop.json(&["submit", path, "--key", key, "--yes"], 0);
+    sign(
+        &laptop,
+        "publisher",
+        &["publish", "--all", "--reason", "time"],
+        0,
+    );
+    sign(&laptop, "publisher", &["close", "--reason", "done"], 0);
+    sign(&laptop, "publisher", &["certify"], 0);
+    for ordinal in stage.cluster.ordinals() {
+        stage.cluster.kill(ordinal).await.unwrap();
+    }
+
+    let (nodes, _running) = new_nodes(&laptop, &folders);
+    let there = ["--bundle", &folders.bundle, "--nodes", &nodes];
+    let admin = &keys(&stage, "admin")[0];
+    let start = ["recover", "start", "--from", &folders.copy, "--key", admin];
+    let started = recovered(&laptop, &[&start[..], &there].concat()).await;
+    assert_eq!(started["amendments"], 1, "{started}");
+    let outbox = laptop.outbox.to_str().unwrap();
+    let refill = [
+        "recover",
+        "refill",
+        "--receipts",
+        outbox,
+        "--out",
+        &folders.again,
+    ];
+    let refilled = laptop.json(&[&refill[..], &there].concat(), 4);
+    assert_eq!(refilled["not_sent"], serde_json::json!([]), "{refilled}");
+    let listed = refilled["sign_again"].to_string();
+    assert!(
+        listed.contains("publish of all") && listed.contains("the certification"),
+        "{listed}"
+    );
+    let all = laptop.json(&["results", "--unreleased", "--nodes", &nodes], 0);
+    assert_eq!(all["units_reported"], COPIED + 1, "{all}");
+    let public = laptop.json(&["results", "--nodes", &nodes], 0);
+    assert_eq!(public["units_published"], 0, "{public}");
 }

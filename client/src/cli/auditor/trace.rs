@@ -91,6 +91,9 @@ impl Trace {
         let election = opened.as_ref().map(|opened| opened.election.as_ref());
         let checked = check(&found, election, wire.head.as_ref());
         if let Some(folder) = &self.save {
+            if self.reader.reads_secrets(&self.remote.network).await {
+                files::make_private_folder(folder)?;
+            }
             save(folder, &wire, &found)?;
             output.say(&format!("saved in {}", folder.display()));
         }

@@ -61,6 +61,8 @@ struct Renaming {
 }
 
 impl Act for AmendElection {
+    const READS_FIGURES: bool = false;
+
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         let mut edits = self.edits(session.rules(), session.election.latest().roster())?;
         for Renaming { old, new } in &self.rename_precinct {

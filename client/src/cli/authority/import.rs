@@ -22,6 +22,7 @@ use self::contests::ContestFile;
 use self::precincts::PrecinctOptions;
 pub(crate) use self::written::ImportResult;
 use super::embargo::{EmbargoOptions, Offer, Opening};
+use super::safeguards::{self, SafeguardOptions};
 use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, args, files, names, warn};
 
 /// The election has no name and no vouchers yet, so its size is checked with the defaults of `tally election new`.
@@ -53,8 +54,8 @@ of the paper. Its columns are `contest` (an id or a name), `name` (optional) and
 blank cell repeats the contest above it. For a question write `Yes/No` as the candidate. In place
 of `contests`, LIST may have a column with a contest's name, and `x` or `yes` where it is asked.
 
-Without --yes the command also chooses --canary, --order given and, where ballots are cast,
---blank-ballots and --write-ins. With --yes it adds only what the options say.
+Without --yes the command also chooses --safeguards, --canary, --order given and, where ballots are
+cast, --blank-ballots and --write-ins. With --yes it adds only what the options say.
 
 Examples:
   tally election import precincts.xlsx
@@ -97,6 +98,8 @@ pub(crate) struct ListOptions {
     #[command(flatten)]
     pub(crate) embargo: EmbargoOptions,
     #[command(flatten)]
+    safeguards: SafeguardOptions,
+    #[command(flatten)]
     ballot: BallotOptions,
     #[command(flatten)]
     precincts: PrecinctOptions,
@@ -120,6 +123,9 @@ impl ImportPrecincts {
             .options
             .with_embargo(made.rules, offer, &opening, output)?;
         opening.say_embargo(output, &made.rules);
+        if let Some(advice) = safeguards::advice(&made.rules) {
+            output.say(&advice);
+        }
         made.write(&self.out).inspect_err(|_| folder.clear())?;
         let contests = self.options.contests.as_deref();
         made.tell(output, &self.list, contests, &self.out)
@@ -148,7 +154,9 @@ impl ListOptions {
 
     /// Whether no option but `--yes` was given.
     pub(crate) fn is_empty(&self) -> bool {
-        !self.needs_list() && self.embargo == EmbargoOptions::default()
+        !self.needs_list()
+            && self.embargo == EmbargoOptions::default()
+            && self.safeguards == SafeguardOptions::default()
     }
 
     /// Whether an option was given that cannot be applied to a rule file.
@@ -156,6 +164,7 @@ impl ListOptions {
         let others = Self {
             yes: self.yes,
             embargo: self.embargo.clone(),
+            safeguards: self.safeguards,
             ..Self::default()
         };
         *self != others
@@ -193,6 +202,7 @@ impl ListOptions {
             None => self.rules(night, defaults, output)?,
         };
         let rules = self.with_telephone(rules, output)?;
+        let rules = safeguards::set(rules, defaults == Defaults::Recommended);
         if rules.has_contests() {
             roster = import::with_canary_sheet(&roster, &rules)
                 .map_err(|why| Failure::new(Exit::Usage, "cannot add the canary").why(why))?;
@@ -270,7 +280,7 @@ impl ListOptions {
         })
     }
 
-    /// The rules with the planned time and the embargo.
+    /// The rules with the planned time, the embargo and the options about safeguards.
     pub(crate) fn with_embargo(
         &self,
         rules: Rules,
@@ -287,6 +297,6 @@ impl ListOptions {
                 "this election has NO embargo, unlike the earlier one: --keep-ids keeps only the ids; to have one, begin again with --embargo",
             );
         }
-        Ok(rules)
+        Ok(self.safeguards.apply(rules))
     }
 }

@@ -10,6 +10,7 @@ pub(crate) mod import;
 mod manifest;
 pub(crate) mod plan;
 mod promote;
+pub(crate) mod safeguards;
 mod sheets;
 mod signing;
 
@@ -89,7 +90,7 @@ pub(crate) struct NewElection {
         long,
         value_name = "FILE",
         requires = "out",
-        conflicts_with_all = ["development", "seed", "live", "listed", "roster", "releases", "rules", "telephone", "first_results", "embargo", "no_embargo", "opens", "closes", "time_zone"]
+        conflicts_with_all = ["development", "seed", "live", "listed", "roster", "releases", "rules", "telephone", "first_results", "embargo", "no_embargo", "safeguards", "no_safeguards", "opens", "closes", "time_zone"]
     )]
     plan: Option<PathBuf>,
     /// The folder for the unsigned manifest and its files; it must be empty or not exist yet.
@@ -130,6 +131,8 @@ pub(crate) struct NewElection {
     telephone: Option<Telephone>,
     #[command(flatten)]
     embargo: embargo::EmbargoOptions,
+    #[command(flatten)]
+    safeguards: safeguards::SafeguardOptions,
     /// An outside witness: the manifest names it, and the nodes ask it to cosign. Repeat it for each.
     #[arg(long = "witness", value_name = "ID URL VKEY", value_parser = witness)]
     witnesses: Vec<WitnessPlan>,
@@ -237,6 +240,9 @@ impl NewElection {
         if let Some(file) = &self.rules {
             files::say_how_kept(output, file, &plan.rules.to_string())?;
         }
+        if let Some(advice) = safeguards::advice(&plan.rules) {
+            output.say(&advice);
+        }
         let progress = Progress::start(
             output,
             "making the keys of",
@@ -270,7 +276,9 @@ impl NewElection {
             None => rules,
         };
         let opening = embargo::Opening::new(Some(opens), self.calendar.local_zone());
-        let rules = self.embargo.apply(rules, &opening, None)?;
+        let rules = self
+            .embargo
+            .apply(self.safeguards.apply(rules), &opening, None)?;
         let roster = match (&self.releases, &self.roster) {
             (Some(folder), _) => {
                 let places = Places::read(folder, &rules)
@@ -431,6 +439,7 @@ impl ShowElection {
             .with("candidates", contests::candidates(latest.rules()));
         facts = contests::with_contests(facts, latest.rules(), latest.roster())
             .with_any("embargo", embargo::in_words(latest.rules()))
+            .with("safeguards", latest.rules().has_safeguards())
             .with_any("amended", edits.collect::<Vec<_>>())
             .with("units", latest.roster().unit_count())
             .with_each("versions", versions.collect());

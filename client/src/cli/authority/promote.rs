@@ -14,6 +14,7 @@ use receipt::{ElectionKind, Version};
 use serde::Deserialize;
 
 use super::embargo::{self, EmbargoOptions, Opening};
+use super::safeguards::{self, SafeguardOptions};
 use crate::cli::shared::calendar::Calendar;
 use crate::cli::shared::time::{WrittenTime, hours_in_words};
 use crate::cli::shared::{
@@ -59,6 +60,8 @@ pub(crate) struct PromoteRehearsal {
     vouchers: u8,
     #[command(flatten)]
     embargo: EmbargoOptions,
+    #[command(flatten)]
+    safeguards: SafeguardOptions,
 }
 
 /// The addresses in a node's configuration.
@@ -129,12 +132,16 @@ impl PromoteRehearsal {
         let (opens, closes) = (self.opens.resolve(&zone)?, self.closes.resolve(&zone)?);
         output.say(&hours_in_words(opens, closes, &self.opens.zone_or(&zone)));
         let opening = Opening::new(Some(opens), zone);
+        let rules = self.safeguards.apply(latest.rules().clone());
+        if let Some(advice) = safeguards::advice(&rules) {
+            output.say(&advice);
+        }
         Ok(ceremony::Plan {
             election: self.election.clone(),
             origin: self.origin.clone(),
             kind: ElectionKind::Live,
             roster: latest.roster().clone(),
-            rules: self.embargo.apply(latest.rules().clone(), &opening, None)?,
+            rules: self.embargo.apply(rules, &opening, None)?,
             nodes: nodes(&self.rehearsal, latest)?,
             opens,
             closes,

@@ -9,6 +9,8 @@ use client_core::disk::Directory;
 use client_core::outbox::{Entry, EntryName, Outbox, State};
 use client_core::shell;
 use note::SignedNote;
+use proto::v1::Warning;
+use proto::warning::Code;
 use receipt::Leaf;
 use serde::Serialize;
 
@@ -16,7 +18,7 @@ use crate::cli::on_network;
 use crate::cli::shared::send::{self, SendResult};
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, OutboxFolder, Outcome, Output, Patience, ReadKeyFlag, Remote,
-    describe, effect, files, trust, warn,
+    describe, effect, files, trust, warn, warnings,
 };
 
 /// List the saved reports and acts, send those without a receipt, copy them.
@@ -48,7 +50,7 @@ pub(crate) struct ListOutbox {
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Holds are sent first, then all others in the order of signing. The command asks before it sends an
-act that would undo a later one, such as a publication from before a hold.
+act that would undo a later one. A publication from before a hold must be signed again.
 
 Examples:
   tally outbox send
@@ -192,13 +194,12 @@ impl Send {
         let (mut all, mut acts) = (Vec::new(), Vec::new());
         for (name, note) in in_order(open) {
             let leaf = Leaf::parse(&note).ok();
-            let sent = if self
-                .is_wanted(output, &client, &name, leaf.as_ref())
+            let sent = match self
+                .objection(output, &client, &name, leaf.as_ref())
                 .await?
             {
-                send::deliver(&outbox, &client, &name, &note, self.patience).await?
-            } else {
-                held_back(&outbox, &name, &note)
+                None => send::deliver(&outbox, &client, &name, &note, self.patience).await?,
+                Some(exit) => held_back(output, &outbox, (&name, &note), exit),
             };
             output.say(&format!("{name}: {}", sent.words));
             let is_act =
@@ -211,22 +212,42 @@ impl Send {
         Ok(worst(&all))
     }
 
-    /// Warns of an act that later acts have overtaken, and asks whether to send it.
-    async fn is_wanted(
+    /// The exit if an act is not to be sent, because of what was recorded since its signing. Its signers have read all
+    /// other warnings.
+    async fn objection(
         &self,
         output: Output,
         client: &Client,
         name: &EntryName,
         leaf: Option<&Leaf>,
-    ) -> Outcome<bool> {
-        let Some(leaf) = leaf else { return Ok(true) };
-        let Some(why) = effect::overtaken(client.connections(), leaf).await else {
-            return Ok(true);
+    ) -> Outcome<Option<Exit>> {
+        let Some(leaf) = leaf.filter(|it| !matches!(it, Leaf::Submission(_) | Leaf::Attest(_)))
+        else {
+            return Ok(None);
         };
-        let says = describe::says(leaf, client.election()).join("\n");
-        output.say(&says);
+        // The nodes' own refusal is saved with the note.
+        let answer = effect::fetch(client.connections(), &leaf.text()).await;
+        let answer = answer
+            .filter(|it| it.refusal.is_empty())
+            .unwrap_or_default();
+        let replaces = matches!(leaf, Leaf::Enrol(enrol) if enrol.replaces.is_some());
+        let is_new = |it: &&Warning| {
+            it.stops() || it.is(Code::MayUndo) || replaces && it.is(Code::OtherKeyStays)
+        };
+        let why = match answer.warnings.iter().find(is_new) {
+            Some(warning) => warnings::words(warning),
+            None if effect::lacks_warnings(&answer) && answer.undoes > 0 => {
+                "it would undo an act that was recorded after it was made".to_owned()
+            }
+            None => return Ok(None),
+        };
+        output.say(&describe::says(leaf, client.election()).join("\n"));
         warn(&format!("{name}: {why}"));
-        Ok(self.yes || output.ask("Send it all the same?")?)
+        if warnings::stop(&answer).is_some() {
+            return Ok(Some(Exit::Refused));
+        }
+        let is_wanted = self.yes || output.ask("Send it all the same?")?;
+        Ok((!is_wanted).then_some(Exit::Interrupted))
     }
 }
 
@@ -247,11 +268,22 @@ fn in_order(entries: Vec<Entry>) -> Vec<(EntryName, SignedNote)> {
     notes
 }
 
-fn held_back(outbox: &Outbox<Directory>, name: &EntryName, note: &SignedNote) -> SendResult {
+fn held_back(
+    output: Output,
+    outbox: &Outbox<Directory>,
+    (name, note): (&EntryName, &SignedNote),
+    exit: Exit,
+) -> SendResult {
     let file = shell::path(outbox.disk().path().join(format!("{name}.note")));
+    let was_not_asked = exit == Exit::Interrupted && !output.can_ask();
+    let or_send = if was_not_asked {
+        ", or send it with --yes"
+    } else {
+        ""
+    };
     SendResult {
-        words: format!("Not sent. Delete {file} if it is outdated, or send it with --yes."),
-        exit: Exit::Interrupted,
+        words: format!("Not sent. Delete {file} if it is outdated{or_send}."),
+        exit,
         ..SendResult::kept(outbox, name, note)
     }
 }

@@ -9,7 +9,7 @@ use client_core::answer::Head;
 use client_core::outbox::State;
 use client_core::shell;
 use merkle::LeafHash;
-use note::{SignedNote, SignerKey};
+use note::{SignedNote, SignerKey, VerifierKey};
 use receipt::leaf::{Channel, Evidence, Figures, Submission};
 use receipt::{Election, Leaf, VoucherCode};
 use serde_json::{Value, json};
@@ -21,7 +21,7 @@ use crate::cli::shared::prompts::{self, Terminal};
 use crate::cli::shared::send::{self, SendResult};
 use crate::cli::shared::{
     Exit, Failure, Outcome, Output, Signers, SigningSession, current_report, describe, evidence,
-    remarks, signers,
+    remarks, signers, warn,
 };
 
 /// The flags for signing and sending a report; `submit` and `correct` share them.
@@ -43,6 +43,8 @@ pub(crate) struct SigningFlags {
 pub(crate) struct ReportSession {
     pub(crate) session: SigningSession,
     pub(crate) unit: Unit,
+    /// Whether a report would wait for reviewers instead of counting at once.
+    is_settled: bool,
     channel: Option<Channel>,
     voucher: Option<VoucherCode>,
     evidence: Vec<Evidence>,
@@ -79,7 +81,12 @@ impl ReportSession {
             }
             (Some(_), None) => (sheet_file::unit_to_ask(&session, unit).await?, None),
         };
+        let is_settled = match session.reached() {
+            Some(connections) => current_report::is_settled(connections, &unit.id).await,
+            None => false,
+        };
         Ok(ReportSession {
+            is_settled,
             evidence: evidence::of_files(&photos)?,
             session,
             unit,
@@ -156,7 +163,8 @@ impl ReportSession {
             if refused && !self.signs_like(&note) {
                 continue;
             }
-            if matches!(entry.state, State::Receipted { .. }) && self.has_no_report().await {
+            let is_receipted = matches!(entry.state, State::Receipted { .. });
+            if is_receipted && !self.is_settled && self.has_no_report().await {
                 continue;
             }
             let figures = &submission.figures;
@@ -277,6 +285,12 @@ impl ReportSession {
         for finding in &findings {
             output.say(&format!("  {}", remarks::finding_line(finding)));
         }
+        if self.is_settled {
+            warn(
+                "this precinct's figures are confirmed, or the results are certified: your report gets a receipt, \
+                 but changes no figure unless reviewers at headquarters decide so",
+            );
+        }
         let question = if grave {
             "Send it anyway? Headquarters will see the same remarks.".to_owned()
         } else {
@@ -295,7 +309,7 @@ impl ReportSession {
 
     /// Asks whether to send a rival report again as a correction of the current one.
     pub(crate) fn wants_correction(&self, sent: &SendResult, head: Head) -> Outcome<bool> {
-        if !self.session.output.can_ask() {
+        if self.is_settled || !self.session.output.can_ask() {
             return Ok(false);
         }
         self.session.output.say(&sent.words);
@@ -348,8 +362,11 @@ async fn chairs_unit(session: &SigningSession) -> Outcome<Unit> {
         [key] => {
             let slot = signers::slot_of(&session.election, key.verifier().name().as_str());
             match slot {
-                Some((id, _)) => session.unit(&id).await.ok_or_else(|| of_no_unit(key)),
-                None => Err(of_no_unit(key)),
+                Some((id, _)) => session
+                    .unit(&id)
+                    .await
+                    .ok_or_else(|| of_no_unit(key.verifier())),
+                None => Err(of_no_unit(key.verifier())),
             }
         }
         _ => Err(
@@ -374,11 +391,11 @@ pub(crate) fn unit_of(key: &SignerKey, election: &Election) -> Outcome<Unit> {
     let name = key.verifier().name().as_str();
     let slot = signers::slot_of(election, name);
     let unit = slot.and_then(|(unit, _)| election.latest().roster().unit(&unit));
-    unit.cloned().ok_or_else(|| of_no_unit(key))
+    unit.cloned().ok_or_else(|| of_no_unit(key.verifier()))
 }
 
-fn of_no_unit(key: &SignerKey) -> Failure {
-    let name = key.verifier().name().as_str();
+fn of_no_unit(key: &VerifierKey) -> Failure {
+    let name = key.name().as_str();
     Failure::new(
         Exit::Usage,
         "this key does not report for a unit of this election",

@@ -8,7 +8,7 @@ use note::UnixSeconds;
 use proto::v1;
 use receipt::ElectionKind;
 
-use crate::cli::shared::{Exit, Failure, Outcome, SigningSession, warn};
+use crate::cli::shared::{Outcome, SigningSession, warn};
 
 /// Goes on if the election is open by the nodes' clocks, if no node answers, or if the person insists.
 pub(super) async fn check(session: &SigningSession) -> Outcome<()> {
@@ -30,11 +30,10 @@ pub(super) async fn check(session: &SigningSession) -> Outcome<()> {
     if options.yes || options.dry_run || session.output.ask("Send a real report now?")? {
         return Ok(());
     }
-    Err(Failure::new(
-        Exit::Interrupted,
+    Err(session.output.declined(
         "the election has not opened; nothing was sent",
-    )
-    .now("to practise, use --dry-run or the chair's page; to send the real result now, add --yes"))
+        "to practise, use --dry-run or the chair's page; to send the real result now, add --yes",
+    ))
 }
 
 /// Asks all nodes only if the first that answers says so, because an unreachable node must not delay a timely report.

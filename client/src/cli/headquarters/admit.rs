@@ -136,9 +136,7 @@ fn enrolment(session: &SigningSession, offer: Offer) -> Outcome<Option<Enrolment
 
 /// The new keys that a majority of the nodes agrees on. Warns about the others and skips them.
 async fn offered(desks: &Desks, session: &SigningSession) -> Outcome<Vec<Offer>> {
-    let registrar = session.keys.first();
-    let registrar =
-        registrar.ok_or_else(|| Failure::new(Exit::Usage, "no registrar's key was given"))?;
+    let registrar = session.first_key()?;
     // An empty list changes nothing; its signature proves that a registrar asks.
     let asked = notes_of(&session.election, &[], registrar)
         .or_fail(Exit::Usage, "this cannot be signed")?;

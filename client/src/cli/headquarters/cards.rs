@@ -240,7 +240,9 @@ impl StaffCards {
             quiet: true,
             ..output
         };
-        let session = options.open(quiet, registrars).await?;
+        let session = options
+            .open(quiet, registrars.into_iter().map(Into::into).collect())
+            .await?;
         let mut enrolments = Vec::with_capacity(cards.len());
         for card in cards {
             let Some(key) = card.signing_key(&session.election) else {

@@ -12,9 +12,8 @@ use receipt::leaf::{CertifiedTotals, Close, DerivedTotals, TotalsRow};
 use crate::cli::auditor::canvass;
 use crate::cli::auditor::results::{self, Snapshot};
 use crate::cli::shared::args::LARGEST;
-use crate::cli::shared::settle::close_first;
 use crate::cli::shared::{
-    Act, Exit, Failure, Outcome, SigningSession, current_report, effect, trust, warn,
+    Act, Exit, Failure, Outcome, SigningSession, current_report, effect, trust, warn, warnings,
 };
 
 /// Certify the results; two publishers sign.
@@ -22,7 +21,7 @@ use crate::cli::shared::{
 #[command(after_help = "\
 The results page, the files and `tally results` then show \"certified\" and the date. If a figure, a
 name, the roster or a withdrawal changes later, they show \"corrected since\" until the new results
-are certified.
+are certified. With safeguards, a later report counts only if two reviewers decide so.
 
 Close the night first: `tally close` writes the totals into the log. This command shows their
 figures, also to the second publisher. If the night is still open, certifying closes it for good,
@@ -176,19 +175,6 @@ async fn show(
             "only the candidates' totals were compared with the log, because no node answered about the rest",
         ),
     }
-    let progress = results::progress(&results);
-    let (missing, review) = (progress.not_reported, progress.under_review);
-    if missing > 0 || review > 0 {
-        warn(&format!(
-            "precincts not reported: {missing}; under review: {review}"
-        ));
-    }
-    if results.units_disputed > 0 {
-        warn(&format!(
-            "precincts with an unanswered dispute: {}",
-            results.units_disputed
-        ));
-    }
     session.aloud().say(&contests);
     match canvass::fetch(connections, false).await {
         Ok(canvass) if canvass.has_paper => session.aloud().say(&canvass::two_lines(&canvass)),
@@ -219,23 +205,14 @@ async fn contests(
         {
             return Err(close_first(CHANGED));
         }
-        warn_of_no_leader(part, &results);
         shown.push(Snapshot::from(results).words(false));
     }
     Ok(shown.join("\n\n"))
 }
 
-/// The statement has the headline at the time of the certification. A later review does not change it.
-fn warn_of_no_leader(part: &Rules, results: &v1::ResultsSnapshot) {
-    let ranking = results.summary.as_ref().and_then(|it| it.ranking.as_ref());
-    if let Some(ranking) = ranking.filter(|it| !it.being_checked.is_empty()) {
-        let name = part.contest().map_or_else(|| part.title(), |it| &it.name);
-        warn(&format!(
-            "the statement will name no leader of `{name}`, because the figures of {} cannot be right; \
-             let reviewers settle them first",
-            caucus::listed(&ranking.being_checked, "and")
-        ));
-    }
+/// The failure if there are no current totals to certify.
+fn close_first(what: &str) -> Failure {
+    Failure::new(Exit::Usage, what).now(warnings::CLOSE_FIRST)
 }
 
 /// Whether a row of the totals has the result that is shown. Its other numbers include the test line.

@@ -49,6 +49,8 @@ pub(crate) struct Enrol {
 }
 
 impl Act for Enrol {
+    const READS_FIGURES: bool = false;
+
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         let place = match (self.unit, self.slot, self.role) {
             (Some(unit), Some(slot), _) => Place::Slot { unit, slot },

@@ -6,12 +6,14 @@ use std::time::{Duration, Instant};
 
 use clap::Args;
 use desk_client::Desks;
+use dialoguer::Input;
 use headquarters::{DeskRequest, Forget as Says, parse_signed_text, signed_text};
 use note::b64;
 use receipt::Election;
 
-use super::{half_signed, not_done, sign_or_save};
-use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, Signers, warn};
+use super::{half_signed, not_done, photographs, sign_or_save};
+use crate::cli::shared::output::counted;
+use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, Signers, SigningSession, warn};
 
 /// The pause between two checks of what the nodes have deleted.
 const PAUSE: Duration = Duration::from_millis(500);
@@ -24,11 +26,15 @@ messages and all photographs: from the nodes' state, snapshots, logs and folders
 is not changed; it has only the hashes of photographs. The cluster refuses while the election is
 open (`tally close`) or a dispute has no answer.
 
+Some organisations must keep the photographs of sheets for a year. So the command first offers to
+save them. With --yes it saves them only if you give --save-photographs.
+
 All cards of headquarters end, and sign nothing any more; key files still do. A node that is down
 deletes the data when it is back: see that with --check. At the end the command lists the copies
 that people may have made; delete them yourself.
 
 Examples:
+  tally headquarters forget --key registrar-1.key --save-photographs records --dry-run
   tally headquarters forget --key registrar-1.key --key registrar-2.key
   tally headquarters forget --key registrar-1.key --sign-only forget.note     # at one machine
   tally headquarters forget --key registrar-2.key --note forget.note          # at another")]
@@ -40,6 +46,9 @@ pub(crate) struct Forget {
     /// Only show which nodes have carried out the last deletion. It signs nothing.
     #[arg(long, conflicts_with = "note")]
     check: bool,
+    /// First save the photographs into this folder, by precinct. With --dry-run that is all it does.
+    #[arg(long, value_name = "DIR", conflicts_with = "check")]
+    save_photographs: Option<PathBuf>,
     #[command(flatten)]
     signers: Signers,
 }
@@ -57,11 +66,12 @@ impl Forget {
         let Self {
             note,
             check,
+            save_photographs,
             signers,
         } = *self;
         let wait = Duration::from_secs(signers.options.patience.wait);
         let desks = signers.options.remote.network.desks()?;
-        let session = signers.open(output).await?;
+        let session = signers.open_locked(output).await?;
         let done = deletions(&desks).await;
         if check {
             return match done? {
@@ -76,6 +86,10 @@ impl Forget {
             }
             None => (request_after(done?, &session.election), Vec::new()),
         };
+        if !session.options.dry_run {
+            refuse_if_open(&desks).await?;
+        }
+        offer_to_save(&session, &desks, save_photographs).await?;
         let time = parse_signed_text::<Says>(&text).map_or(0, |says| says.time);
         warn(if time > 1 {
             "the data was deleted before; this deletes what came since, and ends the cards made since. \
@@ -97,6 +111,72 @@ impl Forget {
     }
 }
 
+/// Fails with the reason for which the nodes would refuse, before anybody types a passphrase.
+async fn refuse_if_open(desks: &Desks) -> Outcome<()> {
+    let shown = desks.each().await;
+    let reasons: Option<Vec<String>> = shown.into_iter().map(|desk| desk.still_open).collect();
+    match reasons.and_then(|mut all| all.pop()) {
+        Some(why) => Err(Failure::new(Exit::Refused, "nothing was deleted").why(why)),
+        None => Ok(()),
+    }
+}
+
+/// Saves the photographs into the given folder, or into one that a person names.
+async fn offer_to_save(
+    session: &SigningSession,
+    desks: &Desks,
+    given: Option<PathBuf>,
+) -> Outcome<()> {
+    let (output, options) = (session.output, &session.options);
+    let question =
+        "Some organisations must keep the photographs of sheets. Save them by precinct first?";
+    let folder = match given {
+        Some(folder) => folder,
+        None if !options.yes && !options.dry_run && output.ask_with_default(question, true)? => {
+            let asking = Input::<String>::new().with_prompt("Into which folder");
+            asking
+                .default("photographs".to_owned())
+                .interact_text()?
+                .into()
+        }
+        None => {
+            warn(
+                "the photographs are deleted too, and this command has not saved them; --save-photographs DIR does",
+            );
+            return Ok(());
+        }
+    };
+    let saved = counted(
+        photographs::save(session, desks, &folder).await?,
+        "photograph",
+    );
+    let folder = folder.display();
+    session.aloud().say(&format!(
+        "saved {saved} in `{folder}`, which only you can open; they may show names"
+    ));
+    Ok(())
+}
+
+/// The places that may still have the data, with the machines that are no longer nodes.
+fn copies(election: &Election) -> Vec<String> {
+    let current = &election.latest().manifest().nodes;
+    let earlier = election
+        .versions()
+        .iter()
+        .take_while(|it| it.hash() != election.latest().hash());
+    let replaced = earlier
+        .flat_map(|it| &it.manifest().nodes)
+        .filter(|it| !current.contains(it));
+    let replaced: BTreeSet<String> = replaced.map(|node| node.id.to_string()).collect();
+    let disk =
+        |id| format!("the disk of the replaced machine {id}, which deletes nothing by itself");
+    COPIES
+        .map(str::to_owned)
+        .into_iter()
+        .chain(replaced.iter().map(disk))
+        .collect()
+}
+
 /// Prints which nodes have carried out the deletion with this number.
 async fn report(
     output: Output,
@@ -115,7 +195,7 @@ async fn report(
     let facts = Facts::default()
         .with("deleted", deleted)
         .with("missing", missing)
-        .with("copies", COPIES);
+        .with("copies", copies(election));
     output.facts("tally.headquarters-forgotten/v1", headline, &facts)
 }
 

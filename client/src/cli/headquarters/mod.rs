@@ -13,6 +13,7 @@ mod forget;
 pub(crate) mod hotline;
 pub(crate) mod key;
 mod mailbox;
+mod photographs;
 pub(crate) mod publish;
 pub(crate) mod recount;
 mod restore;
@@ -117,7 +118,7 @@ fn sign_or_save(
         return Ok(None);
     }
     let mut signatures = before;
-    signatures.extend(session.keys.iter().map(|key| key.sign(text)));
+    signatures.extend(session.signatures(text)?);
     let note =
         SignedNote::assemble(text, signatures).or_fail(Exit::Usage, "this cannot be signed")?;
     let Some(file) = &session.options.sign_only else {

@@ -74,6 +74,8 @@ struct ScopeArgs {
 }
 
 impl Act for Publish {
+    const READS_FIGURES: bool = false;
+
     fn named_scopes(&self) -> NamedScopes {
         if self.lift_holds {
             NamedScopes::Follow
@@ -88,6 +90,8 @@ impl Act for Publish {
 }
 
 impl Act for Hold {
+    const READS_FIGURES: bool = false;
+
     fn named_scopes(&self) -> NamedScopes {
         NamedScopes::Follow
     }

@@ -10,13 +10,16 @@ use crate::cli::shared::current_report::{self, CurrentReport};
 use crate::cli::shared::leaf_name::{FoundLeaf, LeafName, leaf_name};
 use crate::cli::shared::{Act, Exit, Failure, Outcome, ReasonFlag, SigningSession, warn};
 
-/// Decide about a unit under review; one reviewer signs, two if its figures are published.
+/// Decide about a unit under review; one or two reviewers sign.
 #[derive(Debug, Args)]
 #[command(
     group = ArgGroup::new("decision").required(true).args(["accept", "take", "ask", "hold"]),
     after_help = "\
 The command first fetches and shows the current report, and the decision names it. If the unit's
 figures change before the decision arrives, it is refused as stale.
+
+Two reviewers sign if the figures are published. With safeguards, two also sign if the figures were
+ever published, or the election has an embargo or a certification.
 
   --accept  settles findings for the current figures; `tally trace UNIT` shows their codes
   --take    the figures of another report or record become the unit's

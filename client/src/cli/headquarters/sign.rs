@@ -6,6 +6,7 @@ use clap::Args;
 use client_core::text_repair::as_written;
 use headquarters::{ScanRelease, Signable as _};
 use note::SignedNote;
+use proto::v1::GetEffectRequest;
 use receipt::Leaf;
 use receipt::leaf::Amendment;
 
@@ -63,11 +64,11 @@ impl SignNote {
             cards: self.cards,
             options: self.options,
         };
-        let session = signers.open(output).await?;
+        let mut session = signers.open_locked(output).await?;
         let mut exit = Exit::Done;
         for acts in &notes {
             // If one note is refused, continue with the others: a stolen key must be revoked.
-            let ended = add_hand(&session, acts).await?;
+            let ended = add_hand(&mut session, acts).await?;
             exit = if exit == Exit::Done { ended } else { exit };
             // If a unit was not added, the keys that follow could go to another unit with its id.
             let adds_unit = matches!(&acts.first.leaf, Leaf::Roster(it) if matches!(it.amendment, Amendment::Add(_)));
@@ -130,7 +131,7 @@ fn split(bytes: &[u8]) -> Vec<Vec<u8>> {
     notes
 }
 
-async fn add_hand(session: &SigningSession, acts: &Acts) -> Outcome {
+async fn add_hand(session: &mut SigningSession, acts: &Acts) -> Outcome {
     let (election, leaf) = (&session.election, &acts.first.leaf);
     let is_ours = |act: &PendingAct| act.leaf.is_of(election.id(), election.genesis());
     if !acts.all().all(is_ours) {
@@ -143,12 +144,22 @@ async fn add_hand(session: &SigningSession, acts: &Acts) -> Outcome {
     let names: Vec<&str> = before.map(|line| line.name.as_str()).collect();
     let signed = format!("signed so far by {}", names.join(" and "));
     session.output.say(&signed);
+    if !matches!(
+        leaf,
+        Leaf::Publish(_) | Leaf::Hold(_) | Leaf::Amend(_) | Leaf::Enrol(_)
+    ) {
+        session.unlock_reader().await?;
+    }
     certify::show_certified(session, leaf).await?;
     let question = if session.keys.is_empty() {
         "Send it unchanged?"
     } else {
         "Sign and send it?"
     };
-    let effect = session.effect_of(leaf).await;
+    let request = GetEffectRequest {
+        with_named: !acts.named.is_empty(),
+        ..GetEffectRequest::default()
+    };
+    let effect = session.effect_to_sign(leaf, request).await?;
     session.settle(question, acts, effect.as_ref()).await
 }

@@ -16,13 +16,14 @@ use admin::members::checkup::{self, Check, Verdict};
 use admin::members::phones::phones;
 use clap::Args;
 use client_core::bundle;
-use client_core::clock::{Clock as _, SystemClock};
+use client_core::clock::{Clock as _, SystemClock, timestamp};
 use client_core::connection::{BadAddress, Connections, NodeAddress};
+use note::UnixSeconds;
 use serde_json::{Value, json};
 
 use super::status::{ended, restartable_in_words};
 use crate::cli::shared::args::Network;
-use crate::cli::shared::{Outcome, Output, effect, without_nulls};
+use crate::cli::shared::{Outcome, Output, effect, warnings, without_nulls};
 
 /// Check the cluster, explain how to fix problems, and say which node may be restarted now.
 #[derive(Debug, Args)]
@@ -123,12 +124,24 @@ impl Checkup {
 
 /// A warning if reports came before the election opened.
 async fn early_reports(connections: &Connections) -> Option<Check> {
-    let state = effect::fetch(connections, "").await?;
-    Some(Check {
+    const MOST_NAMED: usize = 10;
+    let early = effect::fetch(connections, "").await?.early;
+    let first = early.iter().take(MOST_NAMED).map(|report| {
+        let time = timestamp(UnixSeconds::new(report.time));
+        format!("{} ({}) at {time}", report.name, report.unit)
+    });
+    let more = early.len().saturating_sub(MOST_NAMED);
+    let named: Vec<String> = first
+        .chain((more > 0).then(|| format!("and {more} more")))
+        .collect();
+    (!early.is_empty()).then(|| Check {
         check: "early_reports",
         verdict: Verdict::Warning,
-        says: effect::early(&state.early)?,
-        mend: Some(effect::EARLY_REMEDY),
+        says: format!(
+            "these reports came before the election opened, and they count: {}",
+            named.join(", ")
+        ),
+        mend: Some(warnings::EARLY_REMEDY),
     })
 }
 

@@ -12,6 +12,7 @@
 mod list;
 mod manifest;
 mod rebuild;
+mod refill;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -19,22 +20,19 @@ use std::sync::Arc;
 use admin::cluster;
 use auditor::log::folder::BUNDLE;
 use clap::{Args, Subcommand};
-use client_core::Client;
 use client_core::bundle;
 use client_core::clock::SystemClock;
-use client_core::retry::Delivery;
 use desk_client::images_of;
 use merkle::LeafIndex;
-use note::SignedNote;
 use receipt::{BundledManifest, Election, Fingerprint};
 use serde_json::json;
 
 use super::administrator::Administrator;
 use crate::cli::auditor::log;
 use crate::cli::on_network;
-use crate::cli::shared::args::{Patience, Remote, Trust};
+use crate::cli::shared::args::{Remote, Trust};
 use crate::cli::shared::trust::VerifiedElection;
-use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, files, trust};
+use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, effect, trust, warn};
 pub(crate) use list::{CopySummary, HandedIn};
 
 /// Continue from a copy of the log after a majority of the nodes was lost for good.
@@ -45,14 +43,15 @@ pub(crate) enum RecoverCommand {
     Manifest(manifest::Manifest),
     Start(Start),
     Retire(Retire),
-    Refill(Refill),
+    Refill(refill::Refill),
 }
 
 /// Start new, empty nodes with the recovered leaves and the manifest version that names them.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 The bundle must have the recovering version, signed by the authority. Every new node must run. If
-the command is interrupted, run it again; it continues where it stopped.
+the command is interrupted, run it again; it continues where it stopped. Amendments that the bundle
+has and the copy lacks come into force again before any report.
 
 Example:
   tally recover start --from copy --bundle bundle --fingerprint CODE \\
@@ -73,28 +72,6 @@ pub(crate) struct Start {
 Example:
   tally recover retire --bundle bundle --nodes 10.0.0.3:7100 --ca ca.crt")]
 pub(crate) struct Retire {
-    #[command(flatten)]
-    remote: Remote,
-}
-
-/// Send reports and acts again that receipts prove to be lost, in their original order.
-#[derive(Debug, Args)]
-#[command(after_help = "\
-They are sent with the same bytes, before the cluster accepts new reports. If one is already in
-the log, it only gets a new receipt. Old receipts are not changed. Then the command sends the
-signed reports in the outboxes that never got a receipt (`*.note`), also unchanged.
-
-Example:
-  tally recover refill --receipts outbox campaign-a --bundle bundle --out again")]
-pub(crate) struct Refill {
-    /// Receipts, or folders with receipts (`*.receipt`) and with signed reports that have none (`*.note`).
-    #[arg(long, value_name = "PATH", num_args = 1.., required = true)]
-    receipts: Vec<PathBuf>,
-    /// The folder for the new receipts.
-    #[arg(long, value_name = "DIR")]
-    out: PathBuf,
-    #[command(flatten)]
-    patience: Patience,
     #[command(flatten)]
     remote: Remote,
 }
@@ -130,6 +107,17 @@ impl Start {
             .await
             .or_fail(Exit::Unhealthy, "the log was not recovered")
             .now("fix the problem and run this command again; it continues where it stopped")?;
+        let mut amendments = 0_usize;
+        for receipt in opened.bundle.lost_amendments(&opened.election) {
+            match effect::fetch(&connections, &receipt.leaf().text()).await {
+                Some(it) if it.recorded => amendments = amendments.saturating_add(1),
+                answer => warn(&format!(
+                    "the amendment in leaf {} of the old log is not in force again, so `tally recover refill` sends it: {}",
+                    receipt.index(),
+                    answer.map_or_else(|| "no node says why".to_owned(), |it| it.refusal)
+                )),
+            }
+        }
         // The photographs that are named by reports in the log.
         let photographs = images_of(&leaves).len();
         let (origin, leaves, nodes) = (&manifest.origin, leaves.len(), manifest.nodes.len());
@@ -138,12 +126,16 @@ impl Start {
             "leaves": leaves,
             "nodes": nodes,
             "photographs": photographs,
+            "amendments": amendments,
         });
         output.result("tally.recovered/v1", &started, || {
             let headquarters = HEADQUARTERS.replace("{photographs}", &photographs.to_string());
+            let restored = (amendments > 0)
+                .then(|| format!("lost amendments that are in force again: {amendments}\n"));
+            let restored = restored.unwrap_or_default();
             format!(
                 "{origin} continues from {leaves} leaves on {nodes} nodes; send lost reports \
-                 again with `tally recover refill`\n{headquarters}"
+                 again with `tally recover refill`\n{restored}{headquarters}"
             )
         })
     }
@@ -196,71 +188,6 @@ impl Retire {
             done.chain(open).collect::<Vec<_>>().join("\n")
         })?;
         Ok(Exit::NoAnswer.unless(not_reached.is_empty()))
-    }
-}
-
-impl Refill {
-    async fn refill(self, output: Output) -> Outcome {
-        files::make_folder(&self.out)?;
-        let (opened, connections, _) =
-            trust::open_for_sending(output, &self.remote, &self.out).await?;
-        let connections = connections.ok_or_else(|| {
-            Failure::new(Exit::Usage, "no nodes were given").now("give --nodes and --ca")
-        })?;
-        let client = Client::new(connections, Arc::clone(&opened.election))
-            .with_schedule(self.patience.schedule());
-        let (mut sent, mut not_sent) = (0_usize, Vec::new());
-        for (name, note) in self.notes(&opened, output)? {
-            match again(&client, &note, &self.out).await? {
-                None => sent = sent.saturating_add(1),
-                Some(why) => not_sent.push(format!("{name}: {why}")),
-            }
-        }
-        let refilled = json!({ "sent": sent, "not_sent": not_sent });
-        output.result("tally.refilled/v1", &refilled, || {
-            let sent = format!("{sent} notes are in the log again");
-            [[sent].as_slice(), &not_sent].concat().join("\n")
-        })?;
-        Ok(Exit::Refused.unless(not_sent.is_empty()))
-    }
-}
-
-impl Refill {
-    /// The notes to send again, in order: first those that receipts prove to be lost, then those without a receipt.
-    fn notes(
-        &self,
-        opened: &VerifiedElection,
-        output: Output,
-    ) -> Outcome<Vec<(String, SignedNote)>> {
-        let receipts = list::handed_in(&self.receipts, &opened.election, output)?;
-        let mut notes: Vec<(String, SignedNote)> = receipts
-            .values()
-            .filter(|receipt| receipt.lost().is_some())
-            .filter_map(|receipt| {
-                // Totals are calculated again by the nodes, so only signed notes are sent.
-                let note = SignedNote::parse(receipt.entry()).ok()?;
-                Some((format!("leaf {} of the old log", receipt.index()), note))
-            })
-            .collect();
-        for (file, note) in list::waiting_notes(&self.receipts)? {
-            notes.push((format!("`{}`", file.display()), note));
-        }
-        Ok(notes)
-    }
-}
-
-/// Sends a note again and saves its receipt. Returns the reason if there is no receipt.
-async fn again(client: &Client, note: &SignedNote, out: &Path) -> Outcome<Option<String>> {
-    match client.submit_signed(note).await {
-        Delivery::Receipted(again) => {
-            let file = out.join(format!("{}.receipt", again.receipt.code()));
-            std::fs::write(&file, again.receipt.to_bytes()).or_unwritable(&file)?;
-            Ok(None)
-        }
-        Delivery::Refused { refusal, .. } => Ok(Some(refusal.message)),
-        Delivery::NotYet(_) => Ok(Some(
-            "no receipt in time; run this command again".to_owned(),
-        )),
     }
 }
 

@@ -1,18 +1,22 @@
 //! A command that signs one act: its flags, the leaf that it makes, and the question before signing.
 
 use clap::{Args, Command};
-use proto::v1::{ActEffect, Exception};
+use merkle::{Hash, LeafHash};
+use proto::v1::{ActEffect, GetEffectRequest};
 use receipt::Leaf;
 use receipt::leaf::{Gate, Scope};
 
 use super::settle::{Acts, PendingAct};
-use super::{Outcome, Output, Signers, SigningSession, effect};
+use super::{Outcome, Output, Signers, SigningSession, effect, warnings};
 use crate::cli::on_network;
 
 /// The parts that differ between acts.
 pub(crate) trait Act: Args {
     /// The question before signing.
     const QUESTION: &'static str = "Sign and send this?";
+
+    /// Whether making or previewing the act reads figures. Under an embargo that needs the first key's passphrase.
+    const READS_FIGURES: bool = true;
 
     /// What becomes of counties and units that an earlier publish or hold has named.
     fn named_scopes(&self) -> NamedScopes {
@@ -56,57 +60,85 @@ impl<A: Act> SignedAct<A> {
     /// Opens the election, shows the leaf, asks, signs, sends, and prints the outcome.
     pub(crate) fn run(self, output: Output) -> Outcome {
         on_network(async {
-            let session = self.signers.open(output).await?;
+            let mut session = self.signers.open_locked(output).await?;
+            if A::READS_FIGURES {
+                session.unlock_reader().await?;
+            }
             let scopes = self.act.named_scopes();
             let leaf = self.act.leaf(&session).await?;
             session.hands(&leaf, &[])?;
-            // The log has no act that is later than this new one. A slow clock on this machine would suggest one.
-            let effect = session.effect_of(&leaf).await;
-            let effect = effect.map(|it| ActEffect { undoes: 0, ..it });
-            let exceptions = effect.as_ref().map_or(&[][..], |it| &it.exceptions);
-            let named = if follow(&session, scopes, exceptions)? {
-                by_name(&session, &leaf, exceptions)
-            } else {
-                Vec::new()
+            let request = |with_named| GetEffectRequest {
+                with_named,
+                is_new: true,
+                ..GetEffectRequest::default()
             };
-            let first = leaf.into();
-            let acts = Acts { first, named };
-            session.settle(A::QUESTION, &acts, effect.as_ref()).await
+            let mut with_named = scopes == NamedScopes::Follow;
+            let mut answer = session.effect_to_sign(&leaf, request(with_named)).await?;
+            if scopes == NamedScopes::Offer && wants_named(&session, answer.as_ref())? {
+                with_named = true;
+                answer = session.effect_to_sign(&leaf, request(true)).await?;
+            }
+            let acts = acts(&session, leaf, answer.as_ref(), with_named);
+            session.settle(A::QUESTION, &acts, answer.as_ref()).await
         })
     }
 }
 
-fn follow(
+/// Asks whether to publish what was withheld by name too.
+fn wants_named(session: &SigningSession, answer: Option<&ActEffect>) -> Outcome<bool> {
+    let answer = answer.filter(|it| it.refusal.is_empty() && warnings::stop(it).is_none());
+    let exceptions = answer.iter().flat_map(|it| &it.exceptions);
+    let names: Vec<String> = exceptions.map(effect::exception).collect();
+    if session.options.yes || session.options.dry_run || names.is_empty() {
+        return Ok(false);
+    }
+    let question = format!("Withheld by name: {}. Publish these too?", names.join(", "));
+    session.output.ask(&question)
+}
+
+/// The acts that the nodes have listed. Each names the leaf that its effect was computed with.
+fn acts(
     session: &SigningSession,
-    scopes: NamedScopes,
-    exceptions: &[Exception],
-) -> Outcome<bool> {
-    let asks = !session.options.yes && !session.options.dry_run && !exceptions.is_empty();
-    match scopes {
-        NamedScopes::Offer if asks => {
-            let names: Vec<String> = exceptions.iter().map(effect::exception).collect();
-            let question = format!("Withheld by name: {}. Publish these too?", names.join(", "));
-            session.output.ask(&question)
+    leaf: Leaf,
+    answer: Option<&ActEffect>,
+    with_named: bool,
+) -> Acts {
+    let scopes: Vec<&String> = match answer {
+        Some(old) if with_named && effect::lacks_warnings(old) => {
+            old.exceptions.iter().map(|it| &it.scope).collect()
         }
-        NamedScopes::Stay | NamedScopes::Offer => Ok(false),
-        NamedScopes::Follow => Ok(true),
+        Some(answer) => answer.acts.iter().skip(1).map(|it| &it.scope).collect(),
+        None => Vec::new(),
+    };
+    let seen = answer.and_then(|it| Hash::from_hex(&it.acts.first()?.leaf));
+    // Nothing overtakes the other acts, so they keep a random id.
+    let is_decision = effect::gate(&leaf).is_some()
+        || matches!(
+            leaf,
+            Leaf::Review(_) | Leaf::Void(_) | Leaf::Recanvass(_) | Leaf::Recount(_)
+        );
+    let pending = |leaf: Leaf| match seen.filter(|_| is_decision) {
+        Some(seen) => PendingAct::from(leaf.naming(&LeafHash::from_hash(seen))),
+        None => leaf.into(),
+    };
+    let named = scopes.into_iter().filter(|_| with_named);
+    let named = named.filter_map(|scope| by_name(session, &leaf, scope));
+    Acts {
+        named: named.map(pending).collect(),
+        first: pending(leaf),
     }
 }
 
-/// The same publish or hold for each of these scopes.
-fn by_name(session: &SigningSession, leaf: &Leaf, exceptions: &[Exception]) -> Vec<PendingAct> {
-    let act = |exception: &Exception| {
-        let gate = Gate {
-            header: session.header(),
-            scope: Scope::parse(&exception.scope).filter(|scope| *scope != Scope::All)?,
-            reason: effect::gate(leaf)?.reason.clone(),
-        };
-        Some(if matches!(leaf, Leaf::Hold(_)) {
-            Leaf::Hold(gate)
-        } else {
-            Leaf::Publish(gate)
-        })
+/// The same publish or hold for a narrower scope.
+fn by_name(session: &SigningSession, leaf: &Leaf, scope: &str) -> Option<Leaf> {
+    let gate = Gate {
+        header: session.header(),
+        scope: Scope::parse(scope).filter(|scope| *scope != Scope::All)?,
+        reason: effect::gate(leaf)?.reason.clone(),
     };
-    let acts = exceptions.iter().filter_map(act);
-    acts.map(PendingAct::from).collect()
+    Some(if matches!(leaf, Leaf::Hold(_)) {
+        Leaf::Hold(gate)
+    } else {
+        Leaf::Publish(gate)
+    })
 }

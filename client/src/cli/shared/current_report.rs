@@ -19,7 +19,7 @@ pub(crate) struct CurrentReport {
     pub(crate) seq: u64,
     /// `received`, `verified` or `held`.
     pub(crate) word: String,
-    /// Whether the publishers have released its figures. A review then needs two signatures.
+    /// Whether the publishers have released its figures.
     pub(crate) released: bool,
     /// The open findings, which a review would settle.
     pub(crate) open: Vec<v1::Finding>,
@@ -82,6 +82,13 @@ pub(crate) async fn unit(connections: &Connections, id: &UnitId) -> Option<Unit>
         ));
     }
     Some(unit)
+}
+
+/// Whether a node says that a report for this unit would wait for reviewers.
+pub(crate) async fn is_settled(connections: &Connections, id: &UnitId) -> bool {
+    trace(connections, id, true)
+        .await
+        .is_ok_and(|it| it.settled)
 }
 
 async fn trace(
@@ -172,7 +179,7 @@ impl CurrentReport {
             lines.push(row("open", &finding.for_headquarters));
         }
         if self.released {
-            lines.push(row("published", "yes: a review needs two reviewers"));
+            lines.push(row("published", "yes"));
         }
         lines.join("\n")
     }

@@ -1,6 +1,8 @@
 //! Reads and writes the files that are named on the command line.
 
+use std::fs::Permissions;
 use std::io::{Read as _, Write as _};
+use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
 use caucus::LineError;
@@ -124,6 +126,37 @@ impl<'p> Room<'p> {
 pub(crate) fn make_folder(path: &Path) -> Outcome<()> {
     std::fs::create_dir_all(path)
         .or_fail(Exit::Failed, format!("cannot create `{}`", path.display()))
+}
+
+/// Creates a folder unless it exists, and lets only its owner open it.
+pub(crate) fn make_private_folder(path: &Path) -> Outcome<()> {
+    make_folder(path)?;
+    std::fs::set_permissions(path, Permissions::from_mode(0o700)).or_unwritable(path)
+}
+
+/// The file in which a folder keeps the mode that it had before an embargo closed it.
+const MODE_BEFORE: &str = ".mode-before-embargo";
+
+/// Lets only its owner open a folder that gets figures under an embargo.
+pub(crate) fn close_folder(path: &Path) -> Outcome<()> {
+    make_folder(path)?;
+    let kept = path.join(MODE_BEFORE);
+    if !kept.exists() {
+        let mode = path.metadata().or_unreadable(path)?.permissions().mode();
+        write_new(&kept, format!("{:o}\n", mode & 0o7777).as_bytes())?;
+    }
+    make_private_folder(path)
+}
+
+/// Undoes [`close_folder`], so that a web server can read the folder after the release.
+pub(crate) fn reopen_folder(path: &Path) -> Outcome<()> {
+    let kept = path.join(MODE_BEFORE);
+    let Ok(mode) = std::fs::read_to_string(&kept) else {
+        return Ok(());
+    };
+    let mode = Permissions::from_mode(u32::from_str_radix(mode.trim(), 8).unwrap_or(0o700));
+    std::fs::set_permissions(path, mode).or_unwritable(path)?;
+    std::fs::remove_file(&kept).or_unwritable(&kept)
 }
 
 /// Fails with this advice if the file exists.

@@ -58,9 +58,7 @@ impl ReadKeyFlag {
         let (Some(_), Ok(connections)) = (&self.read_key, network.connect()) else {
             return false;
         };
-        let night = effect::fetch(&connections, "")
-            .await
-            .and_then(|it| it.before);
+        let night = effect::night(&connections).await;
         night.is_none_or(|night| night.embargoed)
     }
 }

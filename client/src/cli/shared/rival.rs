@@ -25,7 +25,9 @@ pub(crate) enum RivalStatus {
     Replaced,
     /// The current report has other figures, and this report does not correct it.
     Rival,
-    /// It does not count: it was voided, or its unit does not meet.
+    /// The unit has no current report, and this one waits for reviewers.
+    Waits,
+    /// It does not count: it waits for reviewers or was voided, or its unit does not meet.
     Nowhere,
 }
 
@@ -74,6 +76,7 @@ pub(crate) async fn look(client: &Client, receipted: &Receipted<Receipt>) -> Opt
             | Effect::Applied,
             _,
         ) => return None,
+        (Effect::Rival, None) => return Some(RivalStatus::Waits),
         (Effect::AlreadyRecorded, None) => return Some(RivalStatus::Nowhere),
         (Effect::AlreadyRecorded, Some(head)) if head.hash == own => return None,
         (Effect::AlreadyRecorded | Effect::Rival, _) => {}
@@ -106,7 +109,7 @@ impl RivalStatus {
             RivalStatus::Stands | RivalStatus::SameFigures { .. } | RivalStatus::Replaced => {
                 Exit::Done
             }
-            RivalStatus::Rival | RivalStatus::Nowhere => Exit::Conflict,
+            RivalStatus::Rival | RivalStatus::Waits | RivalStatus::Nowhere => Exit::Conflict,
         }
     }
 
@@ -122,8 +125,11 @@ impl RivalStatus {
                 "Received, but another report counts for this unit. Headquarters will look at both."
                     .to_owned()
             }
+            RivalStatus::Waits => {
+                "Received, but it does not count yet: reviewers at headquarters decide.".to_owned()
+            }
             RivalStatus::Nowhere => {
-                "Received before, but it does not count: it was voided, or this \
+                "Received before, but it does not count: it waits for reviewers or was voided, or this \
                                 unit does not meet. Call headquarters."
                     .to_owned()
             }

@@ -48,6 +48,11 @@ impl Passphrases {
         Err(last.map_or_else(|| needed(path, &file), |error| failure(path, &error)))
     }
 
+    /// Whether a person must type them, because no file has one.
+    pub(crate) fn are_typed(&self) -> bool {
+        self.files.is_empty() && keyfile::credential_file().is_none()
+    }
+
     /// The passphrase as text, for a service that opens its keys by itself. It comes from the given file, else from the
     /// first file in `beside`, else from the service manager or the terminal.
     pub(crate) fn text(
@@ -168,7 +173,8 @@ pub(crate) fn read(path: &Path) -> Outcome<KeyFile> {
     Ok(file)
 }
 
-fn load(path: &Path) -> Outcome<KeyFile> {
+/// As [`read`], without the warning.
+pub(crate) fn load(path: &Path) -> Outcome<KeyFile> {
     keyfile::read(path).map_err(|error| failure(path, &error))
 }
 

@@ -242,7 +242,7 @@ fn verdict(effect: Effect, of_unit: bool) -> (Exit, String) {
         (Effect::Rival, _) => return (RivalStatus::Rival.exit(), RivalStatus::Rival.verdict()),
         (Effect::Stray, _) => (
             Exit::Conflict,
-            "Received, but this unit was closed or meets with another: it does not count. Call headquarters.",
+            "Received, but this unit was closed, meets with another or is the test line: it does not count. Call headquarters.",
         ),
     };
     (exit, words.to_owned())

@@ -1,19 +1,17 @@
 //! The steps of every act: describe it, show its effect, ask, sign, send, and report the state.
 
-use caucus::Refusal;
-use client_core::clock::{Clock as _, SystemClock};
-use export::Moment;
 use futures::stream::{self, StreamExt as _};
 use note::{SignatureLine, SignedNote};
-use proto::v1::ActEffect;
+use proto::v1::{ActEffect, GetEffectRequest, Warning};
+use proto::warning::Code;
 use receipt::Leaf;
 use receipt::leaf::Scope;
 
 use super::describe::{self, row};
 use super::effect::{self, Effect};
 use super::send::{self, SendResult};
-use super::time::local_in_words;
-use super::{Exit, Failure, Outcome, Output, SigningSession, amended, warn};
+use super::signers::{NoteSigners, SIGN_TOGETHER};
+use super::{Exit, Failure, Outcome, Output, SessionKey, SigningSession, amended, warn, warnings};
 
 /// How many acts are on their way at the same time.
 const AT_ONCE: usize = 8;
@@ -45,21 +43,45 @@ impl Acts {
     pub(crate) fn all(&self) -> impl Iterator<Item = &PendingAct> {
         std::iter::once(&self.first).chain(&self.named)
     }
-
-    fn named_scopes(&self) -> Vec<Scope> {
-        let gates = self.named.iter().filter_map(|act| effect::gate(&act.leaf));
-        gates.map(|gate| gate.scope.clone()).collect()
-    }
 }
 
 impl SigningSession {
-    /// Asks the nodes for the effect of an act.
+    /// Asks the nodes for the effect of one act.
     pub(crate) async fn effect_of(&self, leaf: &Leaf) -> Option<ActEffect> {
-        let (connections, rules) = (self.reached()?, self.rules());
-        if rules.has_contests() && rules.embargo().is_some() {
-            effect::sign_in(connections, leaf).await;
+        effect::fetch(self.reached()?, &leaf.text()).await
+    }
+
+    /// Asks the nodes for the effect of an act that is about to be signed. `request` has its flags.
+    ///
+    /// Under an embargo the totals of a publish or hold need a key. Its passphrase is asked for only if the act can be
+    /// recorded.
+    pub(crate) async fn effect_to_sign(
+        &mut self,
+        leaf: &Leaf,
+        request: GetEffectRequest,
+    ) -> Outcome<Option<ActEffect>> {
+        let text = leaf.text();
+        let request = GetEffectRequest { text, ..request };
+        let Some(connections) = self.reached() else {
+            return Ok(None);
+        };
+        let answer = effect::ask(connections, request.clone()).await;
+        let hides_totals = |it: &ActEffect| {
+            let is_embargoed = it.before.as_ref().is_some_and(|night| night.embargoed);
+            is_embargoed
+                && matches!(leaf, Leaf::Publish(_))
+                && it.refusal.is_empty()
+                && warnings::stop(it).is_none()
+        };
+        if !answer.as_ref().is_some_and(hides_totals) {
+            return Ok(answer);
         }
-        effect::fetch(connections, &leaf.text()).await
+        self.unlock_reader().await?;
+        let Some(connections) = self.reached() else {
+            return Ok(answer);
+        };
+        effect::sign_in(connections, leaf).await;
+        Ok(effect::ask(connections, request).await.or(answer))
     }
 
     /// Describes acts and their effect, asks, signs and sends them, and prints the outcome with the state.
@@ -70,41 +92,25 @@ impl SigningSession {
         answer: Option<&ActEffect>,
     ) -> Outcome {
         let leaf = &acts.first.leaf;
-        let hands = self.hands(leaf, &acts.first.before)?;
+        let mut hands = self.hands(leaf, &acts.first.before)?;
         for act in &acts.named {
             self.hands(&act.leaf, &act.before)?;
         }
-        let together = &acts.named_scopes();
-        let effect = answer.map(|answer| Effect {
-            leaf,
-            answer,
-            together,
-        });
-        let mut says = describe::says(leaf, &self.election);
-        if !together.is_empty() {
-            let scopes = together.iter();
-            let names: Vec<String> = scopes
-                .map(|scope| describe::scope(&self.election, scope))
-                .collect();
-            says.push(row("also by name", names.join(", ")));
-        }
-        says.extend(effect.iter().flat_map(Effect::changes));
+        let needed = answer.and_then(|it| usize::try_from(it.signers).ok());
+        hands.needed = hands.needed.max(needed.unwrap_or_default());
+        let says = self.describe(acts, answer);
         if !self.options.dry_run {
             self.aloud().say(&says.join("\n"));
         }
-        self.warn_of(leaf, effect.as_ref())?;
-        let planned = self.later_release(leaf, answer);
-        if let Some(planned) = &planned {
-            warn(&format!(
-                "this is EARLY: the release is planned for {planned}"
-            ));
+        match answer {
+            Some(answer) => self.heed(answer, &hands)?,
+            None => self.warn_without_answer(leaf),
         }
         if self.options.dry_run {
-            return self.plan(leaf, &says, &hands);
+            return self.plan(leaf, &says, &hands, answer);
         }
-        let closes = effect.as_ref().is_some_and(Effect::closes_to_certify);
-        let question = planned.map_or(question, |_| END_EARLY);
-        self.confirm(if closes { CLOSE_TOO } else { question })?;
+        let mut warnings = answer.iter().flat_map(|it| &it.warnings);
+        self.confirm(warnings.find_map(own_question).unwrap_or(question))?;
         let notes = acts
             .all()
             .map(|act| self.sign(&act.leaf, act.before.clone()));
@@ -116,76 +122,88 @@ impl SigningSession {
         self.with_state(sent, leaf).await.tell(self.output)
     }
 
-    /// The planned time in words, if this act would end the embargo before it. Without an answer it may still last.
-    fn later_release(&self, leaf: &Leaf, answer: Option<&ActEffect>) -> Option<String> {
-        let planned = self.rules().embargo()?;
-        let night = answer.and_then(|answer| answer.before.as_ref());
-        let ends = publishes_all(leaf) && night.is_none_or(|night| night.embargoed);
-        let is_early = SystemClock::start().unix().get() < Moment::of_local(planned)?.unix();
-        (ends && is_early).then(|| local_in_words(planned))
+    /// The acts and their effect in words.
+    fn describe(&self, acts: &Acts, answer: Option<&ActEffect>) -> Vec<String> {
+        let leaf = &acts.first.leaf;
+        let mut says = describe::says(leaf, &self.election);
+        let gates = acts.named.iter().filter_map(|act| effect::gate(&act.leaf));
+        let names = gates.map(|gate| describe::scope(&self.election, &gate.scope));
+        let names: Vec<String> = names.collect();
+        if !names.is_empty() {
+            says.push(row("also by name", names.join(", ")));
+        }
+        // An earlier release computes the effect of the first act alone.
+        let answer = answer.filter(|it| names.is_empty() || !effect::lacks_warnings(it));
+        says.extend(
+            answer
+                .iter()
+                .flat_map(|answer| Effect { leaf, answer }.changes()),
+        );
+        says
     }
 
-    /// Prints what one of several acts changes, for commands that sign and send by themselves.
+    /// Prints what one of several acts changes, for commands that sign and send by themselves. Each effect is that of
+    /// the act alone, so only the warnings that stay true are printed.
     pub(crate) async fn say_effect(&self, leaf: &Leaf) {
         if let Some(answer) = &self.effect_of(leaf).await {
-            let effect = Effect::alone(leaf, answer);
-            self.aloud().say(&effect.changes().join("\n"));
-            if !answer.refusal.is_empty() {
-                effect.warnings().iter().for_each(|warning| warn(warning));
-            } else if let Some(overtaken) = effect.overtaken() {
-                warn(&overtaken);
-            }
+            self.aloud()
+                .say(&Effect { leaf, answer }.changes().join("\n"));
+            let warnings = answer.warnings.iter();
+            warnings
+                .filter(|it| !it.is(Code::FewKeys) && !it.is(Code::NoReader))
+                .for_each(warnings::say);
         }
     }
 
-    /// Prints what a signer would not expect. Refuses a certification of outdated totals, an impossible amendment,
-    /// and a partial release under an embargo.
-    fn warn_of(&self, leaf: &Leaf, effect: Option<&Effect<'_>>) -> Outcome<()> {
-        let Some(effect) = effect else {
-            let has_embargo = self.rules().embargo().is_some();
-            if has_embargo && publishes_all(leaf) {
-                warn(&format!(
-                    "if results were not published before: {}",
-                    effect::ENDS_EMBARGO
-                ));
+    /// Prints the nodes' warnings, and fails if the act must not be signed.
+    ///
+    /// A script with `--yes` sends an act that will be refused, and gets the nodes' own refusal. A note for a file may
+    /// be right by the time it is sent.
+    fn heed(&self, answer: &ActEffect, hands: &NoteSigners) -> Outcome<()> {
+        if let Some(failure) = warnings::stop(answer) {
+            return Err(failure);
+        }
+        let options = &self.options;
+        let is_script = options.yes && !self.keys.iter().any(SessionKey::is_locked);
+        if !is_script && !options.dry_run && options.sign_only.is_none() {
+            if let Some(refused) = answer.warnings.iter().find(|it| it.is(Code::Refused)) {
+                return Err(warnings::failure(refused));
             }
-            let is_wide = |gate: &receipt::leaf::Gate| !matches!(gate.scope, Scope::Unit(_));
-            if effect::gate(leaf).is_some_and(is_wide) {
-                warn(
-                    "no node shows the effect; counties and units that were published or withheld by name stay as they are",
+            if hands.signers.len() < hands.needed && !answer.recorded {
+                let what = format!(
+                    "{} people must sign this, so nothing was signed",
+                    hands.needed
                 );
-            } else if has_embargo && matches!(leaf, Leaf::Attest(_)) {
-                self.output
-                    .say("your numbers are compared with the report after you have sent them");
-            } else if self.connections.is_some() {
-                self.output.say("no node shows the effect of this act");
+                return Err(Failure::new(Exit::Refused, what).now(SIGN_TOGETHER));
             }
-            return Ok(());
-        };
-        if effect.answer.totals_outdated && !effect.answer.recorded {
-            return Err(close_first(
-                "the results have changed since the totals in the log",
-            ));
         }
-        // A signed note would wait in a file or the outbox, and take effect after the embargo.
-        if effect.answer.refusal == Refusal::Embargoed.to_string() {
-            return Err(Failure::new(
-                Exit::Refused,
-                "the nodes would refuse this, so nothing was signed",
-            )
-            .why(&effect.answer.refusal)
-            .now(Refusal::Embargoed.advice()));
+        answer.warnings.iter().for_each(warnings::say);
+        if effect::lacks_warnings(answer) {
+            warn("the nodes run an earlier release, which sends no warnings about an act");
+            if !answer.refusal.is_empty() {
+                warn(&format!("the nodes will refuse this: {}", answer.refusal));
+            }
         }
-        if matches!(leaf, Leaf::Amend(_)) && !effect.answer.refusal.is_empty() {
-            return Err(Failure::new(
-                Exit::Refused,
-                "the nodes would refuse this, so nothing was signed",
-            )
-            .why(&effect.answer.refusal)
-            .now("`tally election amend --help` says what can be changed, and until when"));
-        }
-        effect.warnings().iter().for_each(|warning| warn(warning));
         Ok(())
+    }
+
+    fn warn_without_answer(&self, leaf: &Leaf) {
+        let has_embargo = self.rules().embargo().is_some();
+        if has_embargo && matches!(leaf, Leaf::Publish(_)) {
+            warn(
+                "if the embargo still lasts, publishing everything ends it: every report becomes public for good",
+            );
+        }
+        if effect::gate(leaf).is_some_and(|gate| !matches!(gate.scope, Scope::Unit(_))) {
+            warn(
+                "no node shows the effect or its warnings; counties and units that were published or withheld by name stay as they are",
+            );
+        } else if has_embargo && matches!(leaf, Leaf::Attest(_)) {
+            self.output
+                .say("your numbers are compared with the report after you have sent them");
+        } else if self.connections.is_some() {
+            self.output.say("no node shows the effect of this act");
+        }
     }
 
     /// Adds the state after a recorded act to its outcome.
@@ -200,7 +218,7 @@ impl SigningSession {
             sent.words = format!("{}\n{advice}", sent.words);
         }
         if let Some(answer) = &self.effect_of(leaf).await {
-            let effect = Effect::alone(leaf, answer);
+            let effect = Effect { leaf, answer };
             sent.words = format!("{}\n{}", sent.words, effect.state().join("\n"));
             sent.facts = sent
                 .facts
@@ -250,15 +268,12 @@ impl SigningSession {
     }
 }
 
-const CLOSE_TOO: &str = "Close the night and certify these results?";
-const END_EARLY: &str = "End the embargo before the planned time?";
-
-fn publishes_all(leaf: &Leaf) -> bool {
-    matches!(leaf, Leaf::Publish(gate) if gate.scope == Scope::All)
-}
-
-/// The failure if there are no current totals to certify.
-pub(crate) fn close_first(what: &str) -> Failure {
-    Failure::new(Exit::Usage, what)
-        .now("two publishers must run `tally close --reason TEXT` first; then begin again with `tally certify`")
+/// The question for a warning that changes what the act means.
+fn own_question(warning: &Warning) -> Option<&'static str> {
+    if warning.is(Code::ClosesNight) {
+        Some("Close the night and certify these results?")
+    } else {
+        let question = "End the embargo before the planned time?";
+        warning.is(Code::BeforePlannedTime).then_some(question)
+    }
 }

@@ -4,11 +4,14 @@
 //! them. A known key with the wrong role is refused.
 
 use caucus::{Slot, UnitId};
-use note::{SignatureLine, SignerKey, VerifierKey};
+use note::{SignatureLine, VerifierKey};
 use receipt::leaf::{KeyReference, Place, Role, Signers};
 use receipt::{Election, Leaf};
 
-use super::{Exit, Failure, Outcome};
+use super::{Exit, Failure, Outcome, SessionKey};
+
+/// How two people sign one act.
+pub(crate) const SIGN_TOGETHER: &str = "give --key for each person; or use --sign-only FILE here and `tally sign FILE --key …` on the other person's machine";
 
 /// The signers of a note: those who have signed, and those who sign now.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -37,7 +40,7 @@ pub(crate) fn check(
     election: &Election,
     leaf: &Leaf,
     before: &[SignatureLine],
-    keys: &[SignerKey],
+    keys: &[SessionKey],
     ends_here: bool,
 ) -> Outcome<NoteSigners> {
     let asked = leaf.signers();
@@ -93,10 +96,7 @@ pub(crate) fn check(
             format!("{} must sign this together", who(&asked)),
         )
         .why(format!("{} of {needed} signatures", signers.len()))
-        .now(
-            "give --key for each person; or use --sign-only FILE here and \
-                     `tally sign FILE --key …` on the other person's machine",
-        ));
+        .now(SIGN_TOGETHER));
     }
     Ok(NoteSigners { signers, needed })
 }

@@ -17,6 +17,7 @@ use client_core::outbox::Outbox;
 use client_core::random::SystemRandom;
 use client_core::shell;
 use note::{SignatureLine, SignedNote, SignerKey};
+use proto::v1::ActEffect;
 use receipt::leaf::{KeyReference, StatedReason};
 use receipt::{Election, Header, Leaf};
 
@@ -24,7 +25,7 @@ use super::send::{self, SendResult};
 use super::signers::{self, NoteSigners};
 use super::{
     Exit, Facts, Failure, OrFail, OutboxFolder, Outcome, Output, Passphrases, Patience, Remote,
-    current_report, describe, files, key_card, trust, warn,
+    SessionKey, current_report, describe, effect, files, key_card, trust, warn,
 };
 
 /// The keys that sign, and the options for sending.
@@ -80,7 +81,7 @@ pub(crate) struct ReasonFlag {
 pub(crate) struct SigningSession {
     pub(crate) output: Output,
     pub(crate) options: SendOptions,
-    pub(crate) keys: Vec<SignerKey>,
+    pub(crate) keys: Vec<SessionKey>,
     pub(crate) election: Arc<Election>,
     pub(crate) connections: Option<Connections>,
     pub(crate) outbox: Outbox<Directory>,
@@ -98,9 +99,17 @@ impl Signers {
         }
     }
 
-    /// Reads the keys and opens the election.
+    /// Reads the keys and opens the election, for a command that reads figures.
     pub(crate) async fn open(self, output: Output) -> Outcome<SigningSession> {
-        let keys = self.options.passphrases.signers(output, &self.keys)?;
+        let mut session = self.open_locked(output).await?;
+        session.unlock_reader().await?;
+        Ok(session)
+    }
+
+    /// As [`Self::open`], without asking for a passphrase. Under an embargo the session may then read no figures.
+    pub(crate) async fn open_locked(self, output: Output) -> Outcome<SigningSession> {
+        let read = |path: &PathBuf| SessionKey::read(output, &self.options.passphrases, path);
+        let keys = self.keys.iter().map(read).collect::<Outcome<_>>()?;
         let mut session = self.options.open(output, keys).await?;
         if self.cards.len() > 1 && !output.can_ask() {
             return Err(
@@ -110,10 +119,10 @@ impl Signers {
         }
         for card in &self.cards {
             let key = key_card::signer(output, &session.election, card)?;
-            session.keys.push(key);
+            session.keys.push(key.into());
         }
-        if let Some(key) = session.keys.first() {
-            session.connections = session.connections.map(|it| it.reading_with(key));
+        if session.keys.first().is_some_and(|key| !key.is_locked()) {
+            session.read_with_first_key()?;
         }
         Ok(session)
     }
@@ -124,7 +133,7 @@ impl SendOptions {
     pub(crate) async fn open(
         self,
         output: Output,
-        keys: Vec<SignerKey>,
+        keys: Vec<SessionKey>,
     ) -> Outcome<SigningSession> {
         let outbox = self.kept.open()?;
         let (opened, connections, is_reached) =
@@ -149,6 +158,45 @@ impl SigningSession {
     /// The header of a new note.
     pub(crate) fn header(&self) -> Header {
         chair::header(&self.election, &mut SystemRandom, self.clock.unix())
+    }
+
+    /// The secret of the first key.
+    pub(crate) fn first_key(&self) -> Outcome<&SignerKey> {
+        let key = self.keys.first();
+        key.ok_or_else(|| Failure::new(Exit::Usage, "no key was given"))?
+            .open(self.output)
+    }
+
+    /// Asks for the first key's passphrase if figures can only be read with it. Returns whether it has asked.
+    pub(crate) async fn unlock_reader(&mut self) -> Outcome<bool> {
+        let is_locked = self.keys.first().is_some_and(SessionKey::is_locked);
+        let may_need_key = is_locked && self.rules().embargo().is_some();
+        let Some(connections) = self.reached().filter(|_| may_need_key) else {
+            return Ok(false);
+        };
+        if effect::night(connections)
+            .await
+            .is_some_and(|it| !it.embargoed)
+        {
+            return Ok(false);
+        }
+        self.output.say(
+            "the figures are under embargo, so reading them needs your key; this signs no act",
+        );
+        self.read_with_first_key()?;
+        Ok(true)
+    }
+
+    fn read_with_first_key(&mut self) -> Outcome<()> {
+        let key = self.first_key()?;
+        self.connections = self.connections.clone().map(|it| it.reading_with(key));
+        Ok(())
+    }
+
+    /// The signatures of the keys here. It asks for the passphrases that are still missing.
+    pub(crate) fn signatures(&self, text: &str) -> Outcome<Vec<SignatureLine>> {
+        let sign = |key: &SessionKey| Ok(key.open(self.output)?.sign(text));
+        self.keys.iter().map(sign).collect()
     }
 
     /// The rules in force.
@@ -217,10 +265,10 @@ impl SigningSession {
         if self.options.yes || self.options.dry_run || self.output.ask(question)? {
             return Ok(());
         }
-        Err(
-            Failure::new(Exit::Interrupted, "nothing was signed and nothing was sent")
-                .now("repeat the command with --yes to sign without a question"),
-        )
+        Err(self.output.declined(
+            "nothing was signed and nothing was sent",
+            "repeat the command with --yes to sign without a question",
+        ))
     }
 
     /// Signs a leaf and sends it. With `--dry-run` or `--sign-only` it sends nothing and returns `None`.
@@ -231,7 +279,7 @@ impl SigningSession {
     ) -> Outcome<Option<SendResult>> {
         let hands = self.hands(leaf, &before)?;
         if self.options.dry_run {
-            self.plan(leaf, &describe::says(leaf, &self.election), &hands)?;
+            self.plan(leaf, &describe::says(leaf, &self.election), &hands, None)?;
             return Ok(None);
         }
         let note = self.sign(leaf, before)?;
@@ -246,7 +294,7 @@ impl SigningSession {
     pub(crate) fn sign(&self, leaf: &Leaf, before: Vec<SignatureLine>) -> Outcome<SignedNote> {
         let text = leaf.text();
         let mut signatures = before;
-        signatures.extend(self.keys.iter().map(|key| key.sign(&text)));
+        signatures.extend(self.signatures(&text)?);
         let note = SignedNote::assemble(&text, signatures)
             .or_fail(Exit::Usage, "this act cannot be written as a note")?;
         // If a node would refuse the note as malformed, report it here, where it can be fixed.
@@ -256,9 +304,9 @@ impl SigningSession {
 
     /// Replaces a signing key of this session by a new one.
     pub(crate) fn put_in_place_of(&mut self, old: &KeyReference, new: &SignerKey) {
-        let is_old = |key: &&mut SignerKey| signers::reference(key.verifier()) == *old;
+        let is_old = |key: &&mut SessionKey| signers::reference(key.verifier()) == *old;
         for key in self.keys.iter_mut().filter(is_old) {
-            *key = SignerKey::from_seed(new.verifier().name().clone(), new.seed());
+            *key = SignerKey::from_seed(new.verifier().name().clone(), new.seed()).into();
         }
     }
 
@@ -297,9 +345,17 @@ impl SigningSession {
     }
 
     /// Prints the result of a dry run.
-    pub(super) fn plan(&self, leaf: &Leaf, says: &[String], hands: &NoteSigners) -> Outcome {
+    pub(super) fn plan(
+        &self,
+        leaf: &Leaf,
+        says: &[String],
+        hands: &NoteSigners,
+        answer: Option<&ActEffect>,
+    ) -> Outcome {
         let facts = facts_of(leaf)
             .with("says", says)
+            .with_any("warnings", answer.map(|it| &it.warnings))
+            .with_any("acts", answer.map(|it| &it.acts))
             .with("signers", &hands.signers)
             .with("signers_needed", hands.needed)
             .with("text", leaf.text());

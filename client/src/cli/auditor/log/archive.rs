@@ -12,7 +12,7 @@ use super::place::{self, InForce};
 use super::{results_page, time_zone};
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::output::warn;
-use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag};
+use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, files};
 
 /// Write the log, its bundle and the results page to a folder, or continue one.
 #[derive(Debug, Args)]
@@ -46,6 +46,10 @@ impl Archive {
         let pin = place::pin(&self.remote.trust, &self.folder)?;
         let addresses: Vec<String> = self.from.iter().cloned().collect();
         let sources = place::sources(output, &addresses, &self.remote.network, &self.reader)?;
+        let is_secret = self.reader.reads_secrets(&self.remote.network).await;
+        if is_secret {
+            files::close_folder(&self.folder)?;
+        }
         let (kept, from) = fill(&self.folder, &sources, pin, InForce::ByReceipt).await?;
         if let Some(zone) = time_zone::read(self.from.as_deref(), &self.remote.network).await {
             time_zone::write(&Folder::at(&self.folder), &zone).or_unwritable(&self.folder)?;
@@ -55,11 +59,12 @@ impl Archive {
         if let Err(error) = &page {
             warn(&format!("the archive has no results page: {error}"));
         }
-        let is_secret = self.reader.reads_secrets(&self.remote.network).await;
         if is_secret {
             warn(
-                "the archive has all figures, and they are under embargo: keep it off web servers, and run this again after the release",
+                "the archive has all figures, and they are under embargo: only you can open the folder; keep it off web servers, and run this again after the release",
             );
+        } else {
+            files::reopen_folder(&self.folder)?;
         }
         let tree = kept.tree();
         let (folder, leaves) = (self.folder.display().to_string(), tree.size().get());

@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 
 use super::place;
 use crate::cli::shared::args::Remote;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, ReadKeyFlag, without_nulls};
+use crate::cli::shared::{Exit, Failure, Outcome, Output, ReadKeyFlag, files, without_nulls};
 
 /// Monitor nodes and witnesses: they must all show the same log, and it must only grow.
 #[derive(Debug, Args)]
@@ -67,6 +67,9 @@ impl Monitor {
         let sources = place::sources(output, &self.from, &self.remote.network, &self.reader)?;
         let witnesses = place::webs(&self.witness, &self.remote.network)?;
         let (bundle, election) = place::bundle(&sources, pin, place::InForce::ByReceipt).await?;
+        if self.reader.reads_secrets(&self.remote.network).await {
+            files::close_folder(&self.folder)?;
+        }
         let archive = Archive::open(Folder::at(&self.folder)).map_err(|error| damaged(&error))?;
         let watched = Watched {
             sources,
@@ -107,7 +110,7 @@ fn exit(events: &[Event]) -> Exit {
         Exit::Invalid
     } else if found(|event| matches!(event, Event::Stale { .. } | Event::Withheld { .. })) {
         Exit::Unhealthy
-    } else if found(|event| matches!(event, Event::Agrees { .. })) {
+    } else if found(|event| matches!(event, Event::Agrees { .. })) && !found(Event::is_unproven) {
         Exit::Done
     } else {
         Exit::NoAnswer
@@ -119,7 +122,7 @@ fn tell(event: &Event, told: &mut BTreeMap<String, String>, output: Output) -> O
     let line = line_of(event);
     let field = |name: &str| line.get(name).map(Value::to_string).unwrap_or_default();
     if line.get("source").is_some() {
-        let same = field("event") + &field("size");
+        let same = format!("{}{}{}", field("event"), field("size"), event.is_unproven());
         if told.insert(field("source"), same.clone()) == Some(same) {
             return Ok(());
         }

@@ -67,7 +67,7 @@ impl Statement {
             .or_fail(Exit::Failed, UNREADABLE)?;
         let pdf = statement.to_pdf(self.paper.into());
         let pdf = pdf.or_fail(Exit::Failed, "cannot draw the statement")?;
-        self.write(&pdf)?;
+        self.write(&pdf, extent.is_embargoed)?;
         let official = extent.official;
         let (file, hash) = (self.out.display(), merkle::sha256(&pdf).to_hex());
         let (summary, outlook) = (&document.canvass.summary, &document.canvass.lead.outlook);
@@ -100,18 +100,24 @@ impl Statement {
             ));
         }
         if extent.is_embargoed {
-            warn("the statement has figures that are under embargo: keep it off web servers");
+            warn(
+                "the statement has figures that are under embargo: only you can read the file; keep it off web servers",
+            );
         }
         Ok(Exit::Failed.unless(official != Official::Corrected))
     }
 
-    fn write(&self, pdf: &[u8]) -> Outcome<()> {
+    fn write(&self, pdf: &[u8], is_secret: bool) -> Outcome<()> {
         if std::fs::read(&self.out).is_ok_and(|there| there == pdf) {
             return Ok(());
         }
         let advice = "it differs from this statement; give --out another name";
         files::expect_absent(&self.out, advice)?;
-        files::write_new(&self.out, pdf)
+        if is_secret {
+            files::write_private(&self.out, pdf)
+        } else {
+            files::write_new(&self.out, pdf)
+        }
     }
 
     /// The machine's own zone is never used, because the bytes would depend on it.

@@ -5,16 +5,16 @@ use std::path::{Path, PathBuf};
 use caucus::{Roster, Rules, Telephone};
 use clap::Args;
 use client_core::disk::folder_of;
-use note::{SignerKey, VerifierKey, b64};
+use note::{VerifierKey, b64};
 use receipt::leaf::Role;
 use receipt::{ElectionKind, Fingerprint, Manifest};
 
 use super::version_files::VersionFiles;
 use super::{check_signed, joined, names};
 use crate::cli::authority::manifest::{ReadManifest, manifest_of, read_manifest};
-use crate::cli::authority::{embargo, facts_of, fixed_files, roles};
+use crate::cli::authority::{embargo, facts_of, fixed_files, roles, safeguards};
 use crate::cli::shared::contests::{candidates, with_contests};
-use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, Passphrases, files};
+use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, Passphrases, SessionKey, files};
 
 /// Show a manifest and add one signature of the authority.
 #[derive(Debug, Args)]
@@ -55,7 +55,7 @@ impl SignManifest {
                 .now("leave --out out: each signature is then written beside its manifest"));
         }
         let around = VersionFiles::read(&self.manifests, &self.bundle)?;
-        let key = self.passphrases.signer(output, &self.key)?;
+        let key = SessionKey::read(output, &self.passphrases, &self.key)?;
         for file in &self.manifests {
             self.sign(output, file, &around, &key)?;
         }
@@ -67,7 +67,7 @@ impl SignManifest {
         output: Output,
         file: &Path,
         around: &VersionFiles,
-        key: &SignerKey,
+        key: &SessionKey,
     ) -> Outcome<()> {
         let read = read_manifest(file)?;
         let manifest = manifest_of(&read.text, file)?;
@@ -86,13 +86,13 @@ impl SignManifest {
         }
         output.say(&says.join("\n"));
         if !self.yes && !output.ask("Sign this?")? {
-            return Err(
-                Failure::new(Exit::Interrupted, "the manifest was not signed")
-                    .now("repeat the command with --yes to sign without a question"),
-            );
+            return Err(output.declined(
+                "the manifest was not signed",
+                "repeat the command with --yes to sign without a question",
+            ));
         }
         let mut signatures = read.signatures;
-        signatures.push(key.sign(&read.text));
+        signatures.push(key.open(output)?.sign(&read.text));
         let note = joined(&read.text, signatures)?;
         let last = key.verifier().name().as_str().rsplit('/').next();
         let out = self.out.clone().unwrap_or_else(|| {
@@ -182,7 +182,8 @@ fn to_proofread(rules: &Rules, roster: &Roster) -> Vec<String> {
         )
         .with("candidates", candidates(rules));
     let facts = with_contests(facts, rules, roster)
-        .with("embargo", embargo.as_deref().unwrap_or(NO_EMBARGO));
+        .with("embargo", embargo.as_deref().unwrap_or(NO_EMBARGO))
+        .with("safeguards", safeguards::in_words(rules));
     let lines = facts.lines().into_iter().map(|line| format!("  {line}"));
     let heading = "Proofread what chairs and the public will read:".to_owned();
     std::iter::once(heading).chain(lines).collect()

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use caucus::LocalTime;
+use caucus::Rules;
 use client_core::clock::{Clock as _, SystemClock};
 use client_core::shell;
 use jiff::tz::TimeZone;
@@ -13,6 +13,7 @@ use super::rehearsal::{Rehearsal, SETTINGS, Settings};
 use super::{Rehearse, staff};
 use crate::cli::authority::embargo::Opening;
 use crate::cli::authority::import::{Defaults, ImportResult, ListOptions};
+use crate::cli::authority::safeguards;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
 use crate::cli::shared::paper_size::PaperSize;
@@ -83,11 +84,7 @@ impl Rehearse {
         let list_hash = self.list_file().map(files::hash).transpose()?;
         let is_same_list = list_hash.is_none() || list_hash == rehearsal.saved.list_hash;
         let is_same = (is_same_list && self.list.is_empty()) || {
-            let imported = self.import(
-                output,
-                first.manifest().opens,
-                first.rules().embargo().cloned(),
-            )?;
+            let imported = self.import(output, first.manifest().opens, Some(first.rules()))?;
             imported.roster.to_string() == rehearsal.folder.read("roster.txt")?
                 && imported.rules.to_string() == rehearsal.folder.read("rules.txt")?
         };
@@ -117,12 +114,13 @@ impl Rehearse {
             .transpose()
     }
 
-    /// An embargo without a time is planned to end at `release`, or else with the drill.
+    /// `earlier` has the time of the embargo and the safeguards of a rehearsal that continues. Otherwise an embargo
+    /// without a time is planned to end with the drill.
     fn import(
         &self,
         output: Output,
         opens: UnixSeconds,
-        release: Option<LocalTime>,
+        earlier: Option<&Rules>,
     ) -> Outcome<ImportResult> {
         let (mut options, mut made) = if let Some(list) = self.list_file() {
             (
@@ -137,6 +135,10 @@ impl Rehearse {
         let zone = TimeZone::system();
         let length = u64::from(self.minutes).saturating_add(1).saturating_mul(60);
         let drill_ends = UnixSeconds::new(opens.get().saturating_add(length));
+        if let Some(earlier) = earlier {
+            made.rules = safeguards::set(made.rules, earlier.has_safeguards());
+        }
+        let release = earlier.and_then(Rules::embargo).cloned();
         options.embargo.usual_time = release.or_else(|| time::local(drill_ends, &zone));
         let opening = Opening::new(Some(opens), zone);
         let offer = options.embargo.offer_for(made.night);

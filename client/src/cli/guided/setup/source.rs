@@ -7,6 +7,7 @@ use super::questions::{opening, summary};
 use super::{Setup, manifest};
 use crate::cli::authority::embargo::{self, Offer, Opening};
 use crate::cli::authority::import::Defaults;
+use crate::cli::authority::safeguards;
 use crate::cli::guided::changes;
 use crate::cli::guided::folder::Folder;
 use crate::cli::shared::{Advise, Exit, Failure, Outcome, Output, files, warn, wrong_file};
@@ -78,7 +79,7 @@ impl Setup {
         Ok(answers)
     }
 
-    /// Offers an embargo on the first run. Later runs keep it, unless an option says otherwise.
+    /// Offers an embargo on the first run. Later runs keep it and the safeguards, unless an option says otherwise.
     fn with_embargo(
         &self,
         (roster, rules, offer): (Roster, Rules, Offer),
@@ -95,7 +96,8 @@ impl Setup {
                         .with_first_results(time.clone())
                         .with_embargo()
                 });
-                (kept.unwrap_or(rules), Offer::None)
+                let rules = safeguards::set(kept.unwrap_or(rules), earlier.has_safeguards());
+                (rules, Offer::None)
             }
             Err(_) => (rules, offer.max(Offer::Optional)),
         };
@@ -120,6 +122,9 @@ impl Setup {
             folder.write("rules.txt", rules.to_string())?;
         }
         opening.say_embargo(output, &rules);
+        if let Some(advice) = safeguards::advice(&rules) {
+            warn(&advice);
+        }
         Ok(())
     }
 

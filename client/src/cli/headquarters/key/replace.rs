@@ -302,7 +302,11 @@ fn wait_for_second(
         files::write_new(path, note.bytes())?;
         written.push(shell::path(path));
     }
-    let signers: Vec<&str> = session.keys.iter().map(name_of).collect();
+    let signers: Vec<&str> = session
+        .keys
+        .iter()
+        .map(|key| key.verifier().name().as_str())
+        .collect();
     let facts = facts
         .with("notes", files.get(..notes.len()))
         .with("signers", signers);
@@ -314,10 +318,6 @@ fn wait_for_second(
     session
         .output
         .facts("tally.key-replaced/v1", &headline, &facts)
-}
-
-fn name_of(key: &SignerKey) -> &str {
-    key.verifier().name().as_str()
 }
 
 fn place_words(place: &Place) -> String {

@@ -6,7 +6,7 @@ use receipt::BuildName;
 use serde_json::json;
 
 use super::members::OrderOptions;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, warn};
+use crate::cli::shared::{Outcome, Output, warn};
 
 /// Freeze the cluster on the build that the nodes run now; other builds may not take part.
 #[derive(Debug, Args)]
@@ -56,8 +56,9 @@ impl Freeze {
             ));
             if !self.yes && !output.ask("Freeze anyway?")? {
                 let what = format!("nothing was frozen, because {names} does not respond");
-                return Err(Failure::new(Exit::Interrupted, what)
-                    .now("start it first, or repeat the command with --yes"));
+                return Err(
+                    output.declined(what, "start it first, or repeat the command with --yes")
+                );
             }
         }
         print_result(output, &controls.freeze().await?)

@@ -8,6 +8,8 @@ use serde::Serialize;
 
 use crate::cli::shared::table;
 
+use crate::cli::authority::safeguards::MISSING;
+
 /// The most counties that are printed, so that the list fits on a screen.
 const COUNTIES: usize = 10;
 
@@ -50,6 +52,11 @@ impl<'l> Checklist<'l> {
         if let (Some(election), Some(true)) = (self.election, self.rehearsal) {
             lines.push(format!(
                 "election `{election}` is a REHEARSAL; check the live one separately"
+            ));
+        }
+        if self.list.lacks_safeguards {
+            lines.push(format!(
+                "the election has NO safeguards, and they cannot be added: {MISSING}"
             ));
         }
         lines.push(verdict(self.list));

@@ -1,0 +1,138 @@
+//! Saves headquarters' photographs by precinct, for organisations that must keep their records.
+
+use std::path::{Path, PathBuf};
+
+use caucus::UnitId;
+use client_core::clock::timestamp;
+use desk_client::{Desks, NotDone};
+use headquarters::Photograph;
+use merkle::{Hash, sha256};
+use note::{SignerKey, UnixSeconds, b64};
+use receipt::ReadRequest;
+
+use super::not_done;
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Progress, SigningSession, files};
+
+/// The folder for photographs that nobody has placed. No unit's id has a space.
+const UNPLACED: &str = "no precinct";
+
+const LIST: &str = "photographs.csv";
+
+/// Saves every photograph into a folder that only its owner can read, and lists them there. Returns their number. A
+/// second run fetches only what is missing.
+pub(super) async fn save(session: &SigningSession, desks: &Desks, folder: &Path) -> Outcome<usize> {
+    let registrar = session.first_key()?;
+    let failed = |error: NotDone| {
+        not_done(
+            "the photographs were not saved, and nothing was deleted",
+            &error,
+        )
+    };
+    let request = || signed_request(session, registrar);
+    let photographs = desks.photographs(&request()?).await.map_err(failed)?;
+    files::make_private_folder(folder)?;
+    let _progress = Progress::start(session.output, "saving", photographs.len(), "photographs");
+    let mut rows = vec![["precinct", "file", "sha256", "came", "read by cards"].map(str::to_owned)];
+    for photograph in &photographs {
+        let hash = b64::decode_hash(&photograph.hash).ok_or_else(wrong_answer)?;
+        let place = place_of(photograph);
+        let file = if let Some(file) = saved(folder, &place, &hash) {
+            file
+        } else {
+            let bytes = desks.photograph(&request()?, &hash).await.map_err(failed)?;
+            write(folder, &place, &hash, &bytes)?
+        };
+        rows.push(row(photograph, &file, &hash));
+    }
+    write_list(&folder.join(LIST), &rows)?;
+    Ok(photographs.len())
+}
+
+/// A request expires after some minutes, so each call gets its own.
+fn signed_request(session: &SigningSession, registrar: &SignerKey) -> Outcome<note::SignedNote> {
+    let text = ReadRequest::new(session.header()).to_string();
+    note::SignedNote::assemble(&text, vec![registrar.sign(&text)])
+        .or_fail(Exit::Usage, "this cannot be signed")
+}
+
+/// The name of a photograph's folder. A node's answer must not lead out of the folder that the person has named.
+fn place_of(photograph: &Photograph) -> String {
+    let unit = photograph
+        .unit
+        .as_deref()
+        .and_then(|it| UnitId::parse(it).ok());
+    let unit = unit.filter(|id| id.as_str().contains(|sign| sign != '.'));
+    unit.map_or_else(|| UNPLACED.to_owned(), |id| id.to_string())
+}
+
+/// How the files of each type begin, with the offset of these bytes.
+const TYPES: [(&str, usize, &[u8]); 6] = [
+    ("jpg", 0, b"\xff\xd8"),
+    ("png", 0, b"\x89PNG"),
+    ("pdf", 0, b"%PDF"),
+    ("webp", 8, b"WEBP"),
+    ("heic", 4, b"ftyp"),
+    ("bin", 0, b""),
+];
+
+fn name(place: &str, hash: &Hash, ending: &str) -> PathBuf {
+    let short: String = hash.to_hex().chars().take(16).collect();
+    Path::new(place).join(format!("{short}.{ending}"))
+}
+
+/// The file that an earlier run has saved whole.
+fn saved(folder: &Path, place: &str, hash: &Hash) -> Option<PathBuf> {
+    let mut names = TYPES.iter().map(|(ending, ..)| name(place, hash, ending));
+    names.find(|file| std::fs::read(folder.join(file)).is_ok_and(|bytes| sha256(&bytes) == *hash))
+}
+
+fn write(folder: &Path, place: &str, hash: &Hash, bytes: &[u8]) -> Outcome<PathBuf> {
+    if sha256(bytes) != *hash {
+        return Err(wrong_answer());
+    }
+    let fits = |at: usize, start: &[u8]| bytes.get(at..).is_some_and(|it| it.starts_with(start));
+    let found = TYPES.iter().find(|(_, at, start)| fits(*at, start));
+    let file = name(place, hash, found.map_or("bin", |(ending, ..)| ending));
+    files::make_folder(&folder.join(place))?;
+    let path = folder.join(&file);
+    // The nodes delete their copies next, so this one must be on the disk.
+    let written =
+        std::fs::write(&path, bytes).and_then(|()| std::fs::File::open(&path)?.sync_all());
+    written.or_unwritable(&path)?;
+    Ok(file)
+}
+
+fn row(photograph: &Photograph, file: &Path, hash: &Hash) -> [String; 5] {
+    let came = photograph
+        .came
+        .map(|it| timestamp(UnixSeconds::new(it / 1000)));
+    let readers: Vec<String> = photograph
+        .readers
+        .iter()
+        .map(|it| it.0.to_string())
+        .collect();
+    [
+        export::as_text(&place_of(photograph)),
+        export::as_text(&file.display().to_string()),
+        hash.to_hex(),
+        came.map(|time| time.to_string()).unwrap_or_default(),
+        readers.join(" and "),
+    ]
+}
+
+fn write_list(path: &Path, rows: &[[String; 5]]) -> Outcome<()> {
+    let write = || {
+        let mut list = csv::Writer::from_path(path)?;
+        rows.iter().try_for_each(|row| list.write_record(row))?;
+        list.flush()
+    };
+    write().or_unwritable(path)
+}
+
+fn wrong_answer() -> Failure {
+    Failure::new(
+        Exit::Invalid,
+        "a node sent another photograph than it listed; nothing was deleted",
+    )
+    .now("ask another node with --nodes")
+}

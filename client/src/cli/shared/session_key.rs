@@ -1,0 +1,58 @@
+//! A key that signs in a session. If a person must type its passphrase, it stays locked until it is needed, so that
+//! refusals and the question come first.
+
+use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
+
+use note::{SignerKey, VerifierKey};
+
+use super::{Outcome, Output, Passphrases, secrets};
+
+#[derive(Debug)]
+pub(crate) struct SessionKey {
+    verifier: VerifierKey,
+    file: PathBuf,
+    opened: OnceLock<SignerKey>,
+}
+
+impl SessionKey {
+    /// Reads a key file, and opens it unless that needs a person.
+    pub(crate) fn read(output: Output, passphrases: &Passphrases, path: &Path) -> Outcome<Self> {
+        let file = secrets::load(path)?;
+        if !(file.is_sealed() && passphrases.are_typed() && output.can_ask()) {
+            return passphrases.signer(output, path).map(Self::from);
+        }
+        Ok(Self {
+            verifier: file.verifier().clone(),
+            file: path.to_owned(),
+            opened: OnceLock::new(),
+        })
+    }
+
+    pub(crate) const fn verifier(&self) -> &VerifierKey {
+        &self.verifier
+    }
+
+    pub(crate) fn is_locked(&self) -> bool {
+        self.opened.get().is_none()
+    }
+
+    /// The secret key. The first call may ask for the passphrase.
+    pub(crate) fn open(&self, output: Output) -> Outcome<&SignerKey> {
+        if let Some(key) = self.opened.get() {
+            return Ok(key);
+        }
+        let key = Passphrases::default().signer(output, &self.file)?;
+        Ok(self.opened.get_or_init(|| key))
+    }
+}
+
+impl From<SignerKey> for SessionKey {
+    fn from(key: SignerKey) -> Self {
+        Self {
+            verifier: key.verifier().clone(),
+            file: PathBuf::new(),
+            opened: OnceLock::from(key),
+        }
+    }
+}

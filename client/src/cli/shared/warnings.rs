@@ -1,0 +1,135 @@
+//! Puts the nodes' warnings into words for a terminal. The nodes decide which apply, and how much each weighs.
+
+use client_core::clock::timestamp;
+use note::UnixSeconds;
+use proto::v1::{ActEffect, Warning};
+use proto::warning::Code;
+
+use super::{Exit, Failure, warn};
+
+/// What to do about reports from before the election opened.
+pub(crate) const EARLY_REMEDY: &str =
+    "ask each chair, and take a trial report out with `tally void`";
+
+/// What to do if there are no current totals to certify.
+pub(crate) const CLOSE_FIRST: &str = "two publishers must run `tally close --reason TEXT` first; then begin again with `tally certify`";
+
+/// Prints a warning with what to do about it, also with `--quiet`.
+pub(crate) fn say(warning: &Warning) {
+    warn(&words(warning));
+}
+
+/// A warning with what to do about it.
+pub(crate) fn words(warning: &Warning) -> String {
+    let sentence = sentence(warning);
+    match Code::parse(&warning.code).and_then(remedy) {
+        Some(remedy) if sentence.ends_with('.') => format!("{sentence} {remedy}"),
+        Some(remedy) => format!("{sentence}; {remedy}"),
+        None => sentence,
+    }
+}
+
+/// The failure if an act must not be signed, whatever `--yes` says.
+pub(crate) fn stop(answer: &ActEffect) -> Option<Failure> {
+    answer.warnings.iter().find(|it| it.stops()).map(failure)
+}
+
+/// A warning as the reason why nothing was signed.
+pub(crate) fn failure(warning: &Warning) -> Failure {
+    let failure = if warning.is(Code::TotalsOutdated) || warning.is(Code::TestLineVotes) {
+        Failure::new(Exit::Usage, sentence(warning))
+    } else {
+        let what = "this act cannot be recorded, so nothing was signed";
+        Failure::new(Exit::Refused, what).why(sentence(warning))
+    };
+    match Code::parse(&warning.code).and_then(remedy) {
+        Some(remedy) => failure.now(remedy),
+        None => failure,
+    }
+}
+
+fn sentence(warning: &Warning) -> String {
+    let (text, time) = (&warning.text, UnixSeconds::new(warning.time));
+    if warning.is(Code::BeforePlannedTime) {
+        let planned = super::time::in_words(time, &jiff::tz::TimeZone::system());
+        format!("this is EARLY: the release is planned for {planned}")
+    } else if warning.is(Code::Refused) {
+        format!("the nodes will refuse this: {text}")
+    } else if warning.time > 0 {
+        format!("{text} ({})", timestamp(time))
+    } else {
+        text.clone()
+    }
+}
+
+/// What a person at a terminal can do about a warning. `None` for a code of a later release.
+const fn remedy(code: Code) -> Option<&'static str> {
+    Some(match code {
+        Code::Overtaken => {
+            "look at the current state, and if the act is still right, begin again with the first signer"
+        }
+        Code::TotalsOutdated => CLOSE_FIRST,
+        Code::Embargoed => caucus::Refusal::Embargoed.advice(),
+        Code::AmendmentRefused => {
+            "`tally election amend --help` says what can be changed, and until when"
+        }
+        Code::TestLineVotes => {
+            "two registrars void its report with `tally void`, if it still counts; then close the night again"
+        }
+        Code::Refused => "correct the command, or change the state first",
+        Code::MayUndo => "it would undo that, so talk to the first signer",
+        Code::SignedAhead => "let the first signer make it again while the nodes answer",
+        Code::EndsEmbargo => "That includes those that stay withheld from the pages.",
+        Code::BeforePlannedTime => "sign only if you mean to release earlier",
+        Code::ClosesNight => "later reports are marked as late",
+        Code::TotalsGuessable => "if that matters, wait until the release",
+        Code::BreaksRule | Code::ChangesLeader => "compare the figures with the paper once more",
+        Code::ChangesCertified => "publishers must then close and certify again",
+        Code::HidesCertified => "`tally publish` makes them certified again",
+        Code::MergedAfterReport => "if it lacks that room's figures, its chair must correct it",
+        Code::NoLeader | Code::DecisionsWaiting => "let reviewers settle them first",
+        Code::PaperUnchecked => "`tally canvass` lists them",
+        Code::Unreported | Code::UnderReview => "`tally outlook` shows whether they matter",
+        Code::Withheld => {
+            "the results page says \"certified\" only once `tally publish` shows them"
+        }
+        Code::EarlyReports => EARLY_REMEDY,
+        Code::RivalsWaiting => "reviewers find them in their queue, or with `tally trace`",
+        Code::DisputesOpen => "`tally answer` closes a dispute",
+        Code::CallsOpen | Code::PhotographsOpen => "ask the supervisor at headquarters",
+        Code::FewKeys | Code::NoReader => "`tally enrol` adds a key",
+        Code::OtherKeyStays => "`tally revoke --key-id ID` ends a key",
+        Code::StaysPublic => "run `tally hold` again to withhold them",
+        Code::StaysWithheld => "`tally publish --lift-holds` shows them",
+        Code::HoldNotSecret => "only an embargo closes the log",
+        _ => return None,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn remedy_has_a_text_for_every_code() {
+        let missing = Code::ALL.iter().filter(|code| remedy(**code).is_none());
+        assert_eq!(missing.collect::<Vec<_>>(), [] as [&Code; 0]);
+    }
+
+    #[test]
+    fn stop_obeys_the_weight_of_an_unknown_code() {
+        let answer = |weight: &str| ActEffect {
+            warnings: vec![Warning {
+                code: "of_a_later_release".to_owned(),
+                weight: weight.to_owned(),
+                text: "the nodes' own words".to_owned(),
+                ..Warning::default()
+            }],
+            ..ActEffect::default()
+        };
+        assert!(stop(&answer("confirm")).is_none());
+        assert_eq!(words(&answer("note").warnings[0]), "the nodes' own words");
+        let failure = stop(&answer("stop")).unwrap();
+        assert!(failure.to_string().contains("the nodes' own words"));
+    }
+}

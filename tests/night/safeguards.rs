@@ -1,0 +1,159 @@
+//! What the commands tell people in an election with safeguards, and what they refuse before a passphrase is typed.
+
+use std::io::{BufRead as _, BufReader, Write as _};
+use std::os::unix::fs::MetadataExt as _;
+use std::process::{Command, Stdio};
+
+use serde_json::Value;
+use testkit::{Night, Scale};
+use tests::stage::Stage;
+
+use crate::laptop::{Laptop, keys, row, sheet};
+
+fn night() -> Night {
+    let mut night = Night::generate(7, &Scale::units(3));
+    night.rules = night.rules.with_safeguards();
+    night
+}
+
+fn laptop(stage: &Stage) -> Laptop<'_> {
+    let outbox = stage.folder().join("laptop");
+    Laptop { stage, outbox }
+}
+
+/// Two people of a role sign with `--yes`.
+pub(crate) fn sign(laptop: &Laptop<'_>, role: &str, words: &[&str], code: i32) -> Value {
+    let keys = keys(laptop.stage, role);
+    let signers = ["--key", &keys[0], "--key", &keys[1], "--yes"];
+    laptop.json(&[words, &signers].concat(), code)
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn first_report_after_a_certification_waits_for_two_reviewers() {
+    let stage = Stage::prepare_night_of(night(), 3).unwrap();
+    let stage = stage.run().await.unwrap();
+    let laptop = laptop(&stage);
+    stage.report(0).await.unwrap();
+    sign(&laptop, "publisher", &["close", "--reason", "done"], 0);
+    sign(&laptop, "publisher", &["certify"], 0);
+
+    let (path, key) = sheet(&stage, 1, stage.folder());
+    let (path, key) = (path.to_str().unwrap(), key.to_str().unwrap());
+    let sent = laptop.tally(&["submit", path, "--key", key, "--yes"]);
+    let said = String::from_utf8(sent.stderr).unwrap();
+    assert!(
+        said.contains("changes no figure unless reviewers"),
+        "{said}"
+    );
+    let unit = stage.unit(1).unwrap().0.to_string();
+    assert_eq!(row(&laptop, &unit)["standing"], "silent");
+
+    let count = ["recanvass", path, "--adopt", "--reason", "found late"];
+    let plan = sign(
+        &laptop,
+        "reviewer",
+        &[&count[..], &["--dry-run"]].concat(),
+        0,
+    );
+    let mut warnings = plan["warnings"].as_array().unwrap().iter();
+    assert!(
+        warnings.any(|it| it["code"] == "changes_certified"),
+        "{plan}"
+    );
+    sign(&laptop, "reviewer", &count, 0);
+    assert_ne!(row(&laptop, &unit)["standing"], "silent");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn embargo_outlasts_a_saved_publish_and_keeps_files_private() {
+    let stage = Stage::prepare_embargoed(night(), Vec::new()).unwrap();
+    let stage = stage.run().await.unwrap();
+    let laptop = laptop(&stage);
+    let named = |name: &str| stage.folder().join(name).display().to_string();
+    stage.report(0).await.unwrap();
+    let (publishers, saved) = (keys(&stage, "publisher"), named("saved.note"));
+    let publish = ["publish", "--all", "--reason", "time"];
+    let first = ["--key", &publishers[0], "--sign-only", &saved, "--yes"];
+    laptop.json(&[&publish[..], &first].concat(), 0);
+    sign(
+        &laptop,
+        "publisher",
+        &["hold", "--all", "--reason", "stop"],
+        0,
+    );
+    laptop.json(&["sign", &saved, "--key", &publishers[1], "--yes"], 4);
+    laptop.json(&["results", "--unreleased"], 4);
+
+    let (archive, statement) = (named("archive"), named("statement.pdf"));
+    let reader = ["--read-key", &keys(&stage, "reader")[0]];
+    laptop.json(&[&["log", "archive", &archive], &reader[..]].concat(), 0);
+    let write = ["statement", "--unreleased", "--out", &statement];
+    laptop.json(&[&write[..], &reader].concat(), 0);
+    let others_read = |path: &str| std::fs::metadata(path).unwrap().mode() & 0o077 != 0;
+    assert!(!others_read(&archive) && !others_read(&statement));
+
+    sign(&laptop, "publisher", &publish, 0);
+    laptop.json(&["log", "archive", &archive], 0);
+    assert!(others_read(&archive));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn refusal_and_question_come_before_the_passphrase() {
+    let stage = Stage::prepare_night_of(night(), 3).unwrap();
+    let stage = stage.run().await.unwrap();
+    let laptop = laptop(&stage);
+    let passphrase = stage.folder().join("passphrase");
+    std::fs::write(&passphrase, "a long enough passphrase\n").unwrap();
+    let publishers = keys(&stage, "publisher");
+    for key in &publishers[..2] {
+        let file = passphrase.to_str().unwrap();
+        laptop.json(&["key", "encrypt", key, "--passphrase-file", file], 0);
+    }
+    let (one, other) = (&publishers[0], &publishers[1]);
+    for (words, code) in [
+        (format!("certify --key {one} --key {other}"), 2),
+        (format!("close --reason done --key {one}"), 4),
+        (
+            format!("close --reason done --key {one} --key {other}"),
+            130,
+        ),
+    ] {
+        let (shown, ended) = declined_at_a_terminal(&laptop, &words);
+        assert_eq!(ended, Some(code), "{words}: {shown}");
+        assert!(
+            !shown.contains("passphrase") && !shown.contains("--yes"),
+            "{shown}"
+        );
+    }
+}
+
+/// Runs `tally` under `script` of util-linux, and answers a question with no. Returns the screen and the exit code.
+fn declined_at_a_terminal(laptop: &Laptop<'_>, words: &str) -> (String, Option<i32>) {
+    let tally = laptop.command(&[]);
+    let mut terminal = Command::new("timeout")
+        .args([
+            "60",
+            "script",
+            "-qec",
+            &format!("\"$PROGRAM\" {words}"),
+            "/dev/null",
+        ])
+        .envs(
+            tally
+                .get_envs()
+                .filter_map(|(name, value)| Some((name, value?))),
+        )
+        .env("PROGRAM", tally.get_program())
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .spawn()
+        .unwrap();
+    let mut keyboard = terminal.stdin.take().unwrap();
+    let (mut screen, mut shown) = (BufReader::new(terminal.stdout.take().unwrap()), Vec::new());
+    screen.read_until(b'?', &mut shown).unwrap();
+    if shown.ends_with(b"?") {
+        write!(keyboard, "n\r").unwrap();
+    }
+    let shown = String::from_utf8(shown).unwrap() + &std::io::read_to_string(screen).unwrap();
+    (shown, terminal.wait().unwrap().code())
+}
