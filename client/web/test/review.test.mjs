@@ -6,8 +6,9 @@ import { load } from "./load.mjs";
 // The texts choose their language when they are loaded.
 Object.assign(globalThis, { location: new URL("http://localhost/"), document: { documentElement: {} } });
 globalThis.navigator ??= { language: "en-US" };
-const { recordsOf, basedOn, isBasedOn, numberIn } = await load(
-  `export * from "./desk/basis.ts"; export { recordsOf } from "./desk/review/records.tsx";
+const { recordsOf, newestRecordOf, naming, sentenceOf, needsConfirming, numberIn } = await load(
+  `export { naming } from "./desk/act-effect.ts"; export * from "./desk/act-warnings/sentence.ts";
+  export { recordsOf, newestRecordOf } from "./desk/review/records.tsx";
   export { numberIn } from "./desk/figures.ts";`,
 );
 
@@ -42,13 +43,24 @@ test("recordsOf marks the records that reviewers have passed over", () => {
     assert.deepEqual(declined(decision), [false, false, false]);
 });
 
-test("isBasedOn notices later records of the unit, and no other leaves", () => {
-  const note = basedOn(unitWith(entry(1)), `precinct-tally/review/v1\nid ${"ab".repeat(16)}\n`);
-  assert.match(note, /^id (ab){8}1{16}$/m);
-  const survives = (...later) => isBasedOn(unitWith(entry(1), entry(2, ...later)), note);
+test("newestRecordOf notices later records of the unit, and no other leaves", () => {
+  const survives = (...later) => newestRecordOf(unitWith(entry(1), entry(2, ...later))) === entry(1).leaf_hash;
   for (const type of ["submission", "attest", "recanvass", "void"]) assert.equal(survives(type), false, type);
   for (const type of ["publish", "dispute"]) assert.equal(survives(type), true, type);
   assert.equal(survives("submission", "P-2"), true);
+});
+
+test("naming replaces the first half of the id", () => {
+  const text = `precinct-tally/review/v1\nid ${"ab".repeat(16)}\n`;
+  assert.match(naming("1".repeat(64), text), /^id 1{16}(ab){8}$/m);
+  assert.equal(naming("", text), text);
+});
+
+test("sentenceOf shows the nodes' text for an unknown code, and an unknown weight is confirmed", () => {
+  const warning = { code: "calls_open", weight: "note", count: 1200, names: [], time: 0, text: "the nodes' words" };
+  assert.equal(sentenceOf(warning), "Open calls: 1,200.");
+  assert.equal(sentenceOf({ ...warning, code: "of_a_later_release" }), "the nodes' words");
+  assert.deepEqual([warning, { ...warning, weight: "later" }].map(needsConfirming), [false, true]);
 });
 
 test("numberIn keeps a reported figure that is too large to type", () => {

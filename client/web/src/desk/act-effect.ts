@@ -5,6 +5,14 @@ import { useRepeated } from "../repeated.ts";
 import type { components } from "../schema.d.ts";
 
 export type Effect = components["schemas"]["ActEffect"];
+export type Warning = components["schemas"]["Warning"];
+
+export interface Flags {
+  /** Nobody has signed the act yet. */
+  isNew?: boolean;
+  /** A publish or hold is also signed for the counties and precincts that earlier acts have named. */
+  withNamed?: boolean;
+}
 
 /** Reports arrive while a person decides, so the effect is updated. */
 export const REFRESH_MS = 5_000;
@@ -12,20 +20,45 @@ export const REFRESH_MS = 5_000;
 /** The text of a note, without its signatures. */
 export const textIn = (note: string): string => note.slice(0, note.lastIndexOf("\n\n") + 1);
 
-export const effectOf = (text: string): Promise<Effect> =>
-  get<Effect>(`/v1/headquarters/effect?${new URLSearchParams({ text }).toString()}`);
+/** The text with an id that names this leaf, so that the ledger knows what its first signer saw. */
+export const naming = (leaf: string, text: string): string =>
+  leaf === "" ? text : text.replace(/^id \w{16}/m, `id ${leaf.slice(0, 16)}`);
 
-/** The effect of the act with this text. Null until a node has answered for this very text. */
-export function useEffectOf(text: string | null): Effect | null {
+/** The leaf that a new act with this effect must name. */
+export const leafToName = (effect: Effect): string => effect.acts[0]?.leaf ?? "";
+
+/** The warning because of which an act must not be signed. */
+export const stopIn = (effect: Effect | null): Warning | undefined =>
+  effect?.warnings.find(({ weight }) => weight === "stop");
+
+const pathOf = (text: string, { isNew = false, withNamed = false }: Flags): string =>
+  `/v1/headquarters/effect?${new URLSearchParams({ text, new: String(isNew), named: String(withNamed) }).toString()}`;
+
+export async function effectOf(text: string, flags: Flags = {}): Promise<Effect> {
+  const effect = await get<Effect>(pathOf(text, flags));
+  return effect.signers > 0 ? effect : ofEarlierRelease(effect, text, flags);
+}
+
+/** Completes the answer of a node that sends no warnings and no acts. */
+function ofEarlierRelease(effect: Effect, text: string, { withNamed }: Flags): Effect {
+  const own = /^scope (.*)$/m.exec(text)?.[1] ?? "";
+  const scopes = [own, ...(withNamed ? effect.exceptions.map(({ scope }) => scope) : [])];
+  const missing = { code: "no_warnings", weight: "note", count: 0, names: [], time: 0, text: "" };
+  return { ...effect, warnings: [missing], acts: scopes.map((scope) => ({ scope, leaf: "" })), signers: 2 };
+}
+
+/** The effect of the act with this text. Null until a node has answered for this very text and these flags. */
+export function useEffectOf(text: string | null, flags: Flags = {}): Effect | null {
   const [known, setKnown] = useState<ReadonlyMap<string, Effect>>(new Map());
+  const path = text === null ? "" : pathOf(text, flags);
   const look = (): void => {
     if (text === null) return;
-    // Answers for earlier texts may arrive later, so each is kept under its own text.
-    effectOf(text).then(
-      (effect) => setKnown((last) => new Map([...[...last].slice(-8), [text, effect]])),
+    // Answers for earlier texts may arrive later, so each is kept under its own path.
+    effectOf(text, flags).then(
+      (effect) => setKnown((last) => new Map([...[...last].slice(-8), [path, effect]])),
       () => undefined,
     );
   };
-  useRepeated(look, REFRESH_MS, [text]);
-  return known.get(text ?? "") ?? null;
+  useRepeated(look, REFRESH_MS, [path]);
+  return known.get(path) ?? null;
 }

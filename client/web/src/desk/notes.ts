@@ -45,9 +45,9 @@ export const reportText = (unit: SheetOfUnit, rules: Rules, sheet: Sheet, taken:
 export const recordText = (unit: SheetOfUnit, rules: Rules, sheet: Sheet, images: string[]): string =>
   entryText({ ...unit, rules, sheet }, "photo", images);
 
-/** Figures with which two reviewers replace the current ones, after they have looked at the sheet. */
-export const recanvassText = (unit: SheetOfUnit, rules: Rules, sheet: Sheet, images: string[], reason: string): string =>
-  ["precinct-tally/recanvass/v1", ...header(unit), `unit ${unit.unit}`, ...figureLines(rules, sheet), ...images, "adopt yes", `reason ${plain(reason)}`, ""].join("\n");
+/** Figures with which two reviewers replace the current ones, or which they leave uncounted, after they have looked at the sheet. */
+export const recanvassText = (unit: SheetOfUnit, rules: Rules, sheet: Sheet, images: string[], reason: string, adopt: "yes" | "no"): string =>
+  ["precinct-tally/recanvass/v1", ...header(unit), `unit ${unit.unit}`, ...figureLines(rules, sheet), ...images, `adopt ${adopt}`, `reason ${plain(reason)}`, ""].join("\n");
 
 export type Decision = "accept" | "ask" | "hold" | { take: string };
 

@@ -23,7 +23,11 @@ export const en = {
   secretaryWaits: "The secretary's entry from this phone has no receipt yet. This page keeps sending it.",
   fromThisPhone: "Your report from this phone",
   needsReviewers:
-    "Headquarters has checked your precinct's report. What you send now replaces it only if reviewers agree.",
+    "Your precinct's report is confirmed, or the results are certified. What you send now replaces it only if reviewers agree.",
+  afterCertification:
+    "The results are certified. You get a receipt, but your report counts only if two reviewers agree.",
+  reviewersDecide:
+    "The results were certified before it came. Two reviewers decide whether it counts. Call headquarters ☎.",
   addedSinceBegun: (names: string) => `New on the list of candidates: ${names}. Enter their numbers, or 0.`,
   addedSinceSigned: (names: string) =>
     `New on the list of candidates: ${names}. Your report lacks their numbers. Send a correction, even if they are 0.`,
@@ -94,7 +98,11 @@ export const es: typeof en = {
     "El registro del secretario hecho en este teléfono aún no tiene recibo. Esta página sigue enviándolo.",
   fromThisPhone: "Su reporte desde este teléfono",
   needsReviewers:
-    "La sede ya revisó el reporte de su precinto. Lo que envíe ahora solo lo reemplaza si los revisores están de acuerdo.",
+    "El reporte de su precinto está confirmado, o los resultados están certificados. Lo que envíe ahora solo lo reemplaza si los revisores están de acuerdo.",
+  afterCertification:
+    "Los resultados están certificados. Recibirá un comprobante, pero su reporte solo cuenta si dos revisores están de acuerdo.",
+  reviewersDecide:
+    "Los resultados se certificaron antes de que llegara. Dos revisores deciden si cuenta. Llame a la sede ☎.",
   addedSinceBegun: (names) => `Se añadió a la lista de candidatos: ${names}. Escriba sus números, o 0.`,
   addedSinceSigned: (names) =>
     `Se añadió a la lista de candidatos: ${names}. Faltan sus números en el reporte. Envíe una corrección, aunque sean 0.`,

@@ -3,6 +3,7 @@
  * known.
  */
 import { useEffect, useState } from "preact/hooks";
+import { get, type SheetOfUnit } from "../api.ts";
 import { parseRules } from "../caucus/rules.ts";
 import { Says } from "../frame.tsx";
 import { useRenewal } from "../renewal.ts";
@@ -44,6 +45,18 @@ export const Night = (card: OpenedCard) => (
   <WithCard card={card}>{isSecretary(card.held) ? <Secretary {...card} /> : <Chair {...card} />}</WithCard>
 );
 
+/** Whether a report would wait for reviewers. A second entry or a certification may come while the page is open. */
+function useSettled(unit: SheetOfUnit, moments: readonly unknown[]): boolean {
+  const [isSettled, setSettled] = useState(unit.settled);
+  useEffect(() => {
+    get<SheetOfUnit>(`/v1/units/${encodeURIComponent(unit.unit)}/sheet`, "no-cache").then(
+      ({ settled }) => setSettled(settled),
+      () => undefined,
+    );
+  }, [unit.unit, unit.settled, ...moments]);
+  return isSettled;
+}
+
 function Chair(card: OpenedCard) {
   const { held, unit, opensAt } = card;
   const { draft, isKept, change } = useSheet(`${unit.election}.${unit.unit}`);
@@ -62,11 +75,13 @@ function Chair(card: OpenedCard) {
     document.title = `${unit.name} – ${say.title}`;
   }, [unit.name]);
 
+  const isSettled = useSettled(unit, [step === null, address === addressOf("check"), reports[0]?.sent.state]);
   const isEarly = Date.now() < opensAt;
   const [newest] = reports;
   const head = headFor(reports, unit.head);
   const isVoided = newest !== undefined && stateOf(newest) === "none";
   const isReplacing = head !== null && !isVoided;
+  const needsReviewers = isReplacing ? own.needsReviewers : own.afterCertification;
   const send = async (): Promise<void> => {
     if (headFor(await latest(), unit.head)?.leaf_hash !== head?.leaf_hash) return setOvertaken(true);
     const content = {
@@ -103,8 +118,8 @@ function Chair(card: OpenedCard) {
   if (isOther) return <OtherElection card={card} />;
   if (step !== null) {
     const warning =
-      unit.settled || unit.certified ? (
-        <Says what="again">{unit.settled ? own.needsReviewers : own.certified}</Says>
+      isSettled || unit.certified ? (
+        <Says what="again">{isSettled ? needsReviewers : own.certified}</Says>
       ) : (
         isEarly && <SendEarly unit={unit} />
       );
@@ -116,7 +131,7 @@ function Chair(card: OpenedCard) {
           step={step}
           awarding={awarding}
           header={header}
-          isCorrection={isReplacing && !unit.settled}
+          isCorrection={isReplacing && !isSettled}
           isSigning={isSigning}
           isOvertaken={isOvertaken}
           warning={
@@ -147,6 +162,7 @@ function Chair(card: OpenedCard) {
           report={newest}
           isKept={areKept}
           isCallOpen={isCallOpen}
+          instead={isVoided && isSettled ? own.reviewersDecide : null}
           held={held}
           place={unit}
           room={room}
@@ -163,7 +179,7 @@ function Chair(card: OpenedCard) {
       <FromHeadquarters line={line} />
       <IsThisYours card={card} room={room} early={isEarly && <PractiseFirst unit={unit} practice={practice} />} />
       <p>{say.lede}</p>
-      {head !== null && <Says what="again">{unit.settled ? own.needsReviewers : say.correction}</Says>}
+      {(head !== null || isSettled) && <Says what="again">{isSettled ? needsReviewers : say.correction}</Says>}
       <StartCorrection unit={unit} leaf={line.call?.entered?.leaf_hash} room={room} />
       {(head !== null || line.call?.entered != null) && <Photograph held={held} place={place} />}
       {!isEarly && (

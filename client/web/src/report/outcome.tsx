@@ -28,9 +28,9 @@ export function stateOf({ sent }: Report): keyof typeof LOOK {
 
 export const receiptOf = ({ sent }: Report): Received | null => (sent.state === "received" || sent.state === "verified" ? sent : null);
 
-interface Props { report: Report; isKept: boolean; isCallOpen: boolean; held: Held; place: { election: string; genesis: string }; room: Room; correct: () => void }
+interface Props { report: Report; isKept: boolean; isCallOpen: boolean; /** Replaces the next step of the state. */ instead: string | null; held: Held; place: { election: string; genesis: string }; room: Room; correct: () => void }
 
-export function Outcome({ report, isKept, isCallOpen, held, place, room: { rules, size }, correct }: Props) {
+export function Outcome({ report, isKept, isCallOpen, instead, held, place, room: { rules, size }, correct }: Props) {
   const { sent, unit, note } = report;
   const state = stateOf(report);
   const [title, next = ""] = say.states[state];
@@ -46,7 +46,7 @@ export function Outcome({ report, isKept, isCallOpen, held, place, room: { rules
         <h1>{shape} {title}</h1>
         {receipt !== null && <><span class="code" translate={false}>{receipt.code}</span>{state !== "replaced" && state !== "declined" && <p>{say.writeCode}</p>}</>}
       </div>
-      {!isPremature && <p><Calling text={next} telephone={rules.telephone} /></p>}
+      {!isPremature && <p><Calling text={instead ?? next} telephone={rules.telephone} /></p>}
       {odd.length > 0 && <><p>{say.mayCall}</p><Found rules={rules} says={odd} hasNames /></>}
       <Unrecorded sent={sent} isKept={isKept} telephone={rules.telephone} />
       {receipt !== null && state !== "none" && (state !== "verified" || kept<boolean>(PHOTOGRAPHS) === true) && <Photograph held={held} place={{ election: place.election, genesis: place.genesis, unit }} />}

@@ -30,7 +30,7 @@ export const en = {
     ],
     review: [
       "The numbers agree. Under review.",
-      "Your precinct is under review for another reason. Have the paper sheet at hand.",
+      "Reviewers still look at your precinct, for example because an earlier entry differed. Have the paper sheet at hand.",
     ],
     rival: [
       "Received, but the numbers differ.",
@@ -75,7 +75,7 @@ export const es: typeof en = {
     ],
     review: [
       "Los números coinciden. En revisión.",
-      "Su precinto está en revisión por otro motivo. Tenga a mano la hoja de papel.",
+      "Los revisores aún examinan su precinto, por ejemplo porque una entrada anterior era distinta. Tenga a mano la hoja de papel.",
     ],
     rival: [
       "Recibido, pero los números no coinciden.",

@@ -60,19 +60,15 @@ export function previewOf({ kind, scope }: Act, withNamed: boolean): string {
   return `/v1/headquarters/page?${query.toString()}`;
 }
 
-/**
- * The order in which the acts of one confirmation are recorded. The widest comes last, so that an interruption leaves
- * the rest as one proposal. But nodes refuse to publish a part until the embargo has ended.
- */
-export const recordingOrder = <P>(widest: P, named: readonly P[], endsEmbargo: boolean): P[] =>
-  endsEmbargo ? [widest, ...named] : [...named, widest];
-
 const WIDTH = { all: 2, county: 1, unit: 0 };
 
 /** The page makes the texts of one confirmation at once. */
 const TOGETHER_SECONDS = 2;
 
-/** Groups the proposals of one confirmation: the widest act, and the same act for counties and precincts by name. */
+/**
+ * Groups the proposals of one confirmation: the widest act, and the same act for counties and precincts by name, in the
+ * order of recording.
+ */
 export function together<P extends { number: number; note: string }>(
   proposals: readonly P[],
 ): { first: P; named: P[] }[] {

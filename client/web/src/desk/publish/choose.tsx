@@ -1,21 +1,20 @@
 /** The form for a new act. It shows the effect before the publisher signs. */
 import { useMemo, useState } from "preact/hooks";
-import { get, Refused, reasonOf, type Unit } from "../../api.ts";
+import { get, Refused, reasonOf } from "../../api.ts";
 import { Says } from "../../frame.tsx";
 import { useRepeated } from "../../repeated.ts";
 import type { components } from "../../schema.d.ts";
 import { words } from "../../words/index.ts";
-import { REFRESH_MS, useEffectOf } from "../act-effect.ts";
+import { type Effect, effectOf, leafToName, naming, REFRESH_MS, stopIn, useEffectOf } from "../act-effect.ts";
 import { signed } from "../keys.ts";
 import { plain } from "../notes.ts";
 import { FindPlace } from "../place.tsx";
 import { Problem } from "../problem.tsx";
 import { SignButton } from "../sign-button.tsx";
 import { actText, hasScope, type Kind, type Scope, scopeIn, totalsReason, written } from "./act.ts";
-import { Disclosure, namesOf } from "./effect.tsx";
+import { namesOf, useWarnings } from "./effect.tsx";
 import { Preview } from "./preview.tsx";
-import { type Publisher, sentenceOf, useConfirmation, useName } from "./publisher.tsx";
-import { hasNewRecord, tiedTo, useReleased } from "./release.ts";
+import { type Publisher, sentenceOf, useName } from "./publisher.tsx";
 import { say } from "./words.ts";
 
 const OUTDATED = "outdated";
@@ -62,34 +61,39 @@ export function Choose({
   const [isSigning, setSigning] = useState(false);
   const totals = useTotals(kind === "certify");
   const why = kind === "certify" ? totals : "preview";
+  // A new text after each refused signature shows the effect and the figures anew.
+  const [readings, setReadings] = useState(0);
   const text = useMemo(
     () => (scope === null || why === null || why === OUTDATED ? null : actText(desk, { kind, scope }, why)),
-    [kind, scope && written(scope), why],
+    [kind, scope && written(scope), why, readings],
   );
-  const effect = useEffectOf(text);
+  const withNamed = kind === "hold" || (kind === "publish" && liftsHolds);
+  const effect = useEffectOf(text, { isNew: true, withNamed });
   const exceptions = effect?.exceptions ?? [];
-  const named = kind === "hold" || liftsHolds ? exceptions.map((exception) => exception.scope) : [];
-  const confirmation = useConfirmation({ desk, now }, kind, effect);
-  // The widest act comes last, so that the second publisher never sees it without the others.
-  const acts = scope === null ? [] : [...named.map(scopeIn), scope].map((one) => ({ kind, scope: one }));
-  const [readings, setReadings] = useState(0);
-  const released = useReleased(acts, readings);
-  const shown = released === null ? null : effect;
-  const sign = async (seen: readonly Unit[]): Promise<void> => {
+  const { warnings, field, canSign } = useWarnings(effect);
+  // The release of one precinct vouches for its figures, so it names what was on record when they appeared.
+  const earliest = useMemo<{ effect: Effect | null }>(() => ({ effect: null }), [text, withNamed]);
+  earliest.effect ??= effect;
+  const sign = async (shown: Effect): Promise<void> => {
     setProblem(null);
     if (own === null) return setProblem(say.notConfirmed);
     if (kind !== "certify" && plain(reason) === "") {
       document.getElementById("why")?.focus();
       return setProblem(say.reasonMissing);
     }
-    const texts = acts.map((act) => tiedTo(seen, actText(desk, act, kind === "certify" ? (totals ?? "") : reason)));
+    const releasesUnit = kind === "publish" && shown.acts.some((act) => scopeIn(act.scope).of === "unit");
+    const leaf = leafToName(releasesUnit ? (earliest.effect ?? shown) : shown);
+    const texts = shown.acts.map((act) =>
+      naming(leaf, actText(desk, { kind, scope: scopeIn(act.scope) }, kind === "certify" ? (totals ?? "") : reason)),
+    );
     setSigning(true);
     try {
-      if (await hasNewRecord(texts)) {
+      if (kind === "publish" && stopIn(await effectOf(texts[0] ?? "", { withNamed })) !== undefined) {
         setReadings(readings + 1);
         return setProblem(say.unseenRecord);
       }
-      for (const one of texts)
+      // The widest act is proposed last, so that the second publisher never sees it without the others.
+      for (const one of texts.reverse())
         if ((await does({ propose: { note: await signed(one, own) } }, setProblem)) === null) return;
     } catch (error) {
       return setProblem(reasonOf(error));
@@ -176,20 +180,17 @@ export function Choose({
             </label>
           </p>
         )}
-        {scope !== null && <h3>{sentenceOf(kind, name, effect, named)}</h3>}
+        {scope !== null && <h3>{sentenceOf(kind, name, effect)}</h3>}
         {why === OUTDATED ? (
           <Says what="again">{say.closeFirst}</Says>
         ) : (
-          scope !== null && <Preview act={{ kind, scope }} text={text ?? ""} effect={shown} named={named} now={now} />
+          scope !== null && <Preview act={{ kind, scope }} text={text ?? ""} effect={effect} now={now} />
         )}
         <div class="row go">
-          {scope !== null && <Disclosure act={{ kind, scope }} effect={effect} />}
-          {confirmation.field}
+          {warnings}
+          {field}
           <Problem text={problem} />
-          <SignButton
-            disabled={shown === null || shown.totals_outdated || isSigning || !confirmation.isConfirmed}
-            sign={() => released !== null && sign(released)}
-          >
+          <SignButton disabled={!canSign || isSigning} sign={() => effect !== null && sign(effect)}>
             {say.sign}
           </SignButton>
           {isSigning && <p role="status">{words.waitingForNode}</p>}

@@ -1,72 +1,76 @@
-/** The effect of an act as the nodes compute it: what stays, what a signer would not expect, and afterwards the state. */
+/** What a publisher reads of an act's effect: the nodes' warnings before she signs, and the state afterwards. */
+import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
 import { count } from "../../board/numbers.ts";
 import { Says } from "../../frame.tsx";
 import type { components } from "../../schema.d.ts";
-import type { Effect } from "../act-effect.ts";
-import type { Act, Kind } from "./act.ts";
+import { type Effect, stopIn, type Warning } from "../act-effect.ts";
+import { needsConfirming, say as ofWarnings, sentenceOf } from "../act-warnings/sentence.ts";
 import { say } from "./words.ts";
 
 type Exception = components["schemas"]["Exception"];
 
-/** How many early reports are named. */
-const MOST_NAMED = 10;
-
 export const namesOf = (exceptions: readonly Pick<Exception, "scope" | "name">[]): string =>
   exceptions.map(({ scope, name }) => (scope.startsWith("county ") ? say.countyOf(name) : name)).join(", ");
 
-const hasUnpublished = ({ before: night }: Effect): boolean => night != null && night.published < night.reported;
+/** The counties and precincts that earlier acts have named: those that are signed for too, or those that stay. */
+export const exceptionsIn = ({ exceptions, acts }: Effect, areSigned: boolean): Exception[] =>
+  exceptions.filter(({ scope }) => acts.some((act) => act.scope === scope) === areSigned);
 
-function stays(kind: Kind, exceptions: readonly Exception[]): string {
-  if (exceptions.length === 0) return "";
-  return (kind === "hold" ? say.staysPublic : say.staysWithheld)(namesOf(exceptions));
+/** The nodes name places with their ids, which a publisher does not know. */
+function inWords(warning: Warning, effect: Effect): string {
+  const isOfPlaces = warning.code === "stays_public" || warning.code === "stays_withheld";
+  return sentenceOf(isOfPlaces ? { ...warning, names: [namesOf(exceptionsIn(effect, false))] } : warning);
 }
 
-/** `named` has the scopes of the same acts that are signed together with this one. */
-export function Remarks({ kind, effect, named }: { kind: Kind; effect: Effect; named: readonly string[] }) {
-  const covered = effect.exceptions.filter(({ scope }) => named.includes(scope));
-  const staying = stays(
-    kind,
-    effect.exceptions.filter(({ scope }) => !named.includes(scope)),
+/** The codes that a publisher confirms. Their counts may change meanwhile, because reports keep arriving. */
+export const codesToConfirm = (effect: Effect | null): string =>
+  (effect?.warnings ?? [])
+    .filter(needsConfirming)
+    .map(({ code }) => code)
+    .join();
+
+interface Warned {
+  /** They stand beside the button, so that no signer misses them. */
+  warnings: ComponentChildren;
+  /** The box to tick, if a warning needs one. */
+  field: ComponentChildren;
+  canSign: boolean;
+}
+
+export function useWarnings(effect: Effect | null): Warned {
+  const [confirmed, setConfirmed] = useState("");
+  const codes = codesToConfirm(effect);
+  const isConfirmed = codes === "" || codes === confirmed;
+  const stop = stopIn(effect);
+  const warnings = effect !== null && effect.warnings.length > 0 && (
+    <div class="act-warnings">
+      <Says what={stop === undefined ? "again" : "wrong"}>
+        {effect.warnings.map((warning) => (
+          <span key={warning.code} data-code={warning.code}>
+            {inWords(warning, effect)}{" "}
+          </span>
+        ))}
+      </Says>
+    </div>
   );
-  const early = effect.early.slice(0, MOST_NAMED).map(({ name }) => name);
-  return (
-    <>
-      {effect.refusal !== "" && <Says what="wrong">{effect.refusal}</Says>}
-      {covered.length > 0 && <p>{say.alsoByName(namesOf(covered))}</p>}
-      {staying !== "" && <Says what="again">{staying}</Says>}
-      {kind === "hold" && effect.before?.certification === "certified" && (
-        <Says what="again">{say.isCertified.withheld}</Says>
-      )}
-      {kind === "certify" && effect.before?.closed === false && <Says what="again">{say.closesToo}</Says>}
-      {kind === "certify" && hasUnpublished(effect) && <Says what="again">{say.certifiesUnpublished}</Says>}
-      {early.length > 0 && <Says what="again">{say.early(count(effect.early.length), early.join(", "))}</Says>}
-    </>
+  const field = codes !== "" && (
+    <label class="tick again">
+      <input type="checkbox" checked={isConfirmed} onChange={() => setConfirmed(isConfirmed ? "" : codes)} />
+      {ofWarnings.confirm}
+    </label>
   );
-}
-
-/** What an act discloses, or fails to hide. It stands beside the button, so that no signer misses it. */
-export function Disclosure({ act, effect }: { act: Act; effect: Effect | null }) {
-  const sentence = effect === null ? null : disclosureOf(act, effect);
-  return sentence === null ? null : <Says what="again">{sentence}</Says>;
-}
-
-function disclosureOf({ kind, scope }: Act, { before, exceptions }: Effect): string | null {
-  if (!before?.embargoed) return kind === "hold" ? say.holdHidesLittle : null;
-  if (kind !== "publish") return say.embargo.totalsHash;
-  if (scope.of !== "all") return say.embargo.allOnly;
-  const missing = before.closed ? 0 : before.units - before.reported;
-  const { ends, withheldToo, stillVoting } = say.embargo;
-  return [ends, exceptions.length > 0 && withheldToo, missing > 0 && stillVoting(count(missing))]
-    .filter(Boolean)
-    .join(" ");
+  return { warnings, field, canSign: effect !== null && stop === undefined && isConfirmed };
 }
 
 /** The state after an act was recorded, in sentences. `official` is the status of the results page. */
-export function stateOf(kind: Kind, effect: Effect, official: string): string {
-  const { before: night, exceptions } = effect;
+export function stateOf(effect: Effect, official: string): string {
+  const night = effect.before;
   if (night === undefined || night === null) return "";
   const phase = say.isCertified[official] ?? say.isClosed;
   const shown = say.shows(count(night.published), count(night.reported));
-  const access = night.embargoed ? say.embargo.continues : hasUnpublished(effect) ? say.notSecret : say.allReadable;
-  return [shown, stays(kind, exceptions), night.closed ? phase : "", access].filter(Boolean).join(" ");
+  const stays = effect.warnings.map((warning) => inWords(warning, effect));
+  const hasUnpublished = night.published < night.reported;
+  const access = night.embargoed ? say.embargo.continues : hasUnpublished ? say.notSecret : say.allReadable;
+  return [shown, ...stays, night.closed ? phase : "", access].filter(Boolean).join(" ");
 }

@@ -25,17 +25,6 @@ export const en = {
   closes:
     "Reports that come later are still counted and marked as late. The totals of this moment are written into the log.",
   official: "These results become official",
-  open: {
-    missing: "Precincts that have not reported",
-    unpublished: "Included, but not published",
-    review: "Open reviews, including requested ones",
-    disputes: "Unanswered disputes",
-    decisions: "Decisions that wait for a second reviewer",
-    calls: "Open calls",
-    photos: "Photographs that are not typed yet",
-  },
-  outdated:
-    "The results have changed since this proposal. Remove it. To certify the new totals, close the night again first.",
   closeFirst:
     "Choose “Close the night” first, also if it was closed before. That records the current totals, which you then certify.",
   corrects:
@@ -52,18 +41,12 @@ export const en = {
   precincts: (before: string, after: string, reported: string) =>
     `Precincts shown now: ${before}; afterwards: ${after}. Reported: ${reported}.`,
   changesNothing: "No figure on the results page changes now.",
-  staysPublic: (names: string) => `Still public, because they were shown by name: ${names}.`,
-  staysWithheld: (names: string) => `Still withheld, because they were withheld by name: ${names}.`,
   alsoByName: (names: string) => `The same is signed for each of these, because an earlier act named them: ${names}.`,
   liftHolds: (names: string) => `Also show what was withheld by name: ${names}`,
   statement: "Your technical volunteer prints the statement to sign with the command “tally statement”.",
   certifyAgain:
-    "Figures or names have changed since the certification, and the results page says so. A chair can change figures alone. Let reviewers check each change before you certify again.",
+    "Figures or names have changed since the certification, and the results page says so. Let reviewers check each change before you certify again.",
   whatChanged: "See what has changed",
-  closesToo: "The night is still open. Certifying closes it for good: later reports are marked as late.",
-  undoes: (time: string) => `The opposite was decided at ${time}, after this proposal was made. Signing undoes that.`,
-  early: (count: string, names: string) =>
-    `Reports that came before the night began: ${count}. They count. Ask their chairs; two registrars can void a trial report. ${names}`,
   shows: (published: string, reported: string) =>
     `Precincts on the results page: ${published} of ${reported} that have reported.`,
   isClosed: "The night is closed.",
@@ -103,27 +86,21 @@ export const en = {
   afterwards: "afterwards",
   nationalAfterwards: "National delegates afterwards:",
   ownRecorded: "The second publisher has signed your proposal.",
-  takenBack: "You took your proposal back. It has changed nothing.",
+  takenBack: "You took your proposal back. That only removed it from this page; nothing was recorded.",
   ownRemoved: "Your proposal was removed without a second signature. It has changed nothing.",
   noLongerWaits: "You have signed nothing: that proposal is no longer waiting.",
   cannotConfirm: "No node can confirm that this proposal is still waiting. Try again in a moment.",
   notOwn: "This is the other publisher's proposal. Yours waits too.",
-  certifiesUnpublished:
-    "You also certify the precincts that are withheld or not published: the figures below include them. The results page says “Certified” only once it shows them all.",
-  withheldSince:
-    "These results were withheld after this proposal was signed, so it cannot show them. Remove it; both publishers can sign a new one.",
-  unseenRecord:
-    "Nothing was signed: a precinct that this releases got a new record. Look at the figures again, then sign.",
-  newRecord:
-    "A precinct that this releases got a new record after the first signature. Remove the proposal; both publishers can sign a new one.",
+  unseenRecord: "Nothing was signed: a hold or a new record has just arrived. Look at the figures again, then sign.",
   figuresAreLive:
     "The figures below are those of this moment, not of the first signature. Later reports and corrections are published too.",
   except: (what: string, names: string) => `${what}, except ${names}`,
   reasonMissing: "Type a reason first.",
-  certifyAnyway: "Certify all the same.",
   firstOf: (proposals: number) => `1 of ${proposals}`,
   somethingElse: "Propose something else",
   removes: (what: string) => `Remove the signed proposal “${what}”?`,
+  onlyRemoves: "That only removes it from this page. To cancel a signed release for certain, withhold the results.",
+  newWarning: "Nothing was signed, because the nodes have a new warning. Read it, then sign.",
   takesBackScan: "Take this sheet off the results page? Two people must sign to show it again.",
   published: "Published now",
   openPage: "Open the page",
@@ -135,18 +112,10 @@ export const en = {
   release: "Release",
   notSecret: "Withheld figures are not secret: anybody can read them in the log.",
   allReadable: "Anybody can read every report.",
-  holdHidesLittle:
-    "This affects the results page and the feeds only. Anybody can still read withheld figures from the nodes.",
   embargo: {
     howToEnd: "The embargo ends only when two publishers sign “Show results”.",
     allOnly:
       "Under embargo you can only show everything. If one county or precinct were shown, other figures might be worked out from it.",
-    ends: "This ends the embargo. Every report becomes public and cannot be hidden again.",
-    early: (at: string): string => `It is too early: the release is planned for ${at}. End the embargo now anyway.`,
-    stillVoting: (missing: string): string => `Precincts that have not reported and may still be voting: ${missing}.`,
-    withheldToo: "Anybody can then read withheld figures from the nodes too.",
-    totalsHash:
-      "This puts a hash of the totals into the log. In a very small election the totals can be guessed from it, despite the embargo.",
     ended: "The embargo has ended. Anybody can read every report.",
     continues: "The embargo is still in force.",
     holdsLater: "Once the embargo ends, anybody can read withheld figures in the log.",

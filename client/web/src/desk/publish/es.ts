@@ -27,17 +27,6 @@ export const es: PublishWords = {
   closes:
     "Los reportes que lleguen después se cuentan y se marcan como tardíos. Los totales de este momento quedan en el registro.",
   official: "Estos resultados pasan a ser oficiales",
-  open: {
-    missing: "Precintos sin reportar",
-    unpublished: "Incluidos, pero sin publicar",
-    review: "Revisiones abiertas, incluidas las pedidas",
-    disputes: "Impugnaciones sin respuesta",
-    decisions: "Decisiones que esperan al segundo revisor",
-    calls: "Llamadas pendientes",
-    photos: "Fotos sin transcribir",
-  },
-  outdated:
-    "Los resultados han cambiado desde esta propuesta. Retírela. Para certificar los nuevos totales, primero cierre la noche otra vez.",
   closeFirst:
     "Primero cierre la noche, aunque ya la haya cerrado. Así se registran los totales actuales, que luego certifica.",
   corrects:
@@ -54,19 +43,12 @@ export const es: PublishWords = {
   precincts: (before, after, reported) =>
     `Precintos que se muestran ahora: ${before}; después: ${after}. Con reporte: ${reported}.`,
   changesNothing: "Ninguna cifra de la página de resultados cambia ahora.",
-  staysPublic: (names) => `Siguen siendo públicos, porque se mostraron por su nombre: ${names}.`,
-  staysWithheld: (names) => `Siguen retenidos, porque se retuvieron por su nombre: ${names}.`,
   alsoByName: (names) => `Se firma lo mismo para cada uno de estos, porque un acto anterior los nombró: ${names}.`,
   liftHolds: (names) => `Mostrar también lo que se retuvo por su nombre: ${names}`,
   statement: "Su voluntario técnico imprime el acta para firmar con el comando «tally statement».",
   certifyAgain:
-    "Hay cifras o nombres que cambiaron desde la certificación, y la página de resultados lo dice. Un presidente puede cambiar cifras por sí solo. Que los revisores comprueben cada cambio antes de certificar de nuevo.",
+    "Hay cifras o nombres que cambiaron desde la certificación, y la página de resultados lo dice. Que los revisores comprueben cada cambio antes de certificar de nuevo.",
   whatChanged: "Ver qué cambió",
-  closesToo:
-    "La noche sigue abierta. Certificar la cierra definitivamente: los reportes posteriores se marcan como tardíos.",
-  undoes: (time) => `A las ${time}, después de esta propuesta, se decidió lo contrario. Firmar lo deshace.`,
-  early: (count, names) =>
-    `Reportes que llegaron antes de empezar la noche: ${count}. Cuentan. Pregunte a sus presidentes; dos registradores pueden anular un reporte de prueba. ${names}`,
   shows: (published, reported) => `Precintos en la página de resultados: ${published} de ${reported} con reporte.`,
   isClosed: "La noche está cerrada.",
   isCertified: {
@@ -111,27 +93,23 @@ export const es: PublishWords = {
   afterwards: "después",
   nationalAfterwards: "Delegados nacionales después:",
   ownRecorded: "El segundo publicador firmó su propuesta.",
-  takenBack: "Usted retiró su propuesta. No cambió nada.",
+  takenBack: "Usted retiró su propuesta. Eso solo la quitó de esta página; no se registró nada.",
   ownRemoved: "Su propuesta se quitó sin una segunda firma. No cambió nada.",
   noLongerWaits: "Usted no firmó nada: esa propuesta ya no está en espera.",
   cannotConfirm: "Ningún nodo confirma que esta propuesta siga en espera. Inténtelo de nuevo en un momento.",
   notOwn: "Esta es la propuesta del otro publicador. La suya también espera.",
-  certifiesUnpublished:
-    "También certifica los precintos retenidos o no publicados: las cifras de abajo los incluyen. La página de resultados los llama certificados solo cuando los muestra todos.",
-  withheldSince:
-    "Estos resultados se retuvieron después de firmarse esta propuesta, así que no puede mostrarlos. Quítela; los dos publicadores pueden firmar una nueva.",
   unseenRecord:
-    "No se firmó nada: un precinto que esto publica recibió un registro nuevo. Revise las cifras otra vez y luego firme.",
-  newRecord:
-    "Un precinto que esto publica recibió un registro nuevo después de la primera firma. Quite la propuesta; los dos publicadores pueden firmar una nueva.",
+    "No se firmó nada: acaba de llegar una retención o un registro nuevo. Revise las cifras otra vez y luego firme.",
   figuresAreLive:
     "Las cifras de abajo son las de este momento, no las de la primera firma. También se publican los reportes y correcciones posteriores.",
   except: (what, names) => `${what}, excepto ${names}`,
   reasonMissing: "Escriba primero un motivo.",
-  certifyAnyway: "Certificar de todos modos.",
   firstOf: (proposals) => `1 de ${proposals}`,
   somethingElse: "Proponer otra cosa",
   removes: (what) => `¿Quitar la propuesta firmada «${what}»?`,
+  onlyRemoves:
+    "Eso solo la quita de esta página. Para anular con certeza una publicación firmada, retenga los resultados.",
+  newWarning: "No se firmó nada, porque los nodos tienen un aviso nuevo. Léalo y luego firme.",
   takesBackScan: "¿Quitar esta hoja de la página de resultados? Para mostrarla otra vez deben firmar dos personas.",
   published: "Publicado ahora",
   openPage: "Abrir la página",
@@ -143,19 +121,10 @@ export const es: PublishWords = {
   release: "Liberar",
   notSecret: "Las cifras retenidas no son secretas: cualquiera puede leerlas en el registro.",
   allReadable: "Cualquiera puede leer todos los reportes.",
-  holdHidesLittle:
-    "Esto solo afecta a la página de resultados y a los feeds. Cualquiera puede seguir leyendo las cifras retenidas en los nodos.",
   embargo: {
     howToEnd: "El embargo solo termina cuando dos personas firman «Mostrar resultados».",
     allOnly:
       "Bajo embargo solo se puede mostrar todo. Si se mostrara un condado o un precinto, podrían deducirse otras cifras.",
-    ends: "Esto termina el embargo. Todos los reportes se hacen públicos y no se pueden volver a ocultar.",
-    early: (at) =>
-      `Es demasiado pronto: la publicación está prevista a las ${at}. Terminar el embargo ahora de todos modos.`,
-    stillVoting: (missing) => `Precintos que no han reportado y quizá sigan votando: ${missing}.`,
-    withheldToo: "Cualquiera podrá leer también las cifras retenidas en los nodos.",
-    totalsHash:
-      "Esto escribe un hash de los totales en el registro. En una elección muy pequeña permite adivinar los totales, a pesar del embargo.",
     ended: "El embargo terminó. Cualquiera puede leer todos los reportes.",
     continues: "El embargo sigue vigente.",
     holdsLater: "Cuando termine el embargo, cualquiera podrá leer las cifras retenidas en el registro.",

@@ -7,11 +7,11 @@ import { hasResults, publishedIn, type Row, rankingOf, setsOf } from "../../boar
 import { Says } from "../../frame.tsx";
 import { useRepeated } from "../../repeated.ts";
 import { words } from "../../words/index.ts";
-import { type Effect, effectOf, REFRESH_MS } from "../act-effect.ts";
+import { type Effect, effectOf, REFRESH_MS, stopIn } from "../act-effect.ts";
 import { type Act, previewOf } from "./act.ts";
 import { CanvassLines } from "./canvass.tsx";
 import { Headline, labelOf, partsOf } from "./contests.tsx";
-import { Remarks } from "./effect.tsx";
+import { exceptionsIn, namesOf } from "./effect.tsx";
 import { say } from "./words.ts";
 
 const ALL_ON_RECORD = previewOf({ kind: "publish", scope: { of: "all" } }, true);
@@ -30,28 +30,16 @@ export function useTotalsAt(address: string | null, version: unknown = null): To
   return found?.address === address ? found.totals : null;
 }
 
-/** `named` has the scopes of the same acts that are signed together with this one. */
-export function Preview({
-  act,
-  text,
-  effect,
-  named,
-  now,
-}: {
-  act: Act;
-  text: string;
-  effect: Effect | null;
-  named: readonly string[];
-  now: Totals;
-}) {
+/** Shows nothing for an act that cannot be signed; the warning beside the button says why. */
+export function Preview({ act, text, effect, now }: { act: Act; text: string; effect: Effect | null; now: Totals }) {
   if (effect === null) return <p role="status">{words.waitingForNode}</p>;
-  if (effect.totals_outdated) return <Says what="again">{say.closeFirst}</Says>;
-  const covered = effect.exceptions.filter(({ scope }) => named.includes(scope)).length;
+  if (stopIn(effect) !== undefined) return null;
+  const covered = exceptionsIn(effect, true);
   // A node previews the figures with all named scopes or with none.
-  const hasFigures = covered === 0 || covered === effect.exceptions.length;
+  const hasFigures = covered.length === 0 || covered.length === effect.exceptions.length;
   return (
     <>
-      <Remarks kind={act.kind} effect={effect} named={named} />
+      {covered.length > 0 && <p>{say.alsoByName(namesOf(covered))}</p>}
       {act.kind === "close" ? (
         <>
           <p>{say.closes}</p>
@@ -60,7 +48,7 @@ export function Preview({
       ) : act.kind === "certify" ? (
         <Official key={text} text={text} />
       ) : (
-        hasFigures && <Change act={act} withNamed={covered > 0} now={now} />
+        hasFigures && <Change act={act} withNamed={covered.length > 0} now={now} />
       )}
     </>
   );

@@ -129,12 +129,7 @@ interface Outcome {
 /** The outcome stays on the screen while others act, so the state behind it is kept current. */
 function Done({ sentence, note, official }: Outcome & { official: string }) {
   const effect = useEffectOf(note === undefined ? null : textIn(note));
-  const act = actIn(note ?? "");
-  return (
-    <Says what="done">
-      {effect === null || act === null ? sentence : `${sentence} ${stateOf(act.kind, effect, official)}`}
-    </Says>
-  );
+  return <Says what="done">{effect?.recorded ? `${sentence} ${stateOf(effect, official)}` : sentence}</Says>;
 }
 
 /** Calls `ended` for each of these notes that no longer waits. */

@@ -41,6 +41,7 @@ export function Readiness({ isRehearsal, showChairs }: { isRehearsal: boolean; s
           <span>{say.summary(many("proven"), many("missing"), many("not_checked"))}</span>{" "}
           {isRehearsal && <span>{say.rehearsal}</span>}
         </p>
+        {list.lacks_safeguards && <Says what="again">{say.noSafeguards}</Says>}
         <p>
           <Sentence text={say.outside} />
         </p>

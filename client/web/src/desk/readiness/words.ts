@@ -7,6 +7,8 @@ const en = {
   summary: (proven: number, missing: number, unchecked: number): string =>
     `${proven} proven, ${missing} missing, ${unchecked} not checked.`,
   rehearsal: "This is a rehearsal. Check the live election separately.",
+  noSafeguards:
+    "This election has no safeguards, and they cannot be added: one chair can change a confirmed or certified result.",
   states: { proven: "proven", missing: "missing", not_checked: "not checked" },
   topics: {
     nodes: "A healthy cluster",
@@ -37,6 +39,8 @@ const es: typeof en = {
   summary: (proven: number, missing: number, unchecked: number): string =>
     `Comprobados: ${proven}. Faltan: ${missing}. Sin comprobar: ${unchecked}.`,
   rehearsal: "Esto es un ensayo. Compruebe la elección real por separado.",
+  noSafeguards:
+    "Esta elección no tiene salvaguardas, y no se pueden añadir: un presidente puede cambiar por sí solo un resultado confirmado o certificado.",
   states: { proven: "comprobado", missing: "falta", not_checked: "sin comprobar" },
   topics: {
     nodes: "Nodos en buen estado",

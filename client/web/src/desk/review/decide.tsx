@@ -3,7 +3,7 @@ import { useEffect, useMemo, useState } from "preact/hooks";
 import type { Unit } from "../../api.ts";
 import { withFittingTies } from "../../caucus/award.ts";
 import { openFindingsOf } from "../../findings.ts";
-import { basedOn, basisOf } from "../basis.ts";
+import { type Effect, leafToName, naming, useEffectOf } from "../act-effect.ts";
 import { ActButton } from "../button.tsx";
 import { hasSignature } from "../current-item.ts";
 import type { Cells } from "../figures.ts";
@@ -17,9 +17,9 @@ import { SureButton } from "../sure.tsx";
 import { useUndo } from "../undo.ts";
 import { say } from "../words.ts";
 import { passedOver } from "./list.tsx";
-import { differencesIn, Records } from "./records.tsx";
+import { differencesIn, newestRecordOf, Records, uncountedIn } from "./records.tsx";
 import { Referral } from "./referral.tsx";
-import { checked, type Reviewed, sheetIn } from "./reviewed.ts";
+import { checked, headingOf, type Reviewed, sheetIn } from "./reviewed.ts";
 import { Signing } from "./signing.tsx";
 import { TextField } from "./text-field.tsx";
 
@@ -38,8 +38,9 @@ function Findings({ unit }: { unit: Unit }) {
 }
 
 /** Ends a review that somebody has opened although the ledger asks for none. */
-function CloseReview({ current: { item, does }, unit, requests }: Reviewed) {
-  if (unit.result.standing === "held" || hasSignature(item)) return null;
+function CloseReview({ current: { item, does, desk }, unit, requests }: Reviewed) {
+  const waits = unit.result.standing === "held" || unit.result.unit in (desk.uncounted ?? {});
+  if (waits || hasSignature(item)) return null;
   const act: Act = { end: { item: item.id, ending: "settled" } };
   const label = unit.head === null ? ofPaper.leaveOut : say.nothingToCorrect;
   return requests.length === 0 ? (
@@ -66,7 +67,15 @@ export function Supervise({ reviewed }: { reviewed: Reviewed }) {
       </div>
     </>
   );
-  return <>{screen((unit.head === null ? paperIn(records) : undefined) ?? report, null, panel)}</>;
+  return (
+    <>
+      {screen(
+        (unit.head === null ? (uncountedIn(unit, records) ?? paperIn(records)) : undefined) ?? report,
+        null,
+        panel,
+      )}
+    </>
+  );
 }
 
 /** An unsigned correction, which outlasts a reload. `of` names the person, the item and the figures that it corrects. */
@@ -88,14 +97,14 @@ export function Decide({ reviewed }: { reviewed: Reviewed }) {
     tell,
     screen,
   } = reviewed;
-  // Without a report there is nothing to take or to hold. A correction then adopts the paper's figures.
+  // Without a report there is nothing to take or to hold. A correction then adopts a late report, or the paper.
   const hasReport = unit.head !== null;
-  const paper = paperIn(records);
-  const start = hasReport ? report : (paper ?? report);
+  const [paper, late] = [paperIn(records), uncountedIn(unit, records)];
+  const start = hasReport ? report : (late ?? paper ?? report);
   const of = `${desk.me?.number} ${item.id} ${unit.figures_leaf}`;
   const kept = JSON.parse(inTab.read("review") ?? "null") as Draft | null;
   const draft = kept?.of === of ? kept : null;
-  const [decision, setDecision] = useState<Decision | "correct" | null>(draft === null ? null : "correct");
+  const [decision, setDecision] = useState<Decision | "correct" | "decline" | null>(draft === null ? null : "correct");
   const [corrected, setCorrected] = useState<Cells>(draft?.corrected ?? report.figures);
   const [reason, setReason] = useState(draft?.reason ?? "");
   useEffect(
@@ -112,7 +121,7 @@ export function Decide({ reviewed }: { reviewed: Reviewed }) {
   const shown = decision === "correct" ? { figures: corrected, note: start.note } : (taken ?? start);
   const checks = checked(reviewed, kind, shown);
   const textWith = (why: string): string | null => {
-    if (decision === "correct")
+    if (decision === "correct" || decision === "decline")
       return checks.changes.length === 0 && hasReport
         ? null
         : recanvassText(
@@ -121,26 +130,27 @@ export function Decide({ reviewed }: { reviewed: Reviewed }) {
             withFittingTies(rules, sheetIn(reviewed, shown)),
             evidence(item.matter.review?.images ?? []),
             why,
+            decision === "correct" ? "yes" : "no",
           );
     const codes =
       decision === "accept" ? unit.findings.filter(({ state }) => state === "open").map(({ code }) => code) : [];
     return decision === null ? null : reviewText(unit, desk.genesis, decision, codes, why);
   };
-  const preview = useMemo(() => textWith("preview"), [decision, corrected]);
+  const preview = useMemo(() => textWith("preview"), [decision, corrected, newestRecordOf(unit)]);
+  const effect = useEffectOf(checks.refusal === null && decision !== "ask" ? preview : null, { isNew: true });
   const choose = (chosen: typeof decision, why = ""): void => {
     tell(null);
     setDecision(chosen);
     setCorrected(start.figures);
     setReason(chosen === "ask" ? (differencesIn(rules, records)[0] ?? "") : why);
   };
-  const needsTwo = decision === "correct" || unit.result.released;
-  const sign = async (): Promise<void> => {
+  const sign = async (seen: Effect): Promise<void> => {
     const text = textWith(reason);
     tell(own === null ? say.keyWaits : plain(reason) === "" ? say.reasonMissing : null);
     if (plain(reason) === "") return document.getElementById("reason")?.focus();
     if (own === null || text === null) return;
-    const note = await signed(basedOn(unit, text), own);
-    if (!needsTwo) return settle(note);
+    const note = await signed(naming(leafToName(seen), text), own);
+    if (seen.signers === 1) return settle(note);
     if (!(await reviewed.isCurrent())) return;
     if ((await does({ countersign: { item: item.id, note } }, tell)) === null) return;
     inTab.forget("review");
@@ -174,12 +184,19 @@ export function Decide({ reviewed }: { reviewed: Reviewed }) {
     decision === null ? (
       <>
         <Findings unit={unit} />
-        {!hasReport && <p>{paper === undefined ? ofPaper.nothingCounts : ofPaper.adoptHint}</p>}
+        {!hasReport && (
+          <p>{late !== undefined ? say.lateHint : paper === undefined ? ofPaper.nothingCounts : ofPaper.adoptHint}</p>
+        )}
         <Records rules={rules} records={records} take={hasReport ? (leaf) => choose({ take: leaf }) : null} />
         <div class="row">
-          {(hasReport || paper !== undefined) && (
+          {(hasReport || start !== report) && (
             <button type="button" data-next="" onClick={() => choose("correct")}>
-              {hasReport ? say.correct : ofPaper.adopt}
+              {hasReport ? say.correct : headingOf(reviewed, "correct")}
+            </button>
+          )}
+          {late !== undefined && (
+            <button class="second" type="button" onClick={() => choose("decline")}>
+              {say.decisions.decline}
             </button>
           )}
           {open.length > 0 && (
@@ -215,16 +232,17 @@ export function Decide({ reviewed }: { reviewed: Reviewed }) {
     ) : (
       <>
         <h2>
-          {hasReport ? say.decisions[kind] : ofPaper.adopt} {taken !== undefined && say.records[taken.kind]}
+          {headingOf(reviewed, kind)} {taken !== undefined && say.records[taken.kind]}
         </h2>
         {preview === null && checks.refusal === null && <p>{say.correctHint}</p>}
         <Records rules={rules} records={records} take={null} />
         <Signing
-          key={basisOf(unit)}
+          key={newestRecordOf(unit)}
           {...checks}
           findings={preview === null ? [] : checks.findings}
-          text={preview}
-          label={needsTwo ? say.propose : say.signAndRecord}
+          hasAct={preview !== null}
+          effect={effect}
+          label={effect?.signers === 1 ? say.signAndRecord : say.propose}
           sign={sign}
           other={back}
         >

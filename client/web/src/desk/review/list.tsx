@@ -30,8 +30,12 @@ function stateOf(item: OpenItem | undefined, me: Desk["me"]): ListedReview["stat
  * Decisions that need a second signature come first, then reviews that people have asked for, then the largest effects.
  * What this desk has left comes last.
  */
-async function listed({ me }: Desk): Promise<{ reviews: ListedReview[]; isRanked: boolean }> {
-  const [{ held, isRanked }, items] = await Promise.all([heldUnits(), read<OpenItem[]>("/v1/headquarters/reviews")]);
+async function listed({ me, uncounted = {} }: Desk): Promise<{ reviews: ListedReview[]; isRanked: boolean }> {
+  const [{ held: inReview, isRanked }, items] = await Promise.all([
+    heldUnits(),
+    read<OpenItem[]>("/v1/headquarters/reviews"),
+  ]);
+  const held = [...Object.entries(uncounted).map(([unit, name]) => ({ unit, name, effect: null })), ...inReview];
   const others = items.flatMap(({ unit, name }) =>
     unit === null || held.some((one) => one.unit === unit) ? [] : [{ unit, name: name ?? unit, effect: null }],
   );
@@ -64,7 +68,9 @@ export async function nextReview(desk: Desk, does: Does): Promise<Desk | null> {
 
 export function ReviewList({ desk, does }: { desk: Desk; does: Does }) {
   const [list, setList] = useState<Awaited<ReturnType<typeof listed>> | null>(null);
-  useRepeated(() => void listed(desk).then(setList, () => undefined), REFRESH_MS);
+  useRepeated(() => void listed(desk).then(setList, () => undefined), REFRESH_MS, [
+    Object.keys(desk.uncounted ?? {}).join(),
+  ]);
   if (list === null) return <p role="status">{words.waitingForNode}</p>;
   const { reviews, isRanked } = list;
   if (reviews.length === 0) return <p role="status">{say.nothingHeld}</p>;

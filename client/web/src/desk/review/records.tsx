@@ -20,6 +20,8 @@ export interface SheetRecord {
   outdated: string[];
 }
 
+const WITH_FIGURES = ["submission", "attest", "recount", "recanvass"];
+
 /** The ledger compares no report with one of these standings, and no review can take it. */
 const SET_ASIDE = ["voided", "superseded", "stray"];
 
@@ -32,8 +34,7 @@ export function recordsOf(unit: Unit): SheetRecord[] {
   const beside = new Set(compared.map(({ leaf_hash: leaf }) => leaf));
   const notes = unit.trail.filter(
     ({ type, leaf_hash: leaf, leaf_index: index }) =>
-      ["submission", "attest", "recount", "recanvass"].includes(type) &&
-      (beside.has(leaf) || index === unit.figures_leaf),
+      WITH_FIGURES.includes(type) && (beside.has(leaf) || index === unit.figures_leaf),
   );
   const current = figuresOf(notes.find(({ leaf_index: index }) => index === unit.figures_leaf)?.note ?? "");
   const choices = unit.trail.filter(({ note }) => CHOOSES.test(note) && !isOfOtherUnit(note, unit.result.unit));
@@ -55,6 +56,17 @@ export function recordsOf(unit: Unit): SheetRecord[] {
     };
   });
 }
+
+/** The hash of a unit's newest record. The screen of a review is outdated when it changes. */
+export function newestRecordOf({ trail, result }: Unit): string {
+  const isRecord = (type: string): boolean => [...WITH_FIGURES, "review", "void"].includes(type);
+  const records = trail.filter(({ type, note }) => isRecord(type) && !isOfOtherUnit(note, result.unit));
+  return records.at(-1)?.leaf_hash ?? "";
+}
+
+/** The newest report of a unit that has no current one. It came after the certification. */
+export const uncountedIn = (unit: Unit, records: readonly SheetRecord[]): SheetRecord | undefined =>
+  unit.head === null ? records.filter(({ kind }) => kind.startsWith("submission")).at(-1) : undefined;
 
 export const isDisputed = (records: readonly SheetRecord[], name: string): boolean =>
   new Set(records.map(({ figures }) => figures[name]).filter((figure) => figure !== undefined && figure !== "-")).size >

@@ -6,7 +6,6 @@ import { useRepeated } from "../../repeated.ts";
 import { words } from "../../words/index.ts";
 import { REFRESH_MS } from "../act-effect.ts";
 import { useAlbumOf } from "../album.ts";
-import { basisOf } from "../basis.ts";
 import { type CurrentItem, useUnit } from "../current-item.ts";
 import { Ends, Remarks } from "../ends.tsx";
 import { changesOf, figuresOn } from "../figures.ts";
@@ -24,7 +23,7 @@ import { Comments, useSheetNotes } from "./comments.tsx";
 import { Decide, Supervise } from "./decide.tsx";
 import { OpenDisputes } from "./disputes.tsx";
 import { passedOver } from "./list.tsx";
-import { isDisputed, recordsOf } from "./records.tsx";
+import { isDisputed, newestRecordOf, recordsOf } from "./records.tsx";
 import { type Reviewed, sheetIn } from "./reviewed.ts";
 import { Second } from "./second.tsx";
 
@@ -47,7 +46,7 @@ export function Review({ current }: { current: CurrentItem }) {
   };
   useRepeated(() => void look(), REFRESH_MS, [item.unit]);
   const first = useRef<string | null>(null);
-  first.current ??= unit === null ? null : basisOf(unit);
+  first.current ??= unit === null ? null : newestRecordOf(unit);
   useEffect(() => void passedOver.add(item.id), [item.id]);
   const head = { place: place ?? say.queues.review, about: say.queues.review, actions: <Ends current={current} /> };
   if (unit === null || place === null)
@@ -71,7 +70,7 @@ export function Review({ current }: { current: CurrentItem }) {
   const isCurrent = async (): Promise<boolean> => {
     const now = await look();
     if (now === null) tell(words.noAnswer);
-    return now !== null && (now.tree_size < unit.tree_size || basisOf(now) === basisOf(unit));
+    return now !== null && (now.tree_size < unit.tree_size || newestRecordOf(now) === newestRecordOf(unit));
   };
   const settle = async (complete: string): Promise<void> => {
     if (recorder.isBusy()) return;
@@ -108,8 +107,8 @@ export function Review({ current }: { current: CurrentItem }) {
           <div class="review">
             {album.images.length > 0 && <Pictures album={album} row={rowOf(rules, at)} />}
             <div class="talk">
-              {first.current !== basisOf(unit) && note === null && (
-                <Problem key={basisOf(unit)} what="again" text={say.newFigures} />
+              {first.current !== newestRecordOf(unit) && note === null && (
+                <Problem key={newestRecordOf(unit)} what="again" text={say.newFigures} />
               )}
               <Remarks item={item} />
               {notes !== null && <Comments notes={notes} />}

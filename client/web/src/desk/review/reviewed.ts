@@ -11,7 +11,7 @@ import { paperIn } from "../paper/comparison.ts";
 import { say as ofPaper } from "../paper/words.ts";
 import { say } from "../words.ts";
 import { brokenRules } from "./checks.ts";
-import type { SheetRecord } from "./records.tsx";
+import { type SheetRecord, uncountedIn } from "./records.tsx";
 import type { Signing } from "./signing.tsx";
 
 /** The unit under review, and what both reviewers' screens do with it. */
@@ -44,6 +44,12 @@ export const sheetIn = ({ rules, place }: Pick<Reviewed, "rules" | "place">, { f
   ties: tiesIn(note),
 });
 
+/** A decision in words. Without a current report, a correction adopts a late report or the paper. */
+export function headingOf({ unit, records }: Pick<Reviewed, "unit" | "records">, decision: string): string {
+  if (unit.head !== null || decision !== "correct") return say.decisions[decision] ?? decision;
+  return uncountedIn(unit, records) === undefined ? ofPaper.adopt : say.countLate;
+}
+
 /** What speaks against these figures in the unit's records, although it breaks no rule. */
 function doubtsOf(reviewed: Reviewed, decision: string, shown: Figures): string[] {
   const { rules, report } = reviewed;
@@ -51,7 +57,8 @@ function doubtsOf(reviewed: Reviewed, decision: string, shown: Figures): string[
   const undone = figuresOn(rules)
     .filter(({ name }) => shown.outdated?.includes(name))
     .map(({ label }) => label);
-  const adopted = reviewed.unit.head === null ? paperIn(reviewed.records) : undefined;
+  const isOfPaper = reviewed.unit.head === null && uncountedIn(reviewed.unit, reviewed.records) === undefined;
+  const adopted = isOfPaper ? paperIn(reviewed.records) : undefined;
   const altered = adopted === undefined ? [] : changesOf(rules, adopted.figures, shown.figures);
   return [
     ...altered.map(({ label, was, is }) => ofPaper.notAsTyped(say.changed(label, was, is))),
@@ -71,6 +78,7 @@ export function checked(
   const { rules, report, unit } = reviewed;
   const broken = brokenRules(rules, sheetIn(reviewed, shown));
   const changes = changesOf(rules, report.figures, shown.figures);
+  if (decision === "decline") return { changes: [], findings: [], refusal: null };
   if (decision === "hold" || decision === "ask") return { changes, findings: [], refusal: null };
   const ofRules = decision === "accept" ? openFindingsOf(unit) : broken.map(({ sentence }) => sentence);
   const findings = [

@@ -1,15 +1,14 @@
 /** Another reviewer's decision, to be signed or to be rejected with a reason. */
 import { useState } from "preact/hooks";
 import { hexOf } from "../../api.ts";
-import { textIn } from "../act-effect.ts";
-import { isBasedOn } from "../basis.ts";
+import { stopIn, textIn, useEffectOf } from "../act-effect.ts";
+import { sentenceOf } from "../act-warnings/sentence.ts";
 import { alsoSigned } from "../keys.ts";
 import { figuresOf } from "../notes.ts";
-import { say as ofPaper } from "../paper/words.ts";
 import { Problem } from "../problem.tsx";
 import { say } from "../words.ts";
 import { Records } from "./records.tsx";
-import { checked, type Reviewed } from "./reviewed.ts";
+import { checked, headingOf, type Reviewed } from "./reviewed.ts";
 import { Signing } from "./signing.tsx";
 import { TextField } from "./text-field.tsx";
 
@@ -25,9 +24,11 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
   } = reviewed;
   const [why, setWhy] = useState<string | null>(null);
   const lineOf = (name: string): string | undefined => new RegExp(`^${name} (.*)$`, "m").exec(note)?.[1];
-  const decision = lineOf("decision") ?? "correct";
+  const decision = lineOf("decision") ?? (lineOf("adopt") === "no" ? "decline" : "correct");
+  const effect = useEffectOf(textIn(note));
+  const stop = stopIn(effect);
   const taken = records.find(({ leaf }) => leaf === hexOf(lineOf("takes") ?? ""));
-  const shown = decision === "correct" ? { figures: figuresOf(note), note } : (taken ?? report);
+  const shown = lineOf("adopt") !== undefined ? { figures: figuresOf(note), note } : (taken ?? report);
   const disagree = async (): Promise<void> => {
     if (why === null || why.trim() === "") return tell(say.reasonMissing);
     if ((await does({ disagree: { item: item.id, why } }, tell)) !== null) told(say.disagreed);
@@ -37,8 +38,7 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
     <>
       <p class="soft">{say.countersign}</p>
       <h2 tabIndex={-1} data-next="">
-        {reviewed.unit.head === null && decision === "correct" ? ofPaper.adopt : (say.decisions[decision] ?? decision)}{" "}
-        {taken !== undefined && say.records[taken.kind]}
+        {headingOf(reviewed, decision)} {taken !== undefined && say.records[taken.kind]}
       </h2>
       <p>
         <q>{lineOf("reason")}</q>
@@ -46,9 +46,9 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
       <Records rules={rules} records={records} take={null} />
       {item.read ? (
         <p>{say.waitsForReviewer}</p>
-      ) : why === null && !isBasedOn(reviewed.unit, note) ? (
+      ) : why === null && stop !== undefined ? (
         <>
-          <Problem what="again" text={say.overtaken} />
+          <Problem what="again" text={sentenceOf(stop)} />
           <button type="button" onClick={() => setWhy(say.overtakenReason)}>
             {say.decideAgain}
           </button>
@@ -56,7 +56,8 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
       ) : why === null ? (
         <Signing
           {...checked(reviewed, decision, shown)}
-          text={textIn(note)}
+          hasAct
+          effect={effect}
           label={say.agree}
           sign={sign}
           other={

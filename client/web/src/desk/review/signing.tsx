@@ -3,7 +3,8 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { Says } from "../../frame.tsx";
 import { words } from "../../words/index.ts";
-import { type Effect, useEffectOf } from "../act-effect.ts";
+import { type Effect, stopIn } from "../act-effect.ts";
+import { needsConfirming, sentenceOf } from "../act-warnings/sentence.ts";
 import type { changesOf } from "../figures.ts";
 import { SignButton } from "../sign-button.tsx";
 import { say } from "../words.ts";
@@ -14,16 +15,20 @@ interface Props {
   findings: readonly string[];
   /** Why this cannot be signed at all. */
   refusal: string | null;
-  /** The text of the act, for its effect. */
-  text: string | null;
+  /** Whether there is an act to sign yet, and its effect once a node has answered. */
+  hasAct: boolean;
+  effect: Effect | null;
   label: string;
-  sign: () => unknown;
+  sign: (effect: Effect) => unknown;
   /** Shown above the buttons, and beside the one that signs. */
   children?: ComponentChildren;
   other: ComponentChildren;
 }
 
-export function Signing({ changes, findings, refusal, text, label, sign, children, other }: Props) {
+export function Signing({ changes, findings: own, refusal, hasAct, effect, label, sign, children, other }: Props) {
+  // The page has the broken rules in the reader's language, one by one.
+  const warnings = (effect?.warnings ?? []).filter(({ code }) => code !== "breaks_rule" || own.length === 0);
+  const findings = [...own, ...(effect?.refusal === "" ? warnings.filter(needsConfirming).map(sentenceOf) : [])];
   // A confirmation is for these very figures: any change asks again.
   const figures = changes.map(({ name, is }) => `${name} ${is}`).join();
   const [confirmed, setConfirmed] = useState<readonly string[]>([]);
@@ -33,7 +38,7 @@ export function Signing({ changes, findings, refusal, text, label, sign, childre
     setConfirmed(
       isConfirmed(finding) ? confirmed.filter((key) => key !== keyOf(finding)) : [...confirmed, keyOf(finding)],
     );
-  const effect = useEffectOf(refusal === null ? text : null);
+  const canSign = refusal === null && effect?.refusal === "" && stopIn(effect) === undefined;
   return (
     <>
       {changes.length > 0 && (
@@ -44,7 +49,7 @@ export function Signing({ changes, findings, refusal, text, label, sign, childre
         </ul>
       )}
       {refusal !== null && <Says what="wrong">{refusal}</Says>}
-      {refusal === null && text !== null && <OnTotals effect={effect} hasNewFigures={changes.length > 0} />}
+      {refusal === null && hasAct && <OnTotals effect={effect} hasNewFigures={changes.length > 0} />}
       {refusal === null && findings.length > 0 && (
         <fieldset id="accepted" class="again">
           <legend>{say.confirmEach}</legend>
@@ -58,10 +63,7 @@ export function Signing({ changes, findings, refusal, text, label, sign, childre
       )}
       {children}
       <div class="row">
-        <SignButton
-          sign={sign}
-          disabled={refusal !== null || effect === null || effect.refusal !== "" || !findings.every(isConfirmed)}
-        >
+        <SignButton sign={() => effect !== null && sign(effect)} disabled={!canSign || !findings.every(isConfirmed)}>
           {label}
         </SignButton>
         {other}
@@ -79,7 +81,9 @@ const shown = (total: string): string =>
 
 function OnTotals({ effect, hasNewFigures }: { effect: Effect | null; hasNewFigures: boolean }) {
   if (effect === null) return <p role="status">{words.waitingForNode}</p>;
-  if (effect.refusal !== "") return <Says what="wrong">{effect.refusal}</Says>;
+  const stop = stopIn(effect);
+  if (stop !== undefined || effect.refusal !== "")
+    return <Says what="wrong">{stop === undefined ? effect.refusal : sentenceOf(stop)}</Says>;
   const { totals, leads, units, after: night } = effect;
   const certified = effect.before?.certification === "corrected" ? say.restoresCertified : say.keepsCertified;
   const entersReview = hasNewFigures ? say.entersReview : say.isPutInReview;
@@ -103,9 +107,8 @@ function OnTotals({ effect, hasNewFigures }: { effect: Effect | null; hasNewFigu
           {say.leadChanges(area, before.join(" = "), after.join(" = "))}
         </Says>
       ))}
-      {night != null && night.certification !== "none" && (
-        <Says what="again">{night.certification === "corrected" ? say.changesCertified : certified}</Says>
-      )}
+      {night?.certification === "certified" && <Says what="again">{certified}</Says>}
+      {effect.warnings.map((one) => one.weight === "note" && <p key={one.code}>{sentenceOf(one)}</p>)}
       {units[0]?.standing_after === "held" ? (
         <p>{wasHeld ? say.staysInReview : entersReview}</p>
       ) : (

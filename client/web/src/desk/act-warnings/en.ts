@@ -1,0 +1,66 @@
+/** The nodes' warnings about an act in English. The library `proto::warning` says what each code means. */
+
+/** The values of a warning, ready to be read. */
+export interface Values {
+  count: string;
+  names: string;
+  time: string;
+  /** The nodes' own sentence, in English. */
+  text: string;
+}
+
+export const en = {
+  confirm: "I have read the warnings, and want to sign.",
+  codes: {
+    overtaken: ({ names, time }: Values) =>
+      `${names === "" ? "Results were withheld, or the log was recovered," : `${names} got a new record`} at ${time}, after this was first signed. It cannot be signed any more; begin again if it is still right.`,
+    totals_outdated: (_: Values) =>
+      "The results or names have changed since the totals in the log. Choose “Close the night” first, also if it was closed before, and certify then.",
+    embargoed: (_: Values) => "Under embargo you can only show everything.",
+    amendment_refused: ({ text }: Values) => `The nodes would refuse this amendment: ${text}.`,
+    test_line_votes: (_: Values) =>
+      "The totals in the log include votes of the test line. Two registrars void its report with “tally void”; then close the night again.",
+    refused: ({ text }: Values) => `The nodes would refuse this: ${text}.`,
+    may_undo: ({ names, time }: Values) =>
+      `${names === "" ? "The opposite was decided" : `${names} got a new record`} at ${time}, after this was first signed. Signing undoes that.`,
+    signed_ahead: (_: Values) => "The first signer's clock is ahead, so a hold might not cancel this.",
+    ends_embargo: ({ names }: Values) =>
+      `This ends the embargo. Every report becomes public and cannot be hidden again.${names === "" ? "" : " Anybody can then read withheld figures from the nodes too."}`,
+    before_planned_time: ({ time }: Values) => `It is too early: the release is planned for ${time}.`,
+    closes_night: (_: Values) =>
+      "The night is still open. Certifying closes it for good: later reports are marked as late.",
+    totals_guessable: (_: Values) =>
+      "This puts a hash of the totals into the log. With few candidates and counties the totals can be guessed from it, despite the embargo.",
+    breaks_rule: ({ count }: Values) => `Rules that the new figures break: ${count}.`,
+    changes_leader: ({ names }: Values) => `This changes who leads${names === "" ? "" : `: ${names}`}.`,
+    changes_certified: (_: Values) =>
+      "The results were certified. The results page will call them corrected, until the publishers certify again.",
+    hides_certified: (_: Values) =>
+      "The results are certified. While any are withheld, the results page calls them unofficial.",
+    merged_after_report: ({ names }: Values) => `${names} has reported already; its report will stand for both.`,
+    no_leader: ({ names }: Values) =>
+      `The statement will name no leader, because the figures of ${names} cannot be right.`,
+    paper_unchecked: ({ count }: Values) => `Precincts that do not agree with their paper yet: ${count}.`,
+    unreported: ({ count }: Values) => `Precincts that have not reported and may still be voting: ${count}.`,
+    under_review: ({ count }: Values) => `Open reviews, including requested ones: ${count}.`,
+    withheld: ({ count }: Values) =>
+      `Included, but not published: ${count}. The results page says “Certified” only once it shows them all.`,
+    early_reports: ({ count, names }: Values) =>
+      `Reports that came before the night began: ${count}. They count. Ask their chairs; two registrars can void a trial report. ${names}`,
+    rivals_waiting: ({ count, names }: Values) =>
+      `Reports that wait for reviewers and do not count: ${count}. ${names}`,
+    decisions_waiting: ({ count }: Values) => `Decisions that wait for a second reviewer: ${count}.`,
+    disputes_open: ({ count }: Values) => `Precincts with an unanswered dispute: ${count}.`,
+    calls_open: ({ count }: Values) => `Open calls: ${count}.`,
+    photographs_open: ({ count }: Values) => `Photographs that are not typed yet: ${count}.`,
+    few_keys: ({ names }: Values) => `Fewer than two keys will be left for this role: ${names}.`,
+    no_reader: (_: Values) => "No reader will be left, and the backup service needs one under the embargo.",
+    other_key_stays: ({ names }: Values) => `Another key stays valid beside the new one: ${names}.`,
+    stays_public: ({ names }: Values) => `Still public, because they were shown by name: ${names}.`,
+    stays_withheld: ({ names }: Values) => `Still withheld, because they were withheld by name: ${names}.`,
+    hold_not_secret: (_: Values) =>
+      "This affects the results page and the feeds only. Anybody can still read withheld figures from the nodes.",
+    // The page adds this one itself.
+    no_warnings: (_: Values) => "This node runs an earlier release, which sends no warnings.",
+  },
+};

@@ -1,0 +1,19 @@
+/** Translates the nodes' warnings. The nodes decide which apply, and how much each weighs. */
+import { count } from "../../board/numbers.ts";
+import { plannedTime } from "../../words/embargo.ts";
+import { language } from "../../words/index.ts";
+import type { Warning } from "../act-effect.ts";
+import { en, type Values } from "./en.ts";
+import { es } from "./es.ts";
+
+export const say = language === "es" ? es : en;
+
+/** A warning in the reader's language. For a code of a later release it is the nodes' English text. */
+export function sentenceOf({ code, count: number, names, time, text }: Warning): string {
+  const sentences: Partial<Record<string, (values: Values) => string>> = say.codes;
+  const at = plannedTime(new Date(time * 1000), new Date());
+  return sentences[code]?.({ count: count(number), names: names.join(", "), time: at, text }) ?? text;
+}
+
+/** Whether a person must confirm a warning. That is also the case if its weight is unknown. */
+export const needsConfirming = ({ weight }: Warning): boolean => weight !== "note" && weight !== "stop";
