@@ -33,7 +33,8 @@ const TELEPHONE: &str = "515-555-0100";
 /// Runs the night and checks it. All processes and files are removed afterwards, except with `--keep`.
 pub async fn run(options: &DemoOptions) -> anyhow::Result<Summary> {
     let clock = SystemClock::start();
-    let night = make_night(options)?;
+    let mut night = make_night(options)?;
+    night.rules = night.rules.with_safeguards();
     let place = Place::make(options.keep)?;
     options.say(&format!(
         "a night of {} units: making keys, starting {} nodes",
