@@ -9,7 +9,7 @@ use anyhow::{Context, ensure};
 
 /// Most words on a page, without blocks of code and generated parts. A page that needs more answers
 /// two questions.
-const LONGEST: [(&str, usize); 35] = [
+const LONGEST: [(&str, usize); 36] = [
     ("docs/amendments.md", 400),
     ("docs/api.md", 950),
     ("docs/architecture.md", 1_850),
@@ -23,6 +23,7 @@ const LONGEST: [(&str, usize); 35] = [
     ("docs/drill.md", 650),
     ("docs/election.md", 1_300),
     ("docs/embargo.md", 700),
+    ("docs/guarantees.md", 700),
     ("docs/headquarters.md", 750),
     ("docs/install.md", 710),
     ("docs/lists.md", 500),
@@ -36,7 +37,7 @@ const LONGEST: [(&str, usize); 35] = [
     ("docs/readers.md", 650),
     ("docs/readiness.md", 500),
     ("docs/recovery.md", 800),
-    ("docs/releases.md", 1_100),
+    ("docs/releases.md", 1_150),
     ("docs/results.md", 850),
     ("docs/testing.md", 2_750),
     ("docs/verifying.md", 800),

@@ -28,8 +28,8 @@ Under an embargo it follows checkpoints and consistency proofs, and needs no key
 it checks the leaves against them.
 
 With --once the command asks every source once. It then ends with 0 if all agree, 3 if none
-responds, and 5 if a checkpoint is out of date while the caucuses are open, or if a witness has
-seen more leaves than the nodes show.
+responds or no proof connects two checkpoints, and 5 if a checkpoint is out of date while the
+caucuses are open, or if a witness has seen more leaves than the nodes show.
 
 Examples:
   tally log monitor watch --fingerprint CODE --county polk
