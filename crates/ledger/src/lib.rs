@@ -44,6 +44,7 @@ mod amend;
 mod apply;
 mod assess;
 mod attest;
+mod certified;
 mod changes;
 mod close;
 mod codec;

@@ -13,13 +13,13 @@ use caucus::{Refusal, Slot, Unit};
 use receipt::Manifest;
 use receipt::leaf::{KeyReference, Leaf, Place, Role, Signers};
 
+use crate::certified;
 use crate::examined::ReadNote;
 use crate::person;
 use crate::release;
 use crate::rows::{self, GateRow, Grant, KeyRow, Release, Signer, Tenure};
 use crate::stop::Stop;
 use crate::tables::{Fault, Table, Tables};
-use crate::view::View;
 
 /// Checks the signers of a note and returns them in the note's order. `first` is the manifest that creates the
 /// election; it is signed by the authority that it names.
@@ -150,7 +150,7 @@ fn needs_two_reviewers<T: Tables>(tables: &T, unit: &Unit) -> Result<bool, Fault
     };
     Ok(rules.embargo().is_some()
         || release::of_unit(tables, unit)?.is_some_and(GateRow::was_released)
-        || View::new(tables).has_certification()?)
+        || certified::newest(tables)?.is_some())
 }
 
 fn count(number: usize) -> u32 {

@@ -9,6 +9,7 @@ use receipt::leaf::{Channel, Leaf, Submission};
 
 use crate::added_groups;
 use crate::assess;
+use crate::certified;
 use crate::draft::Draft;
 use crate::head::{Change, LookedAt};
 use crate::intake::Authentic;
@@ -23,7 +24,6 @@ use crate::rows::{
 use crate::stop::Stop;
 use crate::stray;
 use crate::tables::{Fault, Tables};
-use crate::view::View;
 
 /// How a report relates to the unit's head when it arrives.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -137,7 +137,7 @@ pub(crate) fn is_settled<T: Tables>(
 ) -> Result<bool, Fault> {
     if rows::has_safeguards(tables)? {
         let is_confirmed = !sheet.witnesses.is_empty() || sheet.accepted.is_some();
-        let is_guarded = is_confirmed || View::new(tables).has_certification()?;
+        let is_guarded = is_confirmed || certified::newest(tables)?.is_some();
         if is_guarded && !rows::is_test_line(tables, unit)? {
             return Ok(true);
         }

@@ -1,7 +1,4 @@
 //! The certification of results by two publishers, and whether the results have changed since.
-//!
-//! A certification is a close whose reason names a totals leaf ([`CertifiedTotals`](receipt::leaf::CertifiedTotals)).
-//! It writes the same rows as every other close. This module reads which totals it certifies.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -13,6 +10,7 @@ use receipt::Leaf;
 use receipt::leaf::{CertifiedTotals, Scope};
 
 use super::View;
+use crate::certified;
 use crate::outcome::Head;
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, OtherRecords};
@@ -35,19 +33,20 @@ pub struct Certification {
 impl<T: Tables> View<'_, T> {
     /// The latest certification. `None` before two publishers have signed one.
     pub fn certification(&self) -> Result<Option<Certification>, Fault> {
-        let Some(certification) = self.certification_as_signed()? else {
+        let Some((by, signed, totals)) = certified::newest(self.tables)? else {
             return Ok(None);
         };
         Ok(Some(Certification {
-            is_corrected: self.have_names_changed(certification.by)?
-                || self.have_units_changed(certification.totals, certification.by)?,
-            ..certification
+            by,
+            signed,
+            totals,
+            is_corrected: self.have_names_changed(by)? || self.have_units_changed(totals, by)?,
         }))
     }
 
     /// Whether two publishers have signed a certification. Unlike [`Self::certification`], this reads no later leaf.
     pub fn has_certification(&self) -> Result<bool, Fault> {
-        Ok(self.closed()?.is_some() && self.certification_as_signed()?.is_some())
+        Ok(certified::newest(self.tables)?.is_some())
     }
 
     /// The units whose first report has come after a certification with safeguards, and that reviewers have not counted
@@ -68,25 +67,6 @@ impl<T: Tables> View<'_, T> {
             }
         }
         Ok(units)
-    }
-
-    /// The latest certification at the moment of signing.
-    fn certification_as_signed(&self) -> Result<Option<Certification>, Fault> {
-        for (by, ()) in rows::TRAILS.of(self.tables, &Scope::All)?.into_iter().rev() {
-            let leaf = rows::content(self.tables, by)?;
-            if let Leaf::Close(close) = &*leaf
-                && let Some(named) = close.certified()
-                && self.has_totals(&named, by)?
-            {
-                return Ok(Some(Certification {
-                    by,
-                    signed: close.header.time,
-                    totals: named.index,
-                    is_corrected: false,
-                }));
-            }
-        }
-        Ok(None)
     }
 
     /// The newest totals in the log. They follow the newest publish, hold or close.
@@ -115,16 +95,9 @@ impl<T: Tables> View<'_, T> {
         } else {
             end
         };
-        Ok(self.has_totals(named, end)?
+        Ok(certified::has_totals(self.tables, named, end)?
             && !self.have_names_changed(signed)?
             && !self.have_units_changed(named.index, signed)?)
-    }
-
-    /// Whether the log had these totals before the leaf `by`.
-    fn has_totals(&self, named: &CertifiedTotals, by: LeafIndex) -> Result<bool, Fault> {
-        Ok(named.index < by
-            && self.leaf_by_hash(&named.hash)? == Some(named.index)
-            && matches!(*rows::content(self.tables, named.index)?, Leaf::Totals(_)))
     }
 
     /// Whether a precinct's figures differ from those at the leaf `totals`, or the roster has changed after `signed`.
