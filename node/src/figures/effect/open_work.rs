@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use caucus::{FindingCode, Ranking, listed};
+use caucus::{FindingCode, Ranking, Standing, UnitId, listed};
 use export::canvass::PaperStates;
 use export::{Shown, Summary};
 use headquarters::{Headquarters, ItemKind, OpenItem};
@@ -82,8 +82,14 @@ impl<T: Tables> Warnings<'_, T> {
             count(items.iter().filter(|it| is_wanted(it)).count())
         };
         // The queue also has the reviews that people have asked for.
-        let reviews = open(&|it| it.kind == ItemKind::Review);
-        self.add_reviews(self.before.under_review.max(reviews));
+        let mut reviews = self.before.under_review;
+        let asked = items.iter().filter(|it| it.kind == ItemKind::Review);
+        for id in asked.filter_map(|it| UnitId::parse(it.unit.as_deref()?).ok()) {
+            if self.view().standing(&id)? != Standing::Held {
+                reviews = reviews.saturating_add(1);
+            }
+        }
+        self.add_reviews(reviews);
         let text = "a report waits for reviewers, and does not count";
         self.add_first(Code::RivalsWaiting, self.with_rivals()?, text);
         let decisions = open(&|it| it.kind == ItemKind::Review && !it.read_by.is_empty());
