@@ -248,8 +248,13 @@ async fn old_publication_undoes_no_hold(night: &Night) {
         "{sent:?}"
     );
     assert_eq!(night.published().await, 1);
-    let second = night.done("sign old.note publisher-2 --dry-run").await;
-    assert!(second.warned.contains("would undo"), "{second:?}");
+    // This note was made while the nodes answered, so it names what its signer saw.
+    let second = night.run("sign old.note publisher-2 --yes").await;
+    let why = second.json["why"].to_string();
+    assert!(
+        second.code == 4 && why.contains("withheld after"),
+        "{second:?}"
+    );
     night.done("outbox send --yes").await;
     assert_eq!(night.published().await, 2);
     night

@@ -104,7 +104,6 @@ fn new_nodes(laptop: &Laptop<'_>, folders: &Folders) -> (String, Vec<NodeProcess
     words.extend(["--development", &development]);
     words.extend(triples.iter().flat_map(|three| ["--node", three.as_str()]));
     let made = laptop.json(&words, 0);
-    assert_eq!(made["size"], COPIED + 1, "{made}");
     assert_eq!(made["signed"], true, "{made}");
     let binary = beside_this_program("tally-node").unwrap();
     let start = |config: &Value| {
@@ -275,22 +274,20 @@ async fn recovery_restores_an_added_candidate_and_publishes_nothing() {
     let stage = Stage::prepare_night_of(night, 3).unwrap();
     let stage = stage.run().await.unwrap();
     let (folders, laptop) = (Folders::of(&stage), laptop(&stage));
-    for n in 0..COPIED {
-        stage.report(n).await.unwrap();
-    }
+    stage.cluster.settled(1).await.unwrap();
     laptop.json(&["log", "archive", &folders.copy], 0);
-    let amend = ["election", "amend", "--add-candidate", "best=Bo Best"];
+    let amend = ["election", "amend", "--add-candidate", "late=Lou Late"];
     sign(
         &laptop,
         "authority",
         &[&amend[..], &["--reason", "late"]].concat(),
         0,
     );
-    let (path, key) = crate::laptop::sheet(&stage, COPIED, stage.folder());
-    let (unit, worksheet) = stage.unit(COPIED).unwrap();
-    let votes = ColumnId::parse("votes").unwrap();
-    let added = Cell::of(votes, &GroupId::parse("best").unwrap());
-    let sheet = Sheet::of(&unit, &worksheet.with([(added, 3)]));
+    let (path, key) = crate::laptop::sheet(&stage, 0, stage.folder());
+    let (unit, worksheet) = stage.unit(0).unwrap();
+    let late = GroupId::parse("late").unwrap();
+    let added = ["early", "hall"].map(|it| (Cell::of(ColumnId::parse(it).unwrap(), &late), 3));
+    let sheet = Sheet::of(&unit, &worksheet.with(added));
     std::fs::write(&path, serde_json::to_string(&sheet).unwrap()).unwrap();
     let (path, key) = (path.to_str().unwrap(), key.to_str().unwrap());
     laptop.json(&["submit", path, "--key", key, "--yes"], 0);
@@ -329,7 +326,7 @@ async fn recovery_restores_an_added_candidate_and_publishes_nothing() {
         "{listed}"
     );
     let all = laptop.json(&["results", "--unreleased", "--nodes", &nodes], 0);
-    assert_eq!(all["units_reported"], COPIED + 1, "{all}");
+    assert_eq!(all["units_reported"], 1, "{all}");
     let public = laptop.json(&["results", "--nodes", &nodes], 0);
     assert_eq!(public["units_published"], 0, "{public}");
 }

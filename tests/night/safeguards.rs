@@ -8,7 +8,7 @@ use serde_json::Value;
 use testkit::{Night, Scale};
 use tests::stage::Stage;
 
-use crate::laptop::{Laptop, keys, row, sheet};
+use crate::laptop::{Laptop, keys, sheet};
 
 fn night() -> Night {
     let mut night = Night::generate(7, &Scale::units(3));
@@ -45,8 +45,8 @@ async fn first_report_after_a_certification_waits_for_two_reviewers() {
         said.contains("changes no figure unless reviewers"),
         "{said}"
     );
-    let unit = stage.unit(1).unwrap().0.to_string();
-    assert_eq!(row(&laptop, &unit)["standing"], "silent");
+    let reported = || laptop.json(&["results", "--unreleased"], 0)["units_reported"].clone();
+    assert_eq!(reported(), 1);
 
     let count = ["recanvass", path, "--adopt", "--reason", "found late"];
     let plan = sign(
@@ -61,7 +61,7 @@ async fn first_report_after_a_certification_waits_for_two_reviewers() {
         "{plan}"
     );
     sign(&laptop, "reviewer", &count, 0);
-    assert_ne!(row(&laptop, &unit)["standing"], "silent");
+    assert_eq!(reported(), 2);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -87,7 +87,8 @@ async fn embargo_outlasts_a_saved_publish_and_keeps_files_private() {
     let (archive, statement) = (named("archive"), named("statement.pdf"));
     let reader = ["--read-key", &keys(&stage, "reader")[0]];
     laptop.json(&[&["log", "archive", &archive], &reader[..]].concat(), 0);
-    let write = ["statement", "--unreleased", "--out", &statement];
+    sign(&laptop, "publisher", &["certify"], 0);
+    let write = ["statement", "--out", &statement];
     laptop.json(&[&write[..], &reader].concat(), 0);
     let others_read = |path: &str| std::fs::metadata(path).unwrap().mode() & 0o077 != 0;
     assert!(!others_read(&archive) && !others_read(&statement));
@@ -112,7 +113,7 @@ async fn refusal_and_question_come_before_the_passphrase() {
     let (one, other) = (&publishers[0], &publishers[1]);
     for (words, code) in [
         (format!("certify --key {one} --key {other}"), 2),
-        (format!("close --reason done --key {one}"), 4),
+        (format!("close --reason done --key {one}"), 2),
         (
             format!("close --reason done --key {one} --key {other}"),
             130,

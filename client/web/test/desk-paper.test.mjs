@@ -8,6 +8,7 @@ import { button, enter, es, next, say, signIn } from "./desks.mjs";
 import { cluster, isolatedTest, kept, NIGHTLY, test, unit, usePrecinct } from "./fixture.mjs";
 import { load } from "./load.mjs";
 import { affirm, codeOfSheet, figuresIn, openPaper, paper, paperInSpanish, scan, typeSheet } from "./paper.mjs";
+import { tick } from "./warnings.mjs";
 
 const publish = await load('export { en } from "./desk/publish/en.ts"; export { es } from "./desk/publish/es.ts";');
 const { operators, reviewers, publishers } = kept.headquarters;
@@ -197,7 +198,7 @@ isolatedTest("a withheld precinct is typed after the close, and publishers read 
   const english = await signIn(browser, publishers[0], "desk");
   await english.getByLabel(publish.en.kinds.certify).check();
   for (const line of [canvass.summary, canvass.outlook]) await shows(english, line);
-  await english.getByLabel(publish.en.certifyAnyway).check();
+  await tick(english).check();
   await picture(english, "paper-certify");
   await button(english, publish.en.sign).click();
   const spanish = await signIn(browser, publishers[1], "mesa", SPANISH);

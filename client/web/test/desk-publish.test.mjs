@@ -8,6 +8,7 @@ import { load } from "./load.mjs";
 import { Person } from "./person.mjs";
 import { en, fill } from "./sheet.mjs";
 import { hurry, until } from "./wait.mjs";
+import { warned } from "./warnings.mjs";
 
 const { say } = await load('export { en as say } from "./desk/publish/en.ts";');
 let browser;
@@ -79,7 +80,7 @@ test("one publisher withholds a county, the other sees what changes and signs, a
     assert.equal(await released(), left === 0 ? county.units_released : 0);
     const waiting = pedro.getByRole("article").filter({ hasText: what });
     await waiting.getByRole("columnheader", { name: say.afterwards }).waitFor();
-    if (kind === "hold") await waiting.getByText(say.holdHidesLittle).waitFor();
+    if (kind === "hold") await warned(waiting, "hold_not_secret").waitFor();
     if (kind === "hold") await hold(pedro, "desk-publish-sign");
     assert.deepEqual(await pedro.locator("[data-signs]").allTextContents(), [say.signToo]);
     await button(pedro, say.refuse).click();
@@ -218,15 +219,14 @@ isolatedTest(
     await pedro.getByLabel(say.reason).fill("a fault is checked");
     await button(pedro, say.sign).click();
     await button(paula, say.signToo).click();
-    await pedro.getByText(say.withheldSince).waitFor();
+    await warned(pedro, "overtaken").waitFor();
     assert.equal(await pedro.locator("[data-signs]").count(), 0);
     await hold(pedro, "desk-publish-lapsed");
 
     await button(pedro, say.somethingElse).click();
     await pedro.getByLabel(say.kinds.certify).check();
-    await pedro.getByText(say.certifiesUnpublished).waitFor();
     await pedro.getByRole("columnheader", { name: say.official }).waitFor();
-    await pedro.getByLabel(`${say.open.unpublished}: 240.`).waitFor();
+    await warned(pedro, "withheld").getByText(": 240.").waitFor();
     await hold(pedro, "desk-certify-withheld");
   },
 );
@@ -240,7 +240,7 @@ isolatedTest("the release of a precinct lapses if its chair reports between the 
   const phone = await filledPhone();
   assert.ok(await button(pedro, say.signToo).isEnabled());
   await button(phone, en.report.send).click();
-  for (const page of [paula, pedro]) await page.getByText(say.newRecord).waitFor();
+  for (const page of [paula, pedro]) await warned(page, "overtaken").waitFor();
   assert.equal(await pedro.locator("[data-signs]").count(), 0);
 });
 
@@ -282,6 +282,6 @@ isolatedTest("a proposal that lifts holds by name lapses if one of them is renew
   await nextSecond();
   await withhold("a second doubt");
   await button(pedro, say.signToo).click();
-  await pedro.getByText(say.withheldSince).or(pedro.getByText(say.noHolds)).waitFor();
+  await warned(pedro, "overtaken").or(pedro.getByText(say.noHolds)).waitFor();
   assert.equal(await pedro.getByText(say.noHolds).count(), 0, "the newer hold was lifted");
 });

@@ -20,6 +20,7 @@ import { cluster, kept, NIGHTLY, unit as own, isolatedTest as test, usePrecinct 
 import { load } from "./load.mjs";
 import { Person } from "./person.mjs";
 import { en, fill } from "./sheet.mjs";
+import { tick, warned, warning } from "./warnings.mjs";
 
 const { publish } = await load('export { en as publish } from "./desk/publish/en.ts";');
 const desks = kept.headquarters;
@@ -132,7 +133,7 @@ async function answerQuestion(unit, question, answer, meanwhile = () => undefine
 }
 
 async function returnOvertaken(page) {
-  await page.getByText(say.overtaken).waitFor();
+  await page.getByText(/got a new record at .+ cannot be signed any more/).waitFor();
   assert.equal(await page.locator("[data-signs]").count(), 0);
   await hold(page, "desk-review-overtaken");
   await button(page, say.decideAgain).click();
@@ -247,14 +248,14 @@ test("a sheet that is not under review can be opened, and its correction names t
   const ana = await sitDown(browser, desks.operators[0], "desk 1");
   await takeCall(ana, own);
   await button(ana, say.changesSome).waitFor();
-  const untyped = new RegExp(`${publish.open.photos}: \\d`);
   await paula.getByLabel(publish.kinds.close).check();
   await paula.getByLabel(publish.reason).fill("the night is over");
   for (const [page, label] of [
     [paula, publish.sign],
     [pedro, publish.signToo],
   ]) {
-    await page.getByText(untyped).waitFor();
+    await warned(page, "photographs_open").waitFor();
+    await tick(page).check();
     await button(page, label).click();
   }
   await paula.getByLabel(publish.kinds.certify).check();
@@ -262,7 +263,8 @@ test("a sheet that is not under review can be opened, and its correction names t
     [paula, publish.sign],
     [pedro, publish.signToo],
   ]) {
-    await page.getByLabel(untyped).check();
+    await warned(page, "photographs_open").waitFor();
+    await tick(page).check();
     await hold(page, "desk-certify");
     await button(page, label).click();
   }
@@ -284,7 +286,7 @@ test("a sheet that is not under review can be opened, and its correction names t
   await people.fill(String(attendees + 1));
   const winner = groups.find(({ delegates }) => delegates > 0);
   // This figure is in no total that ranks the candidates, but it was certified too.
-  await rita.getByText(say.changesCertified).waitFor();
+  await rita.getByText(warning("changes_certified")).waitFor();
   await hold(rita, "desk-correct-certified");
   await button(rita, say.cancel).click();
   await button(rita, say.nothingToCorrect).click();
@@ -292,7 +294,9 @@ test("a sheet that is not under review can be opened, and its correction names t
 
   await paula.getByLabel(publish.kinds.hold, { exact: true }).check();
   await paula.getByLabel(publish.reason).fill("a fault is checked");
+  await tick(paula).check();
   await button(paula, publish.sign).click();
+  await tick(pedro.getByRole("article")).check();
   await button(pedro, publish.signToo).click();
   const outcome = pedro.locator("p.done");
   await outcome.getByText(publish.isCertified.withheld).waitFor();
@@ -563,7 +567,7 @@ test("a publisher is told of a correction that waits for its second signature", 
   await proposePeople(rita, (await unitSeen(own)).result.attendees + 1);
   const paula = await sitDown(browser, desks.publishers[0], "desk 7");
   await paula.getByLabel(publish.kinds.close).check();
-  await paula.getByText(`${publish.open.decisions}: 1.`).waitFor();
+  await paula.getByText(warning("decisions_waiting", { count: 1 })).waitFor();
   await hold(paula, "desk-close-waiting");
 });
 
@@ -610,7 +614,7 @@ test("a review that waited for the chair's answer is counted, and keeps its plac
   const paula = await sitDown(browser, desks.publishers[0], "desk 7");
   await paula.getByLabel(publish.kinds.close).check();
   await answerQuestion(own, "How many came?", "one more", () =>
-    paula.getByText(`${publish.open.review}: ${before + 1}.`).waitFor(),
+    paula.getByText(warning("under_review", { count: before + 1 })).waitFor(),
   );
   for (const page of [rita, ruth]) await button(page.locator(".reviews li").first(), name).waitFor();
 });

@@ -10,6 +10,7 @@ import { load } from "./load.mjs";
 import { NewElection } from "./new-election.mjs";
 import { check, en } from "./sheet.mjs";
 import { hurry } from "./wait.mjs";
+import { tick, warning } from "./warnings.mjs";
 
 const { publish } = await load('export { en as publish } from "./desk/publish/en.ts";');
 const { chairs } = await load('export { en as chairs } from "./desk/chairs/words.ts";');
@@ -210,10 +211,10 @@ async function review(rita) {
 /** Paula takes a release back while Pedro's page still offers it. */
 async function takeBack(paula, pedro) {
   await paula.getByLabel(publish.reason).fill("by mistake");
-  await paula.getByLabel(EARLY).check();
+  await tick(paula).check();
   await button(paula, publish.sign).click();
   await sees(pedro, "by mistake");
-  await pedro.getByLabel(EARLY).check();
+  await tick(pedro).check();
   assert.equal(await button(paula, desk.publishing(1)).count(), 0);
   const stale = await (await pedro.waitForResponse("**/v1/headquarters")).json();
   await pedro.evaluate(() => document.addEventListener("click", () => Object.assign(window, { clicked: true }), true));
@@ -234,7 +235,7 @@ async function release(paula, pedro) {
   await sees(paula, "we check 731");
   for (const kind of ["close", "hold"]) {
     await paula.getByLabel(publish.kinds[kind]).check();
-    await sees(paula, publish.embargo.totalsHash, kind);
+    await sees(paula, warning("totals_guessable"), kind);
   }
   await paula.getByLabel(publish.scopes.county, { exact: true }).check();
   await paula.getByLabel(publish.kinds.publish).check();
@@ -246,18 +247,19 @@ async function release(paula, pedro) {
     [pedro, publish.signToo, "second"],
   ]) {
     await hurry(page, button(page, label).waitFor());
-    await sees(page, publish.embargo.ends);
-    await sees(page, publish.embargo.stillVoting(1));
+    await sees(page, warning("ends_embargo"));
+    await sees(page, EARLY);
+    await sees(page, warning("unreported", { count: 1 }));
     await sees(page, /^731/, `${name}-signature`);
     await page.getByText(publish.noLongerWaits).waitFor({ state: "detached" });
     assert.equal(await button(page, label).isEnabled(), false);
-    await page.getByLabel(EARLY).check();
+    await tick(page).check();
     await button(page, label).click();
   }
   await sees(pedro, `${publish.shows(1, 1)} ${publish.allReadable}`);
   await sees(paula, publish.embargo.ended);
   await pedro.getByLabel(publish.kinds.hold).check();
-  await sees(pedro, publish.holdHidesLittle, "ended");
+  await sees(pedro, warning("hold_not_secret"), "ended");
 }
 
 test("chairs and desks work under embargo, and the public sees figures once two publishers end it", async (context) => {

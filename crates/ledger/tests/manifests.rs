@@ -324,10 +324,12 @@ mod tests {
     fn recovery_restores_amendments_and_makes_an_earlier_publish_stale() {
         let mut election = Election::with_safeguards("night");
         let mut night = Night::of(&election);
+        let first = View::new(&night.state).leaf(LeafIndex::new(0)).unwrap();
+        let first = merkle::leaf_hash(&first.unwrap());
         let act = |kind: &str, line: &str, signers: [&str; 2]| {
             let header = election.header(line);
             let text = format!("precinct-tally/{kind}/v1\n{header}{line}\nreason test\n");
-            election.sign(&Leaf::parse_text(&text).unwrap(), &signers)
+            election.sign(&Leaf::parse_text(&text).unwrap().naming(&first), &signers)
         };
         let saved = act("publish", "scope all", ["publisher1", "publisher2"]);
         let added = act("amend", "edit add ames Ann Ames", ["A1", "A2"]);

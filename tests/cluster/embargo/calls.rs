@@ -151,7 +151,7 @@ impl Targets<'_> {
             "hash" => &[&made.content.rules.to_hex()],
             "image" | "key" => &[&self.image],
             "format" => &FORMATS,
-            "units" | "unreleased" | "named" => &["true"],
+            "units" | "unreleased" | "named" | "new" => &["true"],
             "areas" => &["false"],
             "from" | "to" | "version" | "cursor" | "search" => &["1"],
             "at" | "limit" => &["0"],

@@ -145,6 +145,7 @@ async fn headquarters_works(stage: &Stage) {
     let (cluster, unit) = (&stage.cluster, &stage.unit(0).unwrap().0);
     let people = [("Ana", DeskRole::Operator), ("Ben", DeskRole::Operator)];
     let desks = Headquarters::open(cluster, &people).await.unwrap();
+    desks.let_sign(cluster).await.unwrap();
     let (phone, caller) = ("515-555-0101".to_owned(), "Eva".to_owned());
     desks
         .chair_asks(cluster, unit, Wish::Call { phone, caller })

@@ -109,6 +109,7 @@ async fn every_call_keeps_figures_from_callers_who_may_not_read_them() {
     let secret = &receipts[0].leaf().unit().unwrap().clone();
     let people = [("Rae", DeskRole::Supervisor), ("Mail", DeskRole::Mailbox)];
     let desks = Headquarters::open(&stage.cluster, &people).await.unwrap();
+    desks.let_sign(&stage.cluster).await.unwrap();
     let image = format!("a sheet with {PRECINCT} people").into_bytes();
     desks
         .photograph(&stage.cluster, secret, "image/jpeg", &image)

@@ -1,0 +1,125 @@
+// An election with safeguards: a chair's first report after the certification, and the same warnings in command and desk.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { after, before, test } from "node:test";
+import { DESK, hold, launch, open, textOfPages } from "./browser.mjs";
+import { chair } from "./chair-words.mjs";
+import { button, say as desk, enter, next } from "./desks.mjs";
+import { load } from "./load.mjs";
+import { NewElection } from "./new-election.mjs";
+import { en } from "./sheet.mjs";
+import { hurry, until } from "./wait.mjs";
+import { tick, warned, warning } from "./warnings.mjs";
+
+const { publish } = await load('export { en as publish } from "./desk/publish/en.ts";');
+
+const RULES = `precinct-tally/rules/v1
+title Straw poll
+safeguards
+column votes Votes
+result votes
+group best Bo Best
+group pena Ana Pena
+`;
+const ROSTER = `precinct-tally/roster/v1
+county adair - - - Adair
+unit P-1 precinct adair - North
+unit P-2 precinct adair - South
+`;
+const PEOPLE = "name,role\nRita,reviewer\nRuth,reviewer\nPaula,publisher\n";
+
+const night = new NewElection();
+let browser;
+
+before(async () => {
+  [browser] = await Promise.all([launch(), night.start(RULES, ROSTER)]);
+});
+after(() => Promise.all([browser?.close(), night.remove()]));
+
+const visit = (path, options) =>
+  open(browser, night.pages + path, { ignoreHTTPSErrors: true, clock: new Date(), ...options });
+const sees = (page, text) => hurry(page, page.getByText(text).first().waitFor());
+
+function signIn() {
+  writeFileSync(night.path("people.csv"), PEOPLE);
+  night.tally(`headquarters cards people.csv --out cards.pdf --pages ${night.pages} ${night.both("registrar")}`);
+  const printed = execFileSync("pdftotext", [night.path("cards.pdf"), "-"], { encoding: "utf8" });
+  return Promise.all(
+    printed.match(/^(\w{4}-){4}\w\w$/gm).map(async (code, at) => {
+      const page = await visit(`/desk#card=${code}`, { size: DESK });
+      await page.getByLabel(desk.station).fill(`desk ${at}`);
+      await enter(page);
+      return page;
+    }),
+  );
+}
+
+async function reportLate() {
+  const phone = await visit(`/report#${/PRIVATE\S+/.exec(night.text("night/chairs/P-2.key"))}`);
+  await phone.getByRole("link", { name: en.report.yes }).click();
+  for (const [at, number] of ["1", "90"].entries()) await phone.locator("input.count").nth(at).fill(number);
+  await button(phone, en.report.next).click();
+  await sees(phone, chair.afterCertification);
+  await hold(phone, "report-after-certification");
+  await phone.getByRole("button", { name: en.report.send }).click();
+  await sees(phone, "Two reviewers decide whether it counts.");
+  await hold(phone, "report-waits-for-reviewers");
+}
+
+async function countLateReport(rita, ruth) {
+  await sees(rita, "South");
+  await next(rita, "review");
+  await sees(rita, desk.lateHint);
+  await hold(rita, "desk-late-report");
+  await button(rita, desk.countLate).click();
+  await sign(rita, () => rita.getByLabel(desk.reason).fill("the paper says the same"));
+  await hurry(ruth, next(ruth, "review"));
+  await sign(ruth, () => hold(ruth, "desk-late-report-second"));
+  await sees(ruth, desk.decisionRecorded);
+}
+
+async function sign(reviewer, beforeSigning) {
+  await sees(reviewer, warning("changes_certified"));
+  for (const box of await reviewer.getByRole("checkbox").all()) await box.check();
+  await beforeSigning();
+  await reviewer.locator("[data-signs]").click();
+}
+
+/** Paula prepares the emergency stop, and so does the command. */
+async function compareWithCommand(paula) {
+  const said = night.tally(`hold --all --reason stop --dry-run --json ${night.both("publisher")}`);
+  const plan = JSON.parse(said.trim().split("\n").at(-1));
+  const answer = paula.waitForResponse((sent) => /hold/.test(sent.url()) && /new=true/.test(sent.url()));
+  await paula.getByLabel(publish.kinds.hold, { exact: true }).check();
+  await hurry(paula, warned(paula, "hides_certified").waitFor());
+  const codes = await paula.locator("[data-code]").evaluateAll((all) => all.map(({ dataset }) => dataset.code));
+  assert.deepEqual(
+    codes,
+    plan.warnings.map(({ code }) => code),
+  );
+  await paula.getByLabel(publish.reason).fill("stop");
+  await tick(paula).check();
+  await hold(paula, "desk-hold-certified");
+  const scopes = ({ acts }) => acts.map((act) => act.scope);
+  assert.deepEqual(scopes(await (await answer).json()), ["all", "unit P-1"]);
+  assert.deepEqual(scopes(plan), ["all", "unit P-1"]);
+}
+
+test("a first report after the certification counts only when two reviewers sign", async (context) => {
+  try {
+    night.send("submit", "P-1", [30, 20]);
+    for (const act of ["publish --all --reason open", "publish --unit P-1 --reason checked", "certify"])
+      night.tally(`${act} ${night.both("publisher")}`);
+    const [rita, ruth, paula] = await signIn();
+    await compareWithCommand(paula);
+    await reportLate();
+    assert.match(night.tally("results"), /Bo Best leads Ana Pena by 10 votes/);
+    await countLateReport(rita, ruth);
+    await until("the report counts", () => /Ana Pena leads Bo Best by 79 votes/.test(night.tally("results")));
+    assert.match(night.tally("results"), /Corrected since certification/);
+  } catch (error) {
+    for (const text of await textOfPages()) context.diagnostic(text);
+    throw error;
+  }
+});
