@@ -4,11 +4,13 @@ use std::io::{BufRead as _, BufReader, Write as _};
 use std::os::unix::fs::MetadataExt as _;
 use std::process::{Command, Stdio};
 
+use caucus::{Cell, ColumnId};
+use client_core::sheet::Sheet;
 use serde_json::Value;
 use testkit::{Night, Scale};
 use tests::stage::Stage;
 
-use crate::laptop::{Laptop, keys, sheet};
+use crate::laptop::{Laptop, keys, row, sheet};
 
 fn night() -> Night {
     let mut night = Night::generate(7, &Scale::units(3));
@@ -62,6 +64,44 @@ async fn first_report_after_a_certification_waits_for_two_reviewers() {
     );
     sign(&laptop, "reviewer", &count, 0);
     assert_eq!(reported(), 2);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn second_entry_does_not_take_the_lead_from_accepted_figures() {
+    let mut night = Night::of(testkit::Contest::Count, 7, &Scale::units(3));
+    let right = night.reports[0].worksheet.clone();
+    let ballots = Cell::total(ColumnId::parse("ballots").unwrap());
+    night.reports[0].worksheet = right.clone().with([(ballots, 1)]);
+    let stage = Stage::prepare_night_of(night, 3).unwrap();
+    let stage = stage.run().await.unwrap();
+    let laptop = laptop(&stage);
+    stage.report(0).await.unwrap();
+    let has_leader = || {
+        let results = laptop.json(&["results", "--unreleased"], 0);
+        !results.to_string().contains("No leader yet")
+    };
+    assert!(!has_leader());
+    let (unit, _) = stage.unit(0).unwrap();
+    let accept = [
+        "review",
+        unit.as_str(),
+        "--accept",
+        "E_must",
+        "--reason",
+        "so",
+    ];
+    sign(&laptop, "reviewer", &accept, 0);
+    let path = stage.folder().join("entry.json");
+    std::fs::write(
+        &path,
+        serde_json::to_string(&Sheet::of(&unit, &right)).unwrap(),
+    )
+    .unwrap();
+    let operator = &keys(&stage, "operator")[0];
+    let attest = ["attest", path.to_str().unwrap(), "--channel", "paper"];
+    laptop.json(&[&attest[..], &["--key", operator, "--yes"]].concat(), 0);
+    assert_eq!(row(&laptop, unit.as_str())["standing"], "held");
+    assert!(has_leader());
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -70,7 +70,7 @@ impl Summary {
             let is_impossible = is_impossible && view.has_impossible_cells(summary.unit)?;
             progress.count(summary.standing, is_shown, is_impossible);
             // If reviewers have accepted the figures, nobody checks them any more, and they count like all others.
-            if is_impossible && summary.standing == Standing::Held && results.is_some() {
+            if is_impossible && results.is_some() && view.has_open_contradiction(summary.unit)? {
                 let worth = worth(view, summary.unit, &roster, &rules)?;
                 impossible.extend(worth.map(|worth| (summary.unit.clone(), worth)));
             }

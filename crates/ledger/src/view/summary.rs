@@ -7,7 +7,7 @@ use caucus::{GroupId, Roster, Standing, Unit};
 use merkle::LeafIndex;
 use receipt::leaf::Scope;
 
-use super::View;
+use super::{FindingState, View};
 use crate::rows::{self, Release};
 use crate::tables::{Fault, Tables};
 
@@ -65,6 +65,14 @@ impl<T: Tables> View<'_, T> {
         // Findings about other contests have no cells here.
         let mut findings = self.findings(&unit.id)?.into_iter();
         Ok(findings.any(|it| it.finding.code.is_impossible() && !it.finding.cells.is_empty()))
+    }
+
+    /// Whether such a contradiction is open. Once reviewers have accepted it, no later record opens it again.
+    pub fn has_open_contradiction(&self, unit: &Unit) -> Result<bool, Fault> {
+        let findings = self.findings(&unit.id)?.into_iter();
+        let mut open = findings.filter(|it| it.state == FindingState::Open);
+        let is_own = |cells: &[_]| self.contest.is_none() || !cells.is_empty();
+        Ok(open.any(|it| it.finding.code.is_impossible() && is_own(&it.finding.cells)))
     }
 
     /// The withdrawals of the whole election, each with its leaf.
