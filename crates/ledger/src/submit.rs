@@ -5,7 +5,7 @@
 
 use caucus::{Refusal, Rules, Standing, Unit, UnitId};
 use merkle::{Hash, LeafHash};
-use receipt::leaf::{Channel, Leaf, Submission};
+use receipt::leaf::{Channel, Leaf, Scope, Submission};
 
 use crate::added_groups;
 use crate::assess;
@@ -137,7 +137,9 @@ pub(crate) fn is_settled<T: Tables>(
 ) -> Result<bool, Fault> {
     if rows::has_safeguards(tables)? {
         let is_confirmed = !sheet.witnesses.is_empty() || sheet.accepted.is_some();
-        let is_guarded = is_confirmed || certified::newest(tables)?.is_some();
+        let is_guarded = is_confirmed
+            || was_confirmed(tables, &unit.id, sheet)?
+            || certified::newest(tables)?.is_some();
         if is_guarded && !rows::is_test_line(tables, unit)? {
             return Ok(true);
         }
@@ -148,6 +150,22 @@ pub(crate) fn is_settled<T: Tables>(
     Ok(row.origin != HeadOrigin::Submitted
         || sheet.standing() == Standing::Verified
             && release::release_of(tables, unit)? == Release::Released)
+}
+
+/// Whether the current report was confirmed once. The secretary may have replaced her entry since, by mistake.
+fn was_confirmed<T: Tables>(tables: &T, unit: &UnitId, sheet: &SheetRow) -> Result<bool, Fault> {
+    let Some(head) = sheet.head() else {
+        return Ok(false);
+    };
+    let trail = rows::TRAILS.of(tables, &Scope::Unit(unit.clone()))?;
+    for (leaf, ()) in trail.into_iter().filter(|(leaf, ())| *leaf >= head.index) {
+        let changes = rows::MOVED.get(tables, &leaf)?.unwrap_or_default();
+        let mut own = changes.iter().filter(|it| it.unit == *unit);
+        if own.any(|it| it.after.standing == Standing::Verified) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// The hash of the voucher that the report uses, if it has one. A report taken by telephone must have one.

@@ -39,17 +39,17 @@ impl Search<'_> {
             } else {
                 now
             };
-            for signed_in in first..=now {
-                let point = &self.points[signed_in];
-                let Some(signed) = act.sign(self.stage, &point.state, signed_in, now) else {
+            for made_in in first..=now {
+                let point = &self.points[made_in];
+                let Some(signed) = act.sign(self.stage, &point.state, made_in, now) else {
                     continue;
                 };
-                let late = format!(" (signed before step {})", signed_in + 1);
-                let late = if signed_in < now { late.as_str() } else { "" };
+                let late = format!(" (signed before step {})", made_in + 1);
+                let late = if made_in < now { late.as_str() } else { "" };
                 self.path.push(format!("{act:?}{late}"));
                 if let Some(next) = self.send(&signed).filter(|_| depth > 1) {
                     self.points.push(next);
-                    self.explore(depth - 1, may_be_late && signed_in == now);
+                    self.explore(depth - 1, may_be_late && made_in == now);
                     self.points.pop();
                 }
                 self.path.pop();
@@ -66,7 +66,7 @@ impl Search<'_> {
             stage: self.stage,
             signed,
             outcome: &outcome,
-            at_signing: &self.points[signed.signed_in].state,
+            at_signing: &self.points[signed.made_in].state,
             before: &before.state,
             after: &after.state,
         };

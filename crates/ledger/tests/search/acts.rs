@@ -39,7 +39,7 @@ pub(super) struct Signed {
     pub(super) act: Act,
     pub(super) note: SignedNote,
     /// How many steps of the path came before its signing, and before its sending.
-    pub(super) signed_in: usize,
+    pub(super) made_in: usize,
     pub(super) sent_in: usize,
 }
 
@@ -80,17 +80,17 @@ impl Act {
         self,
         stage: &Stage,
         state: &Unchecked,
-        signed_in: usize,
+        made_in: usize,
         sent_in: usize,
     ) -> Option<Signed> {
-        let moment = u64::try_from(stage.acts + signed_in).unwrap();
+        let moment = u64::try_from(stage.acts + made_in).unwrap();
         let (kind, lines, signers) = self.content(state, moment)?;
-        let header = header(stage, state, moment, signed_in < sent_in);
+        let header = header(stage, state, moment, made_in < sent_in);
         let text = format!("precinct-tally/{kind}/v1\n{header}{lines}");
         Some(Signed {
             act: self,
             note: stage.note(&text, signers),
-            signed_in,
+            made_in,
             sent_in,
         })
     }

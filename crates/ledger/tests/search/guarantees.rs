@@ -39,9 +39,11 @@ pub(super) struct Record {
     certified: Option<Results>,
     /// Whether A's figures were confirmed, and its secretary has sent nothing else since.
     is_confirmed: bool,
+    /// Whether these figures were ever confirmed.
+    was_confirmed: bool,
     /// The steps that have sent the hold in force, and A's newest record.
     hold: Option<usize>,
-    record_of_a: Option<usize>,
+    newest_of_a: Option<usize>,
     /// Whether A's secretary could read a report under an embargo.
     has_read: bool,
 }
@@ -52,6 +54,7 @@ impl Record {
         Self {
             certified: is_certified.then(|| results(state)),
             is_confirmed: is_confirmed(state),
+            was_confirmed: is_confirmed(state),
             ..Self::default()
         }
     }
@@ -62,7 +65,7 @@ impl Record {
         let Signed { act, note, .. } = step.signed;
         let is_recorded = step.outcome.leaf().is_some();
         let is = |kind: &str| note.text().starts_with(&format!("precinct-tally/{kind}/"));
-        let followed_signing = |sent: Option<usize>| sent >= Some(step.signed.signed_in);
+        let followed_signing = |sent: Option<usize>| sent >= Some(step.signed.made_in);
         let mut checks = vec![
             (G::TwoSignaturesAreTwoPeople, step.miscounts_people()),
             (G::EveryReportIsRecorded, is("submission") && !is_recorded),
@@ -70,7 +73,7 @@ impl Record {
         ];
         if is_recorded {
             let lifts = is("publish") && followed_signing(self.hold);
-            let settles = act.decides_about_a() && followed_signing(self.record_of_a);
+            let settles = act.decides_about_a() && followed_signing(self.newest_of_a);
             checks.extend([
                 (G::OneKeyChangesNothing, self.has_one_key_changed(step)),
                 (
@@ -93,7 +96,7 @@ impl Record {
             act, note, sent_in, ..
         } = step.signed;
         if note.text().contains("\nunit A\n") {
-            self.record_of_a = Some(*sent_in);
+            self.newest_of_a = Some(*sent_in);
         }
         if *act == Act::HoldAllWithKeyAndCard {
             self.hold = Some(*sent_in);
@@ -105,6 +108,7 @@ impl Record {
         let is_withdrawn = [Act::SecretaryDiffers, Act::SecretarySendsBlanks].contains(act);
         self.is_confirmed =
             is_confirmed(step.after) || self.is_confirmed && !is_withdrawn && !step.changes("A");
+        self.was_confirmed = is_confirmed(step.after) || self.was_confirmed && !step.changes("A");
         self.has_read |= votes(step.after, "A").is_some() && secretary_reads(step);
     }
 
@@ -112,7 +116,7 @@ impl Record {
         let Signed { act, note, .. } = step.signed;
         let is_chair = [Act::ChairCorrects, Act::ChairSendsRival].contains(act);
         let is_alone = note.signatures().len() == 1;
-        is_chair && self.is_confirmed && step.changes("A")
+        is_chair && self.was_confirmed && step.changes("A")
             || is_alone && self.certified.is_some() && (step.changes("A") || step.changes("B"))
     }
 
@@ -145,7 +149,7 @@ impl Step<'_> {
 
     /// A certification is left out: it may name totals that are outdated.
     fn is_fresh_and_stale(&self) -> bool {
-        let is_fresh = self.signed.signed_in == self.signed.sent_in;
+        let is_fresh = self.signed.made_in == self.signed.sent_in;
         let is_stale =
             matches!(self.outcome, Outcome::Refused { refusal, .. } if *refusal == Refusal::Stale);
         is_fresh && is_stale && self.signed.act != Act::Certify
