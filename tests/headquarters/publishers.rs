@@ -38,6 +38,7 @@ async fn two_cards_publish_and_a_lost_one_does_not() {
         ("Pedro", Role::Publisher),
     ];
     let place = Headquarters::open(&stage.cluster, &people).await.unwrap();
+    unadmitted_card_removes_no_proposal(&place).await;
     place.let_sign(&stage.cluster).await.unwrap();
     let election = &stage.cluster.election;
     let keys = [1, 2].map(|at: usize| place.cards[at].signing_key(election).unwrap());
@@ -91,6 +92,13 @@ async fn two_cards_publish_and_a_lost_one_does_not() {
     let everywhere = stage.cluster.wait("the deletion", patience, deleted);
     everywhere.await.unwrap();
     is_refused(send(&stage, Leaf::Hold, &keys).await);
+}
+
+async fn unadmitted_card_removes_no_proposal(place: &Headquarters) {
+    let paula = place.sign_in(2, "desk 2").await.unwrap();
+    let id = "any".to_owned();
+    let refused = paula.act(Act::DropProposal { id }).await.unwrap_err();
+    assert!(refused.to_string().contains("does not allow"), "{refused}");
 }
 
 fn is_refused(sent: Delivery<Receipt>) {

@@ -107,7 +107,7 @@ pub(crate) async fn act(
 }
 
 /// Brings a command to its answer, and logs who got access. A person whose key was revoked can only leave, or offer
-/// another key.
+/// another key. One registrar can make a card, so a card must be admitted before it removes a waiting emergency stop.
 async fn carry_out(core: &Arc<Core>, command: Command) -> Result<Answer, Problem> {
     let mut author = None;
     if let Some((session, act)) = command.session_act()
@@ -116,6 +116,9 @@ async fn carry_out(core: &Arc<Core>, command: Command) -> Result<Answer, Problem
         let is_work = !matches!(act, Act::Stay | Act::SignOut | Act::OfferKey { .. });
         if is_work && key == KeyStanding::Revoked {
             return Ok(Answer::Refused(Refusal::Dismissed));
+        }
+        if matches!(act, Act::DropProposal { .. }) && key != KeyStanding::InForce {
+            return Ok(Answer::Refused(Refusal::NotYours));
         }
         author = Some(person.number);
     }
