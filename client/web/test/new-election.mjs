@@ -81,11 +81,11 @@ export class NewElection {
   }
 
   /** Sends a sheet with `submit`, `correct` or `attest`. `numbers` are in the order of `tally sheet`. */
-  send(command, unit, numbers, key = `--key night/chairs/${unit}.key`) {
+  send(command, unit, numbers, key = `--key night/chairs/${unit}.key`, exit = 0) {
     const { toml } = JSON.parse(this.tally(`sheet ${unit} --json`));
     const typed = toml.replaceAll(/^([^#\n]* = )\d+/gm, (_, start) => `${start}${numbers.shift()}`);
     writeFileSync(this.path("sheet.toml"), typed);
-    this.tally(`${command} sheet.toml ${key} --yes`);
+    this.tally(`${command} sheet.toml ${key} --yes`, exit);
   }
 
   async stop() {

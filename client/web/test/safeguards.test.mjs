@@ -71,8 +71,13 @@ async function countLateReport(rita, ruth) {
   await sees(rita, "South");
   await next(rita, "review");
   await sees(rita, desk.lateHint);
+  await button(rita, desk.countLate).waitFor();
+  night.send("submit", "P-2", [70, 2], "--key night/chairs/P-2.b.key", 6);
+  await hurry(rita, button(rita, desk.take).first().waitFor());
+  assert.equal(await button(rita, desk.countLate).count(), 0);
+  assert.match(night.tally("trace P-2"), /a report that does not count/);
   await hold(rita, "desk-late-report");
-  await button(rita, desk.countLate).click();
+  await button(rita, desk.take).first().click();
   await sign(rita, () => rita.getByLabel(desk.reason).fill("the paper says the same"));
   await hurry(ruth, next(ruth, "review"));
   await sign(ruth, () => hold(ruth, "desk-late-report-second"));

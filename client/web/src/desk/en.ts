@@ -55,6 +55,7 @@ export const en = {
   },
   signOut: "Sign out",
   mailboxUnread: (seconds: number) => `Nobody has looked into the mailbox for ${minutes(seconds)} min. Tell a supervisor.`,
+  keyWaitsToRead: "Figures are under embargo. You can see them, and start, once two registrars have confirmed you.",
   keyWaits: "You can start. Your first report is sent once the registrars have confirmed you.",
   keyId: (id: string) => `Registrars may ask for the id of your key: ${id}`,
   sentWithKey: "Saved. It is sent once the registrars have confirmed you.",

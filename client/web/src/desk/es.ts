@@ -54,6 +54,7 @@ export const es: DeskWords = {
   },
   signOut: "Salir",
   mailboxUnread: (seconds) => `Nadie ha mirado el buzón desde hace ${minutes(seconds)} min. Avise a un supervisor.`,
+  keyWaitsToRead: "Las cifras están bajo embargo. Podrá verlas, y empezar, cuando dos registradores le hayan confirmado.",
   keyWaits: "Puede empezar. Su primer reporte se envía cuando los registradores le hayan confirmado.",
   keyId: (id) => `Los registradores pueden pedir el identificador de su clave: ${id}`,
   sentWithKey: "Guardado. Se envía cuando los registradores le hayan confirmado.",

@@ -189,7 +189,7 @@ function App() {
           {silence === null && isCutOff() && <Says what="again">{say.cutOff}</Says>}
           <Problem text={refusal} />
           {(desk.mailbox_silent_seconds ?? 0) > UNREAD_SECONDS && <Says what="again">{say.mailboxUnread(desk.mailbox_silent_seconds ?? 0)}</Says>}
-          {own !== null && counting === null && <Says what="again">{say.keyWaits} {say.keyId(own.vkey.split("+")[1] ?? "")}</Says>}
+          {own !== null && counting === null && <Says what="again">{desk.embargoed ? say.keyWaitsToRead : say.keyWaits} {say.keyId(own.vkey.split("+")[1] ?? "")}</Says>}
           {code !== null && isIdle && <div class="panel done" role="status"><p>{code.sentence}</p><span class="code">{code.code}</span></div>}
           {outcome !== null && isIdle && <Says what="done">{outcome}</Says>}
           {closed !== null && isIdle && <p class="undo wait" role="status">{closed.says} <button class="plain" type="button" onClick={() => void does({ reopen: { item: closed.item } })}>{say.reopen}</button></p>}

@@ -26,6 +26,9 @@ pub struct Desk {
     pub genesis: String,
     /// Whether this is a rehearsal.
     pub rehearsal: bool,
+    /// Whether an embargo lasts. People then need a key in force to read figures.
+    #[serde(default)]
+    pub embargoed: bool,
     /// The nodes' time in Unix milliseconds. None from releases that don't accept proofs.
     #[serde(default)]
     pub time: Option<u64>,

@@ -1,6 +1,7 @@
 //! Everything that a desk of headquarters may see, in one document. Signed-in callers send the session that their
 //! browser has created in `authorization: Bearer`.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use axum::extract::State;
@@ -73,6 +74,7 @@ pub(super) async fn shown(
             election: core.whoami.election.clone(),
             genesis: b64::encode_hash(&core.whoami.genesis),
             rehearsal: active.is_some_and(|active| active.is_rehearsal()),
+            embargoed: view.is_embargoed()?,
             time: Some(work.time()?),
             proofs: view.follows(RuleChange::ProvenActs)?,
             queues: waits.queues.clone(),
@@ -100,11 +102,7 @@ pub(super) async fn shown(
                 desk.doors = work.doors()?;
             }
             if person.role.works_on(Queue::Review) {
-                for id in view.uncounted_units()? {
-                    let name = view.unit(&id)?.map(|it| it.unit.name);
-                    desk.uncounted
-                        .insert(id.to_string(), name.unwrap_or_default());
-                }
+                desk.uncounted = uncounted(&view)?;
             }
             if person.role == Role::Publisher {
                 desk.proposals = work.proposals()?;
@@ -178,4 +176,13 @@ fn me<T: Tables>(
         has_card,
         security_keys: security_keys.collect(),
     })
+}
+
+/// The names of the precincts whose first report waits for reviewers, by their ids.
+fn uncounted<T: Tables>(view: &View<'_, T>) -> Result<BTreeMap<String, String>, Fault> {
+    let named = view.uncounted_units()?.into_iter().map(|id| {
+        let name = view.unit(&id)?.map(|it| it.unit.name);
+        Ok((id.to_string(), name.unwrap_or_default()))
+    });
+    named.collect()
 }

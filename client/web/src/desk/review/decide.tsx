@@ -17,7 +17,7 @@ import { SureButton } from "../sure.tsx";
 import { useUndo } from "../undo.ts";
 import { say } from "../words.ts";
 import { passedOver } from "./list.tsx";
-import { differencesIn, newestRecordOf, Records, uncountedIn } from "./records.tsx";
+import { differencesIn, newestRecordOf, Records, type SheetRecord, uncountedIn } from "./records.tsx";
 import { Referral } from "./referral.tsx";
 import { checked, headingOf, type Reviewed, sheetIn } from "./reviewed.ts";
 import { Signing } from "./signing.tsx";
@@ -99,7 +99,10 @@ export function Decide({ reviewed }: { reviewed: Reviewed }) {
   } = reviewed;
   // Without a report there is nothing to take or to hold. A correction then adopts a late report, or the paper.
   const hasReport = unit.head !== null;
-  const [paper, late] = [paperIn(records), uncountedIn(unit, records)];
+  const [chosenLate, setChosenLate] = useState<SheetRecord | undefined>(undefined);
+  const [paper, late] = [paperIn(records), hasReport ? undefined : (chosenLate ?? uncountedIn(unit, records))];
+  // If the late records contradict each other, the reviewer must choose one.
+  const mustChoose = late !== undefined && differencesIn(rules, records).length > 0;
   const start = hasReport ? report : (late ?? paper ?? report);
   const of = `${desk.me?.number} ${item.id} ${unit.figures_leaf}`;
   const kept = JSON.parse(inTab.read("review") ?? "null") as Draft | null;
@@ -144,6 +147,12 @@ export function Decide({ reviewed }: { reviewed: Reviewed }) {
     setCorrected(start.figures);
     setReason(chosen === "ask" ? (differencesIn(rules, records)[0] ?? "") : why);
   };
+  const takeLate = (leaf: string): void => {
+    const record = records.find((one) => one.leaf === leaf);
+    choose("correct");
+    setChosenLate(record);
+    setCorrected((record ?? start).figures);
+  };
   const sign = async (seen: Effect): Promise<void> => {
     const text = textWith(reason);
     tell(own === null ? say.keyWaits : plain(reason) === "" ? say.reasonMissing : null);
@@ -187,9 +196,13 @@ export function Decide({ reviewed }: { reviewed: Reviewed }) {
         {!hasReport && (
           <p>{late !== undefined ? say.lateHint : paper === undefined ? ofPaper.nothingCounts : ofPaper.adoptHint}</p>
         )}
-        <Records rules={rules} records={records} take={hasReport ? (leaf) => choose({ take: leaf }) : null} />
+        <Records
+          rules={rules}
+          records={records}
+          take={hasReport ? (leaf) => choose({ take: leaf }) : mustChoose ? takeLate : null}
+        />
         <div class="row">
-          {(hasReport || start !== report) && (
+          {(hasReport || (start !== report && !mustChoose)) && (
             <button type="button" data-next="" onClick={() => choose("correct")}>
               {hasReport ? say.correct : headingOf(reviewed, "correct")}
             </button>
@@ -250,5 +263,6 @@ export function Decide({ reviewed }: { reviewed: Reviewed }) {
         </Signing>
       </>
     );
-  return <>{screen(shown, decision === "correct" ? correct : null, panel)}</>;
+  const staysEmpty = decision === "decline" || (decision === null && mustChoose);
+  return <>{screen(staysEmpty ? report : shown, decision === "correct" ? correct : null, panel)}</>;
 }
