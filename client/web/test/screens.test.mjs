@@ -150,6 +150,7 @@ async function start(t, rules, options) {
 }
 
 const confirm = (night, unit, numbers) => night.send("attest --channel paper", unit, numbers, night.key("operator", 0));
+const voidTestLine = (night) => night.tally(`void canary --reason votes ${night.both("registrar")}`);
 
 // This election is live, because the press file of a rehearsal has no official status.
 test("every screen agrees on one race, from its publication to a renaming after the certification", async (t) => {
@@ -170,6 +171,9 @@ test("every screen agrees on one race, from its publication to a renaming after 
     await screens.recorded(unofficial);
   });
   await step("certified", async () => {
+    night.tally(`close --reason over ${night.both("publisher")}`);
+    assert.match(night.tally(`certify ${night.both("publisher")}`, 2), /include votes of the test line/);
+    voidTestLine(night);
     await screens.act(unofficial, "close --reason over");
     await screens.deskPreview(certified, "certify");
     await screens.act(certified, "certify");
@@ -234,11 +238,15 @@ test("every screen agrees on a withdrawn leader, abstentions, an impossible shee
   });
   await step("certified, then another withdrawal", async () => {
     const certified = { ...unofficial, official: "certified" };
+    voidTestLine(night);
     await screens.deskPreview(unofficial, "close");
     await screens.act(unofficial, "close --reason over");
     await screens.deskPreview(certified, "certify");
     await screens.act(certified, "certify");
-    assert.match(screens.preview, /warning: the statement will name no leader of `Mayor`, because the figures of P-3 /);
+    assert.match(
+      screens.preview,
+      /warning: the statement will name no leader of `Mayor`, because the figures of Millpond /,
+    );
     night.tally(`roster withdraw sheriff.yew --reason moved ${night.both("registrar")}`);
     const sheriff = { ...SHERIFF, headline: ["Ed Oak and Cy Yew (withdrawn) are tied"] };
     await screens.published({ contests: [sheriff], progress, official: "corrected" });

@@ -48,19 +48,27 @@ impl<T: Tables> Warnings<'_, T> {
     }
 
     fn of_certified_figures(&mut self) -> Result<(), Fault> {
-        let mut doubted = BTreeSet::new();
+        let (mut doubted, mut sentences) = (BTreeSet::new(), Vec::new());
         for summary in Summary::of_contests(&self.view(), Shown::Everything)? {
             let ranking = summary.ranking();
             let units = ranking.iter().flat_map(Ranking::being_checked);
-            doubted.extend(units.map(|unit| unit.name.clone()));
+            let names: Vec<String> = units.map(|unit| unit.name.clone()).collect();
+            if !names.is_empty() {
+                let contest = summary.rules().contest();
+                let of = contest.map(|it| format!(" of `{}`", it.name));
+                let (of, listed) = (of.unwrap_or_default(), listed(&names, "and"));
+                sentences.push(format!(
+                    "the statement will name no leader{of}, because the figures of {listed} cannot be right"
+                ));
+            }
+            doubted.extend(names);
         }
-        let names = Vec::from_iter(doubted);
-        if !names.is_empty() {
-            let text = format!(
-                "the statement will name no leader, because the figures of {} cannot be right",
-                listed(&names, "and")
+        if !doubted.is_empty() {
+            self.add_names(
+                Code::NoLeader,
+                Vec::from_iter(doubted),
+                sentences.join("; "),
             );
-            self.add_names(Code::NoLeader, names, text);
         }
         let mut papers = PaperStates::default();
         papers.read(&self.view())?;
@@ -85,7 +93,7 @@ impl<T: Tables> Warnings<'_, T> {
         let mut reviews = self.before.under_review;
         let asked = items.iter().filter(|it| it.kind == ItemKind::Review);
         for id in asked.filter_map(|it| UnitId::parse(it.unit.as_deref()?).ok()) {
-            if self.view().standing(&id)? != Standing::Held {
+            if let Standing::Received | Standing::Verified = self.view().standing(&id)? {
                 reviews = reviews.saturating_add(1);
             }
         }
@@ -134,7 +142,7 @@ impl<T: Tables> Warnings<'_, T> {
     fn add_reviews(&mut self, number: u64) {
         let reported = self.before.reported;
         let text = format!(
-            "under review: {number} of {reported} reported precincts; their figures may be wrong"
+            "under review, or with a requested review: {number} of {reported} reported precincts; their figures may be wrong"
         );
         self.add_count(Code::UnderReview, number, text);
     }

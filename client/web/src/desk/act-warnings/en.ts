@@ -39,7 +39,7 @@ export const en = {
       "The results are certified. While any are withheld, the results page calls them unofficial.",
     merged_after_report: ({ names }: Values) => `${names} has reported already; its report will stand for both.`,
     no_leader: ({ names }: Values) =>
-      `The statement will name no leader, because the figures of ${names} cannot be right.`,
+      `The figures of ${names} cannot be right. Where they decide, the statement will name no leader.`,
     paper_unchecked: ({ count }: Values) => `Precincts that do not agree with their paper yet: ${count}.`,
     unreported: ({ count }: Values) => `Precincts that have not reported and may still be voting: ${count}.`,
     under_review: ({ count }: Values) => `Open reviews, including requested ones: ${count}.`,

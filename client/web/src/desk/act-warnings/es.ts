@@ -31,7 +31,7 @@ export const es: typeof en = {
       "Los resultados están certificados. Mientras haya alguno retenido, la página de resultados los llama no oficiales.",
     merged_after_report: ({ names }) => `${names} ya ha reportado; su reporte valdrá para los dos.`,
     no_leader: ({ names }) =>
-      `El acta no dirá quién va primero, porque las cifras de ${names} no pueden ser correctas.`,
+      `Las cifras de ${names} no pueden ser correctas. Donde sean decisivas, el acta no dirá quién va primero.`,
     paper_unchecked: ({ count }) => `Precintos que aún no coinciden con su papel: ${count}.`,
     unreported: ({ count }) => `Precintos que no han reportado y quizá sigan votando: ${count}.`,
     under_review: ({ count }) => `Revisiones abiertas, incluidas las pedidas: ${count}.`,
