@@ -188,12 +188,8 @@ async fn personal_data_leaves_every_disk_also_of_a_node_that_was_down() {
     closed.done().unwrap();
     let begun = Instant::now();
     let records = stage.folder().join("records");
-    let saving = ["--save-photographs", records.to_str().unwrap()];
-    let words = [
-        ["headquarters", "forget", "--wait", "30"].as_slice(),
-        &saving,
-    ]
-    .concat();
+    let saving = format!("--save-photographs={}", records.display());
+    let words = ["headquarters", "forget", "--wait", "30", &saving];
     let forgotten = tally(&stage, "registrar", &words).await.done().unwrap();
     let took = begun.elapsed();
     has_photographs_by_precinct(&stage, &records);

@@ -328,5 +328,5 @@ async fn recovery_restores_an_added_candidate_and_publishes_nothing() {
     let all = laptop.json(&["results", "--unreleased", "--nodes", &nodes], 0);
     assert_eq!(all["units_reported"], 1, "{all}");
     let public = laptop.json(&["results", "--nodes", &nodes], 0);
-    assert_eq!(public["units_published"], 0, "{public}");
+    assert_eq!(public["units_released"], 0, "{public}");
 }

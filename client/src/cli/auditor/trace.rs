@@ -199,7 +199,6 @@ impl TracedUnit {
                 finding.state, finding.for_headquarters, finding.code
             )
         };
-        let beside = |it: &v1::Beside| format!("leaf {}: {}", it.leaf_index, it.standing);
         let dispute = |dispute: &v1::Dispute| {
             format!(
                 "leaf {} ({}): {}; {}",
@@ -241,7 +240,7 @@ impl TracedUnit {
             Some(self.figures()),
             section("The award, step by step", &wire.worked, String::clone),
             section("Findings", &wire.findings, finding),
-            section("Other reports and records", &wire.beside, beside),
+            self.other_records(),
             self.paper(),
             section("Disputes", &wire.disputes, dispute),
             section("Counted again", &wire.counted_again, counted),
@@ -249,6 +248,16 @@ impl TracedUnit {
             Some(self.receipt.words()),
         ];
         parts.into_iter().flatten().collect::<Vec<_>>().join("\n\n")
+    }
+
+    fn other_records(&self) -> Option<String> {
+        let line = |it: &v1::Beside| match (it.leaf_index, it.standing.as_str()) {
+            (leaf, "agrees" | "differs") if self.wire.head.is_none() => format!(
+                "leaf {leaf}: a report that does not count; `tally recanvass --from {leaf} --adopt` shows it to two reviewers"
+            ),
+            (leaf, standing) => format!("leaf {leaf}: {standing}"),
+        };
+        section("Other reports and records", &self.wire.beside, line)
     }
 
     /// The contests on the unit's sheet, and which of them are shown.

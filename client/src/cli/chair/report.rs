@@ -286,10 +286,7 @@ impl ReportSession {
             output.say(&format!("  {}", remarks::finding_line(finding)));
         }
         if self.is_settled {
-            warn(
-                "this precinct's figures are confirmed, or the results are certified: your report gets a receipt, \
-                 but changes no figure unless reviewers at headquarters decide so",
-            );
+            warn(current_report::SETTLED);
         }
         let question = if grave {
             "Send it anyway? Headquarters will see the same remarks.".to_owned()

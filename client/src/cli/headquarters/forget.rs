@@ -86,9 +86,7 @@ impl Forget {
             }
             None => (request_after(done?, &session.election), Vec::new()),
         };
-        if !session.options.dry_run {
-            refuse_if_open(&desks).await?;
-        }
+        refuse_early(&session, &desks, before.len()).await?;
         offer_to_save(&session, &desks, save_photographs).await?;
         let time = parse_signed_text::<Says>(&text).map_or(0, |says| says.time);
         warn(if time > 1 {
@@ -111,14 +109,22 @@ impl Forget {
     }
 }
 
-/// Fails with the reason for which the nodes would refuse, before anybody types a passphrase.
-async fn refuse_if_open(desks: &Desks) -> Outcome<()> {
-    let shown = desks.each().await;
+/// Fails if the nodes would refuse, before anybody types a passphrase. `signed` people have signed elsewhere.
+async fn refuse_early(session: &SigningSession, desks: &Desks, signed: usize) -> Outcome<()> {
+    let (shown, options) = (desks.each().await, &session.options);
     let reasons: Option<Vec<String>> = shown.into_iter().map(|desk| desk.still_open).collect();
+    let refusal = Failure::new(Exit::Refused, "nothing was deleted");
     match reasons.and_then(|mut all| all.pop()) {
-        Some(why) => Err(Failure::new(Exit::Refused, "nothing was deleted").why(why)),
-        None => Ok(()),
+        Some(why) if options.dry_run => warn(&format!("the nodes would refuse this now: {why}")),
+        Some(why) => return Err(refusal.why(why)),
+        None => {}
     }
+    let is_sent = !options.dry_run && options.sign_only.is_none();
+    if is_sent && signed.saturating_add(session.keys.len()) < 2 {
+        let now = "give --key twice, or use --sign-only FILE here and --note FILE there";
+        return Err(refusal.why("two registrars must sign this").now(now));
+    }
+    Ok(())
 }
 
 /// Saves the photographs into the given folder, or into one that a person names.

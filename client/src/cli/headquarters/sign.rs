@@ -13,7 +13,8 @@ use receipt::leaf::Amendment;
 use super::certify;
 use crate::cli::shared::settle::{Acts, PendingAct};
 use crate::cli::shared::{
-    Exit, Failure, Outcome, Output, SendOptions, Signers, SigningSession, effect, files, warn,
+    Exit, Failure, Outcome, Output, SendOptions, Signers, SigningSession, current_report, effect,
+    files, warn,
 };
 
 /// Show a signed note, add a signature, and send it.
@@ -151,6 +152,11 @@ async fn add_hand(session: &mut SigningSession, acts: &Acts) -> Outcome {
         session.unlock_reader().await?;
     }
     certify::show_certified(session, leaf).await?;
+    if let (Leaf::Submission(report), Some(connections)) = (leaf, session.reached())
+        && current_report::is_settled(connections, &report.unit).await
+    {
+        warn(current_report::SETTLED);
+    }
     let question = if session.keys.is_empty() {
         "Send it unchanged?"
     } else {

@@ -11,7 +11,8 @@ use crate::cli::shared::{Act, Outcome, ReasonFlag, SigningSession, warn};
 #[derive(Debug, Args)]
 #[command(after_help = "\
 The log keeps the report. The unit's oldest report with other signers takes its place. If there is
-none, the unit has not reported, and its chair's next report counts.
+none, the unit has not reported, and its chair's next report counts. After a certification with
+safeguards, that report waits for reviewers.
 
 Example:
   tally void P-0001 --reason 'sheet of P-0010, sent with the card of P-0001' \\

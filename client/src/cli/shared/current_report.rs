@@ -84,6 +84,10 @@ pub(crate) async fn unit(connections: &Connections, id: &UnitId) -> Option<Unit>
     Some(unit)
 }
 
+/// What to say before a report is signed for a unit that [is settled](is_settled).
+pub(crate) const SETTLED: &str = "this precinct's figures were confirmed, or the results are certified: this report \
+     changes no figure unless reviewers at headquarters decide so";
+
 /// Whether a node says that a report for this unit would wait for reviewers.
 pub(crate) async fn is_settled(connections: &Connections, id: &UnitId) -> bool {
     trace(connections, id, true)
@@ -120,7 +124,7 @@ fn contradiction(why: &str) -> Failure {
 pub(crate) async fn find_some(connections: &Connections, unit: &UnitId) -> Outcome<CurrentReport> {
     find(connections, unit).await?.ok_or_else(|| {
         Failure::new(Exit::Usage, format!("`{unit}` has no report yet"))
-            .now("check the unit's id; a first report is sent with `tally submit`")
+            .now("check the unit's id; a first report is sent with `tally submit`, and `tally trace` shows one that waits for reviewers")
     })
 }
 

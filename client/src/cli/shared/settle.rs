@@ -132,6 +132,10 @@ impl SigningSession {
         if !names.is_empty() {
             says.push(row("also by name", names.join(", ")));
         }
+        // The nodes cannot preview these, because their effect depends on the signer.
+        if matches!(leaf, Leaf::Submission(_) | Leaf::Attest(_)) {
+            return says;
+        }
         // An earlier release computes the effect of the first act alone.
         let answer = answer.filter(|it| names.is_empty() || !effect::lacks_warnings(it));
         says.extend(
@@ -165,17 +169,24 @@ impl SigningSession {
         }
         let options = &self.options;
         let is_script = options.yes && !self.keys.iter().any(SessionKey::is_locked);
+        let lacks_signers = hands.signers.len() < hands.needed && !answer.recorded;
         if !is_script && !options.dry_run && options.sign_only.is_none() {
             if let Some(refused) = answer.warnings.iter().find(|it| it.is(Code::Refused)) {
                 return Err(warnings::failure(refused));
             }
-            if hands.signers.len() < hands.needed && !answer.recorded {
+            if lacks_signers {
                 let what = format!(
                     "{} people must sign this, so nothing was signed",
                     hands.needed
                 );
                 return Err(Failure::new(Exit::Refused, what).now(SIGN_TOGETHER));
             }
+        }
+        if lacks_signers && options.sign_only.is_none() {
+            warn(&format!(
+                "{} people must sign this; {SIGN_TOGETHER}",
+                hands.needed
+            ));
         }
         answer.warnings.iter().for_each(warnings::say);
         if effect::lacks_warnings(answer) {

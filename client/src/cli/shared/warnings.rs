@@ -113,7 +113,7 @@ mod tests {
     #[test]
     fn remedy_has_a_text_for_every_code() {
         let missing = Code::ALL.iter().filter(|code| remedy(**code).is_none());
-        assert_eq!(missing.collect::<Vec<_>>(), [] as [&Code; 0]);
+        assert_eq!(missing.collect::<Vec<_>>(), Vec::<&Code>::new());
     }
 
     #[test]
