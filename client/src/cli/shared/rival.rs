@@ -51,12 +51,18 @@ pub(crate) async fn of_attestation(client: &Client, leaf: &Leaf) -> Option<Strin
     };
     let rules = client.election().latest().rules();
     let changes = current_report::changes(rules, &current.worksheet, &worksheet).join("\n  ");
+    let is_kept = rules.has_safeguards() && rules.embargo().is_some();
+    let kept = if is_kept && current.word == "held" {
+        "\nIn this election a secretary's new entry does not replace one that differed: reviewers decide."
+    } else {
+        ""
+    };
     Some(if changes.is_empty() {
-        format!("\nYour numbers agree with the current report. The unit is {state}.")
+        format!("\nYour numbers agree with the current report. The unit is {state}.{kept}")
     } else {
         format!(
             "\nYour numbers DIFFER from the current report (report -> yours). The unit is {state}.\n  {changes}\n\
-             Compare both with the paper. If yours are wrong, run `tally attest` again; otherwise the chair corrects her report."
+             Compare both with the paper. If yours are wrong, run `tally attest` again; otherwise the chair corrects her report.{kept}"
         )
     })
 }
