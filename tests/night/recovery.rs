@@ -267,6 +267,39 @@ async fn recovery_from_a_backup_keeps_the_embargo() {
     );
 }
 
+/// A candidate is added and gets votes, the results are certified, and then another precinct reports.
+fn amended_and_certified(laptop: &Laptop<'_>) {
+    let stage = laptop.stage;
+    let amend = ["election", "amend", "--add-candidate", "late=Lou Late"];
+    sign(
+        laptop,
+        "authority",
+        &[&amend[..], &["--reason", "late"]].concat(),
+        0,
+    );
+    let (path, key) = crate::laptop::sheet(stage, 0, stage.folder());
+    let (unit, worksheet) = stage.unit(0).unwrap();
+    let late = GroupId::parse("late").unwrap();
+    let added = ["early", "hall"].map(|it| (Cell::of(ColumnId::parse(it).unwrap(), &late), 3));
+    let sheet = Sheet::of(&unit, &worksheet.with(added));
+    std::fs::write(&path, serde_json::to_string(&sheet).unwrap()).unwrap();
+    let (path, key) = (path.to_str().unwrap(), key.to_str().unwrap());
+    laptop.json(&["submit", path, "--key", key, "--yes"], 0);
+    sign(
+        laptop,
+        "publisher",
+        &["publish", "--all", "--reason", "time"],
+        0,
+    );
+    sign(laptop, "publisher", &["close", "--reason", "done"], 0);
+    sign(laptop, "publisher", &["certify"], 0);
+    let (other, _) = stage.unit(1).unwrap();
+    let text = std::fs::read_to_string(path).unwrap();
+    std::fs::write(path, text.replace(unit.as_str(), other.as_str())).unwrap();
+    let key = key.replace(unit.as_str(), other.as_str());
+    laptop.json(&["submit", path, "--key", &key, "--yes"], 6);
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn recovery_restores_an_added_candidate_and_publishes_nothing() {
     let mut night = Night::of(testkit::Contest::Count, 7, &Scale::units(6));
@@ -276,29 +309,7 @@ async fn recovery_restores_an_added_candidate_and_publishes_nothing() {
     let (folders, laptop) = (Folders::of(&stage), laptop(&stage));
     stage.cluster.settled(1).await.unwrap();
     laptop.json(&["log", "archive", &folders.copy], 0);
-    let amend = ["election", "amend", "--add-candidate", "late=Lou Late"];
-    sign(
-        &laptop,
-        "authority",
-        &[&amend[..], &["--reason", "late"]].concat(),
-        0,
-    );
-    let (path, key) = crate::laptop::sheet(&stage, 0, stage.folder());
-    let (unit, worksheet) = stage.unit(0).unwrap();
-    let late = GroupId::parse("late").unwrap();
-    let added = ["early", "hall"].map(|it| (Cell::of(ColumnId::parse(it).unwrap(), &late), 3));
-    let sheet = Sheet::of(&unit, &worksheet.with(added));
-    std::fs::write(&path, serde_json::to_string(&sheet).unwrap()).unwrap();
-    let (path, key) = (path.to_str().unwrap(), key.to_str().unwrap());
-    laptop.json(&["submit", path, "--key", key, "--yes"], 0);
-    sign(
-        &laptop,
-        "publisher",
-        &["publish", "--all", "--reason", "time"],
-        0,
-    );
-    sign(&laptop, "publisher", &["close", "--reason", "done"], 0);
-    sign(&laptop, "publisher", &["certify"], 0);
+    amended_and_certified(&laptop);
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.kill(ordinal).await.unwrap();
     }
@@ -325,6 +336,16 @@ async fn recovery_restores_an_added_candidate_and_publishes_nothing() {
         listed.contains("publish of all") && listed.contains("the certification"),
         "{listed}"
     );
+    let kept = refilled["after_certification"].to_string();
+    assert!(kept.contains(stage.unit(1).unwrap().0.as_str()), "{kept}");
+    sign(
+        &laptop,
+        "publisher",
+        &[&["certify"], &there[..]].concat(),
+        0,
+    );
+    let refilled = laptop.json(&[&refill[..], &there].concat(), 4);
+    assert_eq!(refilled["after_certification"], serde_json::json!([]));
     let all = laptop.json(&["results", "--unreleased", "--nodes", &nodes], 0);
     assert_eq!(all["units_reported"], 1, "{all}");
     let public = laptop.json(&["results", "--nodes", &nodes], 0);

@@ -23,7 +23,7 @@ const LONGEST: [(&str, usize); 36] = [
     ("docs/drill.md", 650),
     ("docs/election.md", 1_300),
     ("docs/embargo.md", 700),
-    ("docs/guarantees.md", 700),
+    ("docs/guarantees.md", 750),
     ("docs/headquarters.md", 750),
     ("docs/install.md", 710),
     ("docs/lists.md", 500),

@@ -118,6 +118,13 @@ impl Start {
                 )),
             }
         }
+        let night = effect::night(&connections).await;
+        if let Some(published) = night.map(|it| it.published).filter(|count| *count > 0) {
+            warn(&format!(
+                "precincts that are published, as in the copy: {published}; if publishers have withheld results since, \
+                 they must run `tally hold` again now"
+            ));
+        }
         // The photographs that are named by reports in the log.
         let photographs = images_of(&leaves).len();
         let (origin, leaves, nodes) = (&manifest.origin, leaves.len(), manifest.nodes.len());

@@ -8,6 +8,7 @@ use client_core::Client;
 use client_core::retry::Delivery;
 use note::SignedNote;
 use receipt::Leaf;
+use serde::Serialize;
 use serde_json::json;
 
 use super::list;
@@ -24,6 +25,7 @@ reports and second entries in the outboxes that never got a receipt (`*.note`), 
 
 It publishes and certifies nothing, and sends no other act without a receipt, because its signers
 may have changed their minds. It lists those acts under \"sign again\", and then ends with 4.
+With safeguards, what followed a lost certification is sent only after a new one, except holds.
 
 Example:
   tally recover refill --receipts outbox campaign-a --bundle bundle --out again")]
@@ -58,33 +60,39 @@ impl Refill {
         })?;
         let client = Client::new(connections, Arc::clone(&opened.election))
             .with_schedule(self.patience.schedule());
-        let (mut sent, mut not_sent, mut sign_again) = (0_usize, Vec::new(), Vec::new());
+        let night = effect::night(client.connections()).await;
+        let is_certified = night.is_some_and(|it| it.certification != "none");
+        let needs_certification =
+            opened.election.latest().rules().has_safeguards() && !is_certified;
+        let (mut refilled, mut is_guarded) = (Refilled::default(), false);
         for found in self.notes(&opened, output)? {
-            let name = &found.name;
-            if let Some(leaf) = found.to_sign_again() {
-                // An act without a receipt may be in the log all the same.
+            let leaf = Leaf::parse(&found.note).ok();
+            let about = leaf.as_ref().map(|it| format!(": {}", in_words(it)));
+            let name = format!("{}{}", found.name, about.unwrap_or_default());
+            let kept = leaf.and_then(|leaf| {
+                let list = if found.needs_new_signatures(&leaf) {
+                    is_guarded |= needs_certification && found.has_receipt && certifies(&leaf);
+                    &mut refilled.sign_again
+                } else if is_guarded && !matches!(leaf, Leaf::Hold(_)) {
+                    // Before a new certification, one chair's late report would change the certified figures.
+                    &mut refilled.after_certification
+                } else {
+                    return None;
+                };
+                Some((leaf, list))
+            });
+            if let Some((leaf, list)) = kept {
+                // The note may be in the log all the same.
                 let effect = effect::fetch(client.connections(), &leaf.text()).await;
-                if !effect.is_some_and(|it| it.recorded) {
-                    sign_again.push(format!("{name}: {}", in_words(&leaf)));
-                }
-                continue;
-            }
-            match again(&client, &found.note, &self.out).await? {
-                None => sent = sent.saturating_add(1),
-                Some(why) => not_sent.push(format!("{name}: {why}")),
+                list.extend((!effect.is_some_and(|it| it.recorded)).then_some(name));
+            } else if let Some(why) = again(&client, &found.note, &self.out).await? {
+                refilled.not_sent.push(format!("{name}: {why}"));
+            } else {
+                refilled.sent = refilled.sent.saturating_add(1);
             }
         }
-        let refilled = json!({ "sent": sent, "not_sent": not_sent, "sign_again": sign_again });
-        output.result("tally.refilled/v1", &refilled, || {
-            let mut lines = vec![format!("{sent} notes are in the log again")];
-            lines.extend(not_sent.iter().cloned());
-            if !sign_again.is_empty() {
-                lines.push("not sent; sign again what is still right:".to_owned());
-                lines.extend(sign_again.iter().map(|act| format!("  {act}")));
-            }
-            lines.join("\n")
-        })?;
-        Ok(Exit::Refused.unless(not_sent.is_empty() && sign_again.is_empty()))
+        output.result("tally.refilled/v1", &json!(refilled), || refilled.words())?;
+        Ok(Exit::Refused.unless(refilled.not_sent.is_empty() && refilled.sign_again.is_empty()))
     }
 
     /// The notes in order: first those that receipts prove to be lost, then those without a receipt.
@@ -113,15 +121,42 @@ impl Refill {
 }
 
 impl Found {
-    /// The act, if only its signers can say whether it is still wanted.
-    fn to_sign_again(&self) -> Option<Leaf> {
-        let leaf = Leaf::parse(&self.note).ok()?;
-        let is_sent = if self.has_receipt {
-            !matches!(leaf, Leaf::Publish(_)) && !certifies(&leaf)
+    /// Whether only its signers can say that the act is still wanted.
+    fn needs_new_signatures(&self, leaf: &Leaf) -> bool {
+        if self.has_receipt {
+            matches!(leaf, Leaf::Publish(_)) || certifies(leaf)
         } else {
-            matches!(leaf, Leaf::Submission(_) | Leaf::Attest(_))
-        };
-        (!is_sent).then_some(leaf)
+            !matches!(leaf, Leaf::Submission(_) | Leaf::Attest(_))
+        }
+    }
+}
+
+#[derive(Default, Serialize)]
+struct Refilled {
+    sent: usize,
+    not_sent: Vec<String>,
+    sign_again: Vec<String>,
+    after_certification: Vec<String>,
+}
+
+impl Refilled {
+    fn words(&self) -> String {
+        let mut lines = vec![format!("{} notes are in the log again", self.sent)];
+        for (heading, list) in [
+            ("not in the log again:", &self.not_sent),
+            (
+                "not sent; sign again what is still right:",
+                &self.sign_again,
+            ),
+            (
+                "not sent yet, because they followed the certification; certify again, then repeat this command:",
+                &self.after_certification,
+            ),
+        ] {
+            lines.extend((!list.is_empty()).then(|| heading.to_owned()));
+            lines.extend(list.iter().map(|act| format!("  {act}")));
+        }
+        lines.join("\n")
     }
 }
 
