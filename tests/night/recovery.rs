@@ -346,6 +346,7 @@ async fn recovery_restores_an_added_candidate_and_publishes_nothing() {
     );
     let refilled = laptop.json(&[&refill[..], &there].concat(), 4);
     assert_eq!(refilled["after_certification"], serde_json::json!([]));
+    assert!(!refilled.to_string().contains("the certification"));
     let all = laptop.json(&["results", "--unreleased", "--nodes", &nodes], 0);
     assert_eq!(all["units_reported"], 1, "{all}");
     let public = laptop.json(&["results", "--nodes", &nodes], 0);

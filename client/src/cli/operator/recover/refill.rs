@@ -1,12 +1,16 @@
 //! `tally recover refill`: sends again what receipts and outboxes still have, except what people must decide anew.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use caucus::UnitId;
 use clap::Args;
 use client_core::Client;
+use client_core::answer::Effect;
 use client_core::retry::Delivery;
 use note::SignedNote;
+use proto::v1::NightState;
 use receipt::Leaf;
 use serde::Serialize;
 use serde_json::json;
@@ -25,7 +29,8 @@ reports and second entries in the outboxes that never got a receipt (`*.note`), 
 
 It publishes and certifies nothing, and sends no other act without a receipt, because its signers
 may have changed their minds. It lists those acts under \"sign again\", and then ends with 4.
-With safeguards, what followed a lost certification is sent only after a new one, except holds.
+With safeguards, reports that followed a lost certification are sent only after a new one, and so
+are their reviews. Withhold the results meanwhile if those reviews had changed them.
 
 Example:
   tally recover refill --receipts outbox campaign-a --bundle bundle --out again")]
@@ -60,36 +65,32 @@ impl Refill {
         })?;
         let client = Client::new(connections, Arc::clone(&opened.election))
             .with_schedule(self.patience.schedule());
+        let has_safeguards = opened.election.latest().rules().has_safeguards();
         let night = effect::night(client.connections()).await;
-        let is_certified = night.is_some_and(|it| it.certification != "none");
-        let needs_certification =
-            opened.election.latest().rules().has_safeguards() && !is_certified;
-        let (mut refilled, mut is_guarded) = (Refilled::default(), false);
+        let mut sorter = Sorter {
+            night: night.unwrap_or_default(),
+            has_safeguards,
+            late_units: None,
+        };
+        let mut refilled = Refilled::default();
         for found in self.notes(&opened, output)? {
             let leaf = Leaf::parse(&found.note).ok();
             let about = leaf.as_ref().map(|it| format!(": {}", in_words(it)));
             let name = format!("{}{}", found.name, about.unwrap_or_default());
-            let kept = leaf.and_then(|leaf| {
-                let list = if found.needs_new_signatures(&leaf) {
-                    is_guarded |= needs_certification && found.has_receipt && certifies(&leaf);
-                    &mut refilled.sign_again
-                } else if is_guarded && !matches!(leaf, Leaf::Hold(_)) {
-                    // Before a new certification, one chair's late report would change the certified figures.
-                    &mut refilled.after_certification
-                } else {
-                    return None;
-                };
-                Some((leaf, list))
-            });
-            if let Some((leaf, list)) = kept {
-                // The note may be in the log all the same.
-                let effect = effect::fetch(client.connections(), &leaf.text()).await;
-                list.extend((!effect.is_some_and(|it| it.recorded)).then_some(name));
-            } else if let Some(why) = again(&client, &found.note, &self.out).await? {
-                refilled.not_sent.push(format!("{name}: {why}"));
-            } else {
-                refilled.sent = refilled.sent.saturating_add(1);
-            }
+            let fate = leaf.as_ref().map(|it| sorter.fate(it, found.has_receipt));
+            let list = match fate.unwrap_or(Fate::Send) {
+                Fate::Done => continue,
+                Fate::SignAgain => &mut refilled.sign_again,
+                Fate::AfterCertification => &mut refilled.after_certification,
+                Fate::Send => {
+                    let sent = again(&client, &found.note, &self.out).await?;
+                    refilled.add(name, sent, has_safeguards);
+                    continue;
+                }
+            };
+            // The note may be in the log all the same.
+            let effect = effect::fetch(client.connections(), found.note.text()).await;
+            list.extend((!effect.is_some_and(|it| it.recorded)).then_some(name));
         }
         output.result("tally.refilled/v1", &json!(refilled), || refilled.words())?;
         Ok(Exit::Refused.unless(refilled.not_sent.is_empty() && refilled.sign_again.is_empty()))
@@ -120,14 +121,55 @@ impl Refill {
     }
 }
 
-impl Found {
-    /// Whether only its signers can say that the act is still wanted.
-    fn needs_new_signatures(&self, leaf: &Leaf) -> bool {
-        if self.has_receipt {
-            matches!(leaf, Leaf::Publish(_)) || certifies(leaf)
+enum Fate {
+    Send,
+    /// Only its signers can say whether the act is still wanted.
+    SignAgain,
+    /// Before a new certification, one chair's late report would change the certified figures.
+    AfterCertification,
+    /// The state is already what the act asked for.
+    Done,
+}
+
+/// Decides about the notes in their old order.
+struct Sorter {
+    night: NightState,
+    has_safeguards: bool,
+    /// After a lost certification: the units whose reports are kept back.
+    late_units: Option<BTreeSet<UnitId>>,
+}
+
+impl Sorter {
+    fn fate(&mut self, leaf: &Leaf, has_receipt: bool) -> Fate {
+        let night = &self.night;
+        let shows_all = night.published > 0 && night.published == night.reported;
+        if !has_receipt && !matches!(leaf, Leaf::Submission(_) | Leaf::Attest(_)) {
+            Fate::SignAgain
+        } else if certifies(leaf) && night.certification == "certified"
+            || matches!(leaf, Leaf::Publish(_)) && shows_all
+        {
+            Fate::Done
+        } else if certifies(leaf) || matches!(leaf, Leaf::Publish(_)) {
+            if certifies(leaf) && self.has_safeguards && night.certification != "corrected" {
+                self.late_units.get_or_insert_default();
+            }
+            Fate::SignAgain
+        } else if self.is_late(leaf) {
+            Fate::AfterCertification
         } else {
-            !matches!(leaf, Leaf::Submission(_) | Leaf::Attest(_))
+            Fate::Send
         }
+    }
+
+    /// Whether this is a late report, or may refer to one. A new count has its own figures.
+    fn is_late(&mut self, leaf: &Leaf) -> bool {
+        let (Some(units), Some(unit)) = (&mut self.late_units, leaf.unit()) else {
+            return false;
+        };
+        if matches!(leaf, Leaf::Submission(_)) {
+            units.insert(unit.clone());
+        }
+        units.contains(unit) && !matches!(leaf, Leaf::Recanvass(_) | Leaf::Recount(_))
     }
 }
 
@@ -137,19 +179,36 @@ struct Refilled {
     not_sent: Vec<String>,
     sign_again: Vec<String>,
     after_certification: Vec<String>,
+    /// With safeguards, the corrections that have replaced figures.
+    corrections: Vec<String>,
 }
 
 impl Refilled {
+    fn add(&mut self, name: String, sent: Result<Effect, String>, has_safeguards: bool) {
+        match sent {
+            Ok(effect) => {
+                self.sent = self.sent.saturating_add(1);
+                let is_doubted = has_safeguards && effect == Effect::Corrected;
+                self.corrections.extend(is_doubted.then_some(name));
+            }
+            Err(why) => self.not_sent.push(format!("{name}: {why}")),
+        }
+    }
+
     fn words(&self) -> String {
         let mut lines = vec![format!("{} notes are in the log again", self.sent)];
         for (heading, list) in [
+            (
+                "these corrections count now, but waited for reviewers if a confirmation before them is lost; compare them with the paper:",
+                &self.corrections,
+            ),
             ("not in the log again:", &self.not_sent),
             (
                 "not sent; sign again what is still right:",
                 &self.sign_again,
             ),
             (
-                "not sent yet, because they followed the certification; certify again, then repeat this command:",
+                "kept back by this command, because they followed the certification; certify again, then repeat this command:",
                 &self.after_certification,
             ),
         ] {
@@ -166,7 +225,7 @@ fn certifies(leaf: &Leaf) -> bool {
 
 fn in_words(leaf: &Leaf) -> String {
     if certifies(leaf) {
-        return "the certification; the results are not certified until publishers close and certify again".to_owned();
+        return "the certification; publishers compare today's totals with those that they certified, then close and certify again".to_owned();
     }
     let scope = effect::gate(leaf).map(|gate| gate.scope.to_string());
     let about = scope.or_else(|| leaf.unit().map(ToString::to_string));
@@ -174,17 +233,32 @@ fn in_words(leaf: &Leaf) -> String {
     format!("{}{about}", leaf.kind())
 }
 
-/// Sends a note again and saves its receipt. Returns the reason if there is no receipt.
-async fn again(client: &Client, note: &SignedNote, out: &Path) -> Outcome<Option<String>> {
+/// Sends a note again and saves its receipt. Returns what recording it did, or why there is no receipt.
+async fn again(client: &Client, note: &SignedNote, out: &Path) -> Outcome<Result<Effect, String>> {
     match client.submit_signed(note).await {
         Delivery::Receipted(again) => {
             let file = out.join(format!("{}.receipt", again.receipt.code()));
             std::fs::write(&file, again.receipt.to_bytes()).or_unwritable(&file)?;
-            Ok(None)
+            Ok(Ok(again.effect))
         }
-        Delivery::Refused { refusal, .. } => Ok(Some(refusal.message)),
-        Delivery::NotYet(_) => Ok(Some(
-            "no receipt in time; run this command again".to_owned(),
-        )),
+        Delivery::Refused { refusal, .. } => Ok(Err(refusal.message)),
+        Delivery::NotYet(_) => Ok(Err("no receipt in time; run this command again".to_owned())),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn refilled_names_a_correction_that_counts_only_with_safeguards() {
+        for has_safeguards in [true, false] {
+            let mut refilled = Refilled::default();
+            refilled.add("leaf 7".to_owned(), Ok(Effect::Recorded), has_safeguards);
+            refilled.add("leaf 9".to_owned(), Ok(Effect::Corrected), has_safeguards);
+            let words = refilled.words();
+            assert!(words.starts_with("2 notes") && !words.contains("leaf 7"));
+            assert_eq!(words.contains("leaf 9"), has_safeguards);
+        }
     }
 }
