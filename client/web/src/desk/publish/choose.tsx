@@ -70,7 +70,7 @@ export function Choose({
   const withNamed = kind === "hold" || (kind === "publish" && liftsHolds);
   const effect = useEffectOf(text, { isNew: true, withNamed });
   const exceptions = effect?.exceptions ?? [];
-  const { warnings, field, canSign } = useWarnings(effect);
+  const { warnings, field, canSign } = useWarnings(effect, text);
   // The release of one precinct vouches for its figures, so it names what was on record when they appeared.
   const earliest = useMemo<{ effect: Effect | null }>(() => ({ effect: null }), [text, withNamed]);
   earliest.effect ??= effect;

@@ -24,11 +24,8 @@ function inWords(warning: Warning, effect: Effect): string {
 }
 
 /** The codes that a publisher confirms. Their counts may change meanwhile, because reports keep arriving. */
-export const codesToConfirm = (effect: Effect | null): string =>
-  (effect?.warnings ?? [])
-    .filter(needsConfirming)
-    .map(({ code }) => code)
-    .join();
+export const codesToConfirm = (effect: Effect | null): string[] =>
+  (effect?.warnings ?? []).filter(needsConfirming).map(({ code }) => code);
 
 interface Warned {
   /** They stand beside the button, so that no signer misses them. */
@@ -38,10 +35,12 @@ interface Warned {
   canSign: boolean;
 }
 
-export function useWarnings(effect: Effect | null): Warned {
-  const [confirmed, setConfirmed] = useState("");
-  const codes = codesToConfirm(effect);
-  const isConfirmed = codes === "" || codes === confirmed;
+/** `act` is the text of the act. A tick counts for no other act. */
+export function useWarnings(effect: Effect | null, act: string | null): Warned {
+  const [confirmed, setConfirmed] = useState<readonly string[]>([]);
+  const codes = codesToConfirm(effect).map((code) => `${code} ${act}`);
+  // A warning that goes away, for example after a review, does not ask for the tick again.
+  const isConfirmed = codes.every((code) => confirmed.includes(code));
   const stop = stopIn(effect);
   const warnings = effect !== null && effect.warnings.length > 0 && (
     <div class="act-warnings">
@@ -54,9 +53,9 @@ export function useWarnings(effect: Effect | null): Warned {
       </Says>
     </div>
   );
-  const field = codes !== "" && (
+  const field = codes.length > 0 && (
     <label class="tick again">
-      <input type="checkbox" checked={isConfirmed} onChange={() => setConfirmed(isConfirmed ? "" : codes)} />
+      <input type="checkbox" checked={isConfirmed} onChange={() => setConfirmed(isConfirmed ? [] : codes)} />
       {ofWarnings.confirm}
     </label>
   );

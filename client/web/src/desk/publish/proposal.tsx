@@ -36,7 +36,7 @@ export function Waiting({
   const [text, flags] = [textIn(proposal.note), { withNamed: named.length > 0 }];
   const effect = useEffectOf(text, flags);
   const isOwn = proposal.number === desk.me?.number;
-  const { warnings, field, canSign } = useWarnings(effect);
+  const { warnings, field, canSign } = useWarnings(effect, text);
   const all = [proposal, ...named];
   const notes = all.map(({ note }) => note);
   if (act === null) return null;
@@ -57,13 +57,8 @@ export function Waiting({
     const now = await effectOf(text, flags);
     const stop = stopIn(now);
     if (stop !== undefined) return warningOf(stop);
-    const confirmed = codesToConfirm(effect).split(",");
-    if (
-      codesToConfirm(now)
-        .split(",")
-        .some((code) => code !== "" && !confirmed.includes(code))
-    )
-      return say.newWarning;
+    const confirmed = codesToConfirm(effect);
+    if (codesToConfirm(now).some((code) => !confirmed.includes(code))) return say.newWarning;
     // The first signature stays valid after it is taken back, and the list on the screen may be old.
     const { proposals } = await look();
     if (isCutOff()) return say.cannotConfirm;
