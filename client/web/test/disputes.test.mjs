@@ -84,6 +84,6 @@ test("the list of disputes shows each state and answer, and no figure of a withh
 
   const publisher = await signIn(browser, kept.headquarters.publishers[0], "desk 7");
   await publisher.getByLabel("Certify the results").check();
-  await publisher.getByText(/Unanswered disputes: 2\./).waitFor();
+  await publisher.getByText("Precincts with an unanswered dispute: 2.").waitFor();
   await picture(publisher, "desk-certify-disputes");
 });

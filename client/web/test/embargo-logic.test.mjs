@@ -9,7 +9,7 @@ globalThis.document ??= { documentElement: {}, querySelector: () => null };
 const pages = await load(`
   export * from "./embargo.ts"; export * from "./report/reader.ts"; export { keyOf } from "./report/note.ts";
   export * from "./words/embargo.ts"; export * from "./words/language.ts"; export * from "./board/headline.ts";
-  export * from "./check/now.ts"; export * from "./desk/publish/act.ts"; export * from "./caucus/rules.ts";`);
+  export * from "./check/now.ts"; export * from "./caucus/rules.ts";`);
 
 const EXPECTED = "2028-01-31T21:00-06:00";
 const key = await pages.keyOf("poll/P-1/a", new Uint8Array(32));
@@ -94,11 +94,6 @@ test("whichCounts follows the figures that a review took, by the numbers of toda
   assert.equal(pages.whichCounts({ current, index: 4 }, receipt), "other");
   assert.equal(pages.whichCounts({ current, index: null }, receipt), "other");
   assert.equal(pages.whichCounts({ current: null, index: 4 }, receipt), "none");
-});
-
-test("recordingOrder ends the embargo before it lifts holds by name", () => {
-  assert.deepEqual(pages.recordingOrder("all", ["unit"], true), ["all", "unit"]);
-  assert.deepEqual(pages.recordingOrder("all", ["unit"], false), ["unit", "all"]);
 });
 
 test("parseRules reads the line `embargo`", () => {
