@@ -1,7 +1,5 @@
 // Headquarters in an election with contests: a call, its review, and a photograph that changes its precinct.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { hold, launch, open, picture, textOfPages } from "./browser.mjs";
 import { CAREFUL, jpegOf, photograph, printed } from "./camera.mjs";
@@ -64,12 +62,8 @@ const visit = (path) =>
 const unitSeen = (page, unit) => page.evaluate(async (id) => (await fetch(`/v1/units/${id}`)).json(), unit);
 
 function signIn() {
-  writeFileSync(night.path("people.csv"), PEOPLE);
-  const keys = [1, 2].map((number) => `--key night/keys/registrar/registrar-${number}.key`).join(" ");
-  night.tally(`headquarters cards people.csv --out cards.pdf --pages ${night.pages} ${keys} --yes`);
-  const cards = execFileSync("pdftotext", [night.path("cards.pdf"), "-"], { encoding: "utf8" });
   return Promise.all(
-    cards.match(/^(\w{4}-){4}\w\w$/gm).map(async (code, at) => {
+    night.printCards(PEOPLE).map(async (code, at) => {
       const page = await visit(`/desk#card=${code}`);
       await page.getByLabel(say.station).fill(`desk ${at}`);
       await enter(page);

@@ -1,7 +1,5 @@
 // One election under embargo, from the first report to the release.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { DESK, hold, launch, open, picture, textOfPages } from "./browser.mjs";
 import { chair } from "./chair-words.mjs";
@@ -139,11 +137,8 @@ async function browse() {
 
 /** The desks of `PEOPLE`. */
 function signIn() {
-  writeFileSync(night.path("people.csv"), PEOPLE);
-  night.tally(`headquarters cards people.csv --out cards.pdf --pages ${night.pages} ${both("registrar")}`);
-  const printed = execFileSync("pdftotext", [night.path("cards.pdf"), "-"], { encoding: "utf8" });
   return Promise.all(
-    printed.match(/^(\w{4}-){4}\w\w$/gm).map(async (code, at) => {
+    night.printCards(PEOPLE).map(async (code, at) => {
       const page = await visit(`/desk#card=${code}`, { size: DESK });
       await page.getByLabel(desk.station).fill(`desk ${at}`);
       await enter(page);

@@ -1,6 +1,6 @@
 // An election without any report, for tests that cannot start from the end of the demo's night.
 import assert from "node:assert/strict";
-import { spawn, spawnSync } from "node:child_process";
+import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -78,6 +78,14 @@ export class NewElection {
   /** The options with which two people of a role sign. */
   both(role) {
     return `${this.key(role, 0)} ${this.key(role, 1)} --yes`;
+  }
+
+  /** Two registrars make cards for the people in this CSV text. Returns the printed codes. */
+  printCards(people) {
+    writeFileSync(this.path("people.csv"), people);
+    this.tally(`headquarters cards people.csv --out cards.pdf --pages ${this.pages} ${this.both("registrar")}`);
+    const printed = execFileSync("pdftotext", [this.path("cards.pdf"), "-"], { encoding: "utf8" });
+    return printed.match(/^(\w{4}-){4}\w\w$/gm);
   }
 
   /** Sends a sheet with `submit`, `correct` or `attest`. `numbers` are in the order of `tally sheet`. */

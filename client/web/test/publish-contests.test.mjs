@@ -1,6 +1,5 @@
 // An election with contests under embargo: what publishers and campaigns see, from the release to the certification.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { connect } from "node:http2";
 import { text as textOf } from "node:stream/consumers";
@@ -27,10 +26,8 @@ function check(words, expected, exit = 0) {
 }
 
 async function signIn() {
-  writeFileSync(night.path("people.csv"), "name,role\nPaula,publisher\n");
-  night.tally(`headquarters cards people.csv --out cards.pdf --pages ${night.pages} ${night.both("registrar")}`);
-  const cards = execFileSync("pdftotext", [night.path("cards.pdf"), "-"], { encoding: "utf8" });
-  const address = `${night.pages}/desk#card=${cards.match(/^(\w{4}-){4}\w\w$/m)[0]}`;
+  const [code] = night.printCards("name,role\nPaula,publisher\n");
+  const address = `${night.pages}/desk#card=${code}`;
   const page = await open(browser, address, { ignoreHTTPSErrors: true, size: DESK });
   await page.getByLabel(atDesk.station).fill("desk 1");
   await enter(page);

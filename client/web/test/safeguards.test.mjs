@@ -1,7 +1,5 @@
 // An election with safeguards: a chair's first report after the certification, and the same warnings in command and desk.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { DESK, hold, launch, open, textOfPages } from "./browser.mjs";
 import { chair } from "./chair-words.mjs";
@@ -42,11 +40,8 @@ const visit = (path, options) =>
 const sees = (page, text) => hurry(page, page.getByText(text).first().waitFor());
 
 function signIn() {
-  writeFileSync(night.path("people.csv"), PEOPLE);
-  night.tally(`headquarters cards people.csv --out cards.pdf --pages ${night.pages} ${night.both("registrar")}`);
-  const printed = execFileSync("pdftotext", [night.path("cards.pdf"), "-"], { encoding: "utf8" });
   return Promise.all(
-    printed.match(/^(\w{4}-){4}\w\w$/gm).map(async (code, at) => {
+    night.printCards(PEOPLE).map(async (code, at) => {
       const page = await visit(`/desk#card=${code}`, { size: DESK });
       await page.getByLabel(desk.station).fill(`desk ${at}`);
       await enter(page);

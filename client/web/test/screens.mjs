@@ -192,9 +192,7 @@ export class Screens {
 
   async signIn() {
     const { night } = this;
-    writeFileSync(night.path("people.csv"), "name,role\nPaula,publisher\n");
-    night.tally(`headquarters cards people.csv --out cards.pdf --pages ${night.pages} ${night.both("registrar")}`);
-    const [card] = /^(\w{4}-){4}\w\w$/m.exec(this.pdf("cards.pdf"));
+    const [card] = night.printCards("name,role\nPaula,publisher\n");
     this.desk = await open(this.browser, `${night.pages}/desk#card=${card}`, BROWSER);
     await this.desk.getByLabel(atDesk.station).fill("desk 1");
     await enter(this.desk);
