@@ -167,24 +167,23 @@ impl SigningSession {
             .open(self.output)
     }
 
-    /// Asks for the first key's passphrase if figures can only be read with it. Returns whether it has asked.
-    pub(crate) async fn unlock_reader(&mut self) -> Outcome<bool> {
+    /// Asks for the first key's passphrase if figures can only be read with it.
+    pub(crate) async fn unlock_reader(&mut self) -> Outcome<()> {
         let is_locked = self.keys.first().is_some_and(SessionKey::is_locked);
         let may_need_key = is_locked && self.rules().embargo().is_some();
         let Some(connections) = self.reached().filter(|_| may_need_key) else {
-            return Ok(false);
+            return Ok(());
         };
         if effect::night(connections)
             .await
             .is_some_and(|it| !it.embargoed)
         {
-            return Ok(false);
+            return Ok(());
         }
         self.output.say(
             "the figures are under embargo, so reading them needs your key; this signs no act",
         );
-        self.read_with_first_key()?;
-        Ok(true)
+        self.read_with_first_key()
     }
 
     fn read_with_first_key(&mut self) -> Outcome<()> {
