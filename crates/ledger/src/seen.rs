@@ -145,7 +145,7 @@ const fn unit_of(scope: &Scope) -> Option<&UnitId> {
     }
 }
 
-/// The leaves whose hashes an act contains. Its signers have seen them, whatever the clocks say.
+/// The leaves whose hashes an act contains. Its signers have seen them, so no times are compared.
 fn quoted_leaves(act: &Leaf) -> Vec<LeafHash> {
     let mut quoted = Vec::new();
     if let Leaf::Void(void) = act {

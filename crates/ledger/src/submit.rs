@@ -128,8 +128,8 @@ fn rank<T: Tables>(
 }
 
 /// A chair alone cannot replace figures that come from a review, recanvass or recount, or that are both verified and
-/// released. With safeguards she cannot replace figures that a second person has agreed with, whatever has happened
-/// since, and after a certification she changes no figure at all.
+/// released. With safeguards she cannot replace figures that a second person has agreed with, also after a rival or
+/// a replaced entry, and after a certification she changes no figure at all.
 pub(crate) fn is_settled<T: Tables>(
     tables: &T,
     unit: &Unit,

@@ -13,13 +13,13 @@ use receipt::ReadRequest;
 use super::not_done;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Progress, SigningSession, files};
 
-/// The folder for photographs that nobody has placed. No unit's id has a space.
+/// The folder for photographs without a precinct. No unit's id has a space.
 const UNPLACED: &str = "no precinct";
 
 const LIST: &str = "photographs.csv";
 
 /// Saves every photograph into a folder that only its owner can read, and lists them there. Returns their number. A
-/// second run fetches only what is missing.
+/// second run fetches only the missing files.
 pub(super) async fn save(session: &SigningSession, desks: &Desks, folder: &Path) -> Outcome<usize> {
     let registrar = session.first_key()?;
     let failed = |error: NotDone| {

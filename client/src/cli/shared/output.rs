@@ -85,8 +85,8 @@ impl Output {
         !self.json && io::stdin().is_terminal() && io::stderr().is_terminal()
     }
 
-    /// The failure after a question that was not answered with yes. `without_terminal` is the advice if nobody could
-    /// be asked. A person who has said no is not told how to skip the question.
+    /// The failure after a question that was not answered with yes. `without_terminal` is the advice if there is
+    /// no terminal. A person who has said no is not told how to skip the question.
     pub(crate) fn declined(self, what: impl Into<String>, without_terminal: &str) -> Failure {
         let failure = Failure::new(Exit::Interrupted, what);
         if self.can_ask() {

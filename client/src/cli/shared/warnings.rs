@@ -29,7 +29,7 @@ pub(crate) fn words(warning: &Warning) -> String {
     }
 }
 
-/// The failure if an act must not be signed, whatever `--yes` says.
+/// The failure if an act must not be signed, also with `--yes`.
 pub(crate) fn stop(answer: &ActEffect) -> Option<Failure> {
     answer.warnings.iter().find(|it| it.stops()).map(failure)
 }

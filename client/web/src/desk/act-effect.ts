@@ -8,7 +8,7 @@ export type Effect = components["schemas"]["ActEffect"];
 export type Warning = components["schemas"]["Warning"];
 
 export interface Flags {
-  /** Nobody has signed the act yet. */
+  /** The act has no signature yet. */
   isNew?: boolean;
   /** A publish or hold is also signed for the counties and precincts that earlier acts have named. */
   withNamed?: boolean;

@@ -204,7 +204,7 @@ impl Refilled {
             ),
             ("not in the log again:", &self.not_sent),
             (
-                "not sent; sign again what is still right:",
+                "not sent; sign again the acts that you still want:",
                 &self.sign_again,
             ),
             (
