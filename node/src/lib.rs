@@ -56,6 +56,7 @@ use crate::directory::open::Disk;
 use crate::front::Admission;
 use crate::front::request_id::RequestIds;
 use crate::identity::whoami::Whoami;
+use crate::operations::last_minute::LastMinute;
 use crate::operations::observations::Observations;
 use crate::orders::seen_orders::SeenOrders;
 use crate::process::blocking;
@@ -131,6 +132,7 @@ pub(crate) struct Core {
     pub(crate) next_batch: NextBatch,
     /// Callers that wait for a receipt.
     pub(crate) awaited: AwaitedReceipts,
+    pub(crate) last_minute: LastMinute,
     /// Limits how often bundles are examined.
     pub(crate) bundles: Throttle,
     /// Cancelled when the node begins to stop: streams end, and submissions are refused.
@@ -222,6 +224,7 @@ impl Core {
             orders: SeenOrders::default(),
             next_batch: NextBatch::default(),
             awaited: AwaitedReceipts::default(),
+            last_minute: LastMinute::default(),
             bundles: Throttle::new(),
             draining: CancellationToken::new(),
             fatal: Arc::clone(&disk.fatal),

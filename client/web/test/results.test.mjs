@@ -100,7 +100,7 @@ test("a paper sheet is shown once two people have released a copy, and vanishes 
   const { scans } = await (await fetch(board(`/v1/units/${unit}`))).json();
   const hex = (hash) => Buffer.from(hash, "base64").toString("hex");
   const shown = await fetch(board(`/v1/scans/${hex(scans[0].copy)}`));
-  assert.deepEqual([shown.status, shown.headers.get("content-type"), shown.headers.get("cache-control")], [200, "image/jpeg", "public, max-age=1, must-revalidate"]);
+  assert.deepEqual([shown.status, shown.headers.get("content-type"), shown.headers.get("cache-control")], [200, "image/jpeg", "public, max-age=1, must-revalidate, stale-if-error=0"]);
   assert.equal((await fetch(board(`/v1/scans/${hex(scans[0].original)}`))).status, 404, "the photograph must not be public");
   for (const [name, options] of Object.entries({ "unit-scan": { size: PHONE }, "unit-scan-es": { size: DESK, language: "es-US", dark: true } })) {
     const page = await open(browser, board(`/#unit=${unit}`), options);

@@ -137,7 +137,9 @@ metrics! { |names|
     peer_clock_skew: NamedGauge = named_gauge("tally_peer_clock_skew_seconds", "peer", names.peers),
         "How far a peer's clock leads this node's.";
     units: GaugeBy<Standing> = gauge_by("tally_units", "standing"),
-        "Units by standing.";
+        "Precincts by standing, without the canary's unit.";
+    reports_stalled: Gauge = gauge("tally_reports_stalled_seconds"),
+        "For how long no further precinct has reported although many are due; 0 outside the election's hours.";
     queue_waiting: GaugeBy<WorkQueue> = gauge_by("tally_queue_waiting", "queue"),
         "Items at headquarters that wait for a person.";
     queue_oldest: GaugeBy<WorkQueue> = gauge_by("tally_queue_oldest_seconds", "queue"),
@@ -228,6 +230,9 @@ The canary (port 7310) and the backups (port 7320) have their own:
 | `tally_canary_failed_since_success` | gauge | Reports without a receipt since the last one with one. |
 | `tally_canary_last_success_timestamp_seconds` | gauge | When the last receipt came. |
 | `tally_canary_roundtrip_seconds` | gauge | How long it took. |
+| `tally_canary_machine_up` | gauge | 1 if the chairs' page loads from this `machine` behind this `address` of the cards. |
+| `tally_canary_results_up` | gauge | 1 if the readers' address gives results. |
+| `tally_canary_results_age_seconds` | gauge | How old those results are. |
 | `tally_backup_failed_since_success` | gauge | Backups that failed since the last good one. |
 | `tally_backup_last_success_timestamp_seconds` | gauge | When the last one was saved. |
 | `tally_backup_leaves` | gauge | Entries of the log in it. |

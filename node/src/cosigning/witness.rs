@@ -194,6 +194,13 @@ impl WitnessClient {
             None
         };
         let lag = since.map_or(0, |_| published.saturating_sub(signed));
+        let waited = since.map(|since| core.uptime().saturating_sub(since));
+        let witness = proto::v1::node_activity::Witness {
+            name: self.id.clone(),
+            waiting_seconds: waited.unwrap_or_default().as_secs(),
+            conflict: self.conflict,
+        };
+        core.observed().witnesses.insert(self.id.clone(), witness);
         let whole = |value| i64::try_from(value).unwrap_or(i64::MAX);
         let metrics = &core.metrics;
         metrics.witness_lag.set(&self.id, whole(lag));

@@ -10,6 +10,7 @@ pub(crate) mod issues;
 pub(crate) mod newest;
 pub(crate) mod outlook;
 pub(crate) mod papers;
+pub(crate) mod progress;
 pub(crate) mod rows;
 pub(crate) mod snapshot;
 mod summary;

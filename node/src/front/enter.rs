@@ -217,6 +217,7 @@ impl Core {
             if matches!(policy.class, Class::Submission(_)) {
                 let rejected = SubmissionOutcome::Rejected;
                 self.metrics.submissions.increment(rejected);
+                self.last_minute.add_unanswered(self.uptime());
             }
         })?;
         if policy.needs_election && !self.initialized() {

@@ -235,7 +235,7 @@ pub(crate) const OPERATIONS: Policy = Policy {
 pub(super) const UNKNOWN: Policy = PROBE.open();
 
 /// The methods of gRPC.
-pub(crate) const METHODS: [(&str, Policy); 26] = [
+pub(crate) const METHODS: [(&str, Policy); 27] = [
     ("/tally.v1.Submissions/Submit", NOTE.open()),
     (
         "/tally.v1.Receipts/GetReceipt",
@@ -263,6 +263,7 @@ pub(crate) const METHODS: [(&str, Policy); 26] = [
     ("/tally.v1.Transparency/GetInclusionProof", READ.open()),
     ("/tally.v1.Transparency/GetConsistencyProof", READ.open()),
     ("/tally.v1.Status/GetStatus", REPORT.open()),
+    ("/tally.v1.Activity/GetActivity", REPORT.open()),
     ("/tally.v1.Election/GetBundle", REPORT.open()),
     ("/tally.v1.Election/Admit", MANIFESTS.open()),
     ("/tally.v1.Election/Init", START.open()),

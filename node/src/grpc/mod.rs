@@ -1,6 +1,7 @@
 //! The public API: one file for each service. All services use one TLS port, together with the standard health and
 //! reflection services.
 
+mod activity;
 mod bundle;
 mod canvass;
 pub(crate) mod cluster;
@@ -20,7 +21,7 @@ pub(crate) mod transparency;
 use std::sync::Arc;
 
 use export::Shown;
-use proto::v1::CanvassDocument;
+use proto::v1::activity_server::ActivityServer;
 use proto::v1::canvass_server::CanvassServer;
 use proto::v1::cluster_server::ClusterServer;
 use proto::v1::effects_server::EffectsServer;
@@ -31,6 +32,7 @@ use proto::v1::status_server::StatusServer;
 use proto::v1::submissions_server::SubmissionsServer;
 use proto::v1::trace_server::TraceServer;
 use proto::v1::transparency_server::TransparencyServer;
+use proto::v1::{CanvassDocument, NodeActivity};
 use tokio::sync::Mutex;
 use tonic::server::NamedService;
 use tonic::service::Routes;
@@ -48,6 +50,7 @@ pub(crate) struct Service {
     core: Arc<Core>,
     issues: Arc<Issues>,
     canvass: Newest<Shown, CanvassDocument>,
+    activity: Newest<(), NodeActivity>,
     /// Allows only one start of a cluster at a time.
     starting: Mutex<()>,
 }
@@ -66,6 +69,7 @@ pub(crate) fn routes(
         core: Arc::clone(core),
         issues: Arc::clone(issues),
         canvass: Newest::default(),
+        activity: Newest::default(),
         starting: Mutex::default(),
     });
     let service = || Arc::clone(&service);
@@ -82,6 +86,7 @@ pub(crate) fn routes(
         .add_service(TransparencyServer::from_arc(service()))
         .add_service(ElectionServer::from_arc(service()).max_decoding_message_size(LARGE))
         .add_service(ClusterServer::from_arc(service()).max_decoding_message_size(LARGE))
+        .add_service(ActivityServer::from_arc(service()))
         .add_service(StatusServer::from_arc(service()));
     Ok((routes, reporter))
 }

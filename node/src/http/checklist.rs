@@ -6,25 +6,21 @@ use axum::body::Bytes;
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Response;
-use headquarters::readiness::{CanaryReports, ClusterFacts, Findings, Readiness, SharedFindings};
+use headquarters::readiness::{ClusterFacts, Findings, Readiness, SharedFindings};
 use headquarters::{Role, parse_signed_text};
-use ledger::{Fault, Tables, View};
+use ledger::View;
 use note::{SignedNote, b64};
-use receipt::Leaf;
 
 use crate::front::answer;
 use crate::front::problem::Problem;
 use crate::headquarters::http::room::machines;
 use crate::headquarters::http::signed_in::SignedIn;
 use crate::headquarters::http::waiting::Waiting;
-use crate::operations::readiness as health;
+use crate::operations::{readiness as health, test_reports};
 use crate::orders::administrators;
 use crate::orders::members::members_of;
 use crate::process::lock;
 use crate::{Core, ReadFor};
-
-/// How many of the canary's reports are read. Two are judged, and the newest may not have its receipt yet.
-const CANARY_REPORTS: usize = 3;
 
 /// `GET /v1/headquarters/readiness`. Findings name machines and their weaknesses, so only supervisors get them.
 pub(crate) async fn list(
@@ -71,7 +67,7 @@ async fn own_list(core: &Arc<Core>, waiting: &Waiting) -> Result<Readiness, Prob
     let (canary, has_safeguards) = core
         .read_tables(ReadFor::Chair, |core, tables| {
             let view = View::new(tables);
-            Ok((canary(core, &view)?, view.has_safeguards()?))
+            Ok((test_reports::read(core, &view)?, view.has_safeguards()?))
         })
         .await?;
     let checks = health::newest(core).await;
@@ -92,29 +88,4 @@ async fn own_list(core: &Arc<Core>, waiting: &Waiting) -> Result<Readiness, Prob
         lacks_safeguards: !has_safeguards,
         ..Readiness::of_node(&cluster, (*people).clone())
     })
-}
-
-/// Follows the canary's chain of reports backwards.
-fn canary<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<CanaryReports, Fault> {
-    let roster = view.shared_roster()?;
-    let mut units = roster.iter().flat_map(|roster| roster.units());
-    let Some(unit) = units.find(|unit| unit.id.is_canary()) else {
-        return Ok(CanaryReports::NoUnit);
-    };
-    let (mut ages, now) = (Vec::new(), core.now_seconds());
-    let mut next = view.head(&unit.id)?.map(|head| head.index);
-    for _ in 0..CANARY_REPORTS {
-        let Some(index) = next else { break };
-        let entry = view.leaf(index)?.unwrap_or_default();
-        let Ok((Leaf::Submission(report), _)) = Leaf::parse_entry(&entry) else {
-            break;
-        };
-        if let Some(cosigned) = core.disk.checkpoints.time_of(index) {
-            // After a snapshot this node has only later checkpoints, so the signer's time may be the better one.
-            ages.push(now.saturating_sub(cosigned.min(report.header.time).get()));
-        }
-        let earlier = report.supersedes.map(|hash| view.leaf_by_hash(&hash));
-        next = earlier.transpose()?.flatten();
-    }
-    Ok(CanaryReports::Ages(ages))
 }

@@ -43,6 +43,7 @@ use crate::front::speaks_grpc;
 use crate::headquarters::http::waiting::Waiting;
 
 use crate::headquarters::security_keys::Challenges;
+use crate::identity::tls::TlsIdentity;
 
 /// The description of the routes. Tests keep the file equal to the code.
 const OPENAPI: &str = include_str!("../../../client/web/openapi.json");
@@ -60,10 +61,11 @@ pub(crate) struct Shared {
     waiting: Arc<Waiting>,
     challenges: Arc<Challenges>,
     findings: Arc<Mutex<SharedFindings>>,
+    certificate: Arc<TlsIdentity>,
 }
 
 impl Shared {
-    pub(crate) fn new(core: &Arc<Core>, issues: &Arc<Issues>) -> Self {
+    pub(crate) fn new(core: &Arc<Core>, issues: &Arc<Issues>, certificate: TlsIdentity) -> Self {
         let papers = Arc::default();
         Self {
             core: Arc::clone(core),
@@ -76,6 +78,7 @@ impl Shared {
             waiting: Arc::default(),
             challenges: Arc::default(),
             findings: Arc::default(),
+            certificate: Arc::new(certificate),
         }
     }
 }
@@ -92,7 +95,7 @@ macro_rules! parts {
 
 parts!(core: Core, issues: Issues, cache: ResultsCache, events: EventCache, page: PageCache,
     papers: PaperCache, timeline: TimelineReader, waiting: Waiting, challenges: Challenges,
-    findings: Mutex<SharedFindings>);
+    findings: Mutex<SharedFindings>, certificate: TlsIdentity);
 
 /// The pages and health checks, which are not for programs.
 fn pages() -> Vec<(&'static str, Policy, MethodRouter<Shared>)> {

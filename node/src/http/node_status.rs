@@ -1,18 +1,20 @@
 //! The status of this node for pages and proxies: its identity, and whether it accepts reports.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use axum::extract::{Query, State};
 use axum::http::StatusCode;
 use axum::response::Response;
 use note::b64;
+use reqwest::Url;
 use serde::Serialize;
 
 use crate::Core;
 use crate::config::ZoneName;
 use crate::front::answer;
 use crate::front::problem::Problem;
+use crate::identity::tls::TlsIdentity;
 use crate::operations::readiness;
 
 /// The data that a page shows about its node.
@@ -49,6 +51,8 @@ pub(super) struct NodeJson {
     nodes: Vec<String>,
     /// If all nodes run on one machine: where each serves pages without TLS. Pages from there use these instead.
     plain_pages: Vec<String>,
+    /// The host names that cards may have: those in the certificate that are not a node's own, and those of `api.pages`.
+    page_hosts: Vec<String>,
     /// In a rehearsal: a hash for each member's data directory. If all of them change, the log was started again.
     rehearsal_directories: Vec<String>,
     /// The time zone of the caucuses for times on pages.
@@ -74,7 +78,10 @@ pub(super) async fn readyz(
 }
 
 /// `GET /v1/status`
-pub(super) async fn status(State(core): State<Arc<Core>>) -> Result<Response, Problem> {
+pub(super) async fn status(
+    State(core): State<Arc<Core>>,
+    State(certificate): State<Arc<TlsIdentity>>,
+) -> Result<Response, Problem> {
     let checks = readiness::newest(&core).await;
     // The size is read before the manifest. Pages take a log with leaves and without `rehearsal` for a live election.
     let tree_size = core.applied_size().get();
@@ -102,6 +109,11 @@ pub(super) async fn status(State(core): State<Arc<Core>>) -> Result<Response, Pr
         time: core.clock.seconds().get(),
         nodes: core.api_addresses(),
         plain_pages: core.plain_pages.clone(),
+        page_hosts: page_hosts(
+            &certificate.current().hosts,
+            &core.pages,
+            &core.api_addresses(),
+        ),
         rehearsal_directories: if rehearsal {
             directories(&core)
         } else {
@@ -120,4 +132,33 @@ fn directories(core: &Core) -> Vec<String> {
             .map(|node| b64::encode_hash(&merkle::sha256(node.incarnation.as_bytes())))
             .collect()
     })
+}
+
+/// Security keys work only at domain names, so numeric addresses and wildcards are left out.
+fn page_hosts(certified: &[String], pages: &[String], nodes: &[String]) -> Vec<String> {
+    let domain = |address: &str| Some(Url::parse(address).ok()?.domain()?.to_owned());
+    let domains = |hosts: &[String]| -> BTreeSet<String> {
+        let hosts = hosts.iter();
+        hosts
+            .filter_map(|host| domain(&format!("https://{host}")))
+            .collect()
+    };
+    let mut hosts = &domains(certified) - &domains(nodes);
+    hosts.extend(pages.iter().filter_map(|page| domain(page)));
+    hosts.retain(|host| host.contains('.') && !host.contains('*'));
+    hosts.into_iter().collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn page_hosts_are_the_names_that_no_node_owns() {
+        let list = |text: &str| text.split(' ').map(str::to_owned).collect::<Vec<_>>();
+        let certified = list("n1.example report.example *.example localhost 10.0.0.1 ::1");
+        let pages = list("https://report2.example/ http://127.0.0.1:7104");
+        let hosts = page_hosts(&certified, &pages, &list("n1.example:7100 n2.example:7100"));
+        assert_eq!(hosts, ["report.example", "report2.example"]);
+    }
 }

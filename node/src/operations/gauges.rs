@@ -8,6 +8,7 @@ use replica::{ReplicaStatus, Role};
 use telemetry::{Standing, WorkQueue};
 
 use crate::figures::embargo;
+use crate::figures::progress::Progress;
 use crate::headquarters::work;
 use crate::operations::readiness::{self, Readiness};
 use crate::{Core, ReadFor};
@@ -123,25 +124,21 @@ async fn queues(core: &Arc<Core>) {
 
 async fn units(core: &Arc<Core>) {
     let counted = core.read(|core, view| {
-        let roster = view.shared_roster()?;
-        let units = roster.map_or(0, |roster| roster.unit_count());
+        let progress = Progress::of(view)?;
         let active = core.manifests.at(view, view.tree_size()?)?;
-        Ok((
-            view.counts()?,
-            u64::try_from(units).unwrap_or(u64::MAX),
-            active,
-        ))
+        Ok((progress, progress.stalled_seconds(core, view)?, active))
     });
-    if let Ok((counts, units, active)) = counted.await {
-        let received = counts
-            .reported
-            .saturating_sub(counts.verified)
-            .saturating_sub(counts.held);
+    if let Ok((progress, stalled, active)) = counted.await {
+        core.metrics.reports_stalled.set(stalled);
+        let checked = progress.verified.saturating_add(progress.held);
         let figures = [
-            (Standing::Silent, units.saturating_sub(counts.reported)),
-            (Standing::Received, received),
-            (Standing::Verified, counts.verified),
-            (Standing::Held, counts.held),
+            (Standing::Silent, progress.missing()),
+            (
+                Standing::Received,
+                progress.reported.saturating_sub(checked),
+            ),
+            (Standing::Verified, progress.verified),
+            (Standing::Held, progress.held),
         ];
         for (standing, figure) in figures {
             core.metrics.units.set(standing, figure);

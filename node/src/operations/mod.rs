@@ -1,8 +1,10 @@
 //! The listener for metrics and health checks: HTTP, with TLS and a token if configured. All requests are read-only.
 
 pub(crate) mod gauges;
+pub(crate) mod last_minute;
 pub(crate) mod observations;
 pub(crate) mod readiness;
+pub(crate) mod test_reports;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -7,9 +7,11 @@ use std::time::Duration;
 
 use ledger::RuleLevel;
 use proto::raft::cosign_response::Refusal;
+use proto::v1::node_activity::Witness;
 use witness::gossip::FRESH;
 
 use crate::consensus::cluster_clock::PeerClocks;
+use crate::figures::progress::LastChange;
 use crate::process::backlog::Backlog;
 
 /// How long after its last message a leader counts as active, and another node as present. The leader is called twice a
@@ -52,6 +54,10 @@ pub(crate) struct Observations {
     pub(crate) unflushed: Backlog,
     /// Since when units are under review although nobody at headquarters works on any of them.
     unreviewed: Option<Duration>,
+    /// When a further precinct last reported.
+    pub(crate) progress: LastChange,
+    /// The outside witnesses, by their ids.
+    pub(crate) witnesses: BTreeMap<String, Witness>,
 }
 
 /// A series of requests in cosigning rounds that this node has refused to sign.

@@ -231,7 +231,7 @@ impl RunningNode {
     ) -> Result<Self, StartError> {
         let addresses = addresses(&listeners)?;
         let issues = Arc::new(Issues::new(Arc::clone(&core)));
-        let shared = http::Shared::new(&core, &issues);
+        let shared = http::Shared::new(&core, &issues, credentials.api_identity.clone());
         let (routes, health) = grpc::routes(&core, &issues)
             .map_err(|error| StartError::system("describe the API", error))?;
         let tasks = Tasks::new(&core.fatal);

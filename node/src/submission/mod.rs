@@ -80,12 +80,14 @@ pub(crate) fn take<'a>(
             metrics
                 .submissions
                 .increment(SubmissionOutcome::Unavailable);
+            core.last_minute.add_unanswered(core.uptime());
             tracing::debug!(%error, "a note got no outcome");
         })?;
         metrics.submissions.increment(counted(&outcome));
         tracing::debug!(outcome = outcome.name(), "a note was answered");
         if let Outcome::Refused { refusal, .. } = &outcome {
             metrics.refusals.increment(refusal.code());
+            core.last_minute.add_refusal(core.uptime(), refusal.code());
         }
         let receipt = match outcome.leaf() {
             Some(leaf) => {
@@ -97,7 +99,9 @@ pub(crate) fn take<'a>(
         };
         if receipt.is_some() {
             metrics.receipts_issued.increment();
-            metrics.receipt_latency.observe(arrived.elapsed());
+            let waited = arrived.elapsed();
+            metrics.receipt_latency.observe(waited);
+            core.last_minute.add_receipt(core.uptime(), waited);
         }
         Ok(Answer { outcome, receipt })
     })

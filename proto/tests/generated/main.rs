@@ -10,7 +10,7 @@ use std::path::Path;
 
 use prost::Message;
 
-const FILES: [&str; 14] = [
+const FILES: [&str; 15] = [
     "tally/v1/refusal.proto",
     "tally/v1/submission.proto",
     "tally/v1/receipt.proto",
@@ -22,6 +22,7 @@ const FILES: [&str; 14] = [
     "tally/v1/transparency.proto",
     "tally/v1/election.proto",
     "tally/v1/status.proto",
+    "tally/v1/activity.proto",
     "tally/v1/cluster.proto",
     "tally/raft/v1/raft.proto",
     "tally/log/v1/command.proto",

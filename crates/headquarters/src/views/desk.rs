@@ -157,6 +157,9 @@ pub struct Me {
 pub struct SecurityKeyView {
     /// The credential id of the key, in base64.
     pub id: String,
+    /// The host name at which it works.
+    #[serde(default)]
+    pub site: String,
     /// When it was added, in Unix milliseconds.
     pub added: Option<u64>,
     /// Name of the desk at which it was added.

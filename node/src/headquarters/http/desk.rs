@@ -160,6 +160,7 @@ fn me<T: Tables>(
     });
     let security_keys = security_keys.map(|key| SecurityKeyView {
         id: key.id,
+        site: key.site,
         added: key.added,
         station: key.station,
     });

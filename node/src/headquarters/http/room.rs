@@ -10,6 +10,7 @@ use headquarters::{Headquarters, Machines, Pace, Refusal, Role, Room};
 use ledger::View;
 
 use super::signed_in::SignedIn;
+use crate::figures::progress::Progress;
 use crate::figures::timeline_reader::TimelineReader;
 use crate::front::answer;
 use crate::front::problem::Problem;
@@ -27,17 +28,10 @@ pub(crate) async fn room(
     let (came, seconds) = timeline.read(&core).await?.came_lately(core.now_seconds());
     let reading = core.read_tables(ReadFor::Chair, move |core, tables| {
         let work = Headquarters::new(tables, core.now().get());
-        let view = View::new(tables);
-        let roster = view.shared_roster()?;
-        let mut units = roster.iter().flat_map(|roster| roster.units());
-        let canary = units.find(|unit| unit.id.is_canary());
-        let canarys_report = canary.map(|unit| view.head(&unit.id)).transpose()?;
-        let expected = roster.as_ref().map_or(0, |roster| roster.unit_count());
-        let expected = u64::try_from(expected).unwrap_or(u64::MAX);
-        let reported = view.counts()?.reported;
+        let progress = Progress::of(&View::new(tables))?;
         let pace = Pace {
-            reported: reported.saturating_sub(canarys_report.flatten().is_some().into()),
-            expected: expected.saturating_sub(canary.is_some().into()),
+            reported: progress.reported,
+            expected: progress.all,
             came,
             within: Duration::from_secs(seconds),
         };

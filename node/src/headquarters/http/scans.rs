@@ -24,8 +24,8 @@ use crate::headquarters::images::find;
 use crate::{Core, ReadFor};
 
 /// A copy that was withheld or taken back must vanish from caches, also while no node answers. The answer that it is
-/// missing is cached too, because only a new answer replaces the copy.
-const BRIEFLY: &str = "public, max-age=1, must-revalidate";
+/// missing is cached too, because only a new answer replaces the copy. Some CDNs heed only `stale-if-error=0`.
+const BRIEFLY: &str = "public, max-age=1, must-revalidate, stale-if-error=0";
 
 /// A released copy of a sheet.
 #[derive(Debug, Serialize)]

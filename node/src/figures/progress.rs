@@ -1,0 +1,113 @@
+//! How many precincts have reported, and whether reports have stopped too early. The canary's unit is no precinct.
+
+use caucus::Standing;
+use ledger::{Fault, Tables, View};
+
+use crate::Core;
+
+/// A caucus takes about this long, so fewer than a tenth of the precincts may have reported before.
+const CAUCUS_SECONDS: u64 = 75 * 60;
+
+/// A few precincts are always late. Reports count as stalled only if this many are missing, and a fifth of all.
+const FEWEST_MISSING: u64 = 3;
+
+/// The precincts by standing.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) struct Progress {
+    pub(crate) all: u64,
+    /// Includes those that are verified or held.
+    pub(crate) reported: u64,
+    pub(crate) verified: u64,
+    pub(crate) held: u64,
+}
+
+/// When a node last saw the number of reported precincts change. It is not stored, so a restart begins at zero.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct LastChange {
+    reported: u64,
+    unix_seconds: u64,
+}
+
+impl Progress {
+    pub(crate) fn of<T: Tables>(view: &View<'_, T>) -> Result<Self, Fault> {
+        let (roster, counts) = (view.shared_roster()?, view.counts()?);
+        let mut units = roster.iter().flat_map(|roster| roster.units());
+        let canary = units.find(|unit| unit.id.is_canary());
+        let canary = canary.map(|unit| view.standing(&unit.id)).transpose()?;
+        let without_canary = |count: u64, is_in: bool| count.saturating_sub(is_in.into());
+        let all = roster.as_ref().map_or(0, |roster| roster.unit_count());
+        let has_reported = canary.is_some_and(|standing| standing != Standing::Silent);
+        Ok(Self {
+            all: without_canary(all.try_into().unwrap_or(u64::MAX), canary.is_some()),
+            reported: without_canary(counts.reported, has_reported),
+            verified: without_canary(counts.verified, canary == Some(Standing::Verified)),
+            held: without_canary(counts.held, canary == Some(Standing::Held)),
+        })
+    }
+
+    pub(crate) const fn missing(self) -> u64 {
+        self.all.saturating_sub(self.reported)
+    }
+
+    /// For how many seconds no further precinct has reported although reports are due.
+    pub(crate) fn stalled_seconds<T: Tables>(
+        self,
+        core: &Core,
+        view: &View<'_, T>,
+    ) -> Result<u64, Fault> {
+        let active = core.manifests.at(view, view.tree_size()?)?;
+        let (Some(active), None) = (active, view.closed()?) else {
+            return Ok(0);
+        };
+        let hours = (active.manifest.opens.get(), active.manifest.closes.get());
+        let now = core.clock.seconds().get();
+        Ok(self.stalled(&mut core.observed().progress, hours, now))
+    }
+
+    fn stalled(self, last: &mut LastChange, (opens, closes): (u64, u64), now: u64) -> u64 {
+        if last.reported != self.reported {
+            (last.reported, last.unix_seconds) = (self.reported, now);
+        }
+        if now > closes || self.missing() < FEWEST_MISSING.max(self.all / 5) {
+            return 0;
+        }
+        let is_under_way = self.reported.saturating_mul(10) >= self.all;
+        let due = opens.saturating_add(if is_under_way { 0 } else { CAUCUS_SECONDS });
+        now.saturating_sub(due.max(last.unix_seconds))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn stalled_counts_only_while_many_reports_are_due() {
+        const OPENS: u64 = 1_000;
+        let mut last = LastChange::default();
+        // Minutes since midnight, precincts of 100 that have reported, and the minutes of the stall.
+        for (minute, reported, expected, case) in [
+            (OPENS - 300, 0, 0, "the evening before"),
+            (OPENS - 200, 20, 0, "early reports"),
+            (OPENS - 100, 20, 0, "early reports"),
+            (OPENS + 20, 1, 0, "a small room is done"),
+            (OPENS + 70, 1, 0, "the others still meet"),
+            (OPENS + 95, 1, 20, "they are overdue"),
+            (OPENS + 96, 40, 0, "reports come"),
+            (OPENS + 112, 40, 16, "reports have stopped"),
+            (OPENS + 113, 81, 0, "few are missing"),
+            (OPENS + 200, 81, 0, "few are missing"),
+            (OPENS + 201, 50, 0, "reports were voided"),
+            (OPENS + 361, 50, 0, "the election has closed"),
+        ] {
+            let progress = Progress {
+                all: 100,
+                reported,
+                ..Progress::default()
+            };
+            let hours = (OPENS * 60, (OPENS + 360) * 60);
+            let stalled = progress.stalled(&mut last, hours, minute * 60);
+            assert_eq!(stalled, expected * 60, "{case}");
+        }
+    }
+}

@@ -1,0 +1,84 @@
+//! `Activity`: the counts and times that the health page shows.
+
+use std::time::Duration;
+
+use headquarters::Queue;
+use headquarters::readiness::CanaryReports;
+use ledger::{Fault, Tables, View};
+use proto::v1::activity_server::Activity;
+use proto::v1::{GetActivityRequest, NodeActivity, node_activity};
+use tonic::{Request, Response, Status};
+
+use super::Service;
+use crate::figures::progress::Progress;
+use crate::front::networks;
+use crate::headquarters::work;
+use crate::operations::test_reports;
+use crate::{Core, ReadFor};
+
+/// Any caller may ask, so the state is read at most this often.
+const LARGEST_AGE: Duration = Duration::from_millis(500);
+
+#[tonic::async_trait]
+impl Activity for Service {
+    async fn get_activity(
+        &self,
+        request: Request<GetActivityRequest>,
+    ) -> Result<Response<NodeActivity>, Status> {
+        let core = &self.core;
+        let read = async || {
+            let reading = core.read_tables(ReadFor::Chair, |core, tables| activity(core, tables));
+            reading.await.map(|activity| (0, activity))
+        };
+        let shared = self.activity.get((), u64::MAX, LARGEST_AGE, read).await?;
+        let mut activity = NodeActivity::clone(&shared);
+        if networks::check(&core.desks, request.extensions()).is_err() {
+            activity.desks = None;
+        }
+        Ok(Response::new(activity))
+    }
+}
+
+fn activity<T: Tables>(core: &Core, tables: &T) -> Result<NodeActivity, Fault> {
+    let view = &View::new(tables);
+    let progress = Progress::of(view)?;
+    let title = view.shared_rules()?.map(|rules| rules.title().to_owned());
+    let zone = core.publisher.time_zone.clone();
+    Ok(NodeActivity {
+        title: title.unwrap_or_default(),
+        time_zone: zone.map(|zone| zone.0).unwrap_or_default(),
+        precincts: progress.all,
+        reported: progress.reported,
+        stalled_seconds: progress.stalled_seconds(core, view)?,
+        test_report_seconds: match test_reports::read(core, view)? {
+            CanaryReports::Ages(ages) => ages.first().copied(),
+            CanaryReports::NoUnit => None,
+        },
+        last_minute: Some(core.last_minute.sum(core.uptime())),
+        flush_microseconds: u64::try_from(core.replica.flush_time().as_micros())
+            .unwrap_or(u64::MAX),
+        desks: Some(desks(core, tables)?),
+        witnesses: witnesses(core),
+    })
+}
+
+fn desks<T: Tables>(core: &Core, tables: &T) -> Result<node_activity::Desks, Fault> {
+    let waits = work::waits(core, tables)?;
+    let queue = |kind| {
+        let found = waits.queues.iter().find(|queue| queue.queue == kind);
+        found.map(|queue| node_activity::Queue {
+            waiting: queue.waiting,
+            oldest_seconds: queue.oldest_seconds.unwrap_or_default(),
+        })
+    };
+    Ok(node_activity::Desks {
+        calls: queue(Queue::Calls),
+        photographs: queue(Queue::Photos),
+        reviews: queue(Queue::Review),
+        mailbox_silent_seconds: waits.mailbox_silent,
+    })
+}
+
+fn witnesses(core: &Core) -> Vec<node_activity::Witness> {
+    core.observed().witnesses.values().cloned().collect()
+}

@@ -1,0 +1,104 @@
+//! Counts this node's answers to notes over the last minute. Metrics only have totals since the start.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::Mutex;
+use std::time::Duration;
+
+use proto::v1::node_activity::{self, Refusals};
+
+use crate::process::lock;
+
+const WINDOW_SECONDS: u64 = 60;
+
+/// The answers of each second that had any, the oldest first. All times are measured since the start of the process.
+#[derive(Debug, Default)]
+pub(crate) struct LastMinute(Mutex<VecDeque<Second>>);
+
+#[derive(Debug, Default)]
+struct Second {
+    at: u64,
+    receipts: u64,
+    longest_wait: Duration,
+    refusals: BTreeMap<&'static str, u64>,
+    unanswered: u64,
+}
+
+impl LastMinute {
+    pub(crate) fn add_receipt(&self, now: Duration, waited: Duration) {
+        self.add(now, |second| {
+            second.receipts += 1;
+            second.longest_wait = second.longest_wait.max(waited);
+        });
+    }
+
+    pub(crate) fn add_refusal(&self, now: Duration, code: &'static str) {
+        self.add(now, |second| *second.refusals.entry(code).or_default() += 1);
+    }
+
+    pub(crate) fn add_unanswered(&self, now: Duration) {
+        self.add(now, |second| second.unanswered += 1);
+    }
+
+    pub(crate) fn sum(&self, now: Duration) -> node_activity::LastMinute {
+        let mut sum = node_activity::LastMinute::default();
+        let mut refusals = BTreeMap::<_, u64>::new();
+        for second in lock(&self.0).iter().filter(|it| it.is_recent(now)) {
+            let waited = u64::try_from(second.longest_wait.as_millis()).unwrap_or(u64::MAX);
+            sum.receipts += second.receipts;
+            sum.longest_wait_ms = sum.longest_wait_ms.max(waited);
+            sum.unanswered += second.unanswered;
+            for (code, count) in &second.refusals {
+                *refusals.entry(*code).or_default() += count;
+            }
+        }
+        let refusals = refusals.into_iter().map(|(code, count)| Refusals {
+            code: code.to_owned(),
+            count,
+        });
+        sum.refusals = refusals.collect();
+        sum
+    }
+
+    fn add(&self, now: Duration, count: impl FnOnce(&mut Second)) {
+        let (mut seconds, at) = (lock(&self.0), now.as_secs());
+        if seconds.back().is_none_or(|last| last.at < at) {
+            seconds.retain(|second| second.is_recent(now));
+            seconds.push_back(Second {
+                at,
+                ..Second::default()
+            });
+        }
+        if let Some(second) = seconds.back_mut() {
+            count(second);
+        }
+    }
+}
+
+impl Second {
+    fn is_recent(&self, now: Duration) -> bool {
+        now.as_secs().saturating_sub(self.at) < WINDOW_SECONDS
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn sum_forgets_answers_after_a_minute() {
+        let (minute, at) = (LastMinute::default(), Duration::from_secs);
+        minute.add_receipt(at(1), Duration::from_millis(900));
+        minute.add_refusal(at(1), "stale");
+        minute.add_receipt(at(30), Duration::from_millis(7));
+        minute.add_refusal(at(30), "stale");
+        minute.add_unanswered(at(31));
+        let figures = |now| {
+            let sum = minute.sum(at(now));
+            let refused: u64 = sum.refusals.iter().map(|it| it.count).sum();
+            (sum.receipts, sum.longest_wait_ms, refused, sum.unanswered)
+        };
+        assert_eq!(figures(60), (2, 900, 2, 1));
+        assert_eq!(figures(61), (1, 7, 1, 1));
+        assert_eq!(figures(91), (0, 0, 0, 0));
+    }
+}
