@@ -1,9 +1,9 @@
 //! Checks whether phones can open the pages. A browser refuses a server if it does not know the authority
 //! that signed its certificate.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
-use std::net::IpAddr;
+use std::net::{IpAddr, Ipv6Addr, SocketAddr, UdpSocket};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ use client_core::connection::NodeAddress;
 use futures::future::join_all;
 use rustls::ClientConfig;
 use rustls::pki_types::ServerName;
-use tokio::net::TcpStream;
+use tokio::net::{TcpStream, lookup_host};
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 
@@ -32,11 +32,21 @@ pub async fn phones(servers: &[NodeAddress], named: bool) -> Option<Check> {
     let refused = match as_browsers() {
         Ok(trust) => {
             let trust = Arc::new(trust);
-            let looks = servers
-                .iter()
-                .map(|server| check_certificate(server, Arc::clone(&trust)));
-            let looked = servers.iter().copied().zip(join_all(looks).await);
-            refusals(looked, named)
+            let looks = servers.iter().map(|server| check_machines(server, &trust));
+            let looked = join_all(looks).await;
+            let shared = shared_machines(&looked).filter(|_| named);
+            let machines = servers.iter().zip(&looked).flat_map(|(server, machines)| {
+                machines.iter().map(move |(address, look)| match address {
+                    Some(it) if machines.len() > 1 => {
+                        (format!("https://{server} on {}", it.ip()), look)
+                    }
+                    Some(_) | None => (format!("https://{server}"), look),
+                })
+            });
+            refusals(machines, named)
+                .into_iter()
+                .chain(shared)
+                .collect()
         }
         Err(error) => vec![format!("cannot check what phones accept: {error}")],
     };
@@ -44,13 +54,13 @@ pub async fn phones(servers: &[NodeAddress], named: bool) -> Option<Check> {
         "phones",
         "phones accept the certificates of the pages",
         (Verdict::Warning, refused),
-        "get a certificate of a public authority for the name that phones open; docs/install.md says how",
+        "get a certificate of a public authority for the names that phones open, and lead each name to running machines of its own; docs/install.md says how",
     ))
 }
 
 /// One sentence for each reason, with the servers that it applies to.
 fn refusals<'s>(
-    looked: impl Iterator<Item = (&'s NodeAddress, PhoneCheck)>,
+    looked: impl Iterator<Item = (String, &'s PhoneCheck)>,
     named: bool,
 ) -> Vec<String> {
     let mut by_reason: BTreeMap<String, Vec<String>> = BTreeMap::new();
@@ -61,11 +71,33 @@ fn refusals<'s>(
             PhoneCheck::Accepted | PhoneCheck::NoAnswer => continue,
         };
         let servers = by_reason.entry(why).or_default();
-        servers.push(format!("https://{server}"));
+        servers.push(server);
     }
     let told = by_reason.into_iter();
     told.map(|(why, servers)| format!("phones do not open {}: {why}", servers.join(", ")))
         .collect()
+}
+
+/// The check of each machine behind a name. A name without a machine has one entry without an address.
+type Machines = Vec<(Option<SocketAddr>, PhoneCheck)>;
+
+/// A sentence for each machine that is behind all of several names.
+fn shared_machines(names: &[Machines]) -> impl Iterator<Item = String> {
+    let first = names
+        .first()
+        .filter(|_| names.len() > 1)
+        .into_iter()
+        .flatten();
+    let has = |name: &Machines, address| name.iter().any(|(it, _)| *it == Some(address));
+    first
+        .filter_map(|(address, _)| *address)
+        .filter(move |address| names.iter().all(|name| has(name, *address)))
+        .map(|it| {
+            format!(
+                "every address leads to {}, so its failure would block them all",
+                it.ip()
+            )
+        })
 }
 
 enum PhoneCheck {
@@ -74,24 +106,61 @@ enum PhoneCheck {
     NoAnswer,
 }
 
-fn parts(server: &NodeAddress) -> (&str, u16) {
-    let (host, port) = server.as_str().rsplit_once(':').unwrap_or_default();
-    let host = host.trim_start_matches('[').trim_end_matches(']');
-    (host, port.parse().unwrap_or(443))
+fn host_of(server: &NodeAddress) -> &str {
+    let (host, _) = server.as_str().rsplit_once(':').unwrap_or_default();
+    host.trim_start_matches('[').trim_end_matches(']')
 }
 
 fn is_public(server: &NodeAddress) -> bool {
-    let (host, _) = parts(server);
+    let host = host_of(server);
     host.contains('.') && host.parse::<IpAddr>().is_err()
 }
 
-async fn check_certificate(server: &NodeAddress, trust: Arc<ClientConfig>) -> PhoneCheck {
-    let (host, port) = parts(server);
+/// A browser may try only one of the machines behind a name, so each must answer.
+async fn check_machines(server: &NodeAddress, trust: &Arc<ClientConfig>) -> Machines {
+    let host = host_of(server);
+    let checks = machines_behind(server.as_str())
+        .await
+        .into_iter()
+        .map(|address| async move {
+            (
+                Some(address),
+                check_certificate(host, address, Arc::clone(trust)).await,
+            )
+        });
+    let checks = join_all(checks).await;
+    if checks.is_empty() {
+        return vec![(None, PhoneCheck::NoAnswer)];
+    }
+    checks
+}
+
+/// The machines to which the DNS leads `host:port`. IPv6 addresses are left out if this machine has no route to them.
+pub async fn machines_behind(server: &str) -> Vec<SocketAddr> {
+    let found = timeout(HANDSHAKE, lookup_host(server)).await;
+    let found = found.ok().and_then(Result::ok).into_iter().flatten();
+    // Connecting a UDP socket chooses a route and sends nothing.
+    let has_route = |machine: &SocketAddr| {
+        let socket = UdpSocket::bind((Ipv6Addr::UNSPECIFIED, 0));
+        machine.is_ipv4() || socket.and_then(|it| it.connect(machine)).is_ok()
+    };
+    let machines: BTreeSet<SocketAddr> = found.filter(has_route).collect();
+    // `localhost` also names ::1, where a server on 127.0.0.1 does not listen.
+    let has_ipv4 = machines.iter().any(SocketAddr::is_ipv4);
+    let is_twin = |it: &SocketAddr| has_ipv4 && it.ip() == Ipv6Addr::LOCALHOST;
+    machines.into_iter().filter(|it| !is_twin(it)).collect()
+}
+
+async fn check_certificate(
+    host: &str,
+    machine: SocketAddr,
+    trust: Arc<ClientConfig>,
+) -> PhoneCheck {
     let Ok(name) = ServerName::try_from(host.to_owned()) else {
         return PhoneCheck::Refused(Unfit::OtherName(host.to_owned()));
     };
     let shaking = async {
-        let stream = TcpStream::connect((host, port)).await?;
+        let stream = TcpStream::connect(machine).await?;
         TlsConnector::from(trust).connect(name, stream).await
     };
     match timeout(HANDSHAKE, shaking).await {

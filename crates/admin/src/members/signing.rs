@@ -64,7 +64,7 @@ pub fn not_signing(says: &NodeStatus) -> Option<NotSigning<'_>> {
 }
 
 /// Whether a node refuses every request to sign. A node that is only slow does not.
-pub(super) fn refuses(says: &NodeStatus) -> bool {
+pub fn refuses(says: &NodeStatus) -> bool {
     says.problems.iter().any(|it| it.starts_with(COSIGNING))
 }
 

@@ -1,0 +1,113 @@
+//! The judged state of the night. The page and the terminal only print it.
+
+use serde::Serialize;
+
+/// Whether chairs get receipts, and all that needs attention.
+#[derive(Debug, Serialize)]
+pub struct Health {
+    pub(crate) state: State,
+    pub(crate) headline: String,
+    /// Causes come before their effects.
+    pub(crate) problems: Vec<Problem>,
+    pub(crate) title: String,
+    pub(crate) is_rehearsal: bool,
+    /// The time of the look, in the election's zone.
+    pub(crate) time: String,
+    pub(crate) nodes: Vec<NodeCard>,
+    pub(crate) progress: Option<Progress>,
+    pub(crate) around: Vec<Row>,
+    pub(crate) headquarters: Vec<Row>,
+    #[serde(skip)]
+    pub(crate) hour: Hour,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum State {
+    Good,
+    NotChecked,
+    Warning,
+    Failed,
+}
+
+#[derive(Debug, Clone, Serialize)]
+pub(crate) struct Problem {
+    pub(crate) says: String,
+    /// The name of a file in `ops/runbooks`.
+    pub(crate) runbook: &'static str,
+}
+
+#[derive(Debug, Serialize)]
+pub(crate) struct NodeCard {
+    pub(crate) name: String,
+    pub(crate) badge: Badge,
+    pub(crate) lines: Vec<String>,
+}
+
+#[derive(Debug, Serialize)]
+pub(crate) struct Row {
+    pub(crate) name: String,
+    pub(crate) says: String,
+    pub(crate) badge: Badge,
+}
+
+/// A state with a word, so that colour alone carries nothing.
+#[derive(Debug, Clone, Copy, Serialize)]
+pub(crate) struct Badge {
+    pub(crate) state: State,
+    pub(crate) label: &'static str,
+}
+
+#[derive(Debug, Clone, Copy, Serialize)]
+pub(crate) struct Progress {
+    pub(crate) reported: u64,
+    pub(crate) precincts: u64,
+}
+
+/// The data of the charts.
+#[derive(Debug, Default)]
+pub(crate) struct Hour {
+    /// The oldest first; the last one is now.
+    pub(crate) minutes: Vec<Minute>,
+    /// The times of day an hour and half an hour ago.
+    pub(crate) labels: [String; 2],
+}
+
+/// The 60 seconds before the last look in a minute. A figure is `None` if it is unknown.
+#[derive(Debug, Clone)]
+pub(crate) struct Minute {
+    /// In Unix seconds.
+    pub(crate) begins: u64,
+    pub(crate) receipts: Option<u64>,
+    pub(crate) longest_wait_ms: Option<u64>,
+    /// The nodes that stopped answering.
+    pub(crate) stopped: Vec<String>,
+}
+
+impl State {
+    pub(crate) const fn badge(self, label: &'static str) -> Badge {
+        Badge { state: self, label }
+    }
+
+    pub(crate) const fn mark(self) -> &'static str {
+        match self {
+            Self::Good => "✓",
+            Self::NotChecked => "?",
+            Self::Warning => "!",
+            Self::Failed => "✕",
+        }
+    }
+}
+
+impl Badge {
+    pub(crate) const GOOD: Self = State::Good.badge("Good");
+    pub(crate) const NOT_CHECKED: Self = State::NotChecked.badge("Not checked");
+
+    pub(crate) fn row(self, name: impl Into<String>, says: impl Into<String>) -> Row {
+        Row {
+            name: name.into(),
+            says: says.into(),
+            badge: self,
+        }
+    }
+}

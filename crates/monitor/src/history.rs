@@ -1,0 +1,80 @@
+//! What earlier looks have seen. It is kept in memory only.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use jiff::tz::TimeZone;
+
+use crate::health::Minute;
+use crate::look::Look;
+
+/// The length of the charts.
+pub(crate) const MINUTES: u64 = 60;
+
+#[derive(Debug, Default)]
+pub(crate) struct History {
+    pub(crate) title: String,
+    pub(crate) is_rehearsal: bool,
+    zone: Option<TimeZone>,
+    /// The oldest first. The newest is still changing.
+    pub(crate) minutes: VecDeque<Minute>,
+    pub(crate) heard: BTreeMap<String, Heard>,
+}
+
+/// A node's last answer.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Heard {
+    pub(crate) unix_seconds: u64,
+    pub(crate) was_leader: bool,
+    is_silent: bool,
+}
+
+impl History {
+    pub(crate) fn add(&mut self, look: &Look) {
+        if let Some(activity) = look.newest_activity() {
+            self.title.clone_from(&activity.title);
+            self.zone = TimeZone::get(&activity.time_zone).ok();
+        }
+        if look.view.seen().next().is_some() {
+            self.is_rehearsal = look.view.seen().any(|seen| seen.says.rehearsal);
+        }
+        let stopped = self.note_answers(look);
+        let begins = look.now - look.now % 60;
+        self.minutes
+            .retain(|it| it.begins <= begins && begins - it.begins < MINUTES * 60);
+        let earlier = self.minutes.pop_back_if(|it| it.begins == begins);
+        let answers = look.last_minute();
+        self.minutes.push_back(Minute {
+            begins,
+            receipts: answers.as_ref().map(|it| it.receipts),
+            longest_wait_ms: answers
+                .filter(|it| it.receipts > 0)
+                .map(|it| it.longest_wait_ms),
+            stopped: [earlier.map(|it| it.stopped).unwrap_or_default(), stopped].concat(),
+        });
+    }
+
+    /// The election's time zone, or else this machine's.
+    pub(crate) fn zone(&self) -> TimeZone {
+        self.zone.clone().unwrap_or_else(TimeZone::system)
+    }
+
+    /// Returns the nodes that have stopped answering since the last look.
+    fn note_answers(&mut self, look: &Look) -> Vec<String> {
+        let mut stopped = Vec::new();
+        for (node, (_, status)) in look.nodes.iter().zip(&look.view.nodes) {
+            if let Ok(status) = status {
+                let heard = Heard {
+                    unix_seconds: look.now,
+                    was_leader: status.role == "leader",
+                    is_silent: false,
+                };
+                self.heard.insert(node.name.clone(), heard);
+            } else if let Some(heard) = self.heard.get_mut(&node.name)
+                && !std::mem::replace(&mut heard.is_silent, true)
+            {
+                stopped.push(node.name.clone());
+            }
+        }
+        stopped
+    }
+}

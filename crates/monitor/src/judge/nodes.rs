@@ -1,0 +1,263 @@
+//! Judges the nodes: each by its own checks, and together by their majority.
+
+use std::collections::BTreeSet;
+
+use admin::members::checkup::{self, Verdict};
+use admin::members::majority::Voters;
+use admin::members::{View, health, links, signing, view};
+use client_core::answer::Trouble;
+use note::UnixSeconds;
+use proto::v1::NodeStatus;
+
+use super::{Effect, Findings};
+use crate::health::{NodeCard, State};
+use crate::history::History;
+use crate::look::{Look, NodeLook};
+use crate::words::{counted, plain_cause, span, time};
+
+/// The other nodes need up to this many seconds to notice that a node is dead.
+const NOTICED_SECONDS: u64 = 4;
+
+/// Checks that all nodes fail together. Each is listed once.
+const SHARED_CHECKS: [&str; 4] = ["commits", "initialized", "log_time", "receipts"];
+
+/// The runbooks of the nodes' sentences, by their beginning. `TallyNodeUnwell` explains the others.
+const RUNBOOKS: [(&str, &str); 6] = [
+    ("store: the disk is nearly full", "TallyDiskFilling"),
+    ("store: the disk takes", "TallyDiskSlow"),
+    ("store: ", "TallyDiskStalled"),
+    ("receipts: ", "TallyReceiptsPending"),
+    ("log_time: ", "TallyLogTimeAhead"),
+    ("build: the cluster is frozen", "TallyBuildExcluded"),
+];
+
+pub(super) fn judge(look: &Look, history: &History, findings: &mut Findings) -> Vec<NodeCard> {
+    let view = &look.view;
+    let is_contradiction = |it: &String| it.starts_with("CONTRADICTION");
+    for contradiction in health::disagreements(view)
+        .into_iter()
+        .filter(is_contradiction)
+    {
+        findings.add("TallyRootMismatch", &contradiction);
+    }
+    let mut hidden = 0;
+    let mut cards = Vec::new();
+    for (node, (_, status)) in look.nodes.iter().zip(&view.nodes) {
+        cards.push(match status {
+            Ok(status) => answering(node, status, look),
+            Err(_) if works_for_peers(node, look, history) => {
+                hidden += 1;
+                without_public_port(node, findings)
+            }
+            Err(trouble) => silent(node, trouble, look, history, findings),
+        });
+    }
+    for fault in links::faults(view) {
+        findings.add("TallyLinkBroken", &fault.replace(": links:", ":"));
+    }
+    own_faults(view, findings);
+    reserves(look, findings);
+    majority(view, hidden, findings);
+    cards
+}
+
+fn answering(node: &NodeLook, status: &NodeStatus, look: &Look) -> NodeCard {
+    let is_leaderless = health::leaderless(&look.view).is_some();
+    let has_fault = health::faults_of(status, is_leaderless).next().is_some();
+    let badge = match (status.ready, status.role.as_str()) {
+        _ if status.draining => State::Warning.badge("Drained"),
+        (false, _) if is_leaderless && !has_fault => State::Failed.badge("Has no leader"),
+        (false, _) => State::Failed.badge("Cannot record"),
+        (true, _) if has_fault => State::Warning.badge("Has a fault"),
+        (true, "leader") => State::Good.badge("Leads"),
+        (true, _) => State::Good.badge("Follows"),
+    };
+    let flush = node.activity.as_ref().map(|it| it.flush_microseconds);
+    let flush = flush.filter(|it| *it > 0).map(|it| it.div_ceil(1_000));
+    let disk = [
+        flush.map(|milliseconds| format!("Disk flushes in {milliseconds} ms")),
+        status.free_bytes.map(|bytes| match bytes >> 30 {
+            0 => format!("{} MiB free", bytes >> 20),
+            gibibytes => format!("{gibibytes} GiB free"),
+        }),
+    ];
+    let software = [
+        status
+            .certificate_expires
+            .map(|ends| match ends.checked_sub(look.now) {
+                Some(left) => format!("Certificate for {}", span(left)),
+                None => "Certificate has expired".to_owned(),
+            }),
+        Some(format!("version {}", status.version)),
+    ];
+    let line =
+        |parts: [Option<String>; 2]| parts.into_iter().flatten().collect::<Vec<_>>().join(" · ");
+    NodeCard {
+        name: node.name.clone(),
+        badge,
+        lines: [disk, software].map(line).into(),
+    }
+}
+
+/// Whether a node that does not answer here still works with the other nodes.
+fn works_for_peers(node: &NodeLook, look: &Look, history: &History) -> bool {
+    let heard = history.heard.get(&node.name);
+    if heard.is_some_and(|it| look.now.saturating_sub(it.unix_seconds) < NOTICED_SECONDS) {
+        return false;
+    }
+    look.view.seen().filter(|it| it.says.ready).any(|seen| {
+        let (says, member) = (seen.says, view::member_named(seen.says, &node.name));
+        let is_heard = |it| says.role == "leader" && view::answers(says, it);
+        member.is_some_and(|it| !it.unreached && (it.ordinal == says.leader || is_heard(it)))
+    })
+}
+
+fn without_public_port(node: &NodeLook, findings: &mut Findings) -> NodeCard {
+    let name = node.name.clone();
+    let says =
+        format!("{name} runs and works with the other nodes, but its public port does not answer");
+    findings.add("TallyAddressUnreachable", &says);
+    NodeCard {
+        name,
+        badge: State::Failed.badge("Port unreachable"),
+        lines: vec!["The other nodes reach it, but phones may not".to_owned()],
+    }
+}
+
+fn silent(
+    node: &NodeLook,
+    trouble: &Trouble,
+    look: &Look,
+    history: &History,
+    findings: &mut Findings,
+) -> NodeCard {
+    let (name, heard) = (node.name.clone(), history.heard.get(&node.name));
+    let since = heard.map_or_else(
+        || "does not answer".to_owned(),
+        |it| {
+            format!(
+                "has not answered for {}",
+                span(look.now.saturating_sub(it.unix_seconds))
+            )
+        },
+    );
+    let error = trouble.to_string();
+    let cause = match error.to_lowercase() {
+        it if it.contains("refused") => {
+            "its machine runs, but the node's program has stopped".to_owned()
+        }
+        it if it.contains("certificate") => plain_cause(&error),
+        _ => "the node is frozen, or its machine is off or cut off".to_owned(),
+    };
+    findings.add("TallyNodeDown", &format!("{name} {since}: {cause}"));
+    let last = heard.map(|it| {
+        let role = if it.was_leader { ", when it led" } else { "" };
+        format!(
+            "Last heard at {}{role}",
+            time(it.unix_seconds, &history.zone(), "%-I:%M %p")
+        )
+    });
+    let leader = look.view.leader().ok().filter(|it| it.says.ready);
+    let successor = leader.filter(|_| heard.is_some_and(|it| it.was_leader));
+    let successor = successor.map(|it| format!("{} leads now", it.says.node));
+    let last = last.unwrap_or_else(|| "Not heard since this page was started".to_owned());
+    NodeCard {
+        name,
+        badge: State::Failed.badge("Not responding"),
+        lines: [last].into_iter().chain(successor).collect(),
+    }
+}
+
+/// The nodes' one list of checks.
+fn own_faults(view: &View, findings: &mut Findings) {
+    let is_leaderless = health::leaderless(view).is_some();
+    let mut listed = BTreeSet::new();
+    for says in view.seen().map(|seen| seen.says) {
+        let node = &says.node;
+        if says.draining {
+            let drained =
+                format!("{node} takes no reports, because an administrator has drained it");
+            findings.add("TallyNodeUnwell", &drained);
+        }
+        let faults = health::faults_of(says, is_leaderless);
+        for fault in faults.filter(|it| !health::is_about_links(it)) {
+            let (check, why) = fault.split_once(": ").unwrap_or(("", fault));
+            if SHARED_CHECKS.contains(&check) && !listed.insert(check) {
+                continue;
+            }
+            let runbook = RUNBOOKS.iter().find(|(start, _)| fault.starts_with(start));
+            let runbook = runbook.map_or("TallyNodeUnwell", |(_, runbook)| runbook);
+            findings.add(
+                runbook,
+                &format!("{node} fails its check \"{check}\": {why}"),
+            );
+        }
+    }
+}
+
+/// The checks of `tally doctor` that warn before a node fails.
+fn reserves(look: &Look, findings: &mut Findings) {
+    let own = || {
+        look.view
+            .seen()
+            .flat_map(|it| health::of_node(it.says, false))
+    };
+    for check in checkup::of(&look.view, UnixSeconds::new(look.now)) {
+        let runbook = match (check.check, check.verdict) {
+            (_, Verdict::Passed) => continue,
+            ("clocks", _) if !own().any(|it| it.starts_with("clock: ")) => "TallyNodeUnwell",
+            ("room", _) => "TallyDiskFilling",
+            ("certificates", _) => "TallyCertificateExpiring",
+            ("embargo", Verdict::Warning) => "TallyEmbargoOverdue",
+            _ => continue,
+        };
+        findings.add(runbook, &check.says);
+    }
+}
+
+/// `hidden` nodes do not answer here, but vote and sign.
+fn majority(view: &View, hidden: usize, findings: &mut Findings) {
+    let statuses = || view.seen().map(|seen| seen.says);
+    let (all, needed) = (view.nodes.len(), view.nodes.len() / 2 + 1);
+    let answering = statuses().count();
+    let signing = statuses().filter(|it| !signing::refuses(it)).count() + hidden;
+    let is_waiting =
+        |it: &NodeStatus| it.ready && it.warnings.iter().any(|it| it.starts_with("receipts: "));
+    let nodes = |count: usize| counted(count.try_into().unwrap_or(u64::MAX), "node");
+    if answering == 0 {
+        findings.worsen(Effect::NoAnswer);
+        findings.add(
+            "TallyNoLeader",
+            "if the nodes run, this page's own machine has lost its network",
+        );
+    } else if !statuses().any(|it| it.ready) {
+        findings.worsen(Effect::NoReceipts);
+        let (runbook, says) = match health::leaderless(view) {
+            Some(_) if answering < needed => (
+                "TallyNoLeader",
+                format!(
+                    "a receipt needs {needed} of the {all} nodes, and this page reaches {}",
+                    nodes(answering)
+                ),
+            ),
+            Some(why) => ("TallyNoLeader", why),
+            None => ("TallyNoNodeReady", "no node can record reports".to_owned()),
+        };
+        findings.add(runbook, &says);
+    } else if signing < needed || statuses().any(is_waiting) {
+        findings.worsen(Effect::NoReceipts);
+        findings.add(
+            "TallyReceiptsPending",
+            "reports are recorded, but too few nodes sign their receipts",
+        );
+    } else {
+        let ready = || statuses().filter(|it| it.ready).count();
+        let healthy = Voters::of(view).map_or_else(ready, |it| it.healthy.len()) + hidden;
+        if healthy <= needed && healthy < all {
+            findings.worsen(Effect::NoMargin);
+            if findings.problems.is_empty() {
+                findings.add("TallyQuorumAtRisk", "a node lags behind the leader");
+            }
+        }
+    }
+}

@@ -1,0 +1,267 @@
+//! Judges invented looks at three nodes, of which n1 leads.
+
+use admin::members::View;
+use client_core::answer::Trouble;
+use proto::v1::node_activity::{Desks, LastMinute, Queue, Refusals};
+use proto::v1::node_status::Member;
+use proto::v1::{NodeActivity, NodeStatus};
+
+use super::*;
+use crate::look::{AddressLook, Backup, MachineLook, NodeLook, Outside, TestReports};
+
+const NOW: u64 = 1_800_000_000;
+
+fn status(own: u64) -> NodeStatus {
+    let member = |ordinal| Member {
+        ordinal,
+        name: format!("n{ordinal}"),
+        api_address: format!("h:{ordinal}"),
+        voter: true,
+        matched_index: Some(0),
+        answered_ms_ago: Some(1),
+        ..Member::default()
+    };
+    NodeStatus {
+        node: format!("n{own}"),
+        ordinal: own,
+        role: if own == 1 { "leader" } else { "follower" }.to_owned(),
+        leader: 1,
+        has_leader: Some(true),
+        ready: true,
+        tree_size: 1,
+        members: (1..=3).map(member).collect(),
+        ..NodeStatus::default()
+    }
+}
+
+fn address(name: &str, machines: &[u8]) -> AddressLook {
+    let machine = |number: &u8| MachineLook {
+        address: ([192, 0, 2, *number], 443).into(),
+        node: Some(format!("n{number}")),
+        fault: None,
+    };
+    AddressLook {
+        site: name.parse().unwrap(),
+        machines: Ok(machines.iter().map(machine).collect()),
+    }
+}
+
+fn healthy() -> Look {
+    let activity = NodeActivity {
+        precincts: 100,
+        last_minute: Some(LastMinute::default()),
+        desks: Some(Desks::default()),
+        ..NodeActivity::default()
+    };
+    let node = |own| NodeLook {
+        name: format!("n{own}"),
+        activity: Some(activity.clone()),
+    };
+    let answer = |own| (format!("h:{own}").parse().unwrap(), Ok(status(own)));
+    Look {
+        now: NOW,
+        view: View {
+            nodes: (1..=3).map(answer).collect(),
+        },
+        nodes: (1..=3).map(node).collect(),
+        outside: Outside {
+            addresses: [
+                Some(address("a.example", &[1, 2])),
+                Some(address("b.example", &[3])),
+            ],
+            results: Some(Ok(2)),
+            backup: Some(Backup::AgeSeconds(300)),
+        },
+        canary: None,
+    }
+}
+
+impl Look {
+    fn statuses(&mut self) -> impl Iterator<Item = &mut NodeStatus> {
+        self.view
+            .nodes
+            .iter_mut()
+            .filter_map(|(_, it)| it.as_mut().ok())
+    }
+
+    fn activity(&mut self) -> &mut NodeActivity {
+        self.nodes[2].activity.as_mut().unwrap()
+    }
+
+    fn kill(&mut self, place: usize) {
+        self.view.nodes[place].1 = Err(Trouble::Unreachable("Connection refused".to_owned()));
+        for status in self.statuses() {
+            status.members[place].unreached = true;
+            status.members[place].answered_ms_ago = Some(9_000);
+        }
+    }
+
+    fn fail(&mut self, places: &[usize], problem: &str) {
+        for place in places {
+            let status = self.view.nodes[*place].1.as_mut().unwrap();
+            (status.ready, status.problems) = (false, vec![problem.to_owned()]);
+            status.has_leader = Some(!problem.starts_with("leader: "));
+        }
+    }
+
+    fn refuse(&mut self, count: u64, receipts: u64) {
+        let code = "wrong_election".to_owned();
+        self.activity().last_minute = Some(LastMinute {
+            receipts,
+            refusals: vec![Refusals { code, count }],
+            ..LastMinute::default()
+        });
+    }
+
+    fn hang(&mut self, address: usize) {
+        let address = self.outside.addresses[address].as_mut().unwrap();
+        for machine in address.machines.iter_mut().flatten() {
+            machine.fault = Some("it does not answer in time".to_owned());
+        }
+    }
+}
+
+/// Judges a look with this fault two minutes after a healthy one. `expected` is a part of the headline, the runbook of
+/// the first problem, and a part of its sentence.
+#[track_caller]
+fn check(fault: impl FnOnce(&mut Look), expected: [&str; 3]) -> Health {
+    let (mut history, mut look) = (History::default(), healthy());
+    history.add(&look);
+    look.now += 120;
+    fault(&mut look);
+    history.add(&look);
+    let health = health(&look, &history);
+    let first = health.problems.first();
+    let (runbook, says) = first.map_or(("", ""), |it| (it.runbook, &it.says));
+    let [headline, own_runbook, part] = expected;
+    assert!(health.headline.ends_with(headline), "{health}");
+    assert!(runbook == own_runbook && says.contains(part), "{health}");
+    assert_eq!(health.state == State::Good, first.is_none(), "{health}");
+    health
+}
+
+const QUIET: [&str; 3] = ["Chairs get receipts", "", ""];
+const NO_MARGIN: &str = "no further node may fail";
+const NONE: &str = "Chairs get no receipts";
+const ATTENTION: &str = "something needs attention";
+
+#[test]
+fn health_tells_a_stopped_program_from_a_frozen_node_and_a_closed_port() {
+    let stopped = "n3 has not answered for 2 minutes: its machine runs";
+    check(|it| it.kill(2), [NO_MARGIN, "TallyNodeDown", stopped]);
+    let time_out = |it: &mut Look| it.view.nodes[2].1 = Err(Trouble::TimedOut);
+    let freeze = |it: &mut Look| {
+        it.kill(2);
+        time_out(it);
+    };
+    check(freeze, [NO_MARGIN, "TallyNodeDown", "frozen"]);
+    check(
+        time_out,
+        [ATTENTION, "TallyAddressUnreachable", "n3 runs and works"],
+    );
+    let hide_leader = |it: &mut Look| it.view.nodes[0].1 = Err(Trouble::TimedOut);
+    check(
+        hide_leader,
+        [ATTENTION, "TallyAddressUnreachable", "n1 runs and works"],
+    );
+}
+
+#[test]
+fn health_says_no_receipts_without_a_majority_that_records_and_signs() {
+    let alone = |it: &mut Look| {
+        it.kill(1);
+        it.kill(2);
+        it.fail(&[0], "leader: no majority: nothing can be recorded");
+    };
+    check(alone, [NONE, "TallyNodeDown", "n2"]);
+    let unsigned = |it: &mut Look| it.fail(&[1, 2], "cosigning: its root differs");
+    check(
+        unsigned,
+        [NONE, "TallyNodeUnwell", "n2 fails its check \"cosigning\""],
+    );
+    let stuck = |it: &mut Look| it.fail(&[0, 1, 2], "commits: 2 entries wait");
+    let health = check(stuck, [NONE, "TallyNodeUnwell", "commits"]);
+    assert_eq!(health.problems.len(), 2, "{health}");
+}
+
+#[test]
+fn health_has_nothing_green_from_nodes_that_do_not_answer() {
+    let dark = |it: &mut Look| {
+        (0..3).for_each(|place| it.kill(place));
+        it.outside = Outside::default();
+    };
+    let health = check(dark, ["no node answers", "TallyNodeDown", "n1"]);
+    assert!(!health.to_string().contains('✓'), "{health}");
+    assert!(health.progress.is_none());
+}
+
+#[test]
+fn health_names_the_machine_that_phones_cannot_reach() {
+    let unreachable = "TallyAddressUnreachable";
+    let second = "second address, https://b.example, does not open on n3 (192.0.2.3)";
+    check(
+        |it| it.hang(1),
+        ["their card's other address", unreachable, second],
+    );
+    check(
+        |it| (0..2).for_each(|address| it.hang(address)),
+        ["opened the page before", unreachable, "first"],
+    );
+    let share = |it: &mut Look| it.outside.addresses[1] = Some(address("b.example", &[2]));
+    check(
+        share,
+        [
+            ATTENTION,
+            unreachable,
+            "Both addresses of the cards lead to n2",
+        ],
+    );
+}
+
+#[test]
+fn health_is_quiet_below_the_limits_of_the_alerts() {
+    check(|_| {}, QUIET);
+    check(|it| it.refuse(9, 0), QUIET);
+    check(|it| it.refuse(40, 40), QUIET);
+    check(|it| it.activity().stalled_seconds = 900, QUIET);
+    check(|it| it.outside.results = Some(Ok(60)), QUIET);
+}
+
+#[test]
+fn health_warns_beyond_the_limits_of_the_alerts() {
+    check(
+        |it| it.refuse(10, 1),
+        ["get no receipt", "TallyReportsRefused", "wrong_election"],
+    );
+    check(
+        |it| it.activity().stalled_seconds = 901,
+        ["have stopped", "TallyReportsStopped", "100 precincts"],
+    );
+    check(
+        |it| it.outside.results = Some(Ok(61)),
+        [ATTENTION, "TallyResultsStale", "61 seconds"],
+    );
+    check(
+        |it| it.outside.backup = Some(Backup::AgeSeconds(7_200)),
+        [ATTENTION, "TallyBackupStale", "2 hours"],
+    );
+    let photographs = Some(Queue {
+        waiting: 37,
+        oldest_seconds: 1_440,
+    });
+    let wait = |it: &mut Look| {
+        it.activity().desks = Some(Desks {
+            photographs,
+            ..Desks::default()
+        })
+    };
+    check(wait, [ATTENTION, "TallyQueueUnattended", "24 minutes"]);
+    let canary = Some(TestReports {
+        failed: 2,
+        ..TestReports::default()
+    });
+    check(
+        |it| it.canary = canary,
+        ["the test reports fail", "TallyCanaryFailing", "last 2 test"],
+    );
+}

@@ -1,0 +1,33 @@
+//! Watches a night from outside, as chairs and readers meet it. It needs no key and no Prometheus, changes nothing, and
+//! continues when every node is gone. It sees no votes and no names of people or precincts.
+//!
+//! ```text
+//! observer  asks the nodes (`members`), the addresses on the cards and for readers (`web`), and the backups' folder
+//! history   remembers the last hour, and when each node last answered
+//! judge     turns one look into `Health`: a headline, problems with their runbooks, and rows
+//! text      `Health` for a terminal
+//! page      `Health` as a web page, and the runbooks
+//! metrics   what Prometheus cannot learn from the nodes
+//! server    serves the newest look
+//! ```
+
+mod health;
+mod history;
+mod judge;
+mod look;
+mod members;
+mod metrics;
+mod observer;
+mod page;
+mod server;
+mod site;
+mod text;
+mod web;
+mod words;
+
+pub use health::Health;
+pub use look::TestReports;
+pub use observer::{Observer, Targets};
+pub use server::Newest;
+pub use site::Site;
+pub use web::check_results;

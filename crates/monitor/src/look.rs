@@ -1,0 +1,123 @@
+//! The facts of one look, before they are judged.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+
+use admin::members::View;
+use proto::v1::{NodeActivity, NodeStatus};
+
+use crate::site::Site;
+
+/// All answers at one time.
+#[derive(Debug)]
+pub(crate) struct Look {
+    /// In Unix seconds, by this machine's clock.
+    pub(crate) now: u64,
+    pub(crate) view: View,
+    /// In the order of the view.
+    pub(crate) nodes: Vec<NodeLook>,
+    pub(crate) outside: Outside,
+    pub(crate) canary: Option<TestReports>,
+}
+
+#[derive(Debug)]
+pub(crate) struct NodeLook {
+    /// Its id, or its address if no node has told the id.
+    pub(crate) name: String,
+    /// Nodes of earlier releases send none.
+    pub(crate) activity: Option<NodeActivity>,
+}
+
+/// The answers from outside the nodes. Each is `None` if it was not asked for.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Outside {
+    /// The first and the second address on the cards.
+    pub(crate) addresses: [Option<AddressLook>; 2],
+    /// The age of the results at the readers' address in seconds, or why there are none.
+    pub(crate) results: Option<Result<u64, String>>,
+    pub(crate) backup: Option<Backup>,
+}
+
+#[derive(Debug, Clone)]
+pub(crate) struct AddressLook {
+    pub(crate) site: Site,
+    /// The machines behind its name, or why the name leads to none.
+    pub(crate) machines: Result<Vec<MachineLook>, String>,
+}
+
+#[derive(Debug, Clone)]
+pub(crate) struct MachineLook {
+    pub(crate) address: SocketAddr,
+    /// The node that last served the page there.
+    pub(crate) node: Option<String>,
+    /// Why the chairs' page does not load.
+    pub(crate) fault: Option<String>,
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Backup {
+    Unreadable,
+    Missing,
+    AgeSeconds(u64),
+}
+
+/// What a canary knows of its own reports.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct TestReports {
+    /// The number of seconds between two of them.
+    pub every_seconds: u64,
+    /// When the last receipt came, in Unix seconds.
+    pub last_receipt: Option<u64>,
+    /// How many have failed since.
+    pub failed: u64,
+}
+
+impl Look {
+    /// The nodes that have sent both their status and their activity.
+    pub(crate) fn activities(&self) -> impl Iterator<Item = (&NodeStatus, &NodeActivity)> {
+        let both = self.view.seen();
+        both.filter_map(|seen| Some((seen.says, self.nodes.get(seen.index)?.activity.as_ref()?)))
+    }
+
+    /// The activity of the node with the newest state. The leader is preferred, because only it calls the witnesses.
+    pub(crate) fn newest_activity(&self) -> Option<&NodeActivity> {
+        let started = self.activities().filter(|(status, _)| status.tree_size > 0);
+        let newest =
+            started.max_by_key(|(it, _)| (it.ready, it.role == "leader", it.applied_index));
+        newest.map(|(_, activity)| activity)
+    }
+
+    /// The answers of all nodes in the last minute, if any node has told them.
+    pub(crate) fn last_minute(&self) -> Option<Answers> {
+        let minutes = self.activities();
+        let minutes = minutes.filter_map(|(_, activity)| activity.last_minute.as_ref());
+        minutes.fold(None, |sum: Option<Answers>, minute| {
+            let mut sum = sum.unwrap_or_default();
+            sum.receipts = sum.receipts.saturating_add(minute.receipts);
+            sum.unanswered = sum.unanswered.saturating_add(minute.unanswered);
+            sum.longest_wait_ms = sum.longest_wait_ms.max(minute.longest_wait_ms);
+            for refusals in &minute.refusals {
+                let count = sum.refusals.entry(refusals.code.clone()).or_default();
+                *count = count.saturating_add(refusals.count);
+            }
+            Some(sum)
+        })
+    }
+}
+
+/// The nodes' answers to signed notes.
+#[derive(Debug, Default)]
+pub(crate) struct Answers {
+    pub(crate) receipts: u64,
+    pub(crate) longest_wait_ms: u64,
+    pub(crate) unanswered: u64,
+    /// By the code of the refusal.
+    pub(crate) refusals: BTreeMap<String, u64>,
+}
+
+impl AddressLook {
+    /// Whether the page loads from at least one machine.
+    pub(crate) fn opens(&self) -> bool {
+        self.machines.iter().flatten().any(|it| it.fault.is_none())
+    }
+}

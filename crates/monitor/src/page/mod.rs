@@ -1,0 +1,184 @@
+//! The health page. The server draws all of it; its script only fetches it again, and hides it when it gets old.
+
+mod chart;
+pub(crate) mod runbooks;
+
+use std::time::Duration;
+
+use caucus::with_commas;
+use maud::{DOCTYPE, Markup, html};
+
+use crate::health::{Badge, Health, NodeCard, Problem, Progress, Row, State};
+use crate::text::{AROUND, HEADQUARTERS, PROGRESS, RECEIPTS, UNKNOWN, WAIT};
+
+/// An older look is not shown. A look takes up to eight seconds if names and machines do not answer.
+pub(crate) const CURRENT: Duration = Duration::from_secs(15);
+
+pub(crate) const STYLE: &str = concat!(
+    include_str!("../../../../client/web/src/tokens.css"),
+    include_str!("health.css")
+);
+pub(crate) const SCRIPT: &str = include_str!("health.js");
+
+/// The page for a look of this age, or the page that says that there is no current one.
+pub(crate) fn health(shown: Option<(&Health, Duration)>) -> Markup {
+    let left = shown.map_or(Duration::ZERO, |(_, age)| CURRENT.saturating_sub(age));
+    let head = html! {
+        script type="module" src="health.js" {}
+        noscript { meta http-equiv="refresh" content="10"; }
+    };
+    let body = html! {
+        div #view data-valid-ms=(left.as_millis()) {
+            @match shown {
+                Some((health, _)) => (known(health)),
+                None => (unknown()),
+            }
+        }
+        template #unknown { (unknown()) }
+    };
+    let headline = shown.map_or(NOT_KNOWN, |(health, _)| &health.headline);
+    document(headline, "", &head, &body)
+}
+
+const NOT_KNOWN: &str = "It is not known whether chairs get receipts";
+
+/// `root` leads from the page to the server's root.
+fn document(title: &str, root: &str, head: &Markup, body: &Markup) -> Markup {
+    html! {
+        (DOCTYPE)
+        html lang="en" {
+            head {
+                meta charset="utf-8";
+                meta name="viewport" content="width=device-width, initial-scale=1";
+                title { (title) " – Tally health" }
+                link rel="stylesheet" href={ (root) "health.css" };
+                (head)
+            }
+            body { (body) }
+        }
+    }
+}
+
+/// The script replaces each element with `data-part` by the one with the same id.
+fn frame(state: State, headline: &str, [place, problems, details]: [Markup; 3]) -> Markup {
+    html! {
+        header #place data-part { b { "Tally health" } (place) }
+        main {
+            section #banner class=(class(state)) {
+                h1 #headline data-part aria-live="polite" { (headline) }
+                div #problems data-part { (problems) }
+            }
+            div #details data-part { (details) }
+        }
+    }
+}
+
+fn unknown() -> Markup {
+    let problem = Problem {
+        says: "This page has no current data. Its program has stopped or has just started, or this device has lost its \
+               connection. The page keeps trying."
+            .to_owned(),
+        runbook: "TallyCanaryFailing",
+    };
+    frame(
+        State::NotChecked,
+        NOT_KNOWN,
+        [html! {}, problems(&[problem]), html! {}],
+    )
+}
+
+fn known(health: &Health) -> Markup {
+    let place = html! {
+        span { (health.title) @if health.is_rehearsal { " " mark { "Rehearsal" } } }
+        span.time { "Checked at " (health.time) }
+    };
+    let details = html! {
+        ul.nodes aria-label="Nodes" { @for node in &health.nodes { (card(node)) } }
+        div.columns {
+            div {
+                (progress(health.progress))
+                (chart::bars(RECEIPTS, &health.hour, |it| it.receipts))
+                (chart::line(WAIT, &health.hour, |it| it.longest_wait_ms))
+            }
+            div {
+                (rows(AROUND, &health.around))
+                (rows(HEADQUARTERS, &health.headquarters))
+                p { a #runbooks href="runbooks/README.md" { "All runbooks" } }
+            }
+        }
+    };
+    frame(
+        health.state,
+        &health.headline,
+        [place, problems(&health.problems), details],
+    )
+}
+
+fn problems(problems: &[Problem]) -> Markup {
+    html! {
+        @if problems.is_empty() {
+            p { "No check has found a problem." }
+        } @else {
+            ul {
+                @for (place, problem) in problems.iter().enumerate() {
+                    li {
+                        span #{ "says-" (place) } { (problem.says) }
+                        a #{ "do-" (place) } aria-describedby={ "says-" (place) }
+                            href={ "runbooks/" (problem.runbook) ".md" } { "What to do" }
+                    }
+                }
+            }
+        }
+    }
+}
+
+fn card(node: &NodeCard) -> Markup {
+    html! {
+        li class=(class(node.badge.state)) {
+            div.title { h2 { (node.name) } (badge(node.badge)) }
+            @for line in &node.lines { p { (line) } }
+        }
+    }
+}
+
+fn progress(progress: Option<Progress>) -> Markup {
+    html! {
+        div.title {
+            h2 #reported { (PROGRESS) }
+            @match progress {
+                Some(it) => span { b { (with_commas(&it.reported)) } " of " (with_commas(&it.precincts)) },
+                None => b { (UNKNOWN) },
+            }
+        }
+        @if let Some(it) = progress {
+            progress aria-labelledby="reported" value=(it.reported) max=(it.precincts.max(1)) {}
+        }
+    }
+}
+
+fn rows(title: &str, rows: &[Row]) -> Markup {
+    html! {
+        h2 { (title) }
+        ul.rows {
+            @for row in rows { li { span.name { (row.name) } span.says { (row.says) } (badge(row.badge)) } }
+        }
+    }
+}
+
+fn badge(Badge { state, label }: Badge) -> Markup {
+    html! {
+        span class={ "badge " (class(state)) } {
+            @if state != State::NotChecked { span aria-hidden="true" { (state.mark()) " " } }
+            (label)
+        }
+    }
+}
+
+const fn class(state: State) -> &'static str {
+    match state {
+        State::Good => "good",
+        State::NotChecked => "unchecked",
+        State::Warning => "warning",
+        State::Failed => "failed",
+    }
+}

@@ -1,0 +1,84 @@
+//! The runbooks as pages. They are part of the program, so they open when no other server does.
+
+use maud::{Markup, PreEscaped, html};
+use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
+
+macro_rules! embedded {
+    ($($name:ident)+) => {
+        &[$((stringify!($name), include_str!(concat!("../../../../ops/runbooks/", stringify!($name), ".md")))),+]
+    };
+}
+
+const RUNBOOKS: &[(&str, &str)] = embedded! {
+    README TallyAddressUnreachable TallyBackupStale TallyBuildExcluded TallyCanaryFailing TallyCardsUnopened
+    TallyCertificateExpiring TallyCertificateUnusable TallyChairsTurnedAway TallyDiskFilling TallyDiskSlow
+    TallyDiskStalled TallyEmbargoOverdue TallyExportFailing TallyLeaderFlapping TallyLinkBroken TallyLogTimeAhead
+    TallyMailboxUnread TallyNoLeader TallyNoNodeReady TallyNodeDown TallyNodeUnwell TallyPhotographsRefused
+    TallyQueueUnattended TallyQuorumAtRisk TallyReceiptsPending TallyReceiptsSlow TallyReportsRefused
+    TallyReportsStopped TallyResultsStale TallyRootMismatch TallySignInsFailing TallyStateMismatch
+    TallyStateSetAside TallySubmissionsFailing TallyWitnessConflict TallyWitnessLagging Watchdog
+};
+
+pub(crate) fn page(name: &str) -> Option<Markup> {
+    let (name, text) = RUNBOOKS.iter().find(|(own, _)| *own == name)?;
+    let mut article = String::new();
+    pulldown_cmark::html::push_html(&mut article, events(text));
+    let body = html! {
+        header { a href="../" { "Back to the health page" } }
+        main { article { (PreEscaped(article)) } }
+    };
+    Some(super::document(name, "../", &html! {}, &body))
+}
+
+/// The manual is not served here, so a link to it becomes the name of its file.
+fn events(text: &str) -> impl Iterator<Item = Event<'_>> {
+    let mut document = None;
+    Parser::new_ext(text, Options::ENABLE_TABLES).map(move |event| {
+        if let Event::Start(Tag::Link { dest_url, .. }) = &event
+            && let Some(path) = dest_url.strip_prefix("../../")
+        {
+            document = Some(format!(" (see {path} in the manual)"));
+            return Event::Text("".into());
+        }
+        match document.take_if(|_| event == Event::End(TagEnd::Link)) {
+            Some(hint) => Event::Text(hint.into()),
+            None => event,
+        }
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+    use std::path::Path;
+
+    use super::*;
+
+    #[test]
+    fn page_exists_for_every_file_and_every_runbook_that_a_problem_names() {
+        let here = Path::new(env!("CARGO_MANIFEST_DIR"));
+        let files = |folder| {
+            fs::read_dir(here.join(folder))
+                .unwrap()
+                .map(|it| it.unwrap().path())
+        };
+        let runbooks = files("../../ops/runbooks");
+        let mut names: Vec<String> = runbooks
+            .map(|it| it.file_stem().unwrap().display().to_string())
+            .collect();
+        for source in files("src/judge").map(|it| fs::read_to_string(it).unwrap()) {
+            let named = source.split('"').filter(|it| it.starts_with("Tally"));
+            names.extend(named.map(str::to_owned));
+        }
+        names.retain(|name| page(name).is_none());
+        assert_eq!(names, [""; 0]);
+    }
+
+    #[test]
+    fn page_names_the_manual_and_links_other_runbooks() {
+        let html = page("TallyNodeDown").unwrap().into_string();
+        assert!(html.contains("href=\"TallyLinkBroken.md\""), "{html}");
+        assert!(html.contains("(see docs/recovery.md#replace-a-lost-node in the manual)"));
+        assert!(!html.contains("href=\"../../"), "{html}");
+    }
+}

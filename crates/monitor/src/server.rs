@@ -1,0 +1,85 @@
+//! Serves the health page and the runbooks over HTTP. All requests are read-only.
+
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Instant;
+
+use axum::Router;
+use axum::extract::{Path, State};
+use axum::http::{StatusCode, header};
+use axum::response::{IntoResponse, Response};
+use axum::routing::get;
+
+use crate::health::Health;
+use crate::page::{self, CURRENT, runbooks};
+
+const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; \
+                      base-uri 'none'; form-action 'none'";
+const HTML: &str = "text/html; charset=utf-8";
+
+/// The result of an observer's last look. Clones share it.
+#[derive(Debug, Clone, Default)]
+pub struct Newest(Arc<Mutex<Option<Judged>>>);
+
+#[derive(Debug, Clone)]
+struct Judged {
+    at: Instant,
+    health: Arc<Health>,
+    metrics: String,
+}
+
+impl Newest {
+    /// The health page at `/`, with its runbooks.
+    pub fn routes(&self) -> Router {
+        let style = async || answer("text/css", page::STYLE);
+        let script = async || answer("text/javascript", page::SCRIPT);
+        Router::new()
+            .route("/", get(health_page))
+            .route("/runbooks/{name}", get(runbook))
+            .route("/health.css", get(style))
+            .route("/health.js", get(script))
+            .with_state(self.clone())
+    }
+
+    /// The metrics for Prometheus; empty without a current look.
+    pub fn metrics(&self) -> String {
+        self.current().map(|it| it.metrics).unwrap_or_default()
+    }
+
+    pub(crate) fn replace(&self, health: Health, metrics: String) -> Arc<Health> {
+        let health = Arc::new(health);
+        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Some(Judged {
+            at: Instant::now(),
+            health: Arc::clone(&health),
+            metrics,
+        });
+        health
+    }
+
+    fn current(&self) -> Option<Judged> {
+        let judged = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        judged.clone().filter(|it| it.at.elapsed() <= CURRENT)
+    }
+}
+
+async fn health_page(State(newest): State<Newest>) -> Response {
+    let current = newest.current();
+    let shown = current.as_ref().map(|it| (&*it.health, it.at.elapsed()));
+    answer(HTML, page::health(shown).into_string())
+}
+
+async fn runbook(Path(name): Path<String>) -> Response {
+    match runbooks::page(name.trim_end_matches(".md")) {
+        Some(page) => answer(HTML, page.into_string()),
+        None => (StatusCode::NOT_FOUND, "there is no such runbook\n").into_response(),
+    }
+}
+
+fn answer(kind: &'static str, body: impl IntoResponse) -> Response {
+    let headers = [
+        (header::CONTENT_TYPE, kind),
+        (header::CACHE_CONTROL, "no-store"),
+        (header::CONTENT_SECURITY_POLICY, POLICY),
+        (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
+    ];
+    (headers, body).into_response()
+}

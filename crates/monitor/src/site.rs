@@ -1,0 +1,29 @@
+//! The address of a web site, as people give it.
+
+use std::fmt;
+use std::str::FromStr;
+
+use reqwest::Url;
+
+/// The address of a web site, such as `https://report.example`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Site(pub(crate) Url);
+
+impl FromStr for Site {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let scheme = if text.contains("://") { "" } else { "https://" };
+        let address = Url::parse(&format!("{scheme}{text}")).ok();
+        let address = address.filter(|it| matches!(it.scheme(), "http" | "https"));
+        address
+            .map(Self)
+            .ok_or("give an address such as `https://report.example`")
+    }
+}
+
+impl fmt::Display for Site {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.0.as_str().trim_end_matches('/'))
+    }
+}

@@ -1,0 +1,67 @@
+//! The lines of the health page, for a terminal.
+
+use std::fmt;
+
+use caucus::with_commas;
+
+use crate::health::{Badge, Health, Row};
+
+impl fmt::Display for Health {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        writeln!(f, "{} {}", self.state.mark(), self.headline)?;
+        for problem in &self.problems {
+            writeln!(f, "  {}", problem.says)?;
+            writeln!(f, "    What to do: ops/runbooks/{}.md", problem.runbook)?;
+        }
+        let rehearsal = if self.is_rehearsal {
+            " (rehearsal)"
+        } else {
+            ""
+        };
+        writeln!(f, "\n{}{rehearsal} · {}", self.title, self.time)?;
+        for node in &self.nodes {
+            line(f, &node.name, node.badge, &node.lines.join(" · "))?;
+        }
+        let now = self.hour.minutes.last();
+        let progress = self.progress.map(|it| {
+            format!(
+                "{} of {}",
+                with_commas(&it.reported),
+                with_commas(&it.precincts)
+            )
+        });
+        let figure = |figure: Option<u64>| figure.map(|it| with_commas(&it));
+        writeln!(f)?;
+        for (name, figure) in [
+            (PROGRESS, progress),
+            (RECEIPTS, figure(now.and_then(|it| it.receipts))),
+            (WAIT, figure(now.and_then(|it| it.longest_wait_ms))),
+        ] {
+            writeln!(f, "{name}: {}", figure.as_deref().unwrap_or(UNKNOWN))?;
+        }
+        section(f, AROUND, &self.around)?;
+        section(f, HEADQUARTERS, &self.headquarters)
+    }
+}
+
+pub(crate) const PROGRESS: &str = "Precincts that have reported";
+pub(crate) const RECEIPTS: &str = "Receipts a minute";
+pub(crate) const WAIT: &str = "Longest wait for a receipt, in ms";
+pub(crate) const AROUND: &str = "Around the nodes";
+pub(crate) const HEADQUARTERS: &str = "Waiting at headquarters";
+pub(crate) const UNKNOWN: &str = "–";
+
+fn section(f: &mut fmt::Formatter<'_>, title: &str, rows: &[Row]) -> fmt::Result {
+    writeln!(f, "\n{title}")?;
+    rows.iter()
+        .try_for_each(|row| line(f, &row.name, row.badge, &row.says))
+}
+
+fn line(f: &mut fmt::Formatter<'_>, name: &str, badge: Badge, says: &str) -> fmt::Result {
+    writeln!(
+        f,
+        "  {name:<21} {} {:<16} {says}",
+        badge.state.mark(),
+        badge.label
+    )
+}

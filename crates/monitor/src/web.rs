@@ -1,0 +1,166 @@
+//! Loads the chairs' page from every machine behind an address, and reads the age of the readers' results.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
+
+use admin::members::phones::machines_behind;
+use client_core::cause;
+use client_core::clock::{Clock as _, SystemClock};
+use futures::future::join_all;
+use reqwest::{Certificate, Client, Response};
+use tokio::time::timeout;
+
+use crate::look::{AddressLook, MachineLook};
+use crate::site::Site;
+use crate::words;
+
+/// How long a machine may take to send a page.
+const PATIENCE: Duration = Duration::from_secs(4);
+
+/// The limit of the alert `TallyResultsStale`. Pages warn their readers after 30 seconds.
+pub(crate) const STALE_SECONDS: u64 = 60;
+
+/// Checks that readers get current results at this address. The error says what they get instead.
+pub async fn check_results(site: &Site, authority: &[u8]) -> Result<(), String> {
+    match Web::new(authority).results_age(site).await {
+        Ok(age) if age > STALE_SECONDS => Err(format!("the results are {} old", words::span(age))),
+        other => other.map(drop),
+    }
+}
+
+/// A browser without a cache, which opens a new connection each time.
+#[derive(Debug)]
+pub(crate) struct Web {
+    /// Trusted beside this machine's authorities.
+    authorities: Vec<Certificate>,
+    /// By the name and the machine that they call. Making one reads all authorities from the disk.
+    clients: Mutex<BTreeMap<(String, Option<SocketAddr>), Client>>,
+    /// The node that last answered on each machine.
+    nodes: Mutex<BTreeMap<SocketAddr, String>>,
+}
+
+impl Web {
+    pub(crate) fn new(authority: &[u8]) -> Self {
+        Self {
+            authorities: Certificate::from_pem_bundle(authority).unwrap_or_default(),
+            clients: Mutex::default(),
+            nodes: Mutex::default(),
+        }
+    }
+
+    /// From now on it refuses the nodes' private certificates, as phones do.
+    pub(crate) fn trust_only_as_phones(&mut self) {
+        if !std::mem::take(&mut self.authorities).is_empty() {
+            self.clients = Mutex::default();
+        }
+    }
+
+    pub(crate) async fn try_address(&self, site: &Site) -> AddressLook {
+        let machines = match resolve(site).await {
+            Ok(found) => Ok(join_all(found.into_iter().map(|it| self.try_machine(site, it))).await),
+            Err(cause) => Err(cause),
+        };
+        AddressLook {
+            site: site.clone(),
+            machines,
+        }
+    }
+
+    async fn try_machine(&self, site: &Site, address: SocketAddr) -> MachineLook {
+        let page = within(self.load_page(site, address));
+        let (loaded, node) = futures::join!(page, within(self.node_at(site, address)));
+        let mut nodes = self.nodes.lock().unwrap_or_else(PoisonError::into_inner);
+        nodes.extend(node.map(|node| (address, node)));
+        MachineLook {
+            address,
+            node: nodes.get(&address).cloned(),
+            fault: loaded.err(),
+        }
+    }
+
+    async fn load_page(&self, site: &Site, machine: SocketAddr) -> Result<(), String> {
+        let html = self.text(site, machine, "/report").await?;
+        let script = between(&html, "<script type=\"module\" src=\"", '"');
+        let script = script.ok_or("it serves another page than the chairs'")?;
+        self.text(site, machine, script).await.map(drop)
+    }
+
+    /// A web server with exported pages has no status.
+    async fn node_at(&self, site: &Site, machine: SocketAddr) -> Result<String, String> {
+        let status = self.text(site, machine, "/v1/status").await?;
+        let node = between(&status, "\"node\":\"", '"').ok_or("no node")?;
+        Ok(node.to_owned())
+    }
+
+    /// A cache keeps the header with the time at which a leader last confirmed the results.
+    pub(crate) async fn results_age(&self, site: &Site) -> Result<u64, String> {
+        let answer = within(self.get(site, None, "/v1/page/totals")).await?;
+        let as_of = answer.headers().get("tally-as-of");
+        let as_of = as_of.and_then(|it| it.to_str().ok()?.parse().ok());
+        let as_of = as_of.ok_or("the answer lacks the header `tally-as-of`")?;
+        Ok(SystemClock::start().unix().get().saturating_sub(as_of))
+    }
+
+    async fn text(&self, site: &Site, machine: SocketAddr, path: &str) -> Result<String, String> {
+        let answer = self.get(site, Some(machine), path).await?;
+        answer.text().await.map_err(cause_of)
+    }
+
+    async fn get(
+        &self,
+        site: &Site,
+        machine: Option<SocketAddr>,
+        path: &str,
+    ) -> Result<Response, String> {
+        let request = self.client(site, machine)?.get(format!("{site}{path}"));
+        let answer = request.send().await.map_err(cause_of)?;
+        if answer.status().is_success() {
+            return Ok(answer);
+        }
+        Err(format!("it answers {}", answer.status()))
+    }
+
+    fn client(&self, site: &Site, machine: Option<SocketAddr>) -> Result<Client, String> {
+        let host = site.0.host_str().unwrap_or_default();
+        let mut clients = self.clients.lock().unwrap_or_else(PoisonError::into_inner);
+        let key = (host.to_owned(), machine);
+        if let Some(client) = clients.get(&key) {
+            return Ok(client.clone());
+        }
+        let mut builder = Client::builder().no_proxy().pool_max_idle_per_host(0);
+        if let Some(machine) = machine {
+            builder = builder.resolve(host, machine);
+        }
+        let builder = match site.0.scheme() {
+            "http" => builder.tls_certs_only([]),
+            _ => builder.tls_certs_merge(self.authorities.clone()),
+        };
+        let client = builder.build().map_err(cause_of)?;
+        Ok(clients.entry(key).or_insert(client).clone())
+    }
+}
+
+async fn resolve(site: &Site) -> Result<Vec<SocketAddr>, String> {
+    let host = site.0.host_str().unwrap_or_default();
+    let port = site.0.port_or_known_default().unwrap_or_default();
+    let machines = machines_behind(&format!("{host}:{port}")).await;
+    if machines.is_empty() {
+        return Err(format!("the DNS gives no machine for {host}"));
+    }
+    Ok(machines)
+}
+
+async fn within<T>(work: impl Future<Output = Result<T, String>>) -> Result<T, String> {
+    let late = || Err("it does not answer in time".to_owned());
+    timeout(PATIENCE, work).await.unwrap_or_else(|_| late())
+}
+
+fn cause_of(error: reqwest::Error) -> String {
+    words::plain_cause(&cause::of(&error.without_url()))
+}
+
+fn between<'t>(text: &'t str, start: &str, end: char) -> Option<&'t str> {
+    Some(text.split_once(start)?.1.split_once(end)?.0)
+}

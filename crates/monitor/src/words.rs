@@ -1,0 +1,52 @@
+//! Numbers, times and causes in words.
+
+use caucus::with_commas;
+use client_core::clock::timestamp;
+use jiff::tz::TimeZone;
+use note::UnixSeconds;
+
+/// `1 call`, `1,012 calls`.
+pub(crate) fn counted(number: u64, noun: &str) -> String {
+    let ending = if number == 1 { "" } else { "s" };
+    format!("{} {noun}{ending}", with_commas(&number))
+}
+
+/// A duration in its largest unit of which it has at least two.
+pub(crate) fn span(seconds: u64) -> String {
+    let mut units = [(86_400, "day"), (3_600, "hour"), (60, "minute")].into_iter();
+    let found = units.find(|(length, _)| seconds / length >= 2);
+    let (length, unit) = found.unwrap_or((1, "second"));
+    counted(seconds / length, unit)
+}
+
+/// A time of day in the format of `strftime`.
+pub(crate) fn time(unix_seconds: u64, zone: &TimeZone, format: &str) -> String {
+    let zoned = timestamp(UnixSeconds::new(unix_seconds)).to_zoned(zone.clone());
+    zoned.strftime(format).to_string()
+}
+
+/// Adds a capital letter and a full stop. An id such as `n1` keeps its case.
+pub(crate) fn sentence(text: &str) -> String {
+    let (first, _) = text.split_once(' ').unwrap_or_default();
+    let mut letters = text.trim_end_matches(['.', '\n']).chars();
+    if !first.chars().all(char::is_alphabetic) {
+        return format!("{}.", letters.as_str());
+    }
+    let capital = letters.next().into_iter().flat_map(char::to_uppercase);
+    capital.chain(letters).chain(['.']).collect()
+}
+
+/// Rewords the usual errors of a connection.
+pub(crate) fn plain_cause(error: &str) -> String {
+    const KNOWN: [(&str, &str); 6] = [
+        ("refused", "no program listens at its port"),
+        ("unknownissuer", "phones do not trust its certificate"),
+        ("expired", "its certificate has expired"),
+        ("not valid for name", "its certificate lacks this name"),
+        ("no route", "the machine is off or cut off"),
+        ("unreachable", "the machine is off or cut off"),
+    ];
+    let lower = error.to_lowercase();
+    let known = KNOWN.iter().find(|(part, _)| lower.contains(part));
+    known.map_or(error, |(_, plain)| plain).to_owned()
+}
