@@ -52,11 +52,24 @@ pub struct Card {
     pub facts: Vec<(String, String)>,
     /// The content of the code to scan. If it is missing, no code is drawn.
     pub scan: Option<String>,
+    /// A code for the same secret at another address.
+    pub second: Option<SecondCode>,
     /// The text to type, in groups. Several groups are numbered. A single one is not, because people would type the
     /// number too.
     pub groups: Vec<String>,
     /// Instructions, with a paragraph for each language.
     pub advice: Vec<String>,
+}
+
+/// The smaller code at the foot of a card. It is far from the first, so that a camera sees one at a time.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct SecondCode {
+    /// Its content.
+    pub scan: String,
+    /// When to use it, with a sentence for each language.
+    pub advice: Vec<String>,
+    /// The address to type instead.
+    pub address: String,
 }
 
 /// A rule that people must see before anything else on a sheet. The two kinds look different from afar.
@@ -89,7 +102,9 @@ impl Sheet for Card {
         let facts = self.facts.iter().flat_map(|(name, value)| [name, value]);
         let texts = [&self.banner, &self.title].into_iter().chain(facts);
         let notice = self.notice.iter().flat_map(|notice| &notice.lines);
+        let second = self.second.iter();
         texts
+            .chain(second.flat_map(|it| it.advice.iter().chain([&it.address])))
             .chain(notice)
             .chain(&self.groups)
             .chain(&self.advice)
@@ -246,6 +261,7 @@ mod tests {
             }),
             facts: vec![("unit".to_owned(), "Adair 1 (P-0001)".to_owned())],
             scan: Some(scan.to_owned()),
+            second: None,
             groups: (0..13).map(|number| format!("AB{number:02}X")).collect(),
             advice: vec![
                 "Keep this card closed.".to_owned(),

@@ -12,6 +12,9 @@ pub(crate) const MARGIN: f32 = 50.0;
 /// The side of a code: 60 mm. A phone can read it at arm's length.
 pub(crate) const CODE: f32 = 170.0;
 
+/// The side of a second code: 39 mm, with squares of more than half a millimetre.
+const SECOND_CODE: f32 = 110.0;
+
 /// The type size of the banner, if the paper is wide enough for it.
 const BANNER: f32 = 44.0;
 
@@ -59,7 +62,7 @@ pub(crate) fn draw(card: &Card, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u
     let top = sheet.y;
     let mut left = MARGIN;
     if let Some(scan) = &card.scan {
-        sheet.code(scan)?;
+        sheet.code(scan, CODE)?;
         left += CODE + GAP;
     }
     let columns = card.groups.chunks(COLUMN);
@@ -81,12 +84,39 @@ pub(crate) fn draw(card: &Card, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u
         left += NUMBER + longest(column) * size * GROUP_CHARACTER + GAP;
         lowest = lowest.min(sheet.y);
     }
-    sheet.y = lowest - 20.0;
-    for paragraph in &card.advice {
-        sheet.paragraph(Type::Plain, 12.5, paragraph);
-        sheet.y -= 10.0;
-    }
+    sheet.y = lowest;
+    draw_foot(&mut sheet, card)?;
     Ok(sheet.finish())
+}
+
+/// Draws the instructions and the second code. They need a smaller type to share the page.
+fn draw_foot(sheet: &mut Page<'_>, card: &Card) -> Result<(), TooLarge> {
+    let (size, gap) = if card.second.is_some() {
+        (10.5, 4.0)
+    } else {
+        (12.5, 10.0)
+    };
+    sheet.y -= 2.0 * gap;
+    for paragraph in &card.advice {
+        sheet.paragraph(Type::Plain, size, paragraph);
+        sheet.y -= gap;
+    }
+    let Some(second) = &card.second else {
+        return Ok(());
+    };
+    sheet.y -= gap;
+    sheet.rule(MARGIN, sheet.width);
+    sheet.y -= 10.0;
+    let (top, indent) = (sheet.y, SECOND_CODE + 16.0);
+    sheet.code(&second.scan, SECOND_CODE)?;
+    sheet.y = top;
+    for sentence in &second.advice {
+        sheet.indented(Type::Bold, 12.0, indent, sentence);
+        sheet.y -= gap;
+    }
+    let size = 13.0_f32.min((sheet.width - indent) / type_width(sheet.fonts, &second.address));
+    sheet.line(Type::Plain, size, MARGIN + indent, &second.address);
+    Ok(())
 }
 
 /// The characters of the longest group in a column.
@@ -189,16 +219,16 @@ impl<'f> Page<'f> {
     }
 
     /// Draws a code as filled squares, with its upper left corner at the margin.
-    pub(crate) fn code(&mut self, text: &str) -> Result<(), TooLarge> {
+    pub(crate) fn code(&mut self, text: &str, width: f32) -> Result<(), TooLarge> {
         let (dark, side) = qr::dark(text)?;
-        let square = CODE / f32::from(side);
+        let square = width / f32::from(side);
         for (column, row) in dark {
             let x = MARGIN + f32::from(column) * square;
             let y = self.y - (f32::from(row) + 1.0) * square;
             self.content.rect(x, y, square, square);
         }
         self.content.fill_nonzero();
-        self.y -= CODE;
+        self.y -= width;
         Ok(())
     }
 }

@@ -22,7 +22,9 @@ use client_core::shell;
 use testkit::{Night, Scale};
 
 use crate::cluster::{Cluster, LogKeys, Spec, beside_this_program};
+use crate::process::NodeProcess;
 use crate::watching::Watching;
+use crate::{ports, program};
 
 pub use options::{DemoOptions, Kind};
 pub use summary::Summary;
@@ -136,6 +138,27 @@ impl Place {
     }
 }
 
+/// Starts the health page. The demo's roster has no unit for a canary, so `tally top` serves it.
+fn serve_health(
+    cluster: &Cluster,
+    pages: &[SocketAddr],
+) -> anyhow::Result<(SocketAddr, NodeProcess)> {
+    let address = ports::free(1)?.pop().context("no port is free")?;
+    let mut top = program::for_election_of(cluster)?;
+    top.args(["top", "--every=2", &format!("--listen={address}")]);
+    for (flag, page) in [
+        ("pages", pages.first()),
+        ("second-pages", pages.last()),
+        ("readers", pages.first()),
+    ] {
+        top.args(page.map(|page| format!("--{flag}=http://{page}")));
+    }
+    Ok((
+        address,
+        NodeProcess::spawn(top.into(), Path::new("/dev/null"))?,
+    ))
+}
+
 /// Leaves the cluster running, and adds to the summary how to use and stop it.
 fn keep(
     cluster: Cluster,
@@ -166,7 +189,9 @@ fn keep(
     let chair = cluster.made.units.values().next();
     let chair = chair.context("there are no units")?;
     let chair = chair::page_of(&node, &chair.a, cluster.made.fingerprint);
+    let (health, top) = serve_health(&cluster, pages)?;
     let mut processes = cluster.leave_running()?;
+    processes.push(top.leave_running()?);
     let mut watched = None;
     if let Some(watching) = watching {
         watched = Some(watching.page());
@@ -178,6 +203,7 @@ fn keep(
         board: format!("{node}/"),
         chair,
         verifier: format!("{node}/check"),
+        health: format!("http://{health}/"),
         headquarters: None,
         alerts: watched,
         pages: pages.iter().map(|page| format!("http://{page}")).collect(),

@@ -114,7 +114,7 @@ pub(super) struct KeptCluster {
     pub operations: Vec<String>,
     pub commands: Vec<String>,
     pub stop: String,
-    /// The process of each node.
+    /// The process of each node, then those that watch them.
     pub processes: Vec<u32>,
     /// Addresses for a browser on this machine: the pages of all nodes, then the first node's results page, a chair's
     /// page with her card, and the verifier.
@@ -122,6 +122,7 @@ pub(super) struct KeptCluster {
     pub board: String,
     pub chair: String,
     pub verifier: String,
+    pub health: String,
     /// Headquarters' desks, with valid cards.
     pub headquarters: Option<SignInLinks>,
     /// The address where Prometheus shows its alerts.
@@ -398,6 +399,7 @@ impl Summary {
         writeln!(f, "  the results page          {}", kept.board)?;
         writeln!(f, "  a chair's page, her card  {}", kept.chair)?;
         writeln!(f, "  check any receipt         {}", kept.verifier)?;
+        writeln!(f, "  the health page           {}", kept.health)?;
         if let Some(desks) = &kept.headquarters {
             writeln!(
                 f,

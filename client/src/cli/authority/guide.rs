@@ -11,7 +11,7 @@ use client_core::chair;
 use jiff::Zoned;
 use pdf::{Guide as Sheet, Section, banner};
 
-use crate::cli::headquarters::key::web_address;
+use crate::cli::shared::card_addresses::{SecondPages, web_address};
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{Exit, Facts, OrFail, Outcome, Output, Trust, files, time, trust};
 
@@ -32,6 +32,8 @@ pub(crate) struct Guide {
     /// The address of the pages, such as `https://report.example`.
     #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL", value_parser = web_address)]
     pages: String,
+    #[command(flatten)]
+    second: SecondPages,
     /// The PDF to write; it must not exist.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
@@ -73,7 +75,8 @@ impl Guide {
     pub(super) fn run(self, output: Output) -> Outcome {
         let election = trust::open_folder(&self.trust)?.election;
         let rules = election.latest().rules();
-        let pages = self.pages.trim_end_matches('/');
+        let addresses = self.second.beside(&self.pages, &election)?;
+        let pages = addresses.first.as_str();
         let places = Places {
             election: rules.title().to_owned(),
             results: pages.to_owned(),
@@ -89,6 +92,7 @@ impl Guide {
             Reader::Chairs => chairs::sheets(&places),
             Reader::Volunteers => volunteers::sheets(&places),
         };
+        let sheets = with_second(sheets, addresses.second.as_deref(), self.reader);
         let sheets = sheets.map(|sheet| Sheet {
             banner: banner(&election),
             ..sheet
@@ -103,6 +107,30 @@ impl Guide {
             .with("file", &self.out);
         output.facts("tally.guide/v1", "", &facts)
     }
+}
+
+/// Adds the second address below the first.
+fn with_second(mut sheets: [Sheet; 2], second: Option<&str>, reader: Reader) -> [Sheet; 2] {
+    let Some(second) = second else {
+        return sheets;
+    };
+    let page = match reader {
+        Reader::Chairs => chair::address_of(second),
+        Reader::Volunteers => format!("{second}/desk"),
+    };
+    let names = [
+        "If it has not opened after 10 seconds",
+        "Si no se abre en 10 segundos",
+    ];
+    for (sheet, name) in sheets.iter_mut().zip(names) {
+        let first = sheet
+            .facts
+            .iter()
+            .position(|(_, value)| value.contains("://"));
+        let place = first.map_or(0, |first| first + 1);
+        sheet.facts.insert(place, (name.to_owned(), page.clone()));
+    }
+    sheets
 }
 
 /// Adds the embargo to the English and the Spanish sheet, with this advice.

@@ -11,6 +11,7 @@ use super::folder::Folder;
 use super::step::Step;
 use crate::cli::on_network;
 use crate::cli::operator::status;
+use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::{Exit, Network, OrFail, Outcome, Output};
 
 /// How long nodes that have just started may take to become healthy.
@@ -79,7 +80,7 @@ impl Cluster {
     }
 
     /// Writes `tally.env`, with which a shell uses this cluster from any folder.
-    pub(super) fn write_environment(&self, pages: &str) -> Outcome<()> {
+    pub(super) fn write_environment(&self, pages: &CardAddresses) -> Outcome<()> {
         let absolute = |path: &Path| {
             std::path::absolute(path)
                 .map(shell::path)
@@ -91,9 +92,14 @@ impl Cluster {
             ("BUNDLE", absolute(&self.folder.path("bundle"))?),
             ("FINGERPRINT", shell::word(&self.fingerprint.to_string())),
             ("OUTBOX", absolute(&self.folder.path("outbox"))?),
-            ("PAGES", shell::word(pages)),
+            ("PAGES", shell::word(&pages.first)),
         ];
         let lines = variables.map(|(name, value)| format!("export TALLY_{name}={value}\n"));
-        self.folder.write("tally.env", lines.concat())
+        // The shell may still have the second address of another election.
+        let second = pages.second.as_ref().map_or_else(
+            || "unset TALLY_SECOND_PAGES\n".to_owned(),
+            |second| format!("export TALLY_SECOND_PAGES={}\n", shell::word(second)),
+        );
+        self.folder.write("tally.env", lines.concat() + &second)
     }
 }

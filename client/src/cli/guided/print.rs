@@ -6,6 +6,7 @@ use std::path::Path;
 use super::cluster::Cluster;
 use super::folder::Folder;
 use super::step::Step;
+use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{OrFail, Outcome, Output, files};
 
@@ -18,7 +19,7 @@ pub(super) fn cards_and_guides(
     output: Output,
     folder: &Folder,
     keys: &str,
-    pages: &str,
+    pages: &CardAddresses,
     paper: PaperSize,
 ) -> Outcome<()> {
     output.say("drawing the cards and guides");
@@ -36,7 +37,7 @@ pub(super) fn cards_and_guides(
     ] {
         folder.remove(file)?;
         step.option("--bundle", folder.path("bundle"))
-            .option("--pages", pages)
+            .pages(pages)
             .option("--paper", paper_name(paper))
             .option("--out", folder.path(file))
             .run(output)?;

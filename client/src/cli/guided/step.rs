@@ -4,6 +4,7 @@ use std::ffi::{OsStr, OsString};
 
 use clap::{Command, CommandFactory as _, FromArgMatches as _};
 
+use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output};
 use crate::cli::{Cli, dispatch};
 
@@ -47,6 +48,11 @@ impl Step {
         values
             .into_iter()
             .fold(self, |step, value| step.option(name, value))
+    }
+
+    pub(super) fn pages(self, addresses: &CardAddresses) -> Self {
+        self.option("--pages", &addresses.first)
+            .options("--second-pages", &addresses.second)
     }
 
     /// Runs it. The user sees only its questions and warnings.

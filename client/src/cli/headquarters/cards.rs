@@ -17,6 +17,7 @@ use self::numbers::NumberedPerson;
 use super::admit::{self, Enrolment, Sending};
 use super::{not_done, restore};
 use crate::cli::on_network;
+use crate::cli::shared::card_addresses::{CardAddresses, SecondPages};
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, OutboxFolder, Outcome, Output, Passphrases, Patience, Remote,
@@ -43,7 +44,7 @@ cards work again.
 
 Example:
   tally headquarters cards people.csv --key registrar-1.key --key registrar-2.key --out cards.pdf \\
-      --pages https://report.example")]
+      --pages https://report.example --second-pages https://report2.example")]
 pub(crate) struct StaffCards {
     /// The list of people.
     list: PathBuf,
@@ -71,6 +72,8 @@ pub(crate) struct StaffCards {
     /// The address of the pages, such as `https://report.example`. The code on a card then opens headquarters' page.
     #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL")]
     pages: Option<String>,
+    #[command(flatten)]
+    second: SecondPages,
     /// The paper size.
     #[arg(long, value_enum, default_value_t = PaperSize::Letter)]
     paper: PaperSize,
@@ -213,7 +216,11 @@ impl StaffCards {
             Card::new(*number, person.name.clone(), person.role, &mut SystemRandom)
         };
         let cards: Vec<Card> = numbered.iter().map(card).collect();
-        let pdf = draw(election, &cards, self.pages.as_deref(), self.paper)?;
+        let pages = self
+            .pages
+            .as_ref()
+            .map(|first| self.second.beside(first, election));
+        let pdf = draw(election, &cards, pages.transpose()?.as_ref(), self.paper)?;
         files::write_private(&self.out, &pdf)?;
         Ok(cards)
     }
@@ -327,7 +334,7 @@ pub(crate) fn first_cards(list: &Path) -> Outcome<Vec<Card>> {
 pub(crate) fn draw(
     election: &Election,
     cards: &[Card],
-    pages: Option<&str>,
+    pages: Option<&CardAddresses>,
     paper: PaperSize,
 ) -> Outcome<Vec<u8>> {
     let sheets: Vec<Sheet> = cards
@@ -342,7 +349,7 @@ pub(crate) fn sign_in_link(pages: &str, card: &Card) -> String {
     format!("{}/desk#card={}", pages.trim_end_matches('/'), card.code)
 }
 
-fn sheet(election: &Election, card: &Card, pages: Option<&str>) -> Sheet {
+fn sheet(election: &Election, card: &Card, pages: Option<&CardAddresses>) -> Sheet {
     let code = card.code.to_string();
     let advice = [
         "With this card you sign in at headquarters; no phone is needed. Open the page, scan the code or type it, and choose \
@@ -353,7 +360,7 @@ fn sheet(election: &Election, card: &Card, pages: Option<&str>) -> Sheet {
          pierde la tarjeta, avise de inmediato a un supervisor.",
     ];
     let scan = match pages {
-        Some(pages) => sign_in_link(pages, card),
+        Some(pages) => sign_in_link(&pages.first, card),
         None => code.clone(),
     };
     let mut facts = vec![
@@ -362,7 +369,7 @@ fn sheet(election: &Election, card: &Card, pages: Option<&str>) -> Sheet {
         ("election / elección".to_owned(), election.id().to_string()),
     ];
     if let Some(pages) = pages {
-        let page = format!("{}/desk", pages.trim_end_matches('/'));
+        let page = format!("{}/desk", pages.first);
         facts.push(("page / página".to_owned(), page));
     }
     Sheet {
@@ -371,6 +378,7 @@ fn sheet(election: &Election, card: &Card, pages: Option<&str>) -> Sheet {
         notice: None,
         facts,
         scan: Some(scan),
+        second: pages.and_then(|it| it.second_code("/desk", |pages| sign_in_link(pages, card))),
         groups: vec![code],
         advice: advice.map(str::to_owned).to_vec(),
     }

@@ -14,7 +14,7 @@ use client_core::random::{Random as _, SystemRandom};
 use keyfile::SecretKey;
 use note::{KeyName, SignerKey, VerifierKey};
 
-pub(crate) use self::cards::{key_id, web_address};
+pub(crate) use self::cards::key_id;
 use crate::cli::shared::{
     Exit, Facts, Failure, Outcome, Output, Passphrases, files, key_place, secrets,
 };

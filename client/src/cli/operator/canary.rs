@@ -13,14 +13,17 @@ use client_core::connection::Connections;
 use client_core::random::SystemRandom;
 use client_core::retry::Delivery;
 use client_core::{bundle, chair};
+use monitor::TestReports;
 use note::SignerKey;
 use receipt::{Election, Receipt};
 use serde::Serialize;
 
-use super::repeat::{Record, gauge, repeat};
+use super::repeat::{Record, SharedRecord, gauge, repeat};
+use super::watched::Watched;
 use crate::cli::chair::report;
 use crate::cli::shared::{
-    Exit, Failure, OrFail, Outcome, Output, Passphrases, Patience, Remote, current_report, trust,
+    Exit, Failure, OrFail, Outcome, Output, Passphrases, Patience, Remote, current_report,
+    listener, trust,
 };
 
 /// Report an empty sheet every minute, as a chair would, and verify its receipt.
@@ -31,9 +34,10 @@ county, which sends no delegates anywhere, and holds no caucus. Its sheet is all
 changes no sum. `docs/ceremony.md` has the two lines for the roster.
 
 The command continues after errors and ends with Ctrl-C. With --json each report is one line.
+With --metrics or --listen it also watches the nodes and the given addresses, for the health page.
 
 Examples:
-  tally canary --key chairs/canary.key --metrics 127.0.0.1:7310
+  tally canary --key chairs/canary.key --metrics 127.0.0.1:7310 --pages report.example
   tally canary --key chairs/canary.key --reports 1        # ends with 0 if there is a receipt")]
 pub(crate) struct Canary {
     /// The secret key of the canary unit's chair.
@@ -45,11 +49,13 @@ pub(crate) struct Canary {
     /// Stop after this many reports.
     #[arg(long, value_name = "NUMBER")]
     reports: Option<u64>,
-    /// Serve metrics for Prometheus at /metrics of this address.
+    /// Serve the health page at this address, and metrics for Prometheus at its /metrics.
     #[arg(long, value_name = "IP:PORT")]
     metrics: Option<SocketAddr>,
     #[command(flatten)]
     patience: Patience,
+    #[command(flatten)]
+    watched: Watched,
     #[command(flatten)]
     remote: Remote,
     #[command(flatten)]
@@ -87,8 +93,33 @@ impl Canary {
             })?;
             Ok(receipted.milliseconds)
         };
-        let times = (self.every, self.reports);
-        repeat(output, times, (self.metrics, exposed), report).await
+        let record = SharedRecord::default();
+        self.serve(output, &record).await?;
+        repeat(output, (self.every, self.reports), &record, report).await
+    }
+
+    /// Starts the health page and the metrics, if they have an address.
+    async fn serve(&self, output: Output, record: &SharedRecord) -> Outcome<()> {
+        if self.metrics.or(self.watched.listen).is_none() {
+            return Ok(());
+        }
+        let observer = self.watched.observer(output, &self.remote.network).await?;
+        if let Some(address) = self.metrics {
+            let newest = observer.newest();
+            let page = newest.routes();
+            let metrics = record.metrics(move |record| exposed(record) + &newest.metrics());
+            listener::serve(address, page.merge(metrics)).await?;
+        }
+        let (record, every_seconds) = (record.clone(), self.every);
+        tokio::spawn(observer.watch(move || {
+            let record = record.lock();
+            Some(TestReports {
+                every_seconds,
+                last_receipt: record.last.map(|(time, _)| time.get()),
+                failed: record.failed_since,
+            })
+        }));
+        Ok(())
     }
 
     /// Sends one report. The election is opened by the first report that reaches a node.

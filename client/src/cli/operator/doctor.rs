@@ -18,12 +18,13 @@ use clap::Args;
 use client_core::bundle;
 use client_core::clock::{Clock as _, SystemClock, timestamp};
 use client_core::connection::{BadAddress, Connections, NodeAddress};
+use monitor::Site;
 use note::UnixSeconds;
 use serde_json::{Value, json};
 
 use super::status::{ended, restartable_in_words};
 use crate::cli::shared::args::Network;
-use crate::cli::shared::{Outcome, Output, effect, warnings, without_nulls};
+use crate::cli::shared::{Outcome, Output, effect, files, warnings, without_nulls};
 
 /// Check the cluster, explain how to fix problems, and say which node may be restarted now.
 #[derive(Debug, Args)]
@@ -33,13 +34,21 @@ responds. With --readiness: 0 if every item is proven; 5 if one is missing; 11 i
 but one is not checked.
 
 Examples:
-  tally doctor --page report.example
+  tally doctor --page report.example --page report2.example --readers results.example
   tally doctor --readiness --page report.example --prometheus 127.0.0.1:9090 --key ADMIN.key
   tally doctor --json | jq '.checks[] | select(.verdict != \"passed\")'")]
 pub(crate) struct Doctor {
     /// An address that phones open, including that of a proxy. Repeat it for each [default: the nodes' names].
     #[arg(long = "page", value_name = "HOST", value_parser = page)]
     pages: Vec<NodeAddress>,
+    /// The address at which the public reads the results. They must be current there.
+    #[arg(
+        long,
+        env = "TALLY_READERS",
+        hide_env_values = true,
+        value_name = "URL"
+    )]
+    readers: Option<Site>,
     #[command(flatten)]
     checklist: readiness::ReadinessFlags,
     #[command(flatten)]
@@ -53,12 +62,21 @@ pub(crate) struct Checkup {
 
 impl Doctor {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        if self.checklist.readiness {
-            return Box::pin(self.checklist.run(output, &self.network, &self.pages)).await;
-        }
         let connections = self.network.connect()?;
         let view = View::of(&connections).await;
-        let checkup = Checkup::of(&connections, &view, &self.pages).await;
+        let mut checkup = Checkup::of(&connections, &view, &self.pages).await;
+        if let Some(site) = &self.readers {
+            let authority = files::read(self.network.authority()?)?;
+            checkup.checks.push(readers(site, &authority).await);
+        }
+        if self.checklist.readiness {
+            let found = (&view, checkup.checks.as_slice());
+            return Box::pin(
+                self.checklist
+                    .run(output, &self.network, &self.pages, found),
+            )
+            .await;
+        }
         output.result("tally.doctor/v1", &checkup.json(), || checkup.words())?;
         Ok(ended(checkup.is_healthy(), &view))
     }
@@ -122,6 +140,28 @@ impl Checkup {
     }
 }
 
+/// Whether readers get current results.
+async fn readers(site: &Site, authority: &[u8]) -> Check {
+    let (verdict, says, mend) = match monitor::check_results(site, authority).await {
+        Ok(()) => (
+            Verdict::Passed,
+            format!("{site} gives readers current results"),
+            None,
+        ),
+        Err(cause) => (
+            Verdict::Failed,
+            format!("{site} gives readers no current results: {cause}"),
+            Some("ops/runbooks/TallyResultsStale.md has the usual causes"),
+        ),
+    };
+    Check {
+        check: "readers",
+        verdict,
+        says,
+        mend,
+    }
+}
+
 /// A warning if reports came before the election opened.
 async fn early_reports(connections: &Connections) -> Option<Check> {
     const MOST_NAMED: usize = 10;
@@ -152,7 +192,7 @@ fn remedy(check: &Check) -> Option<String> {
 }
 
 /// Replaces the paths of documents by those where the package has installed them, if this program is from the package.
-fn name_documents(text: &str, program: &Path) -> String {
+pub(super) fn name_documents(text: &str, program: &Path) -> String {
     let share = program.parent().and_then(Path::parent);
     let share = share.map(|prefix| prefix.join("share"));
     let installed = share.filter(|share| share.join("tally/runbooks").is_dir());

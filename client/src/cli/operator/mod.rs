@@ -15,3 +15,4 @@ pub(crate) mod recover;
 pub(crate) mod repeat;
 pub(crate) mod status;
 pub(crate) mod top;
+mod watched;

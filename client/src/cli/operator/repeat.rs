@@ -1,7 +1,6 @@
 //! Runs a command repeatedly, and serves its metrics to Prometheus.
 
 use std::fmt::Display;
-use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -10,9 +9,8 @@ use axum::http::header;
 use axum::routing::get;
 use client_core::clock::{Clock as _, SystemClock};
 use note::UnixSeconds;
-use tokio::net::TcpListener;
 
-use crate::cli::shared::{Exit, OrFail, Outcome, Output};
+use crate::cli::shared::{Exit, Outcome, Output};
 
 /// The content type of Prometheus' text format.
 const KIND: &str = "text/plain; version=0.0.4; charset=utf-8";
@@ -42,24 +40,42 @@ impl Record {
     }
 }
 
+/// A record that a listener reads while the command writes it.
+#[derive(Debug, Clone, Default)]
+pub(super) struct SharedRecord(Arc<Mutex<Record>>);
+
+impl SharedRecord {
+    pub(super) fn lock(&self) -> MutexGuard<'_, Record> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The route `GET /metrics`, whose text `exposed` writes.
+    pub(super) fn metrics(
+        &self,
+        exposed: impl Fn(&Record) -> String + Clone + Send + Sync + 'static,
+    ) -> Router {
+        let record = self.clone();
+        let metrics = async move || ([(header::CONTENT_TYPE, KIND)], exposed(&record.lock()));
+        Router::new().route("/metrics", get(metrics))
+    }
+}
+
 /// Calls `work` every `every` seconds, even after failures, until it was called `most` times or Ctrl-C is pressed.
-/// `work` returns the measure of a success. If there is an `address`, it serves the results at `GET /metrics`.
+/// `work` returns the measure of a success.
 pub(super) async fn repeat(
     output: Output,
     (every, most): (u64, Option<u64>),
-    (address, exposed): (Option<SocketAddr>, fn(&Record) -> String),
+    record: &SharedRecord,
     mut work: impl AsyncFnMut() -> Outcome<u64>,
 ) -> Outcome {
-    let record = Arc::new(Mutex::new(Record::default()));
-    if let Some(address) = address {
-        serve(address, Arc::clone(&record), exposed).await?;
-    }
     let clock = SystemClock::start();
     let repeated = async {
         let mut times = 0_u64;
         loop {
             let done = work().await;
-            lock(&record).note(done.as_ref().ok().copied(), clock.unix());
+            record
+                .lock()
+                .note(done.as_ref().ok().copied(), clock.unix());
             let exit = match done {
                 Ok(_) => Exit::Done,
                 // Errors in the command line do not go away by themselves.
@@ -80,24 +96,6 @@ pub(super) async fn repeat(
         ended = repeated => ended,
         _ = tokio::signal::ctrl_c() => Ok(Exit::Done),
     }
-}
-
-async fn serve(
-    address: SocketAddr,
-    record: Arc<Mutex<Record>>,
-    exposed: fn(&Record) -> String,
-) -> Outcome<()> {
-    let listener = TcpListener::bind(address)
-        .await
-        .or_fail(Exit::Usage, format!("cannot listen at {address}"))?;
-    let metrics = async move || ([(header::CONTENT_TYPE, KIND)], exposed(&lock(&record)));
-    let router = Router::new().route("/metrics", get(metrics));
-    tokio::spawn(async move { axum::serve(listener, router).await });
-    Ok(())
-}
-
-fn lock(record: &Mutex<Record>) -> MutexGuard<'_, Record> {
-    record.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// A gauge without labels, in Prometheus' text format.

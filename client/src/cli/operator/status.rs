@@ -25,7 +25,7 @@ pub(crate) struct ShowStatus {
 
 /// The status of every node, and the problems.
 pub(super) struct Cluster {
-    pub(super) view: View,
+    view: View,
     problems: Vec<String>,
     /// The nodes that may be stopped now, one at a time.
     restartable: Vec<String>,
@@ -65,7 +65,7 @@ impl Cluster {
         })
     }
 
-    pub(super) fn words(&self) -> String {
+    fn words(&self) -> String {
         let header = [
             "node",
             "address",

@@ -4,7 +4,7 @@ mod layout;
 
 use self::layout::{Layout, Mark};
 use crate::fonts::{Fonts, Type};
-use crate::page::{MARGIN, Page};
+use crate::page::{CODE, MARGIN, Page};
 use crate::qr::TooLarge;
 use crate::{Error, Paper, Sheet};
 
@@ -95,7 +95,7 @@ impl Sheet for NumberedPage<'_> {
             match mark {
                 Mark::Text(style, x, text) => page.beside(style.kind, style.size, *x, text),
                 Mark::Rule { x, width } => page.rule(*x, *width),
-                Mark::Code(text) => page.code(text)?,
+                Mark::Code(text) => page.code(text, CODE)?,
             }
         }
         page.y = MARGIN - 18.0;

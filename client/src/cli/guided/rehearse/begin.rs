@@ -4,11 +4,12 @@ use super::rehearsal::{Rehearsal, START};
 use super::{reset, staff};
 use crate::cli::guided::print;
 use crate::cli::headquarters::cards;
+use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::{Outcome, Output};
 
 impl Rehearsal {
     /// Does what is left once the nodes were started. Returns the cluster's problems.
-    pub(super) fn begin(&self, output: Output, pages: &str) -> Outcome<Vec<String>> {
+    pub(super) fn begin(&self, output: Output, pages: &CardAddresses) -> Outcome<Vec<String>> {
         let cluster = self.cluster();
         cluster.write_environment(pages)?;
         output.say("waiting for the nodes");
@@ -36,13 +37,13 @@ impl Rehearsal {
         Ok(problems)
     }
 
-    fn print(&self, output: Output, pages: &str) -> Outcome<()> {
+    fn print(&self, output: Output, pages: &CardAddresses) -> Outcome<()> {
         let (folder, paper) = (&self.folder, self.saved.paper);
         if !folder.has(print::CHAIRS_CARDS) || !folder.has(print::HEADQUARTERS_CARDS) {
             folder.undo("print")?;
         }
         // Each amendment adds a file to the bundle.
-        let inputs = format!("{pages} {paper:?} {:?}", folder.list("bundle"));
+        let inputs = format!("{pages:?} {paper:?} {:?}", folder.list("bundle"));
         folder.once("print", &inputs, || {
             print::cards_and_guides(output, folder, "chairs", pages, paper)?;
             let pdf = cards::draw(&self.election, &staff::cards(self)?, Some(pages), paper)?;

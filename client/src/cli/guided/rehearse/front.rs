@@ -1,5 +1,6 @@
-//! The one address of a rehearsal's pages. It forwards each connection unchanged to a node that runs, so the nodes
-//! listen only on loopback, and a card's address outlives any one of them.
+//! The two addresses of a rehearsal's pages. Each forwards a connection unchanged to a node that runs, so the nodes
+//! listen only on loopback. The first address begins with the first node and the second with the last, so that a frozen
+//! node blocks only one of them.
 
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, UdpSocket};
@@ -10,6 +11,7 @@ use futures::stream::{select_all, unfold};
 use tokio::net::{TcpListener, TcpSocket, TcpStream};
 
 use super::ports::{Ports, pages_of};
+use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome};
 
 /// Further connections wait. Each takes two of the 1,024 file descriptors that a process usually has.
@@ -41,9 +43,10 @@ pub(super) fn lan_address() -> Outcome<Ipv4Addr> {
 /// The listeners for browsers.
 #[derive(Debug)]
 pub(super) struct Front {
-    listeners: Vec<TcpListener>,
+    /// Each with the nodes that it tries, in order.
+    listeners: Vec<(TcpListener, Vec<SocketAddr>)>,
     ports: Ports,
-    lan: Option<SocketAddr>,
+    lan: Option<Ipv4Addr>,
 }
 
 impl Front {
@@ -53,10 +56,15 @@ impl Front {
                 .await
                 .or_fail(Exit::Usage, format!("cannot listen on {address}"))
         };
-        let mut listeners = vec![listen(ports.front()).await?];
-        let lan = lan.map(|address| (address, ports.front().port()).into());
-        if let Some(address) = lan {
-            listeners.push(listen(address).await.now(NAME_THE_ADDRESS)?);
+        let mut nodes: Vec<SocketAddr> = ports.nodes().iter().map(pages_of).collect();
+        let mut listeners = Vec::new();
+        for front in ports.fronts() {
+            listeners.push((listen(front).await?, nodes.clone()));
+            if let Some(lan) = lan {
+                let listener = listen((lan, front.port()).into()).await;
+                listeners.push((listener.now(NAME_THE_ADDRESS)?, nodes.clone()));
+            }
+            nodes.reverse();
         }
         Ok(Self {
             listeners,
@@ -69,21 +77,33 @@ impl Front {
         self.lan.is_some()
     }
 
-    pub(super) fn address_on_cards(&self) -> String {
-        format!("http://{}", self.lan.unwrap_or_else(|| self.ports.front()))
+    pub(super) fn addresses_on_cards(&self) -> CardAddresses {
+        let [first, second] = self
+            .ports
+            .fronts()
+            .map(|it| format!("http://{}", self.public(it)));
+        CardAddresses {
+            first,
+            second: Some(second),
+        }
+    }
+
+    /// The same port at the address that phones reach, if there is one.
+    pub(super) fn public(&self, local: SocketAddr) -> SocketAddr {
+        self.lan.map_or(local, |lan| (lan, local.port()).into())
     }
 
     /// Forwards connections until it is dropped.
     pub(super) async fn forward(self) {
-        let nodes: Vec<SocketAddr> = self.ports.nodes().iter().map(pages_of).collect();
-        let accepted = self.listeners.into_iter().map(|listener| {
-            Box::pin(unfold(listener, async |listener| {
-                Some((accept(&listener).await, listener))
+        let accepted = self.listeners.iter().map(|(listener, nodes)| {
+            Box::pin(unfold((), move |()| async move {
+                Some(((accept(listener).await, nodes), ()))
             }))
         });
-        let forward = async |caller| drop(forward_one(caller, &nodes).await);
         select_all(accepted)
-            .for_each_concurrent(MOST_CONNECTIONS, forward)
+            .for_each_concurrent(MOST_CONNECTIONS, |(caller, nodes)| async move {
+                drop(forward_one(caller, nodes).await);
+            })
             .await;
     }
 }

@@ -4,6 +4,7 @@ mod begin;
 mod create;
 mod drill;
 mod front;
+mod health;
 mod nodes;
 mod ports;
 mod rehearsal;
@@ -157,7 +158,7 @@ impl Rehearse {
 
 /// Opens the rehearsal, and then forwards connections to its pages. Returns only on failure.
 async fn serve(output: Output, rehearsal: &Rehearsal, front: Front, mode: Mode) -> Outcome {
-    let pages = front.address_on_cards();
+    let pages = front.addresses_on_cards();
     for problem in on_thread(rehearsal, move |it| it.begin(output, &pages)).await? {
         warn(&problem);
     }
@@ -168,6 +169,7 @@ async fn serve(output: Output, rehearsal: &Rehearsal, front: Front, mode: Mode) 
         .await?;
     }
     page_files::warn_if_missing();
+    health::serve(rehearsal, &front).await?;
     welcome::show(output, rehearsal, &front, mode)?;
     let drill = async {
         // People may be working at the desks, so a drill that fails does not stop the nodes.

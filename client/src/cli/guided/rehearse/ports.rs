@@ -26,9 +26,18 @@ impl Ports {
         NodePlan::on_loopback(NODES, self.0).unwrap_or_default()
     }
 
-    /// The address that browsers open. It leads to any node that runs.
-    pub(super) fn front(self) -> SocketAddr {
-        (Ipv4Addr::LOCALHOST, self.0.saturating_add(3)).into()
+    /// The two addresses that browsers open. Each leads to any node that runs.
+    pub(super) fn fronts(self) -> [SocketAddr; 2] {
+        [self.after(3), self.after(13)]
+    }
+
+    /// The address of the health page.
+    pub(super) fn health(self) -> SocketAddr {
+        self.after(23)
+    }
+
+    fn after(self, distance: u16) -> SocketAddr {
+        (Ipv4Addr::LOCALHOST, self.0.saturating_add(distance)).into()
     }
 
     pub(super) fn expect_free(self) -> Outcome<()> {
@@ -43,7 +52,8 @@ impl Ports {
     fn taken(self) -> Option<SocketAddr> {
         let nodes = self.nodes().into_iter();
         let all = nodes.flat_map(|node| [node.api, node.peers, node.operations, pages_of(&node)]);
-        all.chain([self.front()])
+        all.chain(self.fronts())
+            .chain([self.health()])
             .find(|address| TcpListener::bind(address).is_err())
     }
 }

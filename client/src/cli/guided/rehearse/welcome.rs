@@ -10,6 +10,7 @@ use super::rehearsal::Rehearsal;
 use super::staff;
 use crate::cli::guided::changes;
 use crate::cli::headquarters::cards::sign_in_link;
+use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::time::local_in_words;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, Passphrases};
 
@@ -19,6 +20,8 @@ struct Welcome {
     folder: String,
     fingerprint: String,
     pages: String,
+    second_pages: Option<String>,
+    health: String,
     unit: String,
     precinct: String,
     chair: String,
@@ -50,7 +53,10 @@ pub(super) fn own_unit(rehearsal: &Rehearsal) -> Outcome<&Unit> {
 }
 
 pub(super) fn show(output: Output, rehearsal: &Rehearsal, front: &Front, mode: Mode) -> Outcome {
-    let pages = front.address_on_cards();
+    let CardAddresses {
+        first: pages,
+        second,
+    } = front.addresses_on_cards();
     let fingerprint = rehearsal.cluster().fingerprint;
     let later = changes::units_with_later_cards(&rehearsal.folder)?;
     let unit = own_unit(rehearsal)?;
@@ -71,6 +77,8 @@ pub(super) fn show(output: Output, rehearsal: &Rehearsal, front: &Front, mode: M
         headquarters: desk_links(rehearsal, &pages)?,
         later_cards: later.iter().map(ToString::to_string).collect(),
         pages,
+        second_pages: second,
+        health: format!("http://{}/", front.public(rehearsal.saved.ports.health())),
     };
     output.result("tally.rehearsal/v1", &welcome, || {
         let text = match mode {
@@ -133,6 +141,7 @@ impl Welcome {
             include_str!("welcome-drill.txt"),
             title = rehearsal.election.latest().rules().title(),
             pages = self.pages,
+            health = self.health,
             desks = self.desks(),
             folder = shell::path(rehearsal.folder.root().components().as_path()),
             precinct = self.precinct,
@@ -170,6 +179,7 @@ impl Welcome {
             secretary = self.secretary,
             desks = self.desks(),
             pages = self.pages,
+            health = self.health,
             phones = phones,
             later_cards = self.later_cards_warning(),
             folder = folder,

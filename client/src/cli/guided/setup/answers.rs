@@ -6,6 +6,7 @@ use std::str::FromStr;
 use receipt::leaf::Role;
 use serde::{Deserialize, Serialize};
 
+use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::names;
 use crate::cli::shared::paper_size::PaperSize;
 
@@ -38,10 +39,38 @@ pub(super) struct Answers {
     pub(super) opens: String,
     pub(super) closes: String,
     pub(super) pages: String,
+    pub(super) second_pages: Option<String>,
     pub(super) paper: PaperSize,
     pub(super) machines: Vec<String>,
     pub(super) spare: Option<String>,
     pub(super) holders: Vec<Holder>,
+}
+
+impl Answers {
+    pub(super) fn addresses(&self) -> CardAddresses {
+        CardAddresses {
+            first: self.pages.clone(),
+            second: self.second_pages.clone(),
+        }
+    }
+
+    /// The host names on the cards, each with the machines to which the DNS should lead it. They share none.
+    pub(super) fn page_hosts(&self) -> Vec<(String, &[String])> {
+        let shared = self
+            .second_pages
+            .as_ref()
+            .map_or(0, |_| self.machines.len() / 2);
+        let (first, second) = self.machines.split_at(self.machines.len() - shared);
+        let addresses = [&self.pages].into_iter().chain(&self.second_pages);
+        let hosts = addresses.filter_map(|address| host_of(address));
+        hosts.zip([first, second]).collect()
+    }
+}
+
+/// The host in an address of the pages.
+pub(super) fn host_of(pages: &str) -> Option<String> {
+    let address = reqwest::Url::parse(pages).ok()?;
+    Some(address.host_str()?.trim_matches(['[', ']']).to_owned())
 }
 
 /// A person with one key for each of some roles: `Ana Ruiz` has all, `Ana Ruiz=authority,admin` has two.

@@ -16,7 +16,6 @@ use serde::{Deserialize, Serialize};
 
 use super::answers::{Answers, MACHINES};
 use super::next::{ELSEWHERE, Next, Stage};
-use super::questions::host_of;
 use super::{Run, Setup};
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
@@ -78,13 +77,15 @@ impl Run<'_> {
         let Answers {
             origin,
             pages,
+            second_pages,
             machines,
             spare,
             ..
         } = &self.answers;
+        let second = second_pages.as_deref().unwrap_or_default();
         self.folder.once(
             MACHINES,
-            &format!("{origin} {pages} {machines:?} {spare:?}"),
+            &format!("{origin} {pages}{second} {machines:?} {spare:?}"),
             || {
                 Stage::MachineKeys.announce(self.output);
                 self.output.say(
@@ -140,10 +141,9 @@ impl Run<'_> {
                 id: &machine.id,
                 ordinal: machine.ordinal,
             };
-            let hosts: Vec<String> = host_of(&self.answers.pages)
-                .into_iter()
-                .chain([machine.host.to_owned()])
-                .collect();
+            // Every node has both names, so that it answers pages from either, and can take over either.
+            let pages = self.answers.page_hosts().into_iter().map(|(host, _)| host);
+            let hosts: Vec<String> = pages.chain([machine.host.to_owned()]).collect();
             let own = self.folder_for(&machine);
             write(&own, "api", &authority.api(&node, &hosts, now)?)?;
             write(&own, "peer", &authority.peer(&node, now)?)?;

@@ -148,8 +148,8 @@ impl Run<'_> {
         }
         self.folder.once("print", "", || {
             Stage::Cards.announce(self.output);
-            let Answers { pages, paper, .. } = &self.answers;
-            print::cards_and_guides(self.output, &self.folder, CHAIRS_KEYS, pages, *paper)?;
+            let (pages, paper) = (self.answers.addresses(), self.answers.paper);
+            print::cards_and_guides(self.output, &self.folder, CHAIRS_KEYS, &pages, paper)?;
             self.keep_canary_key()
         })?;
         self.folder.remove(CHAIRS_KEYS)?;

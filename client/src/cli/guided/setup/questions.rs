@@ -7,7 +7,7 @@ use dialoguer::Input;
 use jiff::tz::TimeZone;
 use note::UnixSeconds;
 
-use super::answers::{Answers, Holder, check_holders, check_machines};
+use super::answers::{Answers, Holder, check_holders, check_machines, host_of};
 use crate::cli::authority::origin;
 use crate::cli::operator::node::install::host;
 use crate::cli::shared::calendar::zone;
@@ -34,6 +34,10 @@ pub(super) struct AnswerOptions {
     /// The address of the pages on the cards, such as `https://report.example.org`.
     #[arg(long, value_name = "URL")]
     pages: Option<String>,
+    /// A second address for the cards, on other machines, such as `https://report2.example.org`. Without one, a dead
+    /// machine can keep chairs from opening the page.
+    #[arg(long, value_name = "URL")]
+    second_pages: Option<String>,
     /// The host names of three or five machines, separated by commas.
     #[arg(long, value_name = "HOSTS")]
     machines: Option<String>,
@@ -56,7 +60,10 @@ impl AnswerOptions {
             (self.election.is_none(), "--election straw-poll-2028"),
             (self.time_zone.is_none(), "--time-zone America/Chicago"),
             (self.opens.is_none(), "--opens '2028-01-31 7:00 PM'"),
-            (self.pages.is_none(), "--pages https://report.example.org"),
+            (
+                self.pages.is_none(),
+                "--pages https://report.example.org --second-pages https://report2.example.org",
+            ),
             (
                 self.machines.is_none(),
                 "--machines n1.example.org,n2.example.org,n3.example.org",
@@ -98,12 +105,7 @@ impl AnswerOptions {
             zone,
         )?;
         let [opens, closes] = self.hours(&zone, before)?;
-        let question = "Address of the pages on the cards, such as report.example.org";
-        let pages = answer(
-            known(&self.pages, |it| it.pages.clone()),
-            question,
-            secure_address,
-        )?;
+        let (pages, second_pages) = self.addresses(output, before)?;
         let question = "Host names of the three or five machines, separated by commas";
         let machines = answer(
             known(&self.machines, |it| it.machines.join(",")),
@@ -123,6 +125,7 @@ impl AnswerOptions {
             opens,
             closes,
             pages,
+            second_pages,
             paper: self
                 .paper
                 .or_else(|| before.map(|it| it.paper))
@@ -131,6 +134,32 @@ impl AnswerOptions {
             spare,
             holders: self.holders(before)?,
         })
+    }
+
+    /// A script that gives only the first address is not asked for the second.
+    fn addresses(
+        &self,
+        output: Output,
+        before: Option<&Answers>,
+    ) -> Outcome<(String, Option<String>)> {
+        let known = self
+            .pages
+            .clone()
+            .or_else(|| before.map(|it| it.pages.clone()));
+        let is_given = known.is_some() || !output.can_ask();
+        let question = "Address of the pages on the cards, such as report.example.org";
+        let first = answer(known, question, secure_address)?;
+        let known = self
+            .second_pages
+            .clone()
+            .or_else(|| before?.second_pages.clone());
+        let question = "Second address, for when a machine behind the first is dead, such as report2.example.org";
+        let second = answer(
+            known.or_else(|| is_given.then(String::new)),
+            question,
+            |text| second_address(text, &first),
+        )?;
+        Ok((first, second))
     }
 
     /// The beginning and the end, each with its distance from UTC.
@@ -216,6 +245,13 @@ pub(super) fn summary(answers: &Answers) -> Facts {
         .with("election", &answers.election)
         .with("hours", hours.ok())
         .with("pages", &answers.pages)
+        .with(
+            "second_pages",
+            answers
+                .second_pages
+                .as_deref()
+                .unwrap_or("none; add it with --second-pages URL"),
+        )
         .with("machines", &answers.machines)
         .with("spare", &answers.spare)
         .with("key_holders", holders.join(", "))
@@ -275,10 +311,14 @@ fn secure_address(text: &str) -> Result<String, String> {
     Ok(address.origin().ascii_serialization())
 }
 
-/// The host in the address of the pages.
-pub(super) fn host_of(pages: &str) -> Option<String> {
-    let address = reqwest::Url::parse(pages).ok()?;
-    Some(address.host_str()?.trim_matches(['[', ']']).to_owned())
+fn second_address(text: &str, first: &str) -> Result<Option<String>, String> {
+    let second = (!text.is_empty())
+        .then(|| secure_address(text))
+        .transpose()?;
+    if second.as_deref().and_then(host_of) == host_of(first) {
+        return Err("the second address needs a name of its own".to_owned());
+    }
+    Ok(second)
 }
 
 /// A log's name should be unique, so it begins with the party's host name if that fits.

@@ -12,6 +12,7 @@ use super::next::{HERE, Next, Stage};
 use crate::cli::guided::cluster::Cluster;
 use crate::cli::guided::print::{CHAIRS_CARDS, HEADQUARTERS_CARDS, paper_name};
 use crate::cli::guided::step::Step;
+use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::{Exit, Failure, Outcome, trust};
 
 /// The signed lists of headquarters' cards. They exist once the cards work.
@@ -38,7 +39,7 @@ impl Run<'_> {
                 "Setup is finished. `tally status` shows the cluster.",
             ));
         }
-        cluster.write_environment(&self.answers.pages)?;
+        cluster.write_environment(&self.answers.addresses())?;
         if !self.folder.is_done("pack") {
             self.folder
                 .once("pack", "", || self.pack_machines(cluster.fingerprint))?;
@@ -82,7 +83,7 @@ impl Run<'_> {
         let step = cluster
             .step("headquarters cards --yes")
             .operand(self.folder.path("staff.csv"))
-            .option("--pages", &self.answers.pages)
+            .pages(&self.answers.addresses())
             .option("--paper", paper_name(self.answers.paper))
             .option("--outbox", self.folder.path("outbox"))
             .option("--out", self.folder.path(HEADQUARTERS_CARDS));
@@ -186,10 +187,16 @@ impl Run<'_> {
     }
 
     fn before_the_night(&self, cluster: &Cluster, state: &str) -> Next {
+        let hosts = self.answers.page_hosts().into_iter();
+        let names = hosts.map(|(host, machines)| format!("{host} to {}", machines.join(" and ")));
+        let CardAddresses { first, second } = self.answers.addresses();
+        let pages = [first].into_iter().chain(second);
+        let pages = pages.map(|page| format!("--page {}", page.trim_start_matches("https://")));
         let mut text = format!(
             include_str!("before_the_night.txt"),
             pages = self.answers.pages,
-            page = self.answers.pages.trim_start_matches("https://"),
+            names = names.collect::<Vec<_>>().join(", and "),
+            page_options = pages.collect::<Vec<_>>().join(" "),
             fingerprint = cluster.fingerprint,
             environment = self.folder.quoted("tally.env"),
             holders = self.folder.quoted("holders"),

@@ -64,7 +64,6 @@ impl AddedUnitCards {
             )?;
         }
         show(session, &leaves).await?;
-        self.layout.check_address(&session.election);
         if session.options.dry_run {
             return Ok(Exit::Done);
         }
@@ -103,6 +102,7 @@ impl AddedUnitCards {
     ) -> Outcome<Vec<(Leaf, Card)>> {
         let election = &session.election;
         let place = paper::place(election.latest().roster(), unit);
+        let pages = self.layout.addresses(election)?;
         let mut secrets = Vec::new();
         for slot in SLOTS {
             let name = super::key_name(&format!("{}/{}/{slot}", election.id(), unit.id))?;
@@ -114,7 +114,7 @@ impl AddedUnitCards {
                 replaces: None,
                 reason: reason.clone(),
             };
-            let card = paper::card(election, &place, slot, &key, self.layout.pages.as_deref());
+            let card = paper::card(election, &place, slot, &key, pages.as_ref());
             secrets.push((Leaf::Enrol(enrol), card));
         }
         let codes: Vec<VoucherCode> = (0..self.vouchers).map(|_| telephone_code()).collect();

@@ -8,9 +8,10 @@ use clap::Args;
 use keyfile::SecretKey;
 use note::{KeyId, KeyName, SignerKey, VerifierKey};
 use pdf::Card;
-use receipt::{Election, ElectionKind};
+use receipt::Election;
 
 use super::paper;
+use crate::cli::shared::card_addresses::{CardAddresses, SecondPages, web_address};
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, Progress, Trust, files, key_card,
@@ -26,7 +27,8 @@ with the codes for reports by telephone. Each card has a code to scan and the sa
 Print it on a machine without a network, seal the envelopes, then delete the PDF and the folder.
 
 Example:
-  tally key cards sealed/chairs --bundle caucus-bundle --out cards.pdf --pages https://report.example")]
+  tally key cards sealed/chairs --bundle caucus-bundle --out cards.pdf \\
+      --pages https://report.example --second-pages https://report2.example")]
 pub(crate) struct KeyCards {
     /// The folder of the chairs' keys.
     folder: PathBuf,
@@ -52,22 +54,20 @@ pub(super) struct CardLayout {
     /// the card's key.
     #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL", value_parser = web_address)]
     pub(super) pages: Option<String>,
+    #[command(flatten)]
+    second: SecondPages,
 }
 
 impl CardLayout {
-    /// Warns if the cards would lead to no page, or to a rehearsal's page that is still set in the shell.
-    pub(super) fn check_address(&self, election: &Election) {
-        match &self.pages {
-            None => warn(
+    /// The addresses for the cards. It warns if they would lead to no page.
+    pub(super) fn addresses(&self, election: &Election) -> Outcome<Option<CardAddresses>> {
+        let Some(first) = &self.pages else {
+            warn(
                 "without --pages URL or TALLY_PAGES a card has no address, and its code opens no page",
-            ),
-            Some(pages) if pages.starts_with("http:") && election.kind() == ElectionKind::Live => {
-                warn(&format!(
-                    "`{pages}` is not encrypted; give --pages https://… for a live election"
-                ));
-            }
-            Some(_) => {}
-        }
+            );
+            return Ok(None);
+        };
+        self.second.beside(first, election).map(Some)
     }
 
     /// The PDF of these cards.
@@ -110,11 +110,12 @@ impl KeyCards {
     pub(super) fn run(self, output: Output) -> Outcome {
         let opened = trust::open_folder(&self.trust)?;
         let election = &opened.election;
+        let units = self.units(election)?;
+        let pages = self.layout.addresses(election)?;
         let mut cards = Vec::new();
-        for unit in self.units(election)? {
-            cards.extend(self.cards_of(output, election, unit)?);
+        for unit in units {
+            cards.extend(self.cards_of(output, election, unit, pages.as_ref())?);
         }
-        self.layout.check_address(election);
         let progress = Progress::start(output, "drawing", cards.len(), "cards");
         files::write_private(&self.out, &self.layout.draw(&cards)?)?;
         drop(progress);
@@ -145,9 +146,14 @@ impl KeyCards {
         ))
     }
 
-    fn cards_of(&self, output: Output, election: &Election, unit: &Unit) -> Outcome<Vec<Card>> {
+    fn cards_of(
+        &self,
+        output: Output,
+        election: &Election,
+        unit: &Unit,
+        pages: Option<&CardAddresses>,
+    ) -> Outcome<Vec<Card>> {
         let place = paper::place(election.latest().roster(), unit);
-        let pages = self.layout.pages.as_deref();
         let file = |ending| self.folder.join(format!("{}.{ending}", unit.id));
         let mut cards = Vec::new();
         for (slot, ending) in [(Slot::A, "key"), (Slot::B, "b.key"), (Slot::S, "s.key")] {
@@ -212,13 +218,6 @@ impl FromCard {
         }
         Ok(SignerKey::from_seed(name, seed))
     }
-}
-
-pub(crate) fn web_address(text: &str) -> Result<String, &'static str> {
-    let wrong = "give an address such as `https://report.example`";
-    let address = reqwest::Url::parse(text).map_err(|_| wrong)?;
-    let is_web = matches!(address.scheme(), "https" | "http") && address.fragment().is_none();
-    is_web.then(|| text.to_owned()).ok_or(wrong)
 }
 
 pub(crate) fn key_id(text: &str) -> Result<KeyId, String> {

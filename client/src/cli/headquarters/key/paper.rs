@@ -9,6 +9,8 @@ use pdf::{Card, Notice, NoticeKind, banner};
 use receipt::leaf::Role;
 use receipt::{Election, Fingerprint};
 
+use crate::cli::shared::card_addresses::CardAddresses;
+
 /// How cards name a unit. Precincts of different counties often share a name.
 pub(super) fn place(roster: &Roster, unit: &Unit) -> String {
     let county = unit.county().and_then(|id| roster.county(id));
@@ -19,13 +21,13 @@ pub(super) fn place(roster: &Roster, unit: &Unit) -> String {
     }
 }
 
-/// The card of one key. `pages` is the address of the pages.
+/// The card of one key.
 pub(super) fn card(
     election: &Election,
     place: &str,
     slot: Slot,
     key: &SignerKey,
-    pages: Option<&str>,
+    pages: Option<&CardAddresses>,
 ) -> Card {
     let (title, advice) = match slot {
         Slot::A => (
@@ -70,8 +72,10 @@ pub(super) fn card(
     let mut needed = Vec::new();
     if let Some(pages) = pages {
         let fingerprint = Fingerprint::of(*election.genesis());
-        card.scan = Some(chair::page_of(pages, key, fingerprint));
-        needed.push(("page / página".to_owned(), chair::address_of(pages)));
+        let link = |pages: &str| chair::page_of(pages, key, fingerprint);
+        card.scan = Some(link(&pages.first));
+        card.second = pages.second_code("/report", link);
+        needed.push(("page / página".to_owned(), chair::address_of(&pages.first)));
     }
     needed.push(telephone(election));
     // The facts that a chair needs on the night come before those that a program asks for.
@@ -133,6 +137,7 @@ fn key_card(
             ("key id".to_owned(), key.verifier().id().to_string()),
         ],
         scan: Some(key.to_secret_text()),
+        second: None,
         groups: keyfile::typed(&key.seed(), election.genesis().as_bytes()),
         advice: advice.map(str::to_owned).to_vec(),
     }
@@ -162,6 +167,7 @@ pub(super) fn vouchers(
             ("election / elección".to_owned(), election.id().to_string()),
         ],
         scan: None,
+        second: None,
         groups: codes.map(|code| spoken(&code.to_string())).collect(),
         advice: vec![
             "You need a code only to report by telephone. Each code works once: strike it out when you have read it. Read \

@@ -205,8 +205,8 @@ impl NewKeyFiles {
                     Some(known) => paper::place(election.latest().roster(), &known),
                     None => unit.to_string(),
                 };
-                self.layout.check_address(election);
-                paper::card(election, &name, *slot, key, self.layout.pages.as_deref())
+                let pages = self.layout.addresses(election)?;
+                paper::card(election, &name, *slot, key, pages.as_ref())
             }
             Place::Role(role) => paper::role_card(election, *role, key),
         };

@@ -15,9 +15,9 @@ use note::UnixSeconds;
 
 use super::inside;
 use super::save::save;
-use crate::cli::operator::repeat::{Record, gauge, repeat};
+use crate::cli::operator::repeat::{Record, SharedRecord, gauge, repeat};
 use crate::cli::shared::args::Remote;
-use crate::cli::shared::{Exit, OrFail, Outcome, Output, ReadKeyFlag, warn};
+use crate::cli::shared::{Exit, OrFail, Outcome, Output, ReadKeyFlag, listener, warn};
 
 /// The beginning and end of a backup's name. The time of the backup is between them.
 const NAME: (&str, &str) = ("tally-", ".tar");
@@ -59,7 +59,11 @@ impl Keep {
         )?;
         let mut ours = Vec::new();
         let save = async || self.once(output, &mut ours).await;
-        repeat(output, (self.every, None), (self.metrics, exposed), save).await
+        let record = SharedRecord::default();
+        if let Some(address) = self.metrics {
+            listener::serve(address, record.metrics(exposed)).await?;
+        }
+        repeat(output, (self.every, None), &record, save).await
     }
 
     /// Saves a backup, removes the oldest ones, and returns the number of leaves. `ours` has the names of the backups

@@ -63,7 +63,11 @@ pub(super) fn phones(checks: &[checkup::Check], pages: &[NodeAddress]) -> Option
         "{} has a valid certificate of an authority that this machine trusts",
         names.join(", ")
     );
-    let limit = "that the cards have this address, or that mobile networks reach it";
+    let limit = if pages.len() > 1 {
+        "that the cards have these addresses, or that mobile networks reach them"
+    } else {
+        "that the cards have this address and a second one (give --page twice), or that mobile networks reach it"
+    };
     (!pages.is_empty()).then(|| Check::proven(Topic::Phones, says, limit))
 }
 

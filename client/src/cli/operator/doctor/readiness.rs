@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use admin::members::View;
+use admin::members::{View, checkup};
 use clap::Args;
 use client_core::clock::{Clock as _, SystemClock};
 use client_core::connection::NodeAddress;
@@ -12,7 +12,7 @@ use note::{SignerKey, b64};
 use proto::v1::NodeStatus;
 
 use super::alerts::AlertFlags;
-use super::{Checkup, backups, checklist, health, name_documents};
+use super::{backups, checklist, health, name_documents};
 use crate::cli::headquarters::not_done;
 use crate::cli::operator::status::ended;
 use crate::cli::shared::args::Network;
@@ -46,6 +46,7 @@ impl ReadinessFlags {
         output: Output,
         network: &Network,
         pages: &[NodeAddress],
+        (view, checks): (&View, &[checkup::Check]),
     ) -> Outcome {
         let connections = network.connect()?;
         let key = self
@@ -53,14 +54,12 @@ impl ReadinessFlags {
             .as_ref()
             .map(|file| self.passphrases.signer(output, file));
         let key = key.transpose()?;
-        let view = View::of(&connections).await;
-        let checkup = Checkup::of(&connections, &view, pages).await;
-        let mut found = vec![health::nodes(&checkup.checks, &view)];
-        found.extend(health::phones(&checkup.checks, pages));
+        let mut found = vec![health::nodes(checks, view)];
+        found.extend(health::phones(checks, pages));
 
         let has_log = view.seen().find(|node| node.says.tree_size > 0);
         let Some(node) = view.leader().ok().or(has_log) else {
-            return show(output, without_nodes().with(found), &view);
+            return show(output, without_nodes().with(found), view);
         };
         let prometheus = self.alerts.prometheus()?;
         found.extend(match (&self.backups, &prometheus) {
@@ -84,7 +83,7 @@ impl ReadinessFlags {
             Some(key) => share(output, &desks, node.says, found, &key).await?,
             None => fetch(&desks).await.with(found),
         };
-        show(output, list, &view)
+        show(output, list, view)
     }
 }
 

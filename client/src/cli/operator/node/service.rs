@@ -7,6 +7,7 @@ use clap::{Args, ValueEnum};
 use serde_json::json;
 
 use crate::cli::operator::package_settings::Etc;
+use crate::cli::operator::watched::Watched;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, files, secrets, trust};
 
@@ -17,7 +18,7 @@ Run it as root, if possible on a machine without a node. It copies the certifica
 given key, and does not change existing files.
 
 Examples:
-  tally node service canary --nodes report.example:443 --key canary.key
+  tally node service canary --key canary.key --pages report.example --second-pages report2.example
   tally node service backup
   systemctl enable --now tally-canary tally-backup")]
 pub(crate) struct Service {
@@ -34,12 +35,14 @@ pub(crate) struct Service {
     #[arg(long, value_name = "DIR", default_value = "/")]
     root: PathBuf,
     #[command(flatten)]
+    watched: Watched,
+    #[command(flatten)]
     remote: Remote,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Kind {
-    /// Reports an empty sheet once a minute, as a chair would.
+    /// Reports an empty sheet once a minute, as a chair would, and serves the health page.
     Canary,
     /// Saves the log every quarter of an hour.
     Backup,
@@ -77,6 +80,7 @@ impl Service {
             etc.add("canary.key", secrets::read_text(key)?.as_bytes())?;
             // Writing to a string cannot fail.
             let _ = writeln!(text, "TALLY_KEY=/etc/tally/canary.key");
+            text.push_str(&self.watched.settings());
         }
         if let Some(key) = &self.read_key {
             etc.add("backup.key", secrets::read_text(key)?.as_bytes())?;

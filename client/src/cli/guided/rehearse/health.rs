@@ -1,0 +1,26 @@
+//! The health page of a rehearsal. It sends no test reports, so the log has only what people and drills have sent.
+
+use monitor::{Observer, Targets};
+
+use super::front::Front;
+use super::rehearsal::Rehearsal;
+use crate::cli::shared::card_addresses::CardAddresses;
+use crate::cli::shared::{Exit, OrFail, Outcome, files, listener};
+
+/// Watches the rehearsal and serves the page until the runtime ends.
+pub(super) async fn serve(rehearsal: &Rehearsal, front: &Front) -> Outcome<()> {
+    let network = rehearsal.cluster().network()?;
+    let CardAddresses { first, second } = front.addresses_on_cards();
+    let observer = Observer::new(Targets {
+        authority: files::read(network.authority()?)?,
+        nodes: network.nodes,
+        addresses: [first.parse().ok(), second.and_then(|it| it.parse().ok())],
+        readers: first.parse().ok(),
+        backups: None,
+    });
+    let observer = observer.or_fail(Exit::Failed, "cannot start the health page")?;
+    let address = front.public(rehearsal.saved.ports.health());
+    listener::serve(address, observer.newest().routes()).await?;
+    tokio::spawn(observer.watch(|| None));
+    Ok(())
+}

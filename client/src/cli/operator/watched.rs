@@ -1,0 +1,88 @@
+//! The flags of the commands that show the health page or its lines.
+
+use std::net::SocketAddr;
+use std::path::PathBuf;
+
+use clap::Args;
+use monitor::{Observer, Site, Targets};
+
+use crate::cli::shared::{Exit, Network, OrFail, Outcome, Output, files, listener};
+
+/// What to watch beside the nodes. Parts that are left out are shown as not checked.
+#[derive(Debug, Args)]
+#[command(next_help_heading = "The health page")]
+pub(crate) struct Watched {
+    /// The first address on the cards. The chairs' page is loaded from every machine behind it.
+    #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL")]
+    pages: Option<Site>,
+    /// The second address on the cards.
+    #[arg(
+        long,
+        env = "TALLY_SECOND_PAGES",
+        hide_env_values = true,
+        value_name = "URL"
+    )]
+    second_pages: Option<Site>,
+    /// The address at which the public reads the results.
+    #[arg(
+        long,
+        env = "TALLY_READERS",
+        hide_env_values = true,
+        value_name = "URL"
+    )]
+    readers: Option<Site>,
+    /// The folder of the backups.
+    #[arg(
+        long,
+        env = "TALLY_BACKUPS",
+        hide_env_values = true,
+        value_name = "DIR"
+    )]
+    backups: Option<PathBuf>,
+    /// Serve the health page at this address. It has no password.
+    #[arg(
+        long,
+        env = "TALLY_LISTEN",
+        hide_env_values = true,
+        value_name = "IP:PORT"
+    )]
+    pub(super) listen: Option<SocketAddr>,
+}
+
+impl Watched {
+    /// Prepares to watch, and serves the page if --listen asks for it.
+    pub(super) async fn observer(&self, output: Output, network: &Network) -> Outcome<Observer> {
+        let observer = Observer::new(Targets {
+            authority: files::read(network.authority()?)?,
+            nodes: network.nodes.clone(),
+            addresses: [self.pages.clone(), self.second_pages.clone()],
+            readers: self.readers.clone(),
+            backups: self.backups.clone(),
+        });
+        let observer = observer.or_fail(Exit::Usage, "cannot set up the connections")?;
+        if let Some(address) = self.listen {
+            listener::serve(address, observer.newest().routes()).await?;
+            output.say(&format!("the health page is at http://{address}/"));
+        }
+        Ok(observer)
+    }
+
+    /// The given flags as lines for a service's file of settings.
+    pub(super) fn settings(&self) -> String {
+        let text = |site: &Option<Site>| site.as_ref().map(Site::to_string);
+        let variables = [
+            ("PAGES", text(&self.pages)),
+            ("SECOND_PAGES", text(&self.second_pages)),
+            ("READERS", text(&self.readers)),
+            (
+                "BACKUPS",
+                self.backups.as_ref().map(|it| it.display().to_string()),
+            ),
+            ("LISTEN", self.listen.map(|it| it.to_string())),
+        ];
+        let lines = variables.into_iter();
+        lines
+            .filter_map(|(name, value)| Some(format!("TALLY_{name}={}\n", value?)))
+            .collect()
+    }
+}

@@ -1,0 +1,84 @@
+//! The two addresses on cards and guides. A browser may try only one machine behind a name, so a first visit needs a
+//! second name that leads to other machines.
+
+use clap::Args;
+use receipt::{Election, ElectionKind};
+
+use super::{Exit, Failure, Outcome, warn};
+
+/// The addresses of the pages, each without a slash at its end.
+#[derive(Debug, Clone)]
+pub(crate) struct CardAddresses {
+    pub(crate) first: String,
+    pub(crate) second: Option<String>,
+}
+
+/// The flag that stands beside every `--pages`.
+#[derive(Debug, Args)]
+pub(crate) struct SecondPages {
+    /// A second address of the pages, on other machines, such as `https://report2.example`. People use it if the first
+    /// does not open.
+    #[arg(long, env = "TALLY_SECOND_PAGES", hide_env_values = true, value_name = "URL", value_parser = web_address)]
+    second_pages: Option<String>,
+}
+
+impl SecondPages {
+    /// Both addresses. It warns if they are not fit for a live election.
+    pub(crate) fn beside(&self, first: &str, election: &Election) -> Outcome<CardAddresses> {
+        let trimmed = |address: &str| address.trim_end_matches('/').to_owned();
+        let (first, second) = (trimmed(first), self.second_pages.as_deref().map(trimmed));
+        if second
+            .as_ref()
+            .is_some_and(|it| it.eq_ignore_ascii_case(&first))
+        {
+            return Err(Failure::new(
+                Exit::Usage,
+                "--pages and --second-pages are the same address",
+            )
+            .now("give a second name that leads to other machines"));
+        }
+        if election.kind() == ElectionKind::Live {
+            for plain in second
+                .iter()
+                .chain([&first])
+                .filter(|it| it.starts_with("http:"))
+            {
+                warn(&format!(
+                    "`{plain}` is not encrypted; give an address with https:// for a live election"
+                ));
+            }
+            if second.is_none() {
+                warn(
+                    "without --second-pages URL, one dead machine can keep people from opening the page",
+                );
+            }
+        }
+        Ok(CardAddresses { first, second })
+    }
+}
+
+impl CardAddresses {
+    /// A card's second code. `link` makes its content from an address, and `path` is the page that people can type.
+    pub(crate) fn second_code(
+        &self,
+        path: &str,
+        link: impl Fn(&str) -> String,
+    ) -> Option<pdf::SecondCode> {
+        let second = self.second.as_ref()?;
+        Some(pdf::SecondCode {
+            scan: link(second),
+            advice: vec![
+                "If the page has not opened after 10 seconds, scan this code, or go to the address below.".to_owned(),
+                "Si la página no se abre en 10 segundos, escanee este código o vaya a la dirección de abajo.".to_owned(),
+            ],
+            address: format!("{second}{path}"),
+        })
+    }
+}
+
+pub(crate) fn web_address(text: &str) -> Result<String, &'static str> {
+    let wrong = "give an address such as `https://report.example`";
+    let address = reqwest::Url::parse(text).map_err(|_| wrong)?;
+    let is_web = matches!(address.scheme(), "https" | "http") && address.fragment().is_none();
+    is_web.then(|| text.to_owned()).ok_or(wrong)
+}

@@ -1,0 +1,17 @@
+//! Serves HTTP beside a command's own work.
+
+use std::net::SocketAddr;
+
+use axum::Router;
+use tokio::net::TcpListener;
+
+use super::{Exit, OrFail, Outcome};
+
+/// Serves these routes until the runtime ends.
+pub(crate) async fn serve(address: SocketAddr, routes: Router) -> Outcome<()> {
+    let listener = TcpListener::bind(address)
+        .await
+        .or_fail(Exit::Usage, format!("cannot listen at {address}"))?;
+    tokio::spawn(async move { axum::serve(listener, routes).await });
+    Ok(())
+}
