@@ -22,7 +22,7 @@ for kind in client_body proxy fastcgi uwsgi scgi; do temporary+="${kind}_temp_pa
 sed -e "s,^user www-data;,user $(id -un) $(id -gn);," \
     -e "s,/run/\|/var/log/nginx/\|/var/lib/nginx/,$folder/," \
     -e "s,^http {,& $temporary," \
-    -e "s,n1.example:7100,${nodes[0]},; s,n2.example:7100,${nodes[1]},; s,n3.example:7100,${nodes[2]}," \
+    -e "s,192.0.2.1:7100,${nodes[0]},; s,192.0.2.2:7100,${nodes[1]},; s,192.0.2.3:7100,${nodes[2]}," \
     -e "s,/etc/nginx/tally-ca.crt,${TALLY_CA:?}," \
     -e "s,proxy_ssl_name report.example,proxy_ssl_name localhost,; s,https://report.example,https://${nodes[0]}," \
     -e "s,/etc/nginx/results,$election/nodes/n1/api," \

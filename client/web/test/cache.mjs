@@ -36,7 +36,7 @@ export async function startCache(t, election, folder) {
     return { status: answer.statusCode, text: Buffer.concat(await answer.toArray()).toString() };
   };
   await until("nginx answers", () => ask("/report").catch(() => null));
-  const passedOn = () =>
-    [...readFileSync(join(place, "tally-nodes.log"), "utf8").matchAll(/"\w+ (\S+) HTTP/g)].map(([, path]) => path);
-  return { address, ask, passedOn };
+  const log = () => readFileSync(join(place, "tally-nodes.log"), "utf8");
+  const passedOn = () => [...log().matchAll(/"\w+ (\S+) HTTP/g)].map(([, path]) => path);
+  return { address, ask, log, passedOn };
 }

@@ -123,6 +123,10 @@ isolatedTest("a hold removes figures and scans from the cache, and the page outl
   const shown = async () => [(await precinct()).sheet !== null, (await cache.ask(scan)).status === 200];
   const times = {};
   await until("the cache has the scan", async () => (await shown()).every(Boolean));
+  await until("a node confirms the scan without sending it", async () => {
+    assert.equal((await cache.ask(scan)).status, 200);
+    return cache.log().includes(`${scan} HTTP/1.1" 304`);
+  });
   for (const act of ["hold", "publish"]) {
     tally(act, "--unit", unit, "--reason", "a name shows", ...publishers);
     const signed = performance.now();
@@ -153,6 +157,46 @@ isolatedTest("a hold removes figures and scans from the cache, and the page outl
   await page.getByText(/^Files for download may be older/).waitFor();
   await hold(page, "board-without-nodes");
   assert.deepEqual([[...hosts], page.faults], [[cache.address], []]);
+});
+
+/** A CDN that lets browsers keep everything for four hours. With `copies`, it also keeps what it has seen, silently. */
+async function startLongCache(t, copies = null) {
+  const server = createServer(async ({ url }, response) => {
+    if (/^\/v1\/(status|page\/events)/.test(url)) return response.writeHead(404).end();
+    const answer = copies?.get(url) ?? (await fetch(new URL(url, kept.board)));
+    copies?.set(url, answer);
+    const passed = [...answer.headers].filter(([name]) => /^(content-type|date|tally-.*)$/.test(name));
+    response.writeHead(answer.status, { ...Object.fromEntries(passed), "cache-control": "public, max-age=14400" });
+    response.end(Buffer.from(await answer.clone().arrayBuffer()));
+  }).listen(0, "127.0.0.1");
+  t.after(() => server.close().closeAllConnections());
+  await once(server, "listening");
+  return `http://127.0.0.1:${server.address().port}`;
+}
+
+isolatedTest("a hold reaches a page whose CDN raises max-age", async (t) => {
+  const page = await open(browser, await startLongCache(t), { size: DESK, clock: new Date() });
+  await page.locator(".map").waitFor();
+  tally("hold", "--all", "--reason", "a fault is checked", ...publishers);
+  await hurry(page, page.getByText("a fault is checked").first().waitFor());
+});
+
+test("a page calls figures old if its CDN repeats them, but not if only the reader's clock is wrong", async (t) => {
+  const isOld = /^! These figures are \d+ \w+ old$/;
+  const copies = new Map();
+  const address = await startLongCache(t, copies);
+  const page = await open(browser, address, { size: DESK, clock: new Date(Date.now() + 3_600_000) });
+  await page.getByText(/seconds? ago$/).waitFor();
+  await hurry(page, page.getByText(isOld).waitFor());
+
+  // A later reader gets the same copy, which says nothing of its age.
+  const copy = copies.get("/v1/page/totals");
+  const then = Date.now() - 600_000;
+  const times = { date: new Date(then).toUTCString(), "tally-as-of": Math.floor(then / 1000) };
+  copies.set("/v1/page/totals", new Response(await copy.arrayBuffer(), { headers: times }));
+  const later = await open(browser, address, { size: DESK });
+  await later.locator(".map").waitFor();
+  assert.equal(await later.getByText("These figures are 10 minutes old").count(), 1);
 });
 
 isolatedTest("a precinct's copy from before a certification is not called certified", async () => {

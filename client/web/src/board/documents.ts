@@ -77,7 +77,7 @@ interface Copy<T> {
 
 async function copyOf<T>(path: string): Promise<Copy<T> | null> {
   try {
-    const answer = await ask(path, { headers: { accept: "application/json" } });
+    const answer = await ask(path, { headers: { accept: "application/json" }, cache: "no-cache" });
     const document = (await answer.json()) as T & { tree_size?: number };
     const at = ageOf(answer.headers) > PAUSE_MS ? confirmedAt(answer.headers) : null;
     return { path, document, size: document.tree_size ?? Number.POSITIVE_INFINITY, at };

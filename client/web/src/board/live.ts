@@ -7,6 +7,7 @@
  */
 import { useEffect, useState } from "preact/hooks";
 import { ask, Refused } from "../api.ts";
+import { SLOW_MS } from "../in-turn.ts";
 import { about, follow, type Stream } from "../stream.ts";
 import { learnNodes } from "../submission/nodes.ts";
 import { showTimesIn } from "../words/language.ts";
@@ -55,6 +56,21 @@ let clockOffsetMs = 0;
 /** The time by the servers' clocks, so that a reader's wrong clock does not make a release late. */
 export const serverTime = (): Date => new Date(Date.now() + clockOffsetMs);
 
+/** A difference between two clocks, or the time of a slow answer, that needs no explanation. */
+const USUAL_MS = 15_000;
+
+/**
+ * How much older an answer is than its headers admit; `claimed` is the servers' time according to them. If that is long
+ * ago, either a cache has kept the answer or this device's clock is wrong. No cache has an invented path, so the answer
+ * for one has the true time.
+ */
+async function hiddenAge(claimed: number): Promise<number> {
+  if (Date.now() - claimed < USUAL_MS) return 0;
+  const answer = await fetch(`/v1/time/${Math.random()}`, { signal: AbortSignal.timeout(SLOW_MS) }).catch(() => null);
+  const hidden = (Date.parse(answer?.headers.get("date") ?? "") || Date.now()) - claimed;
+  return hidden < USUAL_MS ? 0 : hidden;
+}
+
 /** Passes each new state to `show`. Returns the function that ends this. */
 function watch(contest: string | null, show: (live: Live) => void): () => void {
   let live: Live = { totals: null, at: ARCHIVED_AT ?? new Date(), seconds: 0, isPolling: false };
@@ -75,15 +91,26 @@ function watch(contest: string | null, show: (live: Live) => void): () => void {
     change({ totals, isUnknown: false });
     return true;
   };
+  /** The `Date` of the last answer. */
+  let dated: string | null = null;
   const fetchTotals = async (): Promise<void> => {
-    const answer = await ask(pathOf("totals", contest), {}).catch((error: unknown) => {
+    // The first answer is preloaded. Later ones must not come from the browser's cache, whose lifetime a CDN may raise.
+    const isFirst = dated === null;
+    const asked = ask(pathOf("totals", contest), isFirst ? {} : { cache: "no-cache" });
+    const answer = await asked.catch((error: unknown) => {
       if (contest !== null && error instanceof Refused && error.status === 404) change({ isUnknown: true });
       throw error;
     });
-    const [at, ageMs] = [confirmedAt(answer.headers), ageOf(answer.headers)];
+    const [at, date] = [confirmedAt(answer.headers), answer.headers.get("date") ?? ""];
+    const isCopy = date !== "" && date === dated;
+    dated = date;
+    const told = ageOf(answer.headers);
+    const hidden = isFirst && at !== null ? await hiddenAge(at.getTime() + told) : 0;
+    const ageMs = Math.max(told + hidden, isCopy ? age() : 0);
     if (at !== null) clockOffsetMs = at.getTime() + ageMs - Date.now();
     if (!take((await answer.json()) as Totals) || ARCHIVED_AT !== null) return;
     confirm(ageMs, at ?? undefined);
+    if (hidden > 0) await fetchTotals();
   };
   const poll = (milliseconds: number): void => {
     window.clearTimeout(polling);
