@@ -1,4 +1,5 @@
 /** Sends a request to one node after the other until one answers. `submission/deliver.ts` does so for reports. */
+import { inTurn, SLOW_MS } from "./in-turn.ts";
 import { addresses } from "./submission/nodes.ts";
 
 /**
@@ -16,35 +17,23 @@ const READ_PATIENCE_MS = 12_000;
 /** The address that answered last. */
 let answering: string | null = null;
 
+/** A request. It is `alone` if two nodes must not get it at once: it is large, or each copy would be carried out. */
+export interface Asked extends RequestInit { alone?: boolean }
+
 /** Returns the first answer whose status is not in `NEXT`, or else the first answer. Rejects if no node answers. */
-export async function askAnyNode(path: string, asked: RequestInit): Promise<Response> {
+export async function askAnyNode(path: string, asked: Asked): Promise<Response> {
   const [own = "", ...others] = addresses();
   const first = answering ?? own;
-  let refused: Response | null = null;
-  let trouble: unknown;
-  for (const address of [first, ...[own, ...others].filter((one) => one !== first)]) {
-    try {
-      const answer = await begun(`${address}${path}`, asked);
-      if (!NEXT.includes(answer.status)) {
-        answering = address;
-        return answer;
-      }
-      refused ??= answer;
-    } catch (error) {
-      trouble ??= error;
-    }
-  }
-  if (refused !== null) return refused;
-  throw trouble;
-}
-
-/** Returns an answer if it begins in time. Its body may take as long as the network needs. */
-async function begun(address: string, asked: RequestInit): Promise<Response> {
-  const call = new AbortController();
-  const timer = setTimeout(() => call.abort(), asked.method === "POST" ? PATIENCE_MS : READ_PATIENCE_MS);
-  try {
-    return await fetch(address, { ...asked, signal: call.signal });
-  } finally {
-    clearTimeout(timer);
-  }
+  const patienceMs = asked.method === "POST" ? PATIENCE_MS : READ_PATIENCE_MS;
+  const refused: Response[] = [];
+  const found = await inTurn([first, ...[own, ...others].filter((one) => one !== first)], async (address, signal) => {
+    const answer = await fetch(`${address}${path}`, { ...asked, signal });
+    if (!NEXT.includes(answer.status)) return { address, answer };
+    refused.push(answer);
+    return null;
+  }, { patienceMs, slowMs: asked.alone === true ? patienceMs : SLOW_MS });
+  answering = found?.address ?? answering;
+  const answer = found?.answer ?? refused[0];
+  if (answer === undefined) throw new TypeError("no node has answered");
+  return answer;
 }

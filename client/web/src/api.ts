@@ -1,6 +1,6 @@
 /** Requests to nodes. The types come from the nodes' own API description. */
 import type { components } from "./schema.d.ts";
-import { askAnyNode } from "./anywhere.ts";
+import { type Asked, askAnyNode } from "./anywhere.ts";
 import { sendAsReader } from "./embargo.ts";
 import { words } from "./words/report/index.ts";
 
@@ -46,7 +46,7 @@ export const reasonOf = (error: unknown): string => (error instanceof Refused ? 
  * Sends a request. A path goes to any node, a full address only to that one. Rejects with `Refused` if the answer has
  * an error status, and with another error if no node answers.
  */
-export async function ask(path: string, asked: RequestInit): Promise<Response> {
+export async function ask(path: string, asked: Asked): Promise<Response> {
   const answer = await (path.startsWith("/") ? sendAsReader((request) => askAnyNode(path, request), asked) : fetch(path, asked));
   if (!answer.ok) {
     const said = await answer.text();

@@ -1,7 +1,7 @@
 /**
- * The service worker: stores the chair's page and the verifier for use without a network. Each build has its own cache.
- * A new build takes over immediately, so that the next load gets its pages. A page that is still open finds its own
- * scripts in an earlier cache.
+ * The service worker: stores the chair's page, the desk and the verifier, which then start without a network. Each build
+ * has its own cache. A new build takes over immediately, so that the next load gets its pages. A page that is still open
+ * finds its own scripts in an earlier cache.
  */
 declare const KEPT: string[];
 declare const VERSION: string;
@@ -22,7 +22,7 @@ const EARLIER = 2;
 /** Whether a cache belongs to a build. The pages have other caches: the verifier keeps its election in one. */
 const isBuild = (name: string): boolean => /^tally-[0-9a-f]{12}$/.test(name);
 
-const isPage = (path: string): boolean => KEPT.includes(path) && !path.includes(".");
+const isPage = (path: string): boolean => [DESK, ...KEPT].includes(path) && !path.includes(".");
 
 /** Finds a page or a script whatever query its address has. */
 const ANY = { ignoreSearch: true, ignoreVary: true };
@@ -48,13 +48,6 @@ async function renewPolicy(path: string): Promise<void> {
   if (now.ok && (await kept?.text()) === (await now.clone().text())) await cache.put(path, now);
 }
 
-/** The desk's page comes from its node if that answers. The stored copy is for a reload while the node is down. */
-async function desk(request: Request): Promise<Response> {
-  const cache = await worker.caches.open(own);
-  const now = await fetch(request).catch(() => undefined);
-  return (now === undefined || now.status >= 500 ? await cache.match(DESK, ANY) : undefined) ?? now ?? Response.error();
-}
-
 worker.addEventListener("install", (event) => {
   // Nodes refuse the desk's page outside the networks of headquarters.
   const filled = worker.caches.open(own).then((cache) => Promise.all([cache.addAll(KEPT), cache.add(DESK).catch(() => undefined)]));
@@ -68,8 +61,7 @@ worker.addEventListener("activate", (event) => {
 worker.addEventListener("fetch", (event) => {
   const { request } = event as Fetching;
   const { origin, pathname } = new URL(request.url);
-  if (request.mode === "navigate" && origin === worker.location.origin && pathname === DESK) return (event as Fetching).respondWith(desk(request));
-  const isPart = KEPT.includes(pathname) || pathname.startsWith("/assets/");
+  const isPart = (request.mode === "navigate" && pathname === DESK) || KEPT.includes(pathname) || pathname.startsWith("/assets/");
   if (request.method !== "GET" || origin !== worker.location.origin || !isPart) return;
   (event as Fetching).respondWith(answer(request, pathname));
   if (request.mode === "navigate") (event as Fetching).waitUntil(renewPolicy(pathname).catch(() => undefined));

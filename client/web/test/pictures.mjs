@@ -66,14 +66,23 @@ function card() {
   const folder = mkdtempSync(join(tmpdir(), "tally-card-"));
   const run = (program, ...words) => execFileSync(program, words, { cwd: folder, stdio: "ignore" });
   run(join(programs, "tally"), "election", "new", "--development", "night", "--units", "1", "--seed", "1", "--opens", "1832954400");
-  run(join(programs, "tally"), "key", "cards", "night/chairs", "--bundle", "night/bundle", "--pages", "https://report.example", "--out", "cards.pdf");
+  run(join(programs, "tally"), "key", "cards", "night/chairs", "--bundle", "night/bundle", "--pages", "https://report.example", "--second-pages", "https://report2.example", "--out", "cards.pdf");
   run("pdftoppm", "-png", "-r", "60", "-singlefile", "-f", "1", "cards.pdf", picture("card").replace(/\.png$/, ""));
   rmSync(folder, { recursive: true });
 }
 
+/** It kills a node, so it comes last. */
+async function health() {
+  const page = await open(browser, kept.health, { size: { ...LAPTOP, height: 840 } });
+  await page.getByText("Leads").waitFor();
+  process.kill(kept.processes[2], "SIGKILL");
+  await page.getByText("does not open on n3").waitFor();
+  await take(page, "health");
+}
+
 try {
   const named = process.argv.slice(2);
-  for (const one of [results, chair, desk, card]) if (named.length === 0 || named.includes(one.name)) await one();
+  for (const one of [results, chair, desk, card, health]) if (named.length === 0 || named.includes(one.name)) await one();
 } finally {
   await browser.close();
   spawnSync("sh", ["-c", kept.stop]);

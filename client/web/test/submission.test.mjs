@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { load } from "./load.mjs";
 
-const { deliver, entryStandingIn, learnNodes, members, neededOf, newestFirst, restartBetween, standingIn } = await load(`
-  export * from "./submission/nodes.ts"; export * from "./rehearsal.ts";
+const { deliver, entryStandingIn, inTurn, learnNodes, members, neededOf, newestFirst, restartBetween, standingIn } = await load(`
+  export { inTurn } from "./in-turn.ts"; export * from "./submission/nodes.ts"; export * from "./rehearsal.ts";
   export * from "./submission/deliver.ts"; export * from "./submission/standing.ts"; export * from "./report/order.ts";`);
 
 const RECEIPT = { kind: "receipt", receipt: "a receipt" };
@@ -112,4 +112,21 @@ test("one node's word is enough only in a rehearsal over plain HTTP", async (con
 test("restartBetween takes no replaced node for a reset", () => {
   const after = (genesis, directories) => restartBetween({ genesis: "g", directories: [..."abc"] }, { genesis, directories: [...directories] });
   assert.deepEqual([after("g", "abc"), after("g", "abd"), after("g", "def"), after("h", "def")], [null, null, "reset", "other"]);
+});
+
+test("inTurn calls the next node after three seconds of silence, and ends only the calls that lost", async (t) => {
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  const calls = new Map();
+  const call = (node, signal) => new Promise((resolve) => calls.set(node, { signal, resolve }));
+  const first = inTurn(["a", "b", "c", "d"], call, { patienceMs: 25_000 });
+  t.mock.timers.tick(2_999);
+  assert.deepEqual([...calls.keys()], ["a"]);
+  t.mock.timers.tick(1);
+  calls.get("b").resolve(null);
+  await new Promise(setImmediate);
+  calls.get("c").resolve("answer");
+  assert.equal(await first, "answer");
+  t.mock.timers.tick(60_000);
+  assert.deepEqual([...calls].map(([node, { signal }]) => `${node} ${signal.aborted}`), ["a true", "b false", "c false"]);
+  assert.equal(await inTurn(["a", "b"], () => Promise.reject(new Error("refused")), { patienceMs: 1 }), null);
 });

@@ -85,6 +85,7 @@ function App() {
   /** The review that was opened from the pile of paper. Its end leads back there. */
   const fromPaper = useRef<number | undefined>(undefined);
   const [title, setTitle] = useState("");
+  const [hosts, setHosts] = useState<readonly string[]>([]);
   const owner = useRef<Me | null>(null);
   const drafts = useRef(new Set<KeepDraft>()).current;
 
@@ -135,7 +136,7 @@ function App() {
     return () => { clearInterval(staying); for (const kind of kinds) removeEventListener(kind, touch); };
   }, []);
   const isSilent = silence !== null;
-  useEffect(() => void learnNodes().then((node) => { if (node !== null) { showTimesIn(node.time_zone); setTitle(node.title); } }, () => undefined), [isSilent]);
+  useEffect(() => void learnNodes().then((node) => { if (node !== null) { showTimesIn(node.time_zone); setTitle(node.title); setHosts(node.page_hosts ?? []); } }, () => undefined), [isSilent]);
   // A supervisor has assigned this person to another queue.
   const queue = desk?.me?.queue;
   useEffect(() => choose(null), [queue]);
@@ -203,7 +204,7 @@ function App() {
           : view === "paper" ? <Paper key={me.number} desk={desk} own={counting} does={does} />
           : view === "sheets" ? <Sheets desk={desk} does={does} />
           : current?.item.queue !== view && <Waiting key={view} desk={desk} queue={view} does={does} />}
-        {isIdle && hasKeys() && <div class="view idle"><SecurityKeys me={me} does={does} confirm={setQuestion} /></div>}
+        {isIdle && hasKeys() && <div class="view idle"><SecurityKeys me={me} hosts={hosts} does={does} confirm={setQuestion} /></div>}
       </div>
     </Frame>
   );

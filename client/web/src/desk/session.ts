@@ -70,18 +70,21 @@ let leaderHeardMsAgo = 0;
 /** Whether the node that answered last has lost its leader. It then records nothing, and its state may be old. */
 export const isCutOff = (): boolean => leaderHeardMsAgo > CUT_OFF_MS;
 
+/** Requests of which nodes cannot recognise a copy. Signed acts have a number, and signed sign-ins a session. */
+const UNNUMBERED = ["act", "knock", "add_key", "touch"];
+
 async function call(path: string, token: string | null, asked?: Asked): Promise<Desk> {
   const answer = await asking(path, {
     method: asked === undefined ? "GET" : "POST",
     headers: { accept: "application/json", ...(token === null ? {} : { authorization: `Bearer ${token}` }) },
-    ...(asked === undefined ? {} : { body: JSON.stringify(asked) }),
+    ...(asked === undefined ? {} : { body: JSON.stringify(asked), alone: UNNUMBERED.some((kind) => kind in asked) }),
   });
   leaderHeardMsAgo = Number(answer.headers.get("tally-leader-heard-ms-ago"));
   return answer.json() as Promise<Desk>;
 }
 
 /** Sends a request to a node. Refusals are translated to the reader's language. */
-async function asking(path: string, asked: RequestInit): Promise<Response> {
+async function asking(path: string, asked: Parameters<typeof ask>[1]): Promise<Response> {
   try {
     return await ask(path, asked);
   } catch (error) {

@@ -2,18 +2,16 @@
  * A correction beside the figures that count. These may come from a call, a review or another phone, so the sheet on
  * this phone can be empty or older.
  */
-import type { SheetOfUnit } from "../api.ts";
 import { rowName } from "../caucus/contests.ts";
 import { type Cell, cellsOf, nameOf, type Rules } from "../caucus/rules.ts";
 import { count, words } from "../words/report/index.ts";
 import { addressOf, go } from "./address.ts";
 import { say } from "./headquarters-words.ts";
-import { useReported } from "./reported.ts";
+import type { Reported } from "./reported.ts";
 import { type Room, sheetOf, titleOf } from "./steps.tsx";
 
 /** Lists each figure that sending would change, and lets the chair keep the recorded one. */
-export function Changes({ unit, room }: { unit: SheetOfUnit; room: Room }) {
-  const reported = useReported(unit);
+export function Changes({ reported, room }: { reported: Reported | null; room: Room }) {
   if (reported === null) return <p class="soft">{say.notCompared}</p>;
   const typed = sheetOf(room);
   const changes = cellsOf(room.rules).flatMap((cell) => {
@@ -48,8 +46,7 @@ function labelOf(rules: Rules, { column, group }: Cell): string {
 }
 
 /** Opens the whole sheet, with the recorded figures in the cells that the chair has not typed. */
-export function StartCorrection({ unit, leaf, room }: { unit: SheetOfUnit; leaf: string | undefined; room: Room }) {
-  const reported = useReported(unit, leaf);
+export function StartCorrection({ reported, room }: { reported: Reported | null; room: Room }) {
   if (reported === null) return null;
   const start = (): void => {
     const { numbers, ties } = reported.sheet;

@@ -32,6 +32,8 @@ export const en = {
   addedSinceSigned: (names: string) =>
     `New on the list of candidates: ${names}. Your report lacks their numbers. Send a correction, even if they are 0.`,
   certified: "Results have been certified before. A change may need a new certification, so tell headquarters too.",
+  yourReport: (time: string) => `Your report of ${time}`,
+  hasReceipt: "It is recorded, and you need not send it again. Its code:",
   startCorrection: "Change some of the recorded figures",
   changes: (time: string) => `Differences from the figures recorded at ${time}`,
   changed: (label: string, was: string, is: string) => `${label}: you send ${is} instead of ${was}.`,
@@ -108,6 +110,8 @@ export const es: typeof en = {
     `Se añadió a la lista de candidatos: ${names}. Faltan sus números en el reporte. Envíe una corrección, aunque sean 0.`,
   certified:
     "Ya se certificaron resultados antes. Un cambio puede requerir otra certificación, así que avise también a la sede.",
+  yourReport: (time) => `Su reporte (${time})`,
+  hasReceipt: "Está registrado y no hace falta enviarlo de nuevo. Su código:",
   startCorrection: "Cambiar algunas de las cifras registradas",
   changes: (time) => `Diferencias con las cifras registradas (${time})`,
   changed: (label, was, is) => `${label}: usted envía ${is} en lugar de ${was}.`,

@@ -10,6 +10,7 @@ import { type CardOwner, type NodeStatus, Refused, type SheetOfUnit, get } from 
 import { Frame, Says, Unprotected, isUnprotected } from "../frame.tsx";
 import { keepOffline } from "../offline.ts";
 import { secret } from "../secret.ts";
+import { learnNodes, members } from "../submission/nodes.ts";
 import { words } from "../words/report/index.ts";
 import { type BadCard, type Card, SLOTS, type Typed, readScanned, readTyped, unitOf } from "./card.ts";
 import { useLoaded } from "./loaded.ts";
@@ -192,4 +193,6 @@ const isPractice = new URLSearchParams(location.search).has("practice");
 if (isPractice && scanned !== null) history.replaceState(null, "", location.pathname);
 document.title = say.title;
 keepOffline();
+// The stored page may next be opened with a card while this address is dead.
+if (scanned === null && members().length === 0) void learnNodes();
 render(isPractice && scanned === null ? <Practising /> : <App />, document.body);

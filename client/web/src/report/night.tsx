@@ -32,6 +32,8 @@ import { headFor } from "./order.ts";
 import { Outcome, Photograph, stateOf } from "./outcome.tsx";
 import { useReports, useSheet } from "./phone.ts";
 import { Questions, stepAt, useAwarding } from "./questions.tsx";
+import { Recorded, sameReport } from "./recorded.tsx";
+import { useReported } from "./reported.ts";
 import { Secretary } from "./secretary.tsx";
 import { headBeside } from "./send.ts";
 import { type Room, sheetOf } from "./steps.tsx";
@@ -92,7 +94,9 @@ function Chair(card: OpenedCard) {
       sheet: sheetOf(room),
       head: (await headBeside(newest)) ?? head,
     };
-    const report = await sign(content, held, crypto.getRandomValues(new Uint8Array(16)), new Date());
+    const report =
+      (newest === undefined ? sameReport(reported, content, held) : null) ??
+      (await sign(content, held, crypto.getRandomValues(new Uint8Array(16)), new Date()));
     add({ ...report, sent: { state: "waiting", isUntried: !navigator.onLine } });
     setCorrected(line.call?.entered?.leaf_hash);
     location.hash = "";
@@ -103,6 +107,11 @@ function Chair(card: OpenedCard) {
 
   const place = { election: unit.election, genesis: unit.genesis, unit: unit.unit };
   const line = useLine(held, place, [step === null, newest?.sent.state]);
+  const isFirstScreen = step === null && newest === undefined;
+  const reported = useReported(
+    isFirstScreen || (step?.asks === "check" && isReplacing) ? unit : null,
+    isFirstScreen ? line.call?.entered?.leaf_hash : undefined,
+  );
   const isCallOpen = (line.call?.signatures ?? 0) > 0;
   const header = (
     <>
@@ -136,7 +145,7 @@ function Chair(card: OpenedCard) {
           isOvertaken={isOvertaken}
           warning={
             <>
-              {isReplacing && <Changes unit={unit} room={room} />}
+              {isReplacing && <Changes reported={reported} room={room} />}
               {warning}
             </>
           }
@@ -178,9 +187,10 @@ function Chair(card: OpenedCard) {
     <>
       <FromHeadquarters line={line} />
       <IsThisYours card={card} room={room} early={isEarly && <PractiseFirst unit={unit} practice={practice} />} />
+      <Recorded reported={reported} card={card} room={room} />
       <p>{say.lede}</p>
       {(head !== null || isSettled) && <Says what="again">{isSettled ? needsReviewers : say.correction}</Says>}
-      <StartCorrection unit={unit} leaf={line.call?.entered?.leaf_hash} room={room} />
+      <StartCorrection reported={reported} room={room} />
       {(head !== null || line.call?.entered != null) && <Photograph held={held} place={place} />}
       {!isEarly && (
         <p>

@@ -95,7 +95,7 @@ export async function sendParts({ hash, bytes }: Pick<Photograph, "hash" | "byte
 }
 
 async function part(hash: string, at: number, bytes: Uint8Array<ArrayBuffer>): Promise<Received> {
-  const answer = await ask(`${imageAt(hash)}/from/${at}`, { method: "POST", body: bytes.slice(at, at + PART) });
+  const answer = await ask(`${imageAt(hash)}/from/${at}`, { method: "POST", alone: true, body: bytes.slice(at, at + PART) });
   return (await answer.json()) as Received;
 }
 

@@ -11,6 +11,9 @@ const AGAIN_MS = 3_000;
 export interface Reported {
   at: string;
   sheet: Sheet;
+  /** The signed text that has the figures, and the time in it. */
+  note: string;
+  signedMs: number;
 }
 
 /** The current report of a precinct. Null if there is none, or until a node has sent it. It is read again when `head` changes. */
@@ -30,6 +33,8 @@ export function useReported(unit: SheetOfUnit | null, head = unit?.head?.leaf_ha
             setReported({
               at: time(new Date(Number(leaf.claimed_time) * 1000)),
               sheet: sheetIn(leaf.note, parseRules(unit.rules), null),
+              note: leaf.note,
+              signedMs: Number(leaf.claimed_time) * 1000,
             });
         })
         .catch(() => {

@@ -3,6 +3,7 @@
  * those of `crates/client-core/src/submission/retry.rs`. The same bytes may go to every node: if a note is already on record, the
  * node answers with its leaf. One valid receipt is enough; one refusal proves nothing.
  */
+import { SLOW_MS } from "../in-turn.ts";
 
 export interface Refusal { code: string; reason: string }
 
@@ -35,7 +36,7 @@ export interface Round<T> {
 }
 
 /** Tries every node once. */
-export function deliver<T>({ addresses, hand, isMajority, slowMs = 3_000, patienceMs = 20_000 }: Round<T>): Promise<Delivery<T>> {
+export function deliver<T>({ addresses, hand, isMajority, slowMs = SLOW_MS, patienceMs = 20_000 }: Round<T>): Promise<Delivery<T>> {
   return new Promise((resolve) => {
     const calls = new AbortController();
     const refusals = new Map<string, Refusal>();

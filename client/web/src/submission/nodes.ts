@@ -1,5 +1,6 @@
 /** The addresses of the nodes. A page that one node served also uses the others, and trusts no single node. */
 import type { NodeStatus } from "../api.ts";
+import { inTurn } from "../in-turn.ts";
 import { keep, kept } from "../report/storage.ts";
 
 const NODES = "tally.nodes";
@@ -13,12 +14,15 @@ let named: readonly string[] | null = null;
 /** Every node's own address, from the last list. */
 export const members = (): readonly string[] => named ?? kept<string[]>(NODES) ?? [];
 
+/** The nodes that the head of an exported page names (`elsewhere.ts`). A first visit has no other list. */
+const exportedFor = (): string[] => globalThis.document?.querySelector<HTMLMetaElement>('meta[name="tally-nodes"]')?.content.split(" ") ?? [];
+
 /**
  * The addresses to call: first the one from which this page came, then every node. The first one is an empty string if
  * it is not in the list of nodes, because it may be a proxy.
  */
 export function addresses(): string[] {
-  const nodes = members();
+  const nodes = members().length > 0 ? members() : exportedFor();
   const own = nodes.includes(location.origin) ? location.origin : "";
   return [own, ...nodes.filter((node) => node !== own)];
 }
@@ -28,15 +32,14 @@ export function addresses(): string[] {
  * Null if none answers.
  */
 export async function learnNodes(): Promise<NodeStatus | null> {
-  for (const address of addresses()) {
-    const answer = await fetch(`${address}/v1/status`, { signal: AbortSignal.timeout(PATIENCE_MS) }).catch(() => null);
-    if (answer?.ok !== true) continue;
-    const status = (await answer.json()) as NodeStatus;
-    named = membersIn(status, address);
-    keep(NODES, named);
-    return status;
-  }
-  return null;
+  const found = await inTurn(addresses(), async (address, signal) => {
+    const answer = await fetch(`${address}/v1/status`, { signal });
+    return answer.ok ? { address, status: (await answer.json()) as NodeStatus } : null;
+  }, { patienceMs: PATIENCE_MS });
+  if (found === null) return null;
+  named = membersIn(found.status, found.address);
+  keep(NODES, named);
+  return found.status;
 }
 
 /** The nodes' addresses for this page, by the status that came from `address`. */

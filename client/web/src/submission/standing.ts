@@ -59,12 +59,13 @@ export async function standingOf(report: Recorded, quorum: number): Promise<{ st
     const current = answer.ok ? ((await answer.json()) as Current) : null;
     return { node, standing: (report.isEntry ? entryStandingIn : standingIn)(current, report), head: current };
   });
-  const answers = (await Promise.allSettled(asked)).flatMap((one) => (one.status === "fulfilled" ? [one.value] : []));
-  for (const { standing, head } of answers) {
+  const answers: Awaited<(typeof asked)[number]>[] = [];
+  // The answer that completes a majority ends the wait, because a dead machine answers only with a timeout.
+  return Promise.any(asked.map(async (one) => {
+    const { standing, head } = await one;
+    answers.push(await one);
     const alike = answers.filter((other) => other.standing === standing && other.head?.leaf_hash === head?.leaf_hash);
-    if (standing !== null && isMajority(alike.map(({ node }) => node), quorum)) {
-      return { standing, head: head === null ? null : { leaf_hash: head.leaf_hash, seq: head.seq } };
-    }
-  }
-  return null;
+    if (standing === null || !isMajority(alike.map(({ node }) => node), quorum)) throw new Error("no majority yet");
+    return { standing, head: head === null ? null : { leaf_hash: head.leaf_hash, seq: head.seq } };
+  })).catch(() => null);
 }
