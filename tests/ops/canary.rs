@@ -1,10 +1,17 @@
 //! Runs `tally canary` as its unit does. It sends a report every minute, and Prometheus reads its
 //! metrics.
 
+use std::net::SocketAddr;
+use std::path::PathBuf;
 use std::time::Duration;
 
-use caucus::{County, Roster, Unit, UnitId};
-use testkit::{Night, Scale};
+use caucus::{County, ElectionId, Roster, Unit};
+use client_core::chair;
+use client_core::clock::{Clock as _, SystemClock};
+use client_core::random::SystemRandom;
+use note::UnixSeconds;
+use receipt::leaf::Header;
+use testkit::Scale;
 use tests::cluster::{Cluster, LogKeys, Spec, beside_this_program};
 use tests::ports;
 use tests::process::NodeProcess;
@@ -20,41 +27,106 @@ fn with_canary(roster: &Roster) -> Roster {
     Roster::new(counties, roster.units().cloned().chain([unit.unwrap()])).unwrap()
 }
 
+/// A running cluster whose roster has a unit for the canary.
+pub(crate) struct Night {
+    pub(crate) cluster: Cluster,
+    /// Where each node serves its pages.
+    pub(crate) pages: Vec<SocketAddr>,
+    /// Where the canary serves its metrics and the health page.
+    pub(crate) canary: SocketAddr,
+    pub(crate) generated: testkit::Night,
+    folder: tempfile::TempDir,
+}
+
+impl Night {
+    /// The election opens so many seconds from now.
+    pub(crate) async fn start(units: u64, opens_in: i64) -> Self {
+        let folder = tempfile::tempdir().unwrap();
+        let generated = testkit::Night::generate(SEED, &Scale::units(units));
+        let spec = Spec {
+            log_keys: LogKeys::Shared,
+            witnesses: Vec::new(),
+            network: None,
+            nodes: 3,
+            roster: with_canary(&generated.roster),
+            rules: generated.rules.clone(),
+            seed: SEED,
+            folder: folder.path().join("election"),
+            binary: beside_this_program("tally-node").unwrap(),
+        };
+        let cluster = Cluster::prepare_changed(spec, |plan| {
+            plan.opens = UnixSeconds::new(plan.opens.get().saturating_add_signed(opens_in));
+        });
+        let cluster = cluster.unwrap();
+        Self {
+            pages: cluster.show_pages().unwrap(),
+            cluster: cluster.begin().await.unwrap(),
+            canary: ports::free(1).unwrap()[0],
+            generated,
+            folder,
+        }
+    }
+
+    pub(crate) fn path(&self, name: &str) -> PathBuf {
+        self.folder.path().join(name)
+    }
+
+    /// Starts the canary. The cards' addresses are those of the first and the last node.
+    pub(crate) fn run_canary(&self, options: &str) -> NodeProcess {
+        let mut canary = tokio::process::Command::from(for_election_of(&self.cluster).unwrap());
+        let (metrics, first, second) = (self.canary, self.pages[0], self.pages[2]);
+        let words = format!(
+            "canary --metrics {metrics} --pages http://{first} --second-pages http://{second} {options}"
+        );
+        canary.args(words.split(' '));
+        canary
+            .arg("--key")
+            .arg(self.path("election/chairs/canary.key"));
+        NodeProcess::spawn(canary, &self.path("canary.log")).unwrap()
+    }
+
+    /// Sends the first report of the precinct with this index, and returns the answer's text.
+    pub(crate) async fn send(&self, index: usize, change: impl FnOnce(&mut Header)) -> String {
+        let report = &self.generated.reports[index];
+        let now = SystemClock::start().unix();
+        let mut header = chair::header(&self.cluster.election, &mut SystemRandom, now);
+        change(&mut header);
+        let first = chair::Report::first(report.unit.clone(), report.worksheet.clone());
+        let note = chair::report(header, first, &self.cluster.made.units[&report.unit].a).unwrap();
+        let request =
+            reqwest::Client::new().post(format!("http://{}/v1/submissions", self.pages[0]));
+        let answer = request.body(note.bytes().to_vec()).send().await.unwrap();
+        answer.text().await.unwrap()
+    }
+
+    pub(crate) async fn send_for_another_election(&self) {
+        self.send(0, |header| {
+            header.election = ElectionId::parse("other").unwrap()
+        })
+        .await;
+    }
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_canary_tells_prometheus_whether_chairs_get_receipts() {
-    let folder = tempfile::tempdir().unwrap();
-    let night = Night::generate(SEED, &Scale::units(3));
-    let cluster = Cluster::start(Spec {
-        log_keys: LogKeys::Shared,
-        witnesses: Vec::new(),
-        network: None,
-        nodes: 3,
-        roster: with_canary(&night.roster),
-        rules: night.rules.clone(),
-        seed: SEED,
-        folder: folder.path().join("election"),
-        binary: beside_this_program("tally-node").unwrap(),
-    });
-    let cluster = cluster.await.unwrap();
-    let unit = UnitId::parse("canary").unwrap();
-    let key = folder.path().join("canary.key");
-    let secret = cluster.made.units[&unit].a.to_secret_text();
-    keyfile::write_new(&key, &format!("{secret}\n")).unwrap();
-
-    let place = ports::free(1).unwrap()[0];
-    let mut canary = tokio::process::Command::from(for_election_of(&cluster).unwrap());
-    canary.args([
-        "canary",
-        "--every",
-        "1",
-        "--metrics",
-        &place.to_string(),
-        "--wait",
-        "2",
-    ]);
-    canary.arg("--key").arg(&key);
-    let log = folder.path().join("canary.log");
-    let running = NodeProcess::spawn(canary, &log).unwrap();
+    let night = Night::start(3, 0).await;
+    let (cluster, place) = (&night.cluster, night.canary);
+    let running = night.run_canary("--every 1 --wait 2");
+    let shows = async |parts: &[&str]| {
+        let shown = async || {
+            let page = reqwest::get(format!("http://{place}/"))
+                .await
+                .ok()?
+                .text()
+                .await
+                .ok()?;
+            parts.iter().all(|part| page.contains(part)).then_some(())
+        };
+        cluster
+            .wait(parts[0], Duration::from_mins(1), shown)
+            .await
+            .unwrap();
+    };
     let value = async |name: &str| {
         let text = reqwest::get(format!("http://{place}/metrics")).await;
         let text = text.ok()?.text().await.ok()?;
@@ -72,7 +144,9 @@ async fn a_canary_tells_prometheus_whether_chairs_get_receipts() {
     let sung = cluster.wait("three reports", patience, sings).await;
     assert!(sung.is_ok(), "{}", running.printed().unwrap());
 
-    crate::readiness::remedies_prove_each_item(&cluster).await;
+    shows(&[">Chairs get receipts<", "<b>0</b> of 3", "receipt "]).await;
+
+    crate::readiness::remedies_prove_each_item(cluster).await;
 
     // Without a majority no report gets a receipt.
     for node in [1, 2] {
@@ -82,4 +156,14 @@ async fn a_canary_tells_prometheus_whether_chairs_get_receipts() {
     let fails = async || value(since).await.filter(|reports| *reports >= 2).map(drop);
     let failed = cluster.wait("the canary to notice", patience, fails).await;
     assert!(failed.is_ok(), "{}", running.printed().unwrap());
+    shows(&[">Chairs get no receipts<", "test reports failed"]).await;
+    let machine = format!(
+        "tally_canary_machine_up{{address=\"http://{}\",machine=\"127.0.0.1\"}}",
+        night.pages[0]
+    );
+    let is_down = async || value(&machine).await.filter(|up| *up == 0);
+    cluster
+        .wait("the dead machine", patience, is_down)
+        .await
+        .unwrap();
 }

@@ -158,7 +158,7 @@ impl Cluster {
     }
 
     /// As [`Self::prepare`], with a change of the election's plan.
-    pub fn prepare_changed(spec: Spec, change: fn(&mut Plan)) -> anyhow::Result<Self> {
+    pub fn prepare_changed(spec: Spec, change: impl FnOnce(&mut Plan)) -> anyhow::Result<Self> {
         let now = SystemClock::start().unix();
         let mut random = SeededRandom::new(spec.seed);
         let mut plan = plan(&spec, now)?;

@@ -26,23 +26,26 @@ fn night() -> Board {
     let reported = "max(sum by (instance) (tally_units{job=\"tally\", standing!=\"silent\"}))";
     let minute =
         "max(sum by (instance) (delta(tally_units{job=\"tally\", standing!=\"silent\"}[5m]))) / 5";
-    let waited = "max(tally_clock_timestamp_seconds{job=\"tally\"} - tally_receipts_pending_since_timestamp_seconds{job=\"tally\"} and tally_receipts_pending{job=\"tally\"} > 0 and tally_raft_has_leader{job=\"tally\"} == 1) or vector(0)";
+    let waited = "max(tally_clock_timestamp_seconds{job=\"tally\"} - tally_receipts_pending_since_timestamp_seconds{job=\"tally\"} and tally_receipts_pending{job=\"tally\"} > 0 and tally_raft_has_leader{job=\"tally\"} == 1) or 0 * (max(tally_raft_has_leader{job=\"tally\"}) == 1)";
     Board {
         name: "night",
         title: "the night",
         panels: vec![
             Panel::figure(
-                "Reported, of all units",
+                "Reported, of all precincts",
                 "max(job:tally_units_reported:ratio)",
             )
-            .unit("percentunit"),
-            Panel::figure("Units reported", reported),
-            Panel::figure("Units a minute", minute).says("Over the last five minutes."),
+            .unit("percentunit")
+            .decimals(1),
+            Panel::figure("Precincts reported", reported),
+            Panel::figure("Precincts a minute", minute)
+                .decimals(1)
+                .says("Over the last five minutes."),
             Panel::figure(
-                "Units under review",
+                "Precincts under review",
                 "max(tally_units{job=\"tally\", standing=\"held\"})",
             )
-            .says("Units that wait for a person.")
+            .says("Precincts that wait for a person.")
             .low_is_good(1.0, 50.0),
             Panel::figure("Longest wait for a receipt", waited)
                 .says("Since recorded reports wait and none of them gets a receipt.")
@@ -52,7 +55,7 @@ fn night() -> Board {
                 .says("How many more may stop before reporting stops; -1: it has stopped.")
                 .high_is_good(0.0, 1.0),
             firing(),
-            Panel::lines("Units by standing").ask(
+            Panel::lines("Precincts by standing").ask(
                 "max by (standing) (tally_units{job=\"tally\"})",
                 "{{standing}}",
             ),
@@ -144,7 +147,7 @@ fn intake() -> Board {
         name: "intake",
         title: "the intake",
         panels: vec![
-            Panel::figure("Reports a second", "sum(rate(tally_submissions_total{job=\"tally\"}[1m]))"),
+            Panel::figure("Reports a second", "sum(rate(tally_submissions_total{job=\"tally\"}[1m]))").decimals(1),
             Panel::figure("Without an answer", "max(job:tally_submissions_failed:ratio1m) or vector(0)")
                 .says("Calls that found no leader in time, or were turned away unread.")
                 .unit("percentunit")

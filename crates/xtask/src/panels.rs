@@ -25,6 +25,7 @@ pub(crate) struct Panel {
     size: (u64, u64),
     show: Show,
     unit: &'static str,
+    decimals: Option<u8>,
     /// The values at which a figure changes its colour.
     steps: Vec<(Option<f64>, &'static str)>,
     asks: Vec<Ask>,
@@ -42,7 +43,7 @@ enum Show {
 
 #[derive(Debug)]
 struct Ask {
-    expression: &'static str,
+    expression: String,
     name: &'static str,
 }
 
@@ -53,15 +54,20 @@ impl Panel {
             says: "",
             size,
             show,
-            unit: "short",
+            unit: "locale",
+            decimals: None,
             steps: Vec::new(),
             asks: Vec::new(),
         }
     }
 
-    /// One number.
-    pub(crate) fn figure(title: &'static str, expression: &'static str) -> Self {
-        Self::new(title, Show::Figure, (4, 4)).ask(expression, "")
+    /// One whole number as it is now, in a colour that judges nothing. While no node answers there is none, although
+    /// rates and defaults would still give one.
+    pub(crate) fn figure(title: &'static str, expression: &str) -> Self {
+        let current = format!("({expression}) and on () max(up{{job=\"tally\"}}) == 1");
+        let mut panel = Self::new(title, Show::Figure, (4, 4)).ask(&current, "");
+        panel.steps = vec![(None, "blue")];
+        panel.decimals(0)
     }
 
     /// Lines over time, two panels a row.
@@ -75,7 +81,8 @@ impl Panel {
     }
 
     /// Adds an expression. `name` may use labels, as `{{instance}}`.
-    pub(crate) fn ask(mut self, expression: &'static str, name: &'static str) -> Self {
+    pub(crate) fn ask(mut self, expression: &str, name: &'static str) -> Self {
+        let expression = expression.to_owned();
         self.asks.push(Ask { expression, name });
         self
     }
@@ -89,6 +96,12 @@ impl Panel {
     /// Sets the unit, by Grafana's names: `s`, `bytes`, `percentunit`, `reqps`.
     pub(crate) const fn unit(mut self, unit: &'static str) -> Self {
         self.unit = unit;
+        self
+    }
+
+    /// Sets the number of digits after the point.
+    pub(crate) const fn decimals(mut self, decimals: u8) -> Self {
+        self.decimals = Some(decimals);
         self
     }
 
@@ -112,18 +125,11 @@ impl Panel {
                 "refId": place.to_string(),
                 "expr": ask.expression,
                 "legendFormat": ask.name,
-                "instant": rows,
+                "instant": self.show != Show::Lines,
+                "range": self.show == Show::Lines,
                 "format": if rows { "table" } else { "time_series" },
             })
         });
-        let steps = self.steps.iter();
-        let steps = steps.map(|(value, color)| json!({ "value": value, "color": color }));
-        let mut defaults = json!({ "unit": self.unit });
-        if let (Some(fields), false) = (defaults.as_object_mut(), self.steps.is_empty()) {
-            let steps: Vec<Value> = steps.collect();
-            let steps = json!({ "mode": "absolute", "steps": steps });
-            fields.insert("thresholds".to_owned(), steps);
-        }
         json!({
             "id": id,
             "type": match self.show {
@@ -135,15 +141,34 @@ impl Panel {
             "description": self.says,
             "gridPos": { "x": x, "y": y, "w": w, "h": h },
             "datasource": { "type": "prometheus", "uid": "${datasource}" },
-            "fieldConfig": { "defaults": defaults, "overrides": self.columns() },
+            "fieldConfig": { "defaults": self.defaults(), "overrides": self.columns() },
             "options": if self.show == Show::Figure {
-                json!({ "colorMode": "background", "reduceOptions": { "calcs": ["lastNotNull"] } })
+                json!({ "colorMode": "background", "reduceOptions": { "calcs": ["last"] } })
             } else {
                 json!({})
             },
             // One row for each node or alert, with a column for each expression.
             "transformations": if rows { json!([{ "id": "merge", "options": {} }]) } else { json!([]) },
             "targets": targets.collect::<Vec<_>>(),
+        })
+    }
+
+    /// How values are shown. A figure without a value is red.
+    fn defaults(&self) -> Value {
+        if self.show != Show::Figure {
+            return json!({ "unit": self.unit });
+        }
+        let steps = self.steps.iter();
+        let steps = steps.map(|(value, color)| json!({ "value": value, "color": color }));
+        json!({
+            "unit": self.unit,
+            "decimals": self.decimals,
+            "color": { "mode": "thresholds" },
+            "thresholds": { "mode": "absolute", "steps": steps.collect::<Vec<_>>() },
+            "mappings": [{
+                "type": "special",
+                "options": { "match": "null+nan", "result": { "text": "No data", "color": "red" } },
+            }],
         })
     }
 
@@ -159,7 +184,7 @@ impl Panel {
             })
         });
         let named = self.asks.iter().zip('A'..='Z').map(|(ask, place)| {
-            let (name, unit) = ask.name.split_once('|').unwrap_or((ask.name, "short"));
+            let (name, unit) = ask.name.split_once('|').unwrap_or((ask.name, "locale"));
             json!({
                 "matcher": { "id": "byName", "options": format!("Value #{place}") },
                 "properties": [{ "id": "displayName", "value": name }, { "id": "unit", "value": unit }],
