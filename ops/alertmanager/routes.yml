@@ -28,7 +28,7 @@ route:
 inhibit_rules:
   # These alerts follow from a missing leader, so one call is enough.
   - source_matchers: ['alertname = "TallyNoLeader"']
-    target_matchers: ['alertname =~ "TallyNoNodeReady|TallyNodeUnwell|TallyQuorumAtRisk|TallyReceiptsPending|TallyReceiptsSlow|TallySubmissionsFailing|TallyWitnessLagging"']
+    target_matchers: ['alertname =~ "TallyNoNodeReady|TallyNodeUnwell|TallyQuorumAtRisk|TallyReceiptsPending|TallyReceiptsSlow|TallyResultsStale|TallySubmissionsFailing|TallyWitnessLagging"']
   # A node that is cut off fails other checks as well.
   - source_matchers: ['alertname = "TallyLinkBroken"']
     target_matchers: ['alertname = "TallyNodeUnwell"', 'check =~ "caught_up|commits|leader"']

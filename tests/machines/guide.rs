@@ -108,6 +108,9 @@ fn bare_machines_become_a_cluster_that_outlives_its_disks() {
     let name = package.file_name().unwrap().to_str().unwrap();
     desk.copy(&package, name);
     let [n1, n2, n3] = NODES.map(|name| host.boot(name));
+    for machine in [&n1, &n2, &n3] {
+        package::add_pages(machine);
+    }
 
     let started = Instant::now();
     let installed = follow(&desk, "desk", INSTALL, |section| {
@@ -120,6 +123,16 @@ fn bare_machines_become_a_cluster_that_outlives_its_disks() {
         .count("values_filled_in", values())
         .print();
 
+    let shows = |parts: &[&str]| {
+        let page = || n3.run("curl --silent http://127.0.0.1:7310/");
+        let is_shown = || parts.iter().all(|part| page().contains(part));
+        assert!(wait_until(ALERT, is_shown), "{}", page());
+    };
+    shows(&[
+        ">Chairs get receipts<",
+        "2 of 2 machines answer",
+        "receipt ",
+    ]);
     report(&desk, "P-0001", [33, 4], [27, 3]);
     n2.cut_power();
     report(&desk, "P-0002", [30, 3], [20, 2]);
@@ -128,6 +141,7 @@ fn bare_machines_become_a_cluster_that_outlives_its_disks() {
         alerts.contains("n2.example does not answer")
     };
     assert!(wait_until(ALERT, is_told));
+    shows(&["n2 has not answered", "answers on 1 of 2 machines"]);
     let n2 = host.boot("n2");
     let is_healthy = || {
         let status = desk.try_run(&format!("{RESUME}tally status"));

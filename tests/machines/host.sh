@@ -12,7 +12,7 @@ done
 
 declare -A lives
 
-# Sets a machine's name and address, and those of its neighbours. `report.example` is the name on the chairs' cards.
+# Sets a machine's name and address, and those of its neighbours. The `report` names are those on the cards.
 identify() {
     local name=$1 etc=$2 address
     mkdir -p "$etc/systemd/network"
@@ -20,7 +20,7 @@ identify() {
 127.0.0.1 localhost
 10.32.0.11 n1.example n1 report.example
 10.32.0.12 n2.example n2 report.example
-10.32.0.13 n3.example n3 report.example
+10.32.0.13 n3.example n3 report2.example
 10.32.0.14 n4.example n4
 10.32.0.15 desk.example desk
 END

@@ -20,7 +20,8 @@ export CREDENTIALS_DIRECTORY=~/typed";
 
 /// Stands in for the answers at the terminal.
 const ANSWERS: &str = "--election poll --time-zone America/Chicago --opens \"$(date --iso-8601=seconds)\" \
-    --pages report.example --machines n1.example,n2.example,n3.example --spare n4.example \
+    --pages report.example --second-pages report2.example \
+    --machines n1.example,n2.example,n3.example --spare n4.example \
     --holder Ana --holder Ben --holder Cleo";
 
 /// A user without privileges rehearses, and a neighbour opens the chairs' page.

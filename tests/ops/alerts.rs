@@ -30,13 +30,18 @@ fn every_metric_asked_for_exists() {
         .lines()
         .filter_map(|line| line.split(' ').next())
         .collect();
-    let commands = ["canary.rs", "backup/keep.rs"]
-        .map(|file| fs::read_to_string(root.join("client/src/cli/operator").join(file)).unwrap());
+    let commands = [
+        "client/src/cli/operator/canary.rs",
+        "client/src/cli/operator/backup/keep.rs",
+        "crates/monitor/src/metrics.rs",
+    ]
+    .map(|file| fs::read_to_string(root.join(file)).unwrap());
     // The name is either in the text that is written, or a separate string argument of the function that writes it.
     let written = commands.iter().flat_map(|text| {
         let shipped = text.split("#[cfg(test)]").next().unwrap();
         let types = shipped.split("# TYPE ").skip(1);
         let types = types.filter_map(|kind| kind.split(' ').next());
+        let types = types.filter(|name| name.starts_with("tally_"));
         types.chain(shipped.split('"').filter(|word| word.starts_with("tally_")))
     });
     let written: BTreeSet<&str> = written.collect();

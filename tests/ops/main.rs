@@ -13,6 +13,8 @@ mod image;
 #[cfg(test)]
 mod manual;
 #[cfg(test)]
+mod outside;
+#[cfg(test)]
 mod package;
 #[cfg(test)]
 mod proxy;

@@ -82,6 +82,55 @@ groups:
           runbook: ops/runbooks/TallyCanaryFailing.md
           runbook_url: "{{ $externalURL }}/user/runbooks/TallyCanaryFailing.md"
 
+      # The canary loads the chairs' page from every machine behind both addresses on the cards.
+      - alert: TallyAddressUnreachable
+        expr: max by (address, machine) (tally_canary_machine_up{job="tally-canary"}) == 0
+        for: 20s
+        labels:
+          severity: page
+        annotations:
+          summary: "{{ $labels.address }} {{ if eq $labels.machine \"none\" }}leads to no machine{{ else }}does not open on the machine {{ $labels.machine }}{{ end }}."
+          description: "A first visit may hang there, until the chair follows her card to the other address."
+          runbook: ops/runbooks/TallyAddressUnreachable.md
+          runbook_url: "{{ $externalURL }}/user/runbooks/TallyAddressUnreachable.md"
+
+      # A majority of the nodes must refuse a report, so ten refusals are about five reports. One chair who tries a wrong
+      # card a few times wakes no one. The code is in the summary, so that another code starts no new alert.
+      - alert: TallyReportsRefused
+        expr: sum(code:tally_refusals:increase1m) >= 10 > sum(increase(tally_receipts_issued_total{job="tally"}[1m]))
+        for: 20s
+        labels:
+          severity: page
+        annotations:
+          summary: "Most reports are refused{{ range query \"topk(1, code:tally_refusals:increase1m)\" }}, usually as {{ .Labels.code }}{{ end }}."
+          description: "Refused reports are not recorded. Chairs may hold cards of another election."
+          runbook: ops/runbooks/TallyReportsRefused.md
+          runbook_url: "{{ $externalURL }}/user/runbooks/TallyReportsRefused.md"
+
+      # The nodes know when reports are due, and give 0 otherwise. A node that is cut off sees no report, so it is ignored.
+      - alert: TallyReportsStopped
+        expr: max(tally_reports_stalled_seconds{job="tally"} and on (instance) tally_ready{job="tally"} == 1) > 900
+        for: 20s
+        labels:
+          severity: page
+        annotations:
+          summary: "Many precincts are missing, and none has reported for {{ $value | humanizeDuration }}."
+          description: "Chairs may not reach the nodes, even if these are healthy."
+          runbook: ops/runbooks/TallyReportsStopped.md
+          runbook_url: "{{ $externalURL }}/user/runbooks/TallyReportsStopped.md"
+
+      # An address without results gives the value 0, so that the alert does not clear when a stale cache stops.
+      - alert: TallyResultsStale
+        expr: max(tally_canary_results_age_seconds{job="tally-canary"}) > 60 or max(tally_canary_results_up{job="tally-canary"}) == 0
+        for: 20s
+        labels:
+          severity: page
+        annotations:
+          summary: "{{ if gt $value 0.0 }}Readers see results that are {{ $value | humanizeDuration }} old.{{ else }}The readers' address gives no results.{{ end }}"
+          description: "Readers may still see figures that were withheld or corrected. Reporting is not affected."
+          runbook: ops/runbooks/TallyResultsStale.md
+          runbook_url: "{{ $externalURL }}/user/runbooks/TallyResultsStale.md"
+
       # In a busy hour some reports always wait. This alert fires if none of them has got a receipt for 10 seconds. A
       # node that is cut off from its leader may keep waiting reports for good while the others have the receipts, so
       # such nodes are ignored.

@@ -9,6 +9,9 @@ groups:
       - record: job:tally_submissions_failed:ratio1m
         expr: sum by (job) (rate(tally_submissions_total{job="tally", outcome=~"unavailable|rejected"}[1m])) / (job:tally_submissions:rate1m > 0)
 
+      - record: code:tally_refusals:increase1m
+        expr: sum by (code) (increase(tally_refusals_total{job="tally"}[1m]))
+
       - record: job:tally_receipt_latency_seconds:p99_1m
         expr: histogram_quantile(0.99, sum by (job, le) (rate(tally_receipt_latency_seconds_bucket{job="tally"}[1m])))
 

@@ -1,0 +1,107 @@
+# Tests the alerts on what chairs and readers get.
+rule_files:
+  - ../rules/recorded.yml
+  - ../rules/alerts.yml
+evaluation_interval: 5s
+tests:
+  - name: a machine misses one visit, and later all
+    interval: 5s
+    input_series:
+      - series: tally_canary_machine_up{job="tally-canary", address="https://report.example", machine="192.0.2.1"}
+        values: 1 0 0 1x5 0x10
+      - series: tally_canary_machine_up{job="tally-canary", address="https://report.example", machine="192.0.2.2"}
+        values: 1x20
+    alert_rule_test:
+      - eval_time: 35s
+        alertname: TallyAddressUnreachable
+        exp_alerts: []
+      - eval_time: 70s
+        alertname: TallyAddressUnreachable
+        exp_alerts:
+          - exp_labels: { severity: page, address: "https://report.example", machine: 192.0.2.1 }
+            exp_annotations:
+              summary: "https://report.example does not open on the machine 192.0.2.1."
+              description: "A first visit may hang there, until the chair follows her card to the other address."
+              runbook: ops/runbooks/TallyAddressUnreachable.md
+              runbook_url: "/user/runbooks/TallyAddressUnreachable.md"
+
+  - name: one chair tries a wrong card on a quiet evening, then a busy hour has refusals, then all are refused
+    interval: 5s
+    input_series:
+      - series: tally_refusals_total{job="tally", instance="n1", code="wrong_election"}
+        values: 0 2 4 6x21 6+2x23 54+10x24
+      - series: tally_refusals_total{job="tally", instance="n1", code="malformed"}
+        values: 0x60 1x13
+      - series: tally_receipts_issued_total{job="tally", instance="n1"}
+        values: 0x24 0+5x23 115x24
+    alert_rule_test:
+      - eval_time: 60s
+        alertname: TallyReportsRefused
+        exp_alerts: []
+      - eval_time: 4m
+        alertname: TallyReportsRefused
+        exp_alerts: []
+      - eval_time: 6m
+        alertname: TallyReportsRefused
+        exp_alerts:
+          - exp_labels: { severity: page }
+            exp_annotations:
+              summary: "Most reports are refused, usually as wrong_election."
+              description: "Refused reports are not recorded. Chairs may hold cards of another election."
+              runbook: ops/runbooks/TallyReportsRefused.md
+              runbook_url: "/user/runbooks/TallyReportsRefused.md"
+
+  - name: a node that is cut off sees no reports, and later the others see none either
+    interval: 5s
+    input_series:
+      - series: tally_reports_stalled_seconds{job="tally", instance="n1"}
+        values: 0x11 960x12
+      - series: tally_ready{job="tally", instance="n1"}
+        values: 1x24
+      - series: tally_reports_stalled_seconds{job="tally", instance="n2"}
+        values: 2000x24
+      - series: tally_ready{job="tally", instance="n2"}
+        values: 0x24
+    alert_rule_test:
+      - eval_time: 50s
+        alertname: TallyReportsStopped
+        exp_alerts: []
+      - eval_time: 90s
+        alertname: TallyReportsStopped
+        exp_alerts:
+          - exp_labels: { severity: page }
+            exp_annotations:
+              summary: "Many precincts are missing, and none has reported for 16m 0s."
+              description: "Chairs may not reach the nodes, even if these are healthy."
+              runbook: ops/runbooks/TallyReportsStopped.md
+              runbook_url: "/user/runbooks/TallyReportsStopped.md"
+
+  - name: a cache keeps its copy, and then stops
+    interval: 5s
+    input_series:
+      - series: tally_canary_results_age_seconds{job="tally-canary"}
+        values: 0+5x24 stale
+      - series: tally_canary_results_up{job="tally-canary"}
+        values: 1x24 0x5
+    alert_rule_test:
+      - eval_time: 60s
+        alertname: TallyResultsStale
+        exp_alerts: []
+      - eval_time: 2m
+        alertname: TallyResultsStale
+        exp_alerts:
+          - exp_labels: { severity: page }
+            exp_annotations:
+              summary: "Readers see results that are 2m 0s old."
+              description: "Readers may still see figures that were withheld or corrected. Reporting is not affected."
+              runbook: ops/runbooks/TallyResultsStale.md
+              runbook_url: "/user/runbooks/TallyResultsStale.md"
+      - eval_time: 130s
+        alertname: TallyResultsStale
+        exp_alerts:
+          - exp_labels: { severity: page }
+            exp_annotations:
+              summary: "The readers' address gives no results."
+              description: "Readers may still see figures that were withheld or corrected. Reporting is not affected."
+              runbook: ops/runbooks/TallyResultsStale.md
+              runbook_url: "/user/runbooks/TallyResultsStale.md"

@@ -1,0 +1,135 @@
+//! The alerts on what chairs and readers get, with a real Prometheus, a real canary and real faults.
+
+use std::fs;
+use std::time::Duration;
+
+use rustix::process::Signal;
+use tests::figures::Figures;
+use tests::ports;
+use tests::process::NodeProcess;
+use tests::watching::Watching;
+use tokio::process::Command;
+
+use crate::canary::Night;
+
+const PATIENCE: Duration = Duration::from_mins(3);
+const HOUR: i64 = 3_600;
+
+/// Starts Prometheus for the nodes and the canary.
+async fn watch(night: &Night) -> Watching {
+    let folder = night.path("watching");
+    let watching = Watching::start(&night.cluster, &folder).await.unwrap();
+    let targets = format!("- targets: [\"{}\"]", night.canary);
+    fs::write(folder.join("canaries.yml"), targets).unwrap();
+    watching
+}
+
+async fn has(watching: &Watching, query: &str) -> Option<()> {
+    watching.query(query).await.ok()?.first().map(drop)
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "runs with ./ops/test --only ops"]
+async fn a_quiet_evening_before_the_caucuses_raises_no_alert() {
+    let night = Night::start(20, 3 * HOUR).await;
+    let _canary = night.run_canary(&format!("--readers http://{}", night.pages[0]));
+    let watching = watch(&night).await;
+    let seen = async || has(&watching, "count(tally_canary_machine_up == 1) == 2").await;
+    night
+        .cluster
+        .wait("the canary", PATIENCE, seen)
+        .await
+        .unwrap();
+    for _ in 0..6 {
+        night.send_for_another_election().await;
+    }
+    let scraped = "min(count_over_time(tally_canary_results_age_seconds[5m])) >= 12";
+    let minute = async || has(&watching, scraped).await;
+    night
+        .cluster
+        .wait("a minute", PATIENCE, minute)
+        .await
+        .unwrap();
+    let ever = "count_over_time(ALERTS{alertname!=\"Watchdog\", alertstate=\"firing\"}[5m])";
+    assert_eq!(
+        watching.query(ever).await.unwrap(),
+        Vec::<serde_json::Value>::new()
+    );
+}
+
+/// Runs `ops/nginx/nginx.conf` with its own copy of the nodes' authority, and returns its address.
+async fn start_cache(night: &Night) -> (NodeProcess, String) {
+    let (election, own) = (night.path("election"), night.path("cache"));
+    fs::create_dir(&own).unwrap();
+    fs::copy(election.join("ca.crt"), own.join("ca.crt")).unwrap();
+    std::os::unix::fs::symlink(election.join("nodes"), own.join("nodes")).unwrap();
+    let settings = format!(
+        ". {}/tally.env; TALLY_CA={}/ca.crt",
+        election.display(),
+        own.display()
+    );
+    fs::write(own.join("tally.env"), settings).unwrap();
+    let address = ports::free(1).unwrap()[0];
+    let mut nginx = Command::new(xtask::root().join("ops/dev/cache.sh"));
+    nginx.arg(&own).arg(address.port().to_string()).arg(&own);
+    let nginx = NodeProcess::spawn(nginx, &own.join("log")).unwrap();
+    (nginx, format!("https://{address}"))
+}
+
+/// No precinct has reported two hours after the opening. Then the cache stops trusting the nodes, the machine behind
+/// the second address freezes, and chairs use the cards of another election.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "runs with ./ops/test --only ops"]
+async fn each_fault_that_people_meet_reaches_the_pager() {
+    let night = Night::start(20, -2 * HOUR).await;
+    let (nginx, readers) = start_cache(&night).await;
+    let _canary = night.run_canary(&format!("--readers {readers}"));
+    let watching = watch(&night).await;
+    let is_fresh = async || has(&watching, "tally_canary_results_age_seconds < 10").await;
+    night
+        .cluster
+        .wait("fresh results", PATIENCE, is_fresh)
+        .await
+        .unwrap();
+
+    let began = watching.now();
+    let other = night.path("election/nodes/n1/peer.crt");
+    fs::copy(other, night.path("cache/ca.crt")).unwrap();
+    nginx.signal(Signal::HUP).unwrap();
+    night
+        .cluster
+        .process(3, |node| node.signal(Signal::STOP))
+        .unwrap();
+    let refusing = async {
+        for _ in 0..PATIENCE.as_secs() {
+            night.send_for_another_election().await;
+            tokio::time::sleep(Duration::from_secs(1)).await;
+        }
+    };
+    let hearing = async {
+        let mut figures = Figures::of("alerts after their faults");
+        for (alert, says) in [
+            ("TallyReportsStopped", "none has reported for 4"),
+            (
+                "TallyAddressUnreachable",
+                &format!("http://{} does not open", night.pages[2]),
+            ),
+            ("TallyReportsRefused", "usually as wrong_election"),
+            ("TallyResultsStale", "Readers see results that are 1m"),
+        ] {
+            let is_it =
+                |it: &tests::watching::Notification| it.alert == alert && it.receiver == "pager";
+            let heard = watching.hears(alert, PATIENCE, is_it).await?;
+            anyhow::ensure!(heard.summary.contains(says), "{heard:?}");
+            figures = figures.time(alert, heard.at.saturating_sub(began));
+        }
+        figures.print();
+        Ok(())
+    };
+    let heard = tokio::select! {
+        () = refusing => Err(anyhow::anyhow!("the alerts did not come")),
+        heard = hearing => heard,
+    };
+    nginx.stop().await.unwrap();
+    heard.unwrap();
+}
