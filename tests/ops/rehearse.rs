@@ -146,6 +146,28 @@ async fn quick_start_leads_to_receipts_and_continues_after_a_stop() {
 }
 
 #[tokio::test]
+async fn a_frozen_node_blocks_no_page_and_the_health_page_names_it() {
+    let laptop = Laptop::new();
+    let rehearsal = laptop.rehearse("");
+    let signal = |name| laptop.run(0, &format!("kill -{name} $(cat rehearsal/nodes/n1/pid)"));
+    let wait_for = |link: &str, path: &str, text: &str| {
+        let address = rehearsal.welcome[link].as_str().unwrap();
+        format!(
+            "until curl -s --noproxy '*' {address}{path} | grep -q '{text}'; do sleep 0.2; done"
+        )
+    };
+    let script = [
+        wait_for("pages", "/v1/units/alder-library/sheet", "Library"),
+        wait_for("health", "", "TallyNodeDown"),
+    ];
+    signal("STOP");
+    let mut waiting = laptop.shell("timeout 60 sh -c \"$WAITS\"");
+    let status = waiting.env("WAITS", script.join("\n")).status().unwrap();
+    signal("CONT");
+    assert!(status.success(), "{status}");
+}
+
+#[tokio::test]
 async fn reset_empties_the_log_and_keeps_cards_and_amendments() {
     let laptop = Laptop::new();
     let run = |script: &str| laptop.run(0, &format!("cd rehearsal; . ./tally.env\n{script}"));

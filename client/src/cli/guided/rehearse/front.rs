@@ -1,14 +1,16 @@
-//! The two addresses of a rehearsal's pages. Each forwards a connection unchanged to a node that runs, so the nodes
-//! listen only on loopback. The first address begins with the first node and the second with the last, so that a frozen
-//! node blocks only one of them.
+//! The two addresses of a rehearsal's pages. Each forwards a connection unchanged to a node that answers, so the nodes
+//! listen only on loopback. A page from here knows no other node, so this module also ends the connections to a frozen one.
 
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, UdpSocket};
 use std::time::Duration;
 
 use futures::StreamExt as _;
+use futures::future::join_all;
 use futures::stream::{select_all, unfold};
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpSocket, TcpStream};
+use tokio::sync::watch;
 
 use super::ports::{Ports, pages_of};
 use crate::cli::shared::card_addresses::CardAddresses;
@@ -19,6 +21,10 @@ const MOST_CONNECTIONS: usize = 480;
 
 /// The pause after a connection could not be accepted.
 const PAUSE: Duration = Duration::from_millis(50);
+
+/// The pause between two requests to each node, and the time after which a node without an answer counts as frozen.
+const PROBES: Duration = Duration::from_millis(500);
+const FROZEN: Duration = Duration::from_secs(3);
 
 const NAME_THE_ADDRESS: &str =
     "join the phones' network, or give this computer's address there with --lan-address ADDRESS";
@@ -43,8 +49,7 @@ pub(super) fn lan_address() -> Outcome<Ipv4Addr> {
 /// The listeners for browsers.
 #[derive(Debug)]
 pub(super) struct Front {
-    /// Each with the nodes that it tries, in order.
-    listeners: Vec<(TcpListener, Vec<SocketAddr>)>,
+    listeners: Vec<TcpListener>,
     ports: Ports,
     lan: Option<Ipv4Addr>,
 }
@@ -56,15 +61,13 @@ impl Front {
                 .await
                 .or_fail(Exit::Usage, format!("cannot listen on {address}"))
         };
-        let mut nodes: Vec<SocketAddr> = ports.nodes().iter().map(pages_of).collect();
         let mut listeners = Vec::new();
         for front in ports.fronts() {
-            listeners.push((listen(front).await?, nodes.clone()));
+            listeners.push(listen(front).await?);
             if let Some(lan) = lan {
                 let listener = listen((lan, front.port()).into()).await;
-                listeners.push((listener.now(NAME_THE_ADDRESS)?, nodes.clone()));
+                listeners.push(listener.now(NAME_THE_ADDRESS)?);
             }
-            nodes.reverse();
         }
         Ok(Self {
             listeners,
@@ -95,16 +98,40 @@ impl Front {
 
     /// Forwards connections until it is dropped.
     pub(super) async fn forward(self) {
-        let accepted = self.listeners.iter().map(|(listener, nodes)| {
-            Box::pin(unfold((), move |()| async move {
-                Some(((accept(listener).await, nodes), ()))
+        let nodes = self.ports.nodes().into_iter().map(|plan| Node {
+            address: pages_of(&plan),
+            is_frozen: watch::Sender::new(false),
+        });
+        let nodes: Vec<Node> = nodes.collect();
+        let accepted = self.listeners.into_iter().map(|listener| {
+            Box::pin(unfold(listener, async |listener| {
+                Some((accept(&listener).await, listener))
             }))
         });
-        select_all(accepted)
-            .for_each_concurrent(MOST_CONNECTIONS, |(caller, nodes)| async move {
-                drop(forward_one(caller, nodes).await);
-            })
-            .await;
+        let forward = async |caller| drop(forward_one(caller, &nodes).await);
+        let forwarding = select_all(accepted).for_each_concurrent(MOST_CONNECTIONS, forward);
+        tokio::join!(forwarding, join_all(nodes.iter().map(Node::watch)));
+    }
+}
+
+struct Node {
+    address: SocketAddr,
+    is_frozen: watch::Sender<bool>,
+}
+
+impl Node {
+    /// A frozen node still accepts connections, so it must answer a request.
+    async fn watch(&self) {
+        let ask = async || {
+            let mut stream = TcpStream::connect(self.address).await?;
+            stream.write_all(b"GET /livez HTTP/1.0\r\n\r\n").await?;
+            stream.read_to_end(&mut Vec::new()).await
+        };
+        loop {
+            let answer = tokio::time::timeout(FROZEN, ask()).await;
+            self.is_frozen.send_replace(answer.is_err());
+            tokio::time::sleep(PROBES).await;
+        }
     }
 }
 
@@ -117,19 +144,19 @@ async fn accept(listener: &TcpListener) -> TcpStream {
     }
 }
 
-async fn forward_one(mut caller: TcpStream, nodes: &[SocketAddr]) -> io::Result<()> {
-    for address in nodes {
-        let Ok(mut node) = socket_for(caller.peer_addr()?.ip())?
-            .connect(*address)
-            .await
-        else {
+async fn forward_one(mut caller: TcpStream, nodes: &[Node]) -> io::Result<()> {
+    for node in nodes.iter().filter(|node| !*node.is_frozen.borrow()) {
+        let socket = socket_for(caller.peer_addr()?.ip())?;
+        let Ok(mut stream) = socket.connect(node.address).await else {
             continue;
         };
         caller.set_nodelay(true)?;
-        node.set_nodelay(true)?;
-        return tokio::io::copy_bidirectional(&mut caller, &mut node)
-            .await
-            .map(drop);
+        stream.set_nodelay(true)?;
+        let mut is_frozen = node.is_frozen.subscribe();
+        return tokio::select! {
+            copied = tokio::io::copy_bidirectional(&mut caller, &mut stream) => copied.map(drop),
+            _ = is_frozen.wait_for(|is_frozen| *is_frozen) => Ok(()),
+        };
     }
     Ok(())
 }

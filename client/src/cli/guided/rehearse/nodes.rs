@@ -105,7 +105,7 @@ impl Nodes {
             let (status, place, _) = select_all(waits).await;
             let node = self.running.remove(place);
             let effect = if self.running.len() > 1 {
-                "reporting continues"
+                "reporting continues while the other two work"
             } else {
                 "no report is recorded"
             };
