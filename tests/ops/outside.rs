@@ -58,7 +58,7 @@ async fn a_quiet_evening_before_the_caucuses_raises_no_alert() {
 }
 
 /// Runs `ops/nginx/nginx.conf` with its own copy of the nodes' authority, and returns its address.
-async fn start_cache(night: &Night) -> (NodeProcess, String) {
+fn start_cache(night: &Night) -> (NodeProcess, String) {
     let (election, own) = (night.path("election"), night.path("cache"));
     fs::create_dir(&own).unwrap();
     fs::copy(election.join("ca.crt"), own.join("ca.crt")).unwrap();
@@ -82,7 +82,7 @@ async fn start_cache(night: &Night) -> (NodeProcess, String) {
 #[ignore = "runs with ./ops/test --only ops"]
 async fn each_fault_that_people_meet_reaches_the_pager() {
     let night = Night::start(20, -2 * HOUR).await;
-    let (nginx, readers) = start_cache(&night).await;
+    let (nginx, readers) = start_cache(&night);
     let _canary = night.run_canary(&format!("--readers {readers}"));
     let watching = watch(&night).await;
     let is_fresh = async || has(&watching, "tally_canary_results_age_seconds < 10").await;
@@ -115,7 +115,7 @@ async fn each_fault_that_people_meet_reaches_the_pager() {
                 &format!("http://{} does not open", night.pages[2]),
             ),
             ("TallyReportsRefused", "usually as wrong_election"),
-            ("TallyResultsStale", "Readers see results that are 1m"),
+            ("TallyResultsStale", "Readers see results that are "),
         ] {
             let is_it =
                 |it: &tests::watching::Notification| it.alert == alert && it.receiver == "pager";

@@ -25,7 +25,10 @@ pub(crate) struct History {
 pub(crate) struct Heard {
     pub(crate) unix_seconds: u64,
     pub(crate) was_leader: bool,
-    is_silent: bool,
+    /// The number of looks since then.
+    pub(crate) silent_looks: u64,
+    /// An idle node tells none, so the last figure is kept.
+    pub(crate) flush_microseconds: Option<u64>,
 }
 
 impl History {
@@ -63,16 +66,21 @@ impl History {
         let mut stopped = Vec::new();
         for (node, (_, status)) in look.nodes.iter().zip(&look.view.nodes) {
             if let Ok(status) = status {
+                let flush = node.activity.as_ref().map(|it| it.flush_microseconds);
+                let earlier = self
+                    .heard
+                    .get(&node.name)
+                    .and_then(|it| it.flush_microseconds);
                 let heard = Heard {
                     unix_seconds: look.now,
                     was_leader: status.role == "leader",
-                    is_silent: false,
+                    silent_looks: 0,
+                    flush_microseconds: flush.filter(|it| *it > 0).or(earlier),
                 };
                 self.heard.insert(node.name.clone(), heard);
-            } else if let Some(heard) = self.heard.get_mut(&node.name)
-                && !std::mem::replace(&mut heard.is_silent, true)
-            {
-                stopped.push(node.name.clone());
+            } else if let Some(heard) = self.heard.get_mut(&node.name) {
+                heard.silent_looks = heard.silent_looks.saturating_add(1);
+                stopped.extend((heard.silent_looks == 1).then(|| node.name.clone()));
             }
         }
         stopped

@@ -33,6 +33,7 @@ pub(crate) struct NodeLook {
 pub(crate) struct Outside {
     /// The first and the second address on the cards.
     pub(crate) addresses: [Option<AddressLook>; 2],
+    pub(crate) readers: String,
     /// The age of the results at the readers' address in seconds, or why there are none.
     pub(crate) results: Option<Result<u64, String>>,
     pub(crate) backup: Option<Backup>,

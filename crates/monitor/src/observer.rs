@@ -111,6 +111,7 @@ async fn visit(web: &Web, targets: &Targets) -> Outside {
     let (first, second, results) = futures::join!(open(first), open(second), results);
     Outside {
         addresses: [first, second],
+        readers: targets.readers.iter().map(Site::to_string).collect(),
         results,
         backup: targets.backups.as_deref().map(newest_backup),
     }

@@ -19,8 +19,8 @@ use crate::words;
 /// How long a machine may take to send a page.
 const PATIENCE: Duration = Duration::from_secs(4);
 
-/// The limit of the alert `TallyResultsStale`. Pages warn their readers after 30 seconds.
-pub(crate) const STALE_SECONDS: u64 = 60;
+/// The limit of the alert `TallyResultsStale`. Pages warn their readers after the same time.
+pub(crate) const STALE_SECONDS: u64 = 30;
 
 /// Checks that readers get current results at this address. The error says what they get instead.
 pub async fn check_results(site: &Site, authority: &[u8]) -> Result<(), String> {

@@ -121,7 +121,7 @@ groups:
 
       # An address without results gives the value 0, so that the alert does not clear when a stale cache stops.
       - alert: TallyResultsStale
-        expr: max(tally_canary_results_age_seconds{job="tally-canary"}) > 60 or max(tally_canary_results_up{job="tally-canary"}) == 0
+        expr: max(tally_canary_results_age_seconds{job="tally-canary"}) > 30 or max(tally_canary_results_up{job="tally-canary"}) == 0
         for: 20s
         labels:
           severity: page

@@ -84,7 +84,7 @@ tests:
       - series: tally_canary_results_up{job="tally-canary"}
         values: 1x24 0x5
     alert_rule_test:
-      - eval_time: 60s
+      - eval_time: 45s
         alertname: TallyResultsStale
         exp_alerts: []
       - eval_time: 2m

@@ -62,7 +62,7 @@ fn row(name: String, which: &str, address: &AddressLook, findings: &mut Findings
         1 if all == 1 => Badge::GOOD.row(name, "answers"),
         _ if good == all => Badge::GOOD.row(name, format!("{good} of {all} machines answer")),
         _ => State::Warning
-            .badge("Fix the DNS")
+            .badge("Partly down")
             .row(name, format!("answers on {good} of {all} machines")),
     }
 }

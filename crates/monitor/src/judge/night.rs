@@ -18,7 +18,7 @@ const MAILBOX_SECONDS: u64 = 120;
 pub(super) fn refusals(look: &Look, findings: &mut Findings) -> Row {
     const NAME: &str = "Refusals";
     let Some(answers) = look.last_minute() else {
-        return Badge::NOT_CHECKED.row(NAME, "no node tells them");
+        return Badge::NOT_CHECKED.row(NAME, "no node has sent its counts");
     };
     let refused = answers
         .refusals

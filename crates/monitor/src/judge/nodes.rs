@@ -15,8 +15,8 @@ use crate::history::History;
 use crate::look::{Look, NodeLook};
 use crate::words::{counted, plain_cause, span, time};
 
-/// The other nodes need up to this many seconds to notice that a node is dead.
-const NOTICED_SECONDS: u64 = 4;
+/// Checks that a node fails when it loses the leader. Their sentences claim too much while other nodes record.
+const LEADER_CHECKS: [&str; 2] = ["leader", "linearizable_read"];
 
 /// Checks that all nodes fail together. Each is listed once.
 const SHARED_CHECKS: [&str; 4] = ["commits", "initialized", "log_time", "receipts"];
@@ -44,7 +44,7 @@ pub(super) fn judge(look: &Look, history: &History, findings: &mut Findings) -> 
     let mut cards = Vec::new();
     for (node, (_, status)) in look.nodes.iter().zip(&view.nodes) {
         cards.push(match status {
-            Ok(status) => answering(node, status, look),
+            Ok(status) => answering(node, status, look, history),
             Err(_) if works_for_peers(node, look, history) => {
                 hidden += 1;
                 without_public_port(node, findings)
@@ -61,7 +61,7 @@ pub(super) fn judge(look: &Look, history: &History, findings: &mut Findings) -> 
     cards
 }
 
-fn answering(node: &NodeLook, status: &NodeStatus, look: &Look) -> NodeCard {
+fn answering(node: &NodeLook, status: &NodeStatus, look: &Look, history: &History) -> NodeCard {
     let is_leaderless = health::leaderless(&look.view).is_some();
     let has_fault = health::faults_of(status, is_leaderless).next().is_some();
     let badge = match (status.ready, status.role.as_str()) {
@@ -72,8 +72,11 @@ fn answering(node: &NodeLook, status: &NodeStatus, look: &Look) -> NodeCard {
         (true, "leader") => State::Good.badge("Leads"),
         (true, _) => State::Good.badge("Follows"),
     };
-    let flush = node.activity.as_ref().map(|it| it.flush_microseconds);
-    let flush = flush.filter(|it| *it > 0).map(|it| it.div_ceil(1_000));
+    let flush = history
+        .heard
+        .get(&node.name)
+        .and_then(|it| it.flush_microseconds);
+    let flush = flush.map(|microseconds| microseconds.div_ceil(1_000));
     let disk = [
         flush.map(|milliseconds| format!("Disk flushes in {milliseconds} ms")),
         status.free_bytes.map(|bytes| match bytes >> 30 {
@@ -99,10 +102,15 @@ fn answering(node: &NodeLook, status: &NodeStatus, look: &Look) -> NodeCard {
     }
 }
 
+/// The other nodes answer seconds before a look gives up on a silent one, so they may not have noticed its failure.
+fn has_just_stopped(node: &NodeLook, history: &History) -> bool {
+    let heard = history.heard.get(&node.name);
+    heard.is_some_and(|it| it.silent_looks < 2)
+}
+
 /// Whether a node that does not answer here still works with the other nodes.
 fn works_for_peers(node: &NodeLook, look: &Look, history: &History) -> bool {
-    let heard = history.heard.get(&node.name);
-    if heard.is_some_and(|it| look.now.saturating_sub(it.unix_seconds) < NOTICED_SECONDS) {
+    if has_just_stopped(node, history) {
         return false;
     }
     look.view.seen().filter(|it| it.says.ready).any(|seen| {
@@ -147,6 +155,7 @@ fn silent(
             "its machine runs, but the node's program has stopped".to_owned()
         }
         it if it.contains("certificate") => plain_cause(&error),
+        _ if has_just_stopped(node, history) => "the next check tells why".to_owned(),
         _ => "the node is frozen, or its machine is off or cut off".to_owned(),
     };
     findings.add("TallyNodeDown", &format!("{name} {since}: {cause}"));
@@ -160,7 +169,7 @@ fn silent(
     let leader = look.view.leader().ok().filter(|it| it.says.ready);
     let successor = leader.filter(|_| heard.is_some_and(|it| it.was_leader));
     let successor = successor.map(|it| format!("{} leads now", it.says.node));
-    let last = last.unwrap_or_else(|| "Not heard since this page was started".to_owned());
+    let last = last.unwrap_or_else(|| "Not heard since the checks began".to_owned());
     NodeCard {
         name,
         badge: State::Failed.badge("Not responding"),
@@ -182,6 +191,12 @@ fn own_faults(view: &View, findings: &mut Findings) {
         let faults = health::faults_of(says, is_leaderless);
         for fault in faults.filter(|it| !health::is_about_links(it)) {
             let (check, why) = fault.split_once(": ").unwrap_or(("", fault));
+            if LEADER_CHECKS.contains(&check) {
+                let says =
+                    format!("{node} has lost contact with the leader or with the other nodes");
+                findings.add("TallyLinkBroken", &says);
+                continue;
+            }
             if SHARED_CHECKS.contains(&check) && !listed.insert(check) {
                 continue;
             }
@@ -228,7 +243,7 @@ fn majority(view: &View, hidden: usize, findings: &mut Findings) {
         findings.worsen(Effect::NoAnswer);
         findings.add(
             "TallyNoLeader",
-            "if the nodes run, this page's own machine has lost its network",
+            "if the nodes run, the machine that checks them has lost its network",
         );
     } else if !statuses().any(|it| it.ready) {
         findings.worsen(Effect::NoReceipts);
@@ -252,7 +267,8 @@ fn majority(view: &View, hidden: usize, findings: &mut Findings) {
         );
     } else {
         let ready = || statuses().filter(|it| it.ready).count();
-        let healthy = Voters::of(view).map_or_else(ready, |it| it.healthy.len()) + hidden;
+        let healthy =
+            Voters::of(view).map_or_else(ready, |it| it.healthy.len().min(ready())) + hidden;
         if healthy <= needed && healthy < all {
             findings.worsen(Effect::NoMargin);
             if findings.problems.is_empty() {

@@ -49,7 +49,7 @@ pub(super) fn test_report(look: &Look, findings: &mut Findings) -> Row {
         let says = match (look.canary, look.newest_activity()) {
             (Some(_), _) => "the first one is on its way",
             (None, Some(_)) => "no canary has reported",
-            (None, None) => "no node tells it",
+            (None, None) => "no node has sent its state",
         };
         return Badge::NOT_CHECKED.row(NAME, says);
     };
@@ -71,6 +71,7 @@ pub(super) fn test_report(look: &Look, findings: &mut Findings) -> Row {
 pub(super) fn readers(outside: &Outside, findings: &mut Findings) -> Row {
     const NAME: &str = "What readers see";
     const RUNBOOK: &str = "TallyResultsStale";
+    let site = &outside.readers;
     match &outside.results {
         None => Badge::NOT_CHECKED.row(NAME, "no address was given"),
         Some(Ok(age)) if *age <= STALE_SECONDS => {
@@ -79,7 +80,7 @@ pub(super) fn readers(outside: &Outside, findings: &mut Findings) -> Row {
         Some(Ok(age)) => {
             findings.add(
                 RUNBOOK,
-                &format!("readers see results that are {} old", span(*age)),
+                &format!("readers at {site} see results that are {} old", span(*age)),
             );
             State::Warning
                 .badge("Stale")
@@ -88,7 +89,7 @@ pub(super) fn readers(outside: &Outside, findings: &mut Findings) -> Row {
         Some(Err(cause)) => {
             findings.add(
                 RUNBOOK,
-                &format!("the readers' address gives no results: {cause}"),
+                &format!("the readers' address, {site}, gives no results: {cause}"),
             );
             State::Failed.badge("Does not open").row(NAME, "no results")
         }
@@ -123,7 +124,7 @@ pub(super) fn witnesses(look: &Look, findings: &mut Findings) -> Vec<Row> {
         .activities()
         .find(|(it, _)| it.ready && it.role == "leader");
     let witnesses = match leader.map(|(_, activity)| activity.witnesses.as_slice()) {
-        None => return vec![Badge::NOT_CHECKED.row("Witness", "no leader tells it")],
+        None => return vec![Badge::NOT_CHECKED.row("Witness", "no leader answers")],
         Some([]) => return vec![Badge::NOT_CHECKED.row("Witness", "none is configured")],
         Some(witnesses) => witnesses,
     };

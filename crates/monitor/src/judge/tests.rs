@@ -69,6 +69,7 @@ fn healthy() -> Look {
                 Some(address("a.example", &[1, 2])),
                 Some(address("b.example", &[3])),
             ],
+            readers: "https://results.example".to_owned(),
             results: Some(Ok(2)),
             backup: Some(Backup::AgeSeconds(300)),
         },
@@ -130,6 +131,12 @@ fn check(fault: impl FnOnce(&mut Look), expected: [&str; 3]) -> Health {
     look.now += 120;
     fault(&mut look);
     history.add(&look);
+    let first = health(&look, &history).to_string();
+    assert!(
+        !first.contains("runs and works"),
+        "the others may not know yet: {first}"
+    );
+    history.add(&look);
     let health = health(&look, &history);
     let first = health.problems.first();
     let (runbook, says) = first.map_or(("", ""), |it| (it.runbook, &it.says));
@@ -185,6 +192,15 @@ fn health_says_no_receipts_without_a_majority_that_records_and_signs() {
 }
 
 #[test]
+fn health_does_not_repeat_a_cut_off_node_that_nothing_is_recorded() {
+    let cut_off = |it: &mut Look| it.fail(&[2], "leader: no majority: nothing can be recorded");
+    check(
+        cut_off,
+        [NO_MARGIN, "TallyLinkBroken", "n3 has lost contact"],
+    );
+}
+
+#[test]
 fn health_has_nothing_green_from_nodes_that_do_not_answer() {
     let dark = |it: &mut Look| {
         (0..3).for_each(|place| it.kill(place));
@@ -224,7 +240,7 @@ fn health_is_quiet_below_the_limits_of_the_alerts() {
     check(|it| it.refuse(9, 0), QUIET);
     check(|it| it.refuse(40, 40), QUIET);
     check(|it| it.activity().stalled_seconds = 900, QUIET);
-    check(|it| it.outside.results = Some(Ok(60)), QUIET);
+    check(|it| it.outside.results = Some(Ok(30)), QUIET);
 }
 
 #[test]
@@ -238,8 +254,8 @@ fn health_warns_beyond_the_limits_of_the_alerts() {
         ["have stopped", "TallyReportsStopped", "100 precincts"],
     );
     check(
-        |it| it.outside.results = Some(Ok(61)),
-        [ATTENTION, "TallyResultsStale", "61 seconds"],
+        |it| it.outside.results = Some(Ok(31)),
+        [ATTENTION, "TallyResultsStale", "31 seconds"],
     );
     check(
         |it| it.outside.backup = Some(Backup::AgeSeconds(7_200)),
@@ -253,7 +269,7 @@ fn health_warns_beyond_the_limits_of_the_alerts() {
         it.activity().desks = Some(Desks {
             photographs,
             ..Desks::default()
-        })
+        });
     };
     check(wait, [ATTENTION, "TallyQueueUnattended", "24 minutes"]);
     let canary = Some(TestReports {

@@ -73,7 +73,7 @@ fn chart(
             // Several labels would cover each other.
             @if let Some(stop) = stops.clone().next_back() {
                 @let (anchor, gap) = if place(stop) < MINUTES / 2 { ("start", 4) } else { ("end", -4) };
-                text.stop x=(x(place(stop), 5)) dx=(gap) y="13" text-anchor=(anchor) { (names(stop)) " stopped" }
+                text.stop x=(x(place(stop), 5)) dx=(gap) y="13" text-anchor=(anchor) { (names(stop)) " stopped answering" }
             }
             @for (x, anchor, label) in [("0", "start", first.as_str()), ("50%", "middle", middle), ("100%", "end", "now")] {
                 text x=(x) y=(BOTTOM + 18) text-anchor=(anchor) { (label) }

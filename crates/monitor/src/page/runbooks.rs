@@ -35,9 +35,9 @@ fn events(text: &str) -> impl Iterator<Item = Event<'_>> {
     let mut document = None;
     Parser::new_ext(text, Options::ENABLE_TABLES).map(move |event| {
         if let Event::Start(Tag::Link { dest_url, .. }) = &event
-            && let Some(path) = dest_url.strip_prefix("../../")
+            && let Some(path) = dest_url.strip_prefix("../../docs/")
         {
-            document = Some(format!(" (see {path} in the manual)"));
+            document = Some(format!(" (see {path} in the manual, /usr/share/doc/tally)"));
             return Event::Text("".into());
         }
         match document.take_if(|_| event == Event::End(TagEnd::Link)) {
@@ -78,7 +78,7 @@ mod tests {
     fn page_names_the_manual_and_links_other_runbooks() {
         let html = page("TallyNodeDown").unwrap().into_string();
         assert!(html.contains("href=\"TallyLinkBroken.md\""), "{html}");
-        assert!(html.contains("(see docs/recovery.md#replace-a-lost-node in the manual)"));
+        assert!(html.contains("(see recovery.md#replace-a-lost-node in the manual"));
         assert!(!html.contains("href=\"../../"), "{html}");
     }
 }
