@@ -99,6 +99,30 @@ fn values() -> usize {
     first.iter().sum()
 }
 
+const HEALTHY: [&str; 3] = [
+    ">Chairs get receipts<",
+    "2 of 2 machines answer",
+    "receipt ",
+];
+
+fn health_page_shows(monitor: &Machine, parts: &[&str]) {
+    let page = || monitor.run("curl --silent http://127.0.0.1:7310/");
+    let is_shown = || parts.iter().all(|part| page().contains(part));
+    assert!(wait_until(ALERT, is_shown), "{}", page());
+}
+
+fn operators_learn_of_n2(monitor: &Machine) {
+    let is_told = || {
+        let alerts = monitor.run("amtool --alertmanager.url=http://127.0.0.1:9093 alert query");
+        alerts.contains("n2.example does not answer")
+    };
+    assert!(wait_until(ALERT, is_told));
+    health_page_shows(
+        monitor,
+        &["n2 has not answered", "answers on 1 of 2 machines"],
+    );
+}
+
 #[test]
 #[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
 fn bare_machines_become_a_cluster_that_outlives_its_disks() {
@@ -123,25 +147,11 @@ fn bare_machines_become_a_cluster_that_outlives_its_disks() {
         .count("values_filled_in", values())
         .print();
 
-    let shows = |parts: &[&str]| {
-        let page = || n3.run("curl --silent http://127.0.0.1:7310/");
-        let is_shown = || parts.iter().all(|part| page().contains(part));
-        assert!(wait_until(ALERT, is_shown), "{}", page());
-    };
-    shows(&[
-        ">Chairs get receipts<",
-        "2 of 2 machines answer",
-        "receipt ",
-    ]);
+    health_page_shows(&n3, &HEALTHY);
     report(&desk, "P-0001", [33, 4], [27, 3]);
     n2.cut_power();
     report(&desk, "P-0002", [30, 3], [20, 2]);
-    let is_told = || {
-        let alerts = n3.run("amtool --alertmanager.url=http://127.0.0.1:9093 alert query");
-        alerts.contains("n2.example does not answer")
-    };
-    assert!(wait_until(ALERT, is_told));
-    shows(&["n2 has not answered", "answers on 1 of 2 machines"]);
+    operators_learn_of_n2(&n3);
     let n2 = host.boot("n2");
     let is_healthy = || {
         let status = desk.try_run(&format!("{RESUME}tally status"));
