@@ -101,7 +101,7 @@ impl Night {
 
     pub(crate) async fn send_for_another_election(&self) {
         self.send(0, |header| {
-            header.election = ElectionId::parse("other").unwrap()
+            header.election = ElectionId::parse("other").unwrap();
         })
         .await;
     }

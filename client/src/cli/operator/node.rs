@@ -25,7 +25,7 @@ pub(crate) enum NodeCommand {
     Keygen(Keygen),
     Install(install::Install),
     Renew(renew::Renew),
-    Service(service::Service),
+    Service(Box<service::Service>),
 }
 
 /// Make a node's two keys, encrypted, and print its line for the manifest.
