@@ -163,7 +163,10 @@ async fn a_frozen_node_blocks_no_page_and_the_health_page_names_it() {
     signal("STOP");
     let mut waiting = laptop.shell("timeout 60 sh -c \"$WAITS\"");
     let status = waiting.env("WAITS", script.join("\n")).status().unwrap();
+    let health = rehearsal.welcome["health"].as_str().unwrap();
+    let page = laptop.run(0, &format!("curl -s --noproxy '*' {health}"));
     signal("CONT");
+    assert!(!page.contains("does not open"), "{page}");
     assert!(status.success(), "{status}");
 }
 

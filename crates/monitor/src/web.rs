@@ -69,8 +69,8 @@ impl Web {
     }
 
     async fn try_machine(&self, site: &Site, address: SocketAddr) -> MachineLook {
-        let page = within(self.load_page(site, address));
-        let (loaded, node) = futures::join!(page, within(self.node_at(site, address)));
+        let page = within(|| self.load_page(site, address));
+        let (loaded, node) = futures::join!(page, within(|| self.node_at(site, address)));
         let mut nodes = self.nodes.lock().unwrap_or_else(PoisonError::into_inner);
         nodes.extend(node.map(|node| (address, node)));
         MachineLook {
@@ -96,7 +96,7 @@ impl Web {
 
     /// A cache keeps the header with the time at which a leader last confirmed the results.
     pub(crate) async fn results_age(&self, site: &Site) -> Result<u64, String> {
-        let answer = within(self.get(site, None, "/v1/page/totals")).await?;
+        let answer = within(|| self.get(site, None, "/v1/page/totals")).await?;
         let as_of = answer.headers().get("tally-as-of");
         let as_of = as_of.and_then(|it| it.to_str().ok()?.parse().ok());
         let as_of = as_of.ok_or("the answer lacks the header `tally-as-of`")?;
@@ -152,9 +152,19 @@ async fn resolve(site: &Site) -> Result<Vec<SocketAddr>, String> {
     Ok(machines)
 }
 
-async fn within<T>(work: impl Future<Output = Result<T, String>>) -> Result<T, String> {
+/// Repeats a failed request once, as browsers do. A proxy ends its connections when it turns to another node.
+async fn within<T, F>(request: impl Fn() -> F) -> Result<T, String>
+where
+    F: Future<Output = Result<T, String>>,
+{
+    let twice = async {
+        match request().await {
+            Err(_) => request().await,
+            answer => answer,
+        }
+    };
     let late = || Err("it does not answer in time".to_owned());
-    timeout(PATIENCE, work).await.unwrap_or_else(|_| late())
+    timeout(PATIENCE, twice).await.unwrap_or_else(|_| late())
 }
 
 fn cause_of(error: reqwest::Error) -> String {

@@ -38,7 +38,8 @@ pub(crate) fn sentence(text: &str) -> String {
 
 /// Rewords the usual errors of a connection.
 pub(crate) fn plain_cause(error: &str) -> String {
-    const KNOWN: [(&str, &str); 6] = [
+    const KNOWN: [(&str, &str); 7] = [
+        ("connection closed", "it hangs up without an answer"),
         ("refused", "no program listens at its port"),
         ("unknownissuer", "phones do not trust its certificate"),
         ("expired", "its certificate has expired"),

@@ -155,7 +155,7 @@ fn silent(
             "its machine runs, but the node's program has stopped".to_owned()
         }
         it if it.contains("certificate") => plain_cause(&error),
-        _ if has_just_stopped(node, history) => "the next check tells why".to_owned(),
+        _ if has_just_stopped(node, history) => "the cause is not known yet".to_owned(),
         _ => "the node is frozen, or its machine is off or cut off".to_owned(),
     };
     findings.add("TallyNodeDown", &format!("{name} {since}: {cause}"));

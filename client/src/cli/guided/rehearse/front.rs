@@ -24,7 +24,7 @@ const PAUSE: Duration = Duration::from_millis(50);
 
 /// The pause between two requests to each node, and the time after which a node without an answer counts as frozen.
 const PROBES: Duration = Duration::from_millis(500);
-const FROZEN: Duration = Duration::from_secs(3);
+const FROZEN: Duration = Duration::from_secs(2);
 
 const NAME_THE_ADDRESS: &str =
     "join the phones' network, or give this computer's address there with --lan-address ADDRESS";
