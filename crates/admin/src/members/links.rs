@@ -119,7 +119,7 @@ mod tests {
 
     #[test]
     fn faults_name_both_ends_of_one_link_and_the_leader_must_stay() {
-        let said = "links: a link is broken: calls from n1 to n3 fail";
+        let said = "links: a link is broken: messages from n1 to n3 fail";
         let nodes = [
             node(1, &[3], 0, said),
             node(2, &[], 0, ""),
@@ -160,7 +160,7 @@ mod tests {
 
     #[test]
     fn faults_do_not_blame_the_last_node_that_runs() {
-        let said = "links: cut off from the majority: calls from n1 to n2, n3 fail";
+        let said = "links: cut off from the majority: messages from n1 to n2, n3 fail";
         assert!(faults(&view([Some(node(1, &[2, 3], 0, said)), None, None])).is_empty());
     }
 }

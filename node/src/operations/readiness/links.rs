@@ -54,10 +54,10 @@ fn failures(links: &LinkMap, status: &ReplicaStatus, others: &[u64]) -> String {
     let outgoing = names(others, &|node| links.fails(own, node));
     let incoming = names(others, &|node| links.fails(node, own));
     match (outgoing.is_empty(), incoming.is_empty()) {
-        (false, true) => format!("calls from {name} to {outgoing} fail"),
-        (true, _) => format!("calls from {incoming} to {name} fail"),
+        (false, true) => format!("messages from {name} to {outgoing} fail"),
+        (true, _) => format!("messages from {incoming} to {name} fail"),
         (false, false) => {
-            format!("calls from {name} to {outgoing} fail, and from {incoming} to {name}")
+            format!("messages from {name} to {outgoing} fail, and from {incoming} to {name}")
         }
     }
 }
