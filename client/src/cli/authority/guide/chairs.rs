@@ -35,13 +35,13 @@ fn english(places: &Places) -> Sheet {
                 [
                     "Pack the paper “Reporting sheet”. You and the secretary sign it after the count.",
                     "Open the page and practise: no number is sent.",
-                    "Scan your card once while you have a network. The page says when it is ready without one.",
+                    "Scan each code on your card once while you have a network. The page says when it is ready without one.",
                 ],
             ),
             steps(
                 "When the paper sheet is finished",
                 [
-                    "Scan the code on your card with your phone's camera. Or open the page and type the groups on the card.",
+                    "Scan the first code on your card with your phone's camera. Or open the page and type the groups on the card.",
                     "Check that the page names your precinct.",
                     "Copy the numbers from the paper sheet. Compare them, then press “Sign and send”.",
                     "Wait for “Received”. Write the code from the page on the paper sheet.",
@@ -92,13 +92,13 @@ fn spanish(places: &Places) -> Sheet {
                 [
                     "Lleve la «Hoja de resultados» de papel. Usted y el secretario la firman después del conteo.",
                     "Abra la página y practique: no se envían números.",
-                    "Escanee su tarjeta una vez con conexión. La página avisa cuando funciona sin red.",
+                    "Escanee cada código de su tarjeta una vez con conexión. La página avisa cuando funciona sin red.",
                 ],
             ),
             steps(
                 "Cuando la hoja de papel esté lista",
                 [
-                    "Escanee el código de su tarjeta con la cámara del teléfono. O abra la página y escriba los grupos de la \
+                    "Escanee el primer código de su tarjeta con la cámara del teléfono. O abra la página y escriba los grupos de la \
                      tarjeta.",
                     "Compruebe que la página muestra su precinto.",
                     "Copie los números de la hoja de papel. Compárelos y pulse «Firmar y enviar».",
