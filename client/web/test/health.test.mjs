@@ -9,6 +9,8 @@ import { electionFolder, PROGRAMS, reservePort } from "./night.mjs";
 import { hurry, until } from "./wait.mjs";
 
 const WATCHED = ["--pages", kept.pages[0], "--second-pages", kept.pages[2], "--readers", kept.pages[0]];
+/** Late in a run, the shared night's calls and photographs have waited long enough for a warning. */
+const HEALTHY = /^Chairs get receipts(, but something needs attention)?$/;
 let browser;
 
 before(async () => {
@@ -32,7 +34,8 @@ isolatedTest("the health page names each fault, outlives the nodes, and never st
   const { top, address } = await startTop(t);
   const page = await open(browser, address, { size: { width: 1366, height: 768 }, clock: new Date() });
   const headline = (name) => page.getByRole("heading", { name, exact: true, level: 1 }).waitFor();
-  await headline("Chairs get receipts");
+  await headline(HEALTHY);
+  for (const problem of await page.locator("[id^=says-]").allTextContents()) assert.match(problem, /at headquarters/);
   await hold(page, "health-good");
   const { groups } = await (await fetch(new URL("/v1/page/totals", kept.board))).json();
   const text = await page.locator("body").innerText();
@@ -57,7 +60,7 @@ isolatedTest("the health page names each fault, outlives the nodes, and never st
   await hold(page, "health-no-node");
 
   await cluster.start();
-  await headline("Chairs get receipts");
+  await headline(HEALTHY);
   top.kill("SIGKILL");
   await hurry(page, headline("It is not known whether chairs get receipts"));
   assert.equal(await page.locator(".good").count(), 0);
