@@ -77,6 +77,15 @@ pub enum ReleaseError {
         #[source]
         source: NotText,
     },
+    /// A file is larger than a table may be.
+    #[error("read `{path}`")]
+    TooLarge {
+        /// The file.
+        path: String,
+        /// The limit that it is above.
+        #[source]
+        source: Limit,
+    },
     /// A workbook gives no table.
     #[error("read `{path}`")]
     Workbook {
@@ -127,15 +136,8 @@ pub enum WorkbookError {
     )]
     Damaged,
     /// It is above a limit.
-    #[error(
-        "the workbook unpacks to more than {mebibytes} MiB or {cells} cells; copy the table alone into a new workbook"
-    )]
-    TooLarge {
-        /// The most cells.
-        cells: usize,
-        /// The most text.
-        mebibytes: usize,
-    },
+    #[error(transparent)]
+    TooLarge(#[from] Limit),
     /// No visible sheet has a value.
     #[error("the workbook is empty; check that it is the right file")]
     Empty,
@@ -147,6 +149,39 @@ pub enum WorkbookError {
     /// The chosen sheet is not among these.
     #[error("no sheet with values has that name; choose one of {0}")]
     NoSuchSheet(String),
+    /// The sheets should be joined, and none has a header.
+    #[error(
+        "the sheets cannot be joined, because none has a row of known column names; write names such as `Precinct` above the columns of each"
+    )]
+    NoColumnNames,
+}
+
+/// The limit that a table is above, with the most that is allowed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub enum Limit {
+    /// The rows of a file, in all its sheets.
+    #[error(
+        "the file has more than {0} rows; delete empty rows and those of other elections, or split the file"
+    )]
+    Rows(usize),
+    /// The cells of one row.
+    #[error(
+        "a row has more than {0} columns; check that it is the right file, and keep only the columns that you need"
+    )]
+    Columns(usize),
+    /// The cells of a file, with the empty ones between its values.
+    #[error(
+        "the file has more than {0} cells, counting empty ones; copy only the rows and columns that you need into a new file"
+    )]
+    Cells(usize),
+    /// The size of a file, or of what it unpacks to.
+    #[error(
+        "the file is or unpacks to more than {0} MiB; copy only the rows and columns that you need, and save them as `CSV UTF-8`"
+    )]
+    Mebibytes(usize),
+    /// The sheets of a workbook.
+    #[error("the workbook has more than {0} sheets; copy the table alone into a new workbook")]
+    Sheets(usize),
 }
 
 impl WorkbookError {

@@ -39,7 +39,7 @@ mod table;
 pub use arrivals::{Arrival, arrivals};
 pub use audit::{Audit, Part, PlacedFinding, Population, Reproduction, Subject, Worth};
 pub use counted::{NightCount, State, has_votes, is_counted};
-pub use error::{Place, ReleaseError, SkippedLines, WorkbookError, Wrong};
+pub use error::{Limit, Place, ReleaseError, SkippedLines, WorkbookError, Wrong};
 pub use places::{Places, UnitLabel};
 pub use published::Published;
 pub use series::{Series, Step, numbered};

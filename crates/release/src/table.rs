@@ -3,21 +3,33 @@
 //!
 //! Spreadsheets save the same table in many ways, and all of them can be read. [`text::decode`] handles
 //! the encodings, [`source`] separators and sheets, and [`header`] titles. Rows without any value are skipped.
+//! A table beyond the [`limits`] is refused before it takes memory.
 
+mod body;
 mod header;
+mod joined;
+mod limits;
+mod marks;
+mod ods;
 mod record;
 mod source;
-mod unpacked_size;
 mod workbook;
+mod xls;
+mod xls_strings;
+mod xlsx;
+mod xml;
 
+use std::fs::File;
+use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
 use caucus::{Delegates, MAX_WRITTEN};
 use text::{DecimalMark, NotText, whole_digits};
 
-use crate::error::{Place, ReleaseError, SkippedLines, Wrong, has_exponent};
+use crate::error::{Limit, Place, ReleaseError, SkippedLines, Wrong, has_exponent};
+use body::Body;
 pub use header::Likeness;
-use header::{Header, Judge, normal};
+use header::{Judge, normal};
 use record::Record;
 use source::Source;
 
@@ -75,7 +87,8 @@ impl Table {
     }
 
     /// Reads a file whose columns can have any names. Its header is the row with the most known names. If there is
-    /// none, all names are empty and every row is data. `sheet` chooses among the sheets of a workbook.
+    /// none, all names are empty and every row is data. `sheet` chooses among the sheets of a workbook. If no sheet is
+    /// called `all`, that name joins the sheets that have the same column names, with a last column `Sheet`.
     pub fn read_any(
         path: &Path,
         sheet: Option<&str>,
@@ -94,14 +107,21 @@ impl Table {
 
     fn open(path: &Path, sought: Sought<'_>) -> Result<Self, ReleaseError> {
         let file = path.display().to_string();
-        let bytes = std::fs::read(path).map_err(|source| ReleaseError::Unreadable {
-            path: file.clone(),
-            source,
-        })?;
+        let mut bytes = Vec::new();
+        File::open(path)
+            .and_then(|it| it.take(limits::too_many_bytes()).read_to_end(&mut bytes))
+            .map_err(|source| ReleaseError::Unreadable {
+                path: file.clone(),
+                source,
+            })?;
+        limits::check_bytes(bytes.len()).map_err(|limit| too_large(&file, limit))?;
         match text::decode(&bytes) {
-            Ok(text) => Self::parse(&file, &text, sought),
+            Ok(text) => {
+                drop(bytes);
+                Self::parse(&file, &text, sought)
+            }
             Err(NotText::Workbook) => match Source::workbook(&bytes, sought.sheet, sought.judge) {
-                Ok((source, records)) => Self::new(&file, source, records, sought),
+                Ok((source, body)) => Self::new(&file, source, body, sought),
                 Err(source) => Err(ReleaseError::Workbook { path: file, source }),
             },
             Err(NotText::Encoding { line, .. }) => Err(not_utf8(&file, &bytes, line, sought)),
@@ -110,29 +130,27 @@ impl Table {
     }
 
     fn parse(file: &str, text: &str, sought: Sought<'_>) -> Result<Self, ReleaseError> {
-        let (source, records) = Source::csv(text, sought.judge).map_err(|error| {
+        let separator =
+            Source::separator(text, sought.judge).map_err(|limit| too_large(file, limit))?;
+        let (source, body) = Source::csv(text, separator, sought.judge).map_err(|error| {
             let line = error.position().map_or(1, csv::Position::line);
             wrong(file, line, "", Wrong::NotCsv(error.to_string()))
         })?;
-        Self::new(file, source, records, sought)
+        Self::new(file, source, body, sought)
     }
 
     fn new(
         file: &str,
         source: Source,
-        mut above: Vec<Record>,
+        body: Body,
         sought: Sought<'_>,
     ) -> Result<Self, ReleaseError> {
-        let found = Header::find(&above, sought.judge);
-        let mut rows = above.split_off(found.map_or(0, |header| header.index.saturating_add(1)));
-        let header = above.pop().unwrap_or_else(|| {
-            let width = rows.iter().map(|row| row.cells.len()).max().unwrap_or(0);
-            Record::new(1, vec![String::new(); width])
-        });
-        rows.retain(|row| row.cells != header.cells && !row.is_placeholder());
-        for row in &mut rows {
-            row.unmerge(&header);
-        }
+        let Body {
+            skipped,
+            header,
+            rows,
+            ..
+        } = body;
         let width = rows
             .iter()
             .map(Record::width)
@@ -150,14 +168,11 @@ impl Table {
             header: names,
             rows,
             decimal_mark: DecimalMark::Point,
-            skipped: above
-                .first()
-                .zip(above.last())
-                .map(|(first, last)| SkippedLines {
-                    file: file.to_owned(),
-                    first: first.line,
-                    last: last.line,
-                }),
+            skipped: skipped.map(|(first, last)| SkippedLines {
+                file: file.to_owned(),
+                first,
+                last,
+            }),
         };
         for name in sought.columns {
             match table.columns.iter().filter(|column| column == name).count() {
@@ -187,14 +202,12 @@ impl Table {
         Ok(())
     }
 
-    /// What was left out of the file: other sheets, and lines above the header.
+    /// What was left out of the file: other sheets, and lines above the header. Also what is read differently from how a
+    /// spreadsheet shows it: hidden rows and columns, formulas without a value, and numbers without their format.
     pub fn warnings(&self) -> impl Iterator<Item = String> {
-        let sheets = self
-            .source
-            .unread_sheets()
-            .map(|sheets| format!("`{}`: {sheets}", self.file));
-        sheets
-            .into_iter()
+        let of_source = self.source.warnings().iter();
+        of_source
+            .map(|warning| format!("`{}`: {warning}", self.file))
             .chain(self.skipped.as_ref().map(ToString::to_string))
     }
 
@@ -282,6 +295,11 @@ fn one_line(cell: &str) -> String {
     lines.collect::<Vec<_>>().join(" ")
 }
 
+fn too_large(file: &str, source: Limit) -> ReleaseError {
+    let path = file.to_owned();
+    ReleaseError::TooLarge { path, source }
+}
+
 fn wrong(file: &str, line: u64, field: &str, wrong: Wrong) -> ReleaseError {
     ReleaseError::Field {
         place: Place {
@@ -308,7 +326,7 @@ fn not_utf8(file: &str, bytes: &[u8], line: u64, sought: Sought<'_>) -> ReleaseE
 }
 
 impl<'a> Row<'a> {
-    /// Its line number, as an editor shows it.
+    /// Its line number, as an editor shows it. In joined sheets, line 2005 is row 5 of the second sheet.
     pub fn line(self) -> u64 {
         self.line
     }

@@ -87,7 +87,13 @@ pub(super) fn records(
 /// The value of a cell, without the spaces around it and without `="…"`, which keeps a spreadsheet from
 /// turning a text such as `02` into a number.
 pub(super) fn cell(text: &str) -> String {
-    let text = text::name(text.trim());
+    let text = text.trim();
+    // Nearly all cells are plain, and normalising them would take most of the time.
+    let text = if text.is_ascii() && !text.contains('\t') {
+        text.to_owned()
+    } else {
+        text::name(text)
+    };
     let kept = text
         .strip_prefix("=\"")
         .and_then(|text| text.strip_suffix('"'));

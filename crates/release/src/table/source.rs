@@ -4,96 +4,107 @@ use std::cmp::Reverse;
 
 use text::DecimalMark;
 
+use super::body::Body;
 use super::header::{Header, Judge, LOOKED_THROUGH};
+use super::joined::join;
+use super::limits::{self, MOST_COLUMNS, at_most};
 use super::record::{Record, records};
-use super::workbook::{self, Sheet};
-use crate::error::WorkbookError;
+use super::workbook::{Sheet, Workbook, listed_sheets, warnings};
+use crate::error::{Limit, WorkbookError};
 
 /// The separators that spreadsheets use: usually a comma, a semicolon in countries with decimal commas,
 /// and a tab in files saved as "Unicode text".
 const SEPARATORS: [u8; 3] = [b',', b';', b'\t'];
 
-/// How many sheets a message names.
-const NAMED: usize = 8;
+/// The separator is chosen from so many bytes, because a text is measured only after that.
+const HEAD_BYTES: usize = 1 << 20;
+
+/// The name that joins the sheets of a workbook, unless one of them has it.
+const ALL: &str = "all";
+
+/// A workbook with a sheet for each county may give the same warning for each.
+const MOST_WARNINGS: usize = 20;
 
 /// Where the rows of a table come from.
 #[derive(Debug)]
 pub(super) enum Source {
     Csv { separator: u8 },
-    Sheet { name: String, unread: Vec<String> },
+    Workbook { warnings: Vec<String> },
 }
 
 impl Source {
-    /// Splits a text at the separator that gives the best header, or else the most values.
-    pub(super) fn csv(text: &str, judge: Judge<'_>) -> Result<(Self, Vec<Record>), csv::Error> {
-        let split = |separator| {
-            records(text, separator).filter(|it| !it.as_ref().is_ok_and(Record::is_blank))
-        };
-        let rank = |separator: &u8| {
-            let head: Vec<Record> = split(*separator).take(LOOKED_THROUGH).flatten().collect();
+    /// The separator that gives the best header, or else the most values. Fails if the text is too large.
+    pub(super) fn separator(text: &str, judge: Judge<'_>) -> Result<u8, Limit> {
+        let start = text.get(..text.floor_char_boundary(HEAD_BYTES));
+        let mut ranks = Vec::new();
+        for separator in SEPARATORS {
+            let head = filled_records(start.unwrap_or(text), separator);
+            let head: Vec<Record> = head.take(LOOKED_THROUGH).flatten().collect();
+            let width = head.iter().map(|row| row.cells.len()).max();
+            at_most(width.unwrap_or(0), MOST_COLUMNS, Limit::Columns)?;
             // With the wrong separator a whole line is one cell, and may contain a known word.
             let header = Header::find(&head, judge)
                 .map(Header::rank)
                 .filter(|rank| *rank != (0, 1));
-            Reverse((header, head.iter().flat_map(Record::values).count()))
-        };
-        let separator = SEPARATORS.into_iter().min_by_key(rank).unwrap_or(b',');
-        Ok((
-            Self::Csv { separator },
-            split(separator).collect::<Result<_, _>>()?,
-        ))
+            let values = head.iter().flat_map(Record::values).count();
+            ranks.push((separator, Reverse((header, values))));
+        }
+        let best = ranks.into_iter().min_by_key(|(_, rank)| *rank);
+        let separator = best.map_or(b',', |(separator, _)| separator);
+        limits::check_text(text, separator)?;
+        Ok(separator)
     }
 
-    /// Takes the chosen sheet, or the one with the best header. Equally good sheets may be parts of one list, so none
-    /// of them is taken.
+    /// Splits a text at the separator that [`Self::separator`] gave.
+    pub(super) fn csv(
+        text: &str,
+        separator: u8,
+        judge: Judge<'_>,
+    ) -> Result<(Self, Body), csv::Error> {
+        let records: Result<Vec<Record>, csv::Error> = filled_records(text, separator).collect();
+        Ok((Self::Csv { separator }, Body::of(records?, judge)))
+    }
+
+    /// Takes the chosen sheet, all sheets, or the one with the best header.
     pub(super) fn workbook(
         bytes: &[u8],
         chosen: Option<&str>,
         judge: Judge<'_>,
-    ) -> Result<(Self, Vec<Record>), WorkbookError> {
-        let sheets = workbook::sheets(bytes)?;
-        let rank = |sheet: &Sheet| Header::find(&sheet.records, judge).map(|header| header.exact);
-        let best = sheets.iter().filter_map(rank).max();
-        let (fitting, others): (Vec<_>, Vec<_>) =
-            sheets.into_iter().partition(|sheet| match chosen {
-                Some(chosen) => text::name(&sheet.name).eq_ignore_ascii_case(&text::name(chosen)),
-                None => rank(sheet) == best,
-            });
-        let names = |sheets: Vec<Sheet>| -> Vec<String> {
-            sheets.into_iter().map(|sheet| sheet.name).collect()
-        };
-        match <[Sheet; 1]>::try_from(fitting) {
-            Ok([Sheet { name, records }]) => {
-                let unread = if chosen.is_some() {
-                    Vec::new()
-                } else {
-                    names(others)
-                };
-                Ok((Self::Sheet { name, unread }, records))
-            }
-            Err(several) if !several.is_empty() => {
-                Err(WorkbookError::SeveralSheets(listed(&names(several))))
-            }
-            Err(_) if others.is_empty() => Err(WorkbookError::Empty),
-            Err(_) => Err(WorkbookError::NoSuchSheet(listed(&names(others)))),
+    ) -> Result<(Self, Body), WorkbookError> {
+        let Workbook { sheets, hidden } = Workbook::read(bytes)?;
+        if sheets.is_empty() {
+            return Err(WorkbookError::Empty);
         }
+        let joins = chosen.is_some_and(|name| is_same_name(name, ALL))
+            && !sheets.iter().any(|sheet| is_same_name(&sheet.name, ALL));
+        let (body, mut warnings) = if joins {
+            join(sheets, judge)?
+        } else {
+            one_sheet(sheets, chosen, judge)?
+        };
+        let more = warnings.len().saturating_sub(MOST_WARNINGS);
+        warnings.truncate(MOST_WARNINGS);
+        warnings.extend((more > 0).then(|| format!("warnings that are not shown: {more}")));
+        if !hidden.is_empty() && (joins || chosen.is_none()) {
+            let names = listed_sheets(hidden.iter());
+            warnings.push(format!("hidden sheets are not read: {names}"));
+        }
+        Ok((Self::Workbook { warnings }, body))
     }
 
     pub(super) const fn decimal_mark(&self) -> Option<DecimalMark> {
         match self {
-            Self::Csv { separator: b',' } | Self::Sheet { .. } => Some(DecimalMark::Point),
+            Self::Csv { separator: b',' } | Self::Workbook { .. } => Some(DecimalMark::Point),
             Self::Csv { separator: b';' } => Some(DecimalMark::Comma),
             Self::Csv { .. } => None,
         }
     }
 
-    pub(super) fn unread_sheets(&self) -> Option<String> {
+    /// What was left out of a workbook, and what is read differently from how a person sees it.
+    pub(super) fn warnings(&self) -> &[String] {
         match self {
-            Self::Sheet { name, unread } if !unread.is_empty() => Some(format!(
-                "read the sheet `{name}`, and not {}",
-                listed(unread)
-            )),
-            Self::Sheet { .. } | Self::Csv { .. } => None,
+            Self::Workbook { warnings } => warnings,
+            Self::Csv { .. } => &[],
         }
     }
 
@@ -101,19 +112,44 @@ impl Source {
     pub(super) fn has_rows_in(&self, cell: &str, columns: usize) -> bool {
         match self {
             Self::Csv { separator } => cell.split(char::from(*separator)).count() >= columns,
-            Self::Sheet { .. } => false,
+            Self::Workbook { .. } => false,
         }
     }
 }
 
-fn listed(names: &[String]) -> String {
-    let first: Vec<String> = names
-        .iter()
-        .take(NAMED)
-        .map(|name| format!("`{name}`"))
-        .collect();
-    match names.len().saturating_sub(NAMED) {
-        0 => first.join(", "),
-        more => format!("{} and {more} more", first.join(", ")),
+fn filled_records(text: &str, separator: u8) -> impl Iterator<Item = Result<Record, csv::Error>> {
+    records(text, separator).filter(|it| !it.as_ref().is_ok_and(Record::is_blank))
+}
+
+fn is_same_name(one: &str, other: &str) -> bool {
+    text::name(one).eq_ignore_ascii_case(&text::name(other))
+}
+
+/// A sheet and its warnings. Equally good sheets may be parts of one list, so none of them is taken.
+fn one_sheet(
+    sheets: Vec<Sheet>,
+    chosen: Option<&str>,
+    judge: Judge<'_>,
+) -> Result<(Body, Vec<String>), WorkbookError> {
+    let rank = |sheet: &Sheet| Header::find(&sheet.records, judge).map(|header| header.exact);
+    let best = sheets.iter().filter_map(rank).max();
+    let (fitting, others): (Vec<Sheet>, Vec<Sheet>) =
+        sheets.into_iter().partition(|sheet| match chosen {
+            Some(chosen) => is_same_name(&sheet.name, chosen),
+            None => rank(sheet) == best,
+        });
+    let names = |sheets: &[Sheet]| listed_sheets(sheets.iter().map(|sheet| &sheet.name));
+    let sheet = match <[Sheet; 1]>::try_from(fitting) {
+        Ok([sheet]) => sheet,
+        Err(none) if none.is_empty() => return Err(WorkbookError::NoSuchSheet(names(&others))),
+        Err(several) => return Err(WorkbookError::SeveralSheets(names(&several))),
+    };
+    let body = Body::of(sheet.records, judge);
+    let mut notes = Vec::new();
+    if chosen.is_none() && !others.is_empty() {
+        let (name, others) = (&sheet.name, names(&others));
+        notes.push(format!("read the sheet `{name}`, and not {others}"));
     }
+    notes.extend(warnings(&sheet.name, &sheet.doubts, &body, judge));
+    Ok((body, notes))
 }

@@ -1,106 +1,164 @@
 //! Reads the sheets of a workbook (`.xlsx`, `.xls`, `.ods`) as rows of text. The content decides the format, not the
 //! file's name. A formula gives the value that was saved with it; nothing is calculated.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::Cursor;
 
-use calamine::{Data, Dimensions, ExcelDateTime, Reader as _, SheetType, SheetVisible, Sheets};
+use calamine::{
+    Data, ExcelDateTime, Ods, Reader as _, SheetType, SheetVisible, Sheets, Xls, XlsError,
+    XlsOptions, Xlsx,
+};
+use zip::ZipArchive;
 
+use super::body::Body;
+use super::header::Judge;
+use super::limits::{self, Budget, MOST_CELLS, MOST_COLUMNS, at_most};
+use super::marks::{Doubt, Marks, Position, listed};
 use super::record::{Record, cell};
-use super::unpacked_size::{self, Budget};
-use crate::error::WorkbookError;
+use super::{ods, xls, xlsx};
+use crate::error::{Limit, WorkbookError};
+
+/// The sheets of a file, in their order.
+#[derive(Default)]
+pub(super) struct Workbook {
+    pub(super) sheets: Vec<Sheet>,
+    /// The names of the hidden sheets, which are not read.
+    pub(super) hidden: Vec<String>,
+}
 
 /// A visible sheet that has values.
 pub(super) struct Sheet {
     pub(super) name: String,
+    /// Its place among the visible sheets, from 1.
+    pub(super) number: u64,
     /// Its rows with a value, all of one length.
     pub(super) records: Vec<Record>,
+    pub(super) doubts: Vec<Doubt>,
 }
 
-type Workbook<'a> = Sheets<Cursor<&'a [u8]>>;
+type Opened<'a> = Sheets<Cursor<&'a [u8]>>;
 
-/// The sheets in their order.
-pub(super) fn sheets(bytes: &[u8]) -> Result<Vec<Sheet>, WorkbookError> {
-    unpacked_size::check(bytes)?;
-    // The library indexes by offsets from the file, so a damaged one can make it panic.
-    std::panic::catch_unwind(|| read(bytes)).unwrap_or(Err(WorkbookError::Damaged))
+impl Workbook {
+    pub(super) fn read(bytes: &[u8]) -> Result<Self, WorkbookError> {
+        // The library indexes by offsets from the file, so a damaged one can make it panic.
+        std::panic::catch_unwind(|| read(bytes)).unwrap_or(Err(WorkbookError::Damaged))
+    }
 }
 
-fn read(bytes: &[u8]) -> Result<Vec<Sheet>, WorkbookError> {
-    let mut workbook =
-        calamine::open_workbook_auto_from_rs(Cursor::new(bytes)).map_err(WorkbookError::damaged)?;
-    let mut listed = workbook.sheets_metadata().to_vec();
-    listed.retain(|sheet| {
-        sheet.visible == SheetVisible::Visible && sheet.typ == SheetType::WorkSheet
-    });
-    let mut budget = Budget::default();
-    let mut sheets = Vec::new();
-    for calamine::Sheet { name, .. } in listed {
-        let records = records(&mut workbook, &name, &mut budget)?;
-        if !records.is_empty() {
-            sheets.push(Sheet { name, records });
+/// The warnings about a sheet that is read.
+pub(super) fn warnings(name: &str, doubts: &[Doubt], body: &Body, judge: Judge<'_>) -> Vec<String> {
+    let warning = |doubt: &Doubt| doubt.warning(name, &body.header, judge);
+    doubts.iter().filter_map(warning).collect()
+}
+
+/// The first of these sheets, for a message.
+pub(super) fn listed_sheets<'a>(names: impl Iterator<Item = &'a String>) -> String {
+    listed(&names.map(|name| format!("`{name}`")).collect::<Vec<_>>())
+}
+
+fn read(bytes: &[u8]) -> Result<Workbook, WorkbookError> {
+    let (mut opened, marks) = open(bytes)?;
+    let all = opened.sheets_metadata().to_vec();
+    let (mut workbook, mut budget) = (Workbook::default(), Budget::default());
+    let (mut number, mut names) = (0_u64, BTreeSet::new());
+    let mut marks = marks.into_iter();
+    for calamine::Sheet { name, typ, visible } in all {
+        let mut marks = marks.next().unwrap_or_default();
+        let has_cells = typ == SheetType::WorkSheet;
+        if visible != SheetVisible::Visible {
+            workbook.hidden.extend(has_cells.then_some(name));
+            continue;
+        }
+        number = number.saturating_add(1);
+        // The library finds a sheet by its name, and would give one sheet twice.
+        if !names.insert(name.clone()) {
+            return Err(WorkbookError::Damaged);
+        }
+        if has_cells {
+            let records = records(&mut opened, &name, &mut marks, &mut budget)?;
+            workbook.sheets.push(Sheet {
+                name,
+                number,
+                doubts: marks.doubts(&records),
+                records: records.into_values().collect(),
+            });
         }
     }
-    Ok(sheets)
+    workbook.sheets.retain(|sheet| !sheet.records.is_empty());
+    Ok(workbook)
 }
 
+/// Measures a file first, because the library reads all sheets of an .xls or .ods file when it opens it.
+fn open(bytes: &[u8]) -> Result<(Opened<'_>, Vec<Marks>), WorkbookError> {
+    if !bytes.starts_with(b"PK") {
+        let marks = xls::scan(bytes)?;
+        let mut options = XlsOptions::default();
+        options.max_cells = MOST_CELLS;
+        return match Xls::new_with_options(Cursor::new(bytes), options) {
+            Ok(opened) => Ok((Sheets::Xls(opened), marks)),
+            Err(XlsError::CellLimitExceeded { .. }) => Err(Limit::Cells(MOST_CELLS).into()),
+            Err(_) => Err(WorkbookError::Damaged),
+        };
+    }
+    let mut archive = ZipArchive::new(Cursor::new(bytes)).map_err(WorkbookError::damaged)?;
+    limits::check_archive(&mut archive)?;
+    if let Some(content) = archive.index_for_name("content.xml") {
+        let marks = ods::scan(&mut archive, content)?;
+        let opened = Ods::new(Cursor::new(bytes)).map_err(WorkbookError::damaged)?;
+        return Ok((Sheets::Ods(opened), marks));
+    }
+    let marks = xlsx::scan(&mut archive)?;
+    let opened = Xlsx::new(Cursor::new(bytes)).map_err(WorkbookError::damaged)?;
+    Ok((Sheets::Xlsx(opened), marks))
+}
+
+/// The rows with a value, by their index.
 fn records(
-    workbook: &mut Workbook<'_>,
+    opened: &mut Opened<'_>,
     sheet: &str,
+    marks: &mut Marks,
     budget: &mut Budget,
-) -> Result<Vec<Record>, WorkbookError> {
-    let mut rows: BTreeMap<u32, Vec<String>> = BTreeMap::new();
-    each_cell(workbook, sheet, |(row, column), value| {
+) -> Result<BTreeMap<usize, Record>, WorkbookError> {
+    let mut rows: BTreeMap<usize, Record> = BTreeMap::new();
+    each_cell(opened, sheet, |(row, column), value, code| {
         let text = text(value);
         budget.spend(0, text.len())?;
         let text = cell(&text);
-        if !text.is_empty() {
-            let column = usize::try_from(column).map_err(WorkbookError::damaged)?;
-            let cells = rows.entry(row).or_default();
-            widen(cells, column.saturating_add(1), budget)?;
-            *cells.get_mut(column).ok_or(WorkbookError::Damaged)? = text;
+        if text.is_empty() {
+            return Ok(());
         }
+        if matches!(value, Data::Int(_) | Data::Float(_)) {
+            marks.note_number((row, column), &text, code);
+        } else if matches!(value, Data::DateTime(_) | Data::DurationIso(_)) && text.contains(':') {
+            marks.note_time((row, column), &text);
+        }
+        budget.spend_rows(usize::from(!rows.contains_key(&row)))?;
+        let line = u64::try_from(row.saturating_add(1)).map_err(WorkbookError::damaged)?;
+        let record = rows
+            .entry(row)
+            .or_insert_with(|| Record::new(line, Vec::new()));
+        widen(&mut record.cells, column.saturating_add(1), budget)?;
+        *record.cells.get_mut(column).ok_or(WorkbookError::Damaged)? = text;
         Ok(())
     })?;
-    let width = rows.values().map(Vec::len).max().unwrap_or(0);
-    let record = |(row, mut cells): (u32, Vec<String>)| {
-        widen(&mut cells, width, budget)?;
-        let line = u64::from(row).saturating_add(1);
-        Ok((row, Record::new(line, cells)))
-    };
-    let records = rows.into_iter().map(record);
-    let mut records = records.collect::<Result<_, WorkbookError>>()?;
-    for range in merged_ranges(workbook, sheet)? {
-        extend_down(&mut records, range, budget)?;
+    let width = rows.values().map(|row| row.cells.len()).max().unwrap_or(0);
+    for record in rows.values_mut() {
+        widen(&mut record.cells, width, budget)?;
     }
-    Ok(records.into_values().collect())
-}
-
-/// The library does not list those of an .ods file.
-fn merged_ranges(
-    workbook: &mut Workbook<'_>,
-    sheet: &str,
-) -> Result<Vec<Dimensions>, WorkbookError> {
-    match workbook {
-        Sheets::Xlsx(workbook) => workbook
-            .merge_cells_by_sheet_name(sheet)
-            .map_err(WorkbookError::damaged),
-        Sheets::Xls(workbook) => workbook
-            .merge_cells_by_sheet_name(sheet)
-            .map_err(WorkbookError::damaged),
-        Sheets::Ods(_) | Sheets::Xlsb(_) => Ok(Vec::new()),
+    for range in &marks.merged {
+        extend_down(&mut rows, *range, budget)?;
     }
+    Ok(rows)
 }
 
 /// Gives the name in a merged cell to all rows beside it. A number stays in the first, so that it is counted once.
 fn extend_down(
-    records: &mut BTreeMap<u32, Record>,
-    range: Dimensions,
+    records: &mut BTreeMap<usize, Record>,
+    ((top, column), (bottom, _)): (Position, Position),
     budget: &mut Budget,
-) -> Result<(), WorkbookError> {
-    let ((top, column), (bottom, _)) = (range.start, range.end);
-    let column = usize::try_from(column).map_err(WorkbookError::damaged)?;
+) -> Result<(), Limit> {
     let text = records.get(&top).and_then(|row| row.cells.get(column));
+    budget.spend(0, text.map_or(0, String::len))?;
     let Some(name) = text
         .filter(|text| text.contains(char::is_alphabetic))
         .cloned()
@@ -114,42 +172,53 @@ fn extend_down(
     Ok(())
 }
 
-fn widen(cells: &mut Vec<String>, width: usize, budget: &mut Budget) -> Result<(), WorkbookError> {
+fn widen(cells: &mut Vec<String>, width: usize, budget: &mut Budget) -> Result<(), Limit> {
+    at_most(width, MOST_COLUMNS, Limit::Columns)?;
     budget.spend(width.saturating_sub(cells.len()), 0)?;
     cells.resize(width.max(cells.len()), String::new());
     Ok(())
 }
 
-/// Visits the cells with their row and column, from 0.
+/// Visits the cells, each with the code of its format if the library gives it.
 fn each_cell(
-    workbook: &mut Workbook<'_>,
+    opened: &mut Opened<'_>,
     sheet: &str,
-    mut visit: impl FnMut((u32, u32), &Data) -> Result<(), WorkbookError>,
+    mut visit: impl FnMut(Position, &Data, Option<&str>) -> Result<(), WorkbookError>,
 ) -> Result<(), WorkbookError> {
-    match workbook {
+    match opened {
         // One by one, because a range would take memory for everything up to a stray cell in the last row.
-        Sheets::Xlsx(workbook) => {
-            let mut cells = workbook
+        Sheets::Xlsx(opened) => {
+            let mut cells = opened
                 .worksheet_cells_reader(sheet)
                 .map_err(WorkbookError::damaged)?;
-            while let Some(cell) = cells.next_cell().map_err(WorkbookError::damaged)? {
-                visit(cell.get_position(), &cell.get_value().clone().into())?;
+            while let Some((cell, style)) = cells
+                .next_cell_with_style_id()
+                .map_err(WorkbookError::damaged)?
+            {
+                let style = cells.styles().get(style);
+                let format = style.and_then(|it| it.number_format.as_ref());
+                let code = format.map(|it| it.format_code.as_str());
+                let value: Data = cell.get_value().clone().into();
+                visit(position(cell.get_position())?, &value, code)?;
             }
         }
         Sheets::Xls(_) | Sheets::Ods(_) => {
-            let range = workbook
+            let range = opened
                 .worksheet_range(sheet)
                 .map_err(WorkbookError::damaged)?;
-            let (top, left) = range.start().unwrap_or_default();
-            for (row, values) in (top..).zip(range.rows()) {
-                for (column, value) in (left..).zip(values) {
-                    visit((row, column), value)?;
-                }
+            let (top, left) = position(range.start().unwrap_or_default())?;
+            for (row, column, value) in range.used_cells() {
+                visit((top + row, left + column), value, None)?;
             }
         }
         Sheets::Xlsb(_) => return Err(WorkbookError::Damaged),
     }
     Ok(())
+}
+
+fn position((row, column): (u32, u32)) -> Result<Position, WorkbookError> {
+    let index = |number: u32| usize::try_from(number).map_err(WorkbookError::damaged);
+    Ok((index(row)?, index(column)?))
 }
 
 /// A date stays recognisable as one, so that it is never taken for a count or a code.

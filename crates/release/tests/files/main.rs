@@ -6,6 +6,10 @@
 )]
 
 mod counts;
+mod joined;
+mod limits;
+mod made;
+mod marks;
 mod spreadsheets;
 mod votes;
 mod workbooks;
@@ -125,6 +129,7 @@ fn wrong(error: ReleaseError) -> Wrong {
         ReleaseError::Unreadable { .. }
         | ReleaseError::NotText { .. }
         | ReleaseError::NoSnapshot { .. }
+        | ReleaseError::TooLarge { .. }
         | ReleaseError::Workbook { .. }
         | ReleaseError::Offices { .. }
         | ReleaseError::NotMade { .. } => None,

@@ -1,10 +1,7 @@
 //! One workbook in three formats. Its sheets are `Notes`, `Precincts`, `Damaged` and `Candidates`; the .xlsx file also
 //! has a hidden copy of `Precincts`.
 
-use std::io::{Cursor, Write as _};
-
 use release::{Likeness, ReleaseError, Table, WorkbookError};
-use zip::write::{SimpleFileOptions, ZipWriter};
 
 const BOOKS: [&[u8]; 3] = [
     include_bytes!("workbooks/party.xlsx"),
@@ -12,7 +9,11 @@ const BOOKS: [&[u8]; 3] = [
     include_bytes!("workbooks/party.ods"),
 ];
 
-fn read(bytes: &[u8], sheet: Option<&str>, known: &[&str]) -> Result<Table, ReleaseError> {
+pub(super) fn read(
+    bytes: &[u8],
+    sheet: Option<&str>,
+    known: &[&str],
+) -> Result<Table, ReleaseError> {
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(&file, bytes).unwrap();
     Table::read_any(file.path(), sheet, |cell| {
@@ -20,30 +21,18 @@ fn read(bytes: &[u8], sheet: Option<&str>, known: &[&str]) -> Result<Table, Rele
     })
 }
 
-fn refusal(bytes: &[u8], sheet: Option<&str>) -> WorkbookError {
+pub(super) fn refusal(bytes: &[u8], sheet: Option<&str>) -> WorkbookError {
     let error = read(bytes, sheet, &["Precinct"]).unwrap_err();
     let source = std::error::Error::source(&error).unwrap();
     source.downcast_ref::<WorkbookError>().unwrap().clone()
 }
 
-fn rows(table: &Table) -> Vec<String> {
+pub(super) fn rows(table: &Table) -> Vec<String> {
     let rows = table.rows().map(|row| {
         let cells = (0..table.header().len()).map(|place| row.unwrapped(row.cell(place)));
         format!("{}: {}", row.line(), cells.collect::<Vec<_>>().join(","))
     });
     rows.collect()
-}
-
-fn archive(name: &str, content: &[u8]) -> Vec<u8> {
-    let mut archive = ZipWriter::new(Cursor::new(Vec::new()));
-    archive
-        .start_file(
-            name,
-            SimpleFileOptions::default().compression_level(Some(1)),
-        )
-        .unwrap();
-    archive.write_all(content).unwrap();
-    archive.finish().unwrap().into_inner()
 }
 
 #[test]
@@ -113,26 +102,4 @@ fn read_any_judges_no_empty_cell_of_a_wide_row() {
     };
     Table::read_any(file.path(), None, judge).unwrap();
     assert!(judged.get() < 100, "{judged:?}");
-}
-
-#[test]
-fn read_any_refuses_what_unpacks_to_too_much() {
-    let repeated = |rows: u32, text: &str| {
-        let content = format!(
-            "<table:table-row table:number-rows-repeated='{rows}'>\
-             <table:table-cell table:number-columns-repeated='100' office:value-type='string'>{text}"
-        );
-        archive("content.xml", content.as_bytes())
-    };
-    for book in [
-        archive("xl/sharedStrings.xml", &vec![0; 129 << 20]),
-        repeated(60_000, "x"),
-        repeated(1000, &"x".repeat(2000)),
-        repeated(1000, "<text:s text:c='2000'/>"),
-    ] {
-        assert!(matches!(
-            refusal(&book, None),
-            WorkbookError::TooLarge { .. }
-        ));
-    }
 }

@@ -1,0 +1,39 @@
+//! Divides the rows of a file or sheet into title, header and data.
+
+use super::header::{Header, Judge};
+use super::record::Record;
+
+/// A header and the rows below it.
+pub(super) struct Body {
+    /// The first and the last line above the header.
+    pub(super) skipped: Option<(u64, u64)>,
+    /// All its cells are empty if no header was found.
+    pub(super) header: Record,
+    /// How many of its names are known exactly.
+    pub(super) exact: usize,
+    pub(super) rows: Vec<Record>,
+}
+
+impl Body {
+    /// Finds the header, and leaves out the rows that repeat it.
+    pub(super) fn of(mut rows: Vec<Record>, judge: Judge<'_>) -> Self {
+        let found = Header::find(&rows, judge);
+        let end = found.map_or(0, |header| header.index.saturating_add(1));
+        let mut above: Vec<Record> = rows.drain(..end).collect();
+        let header = above.pop().unwrap_or_else(|| {
+            let width = rows.iter().map(|row| row.cells.len()).max().unwrap_or(0);
+            Record::new(1, vec![String::new(); width])
+        });
+        rows.retain(|row| row.cells != header.cells && !row.is_placeholder());
+        for row in &mut rows {
+            row.unmerge(&header);
+        }
+        let skipped = above.first().zip(above.last());
+        Self {
+            skipped: skipped.map(|(first, last)| (first.line, last.line)),
+            header,
+            exact: found.map_or(0, |header| header.exact),
+            rows,
+        }
+    }
+}

@@ -1,0 +1,242 @@
+//! What a sheet has beside its values, and the warnings where a person sees other values than Tally reads.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::header::Judge;
+use super::record::Record;
+
+/// How many rows, columns or sheets a message names.
+const NAMED: usize = 8;
+
+/// The longest code of a format that only adds zeros and dashes.
+const LONGEST_CODE: usize = 32;
+
+/// Words in the name of a column whose values are meant to be times.
+const TIME_WORDS: &str = "time end ends until date utc hora fin hasta termina";
+
+/// What a formula's cell has if the program that wrote it does not calculate.
+const UNCALCULATED: [&str; 3] = ["", "0", "00:00:00"];
+
+/// A cell's row and column, from 0.
+pub(super) type Position = (usize, usize);
+
+/// The marks of one sheet. A range has its first and its last member.
+#[derive(Default)]
+pub(super) struct Marks {
+    pub(super) hidden_rows: Vec<(usize, usize)>,
+    pub(super) hidden_columns: Vec<(usize, usize)>,
+    pub(super) formulas: Vec<Position>,
+    pub(super) merged: Vec<(Position, Position)>,
+    /// The codes of formats that add zeros, where the library does not give them.
+    pub(super) formats: BTreeMap<Position, String>,
+    /// For each topic the first changed value, and how many there are.
+    changed: BTreeMap<Topic, (Position, String, usize)>,
+}
+
+/// A warning that depends on the names of the columns.
+pub(super) struct Doubt {
+    topic: Topic,
+    text: String,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Topic {
+    Sheet,
+    /// The numbers in the column with this index.
+    Numbers(usize),
+    /// The times in it.
+    Times(usize),
+}
+
+impl Marks {
+    /// Notes a number if its format shows it with zeros or dashes that the value lacks.
+    pub(super) fn note_number(&mut self, position: Position, number: &str, code: Option<&str>) {
+        let shown = match code {
+            Some(code) => shown(number, code),
+            None => self.formats.get(&position).and_then(|it| shown(number, it)),
+        };
+        if let Some(shown) = shown {
+            let text = format!("`{shown}` is read as `{number}`, without its format");
+            self.note(Topic::Numbers(position.1), position, text);
+        }
+    }
+
+    /// Notes a time, which a spreadsheet also makes of a code such as `3:02`.
+    pub(super) fn note_time(&mut self, position: Position, time: &str) {
+        let text = format!("the value is read as the time `{time}`");
+        self.note(Topic::Times(position.1), position, text);
+    }
+
+    fn note(&mut self, topic: Topic, position: Position, text: String) {
+        let (_, _, count) = self.changed.entry(topic).or_insert((position, text, 0));
+        *count = count.saturating_add(1);
+    }
+
+    /// The doubts about a sheet that has these rows with values.
+    pub(super) fn doubts(self, rows: &BTreeMap<usize, Record>) -> Vec<Doubt> {
+        let uncalculated = self.uncalculated(rows);
+        let hidden_rows = covered(self.hidden_rows, rows.keys().copied());
+        let hidden_rows = hidden_rows.into_iter().map(|row| (row + 1).to_string());
+        let mut filled = BTreeSet::new();
+        if !self.hidden_columns.is_empty() {
+            filled.extend(rows.values().flat_map(Record::values).map(|it| it.0));
+        }
+        let hidden_columns = covered(self.hidden_columns, filled.into_iter());
+        let of_sheet = [
+            hidden("row", &hidden_rows.collect::<Vec<_>>()),
+            hidden(
+                "column",
+                &hidden_columns.into_iter().map(letters).collect::<Vec<_>>(),
+            ),
+            uncalculated,
+        ];
+        let of_sheet = of_sheet.into_iter().flatten().map(|text| Doubt {
+            topic: Topic::Sheet,
+            text,
+        });
+        let changed = self.changed.into_iter();
+        let changed = changed.map(|(topic, (first, text, count))| Doubt {
+            topic,
+            text: format!(
+                "{}: {text}; if it is a name or a code, format the column as text and type it again",
+                cells(first, count)
+            ),
+        });
+        of_sheet.chain(changed).collect()
+    }
+
+    /// If one formula has another value, a spreadsheet has calculated the sheet, and its zeros are true.
+    fn uncalculated(&self, rows: &BTreeMap<usize, Record>) -> Option<String> {
+        let lacks_value = |(row, column): &Position| {
+            let value = rows.get(row).and_then(|it| it.cells.get(*column));
+            value.is_none_or(|value| UNCALCULATED.contains(&value.as_str()))
+        };
+        let first = *self.formulas.first()?;
+        self.formulas.iter().all(lacks_value).then(|| {
+            format!(
+                "{}: formulas were saved with 0 or without a value, and are read so; recalculate the workbook in \
+                 a spreadsheet and save it again",
+                cells(first, self.formulas.len())
+            )
+        })
+    }
+}
+
+impl Doubt {
+    /// The warning. Formats matter only in columns that may be read: prices and opening hours are ordinary.
+    pub(super) fn warning(&self, sheet: &str, header: &Record, judge: Judge<'_>) -> Option<String> {
+        let name = |column: usize| header.cells.get(column).map_or("", String::as_str);
+        let is_read = |column: usize| name(column).is_empty() || judge(name(column)).is_some();
+        let matters = match self.topic {
+            Topic::Sheet => true,
+            Topic::Numbers(column) => is_read(column),
+            Topic::Times(column) => {
+                let words = text::words(name(column));
+                let mut known = TIME_WORDS.split(' ');
+                is_read(column) && !known.any(|known| words.iter().any(|word| word == known))
+            }
+        };
+        matters.then(|| format!("sheet `{sheet}`, {}", self.text))
+    }
+}
+
+/// Whether the code of a format has only zeros, dashes and a point, as `0000`, `00\-00` and `0.00` do.
+pub(super) fn is_padding(code: &str) -> bool {
+    (2..=LONGEST_CODE).contains(&code.len()) && code.chars().all(|sign| "0.-\\\"".contains(sign))
+}
+
+/// A number as its format shows it. `None` if it shows the same digits, or a count with decimals that are zero.
+fn shown(number: &str, code: &str) -> Option<String> {
+    if !is_padding(code) || number.starts_with('-') {
+        return None;
+    }
+    let code = code.replace(['\\', '"'], "");
+    let (pattern, zeros) = code.split_once('.').unwrap_or((code.as_str(), ""));
+    let (whole, decimals) = number.split_once('.').unwrap_or((number, ""));
+    let mut digits = whole.chars().rev();
+    let fill = |sign: char| match sign {
+        '0' => digits.next().unwrap_or('0'),
+        other => other,
+    };
+    let mut signs: Vec<char> = pattern.chars().rev().map(fill).collect();
+    signs.extend(digits);
+    let padded: String = signs.into_iter().rev().collect();
+    let width = zeros.len();
+    if padded == whole && !(1..width).contains(&decimals.len()) {
+        None
+    } else if width == 0 {
+        Some(padded)
+    } else {
+        Some(format!("{padded}.{decimals:0<width$}"))
+    }
+}
+
+/// Those of the ascending places that are in one of the ranges.
+fn covered(mut ranges: Vec<(usize, usize)>, places: impl Iterator<Item = usize>) -> Vec<usize> {
+    ranges.sort_unstable();
+    let mut ranges = ranges.into_iter().peekable();
+    let is_covered = |place: &usize| {
+        while ranges.next_if(|range| range.1 < *place).is_some() {}
+        ranges.peek().is_some_and(|range| range.0 <= *place)
+    };
+    places.filter(is_covered).collect()
+}
+
+fn hidden(noun: &str, names: &[String]) -> Option<String> {
+    let plural = if names.len() == 1 { "" } else { "s" };
+    (!names.is_empty()).then(|| {
+        format!(
+            "{noun}{plural} {}: hidden, but read; delete what does not belong to the table",
+            listed(names)
+        )
+    })
+}
+
+/// `cell B4 and 2 more`
+fn cells((row, column): Position, count: usize) -> String {
+    let first = format!("cell {}{}", letters(column), row.saturating_add(1));
+    match count.saturating_sub(1) {
+        0 => first,
+        more => format!("{first} and {more} more"),
+    }
+}
+
+/// A column as a spreadsheet calls it: `A`, `AB`.
+fn letters(column: usize) -> String {
+    let digits = std::iter::successors(Some(column), |rest| (rest / 26).checked_sub(1));
+    let letters: Vec<char> = digits
+        .filter_map(|digit| ('A'..='Z').nth(digit % 26))
+        .collect();
+    letters.into_iter().rev().collect()
+}
+
+/// The first names, and how many follow.
+pub(super) fn listed(names: &[String]) -> String {
+    let first = names.get(..NAMED).unwrap_or(names).join(", ");
+    match names.len().saturating_sub(NAMED) {
+        0 => first,
+        more => format!("{first} and {more} more"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn shown_has_only_numbers_that_lost_signs() {
+        for (number, code, expected) in [
+            ("1.1", "0.00", Some("1.10")),
+            ("108", "0000", Some("0108")),
+            ("102", "00\\-00", Some("01-02")),
+            ("12345", "0000", None),
+            ("1.25", "0.00", None),
+            ("60", "0.00", None),
+            ("0.5", "0.00%", None),
+            ("1060", "#,##0", None),
+            ("1.1", "General", None),
+        ] {
+            assert_eq!(shown(number, code).as_deref(), expected, "{number} {code}");
+        }
+    }
+}

@@ -1,0 +1,170 @@
+//! Measures an .ods file before the library opens it, and finds the marks that the library does not report. A row, a
+//! cell or a space of such a file says how often it is repeated.
+
+use quick_xml::events::{BytesStart, Event};
+
+use super::limits::{Archive, Budget, MOST_COLUMNS, MOST_ROWS, MOST_SHEETS, at_most};
+use super::marks::{Marks, Position, is_padding};
+use super::xml::{attribute, each_event};
+use crate::error::{Limit, WorkbookError};
+
+const TABLE: &str = "table:table";
+const ROW: &str = "table:table-row";
+const COLUMNS_REPEATED: &str = "table:number-columns-repeated";
+
+/// The part of a sheet that has been read. Empty rows and cells after the last value take no memory.
+#[derive(Default)]
+struct Extent {
+    /// The library skips a table without a name.
+    has_name: bool,
+    rows: usize,
+    row_repeats: usize,
+    row_has_value: bool,
+    columns: usize,
+    /// The columns whose style and visibility have been stated.
+    described_columns: usize,
+    /// The last column with a value in any row.
+    width: usize,
+    /// The cells that the budget already has.
+    cells: usize,
+    /// How often the current cell's value is stored.
+    copies: usize,
+    /// The current cell and its value, if that is a number.
+    number: Option<(Position, String)>,
+    marks: Marks,
+}
+
+/// The marks of all sheets, in their order.
+pub(super) fn scan(archive: &mut Archive<'_>, content: usize) -> Result<Vec<Marks>, WorkbookError> {
+    let (mut budget, mut extent) = (Budget::default(), Extent::default());
+    let (mut sheets, mut open) = (Vec::new(), Vec::new());
+    each_event(archive, content, |event| {
+        if let Event::Start(tag) = event {
+            // A table in a table, or a row in a row, would restart the count of the outer one.
+            if let Some(name) = table_or_row(tag.name().into_inner()) {
+                if open.contains(&name) {
+                    return Err(WorkbookError::Damaged);
+                }
+                open.push(name);
+            }
+            extent.enter(tag, &mut budget)?;
+        } else if let Event::End(tag) = event
+            && let Some(name) = table_or_row(tag.name().into_inner())
+        {
+            open.pop();
+            if name == TABLE && extent.has_name {
+                sheets.push(std::mem::take(&mut extent).marks);
+                at_most(sheets.len(), MOST_SHEETS, Limit::Sheets)?;
+            }
+        } else if let Event::Text(text) = event {
+            extent.show(text);
+        }
+        Ok(budget.spend(0, event.len().saturating_mul(extent.copies))?)
+    })?;
+    Ok(sheets)
+}
+
+fn table_or_row(name: &str) -> Option<&'static str> {
+    [TABLE, ROW].into_iter().find(|known| *known == name)
+}
+
+impl Extent {
+    fn enter(&mut self, tag: &BytesStart<'_>, budget: &mut Budget) -> Result<(), WorkbookError> {
+        match tag.name().into_inner() {
+            TABLE => {
+                let name = tag.try_get_attribute("table:name");
+                *self = Self {
+                    has_name: name.map_err(WorkbookError::damaged)?.is_some(),
+                    ..Self::default()
+                };
+            }
+            "table:table-column" => {
+                let first = self.described_columns;
+                self.described_columns = first.saturating_add(repeats(tag, COLUMNS_REPEATED)?);
+                if is_hidden(tag)? {
+                    let last = self.described_columns.saturating_sub(1);
+                    self.marks.hidden_columns.push((first, last));
+                }
+            }
+            ROW => {
+                let first = self.rows;
+                self.row_repeats = repeats(tag, "table:number-rows-repeated")?;
+                self.rows = first.saturating_add(self.row_repeats);
+                (self.columns, self.copies, self.row_has_value) = (0, 0, false);
+                if is_hidden(tag)? {
+                    let last = self.rows.saturating_sub(1);
+                    self.marks.hidden_rows.push((first, last));
+                }
+            }
+            "table:table-cell" | "table:covered-table-cell" => self.enter_cell(tag, budget)?,
+            "text:s" => budget.spend(0, repeats(tag, "text:c")?.saturating_mul(self.copies))?,
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn enter_cell(
+        &mut self,
+        tag: &BytesStart<'_>,
+        budget: &mut Budget,
+    ) -> Result<(), WorkbookError> {
+        let position = (self.rows.saturating_sub(self.row_repeats), self.columns);
+        let repeats = repeats(tag, COLUMNS_REPEATED)?;
+        self.columns = self.columns.saturating_add(repeats);
+        (self.copies, self.number) = (0, None);
+        if !has_value(tag) {
+            return Ok(());
+        }
+        // The library would drop what is beyond these two without an error.
+        at_most(self.rows, MOST_ROWS, Limit::Rows)?;
+        at_most(self.columns, MOST_COLUMNS, Limit::Columns)?;
+        if !std::mem::replace(&mut self.row_has_value, true) {
+            budget.spend_rows(self.row_repeats)?;
+        }
+        self.copies = repeats.saturating_mul(self.row_repeats);
+        self.width = self.width.max(self.columns);
+        let cells = self.rows.saturating_mul(self.width);
+        budget.spend(cells.saturating_sub(self.cells), 0)?;
+        self.cells = cells;
+        if !attribute(tag, "table:formula")?.is_empty() {
+            self.marks.formulas.push(position);
+        }
+        let value = attribute(tag, "office:value")?;
+        self.number = (!value.is_empty()).then(|| (position, value.into_owned()));
+        Ok(())
+    }
+
+    /// A cell has the text that it shows. With a zero for each digit, that is the code of its format.
+    fn show(&mut self, text: &str) {
+        if let Some((position, value)) = &self.number
+            && value != text
+        {
+            let code = text.replace(|sign: char| sign.is_ascii_digit(), "0");
+            if is_padding(&code) {
+                self.marks.formats.insert(*position, code);
+            }
+        }
+    }
+}
+
+/// At least 1, because the library also stores a row that is repeated 0 times.
+fn repeats(tag: &BytesStart<'_>, name: &str) -> Result<usize, WorkbookError> {
+    let value = attribute(tag, name)?;
+    if value.is_empty() {
+        return Ok(1);
+    }
+    let repeats: usize = value.parse().map_err(WorkbookError::damaged)?;
+    Ok(repeats.max(1))
+}
+
+fn is_hidden(tag: &BytesStart<'_>) -> Result<bool, WorkbookError> {
+    let value = attribute(tag, "table:visibility")?;
+    Ok(value == "collapse" || value == "filter")
+}
+
+fn has_value(cell: &BytesStart<'_>) -> bool {
+    cell.attributes().flatten().any(|attribute| {
+        let name: &str = attribute.key.as_ref();
+        name.contains("value") || name == "table:formula"
+    })
+}

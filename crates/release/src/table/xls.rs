@@ -1,0 +1,211 @@
+//! Measures an .xls file before the library opens it, and finds the marks that the library does not report.
+//!
+//! ```text
+//! stream = 1*record              ; the workbook's records, then those of each sheet ([MS-XLS] 2.1.4)
+//! record = kind length body      ; two bytes each for kind and length, the lower one first
+//! ```
+
+use std::collections::BTreeMap;
+use std::io::{Cursor, Read as _};
+
+use super::limits::{Budget, MOST_SHEETS, at_most, too_many_bytes};
+use super::marks::{Marks, Position, is_padding};
+use super::xls_strings::{long, short, string_lengths};
+use crate::error::{Limit, WorkbookError};
+
+// The kinds of records ([MS-XLS] 2.3).
+const FORMULA: usize = 0x0006;
+const END: usize = 0x000A;
+const PASSWORD: usize = 0x002F;
+const CONTINUE: usize = 0x003C;
+const COLUMNS: usize = 0x007D;
+const SHEET: usize = 0x0085;
+const NUMBERS: usize = 0x00BD;
+const RICH_TEXT: usize = 0x00D6;
+const STYLE: usize = 0x00E0;
+const MERGED: usize = 0x00E5;
+const STRINGS: usize = 0x00FC;
+const SHARED_TEXT: usize = 0x00FD;
+const NUMBER: usize = 0x0203;
+const TEXT: usize = 0x0204;
+const TRUTH: usize = 0x0205;
+const FORMULA_TEXT: usize = 0x0207;
+const ROW: usize = 0x0208;
+const ARRAY: usize = 0x0221;
+const SHORT_NUMBER: usize = 0x027E;
+const FORMAT: usize = 0x041E;
+const SHARED_FORMULA: usize = 0x04BC;
+const BEGIN: usize = 0x0809;
+
+/// The version of Excel 97 and later, in which a text has a longer head.
+const UNICODE_VERSION: usize = 0x0600;
+
+/// A full record. The library takes quadratic time in the number of records that continue the strings.
+const RECORD_BYTES: usize = 8 << 10;
+
+/// What the sheets share.
+#[derive(Default)]
+struct Globals {
+    /// Where each sheet begins in the stream.
+    sheets: Vec<usize>,
+    string_lengths: Vec<usize>,
+    /// The number of each style's format.
+    styles: Vec<usize>,
+    /// The formats that add zeros, by their numbers.
+    formats: BTreeMap<usize, String>,
+}
+
+/// The marks of all sheets, in their order.
+pub(super) fn scan(bytes: &[u8]) -> Result<Vec<Marks>, WorkbookError> {
+    let stream = stream(bytes).map_err(WorkbookError::damaged)?;
+    let globals = Globals::read(&stream)?;
+    let mut budget = Budget::default();
+    let mut sheets = Vec::new();
+    for start in &globals.sheets {
+        let sheet = stream.get(*start..).ok_or(WorkbookError::Damaged)?;
+        sheets.push(globals.scan_sheet(sheet, &mut budget)?);
+    }
+    Ok(sheets)
+}
+
+fn stream(bytes: &[u8]) -> std::io::Result<Vec<u8>> {
+    let mut file = cfb::CompoundFile::open(Cursor::new(bytes))?;
+    let name = if file.is_stream("Workbook") {
+        "Workbook"
+    } else {
+        "Book"
+    };
+    let mut stream = Vec::new();
+    file.open_stream(name)?
+        .take(too_many_bytes())
+        .read_to_end(&mut stream)?;
+    Ok(stream)
+}
+
+/// The kind and the body of each record.
+fn records(mut stream: &[u8]) -> impl Iterator<Item = (usize, &[u8])> {
+    std::iter::from_fn(move || {
+        let (head, rest) = stream.split_at_checked(4)?;
+        let (body, rest) = rest.split_at_checked(short(head, 2))?;
+        stream = rest;
+        Some((short(head, 0), body))
+    })
+}
+
+impl Globals {
+    fn read(stream: &[u8]) -> Result<Self, WorkbookError> {
+        let (mut globals, mut budget) = (Self::default(), Budget::default());
+        globals.formats.insert(2, "0.00".to_owned());
+        let (mut strings, mut continued, mut code_start) = (Vec::new(), 0, 5);
+        for (kind, body) in records(stream).take_while(|(kind, _)| *kind != END) {
+            match kind {
+                PASSWORD => return Err(WorkbookError::Damaged),
+                BEGIN if short(body, 0) != UNICODE_VERSION => code_start = 3,
+                SHEET => globals.sheets.push(long(body, 0)),
+                STYLE => globals.styles.push(short(body, 2)),
+                FORMAT => globals.add_format(short(body, 0), after(body, code_start)),
+                STRINGS => strings = vec![after(body, 8)],
+                CONTINUE if continued == STRINGS => {
+                    budget.spend(0, RECORD_BYTES)?;
+                    strings.push(body);
+                }
+                _ => {}
+            }
+            if kind != CONTINUE {
+                continued = kind;
+            }
+            at_most(globals.sheets.len(), MOST_SHEETS, Limit::Sheets)?;
+        }
+        for length in string_lengths(strings) {
+            budget.spend(1, 0)?;
+            globals.string_lengths.push(length);
+        }
+        Ok(globals)
+    }
+
+    /// In UTF-16 every second byte of such a code is zero.
+    fn add_format(&mut self, number: usize, code: &[u8]) {
+        let signs = code.iter().filter(|byte| **byte != 0);
+        let code: String = signs.map(|byte| char::from(*byte)).collect();
+        if is_padding(&code) {
+            self.formats.insert(number, code);
+        } else {
+            self.formats.remove(&number);
+        }
+    }
+
+    fn scan_sheet(&self, sheet: &[u8], budget: &mut Budget) -> Result<Marks, Limit> {
+        let mut marks = Marks::default();
+        // A chart has its own beginning and end within a sheet.
+        let mut depth = 0_usize;
+        let (mut longest_formula, mut sharing) = (0_usize, 0_usize);
+        for (kind, body) in records(sheet) {
+            budget.spend(0, body.len().saturating_add(4))?;
+            match kind {
+                BEGIN => depth = depth.saturating_add(1),
+                END if depth <= 1 => break,
+                END => depth = depth.saturating_sub(1),
+                _ if depth > 1 => {}
+                SHARED_FORMULA | ARRAY => longest_formula = longest_formula.max(body.len()),
+                _ => {
+                    // The library writes a shared formula out for each cell whose first token refers to it.
+                    let shares = kind == FORMULA && body.get(22) == Some(&1);
+                    sharing = sharing.saturating_add(usize::from(shares));
+                    self.measure(kind, body, budget)?;
+                    self.mark(kind, body, &mut marks);
+                }
+            }
+        }
+        budget.spend(0, sharing.saturating_mul(longest_formula))?;
+        Ok(marks)
+    }
+
+    /// The library copies a shared string into each cell, and reserves the length that a text declares.
+    fn measure(&self, kind: usize, body: &[u8], budget: &mut Budget) -> Result<(), Limit> {
+        match kind {
+            NUMBER | SHORT_NUMBER | TRUTH | FORMULA => budget.spend(1, 0),
+            NUMBERS => budget.spend(body.len().saturating_sub(6) / 6, 0),
+            TEXT | RICH_TEXT => budget.spend(1, short(body, 6)),
+            FORMULA_TEXT => budget.spend(1, short(body, 0)),
+            SHARED_TEXT => {
+                let length = self.string_lengths.get(long(body, 6));
+                budget.spend(1, length.copied().unwrap_or(0))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn mark(&self, kind: usize, body: &[u8], marks: &mut Marks) {
+        let (first, second) = (short(body, 0), short(body, 2));
+        match kind {
+            ROW if short(body, 12) & 0x20 != 0 => marks.hidden_rows.push((first, first)),
+            COLUMNS if short(body, 8) & 0x01 != 0 => marks.hidden_columns.push((first, second)),
+            NUMBER | SHORT_NUMBER => self.mark_format((first, second), short(body, 4), marks),
+            FORMULA => {
+                marks.formulas.push((first, second));
+                self.mark_format((first, second), short(body, 4), marks);
+            }
+            NUMBERS => {
+                let numbers = after(body, 4).chunks(6).filter(|it| it.len() == 6);
+                for (column, number) in (second..).zip(numbers) {
+                    self.mark_format((first, column), short(number, 0), marks);
+                }
+            }
+            MERGED => marks.merged.extend(after(body, 2).chunks(8).map(|range| {
+                let [top, bottom, left, right] = [0, 2, 4, 6].map(|at| short(range, at));
+                ((top, left), (bottom, right))
+            })),
+            _ => {}
+        }
+    }
+
+    fn mark_format(&self, position: Position, style: usize, marks: &mut Marks) {
+        if let Some(code) = self.styles.get(style).and_then(|it| self.formats.get(it)) {
+            marks.formats.insert(position, code.clone());
+        }
+    }
+}
+
+fn after(body: &[u8], start: usize) -> &[u8] {
+    body.get(start..).unwrap_or_default()
+}

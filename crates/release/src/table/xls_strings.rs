@@ -1,0 +1,95 @@
+//! Finds the lengths of the shared strings of an .xls file, without decoding them (MS-XLS, section 2.5.293). A string may
+//! continue in the next record.
+
+/// The flags of a string: two bytes for each character, phonetic data, and runs of fonts.
+const WIDE: u8 = 0x01;
+const PHONETIC: u8 = 0x04;
+const RUNS: u8 = 0x08;
+
+struct Strings<'a> {
+    current: &'a [u8],
+    records: std::vec::IntoIter<&'a [u8]>,
+}
+
+/// The characters of each string in the bodies of these records. It ends at a damaged string.
+pub(super) fn string_lengths(records: Vec<&[u8]>) -> impl Iterator<Item = usize> {
+    let mut strings = Strings {
+        current: &[],
+        records: records.into_iter(),
+    };
+    std::iter::from_fn(move || strings.next_length())
+}
+
+impl Strings<'_> {
+    fn next_length(&mut self) -> Option<usize> {
+        while self.current.is_empty() {
+            self.current = self.records.next()?;
+        }
+        let (length, flags) = (short(self.current, 0), *self.current.get(2)?);
+        self.skip(3)?;
+        let mut appended = 0_usize;
+        if flags & RUNS != 0 {
+            appended = short(self.current, 0).saturating_mul(4);
+            self.skip(2)?;
+        }
+        if flags & PHONETIC != 0 {
+            appended = appended.saturating_add(long(self.current, 0));
+            self.skip(4)?;
+        }
+        self.skip_characters(length, flags)?;
+        self.skip(appended)?;
+        Some(length)
+    }
+
+    /// Each record that continues the characters states their width again.
+    fn skip_characters(&mut self, mut left: usize, mut flags: u8) -> Option<()> {
+        loop {
+            let width = if flags & WIDE == 0 { 1 } else { 2 };
+            let here = left.min(self.current.len() / width);
+            self.skip(here * width)?;
+            left -= here;
+            if left == 0 {
+                return Some(());
+            }
+            let (first, rest) = self.records.next()?.split_first()?;
+            (flags, self.current) = (*first, rest);
+        }
+    }
+
+    fn skip(&mut self, mut bytes: usize) -> Option<()> {
+        while bytes > self.current.len() {
+            bytes -= self.current.len();
+            self.current = self.records.next()?;
+        }
+        self.current = self.current.get(bytes..)?;
+        Some(())
+    }
+}
+
+/// The number in the two bytes at this place; 0 beyond the end.
+pub(super) fn short(bytes: &[u8], at: usize) -> usize {
+    match bytes.get(at..) {
+        Some([low, high, ..]) => usize::from(u16::from_le_bytes([*low, *high])),
+        _ => 0,
+    }
+}
+
+/// The number in the four bytes at this place.
+pub(super) fn long(bytes: &[u8], at: usize) -> usize {
+    short(bytes, at) | (short(bytes, at + 2) << 16)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn string_lengths_follow_a_string_into_the_next_record() {
+        let records: Vec<&[u8]> = vec![
+            b"\x02\0\x08\x01\0abRUNS\x03\0\0a",
+            b"\x01b\0c\0\x01\0\x04\x02\0\0\0aP",
+            b"P\x04\0\0abcd",
+        ];
+        assert_eq!(string_lengths(records).collect::<Vec<_>>(), [2, 3, 1, 4]);
+    }
+}

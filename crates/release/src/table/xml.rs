@@ -1,0 +1,56 @@
+//! Walks through a part of a workbook without keeping it.
+
+use std::borrow::Cow;
+use std::io::BufReader;
+
+use quick_xml::events::{BytesStart, Event};
+
+use super::limits::Archive;
+use crate::error::WorkbookError;
+
+/// Visits the part with this index. `<a/>` is given as `<a>` and `</a>`.
+pub(super) fn each_event(
+    archive: &mut Archive<'_>,
+    part: usize,
+    mut visit: impl FnMut(&Event<'_>) -> Result<(), WorkbookError>,
+) -> Result<(), WorkbookError> {
+    let part = archive.by_index(part).map_err(WorkbookError::damaged)?;
+    let mut reader = quick_xml::Reader::from_reader(BufReader::new(part));
+    reader.config_mut().expand_empty_elements = true;
+    let mut buffer = Vec::new();
+    loop {
+        buffer.clear();
+        let event = reader
+            .read_event_into(&mut buffer)
+            .map_err(WorkbookError::damaged)?;
+        if matches!(event, Event::Eof) {
+            return Ok(());
+        }
+        visit(&event)?;
+    }
+}
+
+/// Visits the opening tags, each with its name without a prefix.
+pub(super) fn each_tag(
+    archive: &mut Archive<'_>,
+    part: usize,
+    mut visit: impl FnMut(&str, &BytesStart<'_>) -> Result<(), WorkbookError>,
+) -> Result<(), WorkbookError> {
+    each_event(archive, part, |event| {
+        if let Event::Start(tag) = event {
+            visit(tag.local_name().into_inner(), tag)?;
+        }
+        Ok(())
+    })
+}
+
+/// The value as the file writes it; empty if the tag has no such attribute.
+pub(super) fn attribute<'a>(
+    tag: &'a BytesStart<'_>,
+    name: &str,
+) -> Result<Cow<'a, str>, WorkbookError> {
+    let found = tag
+        .try_get_attribute(name)
+        .map_err(WorkbookError::damaged)?;
+    Ok(found.map(|it| it.value).unwrap_or_default())
+}
