@@ -4,6 +4,7 @@
 //! worth that is no multiple of the county's ratio) are in `published.rs`.
 
 mod checks;
+mod districts;
 mod given;
 
 use alloc::string::String;
@@ -24,19 +25,22 @@ use crate::worksheet::Worksheet;
 /// All findings about one sheet, in the order of [`FindingCode::ALL`] by topic.
 ///
 /// A sheet of a unit where nobody came and every cell is zero has no findings: it is an explicit zero.
-/// With contests each one is checked by itself, in the order of the paper.
+/// With contests each one is checked by itself, in the order of the paper, and then the split ones together.
 pub fn findings(unit: &Unit, rules: &Rules, worksheet: &Worksheet) -> Vec<Finding> {
     if rules.has_contests() {
-        let parts = rules.of_unit(unit).parts();
-        return parts
-            .flat_map(|part| of_part(unit, part, worksheet))
+        let sheet = rules.of_unit(unit);
+        let each = sheet
+            .parts()
+            .flat_map(|part| of_part(unit, part, worksheet));
+        return each
+            .chain(districts::together(unit, sheet, worksheet))
             .collect();
     }
     let mut found = match rules.award() {
         Some(_) => of_award(unit, rules, &Alignments::of(rules, worksheet)),
         None => checks::of_count(unit, rules, worksheet),
     };
-    checks::broken(rules, worksheet, &mut found);
+    checks::broken(unit, rules, worksheet, &mut found);
     found
 }
 

@@ -36,6 +36,7 @@
 extern crate alloc;
 
 mod alignment;
+mod ballots;
 mod basis;
 mod column;
 mod count;
@@ -98,15 +99,15 @@ pub use lines::{LineError, parse_name};
 pub use local_time::LocalTime;
 pub use national::{Allocation, NationalDelegates, OpenSeats, national};
 pub use outlook::{
-    Decision, Dispute, OpenKind, OpenQuestion, OpenSizes, Outlook, OutlookArea, Rival, UnitState,
-    outlook,
+    Decision, Dispute, OpenKind, OpenQuestion, OpenSizes, Outlook, OutlookArea, Prospect, Rival,
+    UnitState, outlook, prospects,
 };
 pub use phrases::{listed, with_commas};
 pub use published::{
     PublishedFigure, PublishedRow, PublishedSite, changed_after_publication, published_county,
     published_empty, published_pool, published_precinct, published_site,
 };
-pub use ranking::{Line, Ranking, Seat};
+pub use ranking::{Line, Ranking, Seat, VotesNeeded};
 pub use recomputed::{Recomputed, recomputed};
 pub use refusal::{ReadValue, Refusal, RefusalClass, WriteValue};
 pub use results::{ResultRow, Results, unit_sdes};
@@ -115,9 +116,9 @@ pub use roll::{Roll, RollEntry, RollKind, Slot};
 pub use roster::{County, CountyWorth, Kind, Roster, Unit};
 pub use rounded_sde::RoundedSde;
 pub use rules::{
-    AwardRules, ContestHeading, Group, Half, MAX_ALL_GROUPS, MAX_CONTESTS, MAX_GROUPS, MAX_SHEETS,
-    National, Pool, Reads, Rounding, Rules, SatelliteStep, Share, Variant, ViabilityRule,
-    ViabilityStep,
+    AwardRules, Base, ContestHeading, Group, Half, MAX_ALL_GROUPS, MAX_CONTESTS, MAX_GROUPS,
+    MAX_SHEETS, Method, National, Needs, Pool, Reads, Rounding, Rules, SatelliteStep, Share,
+    Variant, ViabilityRule, ViabilityStep,
 };
 pub use scale::{Ratio, Scale, Scaled};
 pub use sde::{Sde, percent};

@@ -19,6 +19,7 @@
 //! The cost grows with units times groups: whole numbers for each unit, fractions for each county.
 
 mod open;
+mod outcome;
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -38,6 +39,7 @@ use crate::standing::Standing;
 use crate::totals::Totals;
 use crate::worksheet::Worksheet;
 use open::{OpenPool, OpenUnit, most_of};
+pub use outcome::Prospect;
 
 /// A unit of the roster and its current state.
 #[derive(Debug, Clone, Copy)]
@@ -172,6 +174,16 @@ pub fn outlook<'a>(
     roster: &Roster,
     units: impl IntoIterator<Item = UnitState<'a>>,
 ) -> Result<Vec<Outlook>, TotalsError> {
+    let prospects = prospects(rules, roster, units)?.into_iter();
+    Ok(prospects.map(|it| it.outlook).collect())
+}
+
+/// As [`outlook`], and whether the seats and the threshold are decided.
+pub fn prospects<'a>(
+    rules: &Rules,
+    roster: &Roster,
+    units: impl IntoIterator<Item = UnitState<'a>>,
+) -> Result<Vec<Prospect>, TotalsError> {
     let units: Vec<UnitState<'a>> = units.into_iter().collect();
     let sheets = units.iter().filter_map(|state| {
         let worksheet = state.worksheet?;
@@ -187,6 +199,7 @@ pub fn outlook<'a>(
     Ok(contests
         .into_iter()
         .filter_map(|contest| night.outlook(contest))
+        .map(|outlook| night.prospect(outlook))
         .collect())
 }
 
@@ -211,6 +224,7 @@ impl OpenSizes {
 /// The data that all contests share.
 struct Night<'a> {
     rules: &'a Rules,
+    roster: &'a Roster,
     scale: &'a Scale,
     totals: &'a Totals,
     results: &'a Results,
@@ -260,6 +274,7 @@ impl<'a> Night<'a> {
         }
         Self {
             rules,
+            roster,
             scale,
             totals,
             results,

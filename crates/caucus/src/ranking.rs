@@ -1,4 +1,4 @@
-//! The order of the groups of one count, and its first place. Every screen and file takes both from here.
+//! The order of the groups of one count, its first place and its seats. Every screen and file takes them from here.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use crate::id::GroupId;
 use crate::results::ResultRow;
 use crate::roster::Unit;
-use crate::rules::Rules;
+use crate::rules::{Method, Rules};
 use crate::sde::Sde;
 
 /// The groups of one count in one area, the best first.
@@ -18,6 +18,21 @@ pub struct Ranking {
     pub(crate) measure: Measure,
     being_checked: Vec<Unit>,
     pub(crate) omits_reports: bool,
+    method: Method,
+    base: u64,
+    pub(crate) base_name: String,
+    /// The place of the answer that the threshold tests.
+    in_favour: Option<usize>,
+}
+
+/// A threshold in votes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct VotesNeeded {
+    /// The fewest votes that are enough.
+    pub votes: u64,
+    /// The number of which they are a share.
+    pub base: u64,
 }
 
 /// One group in a ranking.
@@ -32,24 +47,39 @@ pub struct Line {
     pub place: usize,
     /// Its votes, or its state delegate equivalents.
     pub total: Sde,
-    /// Whether it is first.
+    /// Whether it has a seat.
     pub seat: Seat,
     /// Whether it has withdrawn. It keeps its place.
     pub withdrawn: bool,
 }
 
-/// Whether a line is first.
+/// Whether a line has a seat. In a question with a threshold, only the answer in favour can have one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Seat {
-    /// It is first alone.
+    /// It has a seat.
     In,
-    /// It shares first place.
+    /// Equal totals lie across the last seat, and it has one of them.
     Tied,
+    /// It would have a seat, but misses the threshold.
+    Short,
     /// It is behind, or has no vote.
     Out,
     /// Write-ins and abstentions never lead.
     Never,
+}
+
+impl Seat {
+    /// The word used in files.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::In => "in",
+            Self::Tied => "tied",
+            Self::Short => "short",
+            Self::Out => "out",
+            Self::Never => "never",
+        }
+    }
 }
 
 /// What the totals count.
@@ -64,10 +94,24 @@ impl Ranking {
     /// Ranks an area's rows by their results, in which the test line is worth nothing. `None` for rules with several
     /// contests, whose rows must not be compared.
     pub fn of(part: &Rules, rows: &[ResultRow], withdrawn: &[GroupId]) -> Option<Self> {
+        let mut ranking = Self::of_area(part, rows, withdrawn)?;
+        if !part.method().is_plain() {
+            let answer = part.answer_in_favour().map(|it| &it.id);
+            let answer = ranking.lines.iter().find(|it| Some(&it.group) == answer);
+            ranking.in_favour = answer.map(|line| line.place);
+            (ranking.method, ranking.base) = (part.method(), part.base_in(rows));
+            ranking.base_name = part.base_name();
+            ranking.seat();
+        }
+        Some(ranking)
+    }
+
+    /// As [`Self::of`], for a county or a district. Seats and thresholds are not decided there, so it has none.
+    pub fn of_area(part: &Rules, rows: &[ResultRow], withdrawn: &[GroupId]) -> Option<Self> {
         Self::by(part, rows, withdrawn, |row| row.sde.clone())
     }
 
-    /// As [`Self::of`], by another number of the rows, such as the people of the first alignment.
+    /// As [`Self::of_area`], by another number of the rows, such as the people of the first alignment.
     pub fn by_number(
         part: &Rules,
         rows: &[ResultRow],
@@ -101,35 +145,47 @@ impl Ranking {
             None if part.is_question() => Measure::Answers,
             None => Measure::Votes,
         };
-        Some(Self {
-            lines: seated(lines.collect()),
+        let mut ranking = Self {
+            lines: lines.collect(),
             measure,
             being_checked: Vec::new(),
             omits_reports: false,
-        })
+            method: Method::default(),
+            base: 0,
+            base_name: String::new(),
+            in_favour: None,
+        };
+        ranking.seat();
+        Some(ranking)
     }
 
-    /// Takes sheets that are in the totals and cannot be right, each with its [worth](crate::unit_sdes). If first place
-    /// differs without them, the headline names no leader.
+    /// Takes sheets that are in the totals and cannot be right, each with its [worth](crate::unit_sdes) and its
+    /// [base](Rules::base_of). If the seats differ without them, the headline names no leader.
     #[must_use]
     pub fn doubting<'s>(
         mut self,
-        sheets: impl IntoIterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Sde>)>,
+        sheets: impl IntoIterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Sde>, u64)>,
     ) -> Self {
-        let (mut rest, mut units) = (self.lines.clone(), Vec::new());
-        for (unit, worth) in sheets {
+        let (mut rest, mut units) = (self.clone(), Vec::new());
+        for (unit, worth, base) in sheets {
             units.push(unit.clone());
-            for line in &mut rest {
+            rest.base = rest.base.saturating_sub(base);
+            for line in &mut rest.lines {
                 if let Some(part) = worth.get(&line.group) {
                     line.total = line.total.minus(part).unwrap_or_default();
                 }
             }
         }
-        let place = |line: &Line| line.place;
-        let rest = seated(rest);
-        let without = first_place(&rest).iter().map(place);
-        let is_opposed = self.candidates().len() > 1;
-        if is_opposed && !without.eq(self.first().0.iter().map(place)) {
+        rest.seat();
+        let seats = |it: &Self| {
+            it.seated()
+                .iter()
+                .map(|line| (line.place, line.seat))
+                .collect::<Vec<_>>()
+        };
+        let is_contested = self.candidates().len() > usize::from(self.method.seats())
+            || self.threshold().is_some();
+        if is_contested && seats(&rest) != seats(&self) {
             self.being_checked = units;
         }
         self
@@ -160,40 +216,75 @@ impl Ranking {
             [only] => only.total.clone(),
             [first, second, ..] => first.total.minus(&second.total).unwrap_or_default(),
         };
-        (first_place(&self.lines), margin)
+        let most = self.candidates().first().map(|it| &it.total);
+        let is_first = |line: &Line| Some(&line.total) == most && line.total > Sde::zero();
+        (leading(self.candidates(), is_first), margin)
     }
 
-    /// The precincts whose impossible sheets decide first place, see [`Self::doubting`].
+    /// The lines that are `In`, `Tied` or `Short`, in the order of the paper.
+    pub fn seated(&self) -> Vec<&Line> {
+        let lines = self.candidates().iter();
+        let mut lines: Vec<&Line> = lines.filter(|it| it.seat != Seat::Out).collect();
+        lines.sort_by_key(|line| line.place);
+        lines
+    }
+
+    /// The seats and the threshold that apply here.
+    pub const fn method(&self) -> Method {
+        self.method
+    }
+
+    /// The threshold in votes, if there is one.
+    pub fn threshold(&self) -> Option<VotesNeeded> {
+        let (votes, base) = (self.method.needs()?.of(self.base), self.base);
+        Some(VotesNeeded { votes, base })
+    }
+
+    /// The answer that the threshold of a question tests.
+    pub fn in_favour(&self) -> Option<&Line> {
+        self.lines
+            .iter()
+            .find(|it| Some(it.place) == self.in_favour)
+    }
+
+    /// The precincts whose impossible sheets decide a seat, see [`Self::doubting`].
     pub fn being_checked(&self) -> &[Unit] {
         &self.being_checked
     }
-}
 
-fn seated(mut lines: Vec<Line>) -> Vec<Line> {
-    lines.sort_by(|one, other| {
-        let by_role = other.group.can_lead().cmp(&one.group.can_lead());
-        let by_total = by_role.then_with(|| other.total.cmp(&one.total));
-        by_total.then(one.place.cmp(&other.place))
-    });
-    let most = lines.first().map(|it| it.total.clone()).unwrap_or_default();
-    let is_first = |line: &Line| line.group.can_lead() && line.total == most && most > Sde::zero();
-    let is_shared = lines.get(1).is_some_and(is_first);
-    for line in &mut lines {
-        line.seat = match (is_first(line), is_shared) {
-            (true, false) => Seat::In,
-            (true, true) => Seat::Tied,
-            (false, _) if line.group.can_lead() => Seat::Out,
-            (false, _) => Seat::Never,
+    /// Sorts the lines, and gives them their seats.
+    fn seat(&mut self) {
+        self.lines.sort_by(|one, other| {
+            let by_role = other.group.can_lead().cmp(&one.group.can_lead());
+            let by_total = by_role.then_with(|| other.total.cmp(&one.total));
+            by_total.then(one.place.cmp(&other.place))
+        });
+        let seats = usize::from(self.method.seats());
+        let total = |at: usize| {
+            let line = self.lines.get(at).filter(|it| it.group.can_lead());
+            line.map(|it| it.total.clone()).unwrap_or_default()
         };
+        let (last, next) = (total(seats.saturating_sub(1)), total(seats));
+        let has_votes = total(0) > Sde::zero();
+        let needed = Sde::of_number(self.threshold().map_or(0, |it| it.votes));
+        for line in &mut self.lines {
+            let tested = if line.total >= needed {
+                Seat::In
+            } else {
+                Seat::Short
+            };
+            line.seat = match self.in_favour {
+                _ if !line.group.can_lead() => Seat::Never,
+                Some(place) if place == line.place && has_votes => tested,
+                None if line.total > next => tested,
+                None if line.total == last && last > Sde::zero() => Seat::Tied,
+                Some(_) | None => Seat::Out,
+            };
+        }
     }
-    lines
 }
 
-fn first_place(lines: &[Line]) -> &[Line] {
-    leading(lines, |line| matches!(line.seat, Seat::In | Seat::Tied))
-}
-
-fn leading(lines: &[Line], is_wanted: impl Fn(&Line) -> bool) -> &[Line] {
+pub(crate) fn leading(lines: &[Line], is_wanted: impl Fn(&Line) -> bool) -> &[Line] {
     let count = lines.iter().take_while(|line| is_wanted(line)).count();
     lines.get(..count).unwrap_or_default()
 }

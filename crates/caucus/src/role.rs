@@ -4,21 +4,13 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::id::GroupId;
-use crate::rules::Rules;
+use crate::rules::{Group, Rules};
 
 const ABSTENTIONS: [&str; 4] = ["abstain", "abstencion", "abstention", "abstentions"];
 
-const ANSWERS: [&str; 9] = [
-    "yes",
-    "no",
-    "si",
-    "for",
-    "against",
-    "approve",
-    "reject",
-    "a favor",
-    "en contra",
-];
+const IN_FAVOUR: [&str; 5] = ["yes", "si", "for", "approve", "a favor"];
+
+const OPPOSED: [&str; 4] = ["no", "against", "reject", "en contra"];
 
 impl GroupId {
     /// Whether this group collects the votes for names that are not on the sheet.
@@ -49,15 +41,33 @@ impl Rules {
     pub fn is_question(&self) -> bool {
         let mut lines = self.groups().iter().filter(|it| it.id.can_lead());
         (self.award().is_none() && !self.has_contests() && lines.clone().count() > 1)
+            && self.method().seats() == 1
             && lines.all(|it| is_answer(it.id.without_number()) || is_answer(&it.name))
+    }
+
+    /// The answer that carries a question. `None` in a race, and if several answers are in favour.
+    pub fn answer_in_favour(&self) -> Option<&Group> {
+        let is_in_favour = |group: &&Group| {
+            // The id decides where it can, because an amendment may change the name.
+            let id = group.id.without_number();
+            begins_with(if is_answer(id) { id } else { &group.name }, &IN_FAVOUR)
+        };
+        let mut answers = self.groups().iter().filter(is_in_favour);
+        let first = answers.next().filter(|_| self.is_question());
+        first.filter(|_| answers.next().is_none())
     }
 }
 
 /// Whether a line begins with an answer to a question, in English or Spanish: `Yes`, `Against the levy`, `Abstain`.
 pub fn is_answer(name: &str) -> bool {
+    let mut kinds = [&IN_FAVOUR[..], &OPPOSED, &ABSTENTIONS].into_iter();
+    kinds.any(|answers| begins_with(name, answers))
+}
+
+fn begins_with(name: &str, answers: &[&str]) -> bool {
     let plain: String = name.to_lowercase().replace('í', "i").replace('ó', "o");
     let words = plain.split(|letter: char| !letter.is_alphanumeric());
     let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
-    let mut answers = ANSWERS.iter().chain(&ABSTENTIONS);
+    let mut answers = answers.iter();
     answers.any(|answer| words.starts_with(&answer.split(' ').collect::<Vec<_>>()))
 }

@@ -3,7 +3,7 @@
 //! ```abnf
 //! rules     = %s"precinct-tally/rules/v1" LF %s"title " name LF [telephone] [expected]
 //!             [%s"safeguards" LF]                                   ; the ledger keeps the guarantees of `guarantees.md`
-//!             (iowa / form) (1*group [national] / contests)         ; national with an award, contests without
+//!             (iowa / form) (method 1*group [national] / contests)  ; national with an award; method and contests without
 //! telephone = %s"telephone " 3*32(DIGIT / SP / "+" / "(" / ")" / "-" / "." / "/") LF  ; headquarters; see `telephone.rs`
 //! expected  = %s"first-results " 4DIGIT "-" 2DIGIT "-" 2DIGIT "T" 2DIGIT ":" 2DIGIT ("+" / "-") 2DIGIT ":" 2DIGIT LF
 //!             [%s"embargo" LF]                                      ; no figures for the public before a publish of all
@@ -22,8 +22,12 @@
 //! satellite = %s"satellite " number SP number LF                       ; from this many people on: delegates
 //! pool      = %s"pool " token SP number SP (token / "-") SP name LF     ; id, state delegates, district
 //! group     = %s"group " token SP name LF
-//! contests  = 2*128(%s"contest " column LF 1*group)                     ; in the order of the paper
-//!             *(%s"sheet " token 1*(SP column-id) LF)                   ; ascending by id; its contests in their order
+//! method    = [%s"seats " number LF] [%s"marks " number LF]             ; 2 to 64; marks only if fewer than seats
+//!             [%s"needs " (%s"more-than" / %s"at-least") SP share %s" of " base LF]
+//! base      = %s"votes" / column-id [%s" - " column-id]                 ; `room` or `each` numbers
+//! contests  = 2*128(%s"contest " column LF method 1*group)              ; in the order of the paper
+//!             *(%s"sheet " token 1*(SP (column-id / split)) LF)         ; ascending by id; its contests in their order
+//! split     = "(" column-id *(SP column-id) ")"
 //! national  = 1*(%s"national district " token SP number LF)
 //!             %s"national at-large " number LF %s"national leaders " number LF
 //!             %s"national share " share LF
@@ -47,10 +51,15 @@
 //!
 //! All contests share the form, and a check applies to each of them. Groups ascend and are unique within their contest.
 //! Without `sheet` lines every precinct has every contest; with them every contest is on a sheet. See `contests.rs`.
+//!
+//! A contest in brackets is *split*: only some voters of that sheet have it, and none has two contests of one pair of
+//! brackets. Its threshold must be a share of the votes, and a threshold with several marks must not be. Releases up to
+//! 2055c55a cannot read a method or brackets.
 
 mod award;
 mod contests;
 mod edit;
+mod method;
 mod parse;
 
 use alloc::string::String;
@@ -69,6 +78,7 @@ pub use award::{
 };
 use contests::Extent;
 pub use contests::{ContestHeading, MAX_ALL_GROUPS, MAX_CONTESTS, MAX_SHEETS};
+pub use method::{Base, Method, Needs};
 pub(crate) use parse::parse_district;
 
 /// The most groups a contest may have. A sheet writes three lines for each within the 512 lines
@@ -90,6 +100,7 @@ pub struct Rules {
     has_safeguards: bool,
     form: Form,
     award: Option<AwardRules>,
+    method: Method,
     groups: Vec<Group>,
     national: Option<National>,
     extent: Extent,
@@ -201,6 +212,11 @@ impl Rules {
             ..self
         }
         .with_shared_heading()
+    }
+
+    /// How this count is won. With contests, ask each part.
+    pub const fn method(&self) -> Method {
+        self.method
     }
 
     /// The groups, ascending by id. With contests their ids and names begin with those of their contest.

@@ -76,6 +76,11 @@ impl Sde {
         &self.0
     }
 
+    /// The whole part, which in a count is the number of votes.
+    pub(crate) fn floor(&self) -> u64 {
+        u64::try_from(self.0.to_integer()).unwrap_or(u64::MAX)
+    }
+
     /// This value's share of `seats`, in proportion to `all`: the whole seats and the remainder. No seats if `all` is
     /// zero.
     pub(crate) fn share_of(&self, all: &Self, seats: Delegates) -> (Delegates, Self) {

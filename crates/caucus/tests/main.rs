@@ -5,6 +5,8 @@ mod changed_rules;
 mod codes;
 #[cfg(test)]
 mod contests;
+#[cfg(test)]
+mod method;
 mod outlook;
 mod precincts;
 mod properties;

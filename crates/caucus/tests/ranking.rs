@@ -25,7 +25,7 @@ fn ranking(case: &Value) -> Ranking {
     let iowa = Rules::iowa_2020().to_string();
     let mut text = match iowa.split_once("group ") {
         Some((head, _)) if is_award => head.to_owned(),
-        _ => COUNT.to_owned(),
+        _ => format!("{COUNT}{}", case["method"].as_str().unwrap_or("")),
     };
     let (mut rows, mut withdrawn) = (Vec::new(), Vec::new());
     for group in case["groups"].as_array().unwrap() {
@@ -51,7 +51,7 @@ fn ranking(case: &Value) -> Ranking {
     let unit = Unit::parse_line("unit mill precinct alder - Mill").unwrap();
     let ranking = Ranking::of(&Rules::parse(&text).unwrap(), &rows, &withdrawn).unwrap();
     let ranking = ranking.omitting_reports(case["unpublished"] == true);
-    ranking.doubting(sheets.iter().map(|sheet| (&unit, sheet)))
+    ranking.doubting(sheets.iter().map(|sheet| (&unit, sheet, 0)))
 }
 
 #[test]
@@ -61,7 +61,11 @@ fn headline_has_the_sentences_of_every_case() {
     for case in &cases {
         let sentences = ranking(case).headline().into_iter().map(|it| {
             let groups: Vec<&str> = it.groups.iter().map(GroupId::as_str).collect();
-            json!({"kind": it.kind, "groups": groups, "number": it.number, "text": it.to_string()})
+            let mut sentence = json!({"kind": it.kind, "groups": groups, "number": it.number, "text": it.to_string()});
+            if !it.further.is_empty() {
+                sentence["further"] = json!(it.further);
+            }
+            sentence
         });
         assert_eq!(
             sentences.collect::<Value>(),

@@ -1,6 +1,9 @@
 //! The checks that need no award: sums that must agree, and votes against the number of people who may vote.
+//!
+//! Numbers of the room count ballots. With several marks, or in a split contest, votes stand for a range of ballots, and
+//! a check of totals passes if any number in that range passes.
 
-use alloc::string::ToString;
+use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::column::{Cell, ColumnId};
@@ -16,13 +19,19 @@ pub(super) fn of_count(unit: &Unit, rules: &Rules, worksheet: &Worksheet) -> Vec
     let mut found = Vec::new();
     let result = rules.form().result();
     let counted = worksheet.total(result);
+    let least = rules.least_ballots(worksheet, result);
     let cells = || result.columns().map(Cell::total).collect();
     if let Kind::Precinct {
         size: Some(size), ..
     } = &unit.kind
-        && counted > *size
+        && least > *size
     {
-        let figures = alloc::format!("{counted} counted, {size} may vote here");
+        let figures = match rules.method().marks() {
+            1 => alloc::format!("{counted} counted, {size} may vote here"),
+            _ => alloc::format!(
+                "{counted} votes need at least {least} ballots, {size} may vote here"
+            ),
+        };
         found.push(Finding::new(FindingCode::AboveRoster, cells(), figures));
     }
     // A sheet without numbers of the room cannot show that nobody came.
@@ -42,17 +51,75 @@ pub(super) fn of_count(unit: &Unit, rules: &Rules, worksheet: &Worksheet) -> Vec
 }
 
 /// Adds a finding for each of the form's own checks that fails.
-pub(super) fn broken(rules: &Rules, worksheet: &Worksheet, found: &mut Vec<Finding>) {
+pub(super) fn broken(unit: &Unit, rules: &Rules, worksheet: &Worksheet, found: &mut Vec<Finding>) {
     for check in rules.form().checks() {
         let named = || check.left.columns().chain(check.right.columns());
         let columns = rules.form().columns();
         // A check that names only columns of the groups applies to each group.
         if named().all(|id| columns.iter().any(|column| column.id == id)) {
             for group in rules.groups() {
-                found.extend(of(rules, check, worksheet, Some(&group.id)));
+                let side = |sum| Side::exactly(worksheet.of_group(sum, &group.id));
+                found.extend(of(
+                    rules,
+                    check,
+                    [&check.left, &check.right].map(side),
+                    Some(&group.id),
+                ));
             }
         } else {
-            found.extend(of(rules, check, worksheet, None));
+            let side = |sum| Side::of_sheet(unit, rules, worksheet, sum);
+            found.extend(of(
+                rules,
+                check,
+                [&check.left, &check.right].map(side),
+                None,
+            ));
+        }
+    }
+}
+
+/// The numbers that one side of a check may stand for.
+#[derive(Clone, Copy)]
+pub(super) struct Side {
+    pub(super) least: u64,
+    most: u64,
+    /// Whether it counts the ballots behind votes, and not the written numbers.
+    is_range: bool,
+}
+
+impl Side {
+    const fn exactly(number: u64) -> Self {
+        Self {
+            least: number,
+            most: number,
+            is_range: false,
+        }
+    }
+
+    pub(super) fn of_sheet(unit: &Unit, rules: &Rules, worksheet: &Worksheet, sum: &Sum) -> Self {
+        let (total, is_split) = (worksheet.total(sum), rules.is_split_in(unit));
+        if rules.method().marks() == 1 && !is_split {
+            return Self::exactly(total);
+        }
+        let is_vote = |id: &ColumnId| rules.form().result().columns().any(|it| it == *id);
+        let votes = Sum(sum.columns().filter(is_vote).collect());
+        if votes.0.is_empty() {
+            return Self::exactly(total);
+        }
+        let others = total.saturating_sub(worksheet.total(&votes));
+        Self {
+            least: others.saturating_add(rules.least_ballots(worksheet, &votes)),
+            most: if is_split { u64::MAX } else { total },
+            is_range: true,
+        }
+    }
+
+    /// The end of the range that is nearest to the other side.
+    fn in_words(self, is_larger: bool) -> String {
+        match (self.is_range, is_larger) {
+            (false, _) => self.least.to_string(),
+            (true, true) => alloc::format!("need at least {} ballots", self.least),
+            (true, false) => alloc::format!("fill at most {} ballots", self.most),
         }
     }
 }
@@ -61,17 +128,13 @@ pub(super) fn broken(rules: &Rules, worksheet: &Worksheet, found: &mut Vec<Findi
 fn of(
     rules: &Rules,
     check: &Check,
-    worksheet: &Worksheet,
+    [left, right]: [Side; 2],
     group: Option<&GroupId>,
 ) -> Option<Finding> {
-    let value = |sum: &Sum| match group {
-        Some(group) => worksheet.of_group(sum, group),
-        None => worksheet.total(sum),
-    };
-    let (left, right) = (value(&check.left), value(&check.right));
+    let is_larger = left.least > right.most;
     let (holds, demand) = match check.relation {
-        Relation::Equal => (left == right, "they must be equal"),
-        Relation::AtMost => (left <= right, "the first must not be larger"),
+        Relation::Equal => (!is_larger && right.least <= left.most, "they must be equal"),
+        Relation::AtMost => (!is_larger, "the first must not be larger"),
     };
     if holds {
         return None;
@@ -80,6 +143,7 @@ fn of(
         Weight::Must => FindingCode::Must,
         Weight::Should => FindingCode::Should,
     };
+    let (left, right) = (left.in_words(is_larger), right.in_words(!is_larger));
     let figures = alloc::format!(
         "{} {left}, {} {right}: {demand}",
         rules.form().names(&check.left),

@@ -19,7 +19,7 @@ pub(super) struct OpenUnit<'a> {
     pub(super) worksheet: Option<&'a Worksheet>,
     pub(super) kind: OpenKind,
     given: Vec<u64>,
-    /// The most that its answer can give to all groups together. `None` if it is not known how many people may vote
+    /// The most that its answer can give to one group. `None` if it is not known how many people may vote
     /// there.
     most: Option<u64>,
     /// The least and the most that each group can have after a game of chance, if only that is open.
@@ -61,13 +61,13 @@ impl<'a> OpenUnit<'a> {
             Kind::Precinct { size, .. } => *size,
             Kind::Satellite { .. } => Some(0),
         };
-        let sum = given.iter().copied().fold(0, u64::saturating_add);
+        let written = |sheet| rules.least_ballots(sheet, result).max(rules.base_of(sheet));
         Some(Self {
             unit,
             worksheet,
             kind,
             given,
-            most: size.map(|size| size.max(sum)),
+            most: size.map(|size| size.max(worksheet.map_or(0, written))),
             chance,
         })
     }
@@ -77,9 +77,19 @@ impl<'a> OpenUnit<'a> {
         self.most.is_none()
     }
 
+    /// The most votes that an answer may give to one group, or add to the base of a threshold.
+    pub(super) const fn limit(&self) -> Option<u64> {
+        self.most
+    }
+
+    /// What its figures give to a group now.
+    pub(super) fn given(&self, place: usize) -> u64 {
+        self.given.get(place).copied().unwrap_or(0)
+    }
+
     /// The most that an answer can take from the leader's margin over the rival. 0 if there is no known limit.
     pub(super) fn swing(&self, leader: usize, rival: usize) -> u64 {
-        let given = |place: usize| self.given.get(place).copied().unwrap_or(0);
+        let given = |place| self.given(place);
         let (least, most) = match &self.chance {
             None => match self.most {
                 Some(most) => (0, most),

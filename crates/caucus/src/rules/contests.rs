@@ -15,7 +15,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
 
-use super::{Group, Rules};
+use super::{Group, Method, Rules};
 use crate::column::Cell;
 use crate::id::{ContestId, GroupId, SheetId};
 
@@ -37,6 +37,9 @@ pub struct ContestHeading {
     pub name: String,
 }
 
+/// The sheets on which a contest is split, each with the first contest in its brackets.
+pub(super) type Splits = BTreeMap<SheetId, ContestId>;
+
 /// How rules relate to contests.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Extent {
@@ -49,12 +52,16 @@ pub(super) enum Extent {
         row: GroupId,
         /// How many of the room's numbers are shared with the other contests. The `each` numbers follow them.
         shared_room: usize,
+        /// The sheets on which only some voters have it.
+        split_on: Splits,
     },
     /// A whole election, or one of its sheets.
     Several {
         /// In the order of the paper.
         parts: Vec<Arc<Rules>>,
         sheets: Arc<BTreeMap<SheetId, Rules>>,
+        /// The id, if these are the rules of a sheet.
+        own: Option<SheetId>,
     },
 }
 
@@ -63,6 +70,9 @@ pub(super) enum Extent {
 pub(super) struct Outline {
     pub(super) contests: Vec<(ContestHeading, Vec<Group>)>,
     pub(super) sheets: Vec<(SheetId, Vec<ContestId>)>,
+    pub(super) methods: BTreeMap<ContestId, Method>,
+    /// The sheets on which a contest is in brackets.
+    pub(super) splits: BTreeMap<ContestId, Splits>,
 }
 
 impl Rules {
@@ -120,6 +130,46 @@ impl Rules {
     fn sheets_by_id(&self) -> Option<&BTreeMap<SheetId, Self>> {
         match &self.extent {
             Extent::Several { sheets, .. } => Some(sheets),
+            Extent::Single | Extent::Part { .. } => None,
+        }
+    }
+
+    /// Whether these are the rules of a sheet on which only some voters have the contest `part`.
+    pub fn splits(&self, part: &Self) -> bool {
+        part.is_split_on(self.own_sheet())
+    }
+
+    /// Whether this contest is split on any sheet.
+    pub fn is_split(&self) -> bool {
+        self.split_on().is_some_and(|sheets| !sheets.is_empty())
+    }
+
+    /// The contests in each pair of brackets of this sheet.
+    pub(crate) fn brackets(&self) -> Vec<Vec<&Self>> {
+        let split: Vec<&Self> = self.parts().filter(|part| self.splits(part)).collect();
+        let brackets = split.chunk_by(|one, other| self.bracket_of(one) == self.bracket_of(other));
+        brackets.map(<[_]>::to_vec).collect()
+    }
+
+    fn bracket_of(&self, part: &Self) -> Option<ContestId> {
+        part.split_on()?.get(self.own_sheet()?).copied()
+    }
+
+    pub(crate) fn is_split_on(&self, sheet: Option<&SheetId>) -> bool {
+        let both = sheet.zip(self.split_on());
+        both.is_some_and(|(sheet, split_on)| split_on.contains_key(sheet))
+    }
+
+    const fn split_on(&self) -> Option<&Splits> {
+        match &self.extent {
+            Extent::Part { split_on, .. } => Some(split_on),
+            Extent::Single | Extent::Several { .. } => None,
+        }
+    }
+
+    const fn own_sheet(&self) -> Option<&SheetId> {
+        match &self.extent {
+            Extent::Several { own, .. } => own.as_ref(),
             Extent::Single | Extent::Part { .. } => None,
         }
     }
@@ -207,27 +257,40 @@ impl Rules {
         let contests =
             parts.filter_map(|part| Some((part.contest()?.clone(), part.groups.clone())));
         let sheets = self.sheets().map(|(id, sheet)| (id.clone(), ids(sheet)));
+        let parts = || {
+            self.parts()
+                .filter_map(|part| Some((part.contest()?.id, part)))
+        };
+        let splits = parts().filter_map(|(id, part)| Some((id, part.split_on()?.clone())));
         Outline {
             contests: contests.collect(),
             sheets: sheets.collect(),
+            methods: parts().map(|(id, part)| (id, part.method)).collect(),
+            splits: splits.collect(),
         }
     }
 
     /// These rules with other contests and sheets, which get their heading and their form.
-    pub(super) fn with_outline(self, outline: Outline) -> Self {
+    pub(super) fn with_outline(self, mut outline: Outline) -> Self {
         let bare = Self {
             groups: Vec::new(),
             extent: Extent::Single,
             ..self
         };
         let contests = outline.contests.into_iter();
-        let parts = contests.map(|(heading, groups)| Arc::new(bare.new_part(heading, groups)));
-        let whole = bare.joined(parts.collect(), BTreeMap::new());
+        let parts = contests.map(|(heading, groups)| {
+            let method = outline.methods.remove(&heading.id).unwrap_or_default();
+            let split_on = outline.splits.remove(&heading.id).unwrap_or_default();
+            let part = bare.new_part(heading, groups, split_on);
+            Arc::new(Self { method, ..part })
+        });
+        let whole = bare.joined(parts.collect(), BTreeMap::new(), None);
         let sheets = outline.sheets.into_iter().map(|(id, contests)| {
             let parts = contests.into_iter().filter_map(|id| whole.part(id));
-            (id, bare.joined(parts.cloned().collect(), BTreeMap::new()))
+            let sheet = bare.joined(parts.cloned().collect(), BTreeMap::new(), Some(id.clone()));
+            (id, sheet)
         });
-        bare.joined(whole.shared_parts().to_vec(), sheets.collect())
+        bare.joined(whole.shared_parts().to_vec(), sheets.collect(), None)
     }
 
     /// Passes a changed heading on to the parts and sheets.
@@ -240,7 +303,7 @@ impl Rules {
         }
     }
 
-    fn new_part(&self, heading: ContestHeading, groups: Vec<Group>) -> Self {
+    fn new_part(&self, heading: ContestHeading, groups: Vec<Group>, split_on: Splits) -> Self {
         let mut part = self.clone();
         let shared_room = part.form.room.len();
         part.form.room.append(&mut part.form.each);
@@ -249,11 +312,17 @@ impl Rules {
             row: heading.id.row(),
             heading,
             shared_room,
+            split_on,
         };
         part
     }
 
-    fn joined(&self, parts: Vec<Arc<Self>>, sheets: BTreeMap<SheetId, Self>) -> Self {
+    fn joined(
+        &self,
+        parts: Vec<Arc<Self>>,
+        sheets: BTreeMap<SheetId, Self>,
+        own: Option<SheetId>,
+    ) -> Self {
         let mut groups = Vec::new();
         for part in &parts {
             let contest = part.contest().map_or("", |contest| &contest.name);
@@ -266,25 +335,36 @@ impl Rules {
         let sheets = Arc::new(sheets);
         Self {
             groups,
-            extent: Extent::Several { parts, sheets },
+            extent: Extent::Several { parts, sheets, own },
             ..self.clone()
         }
     }
 
-    /// Writes the `contest`, `group` and `sheet` lines.
+    /// Writes the contests and the `sheet` lines. The rules of one sheet have their own line only if it has brackets.
     pub(super) fn write_groups(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for part in self.parts() {
             if let Some(contest) = part.contest().filter(|_| self.has_contests()) {
                 writeln!(f, "contest {} {}", contest.id, contest.name)?;
             }
+            write!(f, "{}", part.method)?;
             for group in &part.groups {
                 writeln!(f, "group {} {}", group.id, group.name)?;
             }
         }
-        for (id, sheet) in self.sheets() {
+        let own = self
+            .own_sheet()
+            .filter(|_| self.parts().any(|part| self.splits(part)));
+        for (id, sheet) in self.sheets().chain(own.map(|id| (id, self))) {
             write!(f, "sheet {id}")?;
-            for contest in sheet.parts().filter_map(Self::contest) {
-                write!(f, " {}", contest.id)?;
+            let parts = sheet
+                .parts()
+                .filter_map(|it| Some((sheet.bracket_of(it), it.contest()?.id)));
+            let mut parts = parts.peekable();
+            while let Some((bracket, id)) = parts.next() {
+                let is_last =
+                    bracket.is_some() && parts.peek().is_none_or(|(next, _)| *next != bracket);
+                let open = if bracket == Some(id) { "(" } else { "" };
+                write!(f, " {open}{id}{}", if is_last { ")" } else { "" })?;
             }
             writeln!(f)?;
         }

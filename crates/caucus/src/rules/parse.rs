@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 
 mod contests;
 mod form;
+mod method;
 
 use super::contests::{Extent, Outline};
 use super::{
@@ -59,6 +60,7 @@ impl Rules {
             };
             (Form::iowa_2020(), Some(award))
         };
+        let method = method::of_only_count(&mut lines, &form, award.is_some())?;
         let (groups, outline) = groups_or_contests(&mut lines, &form, award.as_ref())?;
         let national = match award {
             Some(_) => national(&mut lines)?,
@@ -76,6 +78,7 @@ impl Rules {
             has_safeguards,
             form,
             award,
+            method,
             groups,
             national,
             extent: Extent::Single,

@@ -243,6 +243,9 @@ fn blank_table(part: &Rules, each: &[Column]) -> String {
         None => "[groups]".to_owned(),
     };
     let mut text = format!("\n{heading}\n# {}\n", names.join(", "));
+    for rule in part.method_in_words() {
+        let _ = writeln!(text, "# {rule}");
+    }
     // A table has each key once, so a group with the id of an `each` number gets a table of its own.
     let is_taken = |group: &&Group| each.iter().any(|it| it.id.as_str() == group.id.as_str());
     let (apart, groups): (Vec<_>, Vec<_>) = part.groups().iter().partition(is_taken);

@@ -4,10 +4,11 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Group, form, groups};
+use super::{Group, form, groups, method};
 use crate::form::{Form, MAX_CELLS};
 use crate::id::{ContestId, SheetId, TOKEN_MAX};
 use crate::lines::{LineError, Lines, field, parse_name};
+use crate::rules::Base;
 use crate::rules::contests::{ContestHeading, MAX_ALL_GROUPS, MAX_CONTESTS, MAX_SHEETS, Outline};
 
 /// Reads all `contest` lines with their groups, and the `sheet` lines.
@@ -20,6 +21,9 @@ pub(super) fn read(lines: &mut Lines<'_>, form: &Form) -> Result<Outline, LineEr
         let heading = heading(rest, &outline);
         let heading = heading.map_err(|what| lines.error(format!("`contest`: {what}")))?;
         lines.advance();
+        outline
+            .methods
+            .insert(heading.id, method::read(lines, form)?);
         let groups = groups_of(lines, form, heading.id, &outline)?;
         outline.contests.push((heading, groups));
     }
@@ -28,7 +32,7 @@ pub(super) fn read(lines: &mut Lines<'_>, form: &Form) -> Result<Outline, LineEr
         return Err(lines.error(what));
     }
     while let Some(rest) = lines.after("sheet") {
-        let sheet = sheet(rest, form, &outline);
+        let sheet = sheet(rest, form, &mut outline);
         let sheet = sheet.map_err(|what| lines.error(format!("`sheet`: {what}")))?;
         outline.sheets.push(sheet);
         lines.advance();
@@ -90,7 +94,12 @@ fn groups_of(
     Ok(groups)
 }
 
-fn sheet(text: &str, form: &Form, before: &Outline) -> Result<(SheetId, Vec<ContestId>), String> {
+/// Reads a `sheet` line, and notes its split contests in the outline.
+fn sheet(
+    text: &str,
+    form: &Form,
+    before: &mut Outline,
+) -> Result<(SheetId, Vec<ContestId>), String> {
     if before.sheets.len() == MAX_SHEETS {
         return Err(format!("an election has at most {MAX_SHEETS}"));
     }
@@ -102,11 +111,37 @@ fn sheet(text: &str, form: &Form, before: &Outline) -> Result<(SheetId, Vec<Cont
     // One pass over the contests also checks the order, and that none is listed twice.
     let mut later = before.contests.iter();
     let mut listed = Vec::new();
-    for word in words {
+    let mut bracket = None;
+    for written in words {
+        let opened = written.strip_prefix('(').filter(|_| bracket.is_none());
+        let word = opened.unwrap_or(written);
+        let closed = word
+            .strip_suffix(')')
+            .filter(|_| opened.is_some() || bracket.is_some());
+        let word = closed.unwrap_or(word);
         let found = later.find(|(contest, _)| contest.id.as_str() == word);
-        listed.push(found.ok_or_else(|| {
+        let found = found.ok_or_else(|| {
             format!("`{word}` is not a contest, or not in the order of the `contest` lines")
-        })?);
+        })?;
+        let contest = found.0.id;
+        if let Some(first) = bracket.or_else(|| opened.map(|_| contest)) {
+            let needs = before.methods.get(&contest).and_then(|it| it.needs());
+            if needs.is_some_and(|it| it.base != Base::Votes) {
+                return Err(format!(
+                    "only some voters have `{word}`, so its threshold must be a share of votes"
+                ));
+            }
+            before
+                .splits
+                .entry(contest)
+                .or_default()
+                .insert(id.clone(), first);
+            bracket = closed.is_none().then_some(first);
+        }
+        listed.push(found);
+    }
+    if bracket.is_some() {
+        return Err("a bracket is not closed".into());
     }
     if listed.is_empty() {
         return Err("a contest is missing".into());

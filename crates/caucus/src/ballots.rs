@@ -1,0 +1,101 @@
+//! What the method of a count means for its sheets and sums: the base of its threshold, the ballots behind its votes,
+//! and its words for people.
+
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use crate::column::ColumnId;
+use crate::form::Sum;
+use crate::id::GroupId;
+use crate::results::ResultRow;
+use crate::roster::Unit;
+use crate::rules::{Base, Rules};
+use crate::worksheet::Worksheet;
+
+impl Rules {
+    /// Whether only some voters of this unit have this contest.
+    pub fn is_split_in(&self, unit: &Unit) -> bool {
+        self.is_split_on(unit.sheet())
+    }
+
+    /// The seats and the threshold of this count, for people: `2 seats, vote for up to 2`. Empty for the default.
+    pub fn method_in_words(&self) -> Vec<String> {
+        let method = self.method();
+        let (seats, marks, needs) = (method.seats(), method.marks(), method.needs());
+        let of_seats = match (seats, marks) {
+            (1, _) => None,
+            (_, 1) => Some(format!("{seats} seats, vote for 1")),
+            _ => Some(format!("{seats} seats, vote for up to {marks}")),
+        };
+        let subject = match self.answer_in_favour() {
+            Some(answer) => format!("“{}”", answer.name),
+            None => "a winner".to_string(),
+        };
+        let of_needs = needs.map(|needs| {
+            format!(
+                "{subject} needs {} of {}",
+                needs.in_words(),
+                self.base_name()
+            )
+        });
+        of_seats.into_iter().chain(of_needs).collect()
+    }
+
+    /// What the base of the threshold counts: `votes`, `ballots`, `ballots with a vote`, or the names of its columns.
+    pub fn base_name(&self) -> String {
+        let Some(Base::Room(column, less)) = self.method().needs().map(|it| it.base) else {
+            return "votes".to_string();
+        };
+        let name = |id| self.form().column(id).map(|it| it.name.to_lowercase());
+        match (column.as_str(), less.as_ref().map(ColumnId::as_str)) {
+            ("ballots", None) => "ballots".to_string(),
+            ("ballots", Some("rejected")) => "ballots with a vote".to_string(),
+            _ => {
+                let names = [column].into_iter().chain(less).filter_map(name);
+                names.collect::<Vec<_>>().join(" less ")
+            }
+        }
+    }
+
+    /// What one sheet of this count adds to the base of its threshold.
+    pub fn base_of(&self, sheet: &Worksheet) -> u64 {
+        let votes = |group: &_| sheet.of_group(self.form().result(), group);
+        self.base(votes, |column| sheet.number(column, None))
+    }
+
+    /// The base in an area's sums.
+    pub(crate) fn base_in(&self, rows: &[ResultRow]) -> u64 {
+        let row = |group: Option<&_>| rows.iter().find(|it| it.group.as_ref() == group);
+        let room = |column| {
+            let mut numbers = self.form().room().iter().zip(&row(None)?.numbers);
+            numbers.find_map(|(it, number)| (it.id == column).then_some(*number))
+        };
+        self.base(
+            |group| row(Some(group)).map_or(0, |it| it.sde.floor()),
+            |column| room(column).unwrap_or(0),
+        )
+    }
+
+    fn base(&self, votes: impl Fn(&GroupId) -> u64, room: impl Fn(ColumnId) -> u64) -> u64 {
+        match self.method().needs().map(|it| it.base) {
+            None => 0,
+            Some(Base::Room(column, less)) => room(column).saturating_sub(less.map_or(0, &room)),
+            Some(Base::Votes) => {
+                let groups = self.groups().iter().filter(|it| !it.id.is_abstention());
+                groups.fold(0, |sum, group| sum.saturating_add(votes(&group.id)))
+            }
+        }
+    }
+
+    /// The fewest ballots that can carry a sheet's votes in these columns. No ballot marks a candidate twice.
+    pub(crate) fn least_ballots(&self, sheet: &Worksheet, votes: &Sum) -> u64 {
+        let all = sheet.total(votes);
+        if self.method().marks() == 1 {
+            return all;
+        }
+        let groups = self.groups().iter().filter(|it| !it.id.is_write_ins());
+        let each = groups.map(|group| sheet.of_group(votes, &group.id));
+        each.fold(all.div_ceil(self.method().marks().into()), u64::max)
+    }
+}

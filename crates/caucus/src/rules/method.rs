@@ -1,0 +1,160 @@
+//! How a count is won: its seats, the marks on a ballot, and its threshold. See `rules.rs` for the grammar.
+
+mod read;
+
+use alloc::format;
+use alloc::string::String;
+use core::fmt;
+
+use super::{MAX_GROUPS, Share};
+use crate::column::ColumnId;
+
+/// How a count is won. The default is one seat, one mark and no threshold.
+///
+/// INVARIANT: `1 <= marks <= seats <= MAX_GROUPS`, and with several marks the base is not the votes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Method {
+    seats: u8,
+    marks: u8,
+    needs: Option<Needs>,
+}
+
+/// The share that an answer or a candidate must reach.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Needs {
+    /// Whether exactly the share is enough.
+    pub is_inclusive: bool,
+    /// The share.
+    pub share: Share,
+    /// The number of which it is a share.
+    pub base: Base,
+}
+
+/// The number of which a threshold is a share.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Base {
+    /// The votes, with write-ins and without abstentions.
+    Votes,
+    /// A number of the room or the contest, less another one.
+    Room(ColumnId, Option<ColumnId>),
+}
+
+impl Default for Method {
+    fn default() -> Self {
+        Self {
+            seats: 1,
+            marks: 1,
+            needs: None,
+        }
+    }
+}
+
+impl Method {
+    /// The error says which limit the numbers break.
+    pub fn new(seats: u8, marks: u8, needs: Option<Needs>) -> Result<Self, &'static str> {
+        if !(1..=MAX_GROUPS).contains(&usize::from(seats)) {
+            return Err("a contest has 1 to 64 seats");
+        }
+        if !(1..=seats).contains(&marks) {
+            return Err("a voter has at least one mark, and no more marks than there are seats");
+        }
+        if marks > 1 && needs.is_some_and(|it| it.base == Base::Votes) {
+            return Err("with several marks, a threshold is a share of ballots and not of votes");
+        }
+        Ok(Self {
+            seats,
+            marks,
+            needs,
+        })
+    }
+
+    /// How many candidates are elected.
+    pub const fn seats(self) -> u8 {
+        self.seats
+    }
+
+    /// For how many candidates a voter may vote.
+    pub const fn marks(self) -> u8 {
+        self.marks
+    }
+
+    /// The threshold, if there is one.
+    pub const fn needs(self) -> Option<Needs> {
+        self.needs
+    }
+
+    /// Whether first place is the whole outcome.
+    pub const fn is_plain(self) -> bool {
+        self.seats == 1 && self.needs.is_none()
+    }
+}
+
+/// The lines of the rule file; none for the default.
+impl fmt::Display for Method {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.seats > 1 {
+            writeln!(f, "seats {}", self.seats)?;
+        }
+        if self.marks < self.seats {
+            writeln!(f, "marks {}", self.marks)?;
+        }
+        let Some(needs) = self.needs else {
+            return Ok(());
+        };
+        let bound = if needs.is_inclusive {
+            "at-least"
+        } else {
+            "more-than"
+        };
+        write!(f, "needs {bound} {} of ", needs.share)?;
+        match needs.base {
+            Base::Votes => writeln!(f, "votes"),
+            Base::Room(column, None) => writeln!(f, "{column}"),
+            Base::Room(column, Some(less)) => writeln!(f, "{column} - {less}"),
+        }
+    }
+}
+
+impl Needs {
+    /// `None` for more than everything, which no result reaches.
+    pub const fn new(is_inclusive: bool, share: Share, base: Base) -> Option<Self> {
+        if !is_inclusive && share.numerator() == share.denominator() {
+            return None;
+        }
+        Some(Self {
+            is_inclusive,
+            share,
+            base,
+        })
+    }
+
+    /// The fewest votes that are enough with this base. Zero votes never are.
+    pub fn of(self, base: u64) -> u64 {
+        let exact = u128::from(base).saturating_mul(self.share.numerator().into());
+        let divisor = u128::from(self.share.denominator());
+        let votes = if self.is_inclusive {
+            exact.div_ceil(divisor)
+        } else {
+            exact.checked_div(divisor).unwrap_or(0).saturating_add(1)
+        };
+        u64::try_from(votes).unwrap_or(u64::MAX).max(1)
+    }
+
+    /// `more than half`, `at least two thirds` or `at least 60%`.
+    pub fn in_words(self) -> String {
+        let bound = if self.is_inclusive {
+            "at least"
+        } else {
+            "more than"
+        };
+        match (self.share.numerator(), self.share.denominator()) {
+            (1, 2) => format!("{bound} half"),
+            (2, 3) => format!("{bound} two thirds"),
+            (3, 4) => format!("{bound} three quarters"),
+            (percent, 100) => format!("{bound} {percent}%"),
+            _ => format!("{bound} {}", self.share),
+        }
+    }
+}

@@ -1,0 +1,61 @@
+//! Reading the lines that say how a count is won.
+
+use super::optional;
+use crate::column::ColumnId;
+use crate::count::parse_number;
+use crate::form::Form;
+use crate::lines::{LineError, Lines};
+use crate::rules::{Base, Method, Needs, Share};
+
+/// The method above the groups of a file without contests. An award has none.
+pub(super) fn of_only_count(
+    lines: &mut Lines<'_>,
+    form: &Form,
+    has_award: bool,
+) -> Result<Method, LineError> {
+    if has_award {
+        return Ok(Method::default());
+    }
+    let method = read(lines, form)?;
+    if !method.is_plain() && lines.after("contest").is_some() {
+        return Err(lines.error("write `seats` and `needs` below their `contest` line"));
+    }
+    Ok(method)
+}
+
+/// Reads the `seats`, `marks` and `needs` lines that come next.
+pub(super) fn read(lines: &mut Lines<'_>, form: &Form) -> Result<Method, LineError> {
+    let first = lines.number();
+    let number = |text: &str| u8::try_from(parse_number(text)?).ok();
+    let seats = optional(lines, "seats", "a number from 2 to 64", |text| {
+        number(text).filter(|seats| *seats > 1)
+    })?;
+    let seats = seats.unwrap_or(1);
+    let marks = optional(lines, "marks", "a number below that of the seats", |text| {
+        number(text).filter(|marks| *marks < seats)
+    })?;
+    let what = "`more-than` or `at-least`, a share, `of`, and `votes` or a number of the room";
+    let needs = optional(lines, "needs", what, |text| needs(text, form))?;
+    Method::new(seats, marks.unwrap_or(seats), needs).map_err(|what| LineError::new(first, what))
+}
+
+fn needs(text: &str, form: &Form) -> Option<Needs> {
+    let (bound, rest) = text.split_once(' ')?;
+    let (share, base) = rest.split_once(" of ")?;
+    let is_inclusive = match bound {
+        "at-least" => true,
+        "more-than" => false,
+        _ => return None,
+    };
+    let column = |text| {
+        let mut room = form.room.iter().chain(&form.each);
+        ColumnId::parse(text).filter(|id| room.any(|it| it.id == *id))
+    };
+    let base = match base.split_once(" - ") {
+        None if base == "votes" => Base::Votes,
+        None => Base::Room(column(base)?, None),
+        Some((whole, less)) if whole != less => Base::Room(column(whole)?, Some(column(less)?)),
+        Some(_) => return None,
+    };
+    Needs::new(is_inclusive, Share::parse(share)?, base)
+}
