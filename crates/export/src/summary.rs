@@ -13,6 +13,9 @@ use crate::night::Shown;
 use crate::official::Official;
 use crate::progress::Progress;
 
+/// What a report adds to each group's total, and to the base of the threshold.
+type Worth = (BTreeMap<GroupId, Sde>, u64);
+
 /// The summary of one contest, or of a whole election.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Summary {
@@ -22,7 +25,7 @@ pub struct Summary {
     results: Option<Results>,
     withdrawn: Vec<GroupId>,
     /// The precincts in the sums that are under review and cannot be right, with their worth.
-    impossible: Vec<(Unit, BTreeMap<GroupId, Sde>)>,
+    impossible: Vec<(Unit, Worth)>,
     official: Official,
     progress: Progress,
 }
@@ -113,7 +116,8 @@ impl Summary {
 
     /// The ranking of the whole contest. `None` for several contests, and for the public under an embargo.
     pub fn ranking(&self) -> Option<Ranking> {
-        self.rank(Some(&self.results()?.statewide), |_| true)
+        let ranking = Ranking::of(&self.rules, &self.results()?.statewide, &self.withdrawn)?;
+        Some(self.qualified(ranking, |_| true))
     }
 
     /// The ranking in a congressional district.
@@ -139,14 +143,15 @@ impl Summary {
         rows: Option<&Vec<ResultRow>>,
         is_inside: impl Fn(&Unit) -> bool,
     ) -> Option<Ranking> {
+        let rows = rows.map_or(&[][..], Vec::as_slice);
+        let ranking = Ranking::of_area(&self.rules, rows, &self.withdrawn)?;
+        Some(self.qualified(ranking, is_inside))
+    }
+
+    fn qualified(&self, ranking: Ranking, is_inside: impl Fn(&Unit) -> bool) -> Ranking {
         let sheets = self.impossible.iter().filter(|(unit, _)| is_inside(unit));
-        let ranking = Ranking::of(
-            &self.rules,
-            rows.map_or(&[], Vec::as_slice),
-            &self.withdrawn,
-        )?;
         let ranking = ranking.omitting_reports(self.progress.unpublished > 0);
-        Some(ranking.doubting(sheets.map(|(unit, worth)| (unit, worth))))
+        ranking.doubting(sheets.map(|(unit, (worth, base))| (unit, worth, *base)))
     }
 }
 
@@ -164,13 +169,13 @@ fn is_in(unit: &Unit, kind: &str, area: &str) -> bool {
     (unit.kind.as_str(), unit.kind.area()) == (kind, area)
 }
 
-/// What a unit's current report adds to each group's total.
+/// The worth of a unit's current report.
 fn worth<T: Tables>(
     view: &View<'_, T>,
     unit: &Unit,
     roster: &Roster,
     part: &Rules,
-) -> Result<Option<BTreeMap<GroupId, Sde>>, Fault> {
+) -> Result<Option<Worth>, Fault> {
     let sheet = view.head(&unit.id)?.map(|head| view.figures_of(&head));
     let sheet = sheet.transpose()?.flatten().and_then(|it| it.part(part));
     // Only a satellite's worth depends on other units.
@@ -178,5 +183,10 @@ fn worth<T: Tables>(
         caucus::Kind::Precinct { .. } => caucus::Totals::default(),
         caucus::Kind::Satellite { .. } => view.totals(Basis::Reported)?,
     };
-    Ok(sheet.map(|sheet| caucus::unit_sdes(unit, &sheet, &totals, roster, part)))
+    Ok(sheet.map(|sheet| {
+        (
+            caucus::unit_sdes(unit, &sheet, &totals, roster, part),
+            part.base_of(&sheet),
+        )
+    }))
 }

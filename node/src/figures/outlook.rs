@@ -4,8 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
-    Decision, Dispute, OpenKind, Outlook, OutlookArea, Rival, Roster, Rules, Standing, UnitId,
-    UnitState,
+    Decision, Dispute, OpenKind, Outlook, OutlookArea, Prospect, Rival, Roster, Rules, Standing,
+    UnitId, UnitState,
 };
 use export::{Shown, Summary};
 use ledger::{Fault, Release, Table, Tables, UnitView, View};
@@ -67,17 +67,22 @@ pub(crate) fn of<T: Tables>(
         },
     });
     let units: Vec<UnitState<'_>> = units.collect();
-    let outlooks = caucus::outlook(summary.rules(), &roster, units.iter().copied());
+    let outlooks = caucus::prospects(summary.rules(), &roster, units.iter().copied());
     let outlooks = outlooks.map_err(|_| Fault::Corrupt {
         table: Table::CountyTotal,
         what: "the sums are beyond 64 bits",
     })?;
     answer.contests = outlooks
         .iter()
-        .map(|outlook| v1::ContestOutlook {
-            questions: count_questions(outlook, summary.rules(), &roster, &units, &withheld),
-            ..contest(outlook, &summary, &roster, (questions, listed), &withheld)
-        })
+        .map(
+            |Prospect {
+                 outlook, outcome, ..
+             }| v1::ContestOutlook {
+                outcome_decided: outcome.map(|it| it == Decision::Decided),
+                questions: count_questions(outlook, summary.rules(), &roster, &units, &withheld),
+                ..contest(outlook, &summary, &roster, (questions, listed), &withheld)
+            },
+        )
         .collect();
     Ok(answer)
 }
@@ -149,6 +154,7 @@ fn contest(
     v1::ContestOutlook {
         headline: ranking.map(|it| it.headline_text()).unwrap_or_default(),
         questions: BTreeMap::new(),
+        outcome_decided: None,
         id,
         name,
         leader: leader.unwrap_or_default(),

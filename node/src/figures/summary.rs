@@ -30,7 +30,12 @@ pub(super) fn ranking(rules: &Rules, ranking: &Ranking) -> v1::Ranking {
     let ids = |lines: &[Line]| lines.iter().map(|it| it.group.to_string()).collect();
     let (first, margin) = ranking.first();
     let units = ranking.being_checked().iter();
+    let seats = ranking
+        .lines()
+        .iter()
+        .filter(|_| !ranking.method().is_plain());
     v1::Ranking {
+        seats: seats.map(|it| it.seat.as_str().to_owned()).collect(),
         order: ids(ranking.lines()),
         leaders: ids(first),
         margin: margin.decimal(rules.award().map_or(0, |_| PLACES)),

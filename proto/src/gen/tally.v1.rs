@@ -977,9 +977,13 @@ pub struct Ranking {
     /// Who leads, in English sentences.
     #[prost(string, tag = "4")]
     pub headline: ::prost::alloc::string::String,
-    /// The ids of the precincts under review whose figures cannot be right, if first place differs without them.
+    /// The ids of the precincts under review whose figures cannot be right, if the seats differ without them.
     #[prost(string, repeated, tag = "5")]
     pub being_checked: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// With several seats or a threshold, for each of `order`: in, tied, short (of the threshold), out or never.
+    #[prost(string, repeated, tag = "6")]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub seats: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// How many precincts are in each state. The test line is no precinct.
 #[derive(serde::Serialize)]
@@ -1251,6 +1255,11 @@ pub struct ContestOutlook {
     /// Who leads, in English sentences.
     #[prost(string, tag = "11")]
     pub headline: ::prost::alloc::string::String,
+    /// With several seats or a threshold: whether no answer to the open questions can change these. `units` are then
+    /// measured against them. Absent if first place is the whole outcome.
+    #[prost(bool, optional, tag = "12")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub outcome_decided: ::core::option::Option<bool>,
 }
 /// Another group, in state delegate equivalents: its distance to the leader, and by how much the open questions can
 /// change that distance, in total and by kind.
@@ -2357,7 +2366,8 @@ pub struct TotalEffect {
     #[prost(uint64, tag = "5")]
     pub national_after: u64,
 }
-/// The names of the leading groups before and after an act; several in a tie.
+/// The names of the leading groups before and after an act; several in a tie. With several seats or a threshold, those
+/// of the groups whose seats change, with `(tied)`, `(enough)` or `(not enough)` behind them.
 #[derive(serde::Serialize)]
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct LeadEffect {

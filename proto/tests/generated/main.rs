@@ -70,7 +70,7 @@ const IF_TRUE: &str = r#"skip_serializing_if = "::std::ops::Not::not""#;
 const IF_ANY: &str = r#"skip_serializing_if = "Option::is_none""#;
 
 /// Fields of these messages that serde writes differently.
-const FIELDS: [(&str, &str); 45] = [
+const FIELDS: [(&str, &str); 47] = [
     ("ResultsSnapshot.contest", UNLESS_BLANK),
     ("ResultsSnapshot.contest_name", UNLESS_BLANK),
     ("Outlook.contest", UNLESS_BLANK),
@@ -109,6 +109,8 @@ const FIELDS: [(&str, &str); 45] = [
     ),
     ("GroupResult.result", UNLESS_ZERO),
     ("ContestOutlook.units_unbounded", UNLESS_ZERO),
+    ("ContestOutlook.outcome_decided", IF_ANY),
+    ("Ranking.seats", UNLESS_EMPTY),
     ("AreaResult.units_held", "skip"),
     (
         "AreaResult.withheld_because",

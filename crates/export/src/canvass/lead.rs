@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Decision, Dispute, OpenKind, Outlook, OutlookArea, Ranking, Roster, Rules, Standing, UnitId,
-    UnitState, Worksheet, listed, with_commas,
+    Decision, Dispute, OpenKind, Outlook, OutlookArea, Prospect, Ranking, Roster, Rules, Standing,
+    UnitId, UnitState, Worksheet, listed, with_commas,
 };
 use ledger::{Fault, PaperState, Table};
 use serde::{Deserialize, Serialize};
@@ -24,7 +24,8 @@ pub struct Lead {
     pub leaders: Vec<String>,
     /// The distance to the second: votes, or state delegate equivalents with four decimals.
     pub margin: Option<String>,
-    /// Whether the leader stays ahead with every outcome of the unchecked units and the other open questions.
+    /// Whether the leader stays ahead with every outcome of the unchecked units and the other open questions. With
+    /// several seats or a threshold, these must be safe too.
     pub decided: bool,
     /// How many open units have no bound, because the number of people who may vote there is unknown.
     pub unbounded: u64,
@@ -113,7 +114,7 @@ pub(super) fn of_areas(
     let sheets: Vec<Option<Worksheet>> = sheets.collect();
     let states = units.iter().copied().zip(&sheets);
     let states = states.map(|(unit, sheet)| state(unit, sheet.as_ref()));
-    let outlooks = caucus::outlook(rules, roster, states);
+    let outlooks = caucus::prospects(rules, roster, states);
     let outlooks = outlooks.map_err(|_| Fault::Corrupt {
         table: Table::CountyTotal,
         what: "the sums are beyond 64 bits",
@@ -125,7 +126,7 @@ pub(super) fn of_areas(
             .copied()
             .map(|it| (&it.recorded.unit.id, it))
             .collect();
-        match &outlook.contest {
+        match &outlook.outlook.contest {
             OutlookArea::Statewide => whole = Lead::new(rules, summary.ranking(), outlook, &own),
             OutlookArea::District(id) => {
                 own.retain(|_, it| roster.district_of(rules, &it.recorded.unit) == Some(id));
@@ -159,7 +160,13 @@ fn state<'u>(unit: &'u UnitRecords, sheet: Option<&'u Worksheet>) -> UnitState<'
 }
 
 impl Lead {
-    fn new(rules: &Rules, ranking: Option<Ranking>, outlook: &Outlook, units: &Units<'_>) -> Self {
+    fn new(
+        rules: &Rules,
+        ranking: Option<Ranking>,
+        prospect: &Prospect,
+        units: &Units<'_>,
+    ) -> Self {
+        let outlook = &prospect.outlook;
         let reported = || units.values().filter(|it| it.recorded.head.is_some());
         if reported().next().is_none() {
             return Self::none("No precinct has reported.");
@@ -170,10 +177,10 @@ impl Lead {
         let (leaders, margin) = ranking.first();
         let places = rules.award().map_or(0, |_| PLACES);
         Self {
-            outlook: format!("{} {}", ranking.headline_text(), verdict(outlook, units)),
+            outlook: format!("{} {}", ranking.headline_text(), verdict(prospect, units)),
             leaders: leaders.iter().map(|line| line.name.clone()).collect(),
             margin: (ranking.candidates().len() > 1).then(|| margin.decimal(places)),
-            decided: outlook.decision == Decision::Decided,
+            decided: [outlook.decision, prospect.decision()] == [Decision::Decided; 2],
             unbounded: outlook.unbounded,
         }
     }
@@ -209,17 +216,21 @@ impl Lead {
 }
 
 /// Names the open questions, and says whether they could change who leads.
-fn verdict(outlook: &Outlook, units: &Units<'_>) -> String {
+fn verdict(prospect: &Prospect, units: &Units<'_>) -> String {
+    let (outlook, what) = (
+        &prospect.outlook,
+        prospect.outcome.map_or("who leads", |_| "the outcome"),
+    );
     let causes = causes(outlook, units);
     if causes.is_empty() {
         return "No open question can change that.".to_owned();
     }
     let causes = listed(&causes, "and");
-    match (outlook.decision, outlook.unbounded) {
-        (Decision::Decided, _) => format!("The {causes} cannot change who leads."),
-        (Decision::NotDecidableYet, 0) => format!("The {causes} could change who leads."),
+    match (prospect.decision(), outlook.unbounded) {
+        (Decision::Decided, _) => format!("The {causes} cannot change {what}."),
+        (Decision::NotDecidableYet, 0) => format!("The {causes} could change {what}."),
         (Decision::NotDecidableYet, count) => format!(
-            "The {causes} could change who leads. The number of voters is unknown for {} open {}, so there is no limit.",
+            "The {causes} could change {what}. The number of voters is unknown for {} open {}, so there is no limit.",
             with_commas(&count),
             by_number(count, "precinct", "precincts"),
         ),

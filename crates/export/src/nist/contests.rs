@@ -1,11 +1,11 @@
 //! The contests of the document, with their candidates and districts. An election without contests has one.
 
-use caucus::{Basis, ColumnId, ContestHeading, Group, GroupId, Rules};
+use caucus::{Basis, ColumnId, ContestHeading, Group, GroupId, Method, Rules};
 
 use super::output::{
     OutputCandidate, OutputContest, OutputGpUnit, OutputSelection, OutputVoteCounts,
 };
-use super::values::{PARTY, STATE, count_type, gp_id, identifier, text};
+use super::values::{PARTY, STATE, count_type, gp_id, identifier, made_text, text};
 use super::{CONTEST_DISTRICT, other_type};
 use crate::areas::{Area, rows};
 use crate::cells::{Cell, of_area, of_unit};
@@ -100,7 +100,12 @@ impl<'a> Contest<'a> {
     pub(super) fn output(&self, areas: &[Area<'_>]) -> OutputContest<'a> {
         let (award, (reported, total)) = (self.part.award(), self.progress());
         let has_candidates = !self.part.is_question();
-        let groups = self.part.groups().iter();
+        let (groups, method) = (self.part.groups().iter(), self.part.method());
+        let threshold = self
+            .part
+            .method_in_words()
+            .pop()
+            .filter(|_| !has_candidates);
         OutputContest {
             class: if has_candidates {
                 "ElectionResults.CandidateContest"
@@ -116,8 +121,10 @@ impl<'a> Contest<'a> {
                 .contest()
                 .map_or_else(|| self.part.title(), |it| &it.name),
             election_district_id: self.own_district().map_or_else(|| STATE.to_owned(), gp_id),
-            votes_allowed: has_candidates.then_some(1),
-            vote_variation: award.map_or("plurality", |_| "other"),
+            votes_allowed: has_candidates.then(|| method.marks().into()),
+            number_elected: (method.seats() > 1).then(|| method.seats().into()),
+            passage_threshold: threshold.map(|it| made_text(it.into())),
+            vote_variation: award.map_or_else(|| variation(method), |_| "other"),
             other_vote_variation: award.map(|_| "caucus-alignment-viability"),
             primary_party_ids: has_candidates.then_some([PARTY]),
             sub_units_reported: reported,
@@ -166,6 +173,21 @@ impl<'a> Contest<'a> {
             }
         }
         counts
+    }
+}
+
+fn variation(method: Method) -> &'static str {
+    let share = method.needs().map(|it| {
+        (
+            u128::from(it.share.numerator()),
+            u128::from(it.share.denominator()),
+        )
+    });
+    match share {
+        _ if method.seats() > 1 => "n-of-m",
+        Some((above, below)) if above * 2 > below => "super-majority",
+        Some((above, below)) if above * 2 == below => "majority",
+        Some(_) | None => "plurality",
     }
 }
 

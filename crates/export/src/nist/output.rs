@@ -62,7 +62,7 @@ pub(super) struct OutputText<'a> {
     rename_all = "PascalCase"
 )]
 pub(super) struct OutputWords<'a> {
-    pub(super) content: &'a str,
+    pub(super) content: Cow<'a, str>,
     pub(super) language: &'static str,
 }
 
@@ -183,6 +183,11 @@ pub(super) struct OutputContest<'a> {
     pub(super) election_district_id: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) votes_allowed: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) number_elected: Option<u64>,
+    /// The threshold of a question.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) passage_threshold: Option<OutputText<'a>>,
     pub(super) vote_variation: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) other_vote_variation: Option<&'static str>,

@@ -18,6 +18,10 @@ pub(super) fn identifier<'a>(kind: &'static str, value: &'a str) -> OutputIdenti
 }
 
 pub(super) fn text(content: &str) -> OutputText<'_> {
+    made_text(content.into())
+}
+
+pub(super) fn made_text(content: Cow<'_, str>) -> OutputText<'_> {
     let words = OutputWords {
         content,
         language: "en",

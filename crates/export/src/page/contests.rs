@@ -113,7 +113,7 @@ impl ListedContest {
         });
         let first = ranking.first().0.iter().map(|it| it.group.to_string());
         let mut leaders: Vec<String> = first.collect();
-        let headline = is_shown.then(|| Headline::of(&ranking));
+        let headline = is_shown.then(|| Headline::of(part, &ranking));
         Some(Self {
             id: heading.id.to_string(),
             name: heading.name.clone(),

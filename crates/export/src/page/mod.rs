@@ -21,6 +21,7 @@ mod corrections;
 mod disputes;
 mod edits;
 mod headline;
+mod outcome;
 mod precinct;
 mod sets;
 mod totals;

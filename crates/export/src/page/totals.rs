@@ -21,6 +21,10 @@ use crate::{Progress, Shown, Summary, precincts};
 /// `room` and values.
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageTotals"))]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "the independent fields of a JSON object"
+)]
 pub struct Totals {
     election: String,
     title: String,
@@ -51,6 +55,9 @@ pub struct Totals {
     official: &'static str,
     /// Whether the groups are the answers to a question.
     question: bool,
+    /// True if some precincts have voters without this contest, whose ballots `room` counts too; absent otherwise.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    split: bool,
     /// How many units of the whole election were checked against paper; null while no unit has a paper record.
     pub paper: Option<PaperCounts>,
     sets: Vec<DataSet>,
@@ -189,6 +196,7 @@ impl Totals {
             }),
             official: summary.official().as_str(),
             question: rules.is_question(),
+            split: rules.is_split(),
             sets: DataSet::all(&rules),
             columns: columns(&rules),
             groups: groups(view, &rules, results, colours)?,
@@ -297,7 +305,7 @@ impl Area {
             let of_groups = rows.iter().filter(|row| row.group.is_some());
             area.values = of_groups.map(|row| sets::values(rules, row)).collect();
             area.rankings = Order::all(rules, &ranking, rows);
-            area.headline = Headline::of(&ranking);
+            area.headline = Headline::of(rules, &ranking);
         }
         area
     }

@@ -4,7 +4,7 @@
 //! With contests, publishers see every contest's totals and leader. Candidates then have the names of the whole
 //! election, such as `Governor: Ash`, and are ranked only within their contest.
 
-use caucus::{Basis, Line, Ranking, Results, Rules, Sde, Severity, UnitId};
+use caucus::{Basis, Line, Ranking, Results, Rules, Sde, Seat, Severity, UnitId};
 use export::{Shown, Summary};
 use ledger::{Fault, Tables, View};
 use proto::v1::{ActEffect, LeadEffect, TotalEffect};
@@ -104,22 +104,44 @@ fn summaries<B: Tables, A: Tables>(
     ])
 }
 
-/// First place in one area, before and after.
+/// The seats in one area, before and after. If some of several seats change, it names only those.
 fn lead(
     rules: &Rules,
     area: &str,
     summaries: [&Summary; 2],
     ranking: impl Fn(&Summary) -> Option<Ranking>,
 ) -> LeadEffect {
-    let [before, after] = summaries.map(|summary| {
+    let [mut before, mut after]: [Vec<String>; 2] = summaries.map(|summary| {
         let ranking = ranking(summary);
-        let first = ranking.iter().flat_map(|it| it.first().0);
-        first.map(|line| whole_name(rules, summary, line)).collect()
+        let seated = ranking.iter().flat_map(|it| {
+            it.seated()
+                .into_iter()
+                .map(move |line| (line, remark(it, line)))
+        });
+        seated
+            .map(|(line, remark)| whole_name(rules, summary, line) + remark)
+            .collect()
     });
+    let has_seats = summaries.iter().any(|it| it.rules().method().seats() > 1);
+    if has_seats && before != after && area.is_empty() {
+        let earlier = before.clone();
+        before.retain(|name| !after.contains(name));
+        after.retain(|name| !earlier.contains(name));
+    }
     LeadEffect {
         area: area.to_owned(),
         before,
         after,
+    }
+}
+
+/// A change of a seat must show as a change of the names.
+fn remark(ranking: &Ranking, line: &Line) -> &'static str {
+    match (ranking.threshold(), line.seat) {
+        (_, Seat::Tied) if !ranking.method().is_plain() => " (tied)",
+        (_, Seat::Short) => " (not enough)",
+        (Some(_), _) => " (enough)",
+        (None, _) => "",
     }
 }
 

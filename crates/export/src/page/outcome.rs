@@ -1,0 +1,55 @@
+//! A ranking's seats and threshold in page documents.
+
+use caucus::{Ranking, Rules};
+use serde::Serialize;
+
+/// How a contest is won, and who has its seats.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageOutcome"))]
+pub(super) struct Outcome {
+    /// How many candidates are elected.
+    seats: u8,
+    /// For how many candidates a voter may vote.
+    marks: u8,
+    /// For each group, best first: `in`, `tied` for the last seat, `short` of the threshold, `out`, or `never`.
+    lines: Vec<&'static str>,
+    threshold: Option<Threshold>,
+}
+
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageThreshold"))]
+struct Threshold {
+    /// Whether exactly the share is enough.
+    inclusive: bool,
+    /// Such as `2/3`.
+    share: String,
+    /// What it is a share of: `votes`, `ballots`, `ballots with a vote`, or the names of other numbers of the room.
+    of: String,
+    /// How many of these there are.
+    base: u64,
+    /// The fewest votes that are enough.
+    votes: u64,
+    /// The id of the answer that it tests; null in a race.
+    answer: Option<String>,
+}
+
+impl Outcome {
+    /// `None` if first place is the whole outcome.
+    pub(super) fn of(part: &Rules, ranking: &Ranking) -> Option<Self> {
+        let method = ranking.method();
+        let threshold = method.needs().zip(ranking.threshold());
+        (!method.is_plain()).then(|| Self {
+            seats: method.seats(),
+            marks: method.marks(),
+            lines: ranking.lines().iter().map(|it| it.seat.as_str()).collect(),
+            threshold: threshold.map(|(needs, needed)| Threshold {
+                inclusive: needs.is_inclusive,
+                share: needs.share.to_string(),
+                of: part.base_name(),
+                base: needed.base,
+                votes: needed.votes,
+                answer: ranking.in_favour().map(|it| it.group.to_string()),
+            }),
+        })
+    }
+}
