@@ -8,6 +8,7 @@ mod code;
 mod contests;
 mod frame;
 mod layout;
+mod method;
 mod rows;
 mod table;
 mod words;

@@ -14,7 +14,7 @@ use crate::cli::shared::{Outcome, Output, ReadKeyFlag, table};
 Open are precincts that are under review, disputed or have not reported, and games of chance without
 a recorded result. For each, the command calculates how much it can change the distance between the
 leader and another candidate at most. A total is decided if all of them together cannot change the
-leader.
+leader; with several seats or a threshold, if they cannot change a seat or whether it is reached.
 
 Examples:
   tally outlook
@@ -80,7 +80,8 @@ fn contest_words(contest: &v1::ContestOutlook) -> String {
         ("", leader) => format!("{leader} leads."),
         (headline, _) => headline.to_owned(),
     };
-    let verdict = match (contest.decided, contest.units_open) {
+    let is_decided = contest.outcome_decided.unwrap_or(contest.decided);
+    let verdict = match (is_decided, contest.units_open) {
         (_, 0) => "No question is open.".to_owned(),
         (true, _) => "No precinct that is missing or under review can change this.".to_owned(),
         (false, _) if contest.questions.is_empty() => "This can still change.".to_owned(),
@@ -101,17 +102,17 @@ fn contest_words(contest: &v1::ContestOutlook) -> String {
             "  {units} open precincts have no limit, because the number of people who may vote there is unknown"
         ));
     }
-    // Always the nearest group, and every other one that can still take the lead.
+    // Always the nearest group, and every other one that can still take the lead. Seats have their margin in the headline.
     let behind = || {
         contest
             .rivals
             .iter()
-            .filter(|rival| !tied.contains(&rival.group))
+            .filter(|rival| !tied.contains(&rival.group) && contest.outcome_decided.is_none())
     };
     let nearest = behind().take(1);
     let others = behind().skip(1).filter(|rival| !rival.decided);
     lines.extend(nearest.chain(others).map(rival_words));
-    if !contest.decided && !contest.units.is_empty() {
+    if !is_decided && !contest.units.is_empty() {
         lines.push(units_table(&contest.units));
         let listed = u64::try_from(contest.units.len()).unwrap_or(u64::MAX);
         if contest.units_open > listed {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Roster, Rules, SheetId};
+use caucus::{Roster, Rules, SheetId, listed};
 
 use super::Facts;
 use super::output::counted;
@@ -16,6 +16,36 @@ pub(crate) fn candidates(rules: &Rules) -> Vec<String> {
     ids.filter_map(|id| rules.group(&id))
         .map(|group| format!("{} ({})", group.name, group.id))
         .collect()
+}
+
+/// How each contest is won and where, in one line each. Empty for one contest in which the most votes win.
+pub(crate) fn how_won(rules: &Rules, roster: &Roster) -> Vec<String> {
+    const NAMED: usize = 8;
+    let parts = rules
+        .parts()
+        .filter(|part| rules.has_contests() || !part.method().is_plain());
+    let lines = parts.map(|part| {
+        let name = part.contest().map_or_else(|| rules.title(), |it| &it.name);
+        let method = match part.method_in_words() {
+            words if !words.is_empty() => words.join(", "),
+            _ if part.is_question() => "a question without a threshold".to_owned(),
+            _ => "1 seat, the most votes win".to_owned(),
+        };
+        let own = roster.part(rules, part);
+        let split = own.precincts().filter(|unit| part.is_split_in(unit));
+        let mut split: Vec<String> = split.map(|unit| unit.name.clone()).collect();
+        let more = split.len().saturating_sub(NAMED);
+        split.truncate(NAMED);
+        split.extend((more > 0).then(|| format!("{more} more")));
+        let split = (!split.is_empty())
+            .then(|| format!("; only some voters have it in {}", listed(&split, "and")));
+        let precincts = counted(own.precincts().count(), "precinct");
+        format!(
+            "{name}: {method}, in {precincts}{}",
+            split.unwrap_or_default()
+        )
+    });
+    lines.collect()
 }
 
 /// Adds the contests and the sheets, if the election has any.

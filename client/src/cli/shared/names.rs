@@ -4,6 +4,8 @@
 
 use caucus::{LineError, Roster, Rules};
 
+use super::output::counted;
+
 /// Characters with which a formula begins in spreadsheets.
 const FORMULA: [char; 5] = ['=', '+', '-', '@', '\t'];
 
@@ -13,8 +15,24 @@ pub(crate) fn roster(text: &str) -> Result<Roster, LineError> {
     let roster = Roster::parse(text)?;
     let counties = roster.counties().map(|county| county.name.as_str());
     of_lines(text, counties, fault)?;
-    of_lines(text, roster.units().map(|unit| unit.name.as_str()), printed)?;
+    of_lines(text, roster.units().map(|unit| unit.name.as_str()), fault)?;
     Ok(roster)
+}
+
+/// Warns of the names of precincts and counties that the printed font lacks.
+pub(crate) fn warn_of_unprintable(roster: &Roster) {
+    let units = roster.units().map(|unit| unit.name.as_str());
+    let counties = roster.counties().map(|county| county.name.as_str());
+    let mut names = units
+        .chain(counties)
+        .filter(|name| !name.is_ascii() && !pdf::unprintable(name).is_empty());
+    if let Some(first) = names.next() {
+        super::warn(&format!(
+            "the printed font lacks letters of {}, such as `{first}`: cards leave these names out, and sheets show `?` and the \
+             id; to have them printed, write them in Latin, Greek or Cyrillic letters before the election is signed",
+            counted(names.count().saturating_add(1), "name")
+        ));
+    }
 }
 
 /// Reads the rules of a new election.
@@ -60,6 +78,29 @@ pub(crate) fn printed(name: &str) -> Option<String> {
             )
         })
     })
+}
+
+/// Warns of the names in these rules that printed papers cannot show.
+pub(crate) fn warn_of_missing_letters(rules: &Rules) {
+    let groups = rules
+        .parts()
+        .flat_map(Rules::groups)
+        .map(|it| it.name.as_str());
+    let contests = rules
+        .parts()
+        .filter_map(Rules::contest)
+        .map(|it| it.name.as_str());
+    let names = contests
+        .chain(groups)
+        .filter(|name| !name.is_ascii() && !pdf::unprintable(name).is_empty());
+    let names: Vec<&str> = names.collect();
+    if !names.is_empty() {
+        super::warn(&format!(
+            "the printed font lacks letters of `{}`: screens show them, but sheets show `?` and the id, and the statement \
+             shows their numbers; a name can also have Latin, Greek or Cyrillic letters beside them",
+            names.join("`, `")
+        ));
+    }
 }
 
 /// The error for the first name with a fault, with its line.
@@ -124,7 +165,6 @@ mod tests {
             (county, "@SUM(A1)", "formula"),
             (unit, "safe\u{202e}exe", "U+202E"),
             (county, "\u{2067}x", "U+2067"),
-            (unit, "東京", "東京"),
         ] {
             let lines = made.lines().enumerate().map(|(at, line)| {
                 let (before, _) = line.split_at(if at == place {

@@ -6,7 +6,7 @@ use super::canvas::{BLACK, Canvas};
 use super::layout::{Area, count};
 use super::rows::{Row, rows};
 use super::table::{PADDING, draw_number};
-use super::{SheetPage, words};
+use super::{SheetPage, method, words};
 use crate::fonts::Type;
 
 /// The shade behind a contest's name. It is darker than a stripe, and too light to be taken for a corner mark.
@@ -18,12 +18,12 @@ impl SheetPage<'_> {
         let mut contest_name = String::new();
         let mut is_striped = false;
         for (at, row) in (0..grid.first + grid.rows).zip(rows) {
-            if let Row::Heading(contest) = row {
+            if let Row::Heading(_, contest) = row {
                 contest_name = words::printable(canvas.fonts, &contest.name, contest.id.as_str());
             }
             if at == grid.first {
                 let label = match row {
-                    Row::Heading(_) => words::CANDIDATE,
+                    Row::Heading(..) => words::CANDIDATE,
                     Row::Candidate(..) | Row::Totals(_) | Row::Each(..) => {
                         [contest_name.as_str(), words::CONTINUED]
                     }
@@ -34,10 +34,7 @@ impl SheetPage<'_> {
                 continue;
             };
             match row {
-                Row::Heading(_) => {
-                    canvas.fill(HEADING, [area.inset(0.0, 0.5)]);
-                    canvas.text(Type::Bold, 12.0, area.inset(PADDING, 0.0), &contest_name);
-                }
+                Row::Heading(part, _) => self.draw_contest_name(canvas, area, part, &contest_name),
                 Row::Candidate(part, group) => {
                     let id = part.whole_group(&group.id);
                     self.draw_candidate(canvas, area, (&id, &group.name), is_striped);
@@ -52,6 +49,20 @@ impl SheetPage<'_> {
             canvas.underline(BLACK, spare.split_top(0.0).0);
             self.draw_spare_row(canvas, spare, words::ADDED_TO_CONTEST);
         }
+    }
+
+    fn draw_contest_name(&self, canvas: &mut Canvas<'_>, row: Area, part: &Rules, name: &str) {
+        canvas.fill(HEADING, [row.inset(0.0, 0.5)]);
+        let mut area = row.inset(PADDING, 0.0);
+        if let Some(lines) = method::lines(self.rules, part) {
+            let (left, right) = area.split_left(area.width / 2.0);
+            let lines = lines
+                .map(|line| words::printable(canvas.fonts, &line, ""))
+                .join("\n");
+            canvas.text(Type::Plain, 8.0, right, &lines);
+            area = left;
+        }
+        canvas.text(Type::Bold, 12.0, area, name);
     }
 
     fn draw_totals(&self, canvas: &mut Canvas<'_>, row: Area, part: &Rules) {

@@ -175,7 +175,7 @@ fn paginate(rules: &Rules, of_contests: &[Row<'_>], foot: u16, pitch: u16) -> Ve
         (count(rules.groups()), CLOSING_ROWS)
     };
     let begins_contest =
-        |row: u16| matches!(of_contests.get(usize::from(row)), Some(Row::Heading(_)));
+        |row: u16| matches!(of_contests.get(usize::from(row)), Some(Row::Heading(..)));
     let width = WIDEST_COLUMN.min((WIDTH - NARROWEST_NAME) / columns.max(1));
     let mut room = count(rules.form().room()).div_ceil(2) * ROOM_PITCH;
     let (mut grids, mut first) = (Vec::new(), 0);

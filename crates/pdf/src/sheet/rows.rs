@@ -13,7 +13,7 @@ use caucus::{Column, ContestHeading, Group, Rules};
 /// One row of the table. The rules are those of its contest.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Row<'r> {
-    Heading(&'r ContestHeading),
+    Heading(&'r Rules, &'r ContestHeading),
     Candidate(&'r Rules, &'r Group),
     Totals(&'r Rules),
     Each(&'r ContestHeading, &'r Column),
@@ -26,7 +26,7 @@ pub(super) fn rows(rules: &Rules) -> Vec<Row<'_>> {
         let Some(contest) = part.contest() else {
             continue;
         };
-        rows.push(Row::Heading(contest));
+        rows.push(Row::Heading(part, contest));
         rows.extend(part.groups().iter().map(|it| Row::Candidate(part, it)));
         rows.extend((!form.checks().is_empty()).then_some(Row::Totals(part)));
         rows.extend(form.each().iter().map(|it| Row::Each(contest, it)));

@@ -5,6 +5,7 @@ use caucus::{
     ViabilityRule, Weight,
 };
 
+use super::method;
 use crate::fonts::Fonts;
 
 pub(super) const HOW_TO_FILL: &str = "\
@@ -104,6 +105,15 @@ pub(super) fn notes(fonts: &Fonts, rules: &Rules, unit: Option<&Unit>) -> Vec<St
         .filter(|check| check.weight == Weight::Must);
     let mut notes: Vec<String> = musts.flat_map(|check| must(fonts, rules, check)).collect();
     if rules.award().is_none() {
+        if rules.parts().all(|part| method::is_exception(rules, part)) {
+            notes.clear();
+        }
+        let exceptions = method::exceptions(rules)
+            .into_iter()
+            .filter(|_| !form.checks().is_empty());
+        notes.splice(..0, exceptions.map(str::to_owned));
+        let lines = method::lines(rules, rules).into_iter().flatten();
+        notes.splice(..0, lines.map(|line| printable(fonts, &line, "")));
         return notes;
     }
     if let Some(delegates) = unit.and_then(Unit::size).and_then(Delegates::new) {
@@ -144,6 +154,11 @@ fn must(fonts: &Fonts, rules: &Rules, check: &Check) -> [String; 2] {
     let (left, right) = (side(&check.left), side(&check.right));
     let start = if is_for_each {
         ("Check in each row", "Compruebe en cada fila")
+    } else if rules.parts().any(|part| method::is_exception(rules, part)) {
+        (
+            "Check in each other contest",
+            "Compruebe en cada otra contienda",
+        )
     } else if rules.has_contests() {
         ("Check in each contest", "Compruebe en cada contienda")
     } else {

@@ -96,7 +96,7 @@ impl<'v> Document<'v> {
         let mut blocks = self.opening();
         for part in &self.parts {
             blocks.extend(self.heading(part));
-            blocks.extend(totals::overall(&part.summary, part.ranking.lines()));
+            blocks.extend(totals::overall(&part.summary, &part.ranking));
         }
         blocks.extend(self.certification()?);
         blocks.extend(lists::unsettled(&self.canvass, night));

@@ -24,7 +24,7 @@ use super::log::{read_leaves, time_zone};
 use crate::cli::shared::args::Trust;
 use crate::cli::shared::output::warn;
 use crate::cli::shared::paper_size::PaperSize;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, names};
 
 /// Print the certified result as a PDF that anybody can make again from the log.
 #[derive(Debug, Args)]
@@ -67,6 +67,9 @@ impl Statement {
             .or_fail(Exit::Failed, UNREADABLE)?;
         let pdf = statement.to_pdf(self.paper.into());
         let pdf = pdf.or_fail(Exit::Failed, "cannot draw the statement")?;
+        if let Ok(Some(rules)) = view.shared_rules() {
+            names::warn_of_missing_letters(&rules);
+        }
         self.write(&pdf, extent.is_embargoed)?;
         let official = extent.official;
         let (file, hash) = (self.out.display(), merkle::sha256(&pdf).to_hex());

@@ -2,7 +2,7 @@
 
 use std::iter::once;
 
-use caucus::{Line, ResultRow, Roster, Rules, Sde};
+use caucus::{Line, Ranking, ResultRow, Roster, Rules, Sde, Seat, percent};
 use export::{Summary, with_commas};
 use pdf::statement::{Block, Column};
 
@@ -19,6 +19,8 @@ enum Figure<'r> {
     Equivalents,
     /// The part that a line has of the sum of all lines.
     Share(&'r Sde),
+    /// The part that a line has of the base of the threshold.
+    ShareOfBase(u64),
 }
 
 impl<'r> Figure<'r> {
@@ -44,7 +46,7 @@ impl<'r> Figure<'r> {
             Self::Column(_, name) => name.chars(),
             Self::Result => "result".chars(),
             Self::Equivalents => "state delegate equivalents".chars(),
-            Self::Share(_) => "share".chars(),
+            Self::Share(_) | Self::ShareOfBase(_) => "share".chars(),
         };
         let first = letters.next().into_iter().flat_map(char::to_uppercase);
         first.chain(letters).collect()
@@ -59,18 +61,23 @@ impl<'r> Figure<'r> {
             Self::Result => Some(with_commas(&row.of(rules, rules.form().result()))),
             Self::Equivalents => Some(with_commas(&row.sde.decimal(4))),
             Self::Share(all) => line.total.percent_of(all, 1).map(|it| format!("{it}%")),
+            Self::ShareOfBase(_) if line.group.is_abstention() => None,
+            Self::ShareOfBase(base) => {
+                percent(row.of(rules, rules.form().result()), base, 1).map(|it| format!("{it}%"))
+            }
         });
         number.unwrap_or_else(|| "-".to_owned())
     }
 }
 
 /// The totals of one count, in the order of its ranking.
-pub(super) fn overall(summary: &Summary, lines: &[Line]) -> Vec<Block> {
-    let rules = summary.rules();
+pub(super) fn overall(summary: &Summary, ranking: &Ranking) -> Vec<Block> {
+    let (rules, lines) = (summary.rules(), ranking.lines());
     let totals = summary.results().map_or(&[][..], |it| &it.statewide);
     let all: Sde = lines.iter().map(|line| line.total.clone()).sum();
     let mut figures = Figure::all(rules);
-    figures.push(Figure::Share(&all));
+    let of_base = ranking.threshold().map(|it| Figure::ShareOfBase(it.base));
+    figures.push(of_base.unwrap_or(Figure::Share(&all)));
     let first = if rules.is_question() {
         "Answer"
     } else {
@@ -80,7 +87,9 @@ pub(super) fn overall(summary: &Summary, lines: &[Line]) -> Vec<Block> {
     for figures in figures.chunks(COLUMNS) {
         let rows = lines.iter().map(|line| {
             let numbers = figures.iter().map(|it| it.of(rules, totals, line));
-            once(name(line)).chain(numbers).collect()
+            once(name(line) + seat(ranking, line))
+                .chain(numbers)
+                .collect()
         });
         blocks.push(table(first, figures.iter().map(|it| it.name()), rows));
     }
@@ -91,7 +100,37 @@ pub(super) fn overall(summary: &Summary, lines: &[Line]) -> Vec<Block> {
             .collect();
         blocks.push(Block::Paragraph(numbers.join(" ")));
     }
+    let mut method = rules.method_in_words();
+    if rules.method().marks() > 1 && ranking.threshold().is_none() {
+        method.push("shares are of all marks".to_owned());
+    }
+    if rules.is_split() {
+        method.push("the ballots cast include those of voters in split precincts who did not have this contest".to_owned());
+    }
+    method.extend(ranking.threshold().map(|it| {
+        format!(
+            "shares are of {} {}",
+            with_commas(&it.base),
+            rules.base_name()
+        )
+    }));
+    blocks.extend(
+        (!method.is_empty()).then(|| Block::Paragraph(format!("Note: {}.", method.join("; ")))),
+    );
     blocks
+}
+
+/// What stands behind a name in a race with several seats or a threshold.
+fn seat(ranking: &Ranking, line: &Line) -> &'static str {
+    let is_shown = !ranking.method().is_plain()
+        && ranking.in_favour().is_none()
+        && ranking.being_checked().is_empty();
+    match Some(line.seat).filter(|_| is_shown) {
+        Some(Seat::In) => " (has a seat)",
+        Some(Seat::Tied) => " (tied for a seat)",
+        Some(Seat::Short) => " (not enough votes)",
+        Some(_) | None => "",
+    }
 }
 
 /// A table for each figure, with a row for each county and each pool of satellites.

@@ -11,8 +11,12 @@ use receipt::{Election, Fingerprint};
 
 use crate::cli::shared::card_addresses::CardAddresses;
 
-/// How cards name a unit. Precincts of different counties often share a name.
+/// How cards name a unit. Precincts of different counties often share a name. If the font lacks a letter of the name,
+/// the id stands alone.
 pub(super) fn place(roster: &Roster, unit: &Unit) -> String {
+    if !pdf::unprintable(&unit.name).is_empty() {
+        return unit.id.to_string();
+    }
     let county = unit.county().and_then(|id| roster.county(id));
     let is_useful = |name: &str| !unit.name.contains(name) && pdf::unprintable(name).is_empty();
     match county.filter(|county| county.id.as_str() != WHOLE.0 && is_useful(&county.name)) {
@@ -213,6 +217,7 @@ mod tests {
             ("polk", "Polk", "Ward 1", "Ward 1, Polk (P-1)"),
             ("polk", "Polk", "Polk 2", "Polk 2 (P-1)"),
             ("tokyo", "東京", "Ward 1", "Ward 1 (P-1)"),
+            ("polk", "Polk", "東京", "P-1"),
             (WHOLE.0, WHOLE.1, "Ward 1", "Ward 1 (P-1)"),
         ] {
             let text = format!(
