@@ -60,9 +60,11 @@ export function parseRules(text: string): Rules {
   if (award !== null) thresholds(lines);
   const satellites = form === null ? readSteps(lines) : [];
   const pools = form === null ? readPools(lines) : [];
-  const contests = form !== null && award === null ? readContests(lines, form) : [];
-  const sheets = form !== null && contests.length > 0 ? readSheets(lines, form, contests) : [];
+  const unsplit = new Set<string>();
+  const contests = form !== null && award === null ? readContests(lines, form, unsplit) : [];
+  const sheets = form !== null && contests.length > 0 ? readSheets(lines, form, contests, unsplit) : [];
   if (contests.length === 0 && form !== null && form.each.length > 0) throw lines.fault("`each` lines need contests, and a count");
+  if (form !== null && award === null && contests.length === 0) readMethod(lines, form);
   const groups = contests.length === 0 ? readGroups(lines, form) : [];
   if (award !== null) national(lines, pools);
   lines.end();
@@ -82,6 +84,23 @@ function readGroups(lines: Lines, form: Form | null): Column[] {
   return groups;
 }
 
+/** Checks the lines about seats, marks and threshold. Returns whether the threshold is a share of a number of the room. */
+function readMethod(lines: Lines, { room, each }: Form): boolean {
+  const between = (least: bigint, most: bigint) => (text: string): bigint | null => {
+    const value = number(text);
+    return value !== null && value >= least && value <= most ? value : null;
+  };
+  const seats = lines.optional("seats", between(2n, BigInt(MAX_LINES))) ?? 1n;
+  const marks = lines.optional("marks", between(1n, seats - 1n)) ?? seats;
+  const base = lines.optional("needs", (text) => {
+    const [, bound, part = "", of = ""] = /^(more-than|at-least) (\S+) of (.+)$/.exec(text) ?? [];
+    const [[above, below], ids] = [part.split("/"), of.split(" - ")];
+    const isOfRoom = ids.length <= 2 && !twice(ids) && ids.every((id) => [...room, ...each].some((column) => column.id === id));
+    return share(part) !== null && (bound === "at-least" || above !== below) && (of === "votes" ? marks === 1n : isOfRoom) ? of : null;
+  });
+  return base !== null && base !== "votes";
+}
+
 export interface Contest extends Column { groups: Column[] }
 
 /** Checks the size of a sheet with these contests. */
@@ -90,12 +109,14 @@ function checkCells(lines: Lines, { room, each, columns }: Form, contests: Pick<
   if (cells > MAX_CELLS) throw lines.fault(`a sheet has at most ${MAX_CELLS} cells, not ${cells}`);
 }
 
-function readContests(lines: Lines, form: Form): Contest[] {
+/** Adds to `unsplit` the ids of the contests that must not stand in brackets. */
+function readContests(lines: Lines, form: Form, unsplit: Set<string>): Contest[] {
   const contests: Contest[] = [];
   while (lines.has("contest")) {
     if (contests.length === MAX_CONTESTS) throw lines.fault(`more than ${MAX_CONTESTS} contests`);
     const { id, name } = lines.value("contest", named(columnId));
     if (contests.some((other) => other.id === id || other.name === name)) throw lines.fault("each contest needs an id and a name of its own");
+    if (readMethod(lines, form)) unsplit.add(id);
     const groups = readGroups(lines, form);
     if (groups.some((group) => token(`${id}.${group.id}`) === null)) throw lines.fault(`a row of \`${id}\` is longer than 32 bytes`);
     contests.push({ id, name, groups });
@@ -106,9 +127,13 @@ function readContests(lines: Lines, form: Form): Contest[] {
 }
 
 /** Returns each sheet's id with the ids of its contests, in the order of the paper. */
-function readSheets(lines: Lines, form: Form, contests: Contest[]): [string, string[]][] {
+function readSheets(lines: Lines, form: Form, contests: Contest[], unsplit: Set<string>): [string, string[]][] {
   const sheets = lines.list("sheet", (text) => {
-    const [id = "", ...ids] = text.split(" ");
+    const [id = "", ...written] = text.split(" ");
+    if (!/^(?: [^ ()]+| \([^ ()]+(?: [^ ()]+)*\))+$/.test(text.slice(id.length))) return null;
+    const split = (text.match(/\(.*?\)/g) ?? []).flatMap((bracket) => bracket.slice(1, -1).split(" "));
+    if (split.some((contest) => unsplit.has(contest))) return null;
+    const ids = written.map((word) => word.replace(/[()]/g, ""));
     const listed = contests.filter((contest) => ids.includes(contest.id));
     if (token(id) === null || ids.length === 0 || listed.length !== ids.length || listed.some((contest, at) => contest.id !== ids[at])) return null;
     checkCells(lines, form, listed);

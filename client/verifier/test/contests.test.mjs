@@ -1,5 +1,6 @@
 // Rule files and rosters with several contests. The limits are those of crate `caucus`.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { misfit, parseRoster, readUnit } from "../dist/files.js";
 import { Malformed } from "../dist/index.js";
@@ -95,4 +96,18 @@ test("misfit requires a known sheet exactly if the rules have sheets", () => {
   const fitting = (rules) =>
     ["alder", "alder/b", "alder/c"].filter((place) => misfit(parseRoster(roster(place)), parseRules(rules)) === null);
   assert.deepEqual([fitting(RULES), fitting(FORM + CONTESTS)], [["alder/b"], ["alder"]]);
+});
+
+test("parseRules accepts the seats, thresholds and brackets that the nodes accept, and no others", () => {
+  const cases = JSON.parse(readFileSync(new URL("../../../crates/caucus/tests/methods.json", import.meta.url), "utf8"));
+  const parse = (method, board = "board") =>
+    parseRules(`${cases.form}contest board Board\n${method}${cases.groups}${cases.other}sheet mill ${board} mayor\n`);
+  for (const method of cases.valid) assert.equal(parse(method).contests.length, 2);
+  for (const method of cases.invalid) assert.throws(() => parse(method), method);
+  assert.deepEqual(parse("seats 2\n", "(board)").sheets.get("mill"), ["board", "mayor"]);
+  assert.throws(() => parse("needs at-least 1/2 of ballots\n", "(board)"));
+  const withSheet = (sheet) =>
+    parseRules(`${cases.form}contest board Board\n${cases.groups}${cases.other}sheet mill ${sheet}\n`);
+  for (const { sheet } of cases.districts) assert.deepEqual(withSheet(sheet).sheets.get("mill"), ["board", "mayor"]);
+  for (const sheet of cases.unclosed) assert.throws(() => withSheet(sheet), sheet);
 });

@@ -50,7 +50,7 @@ const outlook = (leader, decided, more = {}) => ({
 });
 
 const CASES = JSON.parse(readFileSync(new URL("../../../crates/caucus/tests/sentences.json", import.meta.url), "utf8"));
-const totalsOf = ({ groups, headline }) => ({ groups, whole: { headline } });
+const totalsOf = ({ groups, headline, outcome }) => ({ groups, whole: { headline, outcome } });
 
 test("headline prints the node's sentences in English", () => {
   assert.ok(CASES.length >= 15);

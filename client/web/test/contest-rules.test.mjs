@@ -1,5 +1,6 @@
 // The pages' rules with several contests: sheets, parts, findings, amendments and the signed text.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { RULES } from "./contests.mjs";
 import { load } from "./load.mjs";
@@ -9,7 +10,7 @@ globalThis.navigator ??= { language: "en" };
 globalThis.location ??= new URL("https://127.0.0.1/");
 globalThis.document ??= { documentElement: {}, querySelector: () => null };
 const modules = ["caucus/rules.ts", "caucus/contests.ts", "caucus/edits.ts", "caucus/findings.ts", "findings.ts"];
-const others = ["report/note.ts", "report/steps.tsx", "check/certified.ts"];
+const others = ["report/note.ts", "report/steps.tsx", "check/certified.ts", "words/report/index.ts"];
 const pages = await load([...modules, ...others].map((path) => `export * from "./${path}";`).join(""));
 const { cellsOf, edited, findings, nameOf, ofUnit, parseRules, partOf, partsOf, rowName } = pages;
 
@@ -112,4 +113,35 @@ test("openFindingsOf keeps the same finding of two contests apart", () => {
   const unit = { contests, result: { groups }, findings: ["governor", "house", "house-2.ash"].map(must) };
   const subjects = pages.openFindingsOf(unit).map((sentence) => sentence.split(": Two")[0]);
   assert.deepEqual(subjects, ["Governor", "House district 1", "House district 2: Ash"]);
+});
+
+test("findings with several marks and in a split contest are those of the nodes", () => {
+  const cases = JSON.parse(readFileSync(new URL("../../../crates/caucus/tests/methods.json", import.meta.url), "utf8"));
+  for (const { method, split, votes, findings: codes, says } of cases.sheets) {
+    const line = split ? "sheet mill (board) mayor\n" : "";
+    const rules = parseRules(`${cases.form}contest board Board\n${method}${cases.groups}${cases.other}${line}`);
+    const numbers = [100, ...votes, 0, 100, 0];
+    const found = findings(
+      rules,
+      pages.sheetFrom(rules, 120, [], () => numbers.shift()),
+    );
+    assert.deepEqual(
+      found.map(({ code }) => code),
+      codes,
+      `${method}${votes}`,
+    );
+    if (says !== undefined) assert.equal(pages.sayFinding(rules, found[0]), `${says}.`);
+  }
+  for (const { sheet, votes, says } of cases.districts) {
+    const rules = parseRules(`${cases.form}contest board Board\n${cases.groups}${cases.other}sheet mill ${sheet}\n`);
+    const numbers = [100, votes[0], 0, 0, 0, 0, votes[1], 0];
+    const found = findings(
+      rules,
+      pages.sheetFrom(rules, 120, [], () => numbers.shift()),
+    );
+    assert.deepEqual(
+      found.map((finding) => pages.sayFinding(rules, finding).slice(0, -1)),
+      says,
+    );
+  }
 });

@@ -5,6 +5,7 @@ import { addressOfArea } from "./addresses.ts";
 import type { Area, Counties, Totals } from "./documents.ts";
 import { UnitList, useFoundUnits } from "./lists.tsx";
 import { count, margin, share } from "./numbers.ts";
+import { CountyNote, sumForShares } from "./outcome.tsx";
 import { colourOf, type DataSet, publishedIn, type Row, rankingOf } from "./ranking.ts";
 import { searchFor } from "./search.ts";
 import { SearchHeading } from "./search-heading.tsx";
@@ -29,7 +30,7 @@ export function CountyTable({
   const nameOf = (area: string): string => all.find(({ id }) => id === area)?.name ?? "";
   const units = useFoundUnits(typed, totals, nameOf);
   const leaders = rankingOf(totals.groups, totals.whole, set.at)
-    .rows.filter(({ value }) => value > 0)
+    .rows.filter(({ value, can_lead: canLead }) => value > 0 && (canLead || totals.whole.outcome == null))
     .slice(0, COLUMNS);
   const isCut = !isWhole && !isSearch && all.length > FIRST + 1;
   return (
@@ -58,6 +59,7 @@ export function CountyTable({
           </tbody>
         </table>
       )}
+      <CountyNote {...totals} />
       {isCut && (
         <button class="plain" type="button" onClick={() => setWhole(true)}>
           {words.showAllCounties(count(counties.length), pools.length > 0)}
@@ -86,7 +88,8 @@ function County({
   columns: readonly Row[];
   isFurther: boolean;
 }) {
-  const { rows, sum, leaders, margin: lead } = rankingOf(totals.groups, area, set.at);
+  const { rows, leaders, margin: lead } = rankingOf(totals.groups, area, set.at);
+  const sum = sumForShares(totals, rows);
   const [leader] = leaders;
   const [published, { units, unpublished, impossible }] = [publishedIn(area.progress), area.progress];
   const nothing = published > 0 ? words.noLeader : words.state[unpublished > 0 ? "unpublished" : "silent"];

@@ -8,8 +8,7 @@ import { count } from "./numbers.ts";
 import { publishedIn, rankingOf } from "./ranking.ts";
 
 /** The sentences that say who leads in an area. */
-export const headline = (totals: Totals, area: Area = totals.whole): string[] =>
-  sentencesOf(area.headline, totals.groups);
+export const headline = (totals: Totals, area: Area = totals.whole): string[] => sentencesOf(area, totals.groups);
 
 /** The headline while nothing is published. */
 export function waitingHeadline({ whole, withheld, first_results: first, embargoed }: Totals, now: Date): string {
@@ -52,7 +51,7 @@ function prospect({ groups, whole }: Totals, outlook: Outlook | null): string[] 
   const [leader] = rankingOf(groups, whole, 0).leaders;
   if (contest === undefined || leader === undefined || contest.units_open === 0) return [];
   if (![contest.leader, ...(contest.tied ?? [])].includes(leader.id)) return [];
-  if (contest.decided) return [words.decided];
+  if (contest.outcome_decided ?? contest.decided) return [words.decided];
   const questions: Partial<Record<string, number>> = contest.questions ?? {};
   const reasons = Object.entries(words.open)
     .map(([kind, forms]) => ({ units: questions[kind] ?? 0, forms }))

@@ -10,7 +10,8 @@ import { ARCHIVED_AT, type Area, type Contest, type Totals } from "./documents.t
 import { AllEdits } from "./edits.tsx";
 import { status, waitingHeadline } from "./headline.ts";
 import { UnitList, useFoundUnits } from "./lists.tsx";
-import { count, share } from "./numbers.ts";
+import { count } from "./numbers.ts";
+import { lineUnder, rowsOfSeats, SeatTag, shareOf, ThresholdMark } from "./outcome.tsx";
 import { CheckedAgainstPaper } from "./paper.tsx";
 import { ProgressBar } from "./progress.tsx";
 import { colourOf, hasResults } from "./ranking.ts";
@@ -78,7 +79,9 @@ function Opening({ totals, contests }: { totals: Totals; contests: number }): JS
 function ContestCard({ contest }: { contest: Contest }): JSX.Element {
   const { id, name, candidates, precincts, released_precincts: published } = contest;
   const sum = candidates.reduce((all, { votes }) => all + votes, 0);
-  const rows = sum === 0 ? [] : candidates.slice(0, SHOWN);
+  const outcome = contest.being_checked?.length ? undefined : (contest.outcome ?? undefined);
+  const full = Math.max(sum, outcome?.threshold?.base ?? 0);
+  const rows = sum === 0 ? [] : candidates.slice(0, Math.max(SHOWN, rowsOfSeats(outcome)));
   const more = rows.length === 0 ? 0 : candidates.length - rows.length;
   return (
     <li>
@@ -88,16 +91,18 @@ function ContestCard({ contest }: { contest: Contest }): JSX.Element {
         </a>
       </h3>
       <p class="leads">
-        {published === 0 ? words.nonePublished : sentencesOf(contest.headline, candidates).join(". ")}
+        {published === 0 ? words.nonePublished : sentencesOf(contest, candidates).join(". ").replace("..", ".")}
       </p>
-      {rows.map((row) => (
-        <p key={row.id} class="candidate">
+      {rows.map((row, at) => (
+        <p key={row.id} class={`candidate ${lineUnder(outcome, at)}`}>
           <span>
             <span translate={false}>{row.name}</span> {row.withdrawn && <small class="tag">{words.withdrawn}</small>}
+            <SeatTag outcome={outcome} at={at} />
           </span>
           <small>{count(row.votes)}</small>
-          <b>{share(row.votes, sum)}</b>
-          <i class={colourOf(row)} style={{ width: `${(100 * row.votes) / sum}%` }} />
+          <b>{shareOf(outcome, at, row.votes, sum)}</b>
+          <i class={colourOf(row)} style={{ width: `${(100 * row.votes) / full}%` }} />
+          <ThresholdMark outcome={outcome} id={row.id} at={at} full={full} />
         </p>
       ))}
       {contest.impossible > 0 && (

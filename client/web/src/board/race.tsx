@@ -4,7 +4,8 @@ import { contestWords } from "../words/contests.ts";
 import { words } from "../words/index.ts";
 import { METHOD, OPEN } from "./addresses.ts";
 import type { Area, Totals } from "./documents.ts";
-import { count, share } from "./numbers.ts";
+import { count } from "./numbers.ts";
+import { lineUnder, OutcomeNote, rowsOfSeats, SeatTag, SplitNote, shareOf, ThresholdMark } from "./outcome.tsx";
 import { CheckedAgainstPaper } from "./paper.tsx";
 import { ProgressBar } from "./progress.tsx";
 import { colourOf, type DataSet, type Row, rankingOf, setsOf } from "./ranking.ts";
@@ -30,6 +31,7 @@ export function Race({ totals, area, choice }: { totals: Totals; area: Area; cho
       <div id="set" {...panel}>
         <Table totals={totals} area={area} set={set} hasNational={national.length > 0} />
       </div>
+      <OutcomeNote outcome={outcomeIn(area, set)} />
       <ProgressBar progress={area.progress} />
       <div class="notes">
         {isWhole && totals.contest == null && <CheckedAgainstPaper totals={totals} />}
@@ -50,6 +52,7 @@ export function Race({ totals, area, choice }: { totals: Totals; area: Area; cho
               {impossible > 0 && `† ${words.ofThemImpossible(count(part))}`}
             </p>
           ))}
+        {isWhole && totals.room.length > 0 && <SplitNote {...totals} />}
         {impossible > 0 && (
           <p>
             † <a href={OPEN}>{words.includesImpossible(impossible)}</a>
@@ -60,6 +63,10 @@ export function Race({ totals, area, choice }: { totals: Totals; area: Area; cho
     </section>
   );
 }
+
+/** Seats belong to the result, and to no other data set. None are shown while a precinct that decides them is checked. */
+const outcomeIn = ({ outcome, being_checked: checked }: Area, { at }: DataSet) =>
+  at === 0 && !checked?.length ? (outcome ?? undefined) : undefined;
 
 function Tabs({ sets, choice: { set, choose } }: { sets: readonly DataSet[]; choice: Choice }) {
   const pressed = ({ key }: KeyboardEvent): void => {
@@ -93,13 +100,15 @@ function Tabs({ sets, choice: { set, choose } }: { sets: readonly DataSet[]; cho
 function Table({ totals, area, set, hasNational }: { totals: Totals; area: Area; set: DataSet; hasNational: boolean }) {
   const [isOpen, setOpen] = useState(false);
   const { rows, sum } = rankingOf(totals.groups, area, set.at);
-  const others = rows.length > LEADERS + 1 ? rows.slice(LEADERS) : [];
-  const most = Math.max(1, ...rows.map(({ value }) => value));
+  const outcome = outcomeIn(area, set);
+  const shown = Math.max(LEADERS, rowsOfSeats(outcome));
+  const others = rows.length > shown + 1 ? rows.slice(shown) : [];
+  const most = Math.max(1, outcome?.threshold?.votes ?? 0, ...rows.map(({ value }) => value));
   const added = (number: (row: Row) => number): number => others.reduce((all, row) => all + number(row), 0);
-  const figures = (value: number, national: number) => (
+  const figures = (value: number, national: number, at = -1) => (
     <>
       <td class="value">{set.format(value)}</td>
-      <td class="share">{share(value, sum)}</td>
+      <td class="share">{shareOf(outcome, at, value, sum)}</td>
       {hasNational && <td class="wider">{count(national)}</td>}
     </>
   );
@@ -121,13 +130,15 @@ function Table({ totals, area, set, hasNational }: { totals: Totals; area: Area;
         </tr>
       </thead>
       <tbody>
-        {rows.map((row) => (
-          <tr key={row.id} class={others.includes(row) ? "further" : ""}>
+        {rows.map((row, at) => (
+          <tr key={row.id} class={others.includes(row) ? "further" : lineUnder(outcome, at)}>
             <th scope="row">
               <span translate={false}>{row.name}</span> {row.withdrawn && <small class="tag">{words.withdrawn}</small>}
+              <SeatTag outcome={outcome} at={at} />
               <i class={colourOf(row)} style={{ width: `${(96 * row.value) / most}%` }} />
+              <ThresholdMark outcome={outcome} id={row.id} at={at} full={most / 0.96} />
             </th>
-            {figures(row.value, row.national)}
+            {figures(row.value, row.national, at)}
           </tr>
         ))}
         {others.length > 0 && (

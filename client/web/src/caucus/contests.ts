@@ -30,7 +30,15 @@ export const partOfRow = (rules: Rules, row: string): Rules | undefined =>
 /** The rules with only the contests on the sheet that a unit's line of the roster names. */
 export function ofUnit(rules: Rules, sheet: string | null | undefined): Rules {
   const ids = rules.sheets.get(sheet ?? "");
-  return ids === undefined ? rules : ofRows(rules, ids);
+  if (ids === undefined) return rules;
+  const plain = ids.map((id) => id.replace(/[()]/g, ""));
+  const own = ofRows(rules, plain);
+  const parts = own.parts.map((part, at) => {
+    const opened = ids.slice(0, at + 1).filter((id) => id.startsWith("(")).length;
+    const closed = ids.slice(0, at).filter((id) => id.endsWith(")")).length;
+    return { ...part, bracket: opened > closed ? opened : 0 };
+  });
+  return { ...own, parts };
 }
 
 /** The rules with only the contests that have one of these rows. A report's rows give the rules of its unit. */

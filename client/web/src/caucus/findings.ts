@@ -4,19 +4,21 @@
  */
 import { type Alignments, type Row, alignmentsOf, openAward, permits, threshold, toElect, whole } from "./award.ts";
 import { type Contest, hasContests, wholeCell } from "./contests.ts";
+import { leastBallots } from "./method.ts";
 import { type AwardRules, type Cell, type Check, type Reads, type Rules, type Sheet, ofGroup, partSheet, total } from "./rules.ts";
 
 /**
  * `broken` is a check of the form that failed, with the two numbers that do not agree. `contest` is set in the findings
- * about a sheet with contests.
+ * about a sheet with contests. `areBallots` marks the sides whose number is that of the ballots behind their votes.
+ * `together` has the names of split contests whose ballots were added.
  */
-export interface Finding { code: string; cells: Cell[]; contest?: Contest; broken?: Check & { found: [left: number, right: number] } }
+export interface Finding { code: string; cells: Cell[]; contest?: Contest; broken?: Check & { found: [left: number, right: number]; areBallots?: boolean[]; together?: string[] } }
 
 export const isError = ({ code }: Finding): boolean => code.startsWith("E_");
 
 /** With contests the rules must be those of the sheet's unit. Each contest is checked by itself. */
 export function findings(rules: Rules, sheet: Sheet): Finding[] {
-  if (hasContests(rules)) return rules.parts.flatMap((part) => ofPart(part, sheet));
+  if (hasContests(rules)) return [...rules.parts.flatMap((part) => ofPart(part, sheet)), ...together(rules, sheet)];
   return [...(rules.award === null ? ofCount(rules, sheet) : ofAward(rules.award, alignmentsOf(rules, rules.award, sheet))), ...brokenIn(rules, sheet)];
 }
 
@@ -26,15 +28,39 @@ function ofPart(part: Rules, sheet: Sheet): Finding[] {
   return findings(part, partSheet(part, sheet)).map((finding) => ({ ...finding, cells: finding.cells.map((cell) => wholeCell(part, cell)), contest: { id, name } }));
 }
 
+/** No voter has two contests of one pair of brackets, so together they have no more ballots than the room. */
+function together({ form, parts }: Rules, sheet: Sheet): Finding[] {
+  const isOfRoom = (column: string): boolean => form.room.some(({ id }) => id === column);
+  const checks = form.checks.filter(({ isMust, left, right }) => isMust && right.every(isOfRoom) && !left.some(isOfRoom));
+  return [...new Set(parts.map(({ bracket }) => bracket))].filter(Boolean).flatMap((bracket) => checks.flatMap((check): Finding[] => {
+    const own = parts.filter((part) => part.bracket === bracket);
+    const each = own.map((part) => rangeOf(part, partSheet(part, sheet), check.left).least);
+    const [all, room] = [each.reduce((sum, ballots) => sum + ballots, 0), check.right.reduce((sum, id) => sum + (sheet.numbers.get(id) ?? 0), 0)];
+    if (all <= room || each.some((ballots) => ballots > room)) return [];
+    const cells = [...own.flatMap((part) => check.left.map((column) => wholeCell(part, { column, group: null }))), ...check.right.map((column) => ({ column, group: null }))];
+    return [{ code: "E_must", cells, broken: { ...check, isAtMost: true, found: [all, room], areBallots: [true, false], together: own.map(({ contest }) => contest?.name ?? "") } }];
+  }));
+}
+
 /** Findings in a count, apart from the form's own checks. */
 function ofCount(rules: Rules, sheet: Sheet): Finding[] {
   const { result } = rules.form;
   const counted = total(rules, sheet, result);
   const cells = result.map((column) => ({ column, group: null }));
-  if (sheet.size !== null && counted > sheet.size) return [{ code: "E_above_roster", cells }];
+  if (sheet.size !== null && ballotsBehind(rules, sheet, result) > sheet.size) return [{ code: "E_above_roster", cells }];
   // Without a number for the whole room, an empty sheet does not mean that nobody attended.
   const isSaid = rules.form.room.length > 0;
   return counted === 0 && (!isSaid || [...sheet.numbers.values()].some((number) => number > 0)) ? [{ code: "W_no_votes", cells }] : [];
+}
+
+const ballotsBehind = ({ method, groups }: Rules, sheet: Sheet, votes: readonly string[]): number =>
+  leastBallots(method, groups.map(({ id }) => [id, ofGroup(sheet, votes, id)]));
+
+/** The numbers that a sum of totals may stand for. With several marks, or in a split contest, votes give a range of ballots. */
+function rangeOf(rules: Rules, sheet: Sheet, sum: readonly string[]): { least: number; most: number; isRange: boolean } {
+  const [all, votes] = [total(rules, sheet, sum), sum.filter((id) => rules.form.result.includes(id))];
+  const isRange = votes.length > 0 && (rules.method.marks > 1 || rules.bracket > 0);
+  return { least: isRange ? all - total(rules, sheet, votes) + ballotsBehind(rules, sheet, votes) : all, most: isRange && rules.bracket > 0 ? Infinity : all, isRange };
 }
 
 /** The form's own checks that the sheet fails. */
@@ -44,10 +70,13 @@ function brokenIn(rules: Rules, sheet: Sheet): Finding[] {
     const named = [...check.left, ...check.right];
     const isOfGroups = named.every((id) => columns.some((column) => column.id === id));
     return (isOfGroups ? groups.map(({ id }) => id) : [null]).flatMap((group): Finding[] => {
-      const value = (sum: string[]): number => (group === null ? total(rules, sheet, sum) : ofGroup(sheet, sum, group));
-      const found: [number, number] = [value(check.left), value(check.right)];
-      if (check.isAtMost ? found[0] <= found[1] : found[0] === found[1]) return [];
-      return [{ code: check.isMust ? "E_must" : "W_should", cells: named.map((column) => ({ column, group })), broken: { ...check, found } }];
+      const side = (sum: string[]) => (group === null ? rangeOf(rules, sheet, sum) : { least: ofGroup(sheet, sum, group), most: ofGroup(sheet, sum, group), isRange: false });
+      const [left, right] = [side(check.left), side(check.right)];
+      const isLarger = left.least > right.most;
+      if (!isLarger && (check.isAtMost || right.least <= left.most)) return [];
+      const found: [number, number] = isLarger ? [left.least, right.most] : [left.most, right.least];
+      const ranges = left.isRange || right.isRange ? { areBallots: [left.isRange, right.isRange] } : {};
+      return [{ code: check.isMust ? "E_must" : "W_should", cells: named.map((column) => ({ column, group })), broken: { ...check, found, ...ranges } }];
     });
   });
 }

@@ -1,5 +1,6 @@
 /** Reads an election's rule file: the columns and groups of its sheet, and the rules of its award. */
-import { type Contest, hasContests, joined, newPart, partsOf, wholeCell } from "./contests.ts";
+import { type Contest, hasContests, joined, newPart, ofUnit, partsOf, wholeCell } from "./contests.ts";
+import { type Method, PLAIN, withLine } from "./method.ts";
 
 export interface Group { id: string; name: string }
 /** A column. Those of Iowa 2020 have an empty name here, because the pages have their own texts for them. */
@@ -47,13 +48,17 @@ export interface Rules {
   form: Form;
   /** The rules by which delegates follow from the sheet. Null in a count. */
   award: AwardRules | null;
+  /** With contests each part has its own. */
+  method: Method;
+  /** In a part of a sheet that only some of its voters have: the number of its pair of brackets, from 1. Otherwise 0. */
+  bracket: number;
   /** Ascending by id. With contests their ids and names begin with those of their contest. */
   groups: Group[];
   /** The contest, if these rules are a part. `shared` are the columns of the room that all contests have together. */
   contest: (Contest & { shared: string[] }) | null;
   /** Empty without contests, and in a part. `partsOf` serves both cases. */
   parts: readonly Rules[];
-  /** The ids of the contests on each kind of sheet. Empty if every precinct has every contest. */
+  /** The ids of the contests on each kind of sheet, split ones in brackets. Empty if every precinct has every contest. */
   sheets: ReadonlyMap<string, readonly string[]>;
 }
 
@@ -72,9 +77,9 @@ export function parseRules(text: string): Rules {
   const form: Form = { room: [], each: [], columns: [], result: [], checks: [] };
   const reads: Reads = { attendees: ["attendees"], first: ["first"], final: ["final"], delegates: ["delegates"] };
   const award: AwardRules = { variant: "iowa-2020", reads, viability: [], rounding: "up", half: "up", satellites: [] };
-  const contests: { contest: Contest; groups: Group[] }[] = [];
+  const contests: { contest: Contest; groups: Group[]; method: Method }[] = [];
   const sheets = new Map<string, string[]>();
-  const rules: Rules = { title: "", telephone: null, hasEmbargo: false, form, award: null, groups: [], contest: null, parts: [], sheets };
+  const rules: Rules = { title: "", telephone: null, hasEmbargo: false, form, award: null, method: PLAIN, bracket: 0, groups: [], contest: null, parts: [], sheets };
   for (const line of text.split("\n")) {
     const [word = "", first = "", second = ""] = line.split(" ");
     const rest = line.slice(word.length + 1);
@@ -97,13 +102,18 @@ export function parseRules(text: string): Rules {
     }
     if (word === "rounding" || word === "half") award[word] = first === "down" ? "down" : "up";
     if (word === "satellite") award.satellites.push({ from: Number(first), delegates: Number(second) });
-    if (word === "contest") contests.push({ contest: { id: first, name }, groups: [] });
-    if (word === "group") (contests[contests.length - 1] ?? rules).groups.push({ id: first, name });
+    if (word === "contest") contests.push({ contest: { id: first, name }, groups: [], method: PLAIN });
+    const count = contests[contests.length - 1] ?? rules;
+    count.method = withLine(count.method, line);
+    if (word === "group") count.groups.push({ id: first, name });
     if (word === "sheet") sheets.set(first, name.split(" "));
   }
   if (award.viability.length > 0) rules.award = award;
   if (form.columns.length === 0) rules.form = IOWA;
-  return contests.length === 0 ? rules : joined(rules, contests.map(({ contest, groups }) => newPart(rules, contest, groups)));
+  if (contests.length === 0) return rules;
+  const whole = joined(rules, contests.map(({ contest, groups, method }) => ({ ...newPart(rules, contest, groups), method })));
+  // The rules of one unit have a `sheet` line only to name their split contests.
+  return sheets.size === 1 ? ofUnit(whole, [...sheets.keys()][0]) : whole;
 }
 
 export type TieKind = "award" | "reduce" | "merge";

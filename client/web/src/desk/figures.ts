@@ -81,6 +81,7 @@ export function expectedOf(rules: Rules, sheet: Sheet, column: string): number |
     if (reads.delegates.includes(column)) return sheet.size;
     if (reads.first.includes(column) || reads.final.includes(column)) return total(rules, sheet, reads.attendees);
   }
+  if (rules.method.marks > 1 || rules.bracket > 0) return null;
   const isRoom = (sum: readonly string[]): boolean => sum.every((id) => form.room.some((one) => one.id === id));
   const check = form.checks.find(
     ({ left, isAtMost, right }) =>

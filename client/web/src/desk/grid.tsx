@@ -8,6 +8,7 @@ import { type Group, partSheet, type Rules, type Sheet } from "../caucus/rules.t
 import { readCount } from "../report/count.ts";
 import { nameInNote } from "../report/note.ts";
 import { count } from "../words/index.ts";
+import { methodInWords } from "../words/method.ts";
 import { type Cells, expectedOf, figuresOn, numberIn, titleOf, UNREAD } from "./figures.ts";
 import { say } from "./words.ts";
 
@@ -189,6 +190,7 @@ export function Grid({ rules, cells, change, only, marked, changed = [], sheet, 
         <tr class="contest">
           <th scope="rowgroup" colSpan={columns.length + 1}>
             {name}
+            <HowWon part={part} />
           </th>
         </tr>
         {part.groups.map((group) => row({ ...group, id: wholeGroup(part, group.id) }))}
@@ -215,6 +217,7 @@ export function Grid({ rules, cells, change, only, marked, changed = [], sheet, 
           {field(id, null)}
         </p>
       ))}
+      <HowWon part={rules} />
       <div class="tables">
         {hasContests(rules) ? (
           <table class="contests">
@@ -236,6 +239,11 @@ export function Grid({ rules, cells, change, only, marked, changed = [], sheet, 
       </div>
     </div>
   );
+}
+
+function HowWon({ part }: { part: Rules }) {
+  const sentences = methodInWords(part.method, part.bracket > 0);
+  return sentences === "" ? null : <small class="soft"> {sentences}</small>;
 }
 
 const ByRules = ({ given, typed }: { given: string; typed: number }) =>

@@ -3,7 +3,7 @@ import { wholeGroup } from "../caucus/contests.ts";
 import { type Finding, findings } from "../caucus/findings.ts";
 import { type Column, nameOf, partSheet, type Rules, total } from "../caucus/rules.ts";
 import { count, words } from "../words/report/index.ts";
-import { Count, cellsAsked, Found, Name, type Room, type Step, Sum, sheetOf, typedIn } from "./steps.tsx";
+import { Count, cellsAsked, Found, HowWon, Name, type Room, type Step, Sum, sheetOf, typedIn } from "./steps.tsx";
 
 const say = words.report;
 
@@ -17,6 +17,7 @@ export function Contest({ room, step }: { room: Room; step: Step & { asks: "cont
       <h1 tabIndex={-1} class="contest">
         <Name>{contest.name}</Name>
       </h1>
+      <HowWon part={part} />
       <p>{say.columnHint}</p>
       {part.form.columns.map((column) => (
         <Votes key={column.id} room={room} part={part} column={column} found={found} />

@@ -6,6 +6,7 @@ import { type Contest, hasContests, partCell, rowName } from "../caucus/contests
 import { type Finding, findings, isError } from "../caucus/findings.ts";
 import { type Cell, type Column, type Rules, type Sheet, cellsOf, isOfIowa, nameOf, partSheet, sheetFrom, total } from "../caucus/rules.ts";
 import { Says } from "../frame.tsx";
+import { methodInWords } from "../words/method.ts";
 import { count, sayFinding, words } from "../words/report/index.ts";
 import { addressOf } from "./address.ts";
 import { countIn, readCount } from "./count.ts";
@@ -83,6 +84,12 @@ export function Found({ rules, says, hasNames = false }: { rules: Rules; says: r
       })}
     </>
   );
+}
+
+/** The seats and the threshold of a count, if it has any. */
+export function HowWon({ part }: { part: Rules }) {
+  const sentences = methodInWords(part.method, part.bracket > 0);
+  return sentences === "" ? null : <p><strong>{sentences}</strong></p>;
 }
 
 /** A name from the paper sheet. Browsers do not translate it. */
@@ -201,6 +208,7 @@ export function Counted({ room, column, above, hintOf }: { room: Room; column: C
       <h1 tabIndex={-1}>{title}</h1>
       {above}
       {isOnce && <p>{say.wholeRoom}</p>}
+      <HowWon part={rules} />
       <p>{hint}</p>
       {alignment === undefined || reads === undefined ? <Sum>{say.sum(count(sum))}</Sum>
         : <Sum part={total(rules, sheet, alignment)} all={total(rules, sheet, reads.attendees)} say={say.counted} />}

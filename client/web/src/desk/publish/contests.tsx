@@ -13,11 +13,16 @@ export const partsOf = (totals: Totals): readonly Totals[] => totals.each_contes
 export const labelOf = (label: string, { contest_name: name }: Totals): string =>
   name == null ? label : `${label}: ${name}`;
 
-const leadersOf = ({ groups, whole }: Totals): string[] => rankingOf(groups, whole, 0).leaders.map(({ id }) => id);
+/** First place, or each group's seat if the contest has seats or a threshold. */
+function leadersOf({ groups, whole }: Totals): string[] {
+  const [{ rows, leaders }, seats] = [rankingOf(groups, whole, 0), whole.outcome?.lines];
+  if (seats === undefined || leaders.length === 0) return leaders.map(({ id }) => id);
+  return rows.map(({ id }, at) => `${id} ${seats[at]}`).sort();
+}
 
 export const headlineOf = (totals: Totals): string => withFullStops(headline(totals)) || say.noFigures;
 
-/** A count's headline after an act, with the earlier one if first place changes. `precincts` is shown for a contest. */
+/** A count's headline after an act, with the earlier one if a seat changes. `precincts` is shown for a contest. */
 export function Headline({ totals, before, precincts }: { totals: Totals; before: Totals; precincts: string }) {
   const name = totals.contest_name;
   const changes = hasResults(before) && leadersOf(before).join() !== leadersOf(totals).join();

@@ -2,6 +2,7 @@
 import type { Finding } from "../../caucus/findings.ts";
 import type { Rules } from "../../caucus/rules.ts";
 import { count, language } from "../language.ts";
+import { ballotsInWords, togetherInWords } from "../method.ts";
 import { en } from "./en.ts";
 import { es } from "./es.ts";
 
@@ -22,5 +23,6 @@ export function sayFinding({ form }: Rules, { code, cells, broken }: Finding): s
   if (broken === undefined) return sentenceOf(code, cells.map(({ column }) => column));
   const nameOf = (sum: readonly string[]): string => sum.map((id) => [...form.room, ...form.each, ...form.columns].find((column) => column.id === id)?.name ?? id).join(" + ");
   const [left, right] = broken.found;
-  return words.broken(`${nameOf(broken.left)} ${count(left)}`, `${nameOf(broken.right)} ${count(right)}`, broken.isAtMost);
+  const figure = (at: number, own: number, other: number): string => (broken.areBallots?.[at] ? ballotsInWords(count(own), own > other) : count(own));
+  return togetherInWords(broken.together) + words.broken(`${nameOf(broken.left)} ${figure(0, left, right)}`, `${nameOf(broken.right)} ${figure(1, right, left)}`, broken.isAtMost);
 }

@@ -1,0 +1,94 @@
+/** The line under the last seat, the mark at the threshold, and the note that explains them. */
+import type { JSX } from "preact";
+import { language } from "../words/language.ts";
+import { baseInWords, methodInWords } from "../words/method.ts";
+import type { Area, Totals } from "./documents.ts";
+import { count, share } from "./numbers.ts";
+import type { Row } from "./ranking.ts";
+
+export type Outcome = NonNullable<Area["outcome"]>;
+
+const say =
+  language === "es"
+    ? {
+        tags: { tied: "empate", short: "no alcanza" },
+        ofMarks: "Los porcentajes son de todas las marcas.",
+        inCounties: "Aquí solo se ve quién va primero en cada condado. El resultado se decide en toda la contienda.",
+        split: "Las boletas incluyen las de votantes que no tenían esta contienda.",
+        line: "La línea está debajo del último puesto.",
+        mark: (votes: string, base: string) => `La marca está en ${votes} votos. Los porcentajes son de ${base}.`,
+      }
+    : {
+        tags: { tied: "tied", short: "not enough" },
+        ofMarks: "Shares are of all marks.",
+        inCounties: "This shows only who leads in each county. The whole contest decides the outcome.",
+        split: "The ballots include those of voters who did not have this contest.",
+        line: "The line is under the last seat.",
+        mark: (votes: string, base: string) => `The mark is at ${votes} votes. Shares are of ${base}.`,
+      };
+
+/** A tie across the last seat has no line, because the order of equal totals means nothing. */
+const hasLine = ({ seats, lines }: Outcome): boolean =>
+  seats > 1 && lines[seats] === "out" && lines[seats - 1] !== "out";
+
+/** The class of the row at this position. */
+export const lineUnder = (outcome: Outcome | undefined, at: number): string =>
+  outcome !== undefined && hasLine(outcome) && at === outcome.seats - 1 ? "last-seat" : "";
+
+/** The number of first rows that show who has a seat, and who is next. */
+export const rowsOfSeats = (outcome: Outcome | undefined): number =>
+  outcome === undefined ? 0 : Math.max(outcome.seats + 1, outcome.lines.lastIndexOf("tied") + 1);
+
+/** A share of the threshold's base, as in the headline. Abstentions are not among the votes. */
+export function shareOf(outcome: Outcome | undefined, at: number, value: number, sum: number): string {
+  const threshold = outcome?.threshold;
+  if (threshold == null) return share(value, sum);
+  const isOutside = threshold.of === "votes" && threshold.answer != null && outcome?.lines[at] === "never";
+  return isOutside ? "" : share(value, threshold.base);
+}
+
+export function SeatTag({ outcome, at }: { outcome: Outcome | undefined; at: number }): JSX.Element | null {
+  const seat = outcome?.lines[at];
+  return seat === "tied" || seat === "short" ? <small class="tag">{say.tags[seat]}</small> : null;
+}
+
+interface MarkProps {
+  outcome: Outcome | undefined;
+  id: string;
+  at: number;
+  /** The votes that fill the whole width. */
+  full: number;
+}
+
+/** Stands behind the bar of each row that the threshold tests. */
+export function ThresholdMark({ outcome, id, at, full }: MarkProps): JSX.Element | null {
+  const threshold = outcome?.threshold;
+  if (threshold == null || (threshold.answer == null ? outcome?.lines[at] === "never" : threshold.answer !== id)) {
+    return null;
+  }
+  return <span class="needed" style={{ width: `${Math.min(100, (100 * threshold.votes) / full)}%` }} />;
+}
+
+export function OutcomeNote({ outcome }: { outcome: Outcome | undefined }): JSX.Element | null {
+  if (outcome === undefined) return null;
+  const threshold = outcome.threshold ?? null;
+  const mark = threshold && say.mark(count(threshold.votes), `${count(threshold.base)} ${baseInWords(threshold)}`);
+  const sentences = [
+    methodInWords({ ...outcome, threshold }),
+    hasLine(outcome) && say.line,
+    mark ?? (outcome.marks > 1 && say.ofMarks),
+  ];
+  return <p class="notes">{sentences.filter(Boolean).join(" ")}</p>;
+}
+
+export const CountyNote = ({ whole }: Totals): JSX.Element | null =>
+  whole.outcome == null ? null : <p class="notes">{say.inCounties}</p>;
+
+export const SplitNote = ({ split }: Totals): JSX.Element | null => (split ? <p>{say.split}</p> : null);
+
+/** The sum of which an area's shares are. A threshold of votes leaves out abstentions in counties too. */
+export function sumForShares({ whole }: Totals, rows: readonly Row[]): number {
+  const threshold = whole.outcome?.threshold;
+  const counted = threshold?.of === "votes" && threshold.answer != null ? rows.filter((row) => row.can_lead) : rows;
+  return counted.reduce((sum, { value }) => sum + value, 0);
+}
