@@ -97,6 +97,32 @@ fn import_reads_precincts_and_candidates_from_one_workbook() {
 }
 
 #[test]
+fn import_names_what_it_left_out_and_what_it_doubts() {
+    let list =
+        "Precinct,Voters,Where\nHill,0,Hall\nOAK TOWNSHIP,,\nPond,,\nDale,5,Barn\n東京,6,Shed\n";
+    let said = Folder::new().import(list, "out", VOTE).unwrap();
+    for words in [
+        "left out as headings or notes: line 3 (OAK TOWNSHIP)",
+        "have only a name: line 4 (Pond)",
+        "0 voters for 1 precinct, such as Hill",
+        "font lacks letters of 1 name, such as `東京`",
+    ] {
+        assert!(said.contains(words), "{words}: {said}");
+    }
+}
+
+#[test]
+fn import_counts_the_voters_of_joined_rows_once() {
+    let list = "Precinct,Split,Candidate,Voters\nHill,a,Ann,10\nHill,a,Bob,10\nHill,b,Ann,20\nHill,b,Bob,20\n";
+    let options = format!("{VOTE} --join-rows add");
+    let said = Folder::new().import(list, "out", &options).unwrap();
+    assert!(
+        said.contains("precincts: 1; counties: 1; voters: 30"),
+        "{said}"
+    );
+}
+
+#[test]
 fn import_keeps_the_ids_of_an_earlier_list_or_warns() {
     let folder = Folder::new();
     let list = |rows: &str| format!("County,No.,Precinct\n{}", rows.replace(' ', "\n"));

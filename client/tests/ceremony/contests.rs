@@ -25,7 +25,9 @@ fn imported(stage: &Stage) -> String {
     let contests = rules.parts().map(|part| {
         let ids: Vec<&str> = part.groups().iter().map(|it| it.id.as_str()).collect();
         let contest = part.contest().unwrap();
-        format!("{} {}: {}", contest.id, contest.name, ids.join(" "))
+        let method = part.method().to_string().trim_end().replace('\n', ", ");
+        let method = format!(" [{method}]").replace(" []", "");
+        format!("{} {}{method}: {}", contest.id, contest.name, ids.join(" "))
     });
     let units = roster.units();
     let sheets = units.filter_map(|it| Some(format!("{}/{}", it.id, it.sheet()?)));

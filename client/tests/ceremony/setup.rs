@@ -253,3 +253,33 @@ fn rehearse_says_how_to_install_a_missing_node() {
     assert!(String::from_utf8_lossy(&output.stderr).contains("cargo install"));
     assert!(!folder.path().join("rehearsal").exists());
 }
+
+#[test]
+fn setup_changes_the_sheet_of_an_earlier_folder_and_keeps_its_precincts() {
+    let stage = stage(&[]);
+    stage.write(
+        "list.csv",
+        "Precinct,House District\nNorth,1\nSouth,\"1, 2\"\n",
+    );
+    let table = "contest,candidate,seats\nBoard,Ash,1\n,Elm,\n,Fir,\nHouse district 1,Oak,\nHouse district 2,Pine,\n";
+    stage.write("contests.csv", table);
+    stage.tally("election import list.csv --contests contests.csv --blank-ballots --telephone 515-555-0100 --yes");
+    stage.write("contests.csv", &table.replace("Ash,1", "Ash,2"));
+    let (_, answers) = FIRST.split_once("Elmm").unwrap();
+    stage.tally(&format!(
+        "election setup caucus --contests contests.csv --write-ins {answers}"
+    ));
+    let expected = stage
+        .text("caucus/rules.txt")
+        .replace("Board\n", "Board\nseats 2\n");
+    let rules = stage.text("live/rules.txt");
+    assert_eq!(rules.replace("group write-ins Write-ins\n", ""), expected);
+    assert!(
+        rules.contains("write-ins") && rules.contains("(house-1 house-2)"),
+        "{rules}"
+    );
+    assert_eq!(
+        stage.text("live/roster.txt"),
+        stage.text("caucus/roster.txt")
+    );
+}

@@ -91,6 +91,7 @@ pub(super) fn first(output: Output, file: &Path, out: &Path) -> Outcome {
         rules: names::rules,
     };
     let parts = plan::read(output, file, grammar)?;
+    names::warn_of_unprintable(&parts.roster);
     embargo::check_time(&parts.rules, parts.opens)
         .now("correct `first-results` in the rule file")?;
     let now = SystemClock::start().unix();

@@ -3,15 +3,18 @@
 
 mod ballot;
 mod candidates;
+mod changed;
 mod contests;
 mod precincts;
 mod questions;
+mod repeats;
+mod winning;
 mod written;
 
 use std::path::{Path, PathBuf};
 
 use caucus::{Rules, Telephone};
-use ceremony::import::{self, Night, Sheets};
+use ceremony::import::{self, Ballot, Contest, Night, Sheets, Winning};
 use ceremony::size;
 use clap::Args;
 use jiff::tz::TimeZone;
@@ -20,6 +23,7 @@ use self::ballot::BallotOptions;
 pub(crate) use self::ballot::Defaults;
 use self::contests::ContestFile;
 use self::precincts::PrecinctOptions;
+use self::winning::WinningOptions;
 pub(crate) use self::written::ImportResult;
 use super::embargo::{EmbargoOptions, Offer, Opening};
 use super::safeguards::{self, SafeguardOptions};
@@ -47,12 +51,15 @@ corrects it. Use one of these words for WHAT:
   contests         with --contests, the ids or names of its contests [default: all]
 
 Use `--column voters=` if no column has it, `--column name=Ward+Precinct` for several, and
-`--column 'name=column B'` for one without a name. Rows of totals are skipped and listed.
+`--column 'name=column B'` for one without a name. Rows of totals, headings and notes are skipped and
+listed. If names repeat, the command prints the options that read the list.
 
 For several contests give --contests with a table that has a row for each candidate, in the order
 of the paper. Its columns are `contest` (an id or a name), `name` (optional) and `candidate`. A
 blank cell repeats the contest above it. For a question write `Yes/No` as the candidate. In place
-of `contests`, LIST may have a column with a contest's name, and `x` or `yes` where it is asked.
+of `contests`, LIST may have a column with a contest's name, and `x` or `yes` where it is asked,
+or a column such as `House District`. The table's further columns are `district`, `county`,
+`seats`, `vote for`, and `needs` with `majority`, `two thirds` or `60% of ballots`.
 
 Without --yes the command also chooses --safeguards, --canary, --order given and, where ballots are
 cast, --blank-ballots and --write-ins. With --yes it adds only what the options say.
@@ -101,6 +108,8 @@ pub(crate) struct ListOptions {
     safeguards: SafeguardOptions,
     #[command(flatten)]
     ballot: BallotOptions,
+    #[command(flatten)]
+    winning: WinningOptions,
     #[command(flatten)]
     precincts: PrecinctOptions,
     /// Accept the guessed columns without a question.
@@ -185,7 +194,7 @@ impl ListOptions {
             .map(ContestFile::read)
             .transpose()?;
         let contests = contests.as_ref();
-        let (list, mut roster, sheets) = self
+        let (reading, mut roster, (mut assigned, sheets)) = self
             .precincts
             .read(file, night, contests, self.yes, output)?;
         if self.ballot.has_canary(defaults) {
@@ -198,7 +207,14 @@ impl ListOptions {
         size::check_units(&roster, USUAL_NAME, USUAL_VOUCHERS)
             .or_fail(Exit::Usage, "the list is too long for one election")?;
         let rules = match contests {
-            Some(file) => self.rules_of_contests(night, file, &sheets, defaults, output)?,
+            Some(_) => {
+                contests::warn_of_unassigned(&assigned, &sheets);
+                self.complete_questions(&mut assigned, output)?;
+                let ballot =
+                    self.ballot
+                        .ballot(night, &[], defaults, (!self.yes).then_some(output))?;
+                Self::rules_of_contests(night, &assigned, &sheets, &ballot)?
+            }
             None => self.rules(night, defaults, output)?,
         };
         let rules = self.with_telephone(rules, output)?;
@@ -206,13 +222,11 @@ impl ListOptions {
         if rules.has_contests() {
             roster = import::with_canary_sheet(&roster, &rules)
                 .map_err(|why| Failure::new(Exit::Usage, "cannot add the canary").why(why))?;
-            questions::contests(output, &rules);
-        } else if defaults == Defaults::Recommended {
-            questions::sheet(output, &rules);
         }
+        questions::ballot(output, &rules, &roster, defaults == Defaults::Recommended);
         Ok(ImportResult {
             night,
-            list,
+            reading,
             roster,
             rules,
         })
@@ -240,18 +254,20 @@ impl ListOptions {
     }
 
     fn rules_of_contests(
-        &self,
         night: Night,
-        file: &ContestFile<'_>,
+        contests: &[Contest],
         sheets: &Sheets,
-        defaults: Defaults,
-        output: Output,
+        ballot: &Ballot,
     ) -> Outcome<Rules> {
-        let dialogue = (!self.yes).then_some(output);
-        let ballot = self.ballot.ballot(night, &[], defaults, dialogue)?;
-        let rules = night.rules_of_contests(&file.contests, sheets, &ballot);
+        candidates::warn_of_other_lines(contests.iter().flat_map(|it| &it.candidates));
+        let rules = night.rules_of_contests(contests, sheets, ballot);
         rules.map_err(|why| {
-            Failure::new(Exit::Usage, "cannot make a rule file").why(why).now(
+            let is_about_threshold = why.contains("threshold");
+            let failure = Failure::new(Exit::Usage, "cannot make a rule file").why(why);
+            if is_about_threshold {
+                return failure;
+            }
+            failure.now(
                 "give each precinct only its own contests in a column `contests`, or save lines with \
                  --no-write-ins and --no-blank-ballots",
             )
@@ -259,12 +275,36 @@ impl ListOptions {
     }
 
     fn rules(&self, night: Night, defaults: Defaults, output: Output) -> Outcome<Rules> {
-        let names = candidates::names(output, &self.candidates, self.candidates_file.as_deref())?;
+        let (names, listed) =
+            candidates::names(output, &self.candidates, self.candidates_file.as_deref())?;
+        let dialogue = (!self.yes).then_some(output);
+        let ballot = self.ballot.ballot(night, &names, defaults, dialogue)?;
+        let is_question = import::is_question(&names) && !night.awards();
+        // The text of a question may speak of seats, and a caucus has none.
+        let title = ballot
+            .title
+            .as_deref()
+            .filter(|_| !is_question && !night.awards());
+        let mut winning = self.winning.with(title, listed)?;
+        if is_question {
+            let name = ballot.title.as_deref().unwrap_or("Yes or no");
+            winning.needs = winning.needs.or_else(|| Winning::of_name(name).needs);
+            let remedy =
+                "give --needs majority or --needs 2/3, or --needs none if it is only a poll";
+            winning::complete(&mut winning, name, dialogue, remedy)?;
+        }
+        Self::rules_of_count(night, &names, &ballot, winning)
+    }
+
+    fn rules_of_count(
+        night: Night,
+        names: &[String],
+        ballot: &Ballot,
+        winning: Winning,
+    ) -> Outcome<Rules> {
+        candidates::warn_of_other_lines(names.iter());
         let wrong = |why| Failure::new(Exit::Usage, "cannot make a rule file").why(why);
-        let ballot = self
-            .ballot
-            .ballot(night, &names, defaults, (!self.yes).then_some(output))?;
-        let rules = night.rules(&names, &ballot).map_err(wrong)?;
+        let rules = night.rules_won_by(names, ballot, winning).map_err(wrong)?;
         names::rules(&rules.to_string()).map_err(|error| wrong(error.what))?;
         Ok(rules)
     }

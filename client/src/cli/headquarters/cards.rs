@@ -29,7 +29,7 @@ use crate::cli::shared::{
 #[command(after_help = "\
 LIST is a table with the columns `name` and `role` (operator, reviewer, supervisor, publisher or
 mailbox), saved from any spreadsheet as CSV. New names get numbers that were never used, unless
-the column `number` or --first gives them.
+the column `number` or --first gives them. First and last names may be two columns.
 
 The cards work when the command has ended. With two registrars' keys the holders can also sign, and
 their signatures count immediately. With one key, run `tally headquarters admit` when the second

@@ -3,7 +3,7 @@
 
 use std::path::PathBuf;
 
-use ceremony::import::{self, Choice, Clock, ColumnKind, Columns};
+use ceremony::import::{self, ChairReading, Choice, Clock, ColumnKind, Columns};
 use clap::Args;
 use client_core::clock::timestamp;
 use desk_client::chair_lists;
@@ -15,7 +15,9 @@ use receipt::{Election, ElectionKind};
 use super::not_done;
 use crate::cli::on_network;
 use crate::cli::shared::calendar::zone;
-use crate::cli::shared::guessed_columns::{GuessedColumns, known_columns, read_list, unusable};
+use crate::cli::shared::guessed_columns::{
+    GuessedColumns, choices, known_columns, named_lines, read_list, unusable,
+};
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, Progress, Remote, trust, warn,
 };
@@ -41,8 +43,8 @@ A chair who has not reported 45 minutes after that time appears in headquarters'
 
 The list stays private: the nodes keep it out of the public log and show it only to people at
 headquarters. Load it again when it has changed. Precincts that are not on the new list keep their
-chairs; a row without a name and a number removes a precinct's chair. `tally headquarters forget`
-deletes everything from the nodes; delete LIST yourself.
+chairs; a row without a number removes a precinct's chair. `tally headquarters forget` deletes
+everything from the nodes; delete LIST yourself.
 
 Examples:
   tally headquarters chairs chairs.csv --key registrar-1.key --ends '8:00 PM'
@@ -56,7 +58,7 @@ pub(crate) struct SendChairList {
     /// The column with the value WHAT.
     #[arg(long = "column", value_name = "WHAT=HEADER", value_parser = choice)]
     columns: Vec<Choice>,
-    /// The sheet of a workbook [default: the one with such columns].
+    /// The sheet of a workbook, or `all` for a sheet for each county [default: the one with such columns].
     #[arg(long, value_name = "NAME")]
     sheet: Option<String>,
     /// Accept a list without people, which removes the chairs of its precincts.
@@ -164,7 +166,8 @@ impl SendChairList {
                 .why(known_columns(&table))
                 .now("name the column with --column WHAT=HEADER; `tally headquarters chairs --help` lists every WHAT")
         };
-        let columns = Columns::among(kinds, &table, &self.columns).map_err(wrong)?;
+        let choices = choices(&table, self.sheet.as_deref(), &self.columns);
+        let columns = Columns::among(kinds, &table, &choices).map_err(wrong)?;
         let has = |kind| columns.place(kind).is_some();
         if !has(ColumnKind::Name) && !has(ColumnKind::Id) {
             return Err(wrong(
@@ -179,10 +182,12 @@ impl SendChairList {
             guess.show(output);
         }
         let roster = election.latest().roster();
-        let chairs = import::chairs(&table, &columns, roster, clock).map_err(|problems| {
+        let reading = import::read_chairs(&table, &columns, roster, clock).map_err(|problems| {
             unusable(&self.list, &problems, "nothing was loaded")
                 .now("correct the list and run the command again")
         })?;
+        warn_of_lines(&reading);
+        let chairs = reading.chairs;
         if chairs.is_empty() || !self.remove && chairs.iter().all(|chair| chair.people.is_empty()) {
             let what = format!(
                 "`{}` has no people; nothing was loaded",
@@ -192,12 +197,7 @@ impl SendChairList {
                 "fill in names and telephone numbers; to remove the chairs of the listed precincts, give --remove",
             ));
         }
-        if chairs.iter().any(|chair| ends_after(chair, clock.closes)) {
-            let closes = clock.words(clock.closes);
-            warn(&format!(
-                "caucuses end after this rehearsal closes at {closes}; their chairs will not appear as late"
-            ));
-        }
+        warn_of_late_ends(&chairs, clock);
         if !self.yes {
             if let Some(ends) = ends(&chairs, clock) {
                 output.say(&format!("the caucuses end {ends}"));
@@ -205,6 +205,32 @@ impl SendChairList {
             guess.confirm(output)?;
         }
         Ok(chairs)
+    }
+}
+
+fn warn_of_lines(reading: &ChairReading) {
+    if !reading.left_out.is_empty() {
+        let lines: Vec<String> = reading.left_out.iter().map(u64::to_string).collect();
+        warn(&format!(
+            "lines left out as headings or notes: {}; if one is a precinct, write its name or id as on its cards",
+            lines.join(", ")
+        ));
+    }
+    if !reading.without_number.is_empty() {
+        warn(&format!(
+            "people without a telephone number are left out, so operators cannot call them: {}; load the list again when you \
+             have their numbers",
+            named_lines(&reading.without_number)
+        ));
+    }
+}
+
+fn warn_of_late_ends(chairs: &[ListedChair], clock: &Clock) {
+    if chairs.iter().any(|chair| ends_after(chair, clock.closes)) {
+        let closes = clock.words(clock.closes);
+        warn(&format!(
+            "caucuses end after this rehearsal closes at {closes}; their chairs will not appear as late"
+        ));
     }
 }
 

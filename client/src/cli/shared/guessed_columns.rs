@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use ceremony::import::{Choice, ColumnKind, Columns, Problem};
+use ceremony::import::{Choice, ColumnKind, Columns, NamedLine, Problem};
 use release::{ReleaseError, Table, WorkbookError};
 
 use super::{Exit, Failure, Outcome, Output, table, warn};
@@ -32,7 +32,9 @@ pub(crate) fn checked_list(
             ..
         } = error
         {
-            return failure.now("to read one of them, give --sheet NAME");
+            return failure.now(
+                "to read them as one list, such as a sheet for each county, give --sheet all; to read one of them, give --sheet NAME",
+            );
         }
         failure
     })?;
@@ -42,6 +44,13 @@ pub(crate) fn checked_list(
         return Err(failure.now(format!("save the spreadsheet with the {what} again")));
     }
     Ok(table)
+}
+
+/// The columns that a person chose. With `--sheet all` the sheets are the counties, if no column has them.
+pub(crate) fn choices(table: &Table, sheet: Option<&str>, chosen: &[Choice]) -> Vec<Choice> {
+    let all = sheet.filter(|sheet| sheet.eq_ignore_ascii_case("all"));
+    let counties = all.and_then(|_| Choice::sheets_as_counties(table, chosen));
+    chosen.iter().cloned().chain(counties).collect()
 }
 
 /// Says which columns `--column` can name. It shows no values, because they may be private.
@@ -124,6 +133,20 @@ impl GuessedColumns {
 
 /// How many problems of a list are named.
 const NAMED: usize = 8;
+
+/// How many letters of a line's text are shown.
+const QUOTED: usize = 40;
+
+/// Names every line by its number, and the first ones also by their text.
+pub(crate) fn named_lines(lines: &[NamedLine]) -> String {
+    let named = lines.iter().take(NAMED).map(|NamedLine { line, text }| {
+        let start: String = text.chars().take(QUOTED).collect();
+        let more = if start == *text { "" } else { "…" };
+        format!("line {line} ({start}{more})")
+    });
+    let others = lines.iter().skip(NAMED).map(|it| it.line.to_string());
+    named.chain(others).collect::<Vec<_>>().join(", ")
+}
 
 /// The failure for a list with lines that cannot be used; `consequence` says what was not done.
 pub(crate) fn unusable(list: &Path, problems: &[Problem], consequence: &str) -> Failure {

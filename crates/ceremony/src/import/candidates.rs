@@ -1,6 +1,6 @@
 //! Makes the groups of a rule file from the names of candidates.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use caucus::{ContestId, Group, GroupId, TOKEN_MAX};
 use text::words;
@@ -36,24 +36,32 @@ pub fn heading(cell: &str) -> Option<usize> {
 }
 
 /// The groups of these candidates. An id is the last name, or the whole name if two candidates have the
-/// same last name.
+/// same last name. A name without Latin letters gets its position: `name-02`.
 pub fn groups(names: &[String]) -> Result<Vec<Group>, String> {
-    let mut last: BTreeMap<String, usize> = BTreeMap::new();
-    for name in names {
-        let count = last.entry(last_name(name)).or_default();
-        *count = count.saturating_add(1);
-    }
+    let ways: [fn(&str) -> String; 3] = [last_name, |it| latin(&without_marks(it)), latin];
+    let ids = ways.map(|way| names.iter().map(|name| way(name)).collect::<Vec<_>>());
+    let answers =
+        plain_answers(names).filter(|_| !names.iter().all(|name| caucus::is_answer(name)));
     let mut groups: Vec<Group> = Vec::new();
-    for name in names {
-        let own = last_name(name);
-        let id = match last.get(&own) {
-            Some(1) => own,
-            Some(_) | None => short(&words(name)),
+    for (at, name) in names.iter().enumerate() {
+        let is_unique =
+            |all: &&Vec<String>| all.iter().filter(|it| Some(*it) == all.get(at)).count() == 1;
+        let made = ids
+            .iter()
+            .find(is_unique)
+            .or_else(|| ids.last())
+            .and_then(|all| all.get(at));
+        let id = match (answers.as_ref().and_then(|all| all.get(at)), made) {
+            (Some(answer), _) => (*answer).to_owned(),
+            (None, Some(id)) if !id.is_empty() || words(name).is_empty() => id.clone(),
+            (None, _) => format!("name-{:02}", at.saturating_add(1)),
         };
-        let id = GroupId::parse(&id).map_err(|_| {
-            format!("no id can be made of `{name}`; write the name in Latin letters")
-        })?;
-        if let Some(other) = groups.iter().find(|group| group.id == id) {
+        let id = GroupId::parse(&id)
+            .map_err(|_| format!("`{name}` has no letter; write the candidate's name"))?;
+        if let Some(other) = groups
+            .iter()
+            .find(|it| it.id == id || words(&it.name) == words(name))
+        {
             return Err(format!(
                 "`{name}` cannot be told from `{}`; write both names in full, or one of them once",
                 other.name
@@ -63,6 +71,81 @@ pub fn groups(names: &[String]) -> Result<Vec<Group>, String> {
         groups.push(Group { id, name });
     }
     Ok(groups)
+}
+
+/// Whether a line of a list of results counts ballots that have no valid vote.
+pub(super) fn is_blank_ballots(name: &str) -> bool {
+    let mut words = words(name);
+    words.retain(|word| {
+        !["vote", "votes", "ballot", "ballots", "or", "and"].contains(&word.as_str())
+    });
+    let kinds = [
+        "over",
+        "under",
+        "overvote",
+        "overvotes",
+        "undervote",
+        "undervotes",
+        "blank",
+        "blanks",
+        "void",
+        "spoiled",
+        "spoilt",
+        "invalid",
+    ];
+    let is_rejected = |word: &String| word == "rejected" && name.to_lowercase().contains("ballot");
+    // `Over` and `Under` alone may be answers.
+    let is_bare = matches!(name.to_lowercase().as_str(), "over" | "under");
+    !words.is_empty()
+        && !is_bare
+        && words
+            .iter()
+            .all(|it| kinds.contains(&it.as_str()) || is_rejected(it))
+}
+
+/// Whether a line counts blank ballots, or is a sum.
+pub fn is_no_candidate(name: &str) -> bool {
+    let sums = [
+        "total",
+        "totals",
+        "totalvotes",
+        "totalvotescast",
+        "ballotscast",
+        "registeredvoters",
+    ];
+    is_blank_ballots(name) || sums.contains(&words(name).concat().as_str())
+}
+
+/// Whether a cell names somebody or something that can be elected.
+pub(super) fn is_person_name(name: &str) -> bool {
+    !is_write_ins(name)
+        && !is_no_candidate(name)
+        && plain_answer(name).is_none()
+        && !caucus::is_answer(name)
+}
+
+/// `yes`, `no` or `abstain` for a name that begins or ends with such a word: `Approved`, `Bonds No`.
+fn plain_answer(name: &str) -> Option<&'static str> {
+    let all = words(name);
+    let mut ends = [all.first(), all.last()].into_iter().flatten();
+    ends.find_map(|word| match word.as_str() {
+        "yes" | "si" | "for" | "aye" | "ayes" | "yea" | "favor" | "favour" | "approve"
+        | "approved" | "accept" | "accepted" | "adopt" | "adopted" | "support" => Some("yes"),
+        "no" | "against" | "nay" | "nays" | "noes" | "contra" | "reject" | "rejected"
+        | "disapprove" | "disapproved" | "oppose" | "opposed" => Some("no"),
+        "abstain" | "abstained" | "abstention" | "abstentions" | "abstencion" => Some("abstain"),
+        _ => None,
+    })
+}
+
+/// The ids of these names, if they are one answer in favour, one against, and perhaps abstentions.
+fn plain_answers(names: &[String]) -> Option<Vec<&'static str>> {
+    let ids: Vec<_> = names
+        .iter()
+        .map(|name| plain_answer(name))
+        .collect::<Option<_>>()?;
+    let kinds: BTreeSet<_> = ids.iter().copied().collect();
+    (kinds.len() == ids.len() && kinds.contains("yes") && kinds.contains("no")).then_some(ids)
 }
 
 /// Whether a name stands for the votes for all names that are not on the ballot.
@@ -75,8 +158,13 @@ pub fn is_write_ins(name: &str) -> bool {
 }
 
 /// Whether these are the answers to a question, such as `Yes` and `No`.
-pub(super) fn is_question(names: &[String]) -> bool {
+pub fn is_question(names: &[String]) -> bool {
+    let names = names
+        .iter()
+        .filter(|name| !is_no_candidate(name) && !is_write_ins(name));
+    let names: Vec<String> = names.cloned().collect();
     names.len() > 1 && names.iter().all(|name| caucus::is_answer(name))
+        || plain_answers(&names).is_some()
 }
 
 /// Shortens the ids so that they fit behind the contest's id. If two would be equal, all get numbers in front.
@@ -118,7 +206,9 @@ fn number(groups: &mut [Group]) -> Result<(), String> {
 /// The id of a candidate who is added to `others`: the last name, or the whole name if that id is taken.
 pub fn added_id(name: &str, others: &[Group]) -> Option<GroupId> {
     let in_order = |text: String| continue_order(GroupId::parse(&text).ok()?, others);
-    let (id, whole) = (in_order(last_name(name))?, in_order(short(&words(name))));
+    let last = Some(last_name(name)).filter(|id| !id.is_empty() || words(name).is_empty());
+    let last = last.unwrap_or_else(|| format!("name-{:02}", others.len().saturating_add(1)));
+    let (id, whole) = (in_order(last)?, in_order(latin(name)));
     // Pages know the row of write-ins by its id.
     if others.iter().any(|other| other.id == id)
         || whole.as_ref().is_some_and(GroupId::is_write_ins)
@@ -151,8 +241,28 @@ fn with_prefix(prefix: &str, id: &GroupId) -> Result<GroupId, String> {
     GroupId::parse(&text).map_err(|error| error.to_string())
 }
 
-/// `castro` for `Julián Castro Jr.` and for `Castro, Julián`.
+/// A name without remarks such as `(I)`, and without a running mate behind a slash.
+fn without_marks(name: &str) -> String {
+    let outside: Vec<&str> = name.split(['(', ')', '[', ']']).step_by(2).collect();
+    let outside = outside.join(" ");
+    let first = outside
+        .split('/')
+        .next()
+        .filter(|first| !words(first).is_empty());
+    first.unwrap_or(name).to_owned()
+}
+
+/// An id of the words that have Latin letters.
+fn latin(name: &str) -> String {
+    let mut words = words(name);
+    words.retain(|word| word.is_ascii());
+    short(&words)
+}
+
+/// `castro` for `Julián Castro Jr.`, for `Castro, Julián` and for `Julián Castro (I)`.
 fn last_name(name: &str) -> String {
+    let plain = without_marks(name);
+    let name = plain.as_str();
     let before = name.split_once(',').map_or(name, |(last, first)| {
         let is_behind = words(first)
             .iter()
@@ -160,6 +270,7 @@ fn last_name(name: &str) -> String {
         if is_behind { name } else { last }
     });
     let mut words = words(before);
+    words.retain(|word| word.is_ascii());
     while words.len() > 1
         && words
             .last()
@@ -208,10 +319,31 @@ mod tests {
     }
 
     #[test]
+    fn groups_take_ids_from_names_in_any_script_and_from_answers() {
+        for (names, expected) in [
+            (
+                "Ana Ruiz (I);Jo Park (Blue);Lee M. Stone / Kim Vale",
+                "ruiz park stone",
+            ),
+            (
+                "Ed Oak, Jr.;Ed Oak;Al Elm (A);Al Elm (B)",
+                "ed-oak-jr ed-oak al-elm-a al-elm-b",
+            ),
+            ("Иван Петров;Mei Wang 王美;李", "name-01 wang name-03"),
+            ("Approved;Rejected", "yes no"),
+            ("Bonds No;Bonds Yes;Abstained", "no yes abstain"),
+            ("For;Against", "for against"),
+        ] {
+            let names: Vec<&str> = names.split(';').collect();
+            assert_eq!(ids(&names).unwrap().join(" "), expected);
+        }
+    }
+
+    #[test]
     fn a_name_that_is_twice_on_the_list_or_gives_no_id_is_refused() {
         for (names, words) in [
             (["Ann Lee", "ann lee"], "`Ann Lee`"),
-            (["Ann Lee", "李"], "Latin"),
+            (["李", "李"], "`李`"),
             (["Ann Lee", "-"], "`-`"),
         ] {
             let why = ids(&names).unwrap_err();

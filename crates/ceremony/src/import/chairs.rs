@@ -13,6 +13,8 @@ use release::{Row, Table};
 use super::Problem;
 use super::column_kind::ColumnKind;
 use super::columns::Columns;
+use super::list::NamedLine;
+use super::outline::outline;
 use super::phone;
 use super::places::Places;
 use super::precinct::Precinct;
@@ -34,39 +36,71 @@ pub struct Clock {
     pub ends: Option<String>,
 }
 
-/// Reads every row. Several rows for one precinct are several people. A row without a name and a number
-/// means that the precinct has no chair. Rows of totals are skipped.
+/// A list of chairs, and the lines that a person should know about.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ChairReading {
+    /// The precincts of the list.
+    pub chairs: Vec<ListedChair>,
+    /// People without a number, who were left out. The text is their precinct's id, because their names are private.
+    pub without_number: Vec<NamedLine>,
+    /// The line numbers of headings and notes.
+    pub left_out: Vec<u64>,
+}
+
+/// As [`read_chairs`], with only the chairs.
 pub fn chairs(
     table: &Table,
     columns: &Columns,
     roster: &Roster,
     clock: &Clock,
 ) -> Result<Vec<ListedChair>, Vec<Problem>> {
+    read_chairs(table, columns, roster, clock).map(|reading| reading.chairs)
+}
+
+/// Reads every row. Several rows for one precinct are several people. A row without a number means that nobody can be
+/// called. Rows of totals, headings and notes are skipped.
+pub fn read_chairs(
+    table: &Table,
+    columns: &Columns,
+    roster: &Roster,
+    clock: &Clock,
+) -> Result<ChairReading, Vec<Problem>> {
     let places = Places::of(roster);
     let other_phones = columns.unused_like(ColumnKind::Phone, table.header());
     let (mut chairs, mut problems) = (BTreeMap::new(), Vec::new());
+    let mut reading = ChairReading::default();
     let reader = PrecinctReader::new(table, columns);
-    let precincts: Vec<Precinct> = table.rows().map(|row| reader.read(row)).collect();
-    let sums: BTreeSet<u64> = sums::split(&precincts)
-        .0
-        .iter()
-        .map(|sum| sum.line)
-        .collect();
-    for (row, precinct) in table.rows().zip(&precincts) {
+    let outline = outline(table, columns);
+    let precincts: Vec<Precinct> = outline.iter().map(|it| reader.read_outlined(it)).collect();
+    let sums = sums::split(&precincts).0;
+    let sums: BTreeSet<u64> = sums.iter().map(|sum| sum.line).collect();
+    for (outlined, precinct) in outline.iter().zip(&precincts) {
+        let (row, line) = (outlined.row, outlined.row.line());
         let unit = places
             .find(precinct)
             .map_err(|why| reader.damage(row).unwrap_or(why));
+        if unit.is_err() && outlined.is_left_out() {
+            reading.left_out.push(line);
+            continue;
+        }
         let people = people(row, columns, &other_phones, clock);
-        let is_unnamed_sum = precinct.name.is_empty()
-            && precinct.code.is_empty()
-            && people
-                .as_ref()
-                .is_ok_and(|(contacts, _)| contacts.is_empty());
-        if unit.is_err() && (is_unnamed_sum || sums.contains(&row.line())) {
+        let has_person = [ColumnKind::Chair, ColumnKind::Surname]
+            .iter()
+            .any(|kind| !columns.cell(row, *kind).is_empty());
+        let has_no_number = people.as_ref().is_ok_and(|(all, _)| all.is_empty());
+        let is_unnamed_sum =
+            precinct.name.is_empty() && precinct.code.is_empty() && has_no_number && !has_person;
+        if unit.is_err() && (is_unnamed_sum || sums.contains(&line)) {
             continue;
         }
         match unit.and_then(|unit| Ok((unit, people?))) {
             Ok((unit, (contacts, ends))) => {
+                if has_no_number && (has_person || !columns.cell(row, ColumnKind::Phone).is_empty())
+                {
+                    let text = unit.to_string();
+                    reading.without_number.push(NamedLine { line, text });
+                }
                 let chair = chairs.entry(unit.clone()).or_insert_with(|| ListedChair {
                     unit: unit.to_string(),
                     people: Vec::new(),
@@ -75,17 +109,14 @@ pub fn chairs(
                 chair.people.extend(contacts);
                 chair.ends = chair.ends.max(ends);
             }
-            Err(what) => problems.push(Problem::new(row.line(), what)),
+            Err(what) => problems.push(Problem::new(line, what)),
         }
     }
-    if problems.is_empty() {
-        Ok(chairs.into_values().collect())
-    } else {
-        Err(problems)
-    }
+    reading.chairs = chairs.into_values().collect();
+    problems.is_empty().then_some(reading).ok_or(problems)
 }
 
-/// Whom a row names, and when the caucus ends.
+/// Whom a row names, and when the caucus ends. A cell without a digit, such as `TBD`, has no number.
 fn people(
     row: Row<'_>,
     columns: &Columns,
@@ -93,20 +124,22 @@ fn people(
     clock: &Clock,
 ) -> Result<(Vec<ChairContact>, Option<u64>), String> {
     let text = |kind| columns.cell(row, kind).trim();
-    let names = [ColumnKind::Chair, ColumnKind::Surname].map(|kind| columns.text(row, kind));
-    let name = names.join(" ").trim().to_owned();
-    let numbers = match text(ColumnKind::Phone) {
-        "" => {
-            let mut others = other_phones.iter().map(|place| row.cell(*place).trim());
-            others
-                .find_map(|cell| phone::numbers(cell).ok())
-                .unwrap_or_default()
-        }
-        cell => phone::numbers(cell)?,
+    let [first, last] =
+        [ColumnKind::Chair, ColumnKind::Surname].map(|kind| columns.text(row, kind));
+    let name = if first.ends_with(&format!(" {last}")) {
+        first
+    } else {
+        format!("{first} {last}").trim().to_owned()
     };
-    if numbers.is_empty() && !name.is_empty() {
-        return Err("this person has no number; write one, or delete the line".to_owned());
-    }
+    let cell = text(ColumnKind::Phone);
+    let numbers = if cell.contains(char::is_numeric) {
+        phone::numbers(cell)?
+    } else {
+        let mut others = other_phones.iter().map(|place| row.cell(*place).trim());
+        others
+            .find_map(|cell| phone::numbers(cell).ok())
+            .unwrap_or_default()
+    };
     let contact = |phone| ChairContact {
         name: name.clone(),
         phone,
@@ -217,6 +250,9 @@ unit polk-ankeny-2 precinct C02 - Ankeny 2
             "Precinct,Chair,Phone\np-0001,Ana Ruiz,515 555 0101\nP-0002,Jo Park,(515) 555-0102\n",
             "County,Precinct,Name,Cell\nAdair County,Ward 1,Ana Ruiz,515 555 0101\nPolk,ward 1,Jo Park,(515) 555-0102\n",
             "First Name;Last Name;Phone Number;Email;Precinct ID\nAna;Ruiz;515 555 0101;a@example.org;P-0001\nJo;Park;(515) 555-0102;;P-0002\n",
+            "Precinct ID,Name,Surname,Phone\nP-0001,Ana,Ruiz,515 555 0101\nP-0002,Jo,Park,(515) 555-0102\n",
+            "Precinct,Full Name,Last Name,Phone\nP-0001,Ana Ruiz,Ruiz,515 555 0101\nP-0002,Jo Park,Park,(515) 555-0102\n",
+            "Precinct,Chair,Phone\nADAIR COUNTY,,\nWard 1,Ana Ruiz,515 555 0101\nPOLK COUNTY,,\nWard 1,Jo Park,(515) 555-0102\n",
             "Condado,Recinto,Presidenta,Teléfono\nAdair,Ward 1,Ana Ruiz,515 555 0101\nPolk,Ward 1,Jo Park,(515) 555-0102\n",
         ] {
             let chairs = read(text).unwrap();
@@ -247,8 +283,7 @@ unit polk-ankeny-2 precinct C02 - Ankeny 2
         for (row, words) in [
             ("Ward 9,Ana,5550101", "no precinct `Ward 9`"),
             ("Ward 1,Ana,5550101", "several precincts"),
-            ("P-0001,Ana,", "no number"),
-            ("P-0001,Ana,unknown", "no digit"),
+            ("P-0001,Ana,555", "too few"),
         ] {
             let problems = read(&format!("Precinct,Chair,Phone\n{row}\n")).unwrap_err();
             assert_eq!(problems[0].line, 2, "{row}");
@@ -306,6 +341,19 @@ unit polk-ankeny-2 precinct C02 - Ankeny 2
             "{head}P-0001,Adair County,ward 1 (school),Ana,5550101\n"
         ))
         .unwrap();
+    }
+
+    #[test]
+    fn read_chairs_names_people_without_a_number_and_loads_the_others() {
+        let text = "Precinct,Chair,Phone\nP-0001,TBD,\nP-0002,Jo,5550102\nAnkeny 2,Al,unknown\n";
+        let table = table_of(text, ColumnKind::OF_CHAIRS);
+        let columns = Columns::among(ColumnKind::OF_CHAIRS, &table, &[]).unwrap();
+        let roster = Roster::parse(ROSTER).unwrap();
+        let reading = read_chairs(&table, &columns, &roster, &clock()).unwrap();
+        let people: Vec<usize> = reading.chairs.iter().map(|it| it.people.len()).collect();
+        assert_eq!(people, [0, 1, 0]);
+        let lines: Vec<u64> = reading.without_number.iter().map(|it| it.line).collect();
+        assert_eq!(lines, [2, 4]);
     }
 
     #[test]

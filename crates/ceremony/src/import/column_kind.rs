@@ -5,6 +5,14 @@ use release::Likeness;
 /// What is added to the fit of a header that has other words next to a known name.
 const OTHER_WORDS: usize = 200;
 
+/// What some states call a precinct, and a county. These names count only where the usual ones do not identify the
+/// precincts, because other states use the same words for other things.
+const LOCAL_PRECINCTS: &str = "election district, election district name, election dist, ed, ad ed, ed ad, voting district, \
+    voting district name, vtd, vtd name, polling district, reporting unit, reporting unit name, division, ward division, \
+    beat, box, voting box, vote center, caucus, caucus name, caucus location";
+const LOCAL_COUNTIES: &str = "co, cty, cnty, co name, cty name, cnty name, co code, cty code, cnty code, co no, co num, \
+    countyfp, county code, county id, fips, census area, independent city, island, boro";
+
 /// What a column of the list contains about a precinct.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
 #[display(rename_all = "kebab-case")]
@@ -113,7 +121,7 @@ impl ColumnKind {
                 "chair name, name of chair, precinct chair, temporary chair, caucus chair, site leader, precinct captain, \
                  chair, chairperson, first name, full name, contact name, nombre del presidente, nombre de la presidenta, \
                  presidente, presidenta, responsable, coordinador, coordinadora, contact, contacto",
-                "name, nombre, person, volunteer, captain, leader",
+                "name, nombre, person, volunteer, captain, leader, first, given name, forename",
             ],
             Self::Surname => [
                 "last name, surname, apellidos, apellido",
@@ -130,6 +138,18 @@ impl ColumnKind {
             ],
             Self::Contests => ["contests, contest, contiendas, contienda", "races, offices"],
         }
+    }
+
+    /// Whether a header is what some states call such a column.
+    pub(super) fn is_local_name(self, header: &[String]) -> bool {
+        let all = [
+            (Self::Name, LOCAL_PRECINCTS),
+            (Self::County, LOCAL_COUNTIES),
+        ];
+        let own = all.into_iter().filter(|(kind, _)| *kind == self);
+        let letters = header.concat();
+        own.flat_map(|(_, names)| names.split(", "))
+            .any(|name| name.replace(' ', "") == letters)
     }
 
     /// Whether its cells are private. Private cells are not shown where they could be logged.

@@ -7,7 +7,7 @@ use text::words;
 
 use super::column_kind::{ColumnKind, header_words};
 use super::night::Night;
-use super::profile::has_word;
+use super::profile::{Profile, has_word};
 
 /// A column that a person has chosen.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -51,6 +51,18 @@ impl Choice {
         Ok(Self { kind, header })
     }
 
+    /// For the joined sheets of a workbook: their names as the counties, unless a column or a choice has the counties.
+    /// A town gives way to the sheets.
+    pub fn sheets_as_counties(table: &Table, chosen: &[Self]) -> Option<Self> {
+        let kind = ColumnKind::County;
+        let header = Some(Columns::label(table, sheet_column(table)?));
+        let is_county =
+            |column: &Profile<'_>| column.fit(kind).is_some() && !column.says("city town ciudad");
+        let has_county = chosen.iter().any(|choice| choice.kind == kind)
+            || Profile::all(table).iter().any(is_county);
+        (!has_county).then_some(Self { kind, header })
+    }
+
     /// The places of its columns. A name, an id or a county may be in several: `Ward+Precinct`.
     fn places(&self, table: &Table) -> Result<Vec<usize>, String> {
         let Some(chosen) = &self.header else {
@@ -86,6 +98,13 @@ impl Choice {
     }
 }
 
+/// The place of the column with each row's sheet, which a table has if it joins the sheets of a workbook.
+pub(super) fn sheet_column(table: &Table) -> Option<usize> {
+    let place = table.header().iter().rposition(|name| name == "Sheet")?;
+    let is_full = table.rows().all(|row| !row.cell(place).is_empty());
+    is_full.then_some(place)
+}
+
 fn is_same(one: &str, other: &str) -> bool {
     let own = words(one);
     one == other || !own.is_empty() && own == words(other)
@@ -116,7 +135,8 @@ impl Columns {
         let is_numbered = header
             .iter()
             .any(|word| word.len() < 4 && word.parse::<u16>().is_ok());
-        (header.len() <= LONGEST_HEADER && !is_numbered && is(Likeness::Partial))
+        let is_local = kinds.iter().any(|kind| kind.is_local_name(&header));
+        (is_local || header.len() <= LONGEST_HEADER && !is_numbered && is(Likeness::Partial))
             .then_some(Likeness::Partial)
     }
 
@@ -162,16 +182,24 @@ impl Columns {
             .map_or(ColumnKind::Name, |_| ColumnKind::Id)
     }
 
+    /// A row's county, and its code or else its name, in lower case.
+    pub(super) fn key_of(&self, row: Row<'_>) -> Option<[String; 2]> {
+        let mut own = [ColumnKind::Id, ColumnKind::Name]
+            .into_iter()
+            .map(|kind| self.text(row, kind));
+        let own = own.find(|text| !text.is_empty())?;
+        Some([self.text(row, ColumnKind::County), own].map(|text| text.to_lowercase()))
+    }
+
+    /// Whether it was decided that no column has this kind.
+    pub(super) fn is_declined(&self, kind: ColumnKind) -> bool {
+        self.0.get(&kind).is_some_and(Vec::is_empty)
+    }
+
     /// How many rows have the county and the key of an earlier row.
     pub fn repeats(&self, table: &Table) -> usize {
         let mut seen = BTreeSet::new();
-        let keys = table.rows().filter_map(|row| {
-            let mut own = [ColumnKind::Id, ColumnKind::Name]
-                .into_iter()
-                .map(|kind| self.text(row, kind));
-            let own = own.find(|text| !text.is_empty())?;
-            Some([self.text(row, ColumnKind::County), own].map(|text| text.to_lowercase()))
-        });
+        let keys = table.rows().filter_map(|row| self.key_of(row));
         keys.map(|key| seen.insert(key))
             .filter(|is_new| !is_new)
             .count()
@@ -264,6 +292,8 @@ Pct No.,County,Delegates,State Delegates,County Convention Delegates,CD | iowa-2
 County,Precinct,Precinct Delegates | nevada-2020 | name=Precinct county=County delegates=Precinct Delegates
 County,Precinct,Precinct Delegates | vote | name=Precinct county=County
 County,Precinct No.,Precinct,Active Voters,Polling place | vote | name=Precinct id=Precinct No. county=County voters=Active Voters
+CNTY,Election District,Voters | vote | name=Election District county=CNTY voters=Voters
+Precinct,Election District,CO | vote | name=Precinct
 A,B | vote |
 ";
 

@@ -1,21 +1,81 @@
 //! A contest as a party's table has it, and the sheets that list it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{ContestId, SheetId};
+use caucus::{ContestId, Rules, SheetId};
+
+use super::candidates::is_question;
+use super::winning::Winning;
 
 /// One contest of the table.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Contest {
     /// Its first line in an editor.
     pub(super) line: u64,
-    pub(super) id: ContestId,
+    /// Its id in files and addresses.
+    pub id: ContestId,
     /// What the table has in place of an id; empty if it has only a name.
     pub(super) code: String,
-    pub(super) name: String,
-    /// In the order of the table.
-    pub(super) candidates: Vec<String>,
+    /// Its name for people.
+    pub name: String,
+    /// In the order of the table, also lines such as `Under Votes`.
+    pub candidates: Vec<String>,
+    /// What the table says about seats, marks and threshold.
+    pub winning: Winning,
+    /// The counties that hold it, as keys. Empty if the table names none.
+    pub(super) counties: BTreeSet<Vec<String>>,
+    /// The sheets on which only some voters have it.
+    pub split_on: BTreeSet<SheetId>,
 }
 
-/// The contests on each kind of sheet, in the order of the paper. Empty if every precinct has every contest.
+/// A contest on a sheet.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Asked {
+    pub(super) id: ContestId,
+    /// Whether only some voters of the sheet have it.
+    pub(super) is_split: bool,
+}
+
+/// The contests on each kind of sheet, in the order of the paper. Empty if every voter has every contest.
 pub type Sheets = BTreeMap<SheetId, Vec<ContestId>>;
+
+impl Contest {
+    /// Whether its candidates are the answers to a question.
+    pub fn is_question(&self) -> bool {
+        is_question(&self.candidates)
+    }
+
+    /// Whether the table gives it to some counties only.
+    pub fn is_local(&self) -> bool {
+        !self.counties.is_empty()
+    }
+
+    /// The contests and the sheets of existing rules, without the lines for write-ins.
+    pub fn all_of(rules: &Rules) -> (Vec<Self>, Sheets) {
+        let contests = rules.parts().filter_map(|part| {
+            let heading = part.contest()?;
+            let split_on = rules.sheets().filter(|(_, sheet)| sheet.splits(part));
+            Some(Self {
+                line: 0,
+                id: heading.id,
+                code: String::new(),
+                name: heading.name.clone(),
+                candidates: Self::candidates_of(part),
+                winning: Winning::of_method(part.method()),
+                counties: BTreeSet::new(),
+                split_on: split_on.map(|(id, _)| id.clone()).collect(),
+            })
+        });
+        let sheets = rules.sheets().map(|(id, sheet)| {
+            let asked = sheet.parts().filter_map(|part| Some(part.contest()?.id));
+            (id.clone(), asked.collect())
+        });
+        (contests.collect(), sheets.collect())
+    }
+
+    /// The names in one existing count, without the line for write-ins.
+    pub fn candidates_of(part: &Rules) -> Vec<String> {
+        let groups = part.groups().iter().filter(|it| !it.id.is_write_ins());
+        groups.map(|it| it.name.clone()).collect()
+    }
+}

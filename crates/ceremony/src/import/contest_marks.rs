@@ -1,47 +1,109 @@
-//! Reads a list of precincts that has a column for each contest, with a mark where a precinct has it.
+//! Reads the columns of a list of precincts that give a precinct its contests by a mark or by its district.
+
+use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::ContestId;
 use release::Table;
 
 use super::column_kind::ColumnKind;
 use super::columns::Columns;
-use super::contest::Contest;
+use super::contest::{Asked, Contest};
 use super::contest_ids::key;
+use super::districts::{District, numbers_in};
 
-/// The contest of each column of marks. Empty if the list has no such columns.
+/// What each such column says. Empty if the list has none.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct ContestMarks(Vec<ContestId>);
+pub struct ContestMarks(Vec<Marked>);
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+enum Marked {
+    /// The column is named like this contest, and has `x` where it is asked.
+    Contest(ContestId),
+    /// The column has districts, and each of these contests has one of them.
+    Districts(BTreeMap<ContestId, String>),
+}
 
 impl ContestMarks {
-    /// Finds the columns that are named like a contest and have only marks, and makes them the columns of the
-    /// contests. If `columns` has another column for the contests, that one stays.
+    /// Finds such columns, and makes them the columns of the contests. If `columns` has another column for the
+    /// contests, that one stays.
     pub fn find(table: &Table, columns: &mut Columns, contests: &[Contest]) -> Self {
+        let kinds = [ColumnKind::Name, ColumnKind::Id, ColumnKind::County];
+        let names_precincts = |place| {
+            kinds
+                .iter()
+                .any(|kind| columns.places(*kind).contains(&place))
+        };
         let headings = table.header().iter().enumerate();
         let found = headings.filter_map(|(place, heading)| {
-            let contest = contests.iter().find(|it| is_named(it, heading))?;
-            let marks = table.rows().map(|row| mark(row.cell(place)));
-            let marks: Vec<bool> = marks.collect::<Option<_>>()?;
-            marks.contains(&true).then_some((place, contest.id))
+            let cells: Vec<&str> = table.rows().map(|row| row.cell(place)).collect();
+            let of_districts =
+                || of_districts(heading, &cells, contests).filter(|_| !names_precincts(place));
+            Some((
+                place,
+                of_marks(heading, &cells, contests).or_else(of_districts)?,
+            ))
         });
-        let (places, ids): (Vec<usize>, Vec<ContestId>) = found.unzip();
+        let (places, marked): (Vec<usize>, Vec<Marked>) = found.unzip();
         let mut others = columns.places(ColumnKind::Contests).iter();
-        if places.is_empty() || others.any(|place| !places.contains(place)) {
+        // The cells of a row are joined by `;`, so with several columns none of them may have one.
+        let has_joint = |place: &usize| table.rows().any(|row| row.cell(*place).contains(';'));
+        let is_unclear = places.len() > 1 && places.iter().any(has_joint);
+        if places.is_empty() || is_unclear || others.any(|place| !places.contains(place)) {
             return Self::default();
         }
         columns.reassign(ColumnKind::Contests, places);
-        Self(ids)
+        Self(marked)
     }
 
     /// The contests of a precinct whose cells are joined by `;`, for a split precinct row after row. Every precinct has
-    /// the contests without a column. `None` if the list has no marks.
-    pub(super) fn read(&self, cells: &str, contests: &[Contest]) -> Option<Vec<ContestId>> {
-        let marks = || cells.split(';').zip(self.0.iter().cycle());
-        let is_marked =
-            |id: &ContestId| marks().any(|(cell, of)| of == id && mark(cell) == Some(true));
-        let ids = contests.iter().map(|contest| contest.id);
-        let ids = ids.filter(|id| !self.0.contains(id) || is_marked(id));
-        (!self.0.is_empty()).then(|| ids.collect())
+    /// the contests without a column. `None` if the list has no such columns.
+    pub(super) fn read(&self, cells: &str, contests: &[Contest]) -> Option<Vec<Asked>> {
+        let asked = contests.iter().filter_map(|&Contest { id, .. }| {
+            let (mut has_column, mut is_marked, mut districts) = (false, false, BTreeSet::new());
+            for (cell, marked) in cells.split(';').zip(self.0.iter().cycle()) {
+                match marked {
+                    Marked::Contest(own) if *own == id => is_marked |= mark(cell) == Some(true),
+                    Marked::Districts(numbers) if numbers.contains_key(&id) => {
+                        districts.extend(numbers_in(cell));
+                        is_marked |= numbers.get(&id).is_some_and(|it| districts.contains(it));
+                    }
+                    Marked::Contest(_) | Marked::Districts(_) => continue,
+                }
+                has_column = true;
+            }
+            let is_split = districts.len() > 1;
+            (is_marked || !has_column).then_some(Asked { id, is_split })
+        });
+        (!self.0.is_empty()).then(|| asked.collect())
     }
+}
+
+fn of_marks(heading: &str, cells: &[&str], contests: &[Contest]) -> Option<Marked> {
+    let contest = contests.iter().find(|it| is_named(it, heading))?;
+    let marks: Vec<bool> = cells.iter().map(|cell| mark(cell)).collect::<Option<_>>()?;
+    marks.contains(&true).then_some(Marked::Contest(contest.id))
+}
+
+/// The heading must fit one office, or offices of single counties, and the cells must have a district of it.
+fn of_districts(heading: &str, cells: &[&str], contests: &[Contest]) -> Option<Marked> {
+    let all = contests
+        .iter()
+        .filter_map(|it| Some((it, District::of_contest(&it.name)?)));
+    let fitting: Vec<_> = all.filter(|(_, district)| district.fits(heading)).collect();
+    let offices: BTreeSet<_> = fitting
+        .iter()
+        .filter(|(it, _)| !it.is_local())
+        .map(|(_, it)| &it.office)
+        .collect();
+    let is_used = |cell: &&str| {
+        fitting
+            .iter()
+            .any(|(_, it)| numbers_in(cell).contains(&it.number))
+    };
+    let numbers = fitting
+        .iter()
+        .map(|(contest, it)| (contest.id, it.number.clone()));
+    (offices.len() <= 1 && cells.iter().any(is_used)).then(|| Marked::Districts(numbers.collect()))
 }
 
 fn is_named(contest: &Contest, heading: &str) -> bool {

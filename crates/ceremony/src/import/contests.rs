@@ -7,16 +7,21 @@
 //! q1,Question 1,Yes/No          State House,12,Fay Fir
 //! ```
 
+use std::collections::BTreeSet;
+
 use caucus::{MAX_CONTESTS, MAX_GROUPS};
 use release::Table;
 use text::words;
 
 use super::Problem;
-use super::candidates::{groups, is_question, is_write_ins};
+use super::candidates::{groups, is_no_candidate, is_question, is_write_ins};
 use super::contest::Contest;
-use super::contest_columns::{ContestColumns, ContestRow};
+use super::contest_columns::ContestColumns;
+use super::contest_counties::county_key;
 use super::contest_ids::{ids, key};
+use super::contest_row::ContestRow;
 use super::damage::damage;
+use super::winning::Winning;
 
 /// A contest that has no id yet.
 struct Listed {
@@ -24,6 +29,8 @@ struct Listed {
     code: String,
     name: String,
     candidates: Vec<(u64, String)>,
+    winning: Winning,
+    counties: BTreeSet<Vec<String>>,
 }
 
 /// The contests in the order of their first rows. `name_fault` says why a name cannot be used in an election.
@@ -40,6 +47,11 @@ pub fn contests(
     // A refused row would cause further problems that are not the table's.
     if problems.is_empty() {
         problems.extend(listed.iter().filter_map(check_candidates));
+        problems.extend(
+            listed
+                .iter_mut()
+                .filter_map(|it| complete_winning(it).err()),
+        );
         problems.extend(check_all(&listed));
     }
     if !problems.is_empty() {
@@ -54,6 +66,13 @@ pub fn contests(
         code: it.code,
         name: it.name,
         candidates: it.candidates.into_iter().map(|(_, name)| name).collect(),
+        winning: it.winning,
+        split_on: BTreeSet::new(),
+        counties: if it.counties.contains(&Vec::new()) {
+            BTreeSet::new()
+        } else {
+            it.counties
+        },
     });
     Ok(contests.collect())
 }
@@ -62,12 +81,6 @@ fn check_cells(
     row: &ContestRow,
     name_fault: impl Fn(&str) -> Option<String>,
 ) -> Result<(), String> {
-    if !matches!(row.seats.as_str(), "" | "1" | "1.0" | "1,0") {
-        return Err(format!(
-            "it has `{}` seats, and only contests with one seat can be counted; write 1, or leave the contest out",
-            row.seats
-        ));
-    }
     if row.lacks_district {
         return Err(format!(
             "it may belong to `{}` or to no district; write its district, or `at large`",
@@ -97,22 +110,53 @@ fn add(listed: &mut Vec<Listed>, row: &ContestRow) -> Result<(), String> {
     let candidates = candidates_in(&row.candidate)?;
     let place = place_of(listed, row)?;
     if place == listed.len() {
-        let name = if row.name.is_empty() {
-            &row.code
-        } else {
-            &row.name
-        };
         listed.push(Listed {
             line: row.line,
             code: row.code.clone(),
-            name: name.clone(),
+            name: row.shown_name().to_owned(),
             candidates: Vec::new(),
+            winning: Winning::default(),
+            counties: BTreeSet::new(),
         });
     }
     if let Some(contest) = listed.get_mut(place) {
         let candidates = candidates.into_iter().map(|name| (row.line, name));
         contest.candidates.extend(candidates);
+        contest.counties.insert(county_key(&row.county));
+        let stated = Winning::of_cells(row.winning.each_ref().map(String::as_str))?;
+        contest.winning = contest
+            .winning
+            .and(stated)
+            .map_err(|what| format!("in `{}`, {what}", contest.name))?;
     }
+    Ok(())
+}
+
+/// Adds what the contest's name says about how it is won.
+fn complete_winning(contest: &mut Listed) -> Result<(), Problem> {
+    let wrong = |what: &str| Problem::new(contest.line, format!("in `{}`, {what}", contest.name));
+    let names: Vec<String> = contest
+        .candidates
+        .iter()
+        .map(|(_, name)| name.clone())
+        .collect();
+    let (mut named, stated) = (Winning::of_name(&contest.name), contest.winning);
+    if is_question(&names) {
+        // The text of a question may speak of seats.
+        (named.seats, named.marks) = (None, None);
+        if stated.seats.max(stated.marks) > Some(1) {
+            return Err(wrong(
+                "a question has several seats or marks; leave those cells empty",
+            ));
+        }
+    }
+    let all = stated.and(named).map_err(|what| wrong(&what))?;
+    if all.seats.is_some() && all.marks > all.seats {
+        return Err(wrong(
+            "a voter has more marks than there are seats; correct one of the numbers",
+        ));
+    }
+    contest.winning = all;
     Ok(())
 }
 
@@ -129,7 +173,7 @@ fn place_of(listed: &[Listed], row: &ContestRow) -> Result<usize, String> {
         let (wanted, mut all) = (key(wanted), listed.iter().enumerate());
         all.find(|(_, it)| !own(it).is_empty() && key(own(it)) == wanted)
     };
-    let shown = if name.is_empty() { code } else { name };
+    let shown = row.shown_name();
     match (find(code, |it| &it.code), find(shown, |it| &it.name)) {
         (Some((_, it)), _) if !name.is_empty() && key(name) != key(&it.name) => Err(format!(
             "`{code}` is called `{name}` here and `{}` in line {}; write one name, or give each contest its own id",
@@ -162,10 +206,16 @@ fn candidates_in(cell: &str) -> Result<Vec<String>, String> {
 
 fn check_candidates(contest: &Listed) -> Option<Problem> {
     let (name, all) = (&contest.name, &contest.candidates);
-    let people = all.iter().filter(|(_, name)| !is_write_ins(name));
+    let people = all
+        .iter()
+        .filter(|(_, name)| !is_write_ins(name) && !is_no_candidate(name));
     let people: Vec<String> = people.map(|(_, name)| name.clone()).collect();
     if people.is_empty() || all.len() > MAX_GROUPS {
-        let what = if people.is_empty() {
+        let what = if people.is_empty() && all.iter().any(|(_, name)| is_write_ins(name)) {
+            "has only write-ins, which are not counted by name; add a row for each person who is expected, or leave \
+             the contest out"
+                .to_owned()
+        } else if people.is_empty() {
             "has no candidate; add a row for each, or write `Yes/No` for a question".to_owned()
         } else {
             format!("has more than {MAX_GROUPS} candidates; check the contest in its rows")
@@ -176,7 +226,8 @@ fn check_candidates(contest: &Listed) -> Option<Problem> {
         let mut earlier = all.iter().take_while(|(other, _)| other < line);
         let (first, _) = earlier.find(|(_, other)| words(other) == words(candidate))?;
         let what = format!(
-            "`{candidate}` is a candidate for `{name}` in line {first}, too; delete one line, or correct its contest"
+            "`{candidate}` is a candidate for `{name}` in line {first}, too; for one person delete one line and report \
+             her votes together, and for two people add something to each name"
         );
         Some(Problem::new(*line, what))
     });
@@ -204,7 +255,7 @@ fn check_all(listed: &[Listed]) -> Option<Problem> {
         ([only], _) => Some(Problem::new(
             only.line,
             format!(
-                "`{}` is the only contest; add the others, or give its candidates with --candidates instead",
+                "`{}` is the only contest; add the others, or give this file with --candidates instead",
                 only.name
             ),
         )),

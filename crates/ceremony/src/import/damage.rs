@@ -1,4 +1,4 @@
-//! Recognises what spreadsheets make of codes and names: dates, powers of ten and error values.
+//! Recognises what spreadsheets make of codes and names: dates, times, powers of ten and error values.
 
 const MONTHS: [&str; 16] = [
     "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec", "Ene",
@@ -12,6 +12,10 @@ pub(super) fn damage(cell: &str) -> Option<String> {
     if is_date(cell) {
         Some(format!(
             "`{cell}` is a date that a spreadsheet made of a code such as 3-2; {RETYPE}"
+        ))
+    } else if is_time(cell) {
+        Some(format!(
+            "`{cell}` is a time that a spreadsheet made of a code such as 3:2; {RETYPE}"
         ))
     } else if is_power_of_ten(cell) {
         Some(format!(
@@ -62,6 +66,20 @@ fn is_date(cell: &str) -> bool {
     }
 }
 
+/// `3:02` may be a code as it was typed. A spreadsheet adds seconds, or AM.
+fn is_time(cell: &str) -> bool {
+    let is_number = |text: &str| text.parse::<u16>().is_ok();
+    let is_sixtieth = |text: &str| text.len() == 2 && text.parse::<u8>().is_ok_and(|it| it < 60);
+    let twelve_hours = cell
+        .strip_suffix(" AM")
+        .or_else(|| cell.strip_suffix(" PM"));
+    match *twelve_hours.unwrap_or(cell).split(':').collect::<Vec<_>>() {
+        [hour, minute, second] => is_number(hour) && is_sixtieth(minute) && is_sixtieth(second),
+        [hour, minute] => twelve_hours.is_some() && is_number(hour) && is_sixtieth(minute),
+        _ => false,
+    }
+}
+
 /// `1E2` may be ward 1, east 2.
 fn is_power_of_ten(cell: &str) -> bool {
     let is_number = |text: &str| {
@@ -99,6 +117,7 @@ mod tests {
                 "date",
             ),
             ("2026-03-02|02.03.2026|2026-03-02 00:00:00", "date"),
+            ("03:02:00|3:02:00 AM|3:02 PM", "a time"),
             ("1.9169E+11|1,00E+02|1E+11|1.9e11", "power of ten"),
             (
                 "#N/A|#REF!|#DIV/0!|#NAME?|#¡VALOR!|Err:502|####",
@@ -116,7 +135,9 @@ mod tests {
 
     #[test]
     fn damage_passes_real_codes() {
-        for cell in "3-2|1-2-14|1/2/3|22/23/24|MAR-01|May 1|1E2|1E-2|#12|2.1|Nan".split('|') {
+        for cell in
+            "3-2|1-2-14|1/2/3|22/23/24|MAR-01|May 1|1E2|1E-2|#12|2.1|Nan|3:02|1:2:3".split('|')
+        {
             assert_eq!(damage(cell), None);
         }
     }

@@ -3,7 +3,7 @@
 
 use release::Table;
 
-use super::column_kind::ColumnKind::{self, Contests, County, Id, Name, Phone};
+use super::column_kind::ColumnKind::{self, Chair, Contests, County, Id, Name, Phone, Surname};
 use super::columns::{Choice, Columns};
 use super::night::Night;
 use super::profile::Profile;
@@ -35,9 +35,12 @@ impl Columns {
         };
         guess.reserve_contests();
         guess.by_names();
+        guess.first_names();
         guess.by_values();
+        guess.by_local_names();
         // A list of chairs may have several rows for a precinct, so its repeats prove less.
         guess.tell_apart(!kinds.contains(&Phone));
+        guess.by_local_county();
         Ok(guess.columns)
     }
 }
@@ -76,6 +79,21 @@ impl<'a> Guess<'a> {
         }
     }
 
+    /// Beside the chairs' surnames, a column `Name` has their first names, if another column has the precincts.
+    fn first_names(&mut self) {
+        let has_precincts =
+            self.of(Id).is_some() || self.unused().any(|it| it.has_local_name(Name));
+        let is_open = self.open.contains(&Name) && self.open.contains(&Chair);
+        if has_precincts
+            && is_open
+            && self.of(Surname).is_some()
+            && self.of(Chair).is_none()
+            && let Some(name) = self.of(Name).filter(|it| it.says_only("name nombre"))
+        {
+            self.columns.reassign(Chair, vec![name.place]);
+        }
+    }
+
     fn by_values(&mut self) {
         // Without a header the first row may be one with unknown names, so a person must look at it.
         if self.of(self.columns.key()).is_none() && self.table.has_header() {
@@ -102,6 +120,27 @@ impl<'a> Guess<'a> {
         }
     }
 
+    fn by_local_names(&mut self) {
+        if self.of(self.columns.key()).is_some() {
+            return;
+        }
+        self.take(Name, |column| column.has_local_name(Name));
+        if self.of(Name).is_some() && self.of(County).is_none() {
+            self.take(County, |column| column.has_local_name(County));
+        }
+    }
+
+    /// Takes a column such as `CO` for the county, if that tells precincts apart.
+    fn by_local_county(&mut self) {
+        let column = self.unused().find(|it| it.has_local_name(County));
+        if self.of(County).is_none()
+            && let Some(columns) = column.and_then(|it| self.revised(County, vec![it.place]))
+            && columns.repeats(self.table) < self.columns.repeats(self.table)
+        {
+            self.columns = columns;
+        }
+    }
+
     /// Takes the first revision that leaves no repeats, or else the one that leaves a few for people to correct.
     fn tell_apart(&mut self, has_one_row_each: bool) {
         let repeats = self.columns.repeats(self.table);
@@ -114,6 +153,7 @@ impl<'a> Guess<'a> {
             .find(|it| it.is_area() && it.fit(Name).is_some() && it.has_names());
         let mut revisions =
             Vec::from_iter(ward.and_then(|ward| self.revised(Name, vec![ward.place])));
+        revisions.extend(self.with_first_column());
         revisions.extend(self.with_areas());
         revisions.extend(self.without_id());
         if has_one_row_each && self.columns.repeats_too_often(self.table) {
@@ -127,6 +167,18 @@ impl<'a> Guess<'a> {
         {
             self.columns = columns;
         }
+    }
+
+    /// Results often have the precincts in a first column without a name, and a column `No` that is an answer.
+    fn with_first_column(&self) -> Option<Columns> {
+        let first = self
+            .unused()
+            .next()
+            .filter(|it| it.place == 0 && it.has_names())?;
+        let is_unnamed = self.table.header().first().is_some_and(String::is_empty);
+        let mut columns = self.revised(Id, Vec::new())?;
+        columns.set(Name, vec![first.place]);
+        (is_unnamed && self.of(Name).is_none() && self.open.contains(&Name)).then_some(columns)
     }
 
     /// The precinct with one or two areas in front, such as its town and ward.
@@ -169,7 +221,8 @@ impl<'a> Guess<'a> {
     fn with_other_columns(&self) -> Vec<Columns> {
         let counties = self
             .unused()
-            .filter(|it| self.of(County).is_none() && it.has_blocks());
+            .filter(|it| self.of(County).is_none() && it.has_blocks())
+            .filter(|it| !it.says("candidate choice office contest race"));
         let counties = counties.map(|column| (County, vec![column.place]));
         let no_id = self.of(Name).map(|_| (Id, Vec::new()));
         let own = self

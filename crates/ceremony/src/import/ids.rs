@@ -38,13 +38,16 @@ pub(super) fn ids(precincts: &[Precinct]) -> Result<Vec<UnitId>, Vec<Problem>> {
         .filter(|id| !seen.insert(*id))
         .collect();
     for (precinct, id) in precincts.iter().zip(&made) {
-        match id.clone().filter(|id| !shared.contains(id)).or_else(|| numbered(precinct)) {
+        match id
+            .clone()
+            .filter(|id| !shared.contains(id))
+            .or_else(|| numbered(precinct))
+        {
             Some(id) => ids.push(id),
             None => problems.push(Problem::new(
                 precinct.line,
                 format!(
-                    "no id can be made of `{}`; add a column `id` with a short code of the letters A to Z and digits for \
-                     every precinct",
+                    "no id can be made of `{}`; give it a name with a letter or a digit",
                     precinct.name
                 ),
             )),
@@ -104,13 +107,29 @@ pub(super) fn made(precinct: &Precinct) -> Option<UnitId> {
 }
 
 /// An id for a name that is too long, or that is shortened to the id of another one. It ends in six digits that
-/// follow from the whole name.
+/// follow from the whole name. A name in another script is [`coded`].
 pub(super) fn numbered(precinct: &Precinct) -> Option<UnitId> {
-    let whole = id_words(precinct)?.join("-");
+    let words = id_words(precinct)?;
+    let whole = words.join("-");
     let number =
         u32::from_be_bytes(*merkle::sha256(whole.as_bytes()).as_bytes().first_chunk()?) % 1_000_000;
     let start: String = whole.chars().take(SHORT).collect();
-    UnitId::parse(&format!("{}-{number:06}", start.trim_end_matches('-'))).ok()
+    let id = UnitId::parse(&format!("{}-{number:06}", start.trim_end_matches('-')));
+    id.ok().or_else(|| UnitId::parse(&coded("p", &words)?).ok())
+}
+
+/// An id for words in any script: a prefix, those of the words that have only Latin letters and digits, and ten digits
+/// that follow from all words. With ten, two of 10,000 names share their digits in one list of 200.
+pub(super) fn coded(prefix: &str, words: &[String]) -> Option<String> {
+    let hash = merkle::sha256(words.join("-").as_bytes());
+    let number = u64::from_be_bytes(*hash.as_bytes().first_chunk()?) % 10_000_000_000;
+    let latin = words
+        .iter()
+        .map(String::as_str)
+        .filter(|word| word.is_ascii());
+    let latin: Vec<&str> = std::iter::once(prefix).chain(latin).collect();
+    let start: String = latin.join("-").chars().take(SHORT / 2).collect();
+    (!words.is_empty()).then(|| format!("{}-{number:010}", start.trim_end_matches('-')))
 }
 
 fn id_words(precinct: &Precinct) -> Option<Vec<String>> {
@@ -175,13 +194,12 @@ fn doubles(precincts: &[Precinct], ids: &[UnitId]) -> Vec<Problem> {
         let line = before.line;
         let what = if precinct.code.is_empty() || before.code.is_empty() {
             format!(
-                "`{}` cannot be told from `{}` in line {line}; delete one if they are the same precinct, or add a column `id` \
-                 with a code for every precinct",
+                "`{}` cannot be told from `{}` in line {line}; different precincts need different names or codes",
                 precinct.name, before.name
             )
         } else {
             format!(
-                "the code `{}` is in line {line}, too; delete one line if they are the same precinct, or correct the code",
+                "the code `{}` is in line {line}, too; different precincts need different codes",
                 precinct.code
             )
         };
@@ -239,6 +257,12 @@ mod tests {
         }
     }
 
+    #[test]
+    fn ids_are_made_of_names_in_any_script() {
+        let ids = made_of("Polk,Москва 12,\n,東京,\n").unwrap();
+        assert_eq!(ids, ["p-polk-12-0091729651", "p-1984014309"]);
+    }
+
     /// A precinct keeps its id, whatever is added to a list and however the list is sorted.
     #[test]
     fn a_longer_list_gives_the_same_ids() {
@@ -253,7 +277,7 @@ mod tests {
         for (list, words) in [
             ("Polk,Lincoln,\nPolk,LINCOLN,\n", "line 2"),
             ("Polk,Ankeny 1,7a\nPolk,Ankeny 2,7A\n", "code `7A`"),
-            ("Polk,Москва,\n", "column `id`"),
+            ("Polk,???,\n", "a letter or a digit"),
         ] {
             let problems = made_of(list).unwrap_err();
             assert!(problems[0].what.contains(words), "{list}: {problems:?}");

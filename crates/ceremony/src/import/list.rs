@@ -1,14 +1,14 @@
-//! Reads the rows of a list as precincts, and separates the rows that are sums of others.
-
-use std::collections::BTreeMap;
+//! Reads the rows of a list as precincts, and separates the rows that are headings, notes or sums of others.
 
 use release::{Row, Table};
 use text::{DecimalMark, whole_digits};
 
 use super::Problem;
-use super::column_kind::{ColumnKind, header_words};
+use super::column_kind::ColumnKind;
 use super::columns::Columns;
+use super::joined_rows::{JoinRows, RowGroups};
 use super::night::Night;
+use super::outline::{OutlinedRow, Role, outline};
 use super::precinct::Precinct;
 use super::precinct_reader::PrecinctReader;
 use super::sums::{self, SumLine};
@@ -24,28 +24,69 @@ pub struct List {
     pub splits: usize,
 }
 
-/// Reads every row. `name_fault` says why a name cannot be used in an election.
+/// A list, and what a person should know about how it was read.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Reading {
+    /// The contents.
+    pub list: List,
+    /// Headings and notes.
+    pub left_out: Vec<NamedLine>,
+    /// Precincts that may be headings or notes, because their lines have only a name.
+    pub doubtful: Vec<NamedLine>,
+    /// Whether the headings gave the counties.
+    pub headings: HeadingUse,
+    /// How the rows of one precinct were joined; `None` if each row is a precinct.
+    pub join: Option<JoinRows>,
+    /// Whether the districts were dropped, because the rows of one precinct differ in them.
+    pub has_dropped_districts: bool,
+}
+
+/// A line that a message names.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct NamedLine {
+    /// The line number in an editor.
+    pub line: u64,
+    /// The text by which a person recognises it.
+    pub text: String,
+}
+
+/// What the headings of a list were used for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum HeadingUse {
+    /// The list has no headings, or a column has the counties.
+    NotNeeded,
+    /// They gave the counties of the rows below them.
+    Counties,
+    /// The list has no counties, and its headings do not give one to every precinct.
+    Unused,
+}
+
+/// As [`read_precincts`], with only the contents.
 pub fn list(
     table: &Table,
     columns: &Columns,
     night: Night,
     name_fault: impl Fn(&str) -> Option<String>,
 ) -> Result<List, Vec<Problem>> {
-    let mut problems = Vec::new();
-    let mut rows = Vec::new();
-    let reader = PrecinctReader::new(table, columns);
-    for row in table.rows() {
-        if let Some(damage) = reader.damage(row) {
-            problems.push(Problem::new(row.line(), damage));
-            continue;
-        }
-        match with_numbers(reader.read(row), row, columns, night) {
-            Ok(precinct) => rows.push(precinct),
-            Err(problem) => problems.push(problem),
-        }
-    }
-    let (sums, mut precincts) = sums::split(&rows);
-    let splits = join_splits(table, &mut precincts);
+    read_precincts(table, columns, night, None, name_fault).map(|reading| reading.list)
+}
+
+/// Reads every row. With `join`, rows with the same county, code and name are one precinct. `name_fault` says why a
+/// name cannot be used in an election.
+pub fn read_precincts(
+    table: &Table,
+    columns: &Columns,
+    night: Night,
+    join: Option<JoinRows>,
+    name_fault: impl Fn(&str) -> Option<String>,
+) -> Result<Reading, Vec<Problem>> {
+    let outline = outline(table, columns);
+    let (rows, mut problems) = read_rows(table, columns, night, &outline);
+    let (sums, parts) = sums::split(&rows);
+    let groups = RowGroups::of(table, &parts);
+    let join = join.or_else(|| groups.are_precincts().then_some(JoinRows::Once));
+    let precincts = join.map_or_else(|| parts.clone(), |how| groups.join(how, &mut problems));
     for precinct in &precincts {
         let fault = fault(precinct, columns, &name_fault);
         problems.extend(fault.map(|what| Problem::new(precinct.line, what)));
@@ -58,15 +99,67 @@ pub fn list(
             "the list has no precinct; add a row for each",
         ));
     }
-    if problems.is_empty() {
-        Ok(List {
+    if !problems.is_empty() {
+        problems.sort_by_key(|problem| problem.line);
+        return Err(problems);
+    }
+    let splits = parts.len().saturating_sub(precincts.len());
+    let named = |it: &OutlinedRow<'_>| NamedLine {
+        line: it.row.line(),
+        text: it.row.unwrapped(it.text),
+    };
+    let left_out = outline.iter().filter(|it| it.is_left_out());
+    let doubtful = outline.iter().filter(|it| it.role == Role::Doubtful);
+    Ok(Reading {
+        list: List {
             precincts,
             sums,
             splits,
-        })
+        },
+        left_out: left_out.map(named).collect(),
+        doubtful: doubtful.map(named).collect(),
+        headings: heading_use(&outline, columns),
+        join: join.filter(|_| splits > 0),
+        has_dropped_districts: join.is_some() && groups.has_several_districts(),
+    })
+}
+
+/// Reads the rows that are no headings or notes.
+fn read_rows(
+    table: &Table,
+    columns: &Columns,
+    night: Night,
+    outline: &[OutlinedRow<'_>],
+) -> (Vec<Precinct>, Vec<Problem>) {
+    let (mut rows, mut problems) = (Vec::new(), Vec::new());
+    let reader = PrecinctReader::new(table, columns);
+    for (index, outlined) in outline.iter().enumerate() {
+        let row = outlined.row;
+        if outlined.is_left_out() {
+            continue;
+        }
+        if let Some(damage) = reader.damage(row) {
+            problems.push(Problem::new(row.line(), damage));
+            continue;
+        }
+        let mut precinct = reader.read_outlined(outlined);
+        precinct.row = index;
+        match with_numbers(precinct, row, columns, night) {
+            Ok(precinct) => rows.push(precinct),
+            Err(problem) => problems.push(problem),
+        }
+    }
+    (rows, problems)
+}
+
+fn heading_use(outline: &[OutlinedRow<'_>], columns: &Columns) -> HeadingUse {
+    let has_headings = outline.iter().any(|row| row.role == Role::Heading);
+    if outline.iter().any(|row| !row.county.is_empty()) {
+        HeadingUse::Counties
+    } else if has_headings && columns.place(ColumnKind::County).is_none() {
+        HeadingUse::Unused
     } else {
-        problems.sort_by_key(|problem| problem.line);
-        Err(problems)
+        HeadingUse::NotNeeded
     }
 }
 
@@ -106,35 +199,16 @@ fn fault(
     None
 }
 
-/// Keeps one row of each precinct, if the list has a row for each part of a split precinct and no numbers to add.
-/// It has the contests of all parts. Returns how many rows were removed.
-fn join_splits(table: &Table, precincts: &mut Vec<Precinct>) -> usize {
-    let rows = precincts.len();
-    let mut words = table.header().iter().flat_map(|name| header_words(name));
-    if words.any(|word| word == "split") {
-        let mut places = BTreeMap::new();
-        for part in std::mem::take(precincts) {
-            let key = [&part.county, &part.code, &part.name, &part.district].map(String::clone);
-            let place = match part.size {
-                Some(_) => precincts.len(),
-                None => *places.entry(key).or_insert(precincts.len()),
-            };
-            match precincts.get_mut(place) {
-                Some(whole) => whole.contests.extend([";", &part.contests]),
-                None => precincts.push(part),
-            }
-        }
-    }
-    rows.saturating_sub(precincts.len())
-}
-
 fn with_numbers(
     mut precinct: Precinct,
     row: Row<'_>,
     columns: &Columns,
     night: Night,
 ) -> Result<Precinct, Problem> {
-    if columns.place(ColumnKind::Name).is_none() {
+    // A ward may pass for the name, and a town without wards leaves it empty.
+    let codes = columns.places(ColumnKind::Id);
+    let is_code = |place| precinct.name.is_empty() && codes.contains(&place);
+    if columns.place(ColumnKind::Name).is_none_or(is_code) {
         precinct.name.clone_from(&precinct.code);
     }
     let size = if night.awards() {

@@ -18,28 +18,38 @@ mod column_kind;
 mod columns;
 mod contest;
 mod contest_columns;
+mod contest_counties;
 mod contest_ids;
 mod contest_marks;
+mod contest_row;
 mod contests;
 mod damage;
+mod districts;
 mod guess;
 mod ids;
+mod joined_rows;
 mod kept_ids;
 mod list;
 mod night;
+mod outline;
 mod phone;
 mod places;
 mod precinct;
 mod precinct_reader;
 mod profile;
 mod roster;
+mod separation;
 mod sheets;
 mod staff;
 mod sums;
 mod unit_finder;
+mod winning;
+mod wording;
 
-pub use candidates::{added_id, fitted, groups, heading, is_write_ins};
-pub use chairs::{Clock, chairs};
+pub use candidates::{
+    added_id, fitted, groups, heading, is_no_candidate, is_question, is_write_ins,
+};
+pub use chairs::{ChairReading, Clock, chairs, read_chairs};
 pub use column_kind::ColumnKind;
 pub use columns::{Choice, Columns};
 pub use contest::{Contest, Sheets};
@@ -47,15 +57,21 @@ pub use contest_columns::ContestColumns;
 pub use contest_marks::ContestMarks;
 pub use contests::contests;
 pub use ids::unusable_code;
-pub use list::{List, list};
+pub use joined_rows::JoinRows;
+pub use list::{HeadingUse, List, NamedLine, Reading, list, read_precincts};
 pub use night::{Ballot, Night};
 pub use phone::numbers as phone_numbers;
 pub use precinct::Precinct;
 pub use roster::{WHOLE, roster, with_canary};
-pub use sheets::{SheetProblems, assign_sheets, overlooked_contests, with_canary_sheet};
+pub use separation::{Separation, separations};
+pub use sheets::{
+    SheetProblems, assign_sheets, assign_split_sheets, overlooked_contests, unassigned_districts,
+    with_canary_sheet,
+};
 pub use staff::staff;
 pub use sums::SumLine;
 pub use unit_finder::{RowSubject, UnitFinder};
+pub use winning::{Threshold, Winning, other_method};
 
 /// A line of the list that cannot be used: the cause and the remedy.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]

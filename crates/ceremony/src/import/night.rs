@@ -1,10 +1,14 @@
 //! Kinds of night, each with a template of its rule file.
 
-use caucus::{ContestId, Group, GroupId, MAX_GROUPS, Rules};
+use caucus::{ContestId, Group, GroupId, MAX_GROUPS, Rules, SheetId};
 
-use super::candidates::{fit_into, groups, is_question, is_write_ins, keep_order};
+use super::candidates::{
+    fit_into, groups, is_blank_ballots, is_no_candidate, is_question, is_write_ins, keep_order,
+};
 use super::column_kind::ColumnKind;
 use super::contest::{Contest, Sheets};
+use super::districts::District;
+use super::winning::Winning;
 use crate::size::check_size;
 
 /// What the precincts report.
@@ -36,6 +40,16 @@ pub struct Ballot {
     pub keeps_order: bool,
     /// Whether a count leaves out the numbers of ballots, and the checks that need them.
     pub has_votes_only: bool,
+}
+
+impl Ballot {
+    /// A list with a line such as `Under Votes` gets the line for blank ballots in its place.
+    fn for_lines<'n>(&self, mut names: impl Iterator<Item = &'n String>) -> Self {
+        Self {
+            blank: self.blank || names.any(|name| is_blank_ballots(name)),
+            ..self.clone()
+        }
+    }
 }
 
 impl Night {
@@ -114,6 +128,35 @@ impl Night {
         }
     }
 
+    /// The kind of night and the ballot from which these rules were made. `None` for a form of a party's own.
+    pub fn of(rules: &Rules) -> Option<(Self, Ballot)> {
+        let form = rules.form();
+        let ballot = Ballot {
+            title: Some(rules.title().to_owned()),
+            blank: form
+                .room()
+                .iter()
+                .chain(form.each())
+                .any(|it| it.id.as_str() == "rejected"),
+            write_ins: rules
+                .parts()
+                .flat_map(Rules::groups)
+                .any(|it| it.id.is_write_ins()),
+            keeps_order: true,
+            has_votes_only: form.room().is_empty(),
+        };
+        let is_same = |night: &Self| {
+            let text = if rules.has_contests() {
+                night.form_of_contests(&ballot) + "contest a A\ngroup a A\ncontest b B\ngroup b B\n"
+            } else {
+                night.form(&ballot) + "group a A\n"
+            };
+            Rules::parse(&text).is_ok_and(|it| it.form() == form && it.award() == rules.award())
+        };
+        let night = Self::ALL.into_iter().find(is_same)?;
+        Some((night, ballot))
+    }
+
     /// The template with the ballot's title and its line for blank ballots. Observers always have such a line.
     fn form(self, ballot: &Ballot) -> String {
         let adds_blank = ballot.blank && matches!(self, Self::Vote | Self::EarlyVote);
@@ -149,8 +192,32 @@ impl Night {
     /// The rules for these candidates. People at a caucus may be uncommitted, so rules that award delegates
     /// have that group too.
     pub fn rules(self, candidates: &[String], ballot: &Ballot) -> Result<Rules, String> {
-        let groups = self.groups(candidates, ballot.write_ins, ballot.keeps_order)?;
-        let text = self.form(ballot) + &group_lines(groups);
+        self.rules_won_by(candidates, ballot, Winning::default())
+    }
+
+    /// As [`Self::rules`], with seats or a threshold.
+    pub fn rules_won_by(
+        self,
+        candidates: &[String],
+        ballot: &Ballot,
+        winning: Winning,
+    ) -> Result<Rules, String> {
+        let takes_write_ins =
+            !is_question(candidates) || candidates.iter().any(|name| is_write_ins(name));
+        let groups = self.groups(
+            candidates,
+            ballot.write_ins && takes_write_ins,
+            ballot.keeps_order,
+        )?;
+        let form = self.form(&ballot.for_lines(candidates.iter()));
+        let method = winning.method(&form)?;
+        if self.awards() && !method.is_plain() {
+            return Err(
+                "a caucus that elects delegates has no seats and no threshold of this kind"
+                    .to_owned(),
+            );
+        }
+        let text = format!("{form}{method}{}", group_lines(groups));
         let rules = Rules::parse(&text).map_err(|error| error.what)?;
         check_size(&rules).map_err(|error| error.to_string())?;
         Ok(rules)
@@ -163,11 +230,14 @@ impl Night {
         sheets: &Sheets,
         ballot: &Ballot,
     ) -> Result<Rules, String> {
-        let mut lines = vec![self.form_of_contests(ballot)];
+        let form =
+            self.form_of_contests(&ballot.for_lines(contests.iter().flat_map(|it| &it.candidates)));
+        let mut lines = vec![form.clone()];
         for Contest {
             id,
             name,
             candidates,
+            winning,
             ..
         } in contests
         {
@@ -180,12 +250,19 @@ impl Night {
                 ));
             }
             fit_into(*id, &mut groups)?;
-            lines.push(format!("contest {id} {name}\n{}", group_lines(groups)));
+            let method = winning
+                .method(&form)
+                .map_err(|what| format!("in `{name}`, {what}"))?;
+            lines.push(format!(
+                "contest {id} {name}\n{method}{}",
+                group_lines(groups)
+            ));
         }
-        for (id, contests) in sheets {
-            let contests: Vec<&str> = contests.iter().map(ContestId::as_str).collect();
-            lines.push(format!("sheet {id} {}\n", contests.join(" ")));
-        }
+        lines.extend(
+            sheets
+                .iter()
+                .map(|(sheet, ids)| sheet_line(sheet, ids, contests)),
+        );
         let text = lines.concat();
         let rules = Rules::parse(&text).map_err(|error| {
             let line = (1..)
@@ -204,7 +281,10 @@ impl Night {
         has_write_ins: bool,
         keeps_order: bool,
     ) -> Result<Vec<Group>, String> {
-        let names = candidates.iter().cloned();
+        let names = candidates
+            .iter()
+            .filter(|name| !is_no_candidate(name))
+            .cloned();
         let (write_ins, people): (Vec<_>, Vec<_>) =
             names.partition(|name| has_write_ins && is_write_ins(name));
         let mut groups = groups(&people)?;
@@ -223,6 +303,30 @@ impl Night {
         groups.sort_by(|one, other| one.id.cmp(&other.id));
         Ok(groups)
     }
+}
+
+/// Split contests stand in brackets, and neighbouring districts of one office in the same pair.
+fn sheet_line(sheet: &SheetId, ids: &[ContestId], contests: &[Contest]) -> String {
+    let split = |id: &ContestId| {
+        contests
+            .iter()
+            .find(|it| it.id == *id && it.split_on.contains(sheet))
+    };
+    let office = |id: &ContestId| Some(District::of_contest(&split(id)?.name)?.office);
+    let runs = ids.chunk_by(|one, other| office(one).is_some() && office(one) == office(other));
+    let words = runs.map(|run| {
+        let words = run
+            .iter()
+            .map(ContestId::as_str)
+            .collect::<Vec<_>>()
+            .join(" ");
+        if run.iter().any(|id| split(id).is_some()) {
+            format!("({words})")
+        } else {
+            words
+        }
+    });
+    format!("sheet {sheet} {}\n", words.collect::<Vec<_>>().join(" "))
 }
 
 fn group_lines(mut groups: Vec<Group>) -> String {

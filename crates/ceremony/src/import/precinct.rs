@@ -7,6 +7,8 @@ use caucus::SheetId;
 pub struct Precinct {
     /// The line number in an editor.
     pub(crate) line: u64,
+    /// Its index among the rows of the table.
+    pub(crate) row: usize,
     /// Its name. If a list has only codes, the code is the name.
     pub(crate) name: String,
     /// Its id or code; empty if it has none.

@@ -5,6 +5,7 @@ use release::{Row, Table};
 use super::column_kind::ColumnKind::{self, County, District, Id, Name};
 use super::columns::{Columns, join};
 use super::damage::damage;
+use super::outline::OutlinedRow;
 use super::precinct::Precinct;
 
 const NAMING: [ColumnKind; 4] = [Name, Id, County, District];
@@ -30,7 +31,7 @@ impl<'a> PrecinctReader<'a> {
     pub(super) fn read(&self, row: Row<'_>) -> Precinct {
         let part = |place: &usize| match decimal(row.cell(*place)) {
             Some((whole, _)) if self.decimals.contains(place) => whole.to_owned(),
-            Some(_) | None => row.unwrapped(row.cell(*place)),
+            Some(_) | None => row.unwrapped(without_dash(row.cell(*place))),
         };
         let [name, code, county, district] =
             NAMING.map(|kind| join(self.columns.places(kind).iter().map(part)));
@@ -44,10 +45,29 @@ impl<'a> PrecinctReader<'a> {
         }
     }
 
+    /// The same, with the county of the heading above the row if it has none of its own.
+    pub(super) fn read_outlined(&self, outlined: &OutlinedRow<'_>) -> Precinct {
+        let mut precinct = self.read(outlined.row);
+        if precinct.county.is_empty() {
+            precinct.county = outlined.row.unwrapped(outlined.county);
+        }
+        precinct
+    }
+
     /// What a spreadsheet has done to one of the cells that name the precinct.
     pub(super) fn damage(&self, row: Row<'_>) -> Option<String> {
         let mut places = NAMING.iter().flat_map(|kind| self.columns.places(*kind));
         places.find_map(|place| damage(row.cell(*place)))
+    }
+}
+
+/// A dash alone stands for an empty cell, and one before several words for a bullet.
+fn without_dash(cell: &str) -> &str {
+    let rest = cell.trim_start_matches(['-', '–', '—']);
+    if rest.is_empty() || rest.contains(' ') {
+        rest.trim_start()
+    } else {
+        cell
     }
 }
 

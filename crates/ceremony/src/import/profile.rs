@@ -24,7 +24,8 @@ pub(super) struct Profile<'a> {
     header: Vec<String>,
     /// Its cells that are not empty.
     values: Vec<&'a str>,
-    distinct: usize,
+    /// How many different values it has.
+    pub(super) distinct: usize,
     rows: usize,
 }
 
@@ -74,6 +75,11 @@ impl<'a> Profile<'a> {
             | ColumnKind::Ends => true,
         };
         kind.fit(&self.header).filter(|_| is_possible)
+    }
+
+    /// Whether it has values, and the name that some states use for this kind.
+    pub(super) fn has_local_name(&self, kind: ColumnKind) -> bool {
+        kind.is_local_name(&self.header) && (self.rows == 0 || !self.values.is_empty())
     }
 
     /// Whether its name has one of these words.

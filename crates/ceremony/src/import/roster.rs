@@ -8,7 +8,7 @@ use caucus::{
 use text::words;
 
 use super::Problem;
-use super::ids::{county_words, ids, short};
+use super::ids::{coded, county_words, ids, short};
 use super::kept_ids::kept_ids;
 use super::night::Night;
 use super::precinct::Precinct;
@@ -190,7 +190,7 @@ impl<'a> Area<'a> {
     fn county(&self, precinct: &Precinct, worth: CountyWorth) -> Result<County, Problem> {
         let no_id = |what: &str, name: &str| {
             let what =
-                format!("no id can be made of the {what} `{name}`; write it in Latin letters");
+                format!("no id can be made of the {what} `{name}`; give it a name or a number");
             Problem::new(precinct.line, what)
         };
         let district = district(&precinct.district).map_err(|name| no_id("district", name))?;
@@ -203,8 +203,11 @@ impl<'a> Area<'a> {
             id.push(district.to_string().to_lowercase());
             name = format!("{name} (district {district})");
         }
+        let id = CountyId::parse(&short(&id))
+            .ok()
+            .or_else(|| CountyId::parse(&coded("c", &id)?).ok());
         Ok(County {
-            id: CountyId::parse(&short(&id)).map_err(|_| no_id("county", self.name()))?,
+            id: id.ok_or_else(|| no_id("county", self.name()))?,
             worth,
             district,
             name,
@@ -255,7 +258,10 @@ fn district(name: &str) -> Result<Option<DistrictId>, &str> {
     let mut words = words(name);
     words.retain(|word| !matches!(word.as_str(), "congressional" | "district" | "distrito"));
     let id = DistrictId::parse(name).or_else(|_| DistrictId::parse(&short(&words)));
-    id.map(Some).map_err(|_| name)
+    let id = id
+        .ok()
+        .or_else(|| DistrictId::parse(&coded("d", &words)?).ok());
+    id.map(Some).ok_or(name)
 }
 
 #[cfg(test)]
@@ -335,6 +341,15 @@ unit adair-greenfield-2 precinct adair 5 Greenfield 2";
         let roster = made_of("Clark,1067,,10,,\n", Night::Vote).unwrap();
         assert!(
             roster.ends_with("unit clark-1067 precinct clark 10 Clark 1067"),
+            "{roster}"
+        );
+    }
+
+    #[test]
+    fn roster_gives_a_county_in_any_script_an_id() {
+        let roster = made_of("東京,Hall,7,10,,\n", Night::Vote).unwrap();
+        assert!(
+            roster.starts_with("county c-1984014309 - - - 東京"),
             "{roster}"
         );
     }

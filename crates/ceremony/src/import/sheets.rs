@@ -8,9 +8,11 @@ use release::Table;
 use super::Problem;
 use super::column_kind::ColumnKind;
 use super::columns::Columns;
-use super::contest::{Contest, Sheets};
+use super::contest::{Asked, Contest, Sheets};
+use super::contest_counties::county_key;
 use super::contest_ids::key;
 use super::contest_marks::ContestMarks;
+use super::districts::District;
 use super::precinct::Precinct;
 
 /// Why the precincts cannot get their sheets.
@@ -25,52 +27,144 @@ pub enum SheetProblems {
 /// How many ids a message names.
 const NAMED: usize = 24;
 
-/// Gives each precinct its sheet, if the list has a column for its contests.
+/// Gives each precinct its sheet, if the list has a column for its contests, or the contests have counties.
 pub fn assign_sheets(
     precincts: &mut [Precinct],
     columns: &Columns,
     marks: &ContestMarks,
     contests: &[Contest],
 ) -> Result<Sheets, SheetProblems> {
-    if columns.place(ColumnKind::Contests).is_none() {
+    assign_split_sheets(precincts, columns, marks, &mut contests.to_vec())
+}
+
+/// As [`assign_sheets`]. It also notes in each contest the sheets on which only some voters have it.
+pub fn assign_split_sheets(
+    precincts: &mut [Precinct],
+    columns: &Columns,
+    marks: &ContestMarks,
+    contests: &mut [Contest],
+) -> Result<Sheets, SheetProblems> {
+    let has_column = columns.place(ColumnKind::Contests).is_some();
+    if !has_column && !contests.iter().any(Contest::is_local) {
         return Ok(Sheets::new());
     }
-    let lists = contests_of(precincts, marks, contests).map_err(SheetProblems::OfPrecincts)?;
-    let kinds: BTreeSet<&Vec<ContestId>> = lists.iter().collect();
+    let mut lists = contests_of(precincts, has_column.then_some(marks), contests)
+        .map_err(SheetProblems::OfPrecincts)?;
+    mark_splits(&mut lists, contests);
+    let kinds: BTreeSet<&Vec<Asked>> = lists.iter().collect();
     let unused = contests
         .iter()
-        .filter(|contest| !kinds.iter().any(|kind| kind.contains(&contest.id)));
-    let unused = unused.map(|Contest { line, name, id, .. }| {
-        let what = format!(
-            "no precinct has `{name}`; write `{id}` into the list of precincts where it is asked, or delete its rows"
-        );
-        Problem::new(*line, what)
+        .filter(|contest| !kinds.iter().any(|kind| has(kind, contest.id)));
+    let unused = unused.map(|contest| {
+        let Contest { line, name, id, .. } = contest;
+        let remedy = match District::of_contest(name).filter(|_| *marks != ContestMarks::default())
+        {
+            _ if contest.is_local() => "write its county as the list of precincts does".to_owned(),
+            Some(district) => format!("give a precinct the district {}", district.number),
+            None => format!("write `{id}` into the list of precincts where it is asked"),
+        };
+        Problem::new(
+            *line,
+            format!("no precinct has `{name}`; {remedy}, or delete its rows"),
+        )
     });
     let unused: Vec<Problem> = unused.collect();
     if !unused.is_empty() {
         return Err(SheetProblems::OfContests(unused));
     }
-    if kinds.len() == 1 {
+    if kinds.len() == 1 && !lists.iter().flatten().any(|it| it.is_split) {
         return Ok(Sheets::new());
     }
     let ids = sheet_ids(&kinds);
     for (precinct, list) in precincts.iter_mut().zip(&lists) {
         precinct.sheet = ids.get(list).cloned();
     }
-    let sheets = ids.into_iter().map(|(list, id)| (id, list.clone()));
+    for contest in contests {
+        let split = Asked {
+            id: contest.id,
+            is_split: true,
+        };
+        let sheets = ids.iter().filter(|(list, _)| list.contains(&split));
+        contest.split_on = sheets.map(|(_, id)| id.clone()).collect();
+    }
+    let sheets = ids
+        .into_iter()
+        .map(|(list, id)| (id, list.iter().map(|it| it.id).collect()));
     Ok(sheets.collect())
 }
 
+fn has(sheet: &[Asked], id: ContestId) -> bool {
+    sheet.iter().any(|it| it.id == id)
+}
+
+/// The contests of each office that has several districts.
+fn offices(contests: &[Contest]) -> Vec<Vec<&Contest>> {
+    let mut offices: BTreeMap<_, Vec<&Contest>> = BTreeMap::new();
+    for contest in contests {
+        if let Some(district) = District::of_contest(&contest.name) {
+            offices.entry(district.office).or_default().push(contest);
+        }
+    }
+    offices.into_values().filter(|it| it.len() > 1).collect()
+}
+
+/// In a precinct with two districts of one office, each has only some voters. If no precinct has just one district,
+/// all voters may vote in all of them.
+fn mark_splits(lists: &mut [Vec<Asked>], contests: &[Contest]) {
+    for office in offices(contests) {
+        let count = |list: &[Asked]| office.iter().filter(|it| has(list, it.id)).count();
+        if lists.iter().any(|list| count(list) == 1) {
+            for asked in lists.iter_mut().filter(|list| count(list) > 1).flatten() {
+                asked.is_split |= office.iter().any(|it| it.id == asked.id);
+            }
+        }
+    }
+}
+
+/// The names of two districts of one office that every voter gets.
+pub fn unassigned_districts<'c>(contests: &'c [Contest], sheets: &Sheets) -> Option<[&'c str; 2]> {
+    let is_everywhere = |it: &&Contest| {
+        it.split_on.is_empty() && sheets.values().all(|sheet| sheet.contains(&it.id))
+    };
+    offices(contests).into_iter().find_map(|office| {
+        let mut names = office
+            .into_iter()
+            .filter(is_everywhere)
+            .map(|it| it.name.as_str());
+        Some([names.next()?, names.next()?])
+    })
+}
+
+/// `marks` is `None` if the list has no column for the contests.
 fn contests_of(
     precincts: &[Precinct],
-    marks: &ContestMarks,
+    marks: Option<&ContestMarks>,
     contests: &[Contest],
-) -> Result<Vec<Vec<ContestId>>, Vec<Problem>> {
+) -> Result<Vec<Vec<Asked>>, Vec<Problem>> {
     let (mut lists, mut problems) = (Vec::new(), Vec::new());
     let names = Names::of(contests);
     for precinct in precincts {
-        let marked = marks.read(&precinct.contests, contests);
-        let what = match marked.map_or_else(|| names.read(&precinct.contests), Ok) {
+        let marked = marks.and_then(|it| it.read(&precinct.contests, contests));
+        let named = || {
+            let ids = names.read(marks.map_or("all", |_| &precinct.contests))?;
+            Ok(ids
+                .into_iter()
+                .map(|id| Asked {
+                    id,
+                    is_split: false,
+                })
+                .collect())
+        };
+        let county = county_key(&precinct.county);
+        let is_elsewhere = |id| {
+            contests
+                .iter()
+                .any(|it| it.id == id && it.is_local() && !it.counties.contains(&county))
+        };
+        let asked: Result<Vec<Asked>, String> = marked.map_or_else(named, Ok);
+        let is_here = |it: &Asked| !is_elsewhere(it.id);
+        let asked = asked.map(|list| list.into_iter().filter(is_here).collect::<Vec<_>>());
+        let what = match asked {
             Ok(list) if list.is_empty() => format!(
                 "`{}` has no contest; name or mark its contests",
                 precinct.name
@@ -98,11 +192,16 @@ fn contests_of(
 }
 
 /// A sheet is named after the contests that not all sheets have: `us1_hd57`.
-fn sheet_ids<'k>(kinds: &BTreeSet<&'k Vec<ContestId>>) -> BTreeMap<&'k Vec<ContestId>, SheetId> {
+fn sheet_ids<'k>(kinds: &BTreeSet<&'k Vec<Asked>>) -> BTreeMap<&'k Vec<Asked>, SheetId> {
     let mut taken = BTreeSet::new();
     let named = (1_usize..).zip(kinds).filter_map(|(number, kind)| {
-        let is_own = |id: &&ContestId| !kinds.iter().all(|other| other.contains(id));
-        let own: Vec<&str> = kind.iter().filter(is_own).map(ContestId::as_str).collect();
+        let is_own = |asked: &&Asked| !kinds.iter().all(|other| has(other, asked.id));
+        let mut own: Vec<&str> = kind
+            .iter()
+            .filter(is_own)
+            .map(|it| it.id.as_str())
+            .collect();
+        own.extend(kind.iter().any(|it| it.is_split).then_some("split"));
         let name = if own.is_empty() {
             "common".to_owned()
         } else {

@@ -65,6 +65,21 @@ impl BallotOptions {
         defaults.choose(self.canary, self.no_canary)
     }
 
+    pub(super) const fn names_canary(&self) -> bool {
+        self.canary || self.no_canary
+    }
+
+    /// An earlier ballot with the changes that the options ask for.
+    pub(super) fn changed(&self, earlier: Ballot) -> Ballot {
+        Ballot {
+            title: self.title.clone().or(earlier.title),
+            blank: self.blank_ballots || earlier.blank && !self.no_blank_ballots,
+            write_ins: self.write_ins || earlier.write_ins && !self.no_write_ins,
+            keeps_order: self.order != Some(Order::Surname),
+            has_votes_only: self.votes_only || earlier.has_votes_only && !self.blank_ballots,
+        }
+    }
+
     /// Refuses options that this kind of night cannot follow.
     pub(super) fn check(&self, night: Night) -> Outcome<()> {
         let (why, now) = if night.awards() && (self.blank_ballots || self.write_ins) {

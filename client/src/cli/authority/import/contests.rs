@@ -10,6 +10,9 @@ use release::{ReleaseError, Table, WorkbookError};
 use crate::cli::shared::guessed_columns::{checked_list, unusable};
 use crate::cli::shared::{Exit, Failure, Outcome, names, warn};
 
+/// The contests and their sheets.
+pub(super) type Assigned = (Vec<Contest>, Sheets);
+
 /// The contests, and the file that lists them.
 pub(super) struct ContestFile<'f> {
     file: &'f Path,
@@ -46,6 +49,10 @@ impl<'f> ContestFile<'f> {
             let (file, unused) = (file.display(), unused.join(", "));
             warn(&format!("`{file}`: these columns are not used: {unused}"));
         }
+        columns
+            .doubts(&table, &contests)
+            .iter()
+            .for_each(|doubt| warn(doubt));
         Ok(Self { file, contests })
     }
 
@@ -71,13 +78,25 @@ impl<'f> ContestFile<'f> {
         list: &mut List,
         columns: &Columns,
         marks: &ContestMarks,
-    ) -> Outcome<Sheets> {
-        import::assign_sheets(&mut list.precincts, columns, marks, &self.contests).map_err(
-            |problems| match problems {
+    ) -> Outcome<Assigned> {
+        let mut contests = self.contests.clone();
+        let sheets =
+            import::assign_split_sheets(&mut list.precincts, columns, marks, &mut contests);
+        sheets
+            .map(|sheets| (contests, sheets))
+            .map_err(|problems| match problems {
                 SheetProblems::OfPrecincts(problems) => wrong_lines(list_file, &problems),
                 SheetProblems::OfContests(problems) => wrong_lines(self.file, &problems),
-            },
-        )
+            })
+    }
+}
+
+pub(super) fn warn_of_unassigned(contests: &[Contest], sheets: &Sheets) {
+    if let Some([one, other]) = import::unassigned_districts(contests, sheets) {
+        warn(&format!(
+            "every voter gets both `{one}` and `{other}`; if that is wrong, give the list of precincts a column with each \
+             precinct's district, named like the office, or a column `contests`"
+        ));
     }
 }
 

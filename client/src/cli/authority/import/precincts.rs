@@ -4,15 +4,18 @@ use std::path::{Path, PathBuf};
 
 use caucus::Roster;
 use ceremony::import::{
-    self, Choice, ColumnKind, Columns, ContestMarks, List, Night, Problem, Sheets,
+    self, Choice, ColumnKind, Columns, ContestMarks, JoinRows, Night, Precinct, Problem, Reading,
 };
 use clap::Args;
 use release::Table;
 
-use super::contests::ContestFile;
+use super::contests::{Assigned, ContestFile};
 use super::questions;
+use super::repeats::Attempt;
 use super::written::{ROSTER, RULES};
-use crate::cli::shared::guessed_columns::{GuessedColumns, known_columns, read_list, unusable};
+use crate::cli::shared::guessed_columns::{
+    GuessedColumns, choices, known_columns, read_list, unusable,
+};
 use crate::cli::shared::wrong_file::{self, ExpectedFileKind};
 use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, names, warn};
 
@@ -24,9 +27,12 @@ pub(super) struct PrecinctOptions {
     /// The column with the value WHAT.
     #[arg(long = "column", value_name = "WHAT=HEADER", value_parser = Choice::parse)]
     columns: Vec<Choice>,
-    /// The sheet of a workbook [default: the one with such columns].
+    /// The sheet of a workbook, or `all` for a sheet for each county [default: the one with such columns].
     #[arg(long, value_name = "NAME")]
     sheet: Option<String>,
+    /// Read lines with the same name as one precinct. Its voters are counted `once`, or `add` adds them up.
+    #[arg(long, value_name = "HOW", value_parser = join_rows)]
+    join_rows: Option<JoinRows>,
     /// The roster or the folder of an earlier import. Its precincts keep their ids.
     #[arg(long, value_name = "PATH")]
     keep_ids: Option<PathBuf>,
@@ -40,7 +46,7 @@ impl PrecinctOptions {
         contests: Option<&ContestFile<'_>>,
         yes: bool,
         output: Output,
-    ) -> Outcome<(List, Roster, Sheets)> {
+    ) -> Outcome<(Reading, Roster, Assigned)> {
         // Without this check a roster would pass for a list with one column.
         ExpectedFileKind::Precincts.check(file)?;
         let earlier = self.keep_ids.as_deref().map(earlier_roster).transpose()?;
@@ -50,7 +56,8 @@ impl PrecinctOptions {
             ("precincts", ColumnKind::OF_PRECINCTS),
             &self.columns,
         )?;
-        let mut columns = self.columns(&table, night)?;
+        let choices = choices(&table, self.sheet.as_deref(), &self.columns);
+        let mut columns = guess_columns(&table, night, &choices)?;
         let marks = self.check_contests(&table, &mut columns, contests)?;
         let mut kinds = night.columns().to_vec();
         kinds.extend(contests.map(|_| ColumnKind::Contests));
@@ -58,36 +65,31 @@ impl PrecinctOptions {
         if yes || output.can_ask() {
             guess.show(output);
         }
-        let mut list = import::list(&table, &columns, night, names::printed)
+        let join = self.join_rows;
+        let mut reading = import::read_precincts(&table, &columns, night, join, names::fault)
             .map_err(|problems| wrong_lines(file, &problems))?;
-        let sheets =
-            contests.map(|contests| contests.assign_sheets(file, &mut list, &columns, &marks));
+        let list = &mut reading.list;
+        let sheets = contests.map(|contests| contests.assign_sheets(file, list, &columns, &marks));
         let sheets = sheets.transpose()?.unwrap_or_default();
-        let roster =
-            import::roster(&list.precincts, night, earlier.as_ref()).map_err(|problems| {
-                if problems.len() > NAMED && columns.repeats_too_often(&table) {
-                    wrong_key(&table, &columns, &problems)
-                } else {
-                    wrong_lines(file, &problems)
-                }
-            })?;
+        let precincts = &reading.list.precincts;
+        let attempt = Attempt {
+            table: &table,
+            night,
+            choices: &choices,
+            join,
+        };
+        let roster = import::roster(precincts, night, earlier.as_ref())
+            .map_err(|problems| no_roster(file, &attempt, &columns, precincts, &problems))?;
         // Checks the names as `tally election new` will.
         names::roster(&roster.to_string())
             .or_fail(Exit::Usage, "cannot make a roster from this list")?;
-        questions::summary(output, &list, &roster, night);
-        if let Some(earlier) = &earlier {
-            warn_of_missing(earlier, &roster, "no longer in the list");
-            warn_of_missing(&roster, earlier, "new in the list");
-        } else if let Some(cause) = import::unusable_code(&list.precincts) {
-            warn(&format!(
-                "the codes alone are not used as ids ({cause}); if this list corrects an earlier one, give --keep-ids with \
-                 that import's folder"
-            ));
-        }
+        questions::summary(output, &reading, &roster, night);
+        names::warn_of_unprintable(&roster);
+        warn_of_ids(earlier.as_ref(), &roster, precincts);
         if !yes {
             guess.confirm(output)?;
         }
-        Ok((list, roster, sheets))
+        Ok((reading, roster, sheets))
     }
 
     /// Makes sure that no column with contests is left out without a word, and finds those that have marks.
@@ -131,24 +133,30 @@ impl PrecinctOptions {
             wrong_file::rules(&rules).is_ok_and(|rules| rules.embargo().is_some())
         })
     }
+}
 
-    fn columns(&self, table: &Table, night: Night) -> Outcome<Columns> {
-        let wrong = |what: &str, now: &str| {
-            Failure::new(Exit::Usage, what)
-                .why(known_columns(table))
-                .now(format!(
-                    "{now}; `tally election import --help` lists every WHAT"
-                ))
-        };
-        let columns = Columns::guess(table, night, &self.columns)
-            .map_err(|what| wrong(&what, "correct --column WHAT=HEADER or leave it out"))?;
-        match columns.missing(night) {
-            Some(what) => Err(wrong(
-                what,
-                "add the column to the list, or name it with --column WHAT=HEADER",
-            )),
-            None => Ok(columns),
-        }
+fn join_rows(text: &str) -> Result<JoinRows, &'static str> {
+    let mut all = [JoinRows::Once, JoinRows::Add].into_iter();
+    all.find(|how| how.to_string() == text)
+        .ok_or("write `once` or `add`")
+}
+
+fn guess_columns(table: &Table, night: Night, choices: &[Choice]) -> Outcome<Columns> {
+    let wrong = |what: &str, now: &str| {
+        Failure::new(Exit::Usage, what)
+            .why(known_columns(table))
+            .now(format!(
+                "{now}; `tally election import --help` lists every WHAT"
+            ))
+    };
+    let columns = Columns::guess(table, night, choices)
+        .map_err(|what| wrong(&what, "correct --column WHAT=HEADER or leave it out"))?;
+    match columns.missing(night) {
+        Some(what) => Err(wrong(
+            what,
+            "add the column to the list, or name it with --column WHAT=HEADER",
+        )),
+        None => Ok(columns),
     }
 }
 
@@ -157,6 +165,18 @@ fn earlier_roster(path: &Path) -> Outcome<Roster> {
         wrong_file::roster(&path.join(ROSTER))
     } else {
         wrong_file::roster(path)
+    }
+}
+
+fn warn_of_ids(earlier: Option<&Roster>, roster: &Roster, precincts: &[Precinct]) {
+    if let Some(earlier) = earlier {
+        warn_of_missing(earlier, roster, "no longer in the list");
+        warn_of_missing(roster, earlier, "new in the list");
+    } else if let Some(cause) = import::unusable_code(precincts) {
+        warn(&format!(
+            "the codes alone are not used as ids ({cause}); if this list corrects an earlier one, give --keep-ids with \
+             that import's folder"
+        ));
     }
 }
 
@@ -178,6 +198,25 @@ fn warn_of_missing(roster: &Roster, other: &Roster, what: &str) {
             "{what}: {all} precincts, such as {}",
             named.join(", ")
         )),
+    }
+}
+
+/// The failure for precincts that give no roster, with the options that help if names repeat.
+fn no_roster(
+    file: &Path,
+    attempt: &Attempt<'_>,
+    columns: &Columns,
+    precincts: &[Precinct],
+    problems: &[Problem],
+) -> Failure {
+    let failure = if problems.len() > NAMED && columns.repeats_too_often(attempt.table) {
+        wrong_key(attempt.table, columns, problems)
+    } else {
+        wrong_lines(file, problems)
+    };
+    match attempt.advice(columns, precincts) {
+        Some(advice) => failure.now(advice),
+        None => failure,
     }
 }
 

@@ -1,11 +1,14 @@
 //! What `tally election import` shows and asks before it writes anything.
 
 use caucus::{Roster, Rules, Telephone};
-use ceremony::import::{List, Night, SumLine};
+use ceremony::import::{HeadingUse, JoinRows, Night, Reading, SumLine};
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use dialoguer::{Input, Select};
 
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, args, names};
+use crate::cli::shared::contests::how_won;
+use crate::cli::shared::guessed_columns::named_lines;
+use crate::cli::shared::output::counted;
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, args, names, warn};
 
 /// The number of left-out lines that are listed one by one.
 const NAMED: usize = 5;
@@ -81,8 +84,28 @@ pub(super) fn title(output: Output, usual: &str) -> Outcome<String> {
     Ok(text::name(&title))
 }
 
+/// Shows what chairs will fill in, and how each contest is won. One list of candidates is shown only if `is_wanted`.
+pub(super) fn ballot(output: Output, rules: &Rules, roster: &Roster, is_wanted: bool) {
+    if rules.has_contests() {
+        contests(output, rules);
+    } else if is_wanted {
+        sheet(output, rules);
+    }
+    let lines = how_won(rules, roster);
+    if !lines.is_empty() {
+        output.say(&format!(
+            "how each contest is won:\n  {}",
+            lines.join("\n  ")
+        ));
+    }
+    if rules.form().room().is_empty() && is_wanted {
+        output.say("the sheet has no number of ballots, so no check can find a mistyped number");
+    }
+    names::warn_of_missing_letters(rules);
+}
+
 /// Shows the title and the lines that chairs will fill in.
-pub(super) fn sheet(output: Output, rules: &Rules) {
+fn sheet(output: Output, rules: &Rules) {
     let room = rules
         .form()
         .room()
@@ -98,7 +121,7 @@ pub(super) fn sheet(output: Output, rules: &Rules) {
 }
 
 /// Shows the lines of each contest.
-pub(super) fn contests(output: Output, rules: &Rules) {
+fn contests(output: Output, rules: &Rules) {
     let form = rules.form();
     let room: Vec<&str> = form.room().iter().map(|it| it.name.as_str()).collect();
     let mut lines = vec![format!("the sheets of `{}` have:", rules.title())];
@@ -131,7 +154,8 @@ pub(super) fn telephone(output: Output) -> Outcome<Option<Telephone>> {
 }
 
 /// Shows what was read from the list.
-pub(super) fn summary(output: Output, list: &List, roster: &Roster, night: Night) {
+pub(super) fn summary(output: Output, reading: &Reading, roster: &Roster, night: Night) {
+    let list = &reading.list;
     let sizes = list.precincts.iter().map(|precinct| precinct.size);
     let known = sizes.clone().flatten().fold(0, u64::saturating_add);
     let what = if night.awards() {
@@ -157,9 +181,13 @@ pub(super) fn summary(output: Output, list: &List, roster: &Roster, night: Night
             unit.id, unit.name
         ));
     }
-    if list.splits > 0 {
+    if let Some(join) = reading.join {
+        let how = match join {
+            JoinRows::Once => "counted once",
+            JoinRows::Add => "added up",
+        };
         output.say(&format!(
-            "lines left out as further parts of split precincts: {}",
+            "lines joined to an earlier line of the same precinct: {}; its {what} are {how}",
             list.splits
         ));
     }
@@ -176,6 +204,45 @@ pub(super) fn summary(output: Output, list: &List, roster: &Roster, night: Night
             lines.join(", ")
         ));
     }
+    warn_of_lines(output, reading);
+    warn_of_zeros(roster);
+}
+
+fn warn_of_lines(output: Output, reading: &Reading) {
+    if !reading.left_out.is_empty() {
+        warn(&format!(
+            "left out as headings or notes: {}; to keep one as a precinct, write a value such as `-` into another of its cells",
+            named_lines(&reading.left_out)
+        ));
+    }
+    match reading.headings {
+        HeadingUse::NotNeeded => {}
+        HeadingUse::Counties => output.say("the headings give the counties of the lines below them"),
+        HeadingUse::Unused => output.say(
+            "the headings are not used as counties; to have counties, add a column `County` and fill it in every line",
+        ),
+    }
+    if !reading.doubtful.is_empty() {
+        warn(&format!(
+            "read as precincts, although they have only a name: {}; if one is a heading or a note, delete its line",
+            named_lines(&reading.doubtful)
+        ));
+    }
+    if reading.has_dropped_districts {
+        warn("the districts are not used, because the lines of one precinct differ in them");
+    }
+}
+
+fn warn_of_zeros(roster: &Roster) {
+    let empty = || roster.precincts().filter(|unit| unit.size() == Some(0));
+    if let Some(first) = empty().next() {
+        warn(&format!(
+            "the list has 0 voters for {}, such as {}, so any vote there will look impossible; if the cells have formulas, \
+             open the workbook and save it again; if the numbers are not known, write `-` or give --column voters=",
+            counted(empty().count(), "precinct"),
+            first.name
+        ));
+    }
 }
 
 fn sum(line: &SumLine) -> String {
@@ -185,4 +252,4 @@ fn sum(line: &SumLine) -> String {
 }
 
 /// What the command says if a question gets no answer.
-const STOPPED: &str = "stopped at a question; nothing was written";
+pub(super) const STOPPED: &str = "stopped at a question; nothing was written";

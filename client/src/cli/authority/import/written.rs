@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use caucus::{Roster, Rules};
-use ceremony::import::{List, Night, staff};
+use ceremony::import::{Night, Reading, staff};
 use client_core::shell;
 
 use crate::cli::shared::contests::{sheets, with_contests};
@@ -13,7 +13,7 @@ use crate::cli::shared::{Exit, Facts, Outcome, Output, files};
 /// The result of an import.
 pub(crate) struct ImportResult {
     pub(crate) night: Night,
-    pub(crate) list: List,
+    pub(crate) reading: Reading,
     pub(crate) roster: Roster,
     pub(crate) rules: Rules,
 }
@@ -28,7 +28,7 @@ impl ImportResult {
         for (name, text) in [
             (ROSTER, self.roster.to_string()),
             (RULES, self.rules.to_string()),
-            (STAFF, staff(self.list.precincts.len())),
+            (STAFF, staff(self.reading.list.precincts.len())),
         ] {
             files::write_new(&folder.join(name), text.as_bytes())?;
         }
@@ -52,16 +52,19 @@ impl ImportResult {
         folder: &Path,
     ) -> Outcome {
         let groups = self.rules.groups().iter().map(|group| group.id.as_str());
-        let left_out = self.list.sums.iter().map(|sum| sum.line);
+        let sums = self.reading.list.sums.iter().map(|sum| sum.line);
+        let others = self.reading.left_out.iter().map(|it| it.line);
+        let mut left_out: Vec<u64> = sums.chain(others).collect();
+        left_out.sort_unstable();
         let precincts = self.roster.precincts();
         let counties: BTreeSet<&str> = precincts.map(|unit| unit.kind.area()).collect();
         let facts = Facts::default()
             .with("night", self.night.as_str())
-            .with("precincts", self.list.precincts.len())
+            .with("precincts", self.reading.list.precincts.len())
             .with("counties", counties.len())
             .with("groups", groups.collect::<Vec<_>>());
         let facts = with_contests(facts, &self.rules, &self.roster)
-            .with_any("lines_left_out", left_out.collect::<Vec<_>>())
+            .with_any("lines_left_out", left_out)
             .with("roster", folder.join(ROSTER))
             .with("rules", folder.join(RULES))
             .with("staff", folder.join(STAFF));

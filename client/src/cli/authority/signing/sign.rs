@@ -13,7 +13,7 @@ use super::version_files::VersionFiles;
 use super::{check_signed, joined, names};
 use crate::cli::authority::manifest::{ReadManifest, manifest_of, read_manifest};
 use crate::cli::authority::{embargo, facts_of, fixed_files, roles, safeguards};
-use crate::cli::shared::contests::{candidates, with_contests};
+use crate::cli::shared::contests::{candidates, how_won, with_contests};
 use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, Passphrases, SessionKey, files};
 
 /// Show a manifest and add one signature of the authority.
@@ -181,7 +181,11 @@ fn to_proofread(rules: &Rules, roster: &Roster) -> Vec<String> {
             rules.telephone().map_or("none", Telephone::as_str),
         )
         .with("candidates", candidates(rules));
-    let facts = with_contests(facts, rules, roster)
+    let (mut facts, won) = (with_contests(facts, rules, roster), how_won(rules, roster));
+    if !won.is_empty() {
+        facts = facts.with("how_won", won);
+    }
+    let facts = facts
         .with("embargo", embargo.as_deref().unwrap_or(NO_EMBARGO))
         .with("safeguards", safeguards::in_words(rules));
     let lines = facts.lines().into_iter().map(|line| format!("  {line}"));

@@ -149,13 +149,13 @@ impl Setup {
                 Offer::of(imported.night),
             )));
         }
-        if self.list.needs_list() {
+        if self.list.changes_precincts() {
             if manifest::is_signed(folder) {
                 return Err(signed_already(folder));
             }
             return Err(Failure::new(
                 Exit::Usage,
-                "options such as --candidate and --title need the list of precincts",
+                "options such as --night and --column need the list of precincts",
             )
             .now(format!(
                 "give the list in place of the folder, or edit {} before it is signed",
@@ -171,7 +171,11 @@ impl Setup {
         } else {
             roster_and_rules(&source)
         };
-        let (roster, rules) = read.now("give a list of precincts, or the folder of a rehearsal")?;
+        let (roster, mut rules) =
+            read.now("give a list of precincts, or the folder of a rehearsal")?;
+        if self.list.needs_list() {
+            rules = self.list.change_sheet(&rules, &roster, output)?;
+        }
         Ok(Some((roster, rules, Offer::None)))
     }
 

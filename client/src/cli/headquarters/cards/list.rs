@@ -3,13 +3,19 @@
 use std::path::Path;
 
 use headquarters::Role;
-use release::Table;
+use release::{ReleaseError, Row, Table};
+use text::words;
 
 use crate::cli::shared::wrong_file::ExpectedFileKind;
-use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, names};
+use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, names, warn};
 
 /// The highest number of a card.
 pub(super) const LAST_NUMBER: u32 = 10_000;
+
+/// What the columns with whole, first and last names may be called.
+const WHOLE_NAMES: [&str; 3] = ["name", "full_name", "fullname"];
+const FIRST_NAMES: [&str; 4] = ["first_name", "firstname", "given_name", "first"];
+const LAST_NAMES: [&str; 5] = ["last_name", "lastname", "surname", "family_name", "last"];
 
 /// A person in the list.
 #[derive(Debug)]
@@ -34,10 +40,11 @@ impl ListedPerson {
 
 /// Reads the list.
 pub(super) fn people(path: &Path) -> Outcome<Vec<ListedPerson>> {
-    let table = Table::read(path, &["name", "role"])
+    let table = read_table(path)
         .or_fail(Exit::Usage, "the list of people cannot be read")
         .now("give a workbook or a CSV file with the columns `name` and `role`; `tally election import` writes one to fill in")
         .map_err(|failure| ExpectedFileKind::People.or_other(path, failure))?;
+    table.warnings().for_each(|warning| warn(&warning));
     let mut people = Vec::new();
     for row in table.rows() {
         let line = row.line();
@@ -56,7 +63,7 @@ pub(super) fn people(path: &Path) -> Outcome<Vec<ListedPerson>> {
                 .filter(|it| (1..=LAST_NUMBER).contains(it));
             parsed.ok_or_else(|| wrong(line, &format!("`{number}` is not a valid card number")))
         });
-        let name = row.unwrapped(row.text("name"));
+        let name = whole_name(row);
         if name.is_empty() {
             return Err(wrong(line, "this person has no name"));
         }
@@ -74,6 +81,33 @@ pub(super) fn people(path: &Path) -> Outcome<Vec<ListedPerson>> {
         return Err(Failure::new(Exit::Usage, "the list is empty"));
     }
     Ok(people)
+}
+
+/// Reads the table with the roles and some column of names. The error is that for the usual column.
+fn read_table(path: &Path) -> Result<Table, ReleaseError> {
+    let read = |name: &str| Table::read(path, &[name, "role"]);
+    read("name").or_else(|error| {
+        let mut others = WHOLE_NAMES.into_iter().skip(1).chain(FIRST_NAMES);
+        others.find_map(|name| read(name).ok()).ok_or(error)
+    })
+}
+
+/// A column `Name` may have the whole name, the first or the last. Other columns add the part that it lacks.
+fn whole_name(row: Row<'_>) -> String {
+    let cell = |columns: &[&str]| {
+        let mut cells = columns.iter().map(|column| row.text(column));
+        row.unwrapped(cells.find(|cell| !cell.is_empty()).unwrap_or_default())
+    };
+    let (first, name, last) = (cell(&FIRST_NAMES), cell(&WHOLE_NAMES), cell(&LAST_NAMES));
+    let own = words(&name);
+    let lacks = |part: &str| words(part).iter().any(|word| !own.contains(word));
+    let parts = [
+        (first.as_str(), own.len() < 2 && lacks(&first)),
+        (name.as_str(), !name.is_empty()),
+        (last.as_str(), lacks(&last)),
+    ];
+    let parts = parts.into_iter().filter(|(_, is_needed)| *is_needed);
+    parts.map(|(part, _)| part).collect::<Vec<_>>().join(" ")
 }
 
 fn wrong(line: u64, why: &str) -> Failure {
@@ -118,6 +152,19 @@ mod tests {
                 .collect();
             let expected = [("Ana Núñez", Role::Operator), ("Jo", Role::Reviewer)];
             assert_eq!(read, expected, "{text}");
+        }
+    }
+
+    #[test]
+    fn people_joins_first_and_last_names() {
+        for text in [
+            "Name,Surname,Role\nAna,Ruiz,operator\n",
+            "First Name,Last Name,Role\nAna,Ruiz,operator\n",
+            "Name,First Name,Role\nRuiz,Ana,operator\n",
+            "Full Name,Role\nAna Ruiz,operator\n",
+            "Name,First,Last,Role\nAna Ruiz,Ana,Ruiz,operator\n",
+        ] {
+            assert_eq!(listed(text).unwrap()[0].name, "Ana Ruiz", "{text}");
         }
     }
 

@@ -1,0 +1,118 @@
+//! Advises on a list in which names or codes repeat. Every option is tried on the list before it is printed.
+
+use caucus::{Roster, Unit};
+use ceremony::import::{self, Choice, Columns, JoinRows, Night, Precinct, Separation};
+use client_core::shell;
+use release::Table;
+
+use crate::cli::shared::names;
+use crate::cli::shared::output::counted;
+
+/// The advice if no column tells the lines apart.
+const ADD_IDS: &str = "if these lines are different precincts, give each its own name, or its own code in a column `id`";
+
+/// A list with the options that it was read with.
+pub(super) struct Attempt<'a> {
+    pub(super) table: &'a Table,
+    pub(super) night: Night,
+    pub(super) choices: &'a [Choice],
+    pub(super) join: Option<JoinRows>,
+}
+
+impl Attempt<'_> {
+    /// The further options with which the list can be read, one on each line. `None` if there are none.
+    pub(super) fn advice(&self, columns: &Columns, precincts: &[Precinct]) -> Option<String> {
+        if columns.repeats(self.table) == 0 {
+            return None;
+        }
+        let separations = import::separations(self.table, columns, precincts);
+        let separating = separations
+            .iter()
+            .find_map(|it| Some((self.separating(it)?, it.is_certain)));
+        let (first, joining) = match separating {
+            Some((line, true)) => return Some(line),
+            Some((line, false)) => (line, self.joining()),
+            None => (
+                ADD_IDS.to_owned(),
+                Some(self.joining()).filter(|lines| !lines.is_empty())?,
+            ),
+        };
+        let alone = Vec::from_iter(self.without_area(columns));
+        Some([vec![first], joining, alone].concat().join("\n"))
+    }
+
+    /// The guess may have put an area in front of the name that is only the town of a polling place.
+    fn without_area(&self, columns: &Columns) -> Option<String> {
+        let kind = columns.key();
+        let [_, .., own] = columns.places(kind) else {
+            return None;
+        };
+        let header = Columns::label(self.table, *own);
+        let choice = Choice::parse(&format!("{kind}={header}")).ok()?;
+        let contents = self.contents(&self.roster(Some(&choice), Some(JoinRows::Once))?);
+        Some(format!(
+            "if `{header}` alone names a precinct in its county, add --column {kind}={} --join-rows once; that gives {contents}",
+            shell::word(&header)
+        ))
+    }
+
+    fn separating(&self, separation: &Separation) -> Option<String> {
+        let Separation { kind, header, .. } = separation;
+        let choice = Choice::parse(&format!("{kind}={header}")).ok()?;
+        // The precincts that are now apart may still have several lines each.
+        let (roster, join) = [self.join, Some(JoinRows::Once), Some(JoinRows::Add)]
+            .into_iter()
+            .find_map(|join| Some((self.roster(Some(&choice), join)?, join)))?;
+        let join = join.filter(|_| join != self.join);
+        let join = join.map_or_else(String::new, |how| format!(" --join-rows {how}"));
+        Some(format!(
+            "if these lines are different precincts, add --column {kind}={}{join}; that gives {}, such as `{}`",
+            shell::word(header),
+            self.contents(&roster),
+            roster.units().next()?.name
+        ))
+    }
+
+    /// The ways to join lines. The second is left out if it gives the same roster.
+    fn joining(&self) -> Vec<String> {
+        if self.join.is_some() {
+            return Vec::new();
+        }
+        let once = self.roster(None, Some(JoinRows::Once));
+        let add = self.roster(None, Some(JoinRows::Add));
+        let add = add.filter(|add| once.as_ref() != Some(add));
+        let ways = [
+            (once, "repeat one precinct", JoinRows::Once),
+            (add, "are parts of one precinct", JoinRows::Add),
+        ];
+        let lines = ways.into_iter().filter_map(|(roster, case, how)| {
+            let contents = self.contents(&roster?);
+            Some(format!(
+                "if lines with the same name {case}, add --join-rows {how}; that gives {contents}"
+            ))
+        });
+        lines.collect()
+    }
+
+    fn roster(&self, further: Option<&Choice>, join: Option<JoinRows>) -> Option<Roster> {
+        let choices: Vec<Choice> = self.choices.iter().chain(further).cloned().collect();
+        let columns = Columns::guess(self.table, self.night, &choices).ok()?;
+        let reading = import::read_precincts(self.table, &columns, self.night, join, names::fault);
+        import::roster(&reading.ok()?.list.precincts, self.night, None).ok()
+    }
+
+    /// `6 precincts with 1200 voters`.
+    fn contents(&self, roster: &Roster) -> String {
+        let precincts = counted(roster.unit_count(), "precinct");
+        let noun = if self.night.awards() {
+            "delegate"
+        } else {
+            "voter"
+        };
+        let sizes = roster.units().filter_map(Unit::size);
+        match sizes.reduce(u64::saturating_add) {
+            Some(size) => format!("{precincts} with {}", counted(size, noun)),
+            None => precincts,
+        }
+    }
+}

@@ -1,0 +1,75 @@
+//! The options for seats and thresholds, and the question about a threshold that was not stated.
+
+use ceremony::import::{Threshold, Winning, other_method};
+use clap::Args;
+use dialoguer::Input;
+
+use super::questions::STOPPED;
+use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, warn};
+
+#[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
+pub(super) struct WinningOptions {
+    /// With one contest: how many candidates are elected [default: 1].
+    #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u8).range(1..=64), conflicts_with = "contests")]
+    seats: Option<u8>,
+    /// With one contest: for how many candidates a voter may vote [default: the seats].
+    #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u8).range(1..=64), conflicts_with = "contests")]
+    marks: Option<u8>,
+    /// With one contest: the share that “Yes” or a winner needs, such as `majority`, `2/3` or `60% of ballots`.
+    #[arg(long, value_name = "SHARE", value_parser = Threshold::parse, conflicts_with = "contests")]
+    needs: Option<Threshold>,
+}
+
+impl WinningOptions {
+    pub(super) const fn given(&self) -> Winning {
+        Winning {
+            seats: self.seats,
+            marks: self.marks,
+            needs: self.needs,
+        }
+    }
+
+    /// The options together with what the title and the file of candidates say.
+    pub(super) fn with(&self, title: Option<&str>, listed: Winning) -> Outcome<Winning> {
+        if let Some(doubt) = title.and_then(other_method) {
+            warn(&doubt);
+        }
+        let named = title.map(Winning::of_name).unwrap_or_default();
+        let all = self.given().and(named).and_then(|it| it.and(listed));
+        all.map_err(|why| {
+            Failure::new(
+                Exit::Usage,
+                "options, title and candidates disagree about the contest",
+            )
+            .why(why)
+        })
+    }
+}
+
+/// Asks what a question needs to pass, unless that was stated. Without a `dialogue` it warns, with this `remedy`.
+pub(super) fn complete(
+    winning: &mut Winning,
+    name: &str,
+    dialogue: Option<Output>,
+    remedy: &str,
+) -> Outcome<()> {
+    if winning.needs.is_some() {
+        return Ok(());
+    }
+    if !dialogue.is_some_and(Output::can_ask) {
+        warn(&format!(
+            "`{name}` has no threshold, so the results will say which answer leads, and not whether it passes; {remedy}"
+        ));
+        return Ok(());
+    }
+    let typed = Input::<String>::new()
+        .with_prompt(format!(
+            "What `{name}` needs to pass (majority, 2/3, 60% of ballots, none)"
+        ))
+        .default("majority".to_owned())
+        .validate_with(|typed: &String| Threshold::parse(typed).map(drop))
+        .interact_text()
+        .or_fail(Exit::Interrupted, STOPPED)?;
+    winning.needs = Threshold::parse(&typed).ok();
+    Ok(())
+}

@@ -1,0 +1,75 @@
+//! Reads a column `County` in a table of contests. It says where a contest is held, or only where a candidate lives.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use text::words;
+
+use super::candidates::is_person_name;
+use super::contest_ids::key;
+use super::contest_row::ContestRow;
+
+/// The candidates of one contest, by the county in their rows.
+type ByCounty = BTreeMap<Vec<String>, BTreeSet<Vec<String>>>;
+
+/// A county's name without the word for a county.
+pub(super) fn county_key(name: &str) -> Vec<String> {
+    let mut words = key(name);
+    words.retain(|word| {
+        !["county", "condado", "parish", "all", "statewide"].contains(&word.as_str())
+    });
+    words
+}
+
+/// Whether the column says where contests are held: some have no county, or a county's office or own field.
+pub(super) fn places_contests(rows: &[ContestRow]) -> bool {
+    let contests = by_contest(rows);
+    let has_county = |counties: &ByCounty| counties.keys().any(|it| !it.is_empty());
+    let is_local = |(name, counties): (&Vec<String>, &ByCounty)| {
+        let has_fields = counties.len() > 1 && counties.values().all(|people| people.len() > 1);
+        !has_county(counties)
+            || has_fields
+            || name
+                .iter()
+                .any(|word| word == "county" || word == "condado")
+    };
+    contests.values().any(has_county) && contests.iter().any(is_local)
+}
+
+/// Gives each county its own contest. A contest with the same candidate in several counties stays one.
+pub(super) fn divide(rows: &mut [ContestRow]) {
+    let contests = by_contest(rows);
+    let mut seen = BTreeMap::new();
+    for row in rows {
+        let Some(counties) = contests.get(&contest_key(row)).filter(|it| it.len() > 1) else {
+            continue;
+        };
+        let people: Vec<_> = counties.values().flatten().collect();
+        if people.iter().collect::<BTreeSet<_>>().len() < people.len() {
+            let first = seen
+                .entry((contest_key(row), words(&row.candidate)))
+                .or_insert_with(|| row.county.clone());
+            if *first != row.county {
+                row.candidate.clear();
+            }
+        } else if !county_key(&row.county).is_empty() {
+            row.name = format!("{}, {}", row.shown_name(), row.county);
+            if !row.code.is_empty() {
+                row.code = format!("{} {}", row.code, row.county);
+            }
+        }
+    }
+}
+
+fn contest_key(row: &ContestRow) -> Vec<String> {
+    key(row.shown_name())
+}
+
+fn by_contest(rows: &[ContestRow]) -> BTreeMap<Vec<String>, ByCounty> {
+    let mut contests: BTreeMap<_, ByCounty> = BTreeMap::new();
+    for row in rows.iter().filter(|row| !row.candidate.is_empty()) {
+        let counties = contests.entry(contest_key(row)).or_default();
+        let people = counties.entry(county_key(&row.county)).or_default();
+        people.extend(is_person_name(&row.candidate).then(|| words(&row.candidate)));
+    }
+    contests
+}

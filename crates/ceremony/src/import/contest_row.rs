@@ -1,0 +1,27 @@
+//! One row of a table of contests.
+
+/// One row, with the contest of the row above if it names none.
+#[derive(Debug, Clone, Default)]
+pub(super) struct ContestRow {
+    pub(super) line: u64,
+    pub(super) code: String,
+    /// With its district, if the table has a column for it.
+    pub(super) name: String,
+    /// Whether it names the office of the row above without its district, which may mean that district or none.
+    pub(super) lacks_district: bool,
+    pub(super) county: String,
+    /// Seats, marks and threshold.
+    pub(super) winning: [String; 3],
+    pub(super) candidate: String,
+}
+
+impl ContestRow {
+    /// The name, or the code in a table without names.
+    pub(super) fn shown_name(&self) -> &str {
+        if self.name.is_empty() {
+            &self.code
+        } else {
+            &self.name
+        }
+    }
+}

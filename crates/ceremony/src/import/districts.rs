@@ -1,0 +1,139 @@
+//! Recognises contests that are one district of an office, and the column that gives each precinct its district.
+
+use std::collections::BTreeSet;
+
+use super::contest_ids::key;
+
+const NOUNS: [&str; 8] = [
+    "district", "dist", "distrito", "ward", "hd", "sd", "cd", "ld",
+];
+
+/// Offices whose number is a district even without such a noun: `State House 12`.
+const CHAMBERS: [&str; 5] = ["house", "senate", "assembly", "congress", "legislature"];
+
+/// One district of an office.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct District {
+    /// The words that all districts of the office share.
+    pub(super) office: BTreeSet<String>,
+    pub(super) number: String,
+}
+
+impl District {
+    /// Reads `State House, district 12`, `Council Ward 3` or `4th District Delegate`. `Question 2` is no district.
+    pub(super) fn of_contest(name: &str) -> Option<Self> {
+        let mut words = key(name.split(['(', '[']).next()?);
+        let is_number = |at: &usize| words.get(*at).is_some_and(|word| number(word).is_some());
+        let at = match words
+            .iter()
+            .rposition(|word| NOUNS.contains(&word.as_str()))
+        {
+            Some(noun) => [noun.checked_add(1), noun.checked_sub(1)]
+                .into_iter()
+                .flatten()
+                .find(is_number)?,
+            None if CHAMBERS.iter().any(|it| office(&words).contains(*it)) => {
+                let is_seat = words
+                    .iter()
+                    .any(|it| ["seat", "position", "place"].contains(&it.as_str()));
+                words
+                    .len()
+                    .checked_sub(1)
+                    .filter(|at| is_number(at) && !is_seat)?
+            }
+            None => return None,
+        };
+        let number = number(&words.remove(at))?;
+        Some(Self {
+            office: office(&words),
+            number,
+        })
+    }
+
+    /// Whether a column with this heading may have the districts of this office.
+    pub(super) fn fits(&self, heading: &str) -> bool {
+        let words = key(heading);
+        let named = office(&words);
+        if named.is_empty() {
+            return words.iter().any(|word| NOUNS.contains(&word.as_str()))
+                && !self.office.contains("ward");
+        }
+        named.is_subset(&self.office)
+    }
+}
+
+/// The districts in a cell: `12`, `HD 012`, `12.0` or `12, 13`.
+pub(super) fn numbers_in(cell: &str) -> BTreeSet<String> {
+    let words = key(cell.trim().trim_end_matches(".0"));
+    words.iter().filter_map(|word| number(word)).collect()
+}
+
+/// `12` for `012`, `hd12` and `12th`. `12a` and `b` stay.
+fn number(word: &str) -> Option<String> {
+    let Some(start) = word.find(|sign: char| sign.is_ascii_digit()) else {
+        return (word.len() == 1).then(|| word.to_owned());
+    };
+    let digits = word.get(start..)?.trim_start_matches('0');
+    let mut endings = ["st", "nd", "rd", "th"].into_iter();
+    Some(
+        endings
+            .find_map(|it| digits.strip_suffix(it))
+            .unwrap_or(digits)
+            .to_owned(),
+    )
+}
+
+/// The words of an office in one spelling. Congress has one word, so that it never passes for a state's house.
+fn office(words: &[String]) -> BTreeSet<String> {
+    let spelled = words.iter().filter_map(|word| match word.as_str() {
+        "district" | "dist" | "distrito" | "state" | "no" | "number" | "of" | "for" | "in"
+        | "the" => None,
+        "hd" | "rep" | "representative" | "representatives" => Some("house"),
+        "sd" | "senator" => Some("senate"),
+        "ld" | "legislative" => Some("legislature"),
+        "cd" | "congressional" | "us" | "united" => Some("congress"),
+        other => Some(other),
+    });
+    let mut words: BTreeSet<String> = spelled.map(str::to_owned).collect();
+    if words.contains("congress") {
+        words.retain(|word| !["house", "states"].contains(&word.as_str()));
+    }
+    words
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn of_contest_finds_the_number_and_the_heading_that_fits() {
+        for (name, number, fitting, other) in [
+            ("State House, district 12", "12", "HD", "Senate District"),
+            (
+                "U.S. House 2",
+                "2",
+                "Congressional District",
+                "House District",
+            ),
+            (
+                "4th District Delegate (vote for 2)",
+                "4",
+                "District",
+                "Ward",
+            ),
+            ("Council, ward 03", "3", "Ward", "District"),
+        ] {
+            let district = District::of_contest(name).unwrap();
+            assert_eq!(district.number, number);
+            assert!(district.fits(fitting) && !district.fits(other), "{name}");
+        }
+        for name in [
+            "Question 2",
+            "Council, seat 1",
+            "District Attorney",
+            "State House position 2",
+        ] {
+            assert_eq!(District::of_contest(name), None, "{name}");
+        }
+    }
+}

@@ -1,0 +1,188 @@
+//! Makes one precinct of several rows, as in results with a row for each candidate, or a list with a row for each
+//! split, street or district.
+//!
+//! Rows with the same name may also be different precincts. They are joined only if the list shows that they are not,
+//! or if a person says so.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use release::{Row, Table, is_sum_label};
+use text::words;
+
+use super::Problem;
+use super::column_kind::header_words;
+use super::precinct::Precinct;
+use super::profile::has_word;
+
+/// Words in the name of a column of candidates.
+const CANDIDATE: &str = "candidate candidato choice";
+
+/// Words in the names of the other columns that say which result a row has.
+const RESULT: &str = "office contest race party mode method type";
+
+/// How the voters or delegates in the rows of one precinct are counted.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
+#[display(rename_all = "kebab-case")]
+pub enum JoinRows {
+    /// Each row repeats the number of the whole precinct.
+    Once,
+    /// Each row has the number of a part.
+    Add,
+}
+
+/// The columns in which the rows of one precinct differ.
+pub(super) struct PartColumns {
+    /// Those that say which result a row has. Empty if the list has no column of candidates.
+    results: Vec<usize>,
+    splits: Vec<usize>,
+}
+
+impl PartColumns {
+    pub(super) fn of(table: &Table) -> Self {
+        let (mut results, mut splits, mut has_candidates) = (Vec::new(), Vec::new(), false);
+        for (place, name) in table.header().iter().enumerate() {
+            let header = header_words(name);
+            let says = |known: &str| {
+                let mut known = known.split(' ');
+                known.any(|word| header.iter().any(|own| own == word))
+            };
+            let is_candidate = says(CANDIDATE) && table.rows().any(|row| has_word(row.cell(place)));
+            has_candidates |= is_candidate;
+            // A district after the office is the office's. Before it, it may number its precincts anew.
+            if says("split") {
+                splits.push(place);
+            } else if is_candidate || says(RESULT) || !results.is_empty() && says("district") {
+                results.push(place);
+            }
+        }
+        results.retain(|_| has_candidates);
+        Self { results, splits }
+    }
+
+    pub(super) fn contains(&self, place: usize) -> bool {
+        self.results.contains(&place) || self.splits.contains(&place)
+    }
+
+    pub(super) fn cells<'a>(&self, row: Row<'a>) -> Vec<&'a str> {
+        let places = self.results.iter().chain(&self.splits);
+        places.map(|place| row.cell(*place)).collect()
+    }
+}
+
+/// The rows of a list, grouped by their county, code and name.
+pub(super) struct RowGroups<'a> {
+    rows: Vec<Row<'a>>,
+    width: usize,
+    columns: PartColumns,
+    groups: Vec<Vec<&'a Precinct>>,
+}
+
+impl<'a> RowGroups<'a> {
+    pub(super) fn of(table: &'a Table, precincts: &'a [Precinct]) -> Self {
+        let mut places = BTreeMap::new();
+        let mut groups: Vec<Vec<&Precinct>> = Vec::new();
+        for part in precincts {
+            let key = [&part.county, &part.code, &part.name].map(|text| text.to_lowercase());
+            let place = *places.entry(key).or_insert(groups.len());
+            match groups.get_mut(place) {
+                Some(group) => group.push(part),
+                None => groups.push(vec![part]),
+            }
+        }
+        Self {
+            rows: table.rows().collect(),
+            width: table.header().len(),
+            columns: PartColumns::of(table),
+            groups,
+        }
+    }
+
+    /// Whether the list shows that each group is one precinct, and leaves no doubt about its number.
+    pub(super) fn are_precincts(&self) -> bool {
+        let are_splits = !self.columns.splits.is_empty()
+            && !self.has_several_districts()
+            && self.repeated().flatten().all(|part| part.size.is_none());
+        // Two precincts with one name would have the same candidates.
+        let has_each_result_once = |group: &Vec<&'a Precinct>| {
+            let mut seen = BTreeSet::new();
+            let mut rows = group.iter().filter_map(|part| self.rows.get(part.row));
+            rows.all(|row| seen.insert(self.columns.cells(*row))) && once(group).is_ok()
+        };
+        let are_results = !self.columns.results.is_empty()
+            && self.repeated().count().saturating_mul(2) >= self.groups.len()
+            && self.repeated().all(has_each_result_once);
+        are_splits || are_results
+    }
+
+    /// Whether the rows of some precinct differ in their district. The column then has no districts of precincts.
+    pub(super) fn has_several_districts(&self) -> bool {
+        self.repeated().any(|group| {
+            let mut pairs = group.iter().zip(group.iter().skip(1));
+            pairs.any(|(one, next)| one.district != next.district)
+        })
+    }
+
+    /// One precinct for each group, with the contests of all its rows.
+    pub(super) fn join(&self, how: JoinRows, problems: &mut Vec<Problem>) -> Vec<Precinct> {
+        let has_several_districts = self.has_several_districts();
+        let mut precincts = Vec::new();
+        for group in &self.groups {
+            let Some(mut whole) = group.first().copied().cloned() else {
+                continue;
+            };
+            match how {
+                JoinRows::Add => whole.size = self.added(group),
+                JoinRows::Once => match once(group) {
+                    Ok(size) => whole.size = size,
+                    Err(problem) => problems.push(problem),
+                },
+            }
+            for part in group.iter().skip(1) {
+                whole.contests.extend([";", part.contests.as_str()]);
+                whole.convention = whole.convention.or(part.convention);
+                whole.state_delegates = whole.state_delegates.or(part.state_delegates);
+            }
+            if has_several_districts {
+                whole.district.clear();
+            }
+            precincts.push(whole);
+        }
+        precincts
+    }
+
+    /// Adds up the parts. Results repeat them for each candidate, and a row with their total repeats them too.
+    fn added(&self, group: &[&Precinct]) -> Option<u64> {
+        let mut sums: BTreeMap<(bool, Vec<&str>), u64> = BTreeMap::new();
+        for part in group {
+            if let (Some(size), Some(row)) = (part.size, self.rows.get(part.row)) {
+                let is_total =
+                    (0..self.width).any(|place| is_sum_label(&words(row.cell(place)), |_| false));
+                let result = self.columns.results.iter().map(|place| row.cell(*place));
+                let sum = sums.entry((is_total, result.collect())).or_default();
+                *sum = sum.saturating_add(size);
+            }
+        }
+        sums.into_values().max()
+    }
+
+    fn repeated(&self) -> impl Iterator<Item = &Vec<&'a Precinct>> {
+        self.groups.iter().filter(|group| group.len() > 1)
+    }
+}
+
+/// The number that the rows of one precinct repeat. Rows without a number are ignored.
+fn once(group: &[&Precinct]) -> Result<Option<u64>, Problem> {
+    let mut known = group.iter().filter_map(|part| Some((part.size?, *part)));
+    let Some((size, first)) = known.next() else {
+        return Ok(None);
+    };
+    let Some((other, part)) = known.find(|(other, _)| *other != size) else {
+        return Ok(Some(size));
+    };
+    let what = format!(
+        "`{}` has {other} here and {size} in line {}; correct one number, or give --join-rows add if each line has the \
+         number of a part",
+        part.name, first.line
+    );
+    Err(Problem::new(part.line, what))
+}

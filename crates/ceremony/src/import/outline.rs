@@ -1,0 +1,273 @@
+//! Tells the precincts of a list from the headings and notes between them.
+//!
+//! A heading or a note has one value where the other rows have several. So has a precinct whose other cells are blank,
+//! and therefore a lone name is left out only if further signs agree.
+
+use std::collections::BTreeSet;
+
+use release::{Row, Table, is_sum_word};
+use text::words;
+
+use super::column_kind::ColumnKind::{Contests, County, Id, Name};
+use super::columns::{Columns, sheet_column};
+use super::profile::has_word;
+use super::wording::{Wording, begins_as_note, is_sentence};
+
+/// If rows usually have this many values, a precinct with only a name is rare.
+const WIDE: usize = 3;
+
+/// What a row is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Role {
+    /// A precinct, or a sum of precincts.
+    Precinct,
+    /// It is read as a precinct, but may be a heading or a note.
+    Doubtful,
+    /// It names the area of the rows below it.
+    Heading,
+    /// A remark, or the names of the columns again.
+    Note,
+}
+
+/// A row with its role.
+pub(super) struct OutlinedRow<'a> {
+    pub(super) row: Row<'a>,
+    pub(super) role: Role,
+    /// Its first value.
+    pub(super) text: &'a str,
+    /// The county in the heading above it; empty if the headings do not give the counties.
+    pub(super) county: &'a str,
+    /// The column of its first value.
+    place: usize,
+    values: usize,
+}
+
+/// Every row of the table, in its order.
+pub(super) fn outline<'a>(table: &'a Table, columns: &Columns) -> Vec<OutlinedRow<'a>> {
+    let sheet = sheet_column(table);
+    let rows = table.rows().map(|row| OutlinedRow::new(row, table, sheet));
+    let mut rows: Vec<OutlinedRow<'a>> = rows.collect();
+    let layout = Layout::of(&rows, columns);
+    let is_same_sheet = |one: &OutlinedRow<'a>, next: &OutlinedRow<'a>| {
+        sheet.is_none_or(|place| one.row.cell(place) == next.row.cell(place))
+    };
+    let parts = rows.chunk_by(is_same_sheet);
+    let headings: BTreeSet<Wording> = parts.flat_map(|part| layout.headings(part)).collect();
+    for part in rows.chunk_by_mut(is_same_sheet) {
+        let footer = layout.footer(part);
+        for (index, row) in part.iter_mut().enumerate() {
+            if row.role == Role::Precinct && row.values == 1 {
+                row.role = layout.role(row, &headings, index >= footer);
+            }
+        }
+    }
+    assign_counties(&mut rows, columns);
+    rows
+}
+
+impl<'a> OutlinedRow<'a> {
+    fn new(row: Row<'a>, table: &Table, sheet: Option<usize>) -> Self {
+        let header = table.header().iter().enumerate();
+        let filled: Vec<(usize, &String)> = header
+            .filter(|(place, _)| Some(*place) != sheet && !row.cell(*place).is_empty())
+            .collect();
+        let column_names = filled
+            .iter()
+            .take_while(|(place, name)| row.cell(*place).eq_ignore_ascii_case(name));
+        let is_header = column_names.count() > filled.len() / 2;
+        let place = filled.first().map_or(0, |(place, _)| *place);
+        Self {
+            row,
+            role: if is_header {
+                Role::Note
+            } else {
+                Role::Precinct
+            },
+            text: row.cell(place),
+            county: "",
+            place,
+            values: filled.len(),
+        }
+    }
+
+    pub(super) const fn is_left_out(&self) -> bool {
+        matches!(self.role, Role::Heading | Role::Note)
+    }
+
+    /// Whether lines are missing before `next`. A table has no blank rows, and no exact copies of its header.
+    fn has_gap_before(&self, next: &Self) -> bool {
+        next.row.line() > self.row.line().saturating_add(1)
+    }
+}
+
+/// How the precincts of a list usually look.
+struct Layout<'c> {
+    /// The columns in which a lone value can be a precinct.
+    naming: &'c [usize],
+    /// How many values they have. Contests do not count, because many precincts have no mark.
+    width: usize,
+    wordings: BTreeSet<Wording>,
+    has_sentences: bool,
+}
+
+impl<'c> Layout<'c> {
+    fn of(rows: &[OutlinedRow<'_>], columns: &'c Columns) -> Self {
+        let kind = columns.place(Name).map_or(Id, |_| Name);
+        let widths = rows.iter().map(|it| {
+            let contests = columns.places(Contests).iter();
+            let marks = contests.filter(|place| !it.row.cell(**place).is_empty());
+            it.values.saturating_sub(marks.count())
+        });
+        let mut widths: Vec<usize> = widths.filter(|width| *width > 1).collect();
+        widths.sort_unstable();
+        let are_common = widths.len().saturating_mul(3) >= rows.len();
+        let median = widths.get(widths.len() / 2).copied();
+        let mut layout = Self {
+            naming: columns.places(kind),
+            width: median.filter(|_| are_common).unwrap_or(1),
+            wordings: BTreeSet::new(),
+            has_sentences: false,
+        };
+        for row in rows {
+            if !layout.is_lone(row) {
+                let name = columns.text(row.row, kind);
+                layout.wordings.insert(Wording::of(&name));
+                layout.has_sentences |= is_sentence(&name);
+            }
+        }
+        layout
+    }
+
+    /// In a list that has only names, only the name of a county stands out.
+    fn is_lone(&self, row: &OutlinedRow<'_>) -> bool {
+        row.values == 1 && (self.width > 1 || Wording::of(row.text).is_county)
+    }
+
+    /// The wordings of the rows that are surely headings. Other lone rows with such a wording are headings too.
+    fn headings(&self, rows: &[OutlinedRow<'_>]) -> Vec<Wording> {
+        let needed = if self.width >= WIDE { 2 } else { 3 };
+        let pairs = rows.iter().zip(rows.iter().skip(1)).enumerate();
+        let lone = pairs.filter(|(_, (row, _))| self.is_lone(row) && !has_sum_word(row.text));
+        let found = lone.filter_map(|(index, (row, next))| {
+            let wording = Wording::of(row.text);
+            let before = index.checked_sub(1).and_then(|index| rows.get(index));
+            let is_apart =
+                before.is_none_or(|before| before.has_gap_before(row)) || row.has_gap_before(next);
+            let signs = wording.signs(&self.wordings);
+            let has_rows = !self.is_lone(next) || Wording::of(next.text) != wording;
+            (has_rows && signs.saturating_add(usize::from(is_apart)) >= needed).then_some(wording)
+        });
+        found.collect()
+    }
+
+    /// Where the notes at the end begin: below the last full row, if that is a sum or a blank line follows it.
+    fn footer(&self, rows: &[OutlinedRow<'_>]) -> usize {
+        let last = rows.iter().rposition(|row| row.values > 1);
+        let start = last.and_then(|last| {
+            let start = last.saturating_add(1);
+            let (full, first) = (rows.get(last)?, rows.get(start)?);
+            let is_apart = full.has_gap_before(first) && words(first.text).len() > 2;
+            (self.width >= WIDE && (is_apart || has_sum_word(full.text))).then_some(start)
+        });
+        start.unwrap_or(rows.len())
+    }
+
+    /// The role of a row with one value.
+    fn role(&self, row: &OutlinedRow<'_>, headings: &BTreeSet<Wording>, is_footer: bool) -> Role {
+        let (text, is_name) = (row.text, self.naming.contains(&row.place));
+        if begins_as_note(text) || self.width > 1 && !self.has_sentences && is_sentence(text) {
+            Role::Note
+        } else if has_sum_word(text) || !is_name && !has_word(text) {
+            Role::Precinct
+        } else if is_footer && !is_numbered(text) {
+            Role::Note
+        } else if !is_name || headings.contains(&Wording::of(text)) {
+            Role::Heading
+        } else if self.width >= WIDE || self.width > 1 && Wording::of(text).is_county {
+            Role::Doubtful
+        } else {
+            Role::Precinct
+        }
+    }
+}
+
+/// Gives each row the county in the heading above it, if even the first precinct has one.
+fn assign_counties(rows: &mut [OutlinedRow<'_>], columns: &Columns) {
+    let names_county = |row: &OutlinedRow<'_>| {
+        row.role == Role::Heading
+            && match columns.place(County) {
+                Some(place) => place == row.place,
+                None => Wording::of(row.text).is_county,
+            }
+    };
+    let first = rows
+        .iter()
+        .find(|row| names_county(row) || !row.is_left_out());
+    if columns.is_declined(County) || !first.is_some_and(names_county) {
+        return;
+    }
+    let mut county = "";
+    for row in rows {
+        if names_county(row) {
+            county = row.text.trim_end_matches([':', ' ']);
+        }
+        row.county = county;
+    }
+}
+
+fn has_sum_word(text: &str) -> bool {
+    words(text).iter().any(is_sum_word)
+}
+
+/// Whether a text ends like `Ames 3` or `Ward 12B`, and not in a year.
+fn is_numbered(text: &str) -> bool {
+    let last = words(text).pop().unwrap_or_default();
+    last.len() < 4 && last.contains(|sign: char| sign.is_ascii_digit())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::import::{ColumnKind, Night, table_of};
+
+    /// One letter for each row: precinct, doubtful, heading or note.
+    fn roles(text: &str) -> String {
+        let table = table_of(&text.replace('|', "\n"), ColumnKind::OF_PRECINCTS);
+        let columns = Columns::guess(&table, Night::Vote, &[]).unwrap();
+        let letter = |row: OutlinedRow<'_>| match row.role {
+            Role::Precinct => 'p',
+            Role::Doubtful => 'd',
+            Role::Heading => 'h',
+            Role::Note => 'n',
+        };
+        outline(&table, &columns).into_iter().map(letter).collect()
+    }
+
+    #[test]
+    fn outline_finds_headings_and_notes() {
+        for (text, expected) in [
+            ("Precinct,X,Y|Hill,a,b|OAK TOWNSHIP,,|Dale,c,d", "php"),
+            ("Precinct,X,Y|Hill,a,b|PRECINCT,x,y|Dale,c,d", "pnp"),
+            ("Precinct,X,Y|Hill,1,2|Total,1,2|Unofficial,,", "ppn"),
+            ("Precinct,X|Hill,a|Figures come from the auditor,", "pn"),
+            ("County,Precinct|Ash,|,Hill|Elm,|,Dale", "hphp"),
+            ("Precinct|Ash County|Hill|Elm County|Dale", "hphp"),
+            ("Precinct|Hill|Page 1 of 2|Dale", "pnp"),
+        ] {
+            assert_eq!(roles(text), expected, "{text}");
+        }
+    }
+
+    #[test]
+    fn outline_keeps_precincts_with_blank_cells() {
+        for (text, expected) in [
+            ("Precinct,X,Y|Hill,a,b|Oak Township,,|Dale,c,d", "pdp"),
+            ("Precinct,X,Y|OAK TOWNSHIP,,|ELM TOWNSHIP,a,b", "dp"),
+            ("Precinct,X,Y|Hill 1,a,b||Hill 2,,", "pd"),
+            ("Precinct,Voters|Oak Township,|Hill,5|UNI,", "ppp"),
+            ("Precinct|Ash County|Elm County|Page 1|Page 2", "pppp"),
+        ] {
+            assert_eq!(roles(text), expected, "{text}");
+        }
+    }
+}

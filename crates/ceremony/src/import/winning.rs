@@ -1,0 +1,286 @@
+//! Reads how a contest is won from the cells, the name and the options that say it.
+
+use caucus::{Base, ColumnId, Method, Needs};
+use text::words;
+
+const NUMBERS: [&str; 12] = [
+    "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten", "eleven",
+    "twelve",
+];
+
+/// Words that may stand between `vote for` and its number.
+const BETWEEN: [&str; 11] = [
+    "up", "to", "no", "not", "more", "than", "any", "at", "most", "only", "hasta",
+];
+
+/// What was stated about how a contest is won.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Winning {
+    /// How many candidates are elected.
+    pub seats: Option<u8>,
+    /// For how many candidates a voter may vote.
+    pub marks: Option<u8>,
+    /// The threshold.
+    pub needs: Option<Threshold>,
+}
+
+/// A statement about a threshold.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Threshold {
+    /// The most votes are enough.
+    Plurality,
+    /// A share is needed.
+    Share(Needs),
+}
+
+impl Threshold {
+    /// The error has the forms that are understood.
+    pub fn parse(text: &str) -> Result<Self, String> {
+        if matches!(
+            words(text).concat().as_str(),
+            "" | "none" | "plurality" | "mostvotes"
+        ) {
+            return Ok(Self::Plurality);
+        }
+        Needs::read(text).map(Self::Share).ok_or_else(|| {
+            format!(
+                "`{text}` is not a threshold; write `majority`, `two thirds` or `60%`, with `of ballots` behind it if \
+                 blank ballots count, or `none`"
+            )
+        })
+    }
+}
+
+impl Winning {
+    /// Reads the cells of one row, which may be empty.
+    pub(super) fn of_cells([seats, marks, needs]: [&str; 3]) -> Result<Self, String> {
+        if let Some(refusal) = [seats, marks, needs].into_iter().find_map(other_method) {
+            return Err(refusal);
+        }
+        let count = |cell: &str| {
+            let whole = cell.trim_end_matches(".0").trim_end_matches(",0");
+            match words(whole)
+                .iter()
+                .filter_map(|word| number(word))
+                .collect::<Vec<_>>()[..]
+            {
+                _ if words(cell).is_empty() => Ok(None),
+                [count] => Ok(Some(count)),
+                _ => Err(format!(
+                    "`{cell}` is not a number of seats or marks; write a number from 1 to 64"
+                )),
+            }
+        };
+        let needs = (!needs.is_empty()).then(|| Threshold::parse(needs));
+        Ok(Self {
+            seats: count(seats)?,
+            marks: count(marks)?,
+            needs: needs.transpose()?,
+        })
+    }
+
+    /// What a name says: `Board (vote for two)`, `Trustees, 3 seats`, `Bylaws (two thirds needed)`.
+    pub fn of_name(name: &str) -> Self {
+        let mut found = Self {
+            marks: marks_behind(&words(name), &["vote", "for"]),
+            ..Self::default()
+        };
+        for remark in name
+            .split(['(', ')', '[', ']', ',', ':', ';', '–', '—'])
+            .skip(1)
+        {
+            let all = words(remark);
+            let verbs = ["choose", "select", "pick", "mark", "elect"].into_iter();
+            let mut verbs = verbs.filter(|verb| all.first().is_some_and(|first| first == verb));
+            found.marks = found.marks.or_else(|| marks_behind(&all, &[verbs.next()?]));
+            found.marks = found.marks.or_else(|| marks_behind(&all, &["vote", "por"]));
+            if let Some((count, rest)) = all.split_first()
+                && matches!(
+                    rest.concat().as_str(),
+                    "seats" | "openseats" | "positions" | "tobeelected" | "puestos"
+                )
+            {
+                found.seats = number(count);
+            }
+            let is_demand = all.iter().any(|it| {
+                ["need", "requir", "majority"]
+                    .iter()
+                    .any(|stem| it.starts_with(stem))
+            });
+            let needs = Needs::read(remark).filter(|_| is_demand);
+            found.needs = found.needs.or_else(|| needs.map(Threshold::Share));
+        }
+        found
+    }
+
+    /// Both statements together. The error names their contradiction.
+    pub fn and(self, other: Self) -> Result<Self, String> {
+        let counts = [
+            ("seats", self.seats, other.seats),
+            ("marks", self.marks, other.marks),
+        ];
+        for (what, one, other) in counts {
+            if let Some((one, other)) = one.zip(other).filter(|(one, other)| one != other) {
+                return Err(format!(
+                    "it has both {one} and {other} {what}; write one number everywhere"
+                ));
+            }
+        }
+        if self
+            .needs
+            .zip(other.needs)
+            .is_some_and(|(one, other)| one != other)
+        {
+            return Err(
+                "it has two different thresholds; write the same one everywhere".to_owned(),
+            );
+        }
+        Ok(Self {
+            seats: self.seats.or(other.seats),
+            marks: self.marks.or(other.marks),
+            needs: self.needs.or(other.needs),
+        })
+    }
+
+    /// What an existing contest has.
+    pub fn of_method(method: Method) -> Self {
+        Self {
+            seats: Some(method.seats()),
+            marks: Some(method.marks()),
+            needs: Some(
+                method
+                    .needs()
+                    .map_or(Threshold::Plurality, Threshold::Share),
+            ),
+        }
+    }
+
+    /// The method on a form with these lines. Seats and marks are equal unless both were stated.
+    pub(super) fn method(self, form: &str) -> Result<Method, String> {
+        let seats = self.seats.or(self.marks).unwrap_or(1);
+        let marks = self.marks.unwrap_or(seats);
+        let column = |id: &str| {
+            let is_there = ["room", "each"]
+                .iter()
+                .any(|word| form.contains(&format!("\n{word} {id} ")));
+            ColumnId::parse(id).filter(|_| is_there)
+        };
+        let Some(Threshold::Share(mut needs)) = self.needs else {
+            return Ok(Method::new(seats, marks, None)?);
+        };
+        if marks > 1 || needs.base != Base::Votes {
+            let ballots = column("ballots")
+                .ok_or("its threshold needs the number of ballots; leave out --votes-only")?;
+            // With several marks, the share of votes is that of the ballots which have a vote.
+            let less = (!matches!(needs.base, Base::Room(_, None))).then(|| {
+                column("rejected").ok_or("its threshold leaves out blank ballots; give --blank-ballots, or add `of ballots`")
+            });
+            needs.base = Base::Room(ballots, less.transpose()?);
+        }
+        Ok(Method::new(seats, marks, Some(needs))?)
+    }
+}
+
+/// A warning if this name or cell speaks of a way of voting that cannot be counted.
+pub fn other_method(text: &str) -> Option<String> {
+    let names = [
+        "rank",
+        "ranked",
+        "stv",
+        "rcv",
+        "irv",
+        "transferable",
+        "preferential",
+        "cumulative",
+        "instant",
+    ];
+    words(text).iter().any(|word| names.contains(&word.as_str())).then(|| {
+        format!(
+            "`{text}` suggests ranked or cumulative voting, which Tally cannot count: it adds up marks, and the most \
+             marks win; count such a contest elsewhere"
+        )
+    })
+}
+
+fn marks_behind(words: &[String], verb: &[&str]) -> Option<u8> {
+    let at = words.windows(verb.len()).position(|run| run == verb)?;
+    let mut rest = words.iter().skip(at).skip(verb.len());
+    number(rest.find(|word| !BETWEEN.contains(&word.as_str()))?)
+}
+
+fn number(word: &str) -> Option<u8> {
+    let spelled = (1..).zip(NUMBERS).find(|(_, name)| *name == word);
+    let number = spelled
+        .map(|(number, _)| number)
+        .or_else(|| word.parse().ok());
+    number.filter(|number| (1..=64).contains(number))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const FORM: &str = "\nroom ballots Ballots\neach rejected Blank\n";
+
+    fn lines(winning: Winning) -> String {
+        winning.method(FORM).unwrap().to_string().replace('\n', ";")
+    }
+
+    #[test]
+    fn of_name_reads_only_what_a_name_says_about_voting() {
+        for (name, expected) in [
+            ("Party board (vote for two)", "seats 2;"),
+            ("Council - VOTE FOR NOT MORE THAN 3", "seats 3;"),
+            ("Trustees (4 seats, choose up to 2)", "seats 4;marks 2;"),
+            ("Mayor (Vote for 1)", ""),
+            ("Bylaws (two-thirds needed)", "needs at-least 2/3 of votes;"),
+            (
+                "Board (2 seats, majority required)",
+                "seats 2;needs more-than 1/2 of ballots - rejected;",
+            ),
+            ("Sales tax (1%)", ""),
+            ("Vote for 2028 platform", ""),
+            ("Council, seat 2", ""),
+        ] {
+            assert_eq!(lines(Winning::of_name(name)), expected, "{name}");
+        }
+    }
+
+    #[test]
+    fn of_cells_reads_thresholds_as_people_write_them() {
+        for (cell, expected) in [
+            ("majority", "more-than 1/2 of votes"),
+            ("50% + 1", "more-than 1/2 of votes"),
+            ("More than half of ballots", "more-than 1/2 of ballots"),
+            ("at least 50 %", "at-least 1/2 of votes"),
+            ("2/3 majority", "at-least 2/3 of votes"),
+            ("more than ⅔", "more-than 2/3 of votes"),
+            ("0.6", "at-least 60/100 of votes"),
+        ] {
+            let read = Winning::of_cells(["1.0", "", cell]).unwrap();
+            assert_eq!(lines(read), format!("needs {expected};"), "{cell}");
+        }
+        for cell in [
+            "66.7%",
+            "0.67",
+            "supermajority",
+            "2/3 of members",
+            "absolute majority",
+            "3-Feb",
+            "60",
+        ] {
+            assert!(Winning::of_cells(["", "", cell]).is_err(), "{cell}");
+        }
+    }
+
+    #[test]
+    fn contradictions_are_refused() {
+        let cells = |seats, marks| Winning::of_cells([seats, marks, ""]).unwrap();
+        assert!(
+            cells("", "3")
+                .and(Winning::of_name("Board (vote for 2)"))
+                .is_err()
+        );
+        assert!(cells("2", "3").method(FORM).is_err());
+    }
+}
