@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use caucus::{Cell, Difference, Ranking, TotalsError, Unit, Worksheet};
+use caucus::{Cell, Difference, Line, Ranking, TotalsError, Unit, Worksheet};
 
 use super::counts::Counts;
 use super::effect::{Effect, Lead, ranking};
@@ -58,10 +58,17 @@ impl<'a> Comparison<'a> {
                 None => unreported.push(unit),
             }
         }
+        let rankings = rankings(published, &differing)?;
+        let last_seat = rankings.first().and_then(|it| last_seat(it.as_ref()?));
         differing.sort_by_cached_key(|it| {
-            Reverse((it.effect.size.clone(), it.cells.iter().map(distance).max()))
+            let at_last_seat = last_seat.map(|pair| it.effect.size_between(pair));
+            Reverse((
+                at_last_seat,
+                it.effect.size.clone(),
+                it.cells.iter().map(distance).max(),
+            ))
         });
-        let [lead, claimed_lead] = rankings(published, &differing)?.map(|it| Lead::of(it.as_ref()));
+        let [lead, claimed_lead] = rankings.each_ref().map(|it| Lead::of(it.as_ref()));
         Ok(Self {
             units: sizes.len(),
             cells: sizes.iter().sum(),
@@ -78,6 +85,15 @@ impl<'a> Comparison<'a> {
         let rankings = rankings(published, &self.differing).unwrap_or_default();
         rankings.map(|it| it.map(|it| it.headline_text()).unwrap_or_default())
     }
+}
+
+/// The two candidates on both sides of the last of several seats.
+fn last_seat(ranking: &Ranking) -> Option<&[Line]> {
+    let seats = usize::from(ranking.method().seats());
+    ranking
+        .candidates()
+        .get(seats - 1..=seats)
+        .filter(|_| seats > 1)
 }
 
 /// The ranking of the published sheets, and the one with the campaign's figures.

@@ -1,15 +1,18 @@
 //! Reads the figures in the rows of a campaign's table.
 
-use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{Cell, GroupId, Roster, Rules, UnitId};
+use caucus::{Cell, ColumnId, GroupId, Roster, Rules, UnitId};
 use ceremony::import::{RowSubject, UnitFinder};
 use release::Row;
 use serde::Serialize;
 
-use super::headings::{Heading, Headings};
+use super::cells::{COMPUTED, CellFinder, Miss};
+use super::headings::Heading;
 use super::layout::Layout;
+use super::no_figure::is_no_figure;
+use super::splits::part;
+use super::statements::{AddedRows, Notes, Settlement, Statement, lines};
 
 /// A campaign's figures.
 #[derive(Debug, Default)]
@@ -29,35 +32,36 @@ pub struct LeftOut {
     pub why: String,
 }
 
-/// What people write for a figure that they lack.
-const NO_FIGURE: [&str; 7] = ["", "-", "–", "—", "?", "n/a", "na"];
-
-const COMPUTED: &str = "totals and computed figures are on no sheet";
-
-/// The first place at which the table states a cell.
-struct Statement {
-    line: u64,
-    index: usize,
-    /// `None` once another place contradicts it.
-    figure: Option<u64>,
-}
+/// The index of a column of ways of voting, and the part that it names; `None` for the whole.
+type Way = (usize, Option<Vec<String>>);
 
 struct Reader<'a> {
     layout: &'a Layout<'a>,
     roster: &'a Roster,
-    units: BTreeMap<UnitId, BTreeMap<Cell, Statement>>,
-    left_out: BTreeMap<String, BTreeSet<u64>>,
+    cells: CellFinder<'a>,
+    units: BTreeMap<UnitId, BTreeMap<Cell, Vec<Statement<'a>>>>,
+    /// The write-ins that may lack votes, because the unit has votes for an unknown name.
+    incomplete: BTreeSet<(UnitId, GroupId)>,
+    notes: Notes,
 }
 
 impl Counts {
-    /// Reads all rows. A cell that the table states twice with different figures is left out.
+    /// Reads all rows, and adds those that split a count by way of voting or by party line. A cell that the table states
+    /// twice with different figures is left out.
     pub fn read(layout: &Layout<'_>, roster: &Roster) -> Self {
+        Self::read_with_sums(layout, roster).0
+    }
+
+    /// As [`Self::read`], with the rows that were added.
+    pub fn read_with_sums(layout: &Layout<'_>, roster: &Roster) -> (Self, Vec<AddedRows>) {
         let mut finder = UnitFinder::new(layout.table, &layout.places, roster);
         let mut reader = Reader {
             layout,
             roster,
+            cells: CellFinder::new(layout),
             units: BTreeMap::new(),
-            left_out: BTreeMap::new(),
+            incomplete: BTreeSet::new(),
+            notes: Notes::default(),
         };
         for row in layout
             .table
@@ -71,11 +75,11 @@ impl Counts {
             };
             match subject {
                 RowSubject::Unit(unit) if unit.is_canary() => {
-                    reader.leave_out(row.line(), "the test line is no precinct");
+                    reader.leave_out(row, "the test line is no precinct");
                 }
                 RowSubject::Unit(unit) => reader.read_row(&unit, row),
-                RowSubject::Sum => reader.leave_out(row.line(), COMPUTED),
-                RowSubject::Unknown(why) => reader.leave_out(row.line(), why),
+                RowSubject::Sum => reader.leave_out(row, COMPUTED),
+                RowSubject::Unknown(why) => reader.leave_out(row, why),
             }
         }
         reader.finish()
@@ -85,20 +89,25 @@ impl Counts {
     /// contest of a unit that has figures, or else with the first on its sheet. `is_only` gives them to this contest.
     #[must_use]
     pub fn part(&self, rules: &Rules, roster: &Roster, part: &Rules, is_only: bool) -> Self {
+        let places: Vec<(Cell, Cell)> = part.cells().map(|it| (part.whole_cell(&it), it)).collect();
         let units = self.units.iter().filter_map(|(id, cells)| {
-            let mut parts = rules.of_unit(roster.unit(id)?).parts();
+            let parts = rules.of_unit(roster.unit(id)?).parts();
             parts.clone().find(|it| it.contest() == part.contest())?;
             let has_figures = |part: &&Rules| {
-                let mut rows = cells.keys().filter(|cell| cell.group.is_some());
-                rows.any(|cell| part.part_cell(cell).is_some())
+                let mut own = part.cells().map(|cell| part.whole_cell(&cell));
+                own.any(|cell| cell.group.is_some() && cells.contains_key(&cell))
             };
-            let first = parts.clone().find(has_figures).or_else(|| parts.next())?;
-            let has_room = is_only || first.contest() == part.contest();
-            let own = cells
-                .iter()
-                .filter(|(cell, _)| has_room || cell.group.is_some());
-            let own = own.filter_map(|(cell, figure)| Some((part.part_cell(cell)?, *figure)));
-            Some((id.clone(), own.collect::<BTreeMap<_, _>>()))
+            let is_first = || {
+                let first = parts.clone().find(has_figures);
+                let first = first.or_else(|| parts.clone().next());
+                first.is_some_and(|first| first.contest() == part.contest())
+            };
+            let own = places.iter().filter_map(|(whole, cell)| {
+                let figure = *cells.get(whole)?;
+                (whole.group.is_some() || is_only || is_first()).then(|| (cell.clone(), figure))
+            });
+            let own: BTreeMap<Cell, u64> = own.collect();
+            Some((id.clone(), own))
         });
         Self {
             units: units.filter(|(_, cells)| !cells.is_empty()).collect(),
@@ -109,77 +118,42 @@ impl Counts {
 
 /// The columns in which a row has a figure.
 fn filled<'a>(layout: &Layout<'a>, row: Row<'_>) -> impl Iterator<Item = (usize, &'a Heading)> {
-    let is_empty = |text: &str| NO_FIGURE.iter().any(|it| it.eq_ignore_ascii_case(text));
     layout
         .figures
         .iter()
         .copied()
-        .filter(move |(index, _)| !is_empty(row.cell(*index)))
+        .filter(move |(index, _)| !is_no_figure(row.cell(*index)))
 }
 
 impl<'a> Reader<'a> {
-    fn read_row(&mut self, unit: &UnitId, row: Row<'_>) {
+    fn read_row(&mut self, unit: &UnitId, row: Row<'a>) {
         for (index, heading) in filled(self.layout, row) {
-            let line = row.line();
-            let cell = self.cell_at(row, index, heading);
-            match (
-                cell.and_then(|cell| self.on_sheet(unit, cell)),
-                row.count_at(index),
-            ) {
-                (Ok(cell), Ok(figure)) => self.state(
-                    unit,
-                    cell,
-                    Statement {
-                        line,
-                        index,
-                        figure: Some(figure),
-                    },
-                ),
-                (Err(why), _) => self.leave_out(line, why),
-                (_, Err(wrong)) => self.leave_out(
-                    line,
-                    format!(
-                        "under `{}`: {wrong}; write a whole number, or nothing",
-                        self.layout.label(index)
-                    ),
-                ),
+            let cell = self.cells.find(row, index, heading);
+            let cell = cell.and_then(|cell| self.on_sheet(unit, cell));
+            match (cell, row.count_at(index)) {
+                (Ok(cell), Ok(figure)) => {
+                    let cells = self.units.entry(unit.clone()).or_default();
+                    // Nearly every cell is stated once.
+                    let statements = cells.entry(cell).or_insert_with(|| Vec::with_capacity(1));
+                    statements.push(Statement { row, index, figure });
+                }
+                (Err(Miss { why, write_ins }), figure) => {
+                    if let (Some(group), Ok(1..)) = (write_ins, figure) {
+                        self.incomplete.insert((unit.clone(), group));
+                    }
+                    self.leave_out(row, why);
+                }
+                (Ok(_), Err(wrong)) => {
+                    let label = self.layout.label(index);
+                    let why = format!("under `{label}`: {wrong}; write a whole number, or nothing");
+                    self.leave_out(row, why);
+                }
             }
         }
     }
 
-    /// The cell of a row's figure. If the row names a contest, all names are read within that contest.
-    fn cell_at(&self, row: Row<'_>, index: usize, heading: &Heading) -> Result<Cell, String> {
-        let Layout {
-            headings, table, ..
-        } = self.layout;
-        let contest = self
-            .layout
-            .contest_names
-            .map_or("", |index| row.cell(index));
-        if self.layout.contest_names.is_none() {
-            return self.cell_of(headings, heading, row);
-        }
-        let headings = match contest {
-            "" => headings,
-            name => headings.within(name).ok_or_else(|| {
-                format!("`{name}` does not name one contest; write the name as on the results page")
-            })?,
-        };
-        let heading = table
-            .header()
-            .get(index)
-            .and_then(|name| headings.find(name));
-        let heading = heading.ok_or_else(|| {
-            format!(
-                "`{}` does not belong to the row's contest",
-                self.layout.label(index)
-            )
-        })?;
-        self.cell_of(headings, heading, row)
-    }
-
     /// Refuses the cell of a contest that the unit does not have.
-    fn on_sheet(&self, unit: &UnitId, cell: Cell) -> Result<Cell, String> {
+    fn on_sheet(&self, unit: &UnitId, cell: Cell) -> Result<Cell, Miss> {
         let sheet = self
             .layout
             .headings
@@ -188,107 +162,158 @@ impl<'a> Reader<'a> {
             .zip(self.roster.unit(unit));
         match (sheet, &cell.group) {
             (Some((rules, unit)), Some(row)) if rules.of_unit(unit).row_name(row).is_none() => {
-                Err("figures of a contest that is not on the precinct's sheet".to_owned())
+                let why = "figures of a contest that is not on the precinct's sheet";
+                Err(Miss::new(why.to_owned()))
             }
             _ => Ok(cell),
         }
     }
 
-    /// The cell that a heading and its row name together.
-    fn cell_of(
-        &self,
-        headings: &'a Headings,
-        heading: &Heading,
-        row: Row<'_>,
-    ) -> Result<Cell, String> {
-        let group = match heading {
-            Heading::Cell(cell) => return Ok(cell.clone()),
-            Heading::Column(column) => return Ok(Cell::of(*column, self.group_of(headings, row)?)),
-            Heading::Group(group) => Ok(group),
-            Heading::Figure
-            | Heading::GroupNames
-            | Heading::ColumnNames
-            | Heading::ContestNames => self.group_of(headings, row),
-        };
-        let name = self.layout.column_names.map_or("", |index| row.cell(index));
-        match (headings.find(name), self.layout.usual_column) {
-            (Some(Heading::Column(column)), _) => Ok(Cell::of(*column, group?)),
-            (Some(Heading::Cell(cell)), _) if group.is_err() => Ok(cell.clone()),
-            (_, Some(column)) if name.is_empty() => Ok(Cell::of(column, group?)),
-            _ => Err(format!(
-                "the sheet has no column `{name}`; write it as in the template"
-            )),
-        }
+    fn leave_out(&mut self, row: Row<'_>, why: impl Into<String>) {
+        self.notes.leave_out([row.line()], why.into());
     }
 
-    fn group_of(&self, headings: &'a Headings, row: Row<'_>) -> Result<&'a GroupId, String> {
-        let name = self.layout.group_names.map_or("", |index| row.cell(index));
-        match headings.find(name) {
-            Some(Heading::Group(group)) => Ok(group),
-            _ => Err(format!(
-                "`{name}` does not name one candidate; write the name as on the results page"
-            )),
-        }
-    }
-
-    fn state(&mut self, unit: &UnitId, cell: Cell, new: Statement) {
-        // A table with several rows for a unit repeats the numbers of the room, or of a contest, in each.
+    /// Whether a cell has a number of the room or of a contest, and not of a candidate.
+    fn is_shared(&self, cell: &Cell) -> bool {
         let whole = self.layout.headings.whole.as_ref();
-        let is_of_contest = |row| whole.is_some_and(|rules| rules.group(row).is_none());
-        let may_repeat = cell.group.as_ref().is_none_or(is_of_contest)
-            && self
-                .layout
-                .group_names
-                .or(self.layout.column_names)
-                .or(self.layout.contest_names)
-                .is_some();
-        let first = match self.units.entry(unit.clone()).or_default().entry(cell) {
-            Entry::Occupied(entry) => entry.into_mut(),
-            Entry::Vacant(entry) => {
-                entry.insert(new);
-                return;
-            }
-        };
-        let outcome = match (first.figure == new.figure, may_repeat) {
-            (true, true) => return,
-            (true, false) => "equal figures are compared once",
-            (false, _) => {
-                first.figure = None;
-                "figures that contradict each other are not compared, so keep one"
-            }
-        };
-        let why = if first.line == new.line {
-            let [one, other] = [first.index, new.index].map(|index| self.layout.label(index));
-            format!("`{other}` repeats `{one}`; {outcome}")
-        } else {
-            format!("`{unit}` is listed more than once; {outcome}")
-        };
-        self.left_out
-            .entry(why)
-            .or_default()
-            .extend([first.line, new.line]);
+        let is_of_contest = |row: &GroupId| whole.is_some_and(|rules| rules.group(row).is_none());
+        cell.group.as_ref().is_none_or(is_of_contest)
     }
 
-    fn leave_out(&mut self, line: u64, why: impl Into<String>) {
-        self.left_out.entry(why.into()).or_default().insert(line);
+    /// The shared numbers that the table splits by way of voting. It may split the ballots and repeat the registered
+    /// voters, and two parts may be equal by chance. So most units decide.
+    fn split_numbers(&self) -> BTreeSet<ColumnId> {
+        let mut balances: BTreeMap<ColumnId, i64> = BTreeMap::new();
+        for (cell, statements) in self.units.values().flatten() {
+            let Some((first, others)) = statements.split_first() else {
+                continue;
+            };
+            let has_parts = |way: &usize| {
+                let differs =
+                    |it: &Statement<'_>| part(it.row.cell(*way)) != part(first.row.cell(*way));
+                others.iter().any(differs)
+            };
+            if self.is_shared(cell) && self.layout.splits.ways.iter().any(has_parts) {
+                let balance = balances.entry(cell.column).or_default();
+                if others.iter().any(|it| it.figure != first.figure) {
+                    *balance += 1;
+                } else if first.figure > 0 {
+                    *balance -= 1;
+                }
+            }
+        }
+        balances.retain(|_, balance| *balance > 0);
+        balances.into_keys().collect()
     }
 
-    fn finish(self) -> Counts {
-        let units = self.units.into_iter().map(|(unit, cells)| {
-            let cells = cells
-                .into_iter()
-                .filter_map(|(cell, it)| Some((cell, it.figure?)));
-            (unit, cells.collect::<BTreeMap<_, _>>())
+    /// The ways of voting that at least half of the candidates' figures have, each with its column.
+    fn usual_ways(&self) -> BTreeSet<Way> {
+        let mut counts: BTreeMap<Way, usize> = BTreeMap::new();
+        let mut all = 0;
+        for (_, statements) in self
+            .units
+            .values()
+            .flatten()
+            .filter(|(cell, _)| !self.is_shared(cell))
+        {
+            all += 1;
+            for way in self.ways_of(statements) {
+                *counts.entry(way).or_default() += 1;
+            }
+        }
+        counts.retain(|(_, name), count| name.is_some() && *count * 2 >= all);
+        counts.into_keys().collect()
+    }
+
+    fn ways_of(&self, statements: &[Statement<'_>]) -> BTreeSet<Way> {
+        let columns = self.layout.splits.ways.iter();
+        let ways = columns.flat_map(|&column| {
+            statements
+                .iter()
+                .map(move |it| (column, part(it.row.cell(column))))
         });
-        let mut left_out: Vec<_> = self
-            .left_out
-            .into_iter()
+        ways.collect()
+    }
+
+    /// Leaves out the figures that have no total and lack a usual part, because their sum would be too small.
+    fn drop_partial_figures(&mut self) {
+        let usual = self.usual_ways();
+        let mut units = std::mem::take(&mut self.units);
+        for cells in units.values_mut() {
+            cells.retain(|cell, statements| {
+                let own = self.ways_of(statements);
+                let mut missing = usual.difference(&own).filter(|(column, _)| !own.contains(&(*column, None)));
+                let Some((_, Some(name))) = missing.next().filter(|_| !self.is_shared(cell)) else {
+                    return true;
+                };
+                let why = format!(
+                    "the part `{}`, which most figures have, is missing; write 0 if it had no votes",
+                    name.join(" ")
+                );
+                self.notes.leave_out(lines(statements), why);
+                false
+            });
+        }
+        self.units = units;
+    }
+
+    /// The one figure of each of a unit's cells.
+    fn settle(
+        &mut self,
+        unit: &UnitId,
+        cells: BTreeMap<Cell, Vec<Statement<'a>>>,
+        split_numbers: &BTreeSet<ColumnId>,
+    ) -> BTreeMap<Cell, u64> {
+        let layout = self.layout;
+        let (splitting, mut figures) = (layout.splits.columns(), BTreeMap::new());
+        for (cell, statements) in cells {
+            let write_ins = cell.group.clone().map(|group| (unit.clone(), group));
+            if write_ins.is_some_and(|it| self.incomplete.contains(&it)) {
+                let why = "the sheet's write-ins may include the votes for names that are not known; correct those \
+                           names, or add their votes here";
+                self.notes.leave_out(lines(&statements), why.to_owned());
+                continue;
+            }
+            let is_shared = self.is_shared(&cell);
+            // A party beside a shared number is that of the row's candidate, or has its own primary.
+            let columns: &[usize] = match (is_shared, split_numbers.contains(&cell.column)) {
+                (false, _) => &splitting,
+                (true, true) => &layout.splits.ways,
+                (true, false) => &[],
+            };
+            let settlement = Settlement {
+                layout,
+                unit,
+                may_repeat: is_shared && layout.has_several_rows_for_unit(),
+                notes: &mut self.notes,
+            };
+            if let Some(figure) = settlement.figure(&statements, columns) {
+                figures.insert(cell, figure);
+            }
+        }
+        figures
+    }
+
+    fn finish(mut self) -> (Counts, Vec<AddedRows>) {
+        self.drop_partial_figures();
+        let split_numbers = self.split_numbers();
+        let mut units = BTreeMap::new();
+        for (unit, cells) in std::mem::take(&mut self.units) {
+            let figures = self.settle(&unit, cells, &split_numbers);
+            if !figures.is_empty() {
+                units.insert(unit, figures);
+            }
+        }
+        let (layout, Notes { left_out, added }) = (self.layout, self.notes);
+        let left_out = left_out.into_iter();
+        let mut left_out: Vec<_> = left_out
             .map(|(why, lines)| LeftOut { lines, why })
             .collect();
         left_out.sort_by_key(|it| it.lines.first().copied());
-        Counts {
-            units: units.filter(|(_, cells)| !cells.is_empty()).collect(),
-            left_out,
-        }
+        let added = added.into_iter().map(|(index, rows)| AddedRows {
+            column: layout.label(index),
+            ..rows
+        });
+        (Counts { units, left_out }, added.collect())
     }
 }

@@ -5,8 +5,8 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Basis, Cell, GroupId, Kind, People, Ranking, ResultRow, Rules, Scale, Sde, Standing, Totals,
-    TotalsError, Unit, Worksheet,
+    Basis, Cell, GroupId, Kind, Line, People, Ranking, ResultRow, Rules, Scale, Sde, Standing,
+    Totals, TotalsError, Unit, Worksheet,
 };
 
 use super::published::PublishedSheets;
@@ -47,6 +47,16 @@ pub struct Lead {
 type GroupTotals = BTreeMap<GroupId, Sde>;
 
 impl Effect {
+    /// The changes of these candidates' totals, added up.
+    pub(super) fn size_between(&self, lines: &[Line]) -> Sde {
+        let own = self
+            .shifts
+            .iter()
+            .filter(|(id, _)| lines.iter().any(|it| it.group == *id));
+        own.map(|(_, Shift::Gain(size) | Shift::Loss(size))| size.clone())
+            .sum()
+    }
+
     /// The effect if `claimed` replaced the unit's published sheet `current`.
     pub(super) fn of(
         published: &PublishedSheets,
@@ -185,11 +195,22 @@ pub(super) fn ranking(
         let findings = || caucus::findings(unit, rules, sheet).into_iter();
         published.under_review.contains(&unit.id) && findings().any(|it| it.code.is_impossible())
     });
-    let worth =
-        impossible.map(|(unit, it)| (*unit, caucus::unit_sdes(unit, it, &sums, roster, rules)));
+    let worth = impossible.map(|(unit, it)| {
+        (
+            *unit,
+            caucus::unit_sdes(unit, it, &sums, roster, rules),
+            rules.base_of(it),
+        )
+    });
     let worth: Vec<_> = worth.collect();
     let ranking = Ranking::of(rules, &rows, &published.withdrawn);
-    Ok(ranking.map(|it| it.doubting(worth.iter().map(|(unit, worth)| (*unit, worth)))))
+    Ok(ranking.map(|it| {
+        it.doubting(
+            worth
+                .iter()
+                .map(|(unit, worth, base)| (*unit, worth, *base)),
+        )
+    }))
 }
 
 impl Lead {

@@ -7,6 +7,9 @@ use caucus::{Cell, Column, ColumnId, ContestId, Group, GroupId, Rules};
 use ceremony::import::{Choice, ColumnKind, Columns};
 use release::{Likeness, ReleaseError, Table};
 
+use super::contest_name::{loose_key, loose_keys};
+use super::names::Name;
+
 /// The kinds of columns that name a precinct.
 pub const PLACE_KINDS: &[ColumnKind] = &[ColumnKind::Id, ColumnKind::County, ColumnKind::Name];
 
@@ -56,10 +59,28 @@ impl Heading {
 #[derive(Debug, Default)]
 pub struct Headings {
     names: BTreeMap<String, Option<Heading>>,
-    /// The headings within each contest, and the keys of its id and its name.
-    contests: Vec<([String; 2], Self)>,
+    candidates: Vec<Candidate>,
+    contests: Vec<Contest>,
     /// The rules, if they have contests.
     pub(super) whole: Option<Rules>,
+}
+
+#[derive(Debug, Clone)]
+struct Candidate {
+    /// Its id in reports, and within its contest.
+    whole_id: GroupId,
+    id: GroupId,
+    name: Name,
+}
+
+#[derive(Debug)]
+struct Contest {
+    /// The keys of its id and its name.
+    keys: [String; 2],
+    /// The [`loose_keys`] of its name.
+    loose_keys: [String; 2],
+    /// The headings within it.
+    headings: Headings,
 }
 
 /// The headings of a column that names the row's contest.
@@ -78,8 +99,14 @@ const SYNONYMS: [(&str, &str); 8] = [
         "del, dels, county delegates, delegates won, delegados",
     ),
     ("votes", "vote, votos"),
-    ("ballots", "total ballots, boletas, papeletas"),
-    ("registered", "inscritos"),
+    (
+        "ballots",
+        "total ballots, ballots cast, total ballots cast, ballots cast total, boletas, papeletas",
+    ),
+    (
+        "registered",
+        "registered voters, registered voters total, inscritos",
+    ),
     ("rejected", "nulos, votos nulos"),
 ];
 
@@ -112,9 +139,19 @@ impl Headings {
             if usual == Some(contest.id) {
                 headings.names.clone_from(&own.names);
             }
-            contests.push((keys, own));
+            // Other contests may have the same short ids.
+            let candidates = own.candidates.iter().map(|it| Candidate {
+                id: it.whole_id.clone(),
+                ..it.clone()
+            });
+            headings.candidates.extend(candidates);
+            contests.push(Contest {
+                keys,
+                loose_keys: loose_keys(&contest.name),
+                headings: own,
+            });
         }
-        headings.add_meanings(contests.iter().flat_map(|(_, own)| own.names.clone()));
+        headings.add_meanings(contests.iter().flat_map(|it| it.headings.names.clone()));
         headings.add(
             CONTEST_NAMES
                 .into_iter()
@@ -132,6 +169,9 @@ impl Headings {
         let mut headings = Self::of_count(part);
         for meaning in headings.names.values_mut() {
             *meaning = meaning.take().map(|heading| heading.whole(part));
+        }
+        for candidate in &mut headings.candidates {
+            candidate.whole_id = part.whole_group(&candidate.id);
         }
         let names = headings.names.clone().into_iter();
         let names =
@@ -161,17 +201,29 @@ impl Headings {
         }));
         let groups = || rules.groups().iter();
         headings.add(groups().flat_map(|group| of_group(rules, group, &key(&group.name))));
-        headings.add(groups().flat_map(|group| of_group(rules, group, &key(group.id.as_str()))));
+        let short: Vec<(&Group, Vec<String>)> = groups().map(|it| (it, short_keys(it))).collect();
+        // The id `ruiz` must not take the last name of another Ruiz.
+        let is_shared = |group: &Group, id: &String| {
+            let mut others = short.iter().filter(|(other, _)| other.id != group.id);
+            others.any(|(_, keys)| keys.contains(id))
+        };
+        let ids = groups().map(|group| (group, key(group.id.as_str())));
+        let ids = ids.filter(|(group, id)| !is_shared(group, id));
+        headings.add(ids.flat_map(|(group, id)| of_group(rules, group, &id)));
         headings.add(GENERAL.into_iter().flat_map(|(names, heading)| {
             names
                 .split(", ")
                 .map(move |name| (key(name), heading.clone()))
         }));
-        headings.add(groups().flat_map(|group| {
-            short_keys(group)
-                .into_iter()
-                .flat_map(move |key| of_group(rules, group, &key))
+        headings.add(short.iter().flat_map(|(group, keys)| {
+            keys.iter().flat_map(move |key| of_group(rules, group, key))
         }));
+        let candidates = groups().map(|group| Candidate {
+            whole_id: group.id.clone(),
+            id: group.id.clone(),
+            name: Name::parse(&group.name),
+        });
+        headings.candidates = candidates.collect();
         headings
     }
 
@@ -194,22 +246,47 @@ impl Headings {
         self.names.get(&key(name))?.as_ref()
     }
 
-    /// What a name means in the first contest that has it.
-    pub(super) fn find_in_any_contest(&self, name: &str) -> Option<&Heading> {
-        self.contests.iter().find_map(|(_, own)| own.find(name))
+    /// The one candidate that a value names. Unlike a heading, it may have more words than the candidate's name.
+    pub(super) fn group(&self, name: &str) -> Option<&GroupId> {
+        let meaning = self.names.get(&key(name));
+        if let Some(Some(Heading::Group(group))) = meaning {
+            return Some(group);
+        }
+        let (all, written) = (|| self.candidates.iter(), Name::parse(name));
+        let has_id = |it: &&Candidate| it.id.as_str() == name || it.whole_id.as_str() == name;
+        let is_shared = matches!(meaning, Some(None));
+        let found = only(all().filter(has_id))
+            .or_else(|| only(all().filter(|it| !is_shared && written.fits(&it.name))));
+        found.map(|it| &it.whole_id)
     }
 
-    /// The headings within the one contest that has this id or name.
-    pub(super) fn within(&self, contest: &str) -> Option<&Self> {
-        let contest = key(contest);
-        let mut found = self
-            .contests
-            .iter()
-            .filter(|(keys, _)| keys.contains(&contest));
-        found
-            .next()
-            .filter(|_| found.next().is_none())
-            .map(|(_, own)| own)
+    /// The line for write-ins, if there is just one.
+    pub(super) fn write_ins(&self) -> Option<&GroupId> {
+        let lines = self.candidates.iter().filter(|it| it.id.is_write_ins());
+        only(lines).map(|it| &it.whole_id)
+    }
+
+    /// What a name means in the first contest that has it.
+    pub(super) fn find_in_any_contest(&self, name: &str) -> Option<&Heading> {
+        let name = key(name);
+        let mut contests = self.contests.iter();
+        contests.find_map(|it| it.headings.names.get(&name)?.as_ref())
+    }
+
+    /// The headings within the one contest that has this id or name. The district may be the rest of its name.
+    pub(super) fn within(&self, office: &str, district: Option<&str>) -> Option<&Self> {
+        let all = || self.contests.iter();
+        let loosely = |name: &str| {
+            let name = loose_key(name);
+            only(all().filter(|it| it.loose_keys.first() == Some(&name)))
+                .or_else(|| only(all().filter(|it| it.loose_keys.contains(&name))))
+        };
+        let exact = key(office);
+        district
+            .and_then(|district| loosely(&format!("{office} {district}")))
+            .or_else(|| only(all().filter(|it| it.keys.contains(&exact))))
+            .or_else(|| loosely(office))
+            .map(|it| &it.headings)
     }
 
     /// Reads a table of figures. Its header may have two rows: candidates above columns, or columns above candidates.
@@ -260,6 +337,15 @@ impl Headings {
     }
 }
 
+/// Whether a column with this name has the row's contest.
+pub(super) fn names_contests(name: &str) -> bool {
+    CONTEST_NAMES.into_iter().any(|it| key(it) == key(name))
+}
+
+fn only<T>(mut all: impl Iterator<Item = T>) -> Option<T> {
+    all.next().filter(|_| all.next().is_none())
+}
+
 /// A cell's name for people, as in the file for the press: `Joe Biden, final alignment`.
 pub fn cell_name(rules: &Rules, cell: &Cell) -> String {
     let group = cell.group.as_ref().and_then(|id| rules.row_name(id));
@@ -288,13 +374,14 @@ fn column_keys(column: &Column) -> impl Iterator<Item = String> {
         .chain(synonyms.map(key))
 }
 
-/// `Biden` and `Biden, Joe` for `Joe Biden`, and `ruiz` for the id `01-ruiz`. A number alone is no name.
+/// `Biden` and `Biden, Joe` for `Joe Biden (I)`, and `ruiz` for the id `01-ruiz`. A number alone is no name.
 fn short_keys(group: &Group) -> Vec<String> {
     let words = text::words(&group.name);
     let halves = (1..words.len()).filter_map(|place| words.split_at_checked(place));
     let names = halves.flat_map(|(first, last)| [last.concat(), [last, first].concat().concat()]);
     let id = key(group.id.as_str().trim_start_matches(char::is_numeric));
     names
+        .chain(Name::parse(&group.name).short_forms())
         .chain([id])
         .chain(group.id.is_write_ins().then(|| key("write-in")))
         .filter(|name| name.contains(char::is_alphabetic))

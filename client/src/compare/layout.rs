@@ -1,10 +1,13 @@
 //! Decides what each column of a campaign's table means.
 
+use std::collections::BTreeSet;
+
 use caucus::{ColumnId, Rules};
-use ceremony::import::{Choice, Columns};
+use ceremony::import::{Choice, ColumnKind, Columns};
 use release::{Row, Table};
 
-use super::headings::{Heading, Headings, PLACE_KINDS, cell_name};
+use super::headings::{Heading, Headings, PLACE_KINDS, cell_name, names_contests};
+use super::splits::{Splits, names_parts};
 
 /// Tally's own tables: headings that only they have, and the columns that name a precinct.
 const EXPORTS: [([&str; 2], [&str; 3]); 3] = [
@@ -15,6 +18,9 @@ const EXPORTS: [([&str; 2], [&str; 3]); 3] = [
         ["id=", "county=County", "name=Precinct"],
     ),
 ];
+
+/// The names of a column that completes the name of the row's contest.
+const DISTRICT_NAMES: [&str; 4] = ["district", "district number", "dist", "distrito"];
 
 /// What a person has said about the columns.
 #[derive(Debug, Default)]
@@ -36,9 +42,17 @@ pub struct Layout<'a> {
     pub(super) group_names: Option<usize>,
     pub(super) column_names: Option<usize>,
     pub(super) contest_names: Option<usize>,
+    /// The same column, which a table may also have if the election has no contests.
+    pub(super) office_names: Option<usize>,
+    pub(super) district_names: Option<usize>,
+    pub(super) splits: Splits,
     /// The sheet's column if neither heading nor row names one.
     pub(super) usual_column: Option<ColumnId>,
+    /// Whether the sheet has one figure for each candidate.
+    pub(super) has_one_column: bool,
     is_export: bool,
+    /// What messages call each column.
+    labels: Vec<String>,
 }
 
 impl<'a> Layout<'a> {
@@ -58,21 +72,7 @@ impl<'a> Layout<'a> {
         if places.place(places.key()).is_none() {
             return Err("no column names the precincts; give `--column name=HEADER` or `--column id=HEADER`".to_owned());
         }
-        let named = table.header().iter().enumerate();
-        let named = named.filter(|(index, _)| !places.uses(*index));
-        let mut meanings = named.clone().filter_map(|(_, name)| headings.find(name));
-        let names_contests = meanings.any(|it| *it == Heading::ContestNames);
-        // If each row names its contest, a heading that several contests have is clear.
-        let of_row = |name| {
-            headings
-                .find_in_any_contest(name)
-                .filter(|_| names_contests)
-        };
-        let named: Vec<_> = named
-            .filter_map(|(index, name)| {
-                Some((index, headings.find(name).or_else(|| of_row(name))?))
-            })
-            .collect();
+        let named = known_columns(table, headings, &places);
         let index_of = |wanted: Heading| {
             named
                 .iter()
@@ -87,8 +87,13 @@ impl<'a> Layout<'a> {
             group_names: index_of(Heading::GroupNames),
             column_names: index_of(Heading::ColumnNames),
             contest_names: index_of(Heading::ContestNames),
+            office_names: None,
+            district_names: None,
+            splits: Splits::default(),
             usual_column: usual_column(headings, rules, choices)?,
+            has_one_column: rules.form().columns().len() == 1,
             is_export: export.is_some(),
+            labels: labels(table),
         };
         layout.figures = named
             .iter()
@@ -96,7 +101,51 @@ impl<'a> Layout<'a> {
             .filter(|(_, it)| layout.completes(it))
             .collect();
         layout.check(rules, &named)?;
+        layout.find_other_columns();
         Ok(layout)
+    }
+
+    /// Finds the columns that tell rows apart and name no precinct, candidate or figure.
+    fn find_other_columns(&mut self) {
+        let header = self.table.header();
+        let other = self.other_columns();
+        let called = |fits: fn(&str) -> bool| {
+            let mut indexes = other.iter().copied();
+            indexes.find(|index| header.get(*index).is_some_and(|name| fits(name)))
+        };
+        self.office_names = self.contest_names.or_else(|| called(names_contests));
+        self.district_names = self.contest_names.and_then(|_| called(names_districts));
+        if !self.is_export {
+            self.splits = Splits::of(self.table, self.other_columns().into_iter());
+        }
+    }
+
+    /// The indexes of the columns that have values and no known meaning.
+    fn other_columns(&self) -> Vec<usize> {
+        let names = [
+            self.group_names,
+            self.column_names,
+            self.contest_names,
+            self.district_names,
+        ];
+        let mut read: BTreeSet<usize> = names.into_iter().flatten().collect();
+        read.extend(self.figures.iter().map(|(index, _)| *index));
+        read.extend(self.splits.columns());
+        let is_read = |index: usize| self.places.uses(index) || read.contains(&index);
+        let has_values = |index: usize| self.table.rows().any(|row| !row.cell(index).is_empty());
+        let indexes = 0..self.table.header().len();
+        indexes
+            .filter(|index| !is_read(*index) && has_values(*index))
+            .collect()
+    }
+
+    /// Whether a unit is expected to have several rows, which then repeat the numbers of the room or of a contest.
+    pub(super) fn has_several_rows_for_unit(&self) -> bool {
+        let names = self
+            .group_names
+            .or(self.column_names)
+            .or(self.contest_names);
+        names.is_some() || !self.splits.ways.is_empty()
     }
 
     /// Whether rows supply what this heading lacks to name a cell.
@@ -150,7 +199,7 @@ impl<'a> Layout<'a> {
     }
 
     pub(super) fn label(&self, index: usize) -> String {
-        Columns::label(self.table, index)
+        self.labels.get(index).cloned().unwrap_or_default()
     }
 
     /// The names of the columns by which precincts are found.
@@ -163,16 +212,44 @@ impl<'a> Layout<'a> {
 
     /// The names of the columns that have values and no known meaning.
     pub fn unread_columns(&self) -> Vec<String> {
-        let is_read = |index: usize| {
-            self.places.uses(index)
-                || [self.group_names, self.column_names, self.contest_names].contains(&Some(index))
-                || self.figures.iter().any(|(read, _)| *read == index)
-        };
-        let has_values = |index: usize| self.table.rows().any(|row| !row.cell(index).is_empty());
-        let unread =
-            (0..self.table.header().len()).filter(|index| !is_read(*index) && has_values(*index));
+        let unread = self.other_columns().into_iter();
         unread.map(|index| self.label(index)).collect()
     }
+}
+
+/// The headings of the columns that name no precinct, each with its index.
+fn known_columns<'a>(
+    table: &Table,
+    headings: &'a Headings,
+    places: &Columns,
+) -> Vec<(usize, &'a Heading)> {
+    let named = table.header().iter().enumerate();
+    let named = named.filter(|(index, _)| !places.uses(*index));
+    let mut meanings = named.clone().filter_map(|(_, name)| headings.find(name));
+    let has_contests = meanings.any(|it| *it == Heading::ContestNames);
+    // If each row names its contest, a heading that several contests have is clear.
+    let of_row = |name: &str| headings.find_in_any_contest(name).filter(|_| has_contests);
+    named
+        .filter_map(|(index, name)| Some((index, headings.find(name).or_else(|| of_row(name))?)))
+        .collect()
+}
+
+fn names_districts(name: &str) -> bool {
+    DISTRICT_NAMES.contains(&text::words(name).join(" ").as_str())
+}
+
+/// [`Columns::label`] of each column, without comparing each name with all before it.
+fn labels(table: &Table) -> Vec<String> {
+    let mut seen = BTreeSet::new();
+    let mut labels = Vec::new();
+    for (index, name) in table.header().iter().enumerate() {
+        labels.push(if !name.is_empty() && seen.insert(name) {
+            name.clone()
+        } else {
+            Columns::label(table, index)
+        });
+    }
+    labels
 }
 
 /// Guesses the columns that name a precinct. A candidate's column is none of them, even if she is called `Ward` or `No`.
@@ -186,9 +263,14 @@ fn place_columns(table: &Table, headings: &Headings, chosen: &[Choice]) -> Resul
                 .is_some()
         })
     };
-    let wrong = PLACE_KINDS
-        .iter()
-        .filter(|kind| guessed.places(**kind).iter().any(has_figures));
+    // In a table that is sorted by way of voting, that column has blocks as counties do.
+    let county = guessed.place(ColumnKind::County);
+    let county = county.and_then(|index| table.header().get(index));
+    let has_parts = county.is_some_and(|name| names_parts(name));
+    let wrong = PLACE_KINDS.iter().filter(|kind| {
+        guessed.places(**kind).iter().any(has_figures)
+            || (has_parts && **kind == ColumnKind::County)
+    });
     let none: Vec<Choice> = wrong
         .filter_map(|kind| Choice::among(PLACE_KINDS, &format!("{kind}=")).ok())
         .collect();

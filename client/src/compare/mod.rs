@@ -8,14 +8,21 @@
 //! With contests, headings and counts have the cells of whole reports. [`Counts::part`] gives one contest's share, and
 //! each contest has its own published sheets and its own comparison.
 //!
-//! An empty cell is no figure. Every other row, column or cell that is not compared is named.
+//! An empty cell is no figure. Every other row, column or cell that is not compared is named, and so are the rows that
+//! are added up.
 
+mod cells;
 mod comparison;
+mod contest_name;
 mod counts;
 mod effect;
 mod headings;
 mod layout;
+mod names;
+mod no_figure;
 mod published;
+mod splits;
+mod statements;
 mod template;
 
 pub use comparison::{Comparison, DifferingUnit};
@@ -24,4 +31,5 @@ pub use effect::{Effect, Lead, Shift};
 pub use headings::{Headings, PLACE_KINDS, cell_name};
 pub use layout::{Choices, Layout};
 pub use published::PublishedSheets;
+pub use statements::AddedRows;
 pub use template::{template, template_of};

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use caucus::{
     Cell, ColumnId, GroupId, Kind, Pool, PoolId, Roster, Rules, Standing, Unit, UnitId, Worksheet,
 };
-use proto::v1::UnitResult;
+use proto::v1::{GroupResult, UnitResult};
 
 /// What a campaign's figures are compared with.
 #[derive(Debug)]
@@ -50,10 +50,12 @@ impl PublishedSheets {
             if let (Kind::Precinct { size, .. }, 1..) = (&mut unit.kind, row.elects) {
                 *size = Some(row.elects);
             }
+            let groups = row.groups.iter().rev().map(|it| (it.group.as_str(), it));
+            let groups: BTreeMap<&str, &GroupResult> = groups.collect();
             let cells = rules
                 .of_unit(unit)
                 .cells()
-                .map(|cell| figure(row, &cell).map(|figure| (cell, figure)));
+                .map(|cell| figure(row, &groups, &cell).map(|figure| (cell, figure)));
             let cells = cells.collect::<Option<Vec<_>>>().ok_or_else(unfit)?;
             sheets.insert(unit.id.clone(), Worksheet::new(cells, Vec::new()));
         }
@@ -130,12 +132,12 @@ fn attendance(pool: &Pool, site: &UnitResult) -> Option<u64> {
 }
 
 /// The form of Iowa 2020 has fields of its own; every other form has its numbers by column.
-fn figure(unit: &UnitResult, cell: &Cell) -> Option<u64> {
+fn figure(unit: &UnitResult, groups: &BTreeMap<&str, &GroupResult>, cell: &Cell) -> Option<u64> {
     if cell.column == ColumnId::ATTENDEES {
         return Some(unit.attendees);
     }
     let group = cell.group.as_ref().map_or("", GroupId::as_str);
-    let row = unit.groups.iter().find(|row| row.group == group)?;
+    let row = *groups.get(group)?;
     let fields = [
         (ColumnId::FIRST, row.first_alignment),
         (ColumnId::FINAL, row.final_alignment),

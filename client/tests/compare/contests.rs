@@ -36,7 +36,7 @@ fn election() -> (Rules, Roster) {
     (Rules::parse(RULES).unwrap(), Roster::parse(ROSTER).unwrap())
 }
 
-fn cells(counts: &Counts) -> Vec<String> {
+pub(super) fn cells(counts: &Counts) -> Vec<String> {
     let cells = counts.units.iter().flat_map(|(unit, cells)| {
         cells.iter().map(move |(cell, figure)| {
             let row = cell.group.as_ref().map_or("-", |row| row.as_str());

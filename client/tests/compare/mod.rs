@@ -4,7 +4,9 @@
 
 mod contests;
 mod effects;
+mod parts;
 mod planted;
+mod spellings;
 mod tables;
 
 use caucus::{Roster, Rules, UnitId, Worksheet};

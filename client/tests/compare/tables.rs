@@ -6,7 +6,7 @@ use client::compare::template;
 use super::{read, roster, vote};
 
 /// Everything that was read or left out, one line each.
-fn lines(rules: &Rules, text: &str, figures: Option<&str>) -> Vec<String> {
+pub(super) fn lines(rules: &Rules, text: &str, figures: Option<&str>) -> Vec<String> {
     let (counts, unread) =
         read(rules, &roster(), text, figures).unwrap_or_else(|why| panic!("{text}: {why}"));
     let cells = counts.units.iter().flat_map(|(unit, cells)| {

@@ -1,15 +1,16 @@
 //! A comparison as text and as JSON. The text shortens long lists of what was not compared; the JSON has all.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{Difference, GroupId, Rules, Sde, Unit};
+use caucus::{Difference, GroupId, Rules, Sde, Unit, UnitId};
 use export::page::area_name;
 use serde_json::{Value, json};
 
 use crate::cli::shared::output::counted;
 use crate::cli::shared::{Facts, describe};
 use crate::compare::{
-    Comparison, DifferingUnit, Effect, Layout, Lead, LeftOut, PublishedSheets, Shift, cell_name,
+    AddedRows, Comparison, DifferingUnit, Effect, Layout, Lead, LeftOut, PublishedSheets, Shift,
+    cell_name,
 };
 
 /// How many causes or precincts the text names in one list, and how many lines for one cause.
@@ -21,6 +22,7 @@ pub(super) struct Listing<'a> {
     pub(super) tree_size: u64,
     pub(super) layout: &'a Layout<'a>,
     pub(super) left_out: &'a [LeftOut],
+    pub(super) added: &'a [AddedRows],
     /// One for each contest that the file has; only one in an election without contests.
     pub(super) parts: Vec<PartListing<'a>>,
 }
@@ -51,18 +53,21 @@ impl<'a> Listing<'a> {
         facts
             .with("unread_columns", self.layout.unread_columns())
             .with("left_out", self.left_out)
+            .with("added", self.added)
     }
 
     /// The listed differences of each unit in all its contests, with the cells of its report.
     pub(super) fn differences(&self) -> Vec<(&'a Unit, Vec<Difference>)> {
         let mut units: Vec<(&Unit, Vec<Difference>)> = Vec::new();
+        let mut places: BTreeMap<&UnitId, usize> = BTreeMap::new();
         for part in &self.parts {
             for DifferingUnit { unit, cells, .. } in part.listed {
                 let cells = cells.iter().map(|it| Difference {
                     cell: part.rules().whole_cell(&it.cell),
                     ..*it
                 });
-                match units.iter_mut().find(|(known, _)| known.id == unit.id) {
+                let place = *places.entry(&unit.id).or_insert(units.len());
+                match units.get_mut(place) {
                     Some((_, known)) => known.extend(cells),
                     None => units.push((unit, cells.collect())),
                 }
@@ -87,13 +92,26 @@ impl<'a> Listing<'a> {
         let units = units.flat_map(|part| part.listed.iter().map(|it| part.unit_lines(it)));
         let places = self.layout.place_columns().join("`, `");
         let parts = units
-            .chain([self.omissions()])
+            .chain([self.additions(), self.omissions()])
             .chain(self.parts.iter().map(|part| part.summary(&places)))
             .filter(|lines| !lines.is_empty());
         parts
             .map(|lines| lines.join("\n"))
             .collect::<Vec<_>>()
             .join("\n\n")
+    }
+
+    fn additions(&self) -> Vec<String> {
+        let mut lines = Vec::from_iter(self.added.first().map(|_| "Added up:".to_owned()));
+        for added in self.added {
+            let (parts, column) = (line_numbers(&added.lines), &added.column);
+            lines.push(format!("  {parts}: rows that differ in `{column}`"));
+            if !added.totals.is_empty() {
+                let totals = line_numbers(&added.totals);
+                lines.push(format!("  {totals}: their totals, not counted again"));
+            }
+        }
+        lines
     }
 
     fn omissions(&self) -> Vec<String> {
@@ -314,14 +332,16 @@ impl PartListing<'_> {
 
 /// One line for each cause.
 fn left_out(causes: &[LeftOut]) -> Vec<String> {
-    let causes = causes.iter().map(|LeftOut { lines, why }| {
-        let noun = if lines.len() == 1 { "line" } else { "lines" };
-        format!(
-            "{noun} {}: {why}",
-            first(lines.iter().map(u64::to_string), MOST_LINES).join(", ")
-        )
-    });
+    let causes = causes
+        .iter()
+        .map(|LeftOut { lines, why }| format!("{}: {why}", line_numbers(lines)));
     first(causes, MOST_NAMED)
+}
+
+fn line_numbers(lines: &BTreeSet<u64>) -> String {
+    let noun = if lines.len() == 1 { "line" } else { "lines" };
+    let numbers = first(lines.iter().map(u64::to_string), MOST_LINES);
+    format!("{noun} {}", numbers.join(", "))
 }
 
 fn first(all: impl ExactSizeIterator<Item = String>, most: usize) -> Vec<String> {

@@ -21,8 +21,8 @@ use super::shared::{
     SendOptions, Signers, SigningSession, current_report, files, signing_session, trust,
 };
 use crate::compare::{
-    Choices, Comparison, Counts, Headings, Layout, PLACE_KINDS, PublishedSheets, template,
-    template_of,
+    AddedRows, Choices, Comparison, Counts, Headings, Layout, PLACE_KINDS, PublishedSheets,
+    template, template_of,
 };
 use listing::{Listing, PartListing};
 
@@ -111,7 +111,7 @@ impl Compare {
         };
         let layout = Layout::of(&table, &headings, &published.rules, &choices)
             .map_err(|why| self.unusable().why(why))?;
-        let counts = self.counts(&layout, &published.roster)?;
+        let (counts, added) = self.counts(&layout, &published.roster)?;
         let parts = self.parts(&counts, &published, only)?;
         let comparisons = parts
             .iter()
@@ -137,6 +137,7 @@ impl Compare {
             tree_size,
             layout: &layout,
             left_out: &counts.left_out,
+            added: &added,
             parts: parts.collect(),
         };
         match &self.dispute {
@@ -244,9 +245,9 @@ impl Compare {
         session.output.files(&[self.file.display().to_string()])
     }
 
-    /// The figures of the units that `--unit` names. Fails if that leaves nothing to compare.
-    fn counts(&self, layout: &Layout<'_>, roster: &Roster) -> Outcome<Counts> {
-        let mut counts = Counts::read(layout, roster);
+    /// The figures of the units that `--unit` names, and the added rows. Fails if that leaves nothing to compare.
+    fn counts(&self, layout: &Layout<'_>, roster: &Roster) -> Outcome<(Counts, Vec<AddedRows>)> {
+        let (mut counts, added) = Counts::read_with_sums(layout, roster);
         if counts.units.is_empty() && counts.left_out.is_empty() {
             return Err(self
                 .unusable()
@@ -275,7 +276,7 @@ impl Compare {
         counts
             .units
             .retain(|unit, _| self.units.is_empty() || self.units.contains(unit));
-        Ok(counts)
+        Ok((counts, added))
     }
 
     fn unusable(&self) -> Failure {

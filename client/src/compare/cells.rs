@@ -1,0 +1,193 @@
+//! Finds the cell of the sheet that a heading and its row name together.
+
+use std::collections::BTreeMap;
+
+use caucus::{Cell, GroupId};
+use release::{Row, is_sum_label};
+
+use super::headings::{Heading, Headings};
+use super::layout::Layout;
+use super::no_figure::is_no_figure;
+
+pub(super) const COMPUTED: &str = "totals and computed figures are on no sheet";
+
+/// The words of the rows that official results have beside those of the candidates.
+const LINE_WORDS: &str = "ballots blank blanks cast in ins over overvotes registered spoiled total under \
+                          undervotes void voters votes write writein writeins";
+
+/// Why a figure has no cell.
+#[derive(Clone)]
+pub(super) struct Miss {
+    /// The cause, and the remedy if one is needed.
+    pub(super) why: String,
+    /// If the name is unknown, the write-ins of its contest: the sheet may count its votes there.
+    pub(super) write_ins: Option<GroupId>,
+}
+
+/// Finds the cells of a table's figures.
+pub(super) struct CellFinder<'a> {
+    layout: &'a Layout<'a>,
+    /// A long table repeats the same few names for each precinct.
+    found: BTreeMap<(usize, [&'a str; 4]), Result<Cell, Miss>>,
+}
+
+impl<'a> CellFinder<'a> {
+    pub(super) const fn new(layout: &'a Layout<'a>) -> Self {
+        let found = BTreeMap::new();
+        Self { layout, found }
+    }
+
+    /// The cell of the figure in the column with this index and heading.
+    pub(super) fn find(
+        &mut self,
+        row: Row<'a>,
+        index: usize,
+        heading: &Heading,
+    ) -> Result<Cell, Miss> {
+        let layout = self.layout;
+        let columns = [
+            layout.office_names,
+            layout.district_names,
+            layout.group_names,
+            layout.column_names,
+        ];
+        let texts = columns.map(|column| column.map_or("", |column| row.cell(column)));
+        let found = self.found.entry((index, texts)).or_insert_with(|| {
+            let [office, district, group, column] = texts;
+            let labels = Labels {
+                layout,
+                office,
+                district,
+                group,
+                column,
+            };
+            labels.cell_at(index, heading)
+        });
+        found.clone()
+    }
+}
+
+/// What a row says about its figures. A label is empty if the table has no such column.
+struct Labels<'a> {
+    layout: &'a Layout<'a>,
+    office: &'a str,
+    district: &'a str,
+    group: &'a str,
+    column: &'a str,
+}
+
+impl Labels<'_> {
+    /// If the row names a contest, all names are read within that contest.
+    fn cell_at(&self, index: usize, heading: &Heading) -> Result<Cell, Miss> {
+        let layout = self.layout;
+        let names_no_group = is_no_figure(self.group)
+            || self.group.eq_ignore_ascii_case("total")
+            || self.group.eq_ignore_ascii_case(self.office);
+        if names_no_group && let Some(cell) = self.line(layout.headings, heading, self.office) {
+            return Ok(cell);
+        }
+        if layout.contest_names.is_none() {
+            return self.cell_of(layout.headings, heading);
+        }
+        let headings = self.contest()?;
+        let name = layout.table.header().get(index);
+        let heading = name.and_then(|name| headings.find(name)).ok_or_else(|| {
+            let label = layout.label(index);
+            Miss::new(format!("`{label}` does not belong to the row's contest"))
+        })?;
+        self.cell_of(headings, heading)
+    }
+
+    fn contest(&self) -> Result<&Headings, Miss> {
+        let (office, headings) = (self.office, self.layout.headings);
+        if office.is_empty() {
+            return Ok(headings);
+        }
+        let district = Some(self.district).filter(|it| !is_no_figure(it));
+        headings.within(office, district).ok_or_else(|| {
+            let district = district.map_or_else(String::new, |it| format!(" in district `{it}`"));
+            Miss::new(other_line(office).unwrap_or_else(|| {
+                format!(
+                    "`{office}`{district} does not name one contest; write the name as on the results page"
+                )
+            }))
+        })
+    }
+
+    /// The cell of a row such as `Ballots Cast`, which has its figure in the candidates' column.
+    fn line(&self, headings: &Headings, heading: &Heading, name: &str) -> Option<Cell> {
+        let is_possible = self.layout.has_one_column
+            && self.column.is_empty()
+            && matches!(heading, Heading::Column(_) | Heading::Figure);
+        match headings.find(name) {
+            Some(Heading::Cell(cell)) if is_possible => Some(cell.clone()),
+            _ => None,
+        }
+    }
+
+    fn cell_of(&self, headings: &Headings, heading: &Heading) -> Result<Cell, Miss> {
+        let group = match heading {
+            Heading::Cell(cell) => return Ok(cell.clone()),
+            Heading::Group(group) => Ok(group),
+            Heading::Column(_)
+            | Heading::Figure
+            | Heading::GroupNames
+            | Heading::ColumnNames
+            | Heading::ContestNames => self.group_of(headings),
+        };
+        if group.is_err()
+            && let Some(cell) = self.line(headings, heading, self.group)
+        {
+            return Ok(cell);
+        }
+        if let Heading::Column(column) = heading {
+            return Ok(Cell::of(*column, group?));
+        }
+        let name = self.column;
+        match (headings.find(name), self.layout.usual_column) {
+            (Some(Heading::Column(column)), _) => Ok(Cell::of(*column, group?)),
+            (Some(Heading::Cell(cell)), _) if group.is_err() => Ok(cell.clone()),
+            (_, Some(column)) if name.is_empty() => Ok(Cell::of(column, group?)),
+            _ => Err(Miss::new(format!(
+                "the sheet has no column `{name}`; write it as in the template"
+            ))),
+        }
+    }
+
+    fn group_of<'h>(&self, headings: &'h Headings) -> Result<&'h GroupId, Miss> {
+        let name = self.group;
+        headings.group(name).ok_or_else(|| {
+            let is_blank = is_no_figure(name);
+            match other_line(if is_blank { self.office } else { name }) {
+                Some(why) => Miss::new(why),
+                None => Miss {
+                    why: format!(
+                        "`{name}` does not name one candidate; write the name as on the results page"
+                    ),
+                    write_ins: headings.write_ins().filter(|_| !is_blank).cloned(),
+                },
+            }
+        })
+    }
+}
+
+impl Miss {
+    pub(super) const fn new(why: String) -> Self {
+        let write_ins = None;
+        Self { why, write_ins }
+    }
+}
+
+/// The cause for a row such as `Total` or `Under Votes`, which is no mistake. Over and under votes are not the sheet's
+/// blank or rejected ballots: with several seats they count marks.
+fn other_line(name: &str) -> Option<String> {
+    let words = text::words(name);
+    let is_known = |word: &String| LINE_WORDS.split(' ').any(|known| known == word.as_str());
+    if is_sum_label(&words, |_| false) {
+        Some(COMPUTED.to_owned())
+    } else if !words.is_empty() && words.iter().all(is_known) {
+        Some(format!("the sheet has no line `{name}`"))
+    } else {
+        None
+    }
+}

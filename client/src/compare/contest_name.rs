@@ -1,0 +1,83 @@
+//! Gives one form to the spellings of a contest's name: `State House, district 12`, `12th District State House`, and
+//! `State House 12.0 (Vote for 2)`.
+
+use std::ops::RangeInclusive;
+
+use super::names::split_marks;
+
+/// Words that only introduce a number.
+const FILLERS: [&str; 3] = ["district", "dist", "distrito"];
+
+/// The words between `vote for` and its number.
+const BEFORE_MARKS: [&str; 8] = ["up", "to", "no", "not", "more", "than", "at", "most"];
+
+const NUMBERS: &str = "one two three four five six seven eight nine ten";
+
+/// The [`loose_key`] of a name, and that without its remarks in brackets. A number in brackets may be the district.
+pub(super) fn loose_keys(name: &str) -> [String; 2] {
+    let (plain, remarks) = split_marks(name);
+    let has_number = remarks.contains(|sign: char| sign.is_ascii_digit());
+    [name, if has_number { name } else { plain.as_str() }].map(loose_key)
+}
+
+/// The words of a name without spaces, and then its numbers.
+pub(super) fn loose_key(name: &str) -> String {
+    let mut words = text::words(&without_zero_decimals(name));
+    if let Some(marks) = marks(&words) {
+        words.drain(marks);
+    }
+    let (mut key, mut numbers) = (String::new(), Vec::new());
+    for word in &words {
+        match number(word) {
+            Some(number) => numbers.push(number),
+            None if FILLERS.contains(&word.as_str()) => {}
+            None => key.push_str(word),
+        }
+    }
+    format!("{key} {}", numbers.join(" "))
+}
+
+/// The places of words such as `vote for up to two`.
+fn marks(words: &[String]) -> Option<RangeInclusive<usize>> {
+    let start = words.windows(2).position(|it| it == ["vote", "for"])?;
+    let mut after = words.iter().map(String::as_str).enumerate().skip(start + 2);
+    let (end, word) = after.find(|(_, word)| !BEFORE_MARKS.contains(word))?;
+    let is_number = number(word).is_some() || NUMBERS.split(' ').any(|it| it == word);
+    is_number.then_some(start..=end)
+}
+
+/// Data tools write `12.0` for 12 if a column has empty cells.
+fn without_zero_decimals(name: &str) -> String {
+    let words = name
+        .split(' ')
+        .map(|it| it.strip_suffix(".0").unwrap_or(it));
+    words.collect::<Vec<_>>().join(" ")
+}
+
+/// `12` for `012` and `12th`, and `2a` for `02a`.
+fn number(word: &str) -> Option<&str> {
+    let letters = word.trim_start_matches(|sign: char| sign.is_ascii_digit());
+    let number = match letters {
+        "st" | "nd" | "rd" | "th" => word.strip_suffix(letters)?,
+        _ => word,
+    };
+    (letters != word).then(|| number.trim_start_matches('0'))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn loose_key_keeps_only_what_tells_contests_apart() {
+        for name in [
+            "State House, district 12",
+            "12th District State House",
+            "STATE HOUSE (Vote for up to two) 012",
+            "State House (Vote for 2) 12.0",
+        ] {
+            assert_eq!(loose_key(name), "statehouse 12", "{name}");
+        }
+        assert_ne!(loose_key("Ward 1, seat 12"), loose_key("Ward 11, seat 2"));
+    }
+}

@@ -1,0 +1,131 @@
+//! Decides whether two spellings can name one candidate: `Park, Jo` and `Jo Park, Jr.`, or `Lee Stone` and
+//! `Lee M. Stone / Kim Vale`.
+
+use text::words;
+
+/// What follows a last name and is no part of it.
+const SUFFIXES: [&str; 5] = ["jr", "sr", "ii", "iii", "iv"];
+
+/// The people of a name, without marks such as `(I)`. A ticket has two.
+#[derive(Debug, Clone)]
+pub(super) struct Name(Vec<Person>);
+
+#[derive(Debug, Clone)]
+struct Person {
+    given: Vec<String>,
+    last: String,
+    suffix: Option<String>,
+}
+
+impl Name {
+    pub(super) fn parse(name: &str) -> Self {
+        let plain = split_marks(name).0.to_lowercase().replace(" and ", "/");
+        Self(plain.split(['/', '&']).filter_map(Person::parse).collect())
+    }
+
+    /// Whether nothing in one name contradicts the other. A running mate may be missing.
+    pub(super) fn fits(&self, other: &Self) -> bool {
+        let mut pairs = self.0.iter().zip(&other.0).peekable();
+        pairs.peek().is_some() && pairs.all(|(one, other)| one.fits(other))
+    }
+
+    /// The usual short forms, each in small letters and without spaces.
+    pub(super) fn short_forms(&self) -> Vec<String> {
+        let Some(Person { given, last, .. }) = self.0.first() else {
+            return Vec::new();
+        };
+        let (all, first) = (given.concat(), given.first().map_or("", String::as_str));
+        vec![
+            last.clone(),
+            format!("{all}{last}"),
+            format!("{last}{all}"),
+            format!("{first}{last}"),
+            format!("{last}{first}"),
+            self.0.iter().map(|it| it.last.as_str()).collect(),
+        ]
+    }
+}
+
+impl Person {
+    /// `None` for a number alone, which is no name.
+    fn parse(name: &str) -> Option<Self> {
+        let (before, after) = name.split_once(',').unwrap_or((name, ""));
+        let all = words(after).into_iter().chain(words(before));
+        let (mut suffixes, mut given): (Vec<String>, Vec<String>) =
+            all.partition(|word| SUFFIXES.contains(&word.as_str()));
+        let last = given.pop().filter(|_| name.contains(char::is_alphabetic))?;
+        Some(Self {
+            given,
+            last,
+            suffix: suffixes.pop(),
+        })
+    }
+
+    fn fits(&self, other: &Self) -> bool {
+        let (one, another) = (self.given.as_slice(), other.given.as_slice());
+        let is_part = |is_same: fn(&str, &str) -> bool| {
+            is_within(one, another, is_same) || is_within(another, one, is_same)
+        };
+        // `Mary Stone` is not `Lee M. Stone`.
+        let firsts = one.first().zip(another.first());
+        let begins_alike = firsts.is_some_and(|(one, other)| is_alike(one, other));
+        let suffixes = self.suffix.as_ref().zip(other.suffix.as_ref());
+        self.last == other.last
+            && suffixes.is_none_or(|(one, other)| one == other)
+            && (is_part(|one, other| one == other) || (begins_alike && is_part(is_alike)))
+    }
+}
+
+/// Whether `all` has these few words in their order.
+fn is_within(few: &[String], all: &[String], is_same: fn(&str, &str) -> bool) -> bool {
+    let mut rest = all.iter();
+    few.iter().all(|word| rest.any(|it| is_same(word, it)))
+}
+
+/// Whether two words are equal, or one is the other's initial.
+fn is_alike(one: &str, other: &str) -> bool {
+    let is_initial =
+        |short: &str, long: &str| short.chars().count() == 1 && long.starts_with(short);
+    one == other || is_initial(one, other) || is_initial(other, one)
+}
+
+/// A text without what it has in brackets or quotation marks, and that rest.
+pub(super) fn split_marks(text: &str) -> (String, String) {
+    let (mut plain, mut marks, mut is_mark) = (String::new(), String::new(), false);
+    for sign in text.chars() {
+        match sign {
+            '(' | '[' | '“' => is_mark = true,
+            ')' | ']' | '”' => is_mark = false,
+            '"' => is_mark = !is_mark,
+            _ if is_mark => marks.push(sign),
+            _ => plain.push(sign),
+        }
+    }
+    (plain, marks)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn fits_allows_missing_parts_but_no_other_ones() {
+        let ticket = "Lee M. Stone / Kim Vale";
+        for (one, other, expected) in [
+            ("ANA RUIZ (D)", "Ana Ruiz (I)", true),
+            ("Ana \"Annie\" Ruiz", "Ruiz, Ana", true),
+            ("Park, Jo", "Jo Park, Jr.", true),
+            ("L. Stone", ticket, true),
+            ("Lee Mark Stone and Vale", ticket, true),
+            ("Jo Park Sr.", "Jo Park, Jr.", false),
+            ("Mary Stone", ticket, false),
+            ("Lee R. Stone", ticket, false),
+            ("Stone/Oak", ticket, false),
+            ("1", "Option 1", false),
+            ("", ticket, false),
+        ] {
+            let fits = Name::parse(one).fits(&Name::parse(other));
+            assert_eq!(fits, expected, "{one}, {other}");
+        }
+    }
+}

@@ -1,0 +1,100 @@
+//! Finds the columns by which a table splits one count into several rows: a way of voting, or a party's line.
+//!
+//! Two rows for one figure may also be two copies of it, and a wrong guess invents a difference. So a column splits
+//! only if its name or its values say so.
+
+use release::{Table, is_sum_word};
+use text::words;
+
+use super::no_figure::is_no_figure;
+
+/// Words in the name of a column that tells how a row was made. Rows that differ only there are copies.
+const OF_COPIES: &str = "by captain chair comment comments date email entered note notes observer phone received \
+                         remarks reported reporter source status time timestamp updated version via volunteer";
+
+/// Words in the values of such a column.
+const VERSIONS: &str = "certified corrected final official original preliminary recount unofficial";
+
+const PARTIES: &str = "party partido line";
+const WAYS: &str =
+    "mode method way type kind channel category machine scanner tabulator batch modo metodo tipo";
+
+/// Words in the name of a way of voting. It may be a value, or the name of a column of figures.
+const WAY_NAMES: &str =
+    "absentee advance day early mail person postal provisional anticipado ausente correo";
+
+/// So many values of a column are judged.
+const SAMPLE: usize = 1_000;
+
+/// Of each kind so many columns are used. Each one is read for every repeated figure.
+const MOST_SPLITTING: usize = 4;
+const MOST_UNCLEAR: usize = 32;
+
+/// The indexes of the columns that have neither figures nor their names, by what they say about two rows.
+#[derive(Debug, Default)]
+pub(super) struct Splits {
+    /// They name a way of voting.
+    pub(super) ways: Vec<usize>,
+    /// They name a party.
+    pub(super) parties: Vec<usize>,
+    /// Rows that differ in them may be parts or copies.
+    pub(super) unclear: Vec<usize>,
+}
+
+impl Splits {
+    /// Sorts these columns of a table.
+    pub(super) fn of(table: &Table, columns: impl Iterator<Item = usize>) -> Self {
+        let mut splits = Self::default();
+        for index in columns {
+            let name = words(table.header().get(index).map_or("", String::as_str));
+            let cells = table.rows().map(|row| row.cell(index));
+            let values = cells.filter(|cell| !is_no_figure(cell));
+            let values: Vec<Vec<String>> = values.filter_map(part).take(SAMPLE).collect();
+            let mut all_words = values.iter().flatten();
+            let has_words = all_words.any(|word| word.contains(char::is_alphabetic));
+            let mostly = |known: &str| {
+                let saying = values.iter().filter(|value| says(value, known)).count();
+                saying > 0 && saying * 2 >= values.len()
+            };
+            let has_figures = !has_words && says(&name, WAY_NAMES);
+            if has_figures || says(&name, OF_COPIES) || mostly(VERSIONS) {
+                continue;
+            }
+            let can_split = has_words || name == ["mode"] || name == ["party"];
+            let is_party = can_split && says(&name, PARTIES);
+            let is_way = can_split && (says(&name, WAYS) || mostly(WAY_NAMES));
+            if is_party && splits.parties.len() < MOST_SPLITTING {
+                splits.parties.push(index);
+            } else if is_way && splits.ways.len() < MOST_SPLITTING {
+                splits.ways.push(index);
+            } else if splits.unclear.len() < MOST_UNCLEAR {
+                splits.unclear.push(index);
+            }
+        }
+        splits
+    }
+
+    /// The columns that split a candidate's count.
+    pub(super) fn columns(&self) -> Vec<usize> {
+        self.parties.iter().chain(&self.ways).copied().collect()
+    }
+}
+
+/// Whether a column's name says only that it splits counts.
+pub(super) fn names_parts(name: &str) -> bool {
+    let name = words(name);
+    (says(&name, PARTIES) || says(&name, WAYS)) && !says(&name, "county condado")
+}
+
+/// The part that a value of a splitting column names. `None` for the whole: `Total`, `All`, or nothing.
+pub(super) fn part(value: &str) -> Option<Vec<String>> {
+    let name = words(value);
+    let is_whole =
+        is_no_figure(value) || name.iter().any(is_sum_word) || says(&name, "all combined");
+    (!is_whole).then_some(name)
+}
+
+fn says(name: &[String], known: &str) -> bool {
+    let mut known = known.split(' ');
+    known.any(|known| name.iter().any(|word| word == known))
+}

@@ -1,0 +1,201 @@
+//! Makes one figure of all that a table states about one cell of a unit. Parts are added, a total or a repeat counts
+//! once, and a contradiction gives no figure.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use caucus::{MAX_WRITTEN, UnitId};
+use release::Row;
+use serde::Serialize;
+use text::words;
+
+use super::layout::Layout;
+use super::names::{Name, split_marks};
+use super::splits::part;
+
+/// One place at which the table states a cell.
+#[derive(Clone, Copy)]
+pub(super) struct Statement<'a> {
+    pub(super) row: Row<'a>,
+    pub(super) index: usize,
+    pub(super) figure: u64,
+}
+
+/// The rows that were added up because they differ in one column.
+#[derive(Debug, Default, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct AddedRows {
+    /// The name of that column.
+    pub column: String,
+    /// The line numbers of the parts.
+    pub lines: BTreeSet<u64>,
+    /// The line numbers of the totals that equal their parts, and were not added.
+    pub totals: BTreeSet<u64>,
+}
+
+/// What a person is told about the rows.
+#[derive(Default)]
+pub(super) struct Notes {
+    /// The line numbers for each cause.
+    pub(super) left_out: BTreeMap<String, BTreeSet<u64>>,
+    /// By the index of the column.
+    pub(super) added: BTreeMap<usize, AddedRows>,
+}
+
+/// The statements of one cell are judged together.
+pub(super) struct Settlement<'a> {
+    pub(super) layout: &'a Layout<'a>,
+    pub(super) unit: &'a UnitId,
+    /// Whether the table is expected to repeat this figure, as it repeats the ballots beside each candidate.
+    pub(super) may_repeat: bool,
+    pub(super) notes: &'a mut Notes,
+}
+
+/// A row that was added: the column that splits, the line, and whether it is a total.
+type Addend = (usize, u64, bool);
+
+impl Notes {
+    pub(super) fn leave_out(&mut self, lines: impl IntoIterator<Item = u64>, why: String) {
+        self.left_out.entry(why).or_default().extend(lines);
+    }
+}
+
+/// The line of each statement.
+pub(super) fn lines(statements: &[Statement<'_>]) -> impl Iterator<Item = u64> {
+    statements.iter().map(|it| it.row.line())
+}
+
+impl Settlement<'_> {
+    /// The figure, if the table has one. Rows that differ in one of `columns` are parts of it.
+    pub(super) fn figure(mut self, statements: &[Statement<'_>], columns: &[usize]) -> Option<u64> {
+        let mut addends = Vec::new();
+        let figure = self.sum(statements, columns, &mut addends)?;
+        if !addends.is_empty()
+            && let Some(column) = self.other_subject(statements)
+        {
+            self.leave_unclear(statements, column);
+            return None;
+        }
+        if figure > MAX_WRITTEN {
+            let why = "the sum of these rows is too large; look for a digit too many".to_owned();
+            self.notes.leave_out(lines(statements), why);
+            return None;
+        }
+        for (column, line, is_total) in addends {
+            let added = self.notes.added.entry(column).or_default();
+            if is_total {
+                added.totals.insert(line);
+            } else {
+                added.lines.insert(line);
+            }
+        }
+        Some(figure)
+    }
+
+    /// Adds column by column, so that each party's line may have its own ways of voting and its own total.
+    fn sum(
+        &mut self,
+        statements: &[Statement<'_>],
+        columns: &[usize],
+        addends: &mut Vec<Addend>,
+    ) -> Option<u64> {
+        let (&column, rest) = match columns.split_first() {
+            Some(split) if statements.len() > 1 => split,
+            Some(_) | None => return self.one_figure(statements),
+        };
+        let mut parts: BTreeMap<Option<Vec<String>>, Vec<Statement<'_>>> = BTreeMap::new();
+        for it in statements {
+            parts
+                .entry(part(it.row.cell(column)))
+                .or_default()
+                .push(*it);
+        }
+        if parts.len() == 1 {
+            return self.sum(statements, rest, addends);
+        }
+        let (mut sum, mut total) = (0_u64, None);
+        for (name, part) in &parts {
+            let figure = self.sum(part, rest, addends)?;
+            addends.extend(lines(part).map(|line| (column, line, name.is_none())));
+            if name.is_some() {
+                sum = sum.saturating_add(figure);
+            } else {
+                total = Some(figure);
+            }
+        }
+        if total.is_some_and(|total| total != sum) {
+            let why = format!(
+                "the row with a total or nothing under `{}` is not the sum of the others, so they are not compared; \
+                 correct it, or name its part",
+                self.layout.label(column)
+            );
+            self.notes.leave_out(lines(statements), why);
+            return None;
+        }
+        Some(sum)
+    }
+
+    /// The figure of statements that no known column tells apart.
+    fn one_figure(&mut self, statements: &[Statement<'_>]) -> Option<u64> {
+        let (first, others) = statements.split_first()?;
+        let mut rows = others.iter().filter(|_| !self.may_repeat);
+        if let Some(column) = rows.find_map(|it| self.unclear_column(first.row, it.row)) {
+            self.leave_unclear(statements, column);
+            return None;
+        }
+        let agree = others.iter().all(|it| it.figure == first.figure);
+        let outcome = match (agree, self.may_repeat) {
+            (true, true) => return Some(first.figure),
+            (true, false) => "equal figures are compared once",
+            (false, _) => "figures that contradict each other are not compared, so keep one",
+        };
+        for other in others {
+            let why = if first.row.line() == other.row.line() {
+                let [one, other] = [first.index, other.index].map(|it| self.layout.label(it));
+                format!("`{other}` repeats `{one}`; {outcome}")
+            } else {
+                format!("`{}` is listed more than once; {outcome}", self.unit)
+            };
+            let both = [first.row.line(), other.row.line()];
+            self.notes.leave_out(both, why);
+        }
+        agree.then_some(first.figure)
+    }
+
+    /// A column that may make two rows parts of one count: one without a known meaning, or `Ruiz (absentee)`.
+    fn unclear_column(&self, one: Row<'_>, other: Row<'_>) -> Option<usize> {
+        let differs = |index: &usize| words(one.cell(*index)) != words(other.cell(*index));
+        let marks = |row: Row<'_>, index: usize| words(&split_marks(row.cell(index)).1);
+        let unclear = self.layout.splits.unclear.iter().copied().find(differs);
+        let names = self.layout.group_names;
+        unclear.or_else(|| names.filter(|index| marks(one, *index) != marks(other, *index)))
+    }
+
+    /// A column by which rows of one cell may be about two offices, or two people with one last name.
+    fn other_subject(&self, statements: &[Statement<'_>]) -> Option<usize> {
+        let layout = self.layout;
+        let (first, others) = statements.split_first()?;
+        let differs = |index: usize, is_same: fn(&str, &str) -> bool| {
+            let own = first.row.cell(index);
+            let mut values = others.iter().map(|it| it.row.cell(index));
+            values.any(|value| value != own && !is_same(own, value))
+        };
+        let offices = layout.office_names.filter(|index| {
+            layout.contest_names.is_none() && differs(*index, str::eq_ignore_ascii_case)
+        });
+        let names = layout.group_names.filter(|_| !self.may_repeat);
+        offices.or_else(|| names.filter(|index| differs(*index, is_same_name)))
+    }
+
+    fn leave_unclear(&mut self, statements: &[Statement<'_>], column: usize) {
+        let why = format!(
+            "rows for one figure differ in `{}`, and are not compared; if they are its parts, name each in a column \
+             `mode`, or else keep one",
+            self.layout.label(column)
+        );
+        self.notes.leave_out(lines(statements), why);
+    }
+}
+
+fn is_same_name(one: &str, other: &str) -> bool {
+    Name::parse(one).fits(&Name::parse(other))
+}
