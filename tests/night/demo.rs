@@ -23,6 +23,7 @@ fn demo_of_a_folder_with_contests_has_the_totals_of_each() {
         "contest": "house13",
         "contest_name": "House district 13",
         "units": 5,
+        "headline": "Pine leads Yew by 260 votes.",
         "results": [{ "group": "Pine", "votes": 784 }, { "group": "Yew", "votes": 524 }],
     });
     assert_eq!(summary["contests"][2], house13, "{summary}");

@@ -88,3 +88,39 @@ fn complete_takes_the_ballots_from_the_contest_with_the_most_votes() {
     let rejected = ["governor", "house13", "levy"].map(|row| sheet.get(&cell("rejected", row)));
     assert_eq!(rejected, [Some(&2), Some(&0), Some(&5)]);
 }
+
+#[test]
+fn generate_deals_several_marks_and_makes_seat_and_threshold_close() {
+    let Night { rules, roster, .. } = night();
+    let ids = rules
+        .sheets()
+        .map(|(id, _)| format!("sheet {id} board bylaw (house)\n"));
+    let text = format!(
+        "precinct-tally/rules/v1\ntitle Vote\nroom ballots Ballots\neach rejected Blank\ncolumn votes Votes\n\
+         result votes\nmust votes + rejected = ballots\n\
+         contest board Board\nseats 2\ngroup ash Ash\ngroup elm Elm\ngroup fir Fir\ngroup oak Oak\n\
+         contest bylaw Bylaw\nneeds at-least 2/3 of votes\ngroup no No\ngroup yes Yes\n\
+         contest house House\ngroup best Best\ngroup wu Wu\n{}",
+        ids.collect::<String>()
+    );
+    let rules = Rules::parse(&text).unwrap();
+    let sheets = generated(3, &rules, &roster);
+    let mut sums: BTreeMap<String, u64> = BTreeMap::new();
+    for (unit, sheet) in &sheets {
+        assert_eq!(first_error(unit, &rules, sheet), None);
+        for (cell, number) in sheet.cells() {
+            let row = cell.group.as_ref().map(ToString::to_string);
+            *sums.entry(row.unwrap_or_default()).or_default() += number;
+        }
+    }
+    let mut board = ["ash", "elm", "fir", "oak"].map(|id| sums[&format!("board.{id}")]);
+    board.sort_unstable();
+    let (ballots, yes, no) = (sums[""], sums["bylaw.yes"], sums["bylaw.no"]);
+    assert!(board.iter().sum::<u64>() > ballots * 5 / 4, "{sums:?}");
+    assert!(board[2] - board[1] < ballots / 100, "{sums:?}");
+    assert!(yes.abs_diff(2 * no) < ballots / 50, "{sums:?}");
+    assert!(
+        sums["house.best"] + sums["house.wu"] <= ballots / 2,
+        "{sums:?}"
+    );
+}

@@ -2,7 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{Cell, ColumnId, Decision, Dispute, Outlook, Refusal, Sde, UnitState, outlook};
+use caucus::{
+    Cell, ColumnId, Decision, Dispute, Outlook, Prospect, Refusal, Sde, UnitState, prospects,
+};
 use export::page::{Colours, Totals};
 use ledger::Outcome;
 use serde_json::json;
@@ -32,8 +34,8 @@ fn contests_of<'n>(night: &'n Night, unit: &str) -> Vec<&'n str> {
     parts.map(|it| it.contest().unwrap().id.as_str()).collect()
 }
 
-fn published_totals() -> files::Totals {
-    let folder = shared_data("ia-2018-dem").unwrap();
+pub(super) fn published_totals(data: &str) -> files::Totals {
+    let folder = shared_data(data).unwrap();
     let read = |name| files::rows(&std::fs::read(folder.join(name)).unwrap());
     let contests = read("contests.csv");
     let names: BTreeMap<_, _> = contests
@@ -48,6 +50,10 @@ fn published_totals() -> files::Totals {
 }
 
 fn outlook_of(ledger: &Ledger, contest: &str) -> Outlook {
+    prospect_of(ledger, contest).outlook
+}
+
+pub(super) fn prospect_of(ledger: &Ledger, contest: &str) -> Prospect {
     let view = ledger.contest(contest);
     let (rules, roster) = (
         view.rules().unwrap().unwrap(),
@@ -63,7 +69,7 @@ fn outlook_of(ledger: &Ledger, contest: &str) -> Outlook {
         standing: it.standing,
         dispute: Dispute::Settled,
     });
-    outlook(&rules, &roster, states).unwrap().remove(0)
+    prospects(&rules, &roster, states).unwrap().remove(0)
 }
 
 /// The two numbers of "27 of 27 precincts" on the results page.
@@ -85,7 +91,7 @@ fn every_export_has_all_57_totals_and_no_unit_is_under_review() {
         .flat_map(|it| ledger.unit(it.id.as_str()).findings);
     let codes: Vec<_> = findings.map(|it| it.finding.code.as_str()).collect();
     assert_eq!(codes, ["W_no_votes"; 6]);
-    let published = published_totals();
+    let published = published_totals("ia-2018-dem");
     assert_eq!(published.len(), 57);
     for download in files::downloads() {
         assert_eq!(files::totals(&ledger, download), published, "{download:?}");

@@ -3,6 +3,7 @@
 #![cfg(test)]
 
 mod files;
+mod hawaii_2018;
 mod iowa_2018;
 mod straw_polls;
 

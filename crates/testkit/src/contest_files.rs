@@ -1,12 +1,13 @@
 //! Reads a night with several contests on one sheet.
 //!
 //! ```text
-//! contests.csv    contest, name, candidate                    in the order of the paper
-//! precincts.csv   county, precinct_id, precinct, [contests]   ids with spaces between them; all contests if empty
+//! contests.csv    contest, name, candidate, [seats], [needs]   in the order of the paper
+//! precincts.csv   county, precinct_id, precinct, [voters], [contests]
 //! votes.csv       precinct_id, contest, candidate, votes
-//! turnout.csv     precinct_id, contest, ballots, rejected     optional; `ballots` is the same in a precinct's rows
+//! turnout.csv     precinct_id, contest, ballots, rejected      optional; `ballots` is the same in a precinct's rows
 //! ```
 //!
+//! `needs` is such as `more than half of ballots`. `contests` has ids with spaces between them; if it is empty, the precinct has all.
 //! A precinct without rows has not reported. Any other missing figure is 0.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,8 +15,8 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use caucus::{
-    Cell, ColumnId, ContestId, County, CountyId, CountyWorth, GroupId, Kind, Roster, Rules,
-    SheetId, TOKEN_MAX, Unit, UnitId, Worksheet,
+    Cell, ColumnId, ContestId, County, CountyId, CountyWorth, GroupId, Kind, Method, Needs, Roster,
+    Rules, SheetId, TOKEN_MAX, Unit, UnitId, Worksheet,
 };
 use release::{NightCount, ReleaseError, Row, State, Table, Wrong, table_in};
 
@@ -66,6 +67,7 @@ pub(crate) fn read(folder: &Path) -> Result<NightCount, ReleaseError> {
 struct ListedContest {
     id: ContestId,
     name: String,
+    method: Method,
     /// The candidates' names by their ids.
     groups: BTreeMap<String, String>,
 }
@@ -76,7 +78,13 @@ fn contests(table: &Table) -> Result<Vec<ListedContest>, ReleaseError> {
         let id = row.parse("contest", ContestId::parse, Wrong::NotAContest)?;
         if contests.iter().all(|contest| contest.id != id) {
             let (name, groups) = (row.name("name")?, BTreeMap::new());
-            contests.push(ListedContest { id, name, groups });
+            let method = method(row)?;
+            contests.push(ListedContest {
+                id,
+                name,
+                method,
+                groups,
+            });
         }
         let candidate = row.name("candidate")?;
         for contest in contests.iter_mut().filter(|contest| contest.id == id) {
@@ -89,6 +97,21 @@ fn contests(table: &Table) -> Result<Vec<ListedContest>, ReleaseError> {
         }
     }
     Ok(contests)
+}
+
+fn method(row: Row<'_>) -> Result<Method, ReleaseError> {
+    let wrong = |what: &str| made(format!("line {} of the contests: {what}", row.line()));
+    let seats = match row.text("seats") {
+        "" => 1,
+        _ => u8::try_from(row.count("seats")?).unwrap_or(u8::MAX),
+    };
+    let needs = match row.text("needs") {
+        "" => None,
+        text => Some(
+            Needs::read(text).ok_or_else(|| wrong("`needs` is not such as `2/3 of ballots`"))?,
+        ),
+    };
+    Method::new(seats, seats, needs).map_err(wrong)
 }
 
 /// An id of at most `room` bytes for a name. It ends in a number if the name alone gives none that is free.
@@ -133,7 +156,9 @@ fn roster(table: &Table, contests: &[ListedContest]) -> Result<(Roster, Sheets),
             id: row.parse("precinct_id", UnitId::parse, Wrong::NotAnId)?,
             kind: Kind::Precinct {
                 county: id,
-                size: None,
+                size: (!row.text("voters").is_empty())
+                    .then(|| row.count("voters"))
+                    .transpose()?,
                 sheet: sheets.get(asked).cloned(),
             },
             name: row.name("precinct")?,
@@ -180,7 +205,11 @@ fn rules(
     let head = "precinct-tally/rules/v1\ntitle A night that was counted before\n";
     let mut text = format!("{head}{room}column votes Votes\nresult votes\n{check}");
     for contest in contests {
-        let _ = writeln!(text, "contest {} {}", contest.id, contest.name);
+        let _ = write!(
+            text,
+            "contest {} {}\n{}",
+            contest.id, contest.name, contest.method
+        );
         for (id, name) in &contest.groups {
             let _ = writeln!(text, "group {id} {name}");
         }

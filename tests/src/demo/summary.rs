@@ -70,13 +70,20 @@ struct ContestTotals {
     contest: String,
     contest_name: String,
     units: u64,
+    headline: String,
     results: Vec<GroupRow>,
 }
 
 impl ContestTotals {
     fn of(part: &PartResults) -> Option<Self> {
         let contest = part.rules.contest()?;
+        let ranking = part
+            .shown
+            .summary
+            .as_ref()
+            .and_then(|it| it.ranking.as_ref());
         Some(Self {
+            headline: ranking.map(|it| it.headline.clone()).unwrap_or_default(),
             contest: contest.id.to_string(),
             contest_name: contest.name.clone(),
             units: part.shown.units_total,
@@ -357,7 +364,10 @@ impl Summary {
             return Self::write_rows(f, "", &self.results);
         }
         let mut contests = self.contests.iter();
-        contests.try_for_each(|it| Self::write_rows(f, &it.contest_name, &it.results))
+        contests.try_for_each(|it| {
+            Self::write_rows(f, &it.contest_name, &it.results)?;
+            writeln!(f, "  {}", it.headline)
+        })
     }
 
     fn write_rows(f: &mut fmt::Formatter<'_>, title: &str, rows: &[GroupRow]) -> fmt::Result {

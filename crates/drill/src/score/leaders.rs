@@ -1,6 +1,6 @@
 //! Who leads on some sheets. No verdict depends on this.
 
-use caucus::{Basis, Ranking, Results, Rules, Standing, Unit, Worksheet};
+use caucus::{Basis, Line, Ranking, Results, Rules, Seat, Standing, Unit, Worksheet};
 use serde::Serialize;
 
 use super::records::Records;
@@ -38,7 +38,7 @@ impl ContestLeaders {
     }
 }
 
-/// The names of the candidates in first place in the contest `rules`: several in a tie, none without a vote.
+/// The names of the candidates who have the seats in the contest `rules`: several in a tie, none without a vote.
 pub(super) fn leaders(
     records: &Records,
     rules: &Rules,
@@ -52,6 +52,14 @@ pub(super) fn leaders(
         .map(|(unit, sheet)| (*unit, sheet, Standing::Received));
     let results = Results::of(Basis::Reported, rules, &records.roster, counted).ok();
     let ranking = results.and_then(|it| Ranking::of(rules, &it.statewide, &[]));
-    let first = ranking.iter().flat_map(|it| it.first().0);
-    first.map(|line| line.name.clone()).collect()
+    let seated = ranking.iter().flat_map(Ranking::seated);
+    let name = |line: &Line| {
+        let remark = if line.seat == Seat::Short {
+            " (not enough)"
+        } else {
+            ""
+        };
+        format!("{}{remark}", line.name)
+    };
+    seated.map(name).collect()
 }

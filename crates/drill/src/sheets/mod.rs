@@ -2,6 +2,7 @@
 
 mod checks;
 mod contests;
+mod marks;
 mod race;
 mod rooms;
 mod slips;

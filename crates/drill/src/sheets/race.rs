@@ -1,10 +1,10 @@
-//! The two groups with the most votes or delegates.
+//! The two groups that compete for the last seat, which usually is the only one.
 
 use std::cmp::Reverse;
 
 use caucus::{Cell, GroupId, Rules, Unit, Worksheet};
 
-/// The first and the second group of one contest, by their ids in reports.
+/// The last group with a seat and the first one without, by their ids in reports.
 pub(crate) struct Race<'r> {
     rules: &'r Rules,
     first: GroupId,
@@ -25,10 +25,11 @@ impl<'r> Race<'r> {
         groups.sort_by_cached_key(|group| {
             Reverse(votes(rules, sheets.iter().map(|(_, sheet)| sheet), group))
         });
+        let seats = usize::from(rules.method().seats()).min(groups.len().saturating_sub(1));
         Some(Self {
             rules,
-            first: groups.first()?.clone(),
-            second: groups.get(1)?.clone(),
+            first: groups.get(seats.checked_sub(1)?)?.clone(),
+            second: groups.get(seats)?.clone(),
         })
     }
 
@@ -63,6 +64,37 @@ impl<'r> Race<'r> {
         }
         if let Some(smallest) = uneven.pop().filter(|_| total == 0) {
             *smallest = self.swapped(smallest);
+        }
+    }
+
+    /// Moves votes between the two, until the tested one is near the threshold. With several marks that could give it
+    /// more votes than ballots, so those sheets stay.
+    pub(super) fn approach_threshold(&self, sheets: &mut [(Unit, Worksheet)]) {
+        let (rules, method) = (self.rules, self.rules.method());
+        let (Some(needs), 1, Some(column)) = (
+            method.needs(),
+            method.marks(),
+            rules.form().result().columns().next(),
+        ) else {
+            return;
+        };
+        let answer = rules.answer_in_favour().map(|it| rules.whole_group(&it.id));
+        let mut pair = [&self.first, &self.second];
+        pair.sort_by_key(|group| Some(*group) != answer.as_ref());
+        let (mut base, mut tested) = (0, 0_u64);
+        let own = sheets
+            .iter_mut()
+            .filter_map(|(_, sheet)| Some((sheet.part(rules)?, sheet)));
+        for ((part, sheet), lean) in own.zip([0, 1, 2].into_iter().cycle()) {
+            let [own, other] = pair.map(|group| sheet.number(column, Some(group)));
+            base += rules.base_of(&part);
+            tested += sheet.of_group(rules.form().result(), pair[0]) - own;
+            // Precincts lean to both sides, so that they do not all have the same share.
+            let wanted = needs.of(base).saturating_sub(tested) + (own + other) * lean / 12;
+            let moved = wanted.saturating_sub((own + other) / 12).min(own + other);
+            tested += moved;
+            let cells = pair.into_iter().map(|group| Cell::of(column, group));
+            *sheet = sheet.clone().with(cells.zip([moved, own + other - moved]));
         }
     }
 }

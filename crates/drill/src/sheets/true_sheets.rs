@@ -6,6 +6,7 @@ use caucus::{Cell, ContestId, Kind, People, Prints, Rules, Unit, Worksheet, find
 
 use super::checks::satisfy;
 use super::contests::{folded, shared_cells, whole_cells};
+use super::marks::dealt;
 use super::race::Race;
 use super::rooms::{Strengths, cast_votes, hold_caucus};
 use super::slips::first_error;
@@ -26,7 +27,7 @@ pub struct Unsatisfiable {
     finding: String,
 }
 
-/// A sheet without errors for each unit. In a count, the first two candidates of each contest are close.
+/// A sheet without errors for each unit. In a count, the last seat and the threshold of each contest are close.
 pub fn generate(
     seed: u64,
     rules: &Rules,
@@ -50,6 +51,7 @@ pub fn generate(
     if rules.award().is_none() {
         for race in Race::all(rules, &sheets) {
             race.make_close(&mut sheets);
+            race.approach_threshold(&mut sheets);
         }
     }
     Ok(sheets)
@@ -164,7 +166,8 @@ impl Generator<'_> {
         let mut parts = rules.parts();
         let first = parts.next().unwrap_or(rules);
         let model = self.draw_part(unit, first, people, &[]);
-        let (mut cells, room) = (whole_cells(first, &model), shared_cells(first, &model));
+        let room = shared_cells(first, &model);
+        let mut cells = self.deal(unit, first, model.clone());
         for part in parts {
             // Some people skip a contest, if the form allows that.
             let fewer = People::of_sum(people.get() - self.random.below(people.get() / 15));
@@ -173,9 +176,23 @@ impl Generator<'_> {
                 findings(unit, part, &sheet).is_empty().then_some(sheet)
             });
             let sheet = drawn.unwrap_or_else(|| folded(part, &model));
-            cells.extend(whole_cells(part, &sheet));
+            cells.extend(self.deal(unit, part, sheet));
         }
         Worksheet::new(cells, model.ties)
+    }
+
+    /// The cells of one contest, from a sheet with one mark of every voter.
+    fn deal(&mut self, unit: &Unit, part: &Rules, sheet: Worksheet) -> Vec<(Cell, u64)> {
+        let strengths = self
+            .strengths
+            .get(&contest_of(part))
+            .cloned()
+            .unwrap_or_default();
+        let place = (unit, self.rules.of_unit(unit));
+        whole_cells(
+            part,
+            &dealt(&mut self.random, place, part, &strengths, sheet),
+        )
     }
 
     /// The sheet of one contest. `room` has the numbers that an earlier contest has fixed.

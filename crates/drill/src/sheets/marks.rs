@@ -1,0 +1,81 @@
+//! Turns a sheet on which every voter has marked one name into that of a contest with several marks, or of a split one.
+
+use caucus::{Cell, Rules, Unit, Worksheet};
+
+use super::rooms::Strengths;
+use crate::random::Random;
+
+/// The sheet of one contest, with its further marks and only those voters who have the contest.
+pub(super) fn dealt(
+    random: &mut Random,
+    (unit, sheet_rules): (&Unit, &Rules),
+    part: &Rules,
+    strengths: &Strengths,
+    mut sheet: Worksheet,
+) -> Worksheet {
+    if part.is_split_in(unit) {
+        let split = sheet_rules
+            .parts()
+            .filter(|it| it.is_split_in(unit))
+            .count();
+        let parts = u64::try_from(split).unwrap_or(u64::MAX).max(2);
+        let percent = random.between(70, 100);
+        let own = sheet
+            .cells()
+            .iter()
+            .filter(|(cell, _)| part.whole_cell(cell).group.is_some());
+        let own: Vec<_> = own
+            .map(|(cell, number)| (cell.clone(), number * percent / 100 / parts))
+            .collect();
+        sheet = sheet.with(own);
+    }
+    let Some(column) = part
+        .form()
+        .result()
+        .columns()
+        .next()
+        .filter(|_| part.method().marks() > 1)
+    else {
+        return sheet;
+    };
+    let further = further_marks(random, part, strengths, &sheet);
+    let cells = part.groups().iter().zip(further).map(|(group, marks)| {
+        let number = sheet.number(column, Some(&group.id)) + marks;
+        (Cell::of(column, &group.id), number)
+    });
+    let cells: Vec<_> = cells.collect();
+    sheet.with(cells)
+}
+
+/// For each group, the marks that it gets from voters whose first mark is another group's.
+fn further_marks(
+    random: &mut Random,
+    part: &Rules,
+    strengths: &Strengths,
+    sheet: &Worksheet,
+) -> Vec<u64> {
+    let candidates = part.groups().iter().map(|it| {
+        let strength = strengths.get(&it.id).filter(|_| !it.id.is_abstention());
+        strength.copied().unwrap_or(0)
+    });
+    let strengths: Vec<u64> = candidates.collect();
+    let mut further = vec![0; strengths.len()];
+    let groups = part.groups().iter().enumerate();
+    for (first, group) in groups.filter(|(_, it)| !it.id.is_abstention()) {
+        for _ in 0..sheet.of_group(part.form().result(), &group.id) {
+            let (mut weights, mut marked) = (strengths.clone(), first);
+            for _ in 1..random.between(1, part.method().marks().into()) {
+                weights.get_mut(marked).map(std::mem::take);
+                let Some(next) = random.weighted(&weights) else {
+                    break;
+                };
+                further
+                    .get_mut(next)
+                    .into_iter()
+                    .for_each(|marks| *marks += 1);
+                marked = next;
+            }
+        }
+    }
+    further
+}
