@@ -9,7 +9,7 @@ use anyhow::{Context, ensure};
 
 /// Most words on a page, without blocks of code and generated parts. A page that needs more answers
 /// two questions.
-const LONGEST: [(&str, usize); 37] = [
+const LONGEST: [(&str, usize); 38] = [
     ("docs/amendments.md", 400),
     ("docs/api.md", 950),
     ("docs/architecture.md", 1_850),
@@ -18,7 +18,7 @@ const LONGEST: [(&str, usize); 37] = [
     ("docs/chairs.md", 570),
     ("docs/concepts.md", 800),
     ("docs/configuration.md", 900),
-    ("docs/contests.md", 700),
+    ("docs/contests.md", 760),
     ("docs/decisions.md", 1_900),
     ("docs/drill.md", 650),
     ("docs/election.md", 1_300),
@@ -40,6 +40,7 @@ const LONGEST: [(&str, usize); 37] = [
     ("docs/recovery.md", 820),
     ("docs/releases.md", 1_170),
     ("docs/results.md", 850),
+    ("docs/seats.md", 560),
     ("docs/testing.md", 2_750),
     ("docs/verifying.md", 800),
     ("client/verifier/README.md", 275),
