@@ -54,7 +54,7 @@ test("a chair reads how each contest is won, and only impossible sums are questi
     for (const [at, number] of numbers.entries()) await page.locator("input.count").nth(at).fill(String(number));
   };
   const next = async () => {
-    assert.equal(await page.getByText("must be equal").count(), 0);
+    assert.equal(await page.getByText("do not fit").count(), 0);
     await page.getByRole("button", { name: en.report.next, exact: true }).click();
   };
   await type("Ballots cast", [100]);

@@ -46,6 +46,10 @@ export function ballotsInWords(ballots: string, areTooMany: boolean): string {
   return `${areTooMany ? "need at least" : "fill at most"} ${ballots} ballots`;
 }
 
+/** A failed check that asks for no equal numbers, because a ballot may have several marks. */
+export const misfitInWords = (left: string, right: string): string =>
+  `${left}, ${right}: ${isSpanish ? "no cuadran" : "these do not fit"}.`;
+
 /** Stands before a finding about several split contests. */
 export function togetherInWords(names: readonly string[] | undefined): string {
   if (names === undefined) return "";

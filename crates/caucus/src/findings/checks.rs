@@ -132,8 +132,10 @@ fn of(
     group: Option<&GroupId>,
 ) -> Option<Finding> {
     let is_larger = left.least > right.most;
+    let overlaps = !is_larger && right.least <= left.most;
     let (holds, demand) = match check.relation {
-        Relation::Equal => (!is_larger && right.least <= left.most, "they must be equal"),
+        Relation::Equal if left.is_range || right.is_range => (overlaps, "these do not fit"),
+        Relation::Equal => (overlaps, "they must be equal"),
         Relation::AtMost => (!is_larger, "the first must not be larger"),
     };
     if holds {

@@ -2,7 +2,7 @@
 import type { Finding } from "../../caucus/findings.ts";
 import type { Rules } from "../../caucus/rules.ts";
 import { count, language } from "../language.ts";
-import { ballotsInWords, togetherInWords } from "../method.ts";
+import { ballotsInWords, misfitInWords, togetherInWords } from "../method.ts";
 import { en } from "./en.ts";
 import { es } from "./es.ts";
 
@@ -24,5 +24,7 @@ export function sayFinding({ form }: Rules, { code, cells, broken }: Finding): s
   const nameOf = (sum: readonly string[]): string => sum.map((id) => [...form.room, ...form.each, ...form.columns].find((column) => column.id === id)?.name ?? id).join(" + ");
   const [left, right] = broken.found;
   const figure = (at: number, own: number, other: number): string => (broken.areBallots?.[at] ? ballotsInWords(count(own), own > other) : count(own));
-  return togetherInWords(broken.together) + words.broken(`${nameOf(broken.left)} ${figure(0, left, right)}`, `${nameOf(broken.right)} ${figure(1, right, left)}`, broken.isAtMost);
+  const [first, second] = [`${nameOf(broken.left)} ${figure(0, left, right)}`, `${nameOf(broken.right)} ${figure(1, right, left)}`];
+  const isRange = !broken.isAtMost && broken.areBallots?.includes(true);
+  return togetherInWords(broken.together) + (isRange ? misfitInWords(first, second) : words.broken(first, second, broken.isAtMost));
 }
