@@ -16,7 +16,7 @@ const TITLES = {
   desk: "Headquarters",
 };
 const PAGES = Object.keys(TITLES);
-/** The oldest browsers that the pages support. `src/older.ts` adds what they lack. */
+/** The oldest browsers that the pages support. `src/shared/older.ts` adds what they lack. */
 const FLOOR = ["chrome90", "firefox90", "safari15"];
 /** The results page names its first figures, so that a slow network fetches them with the script. */
 const FIRST = "/v1/page/totals";

@@ -1,6 +1,6 @@
 // Removes a card's secret from the address before anything else is loaded. Browsers record every address with which a
 // page was opened, even if the page changes it later. Only an address that is replaced while the page loads stays out
-// of the history. The page's own script finds the secret in this tab's storage (`src/secret.ts`).
+// of the history. The page's own script finds the secret in this tab's storage (`src/shared/secret.ts`).
 window.tallySecret = "";
 function takeSecret() {
   if (!/PRIVATE|^#card=/.test(location.hash)) return;

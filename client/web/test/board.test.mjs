@@ -9,8 +9,8 @@ globalThis.navigator ??= { language: "en" };
 globalThis.location ??= new URL("http://127.0.0.1/");
 globalThis.document ??= { documentElement: {}, querySelector: () => null };
 const SOURCES = `
-  export * from "./board/headline.ts"; export * from "./board/ranking.ts"; export * from "./board/search.ts"; export { ageOf } from "./board/documents.ts";
-  export { share } from "./board/numbers.ts"; export * from "./words/index.ts";`;
+  export * from "./shared/results/headline.ts"; export * from "./shared/results/ranking.ts"; export * from "./board/search.ts"; export { ageOf } from "./shared/results/documents.ts";
+  export { share } from "./shared/results/numbers.ts"; export * from "./shared/words/index.ts";`;
 const { headline, waitingHeadline, status, rankingOf, share, searchFor, ageOf, sentenceOf } = await load(SOURCES);
 location.search = "?lang=es";
 const inSpanish = await load(SOURCES);
@@ -220,7 +220,7 @@ function seen(colour, eye) {
 const brightness = (colour) => times([[0.2126, 0.7152, 0.0722]], light(colour))[0];
 
 test("the colours are told apart by every reader, by day and by night", () => {
-  const style = readFileSync(new URL("../src/tokens.css", import.meta.url), "utf8");
+  const style = readFileSync(new URL("../src/shared/tokens.css", import.meta.url), "utf8");
   const [day, night] = style.split("prefers-color-scheme: dark");
   for (const [name, rules] of Object.entries({ day, night })) {
     const colourOf = (variable) => new RegExp(`--${variable}: (#[0-9a-f]{6})`).exec(rules)[1];
@@ -250,7 +250,7 @@ test("every finding has a sentence in both languages", () => {
     ([, code]) => code,
   );
   assert.ok(codes.length >= 50);
-  const [english, spanish] = file("../src/words/findings.ts").split("const es");
+  const [english, spanish] = file("../src/shared/words/findings.ts").split("const es");
   for (const words of [english, spanish])
     assert.deepEqual(
       codes.filter((code) => !words.includes(` ${code}: "`)),

@@ -10,8 +10,10 @@ globalThis.navigator ??= { language: "en" };
 globalThis.location ??= new URL("https://127.0.0.1/");
 globalThis.document ??= { documentElement: {}, querySelector: () => null };
 const modules = ["caucus/rules.ts", "caucus/contests.ts", "caucus/edits.ts", "caucus/findings.ts", "findings.ts"];
-const others = ["report/note.ts", "report/steps.tsx", "check/certified.ts", "words/report/index.ts"];
-const pages = await load([...modules, ...others].map((path) => `export * from "./${path}";`).join(""));
+const shared = [...modules, "report/note.ts", "words/report/index.ts"].map((path) => `shared/${path}`);
+const pages = await load(
+  [...shared, "report/steps.tsx", "check/certified.ts"].map((path) => `export * from "./${path}";`).join(""),
+);
 const { cellsOf, edited, findings, nameOf, ofUnit, parseRules, partOf, partsOf, rowName } = pages;
 
 const whole = parseRules(RULES);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { load } from "./load.mjs";
 
-const { dimensionsOf, isDrawable } = await load(`export * from "./dimensions.ts";`);
+const { dimensionsOf, isDrawable } = await load(`export * from "./shared/dimensions.ts";`);
 
 const bytes = (...parts) => Uint8Array.from(Buffer.concat(parts.map((part) => (typeof part === "string" ? Buffer.from(part, "latin1") : Buffer.from(part)))));
 const wide = (number) => [number >>> 24, (number >>> 16) & 255, (number >>> 8) & 255, number & 255];

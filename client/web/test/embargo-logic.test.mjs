@@ -7,9 +7,9 @@ import { load } from "./load.mjs";
 globalThis.location ??= new URL("http://127.0.0.1/?lang=en");
 globalThis.document ??= { documentElement: {}, querySelector: () => null };
 const pages = await load(`
-  export * from "./embargo.ts"; export * from "./report/reader.ts"; export { keyOf } from "./report/note.ts";
-  export * from "./words/embargo.ts"; export * from "./words/language.ts"; export * from "./board/headline.ts";
-  export * from "./check/now.ts"; export * from "./caucus/rules.ts";`);
+  export * from "./shared/embargo.ts"; export * from "./report/reader.ts"; export { keyOf } from "./shared/report/note.ts";
+  export * from "./shared/words/embargo.ts"; export * from "./shared/words/language.ts"; export * from "./shared/results/headline.ts";
+  export * from "./check/now.ts"; export * from "./shared/caucus/rules.ts";`);
 
 const EXPECTED = "2028-01-31T21:00-06:00";
 const key = await pages.keyOf("poll/P-1/a", new Uint8Array(32));

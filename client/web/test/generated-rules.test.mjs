@@ -13,7 +13,7 @@ globalThis.navigator ??= { language: "en" };
 globalThis.location ??= new URL("https://127.0.0.1/");
 globalThis.document ??= { documentElement: {}, querySelector: () => null };
 const MODULES = ["rules", "contests", "award", "findings", "worked"].map((name) => `caucus/${name}`);
-const pages = await load([...MODULES, "words/worked"].map((path) => `export * from "./${path}.ts";`).join(""));
+const pages = await load([...MODULES, "words/worked"].map((path) => `export * from "./shared/${path}.ts";`).join(""));
 
 /** The number of rule files with an award and without one, and of sheets for each rule file. */
 const [AWARDS, COUNTS, SHEETS] = [100, 20, 50];
@@ -197,7 +197,7 @@ const COUNT_CODES = ["E_above_roster", "W_no_votes", "E_must", "W_should"];
 test("award, threshold, worked and findings equal the nodes' on 5,000 generated sheets", () => {
   const ruleFiles = Array.from({ length: AWARDS }, (_, number) => awardRules(number));
   const answers = compare(ruleFiles, awardSheet);
-  const codes = read("client/web/src/caucus/findings.ts").match(/(?<=")[EWI]_\w+/g);
+  const codes = read("client/web/src/shared/caucus/findings.ts").match(/(?<=")[EWI]_\w+/g);
   const awards = ["settled", "tie award", "tie reduce", "tie merge", "one-delegate", "nobody", "nothing"];
   assertCovered(answers, [
     ...codes.filter((code) => !COUNT_CODES.includes(code)).map((code) => `\nfinding ${code} `),

@@ -10,7 +10,7 @@ import { NewElection } from "./new-election.mjs";
 
 const modules = ["sheet/read", "sheet/code", "sheet/layout", "sheet/homography", "caucus/rules"];
 const { readPhotograph, parseSheetCode, boxesOf, project, parseRules, cellsOf } = await load(
-  modules.map((name) => `export * from "./${name}.ts";`).join(""),
+  modules.map((name) => `export * from "./shared/${name}.ts";`).join(""),
 );
 
 const COUNT = process.env.TALLY_NIGHTLY ? 200 : 4;

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { load } from "./load.mjs";
 
-const { cardOf, sessionText, signed } = await load('export * from "./desk/proof.ts"; export { signed } from "./report/note.ts";');
+const { cardOf, sessionText, signed } = await load('export * from "./desk/proof.ts"; export { signed } from "./shared/report/note.ts";');
 const vectors = JSON.parse(readFileSync(new URL("../../../crates/headquarters/tests/headquarters/vectors.json", import.meta.url), "utf8"));
 
 for (const { code, session, text, note } of vectors) {

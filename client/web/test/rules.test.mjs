@@ -9,7 +9,7 @@ globalThis.navigator ??= { language: "en" };
 globalThis.location ??= new URL("https://127.0.0.1/");
 globalThis.document ??= { documentElement: {}, querySelector: () => null };
 const { parseRules, award, ofAward, findings, sheetFrom, stepsOf, cellsOf, text, worked, english } = await load(`
-  export * from "./caucus/rules.ts"; export * from "./caucus/award.ts"; export { text } from "./report/note.ts"; export { stepsOf } from "./report/steps.tsx"; export * from "./caucus/findings.ts"; export * from "./caucus/worked.ts"; export * from "./words/worked.ts";`);
+  export * from "./shared/caucus/rules.ts"; export * from "./shared/caucus/award.ts"; export { text } from "./shared/report/note.ts"; export { stepsOf } from "./report/steps.tsx"; export * from "./shared/caucus/findings.ts"; export * from "./shared/caucus/worked.ts"; export * from "./shared/words/worked.ts";`);
 const at = (path) => new URL(`../../../${path}`, import.meta.url);
 const rules = parseRules(readFileSync(at("client/tests/golden/bundle/rules.txt"), "utf8"));
 const sheets = readdirSync(at("crates/caucus/tests/precincts"));

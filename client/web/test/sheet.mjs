@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { load } from "./load.mjs";
 import { hurry } from "./wait.mjs";
 
-export const { en, es, check } = await load('export { en } from "./words/en.ts"; export { es } from "./words/es.ts"; export { en as check } from "./check/en.ts";');
+export const { en, es, check } = await load('export { en } from "./shared/words/en.ts"; export { es } from "./shared/words/es.ts"; export { en as check } from "./check/en.ts";');
 
 /** Fills in a sheet with one viable group and one that is not viable. `look` is called at each question. */
 export async function fill(page, { first = "30", second = "2", say = en.report, look = () => undefined } = {}) {

@@ -5,8 +5,8 @@ import { test } from "node:test";
 import { load } from "./load.mjs";
 
 const { deliver, entryStandingIn, inTurn, learnNodes, members, neededOf, newestFirst, restartBetween, standingIn } = await load(`
-  export { inTurn } from "./in-turn.ts"; export * from "./submission/nodes.ts"; export * from "./rehearsal.ts";
-  export * from "./submission/deliver.ts"; export * from "./submission/standing.ts"; export * from "./report/order.ts";`);
+  export { inTurn } from "./shared/in-turn.ts"; export * from "./shared/submission/nodes.ts"; export * from "./shared/rehearsal.ts";
+  export * from "./shared/submission/deliver.ts"; export * from "./shared/submission/standing.ts"; export * from "./report/order.ts";`);
 
 const RECEIPT = { kind: "receipt", receipt: "a receipt" };
 const refusal = (code) => ({ kind: "refusal", refusal: { code, reason: `because of ${code}` } });

@@ -5,7 +5,7 @@ import { load } from "./load.mjs";
 
 const { readCount, readTyped, readScanned, unitOf, isCardKey, codeOf, fingerprintOf, sha256, wordsOf, bestFirst, readGiven, slipIn } = await load(`
   export * from "./desk/unit-search.ts"; export * from "./check/given.ts";
-  export * from "./report/count.ts"; export * from "./report/card.ts";
+  export * from "./shared/report/count.ts"; export * from "./shared/report/card.ts";
   export { codeOf, fingerprintOf } from "../../verifier/src/code.ts"; export { sha256 } from "../../verifier/src/bytes.ts";`);
 
 test("a number of people is read as people write it, and nothing else is", () => {

@@ -1,9 +1,9 @@
 /** How a precinct's delegates follow from its count: a table of the rounded shares, and a sentence for each other step. */
-import type { Alignments } from "../caucus/award.ts";
-import type { AwardRules, Group } from "../caucus/rules.ts";
-import { type Mixed, worked } from "../caucus/worked.ts";
-import { words } from "../words/index.ts";
-import { aloud } from "../words/worked.ts";
+import type { Alignments } from "../shared/caucus/award.ts";
+import type { AwardRules, Group } from "../shared/caucus/rules.ts";
+import { type Mixed, worked } from "../shared/caucus/worked.ts";
+import { words } from "../shared/words/index.ts";
+import { aloud } from "../shared/words/worked.ts";
 
 /** Two decimals, cut off, so that 4.499 does not read as a half. */
 const decimals = ({ whole, rest, below }: Mixed): string =>

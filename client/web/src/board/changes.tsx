@@ -1,12 +1,20 @@
 /** The corrections. Each is a sentence with who made it, the figures before and after, and the reason. */
-import { disputeWords } from "../words/disputes.ts";
-import { embargoWords } from "../words/embargo.ts";
-import { day, minute, words } from "../words/index.ts";
-import { addressOfUnit, CORRECTIONS, DISPUTES } from "./addresses.ts";
-import { type Change, type Corrections, pathOf, pathOfAllCorrections, type Totals, useKnown } from "./documents.ts";
+
+import { addressOfUnit, CORRECTIONS, DISPUTES } from "../shared/results/addresses.ts";
+import {
+  type Change,
+  type Corrections,
+  pathOf,
+  pathOfAllCorrections,
+  type Totals,
+  useKnown,
+} from "../shared/results/documents.ts";
+import { momentOf } from "../shared/results/headline.ts";
+import { count } from "../shared/results/numbers.ts";
+import { disputeWords } from "../shared/words/disputes.ts";
+import { embargoWords } from "../shared/words/embargo.ts";
+import { day, minute, words } from "../shared/words/index.ts";
 import { AllEdits, Edits } from "./edits.tsx";
-import { momentOf } from "./headline.ts";
-import { count } from "./numbers.ts";
 
 /** How many corrections the front page shows, and how many cells each names there. */
 const [NEWEST, CELLS] = [3, 3];

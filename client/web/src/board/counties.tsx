@@ -1,12 +1,13 @@
 /** The table of counties and satellites, the largest first, and the search for a county or a precinct. */
 import { useState } from "preact/hooks";
-import { words } from "../words/index.ts";
-import { addressOfArea } from "./addresses.ts";
-import type { Area, Counties, Totals } from "./documents.ts";
+import { addressOfArea } from "../shared/results/addresses.ts";
+import type { Area, Counties, Totals } from "../shared/results/documents.ts";
+import { publishedIn } from "../shared/results/documents.ts";
+import { count, margin, share } from "../shared/results/numbers.ts";
+import { colourOf, type DataSet, type Row, rankingOf } from "../shared/results/ranking.ts";
+import { words } from "../shared/words/index.ts";
 import { UnitList, useFoundUnits } from "./lists.tsx";
-import { count, margin, share } from "./numbers.ts";
 import { CountyNote, sumForShares } from "./outcome.tsx";
-import { colourOf, type DataSet, publishedIn, type Row, rankingOf } from "./ranking.ts";
 import { searchFor } from "./search.ts";
 import { SearchHeading } from "./search-heading.tsx";
 

@@ -1,12 +1,13 @@
 /** One county, or one pool of satellites: its candidates beside its precincts. */
-import { contestWords } from "../words/contests.ts";
-import { withFullStops } from "../words/headline.ts";
-import { words } from "../words/index.ts";
-import { addressOfArea, addressOfContest } from "./addresses.ts";
-import { type Area, type Precincts, pathOf, type Totals, useKnown } from "./documents.ts";
-import { headline } from "./headline.ts";
+
+import { addressOfArea, addressOfContest } from "../shared/results/addresses.ts";
+import { type Area, type Precincts, pathOf, type Totals, useKnown } from "../shared/results/documents.ts";
+import { headline } from "../shared/results/headline.ts";
+import { ProgressBar } from "../shared/results/progress.tsx";
+import { contestWords } from "../shared/words/contests.ts";
+import { withFullStops } from "../shared/words/headline.ts";
+import { words } from "../shared/words/index.ts";
 import { byName, UnitList } from "./lists.tsx";
-import { ProgressBar } from "./progress.tsx";
 import { type Choice, Race } from "./race.tsx";
 import { EmbargoLine, Holds } from "./state.tsx";
 

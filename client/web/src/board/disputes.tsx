@@ -1,13 +1,20 @@
 /** All disputes with their answers, all decisions of headquarters, and the precincts that wait for one. */
 import type { ComponentChildren, JSX } from "preact";
 import { useState } from "preact/hooks";
-import { disputeWords } from "../words/disputes.ts";
-import { embargoWords } from "../words/embargo.ts";
-import { day, minute, words } from "../words/index.ts";
-import { addressOfUnit } from "./addresses.ts";
-import { type Area, type Disputes, type Precincts, pathOf, type Totals, useKnown } from "./documents.ts";
+import { addressOfUnit } from "../shared/results/addresses.ts";
+import {
+  type Area,
+  type Disputes,
+  type Precincts,
+  pathOf,
+  type Totals,
+  useKnown,
+} from "../shared/results/documents.ts";
+import { count } from "../shared/results/numbers.ts";
+import { disputeWords } from "../shared/words/disputes.ts";
+import { embargoWords } from "../shared/words/embargo.ts";
+import { day, minute, words } from "../shared/words/index.ts";
 import { byName, UnitList } from "./lists.tsx";
-import { count } from "./numbers.ts";
 import { searchFor } from "./search.ts";
 
 type Dispute = Disputes["disputes"][number];

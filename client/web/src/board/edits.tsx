@@ -1,6 +1,7 @@
 /** What has changed since the election was signed: names, the title, the telephone number, candidates. */
-import { day, minute, words } from "../words/index.ts";
-import { type Corrections, pathOf, type Totals, useKnown } from "./documents.ts";
+
+import { type Corrections, pathOf, type Totals, useKnown } from "../shared/results/documents.ts";
+import { day, minute, words } from "../shared/words/index.ts";
 
 export function AllEdits({ totals }: { totals: Totals }) {
   return <Edits edits={useKnown<Corrections>(pathOf("corrections"), totals)?.edits} />;

@@ -1,18 +1,18 @@
 /** The front page: the headline, the candidates beside the map, and the counties beside the corrections. */
-import type { Outlook } from "../api.ts";
-import { contestWords } from "../words/contests.ts";
-import { withFullStops } from "../words/headline.ts";
-import { words } from "../words/index.ts";
-import { CONTEST, withContest } from "./addresses.ts";
+import type { Outlook } from "../shared/api.ts";
+import { CONTEST, withContest } from "../shared/results/addresses.ts";
+import { ARCHIVED_AT, type Counties, type Totals, useKnown } from "../shared/results/documents.ts";
+import { headline, status, waitingHeadline } from "../shared/results/headline.ts";
+import { count } from "../shared/results/numbers.ts";
+import { ProgressBar } from "../shared/results/progress.tsx";
+import { contestWords } from "../shared/words/contests.ts";
+import { withFullStops } from "../shared/words/headline.ts";
+import { words } from "../shared/words/index.ts";
 import { NewestChanges } from "./changes.tsx";
 import { CountyTable } from "./counties.tsx";
-import { ARCHIVED_AT, type Counties, type Totals, useKnown } from "./documents.ts";
 import { AllEdits } from "./edits.tsx";
-import { headline, status, waitingHeadline } from "./headline.ts";
 import { byName } from "./lists.tsx";
 import { MapOfCounties } from "./map.tsx";
-import { count } from "./numbers.ts";
-import { ProgressBar } from "./progress.tsx";
 import { type Choice, Race } from "./race.tsx";
 import { EmbargoLine, Holds } from "./state.tsx";
 

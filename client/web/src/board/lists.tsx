@@ -1,9 +1,17 @@
 /** Lists of precincts: those of a county, search results, and those that are missing or in doubt. */
-import { embargoWords } from "../words/embargo.ts";
-import { language, words } from "../words/index.ts";
-import { addressOfArea, addressOfUnit } from "./addresses.ts";
-import { type Area, type ListedUnit, type Precincts, pathOf, type Totals, useKnown } from "./documents.ts";
-import { count } from "./numbers.ts";
+
+import { addressOfArea, addressOfUnit } from "../shared/results/addresses.ts";
+import {
+  type Area,
+  type ListedUnit,
+  type Precincts,
+  pathOf,
+  type Totals,
+  useKnown,
+} from "../shared/results/documents.ts";
+import { count } from "../shared/results/numbers.ts";
+import { embargoWords } from "../shared/words/embargo.ts";
+import { language, words } from "../shared/words/index.ts";
 import { searchFor } from "./search.ts";
 
 const alphabet = new Intl.Collator(language, { numeric: true });

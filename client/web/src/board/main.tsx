@@ -1,22 +1,32 @@
 /** The results page. The public, campaigns and the press see the same figures at the same time. */
 import { type ComponentChildren, render } from "preact";
 import { useCallback, useEffect, useLayoutEffect, useState } from "preact/hooks";
-import { Frame } from "../frame.tsx";
-import { useRenewal } from "../renewal.ts";
-import { contestWords } from "../words/contests.ts";
-import { disputeWords } from "../words/disputes.ts";
-import { words } from "../words/index.ts";
-import { addressOfContest, CONTEST, DISPUTES, METHOD, withContest } from "./addresses.ts";
+import { Frame } from "../shared/frame.tsx";
+import { useRenewal } from "../shared/renewal.ts";
+import { addressOfContest, CONTEST, DISPUTES, METHOD, withContest } from "../shared/results/addresses.ts";
+import {
+  ARCHIVED_AT,
+  type Counties,
+  hasResults,
+  type Lag,
+  Lags,
+  PRESS_FILE,
+  pathOf,
+  type Totals,
+  useKnown,
+} from "../shared/results/documents.ts";
+import { useLive } from "../shared/results/live.ts";
+import { setsOf } from "../shared/results/ranking.ts";
+import { contestWords } from "../shared/words/contests.ts";
+import { disputeWords } from "../shared/words/disputes.ts";
+import { words } from "../shared/words/index.ts";
 import { AllChanges } from "./changes.tsx";
 import { CountyPage } from "./county.tsx";
 import { DisputesPage } from "./disputes.tsx";
-import { ARCHIVED_AT, type Counties, type Lag, Lags, PRESS_FILE, pathOf, type Totals, useKnown } from "./documents.ts";
 import { Front, Method, Waiting } from "./front.tsx";
 import { OpenUnits } from "./lists.tsx";
-import { useLive } from "./live.ts";
 import { Overview } from "./overview.tsx";
 import { PrecinctPage } from "./precinct.tsx";
-import { hasResults, setsOf } from "./ranking.ts";
 import { State } from "./state.tsx";
 
 const IS_WALL = new URLSearchParams(location.search).has("wall");

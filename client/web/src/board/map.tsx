@@ -1,12 +1,13 @@
 /** The map of counties, shown if their ids are those of the Census Bureau. The table has the same content as text. */
 import maps, { type CountyMap } from "counties:all";
 import { useEffect, useState } from "preact/hooks";
-import { contestWords } from "../words/contests.ts";
-import { words } from "../words/index.ts";
-import { addressOfArea } from "./addresses.ts";
-import type { Area, Totals } from "./documents.ts";
-import { count, share } from "./numbers.ts";
-import { colourOf, type DataSet, publishedIn, type Ranking, rankingOf } from "./ranking.ts";
+import { addressOfArea } from "../shared/results/addresses.ts";
+import type { Area, Totals } from "../shared/results/documents.ts";
+import { publishedIn } from "../shared/results/documents.ts";
+import { count, share } from "../shared/results/numbers.ts";
+import { colourOf, type DataSet, type Ranking, rankingOf } from "../shared/results/ranking.ts";
+import { contestWords } from "../shared/words/contests.ts";
+import { words } from "../shared/words/index.ts";
 
 /** The number of large counties that are named, and the distance that their names need, in units of the map. */
 const [NAMED, APART_X, APART_Y] = [4, 130, 36];

@@ -1,10 +1,10 @@
 /** The line under the last seat, the mark at the threshold, and the note that explains them. */
 import type { JSX } from "preact";
-import { language } from "../words/language.ts";
-import { baseInWords, methodInWords } from "../words/method.ts";
-import type { Area, Totals } from "./documents.ts";
-import { count, share } from "./numbers.ts";
-import type { Row } from "./ranking.ts";
+import type { Area, Totals } from "../shared/results/documents.ts";
+import { count, share } from "../shared/results/numbers.ts";
+import type { Row } from "../shared/results/ranking.ts";
+import { language } from "../shared/words/language.ts";
+import { baseInWords, methodInWords } from "../shared/words/method.ts";
 
 export type Outcome = NonNullable<Area["outcome"]>;
 

@@ -1,7 +1,8 @@
 /** What the public reads about paper sheets. There is nothing until headquarters has typed the first one. */
-import { language } from "../words/index.ts";
-import type { Precinct, Totals } from "./documents.ts";
-import { count } from "./numbers.ts";
+
+import type { Precinct, Totals } from "../shared/results/documents.ts";
+import { count } from "../shared/results/numbers.ts";
+import { language } from "../shared/words/index.ts";
 
 export function CheckedAgainstPaper({ totals: { paper } }: { totals: Totals }) {
   return paper == null ? null : <p>{say.checked(paper.checked, count(paper.units))}</p>;

@@ -1,18 +1,25 @@
 /** One precinct or satellite with everything behind its figures: the sheet, its checks, and the signed notes. */
 import { Fragment } from "preact";
 import { useEffect } from "preact/hooks";
-import { hexOf } from "../api.ts";
-import { alignmentsOf, isAgainstChance, toElect } from "../caucus/award.ts";
-import { hasContests, partsOf, rowName, wholeCell, wholeGroup } from "../caucus/contests.ts";
-import { nameOf, parseRules, type Rules, sheetFrom, tiesIn } from "../caucus/rules.ts";
-import { kindForPeople } from "../note-kind.ts";
-import { contestWords } from "../words/contests.ts";
-import { findings as meanings } from "../words/findings.ts";
-import { words } from "../words/index.ts";
-import { addressOfArea, addressOfContest } from "./addresses.ts";
+import { hexOf } from "../shared/api.ts";
+import { alignmentsOf, isAgainstChance, toElect } from "../shared/caucus/award.ts";
+import { hasContests, partsOf, rowName, wholeCell, wholeGroup } from "../shared/caucus/contests.ts";
+import { nameOf, parseRules, type Rules, sheetFrom, tiesIn } from "../shared/caucus/rules.ts";
+import { kindForPeople } from "../shared/lines.ts";
+import { addressOfArea, addressOfContest } from "../shared/results/addresses.ts";
+import {
+  ARCHIVED_AT,
+  type Precinct,
+  type PrecinctSheet,
+  pathOf,
+  type Totals,
+  useDocument,
+} from "../shared/results/documents.ts";
+import { count, oneDecimal } from "../shared/results/numbers.ts";
+import { contestWords } from "../shared/words/contests.ts";
+import { findings as meanings } from "../shared/words/findings.ts";
+import { words } from "../shared/words/index.ts";
 import { Award } from "./award.tsx";
-import { ARCHIVED_AT, type Precinct, type PrecinctSheet, pathOf, type Totals, useDocument } from "./documents.ts";
-import { count, oneDecimal } from "./numbers.ts";
 import { PaperOfPrecinct } from "./paper.tsx";
 import { EmbargoLine } from "./state.tsx";
 

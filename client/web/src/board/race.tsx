@@ -1,14 +1,14 @@
 /** The table of candidates for the whole election or for one area, with the tabs for its data sets. */
 import { useState } from "preact/hooks";
-import { contestWords } from "../words/contests.ts";
-import { words } from "../words/index.ts";
-import { METHOD, OPEN } from "./addresses.ts";
-import type { Area, Totals } from "./documents.ts";
-import { count } from "./numbers.ts";
+import { METHOD, OPEN } from "../shared/results/addresses.ts";
+import type { Area, Totals } from "../shared/results/documents.ts";
+import { count } from "../shared/results/numbers.ts";
+import { ProgressBar } from "../shared/results/progress.tsx";
+import { colourOf, type DataSet, type Row, rankingOf, setsOf } from "../shared/results/ranking.ts";
+import { contestWords } from "../shared/words/contests.ts";
+import { words } from "../shared/words/index.ts";
 import { lineUnder, OutcomeNote, rowsOfSeats, SeatTag, SplitNote, shareOf, ThresholdMark } from "./outcome.tsx";
 import { CheckedAgainstPaper } from "./paper.tsx";
-import { ProgressBar } from "./progress.tsx";
-import { colourOf, type DataSet, type Row, rankingOf, setsOf } from "./ranking.ts";
 
 /** The number of candidates on the first screen. */
 const LEADERS = 5;

@@ -1,9 +1,9 @@
 /** The line above a headline: how official the figures are, and how old. */
-import { embargoStatus, embargoWords } from "../words/embargo.ts";
-import { day, time, words } from "../words/index.ts";
-import { ARCHIVED_AT, type Lag, type Totals } from "./documents.ts";
-import { areOld, type Live, serverTime } from "./live.ts";
-import { hasResults } from "./ranking.ts";
+
+import { ARCHIVED_AT, hasResults, type Lag, type Totals } from "../shared/results/documents.ts";
+import { areOld, type Live, serverTime } from "../shared/results/live.ts";
+import { embargoStatus, embargoWords } from "../shared/words/embargo.ts";
+import { day, time, words } from "../shared/words/index.ts";
 
 const TAGS: Partial<Record<string, string>> = words.tag;
 

@@ -1,11 +1,11 @@
 /** The signers of a certification and its totals, to be compared with the printed statement. */
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { askAnyNode } from "../anywhere.ts";
-import type { Rules } from "../caucus/rules.ts";
-import { Says } from "../frame.tsx";
 import type { components } from "../schema.d.ts";
-import { words } from "../words/report/index.ts";
+import { askAnyNode } from "../shared/anywhere.ts";
+import type { Rules } from "../shared/caucus/rules.ts";
+import { Says } from "../shared/frame.tsx";
+import { words } from "../shared/words/report/index.ts";
 import { type Certification, fourDecimals, type GroupTotals, grouped, rowsOf, totalsIn } from "./certified.ts";
 import { ByContest } from "./contests.tsx";
 import { rulesAt } from "./election.ts";

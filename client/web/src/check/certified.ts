@@ -2,8 +2,9 @@
 import { fromHash, hex } from "../../../verifier/src/bytes.ts";
 import { type Leaf, parseEntry } from "../../../verifier/src/leaf.ts";
 import type { Receipt } from "../../../verifier/src/receipt.ts";
-import { partGroup } from "../caucus/contests.ts";
-import type { Rules } from "../caucus/rules.ts";
+import { partGroup } from "../shared/caucus/contests.ts";
+import type { Rules } from "../shared/caucus/rules.ts";
+import { certifiedHashIn } from "../shared/lines.ts";
 
 export interface Certification {
   /** The names of the keys that signed it. */
@@ -24,7 +25,7 @@ export interface GroupTotals {
 /** `leaf` is the entry as the verifier has read it. Null if it is no certification. */
 export function certificationIn({ entry, index }: Receipt, leaf: Leaf | null): Certification | null {
   if (entry === null || leaf?.type !== "close") return null;
-  const hash = fromHash(/^reason certified totals \d+ (\S+)$/m.exec(leaf.text)?.[1] ?? "");
+  const hash = fromHash(certifiedHashIn(leaf.text) ?? "");
   if (hash === null) return null;
   return { keys: (parseEntry(entry).note?.signatures ?? []).map(({ name }) => name), totals: hex(hash), index };
 }

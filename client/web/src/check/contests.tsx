@@ -1,7 +1,7 @@
 /** Figures of an election with contests are shown for each contest, because only its own rows can be compared. */
 import type { ComponentChildren } from "preact";
-import { ofRows, partsOf } from "../caucus/contests.ts";
-import type { Rules } from "../caucus/rules.ts";
+import { ofRows, partsOf } from "../shared/caucus/contests.ts";
+import type { Rules } from "../shared/caucus/rules.ts";
 
 interface Props {
   rules: Rules;

@@ -5,10 +5,10 @@
 import { base64, fromUtf8, sha256 } from "../../../verifier/src/bytes.ts";
 import { type Election, latest, openBundle } from "../../../verifier/src/election.ts";
 import { bundleFrom } from "../../../verifier/src/node.ts";
-import { askAnyNode } from "../anywhere.ts";
-import { edited } from "../caucus/edits.ts";
-import { type Rules, parseRules } from "../caucus/rules.ts";
-import { type Embargo, embargoIn } from "../embargo.ts";
+import { askAnyNode } from "../shared/anywhere.ts";
+import { edited } from "../shared/caucus/edits.ts";
+import { type Rules, parseRules } from "../shared/caucus/rules.ts";
+import { type Embargo, embargoIn } from "../shared/embargo.ts";
 
 /** `rules` contain the names of groups and columns, `names` those of precincts. `signed` are the rules without amendments. */
 export interface Opened { election: Election; rules: Rules; signed: Rules; names: ReadonlyMap<string, string>; place: { rehearsal: boolean; title: string } }

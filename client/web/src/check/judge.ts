@@ -5,7 +5,7 @@ import { BadBundle, type Election } from "../../../verifier/src/election.ts";
 import { Malformed } from "../../../verifier/src/note.ts";
 import { type Receipt, parseQr, parseReceipt } from "../../../verifier/src/receipt.ts";
 import { type Verification, verify } from "../../../verifier/src/verify.ts";
-import type { Embargo } from "../embargo.ts";
+import type { Embargo } from "../shared/embargo.ts";
 import { type Certification, certificationIn } from "./certified.ts";
 import { Embargoed, type Opened, Pending, fetched, openElection } from "./election.ts";
 import { type Given, type Slip, readGiven, slipIn } from "./given.ts";

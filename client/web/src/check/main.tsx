@@ -1,10 +1,10 @@
 /** Checks a receipt on this device and shows the answer first. Links to a receipt are checked automatically. */
 import { render } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { Frame } from "../frame.tsx";
-import { keepOffline } from "../offline.ts";
-import { useRenewal } from "../renewal.ts";
-import { learnNodes } from "../submission/nodes.ts";
+import { Frame } from "../shared/frame.tsx";
+import { keepOffline } from "../shared/offline.ts";
+import { useRenewal } from "../shared/renewal.ts";
+import { learnNodes } from "../shared/submission/nodes.ts";
 import type { Judgement } from "./judge.ts";
 import { say } from "./words.ts";
 

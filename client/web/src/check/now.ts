@@ -1,9 +1,9 @@
 /** Whether a receipt's figures count now, according to a node. No receipt can prove it. */
 import { useEffect, useState } from "preact/hooks";
-import { askAnyNode } from "../anywhere.ts";
-import { get, Refused, type Unit } from "../api.ts";
-import { embargoIn } from "../embargo.ts";
 import type { components } from "../schema.d.ts";
+import { askAnyNode } from "../shared/anywhere.ts";
+import { get, Refused, type Unit } from "../shared/api.ts";
+import { embargoIn } from "../shared/embargo.ts";
 
 /** What anybody may know of a precinct under embargo. `current` is null if no report counts. */
 export interface UnderEmbargo {

@@ -1,5 +1,5 @@
 /** The texts of the page that checks receipts, in the reader's language. */
-import { language } from "../words/language.ts";
+import { language } from "../shared/words/language.ts";
 import { en } from "./en.ts";
 import { es } from "./es.ts";
 

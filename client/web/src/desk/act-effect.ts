@@ -1,8 +1,9 @@
 /** The effect of an act as the nodes compute it. Reviewers and publishers see it before they sign. */
 import { useState } from "preact/hooks";
-import { get } from "../api.ts";
-import { useRepeated } from "../repeated.ts";
 import type { components } from "../schema.d.ts";
+import { get } from "../shared/api.ts";
+import { valueIn } from "../shared/lines.ts";
+import { useRepeated } from "../shared/repeated.ts";
 
 export type Effect = components["schemas"]["ActEffect"];
 export type Warning = components["schemas"]["Warning"];
@@ -41,7 +42,7 @@ export async function effectOf(text: string, flags: Flags = {}): Promise<Effect>
 
 /** Completes the answer of a node that sends no warnings and no acts. */
 function ofEarlierRelease(effect: Effect, text: string, { withNamed }: Flags): Effect {
-  const own = /^scope (.*)$/m.exec(text)?.[1] ?? "";
+  const own = valueIn(text, "scope") ?? "";
   const scopes = [own, ...(withNamed ? effect.exceptions.map(({ scope }) => scope) : [])];
   const missing = { code: "no_warnings", weight: "note", count: 0, names: [], time: 0, text: "" };
   return { ...effect, warnings: [missing], acts: scopes.map((scope) => ({ scope, leaf: "" })), signers: 2 };

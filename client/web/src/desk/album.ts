@@ -1,6 +1,6 @@
 /** The photographs of an item. If one person rotates, brightens or enlarges one, everybody sees it that way. */
 import { useEffect, useState } from "preact/hooks";
-import type { Expected } from "../sheet/code.ts";
+import type { Expected } from "../shared/sheet/code.ts";
 import type { CurrentItem } from "./current-item.ts";
 import { PENDING, type Photograph, photographFor, usePhotographs } from "./printed/photographs.ts";
 import type { Row } from "./rows.ts";

@@ -1,6 +1,6 @@
 /** The bar above every view: the queues with their waiting items, the other views, and the signed-in person. */
-import { OtherLanguage } from "../frame.tsx";
-import { words } from "../words/index.ts";
+import { OtherLanguage } from "../shared/frame.tsx";
+import { words } from "../shared/words/index.ts";
 import { say as chairs } from "./chairs/words.ts";
 import { say as paper } from "./paper/words.ts";
 import { together } from "./publish/act.ts";

@@ -1,7 +1,7 @@
 /** A button for an act at headquarters. If the act is refused, the reason appears next to the button. */
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { Says } from "../frame.tsx";
+import { Says } from "../shared/frame.tsx";
 import type { Does } from "./current-item.ts";
 import type { Act } from "./session.ts";
 

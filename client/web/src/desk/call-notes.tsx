@@ -1,6 +1,6 @@
 /** The notes that people write about a call. */
 import { useState } from "preact/hooks";
-import { time } from "../words/index.ts";
+import { time } from "../shared/words/index.ts";
 import { type CurrentItem, type KeepDraft, useDraft } from "./current-item.ts";
 import { Problem } from "./problem.tsx";
 import type { Item } from "./session.ts";

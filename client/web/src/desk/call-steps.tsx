@@ -1,7 +1,7 @@
 /** What an operator says in each step of a call. */
-import { partOfRow, partsOf, wholeGroup } from "../caucus/contests.ts";
-import type { Rules } from "../caucus/rules.ts";
-import { nameInNote } from "../report/note.ts";
+import { partOfRow, partsOf, wholeGroup } from "../shared/caucus/contests.ts";
+import type { Rules } from "../shared/caucus/rules.ts";
+import { nameInNote } from "../shared/report/note.ts";
 import { type CurrentItem, numbersOf } from "./current-item.ts";
 import { AskNumber } from "./ends.tsx";
 import { type Cells, type Figure, figuresOn, numberIn, titleOf } from "./figures.ts";

@@ -5,10 +5,10 @@
  */
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useState } from "preact/hooks";
-import { isAgainstChance, withFittingTies } from "../caucus/award.ts";
-import { Says } from "../frame.tsx";
-import { useReported } from "../report/reported.ts";
-import { words } from "../words/index.ts";
+import { isAgainstChance, withFittingTies } from "../shared/caucus/award.ts";
+import { Says } from "../shared/frame.tsx";
+import { useReported } from "../shared/report/reported.ts";
+import { words } from "../shared/words/index.ts";
 import { ActButton } from "./button.tsx";
 import { useNote } from "./call-notes.tsx";
 import { Asking, Done, ReadBack, Steps } from "./call-steps.tsx";

@@ -1,6 +1,6 @@
 /** What is known about a call: colleagues' notes, the chair's progress, and tonight's history. */
 import { useEffect, useState } from "preact/hooks";
-import { time } from "../words/index.ts";
+import { time } from "../shared/words/index.ts";
 import { Notes, type TypedNote } from "./call-notes.tsx";
 import { People } from "./chairs/contacts.tsx";
 import { stateOf } from "./chairs/state.ts";

@@ -1,7 +1,7 @@
 /** Asks for the PIN again before a change to who may work here. Nodes refuse it in an older session. */
 import { useState } from "preact/hooks";
-import { reasonOf } from "../api.ts";
-import { Says } from "../frame.tsx";
+import { reasonOf } from "../shared/api.ts";
+import { Says } from "../shared/frame.tsx";
 import { type Desk, type Me, signIn } from "./session.ts";
 import { Dialog } from "./sure.tsx";
 import { hasKeys, touchIn } from "./touch.ts";

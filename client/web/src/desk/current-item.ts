@@ -1,7 +1,7 @@
 /** The current item, and what its view can do with it. */
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { get, type SheetOfUnit } from "../api.ts";
-import { useRepeated } from "../repeated.ts";
+import { get, type SheetOfUnit } from "../shared/api.ts";
+import { useRepeated } from "../shared/repeated.ts";
 import { REFRESH_MS } from "./act-effect.ts";
 import type { SigningKey } from "./keys.ts";
 import type { Act, Desk, Item } from "./session.ts";

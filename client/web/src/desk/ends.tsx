@@ -1,6 +1,6 @@
 /** The ways to leave an item without a report. They are in one menu, and those that discard work ask first. */
 import { useState } from "preact/hooks";
-import { Says } from "../frame.tsx";
+import { Says } from "../shared/frame.tsx";
 import { ActButton } from "./button.tsx";
 import { type CurrentItem, hasSignature, numbersOf } from "./current-item.ts";
 import { Menu } from "./menu.tsx";

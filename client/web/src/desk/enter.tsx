@@ -1,8 +1,8 @@
 /** The sign-in page. People enter a card and a PIN, or tell a code to a supervisor who lets them in. */
 import { useEffect, useRef, useState } from "preact/hooks";
-import { Refused, reasonOf } from "../api.ts";
-import { Says } from "../frame.tsx";
-import { secret } from "../secret.ts";
+import { Refused, reasonOf } from "../shared/api.ts";
+import { Says } from "../shared/frame.tsx";
+import { secret } from "../shared/secret.ts";
 import { forgetKeys } from "./keys.ts";
 import { isTrivial } from "./pin.ts";
 import { type Desk, type Holder, type Me, forgetPeople, holderOf, knock, lastNumber, nameStation, remembers, signIn, station } from "./session.ts";

@@ -4,9 +4,9 @@
  */
 import type { ComponentChildren } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import type { SheetOfUnit } from "../api.ts";
-import { parseRules, type Rules, type Sheet } from "../caucus/rules.ts";
-import { Says } from "../frame.tsx";
+import type { SheetOfUnit } from "../shared/api.ts";
+import { parseRules, type Rules, type Sheet } from "../shared/caucus/rules.ts";
+import { Says } from "../shared/frame.tsx";
 import { type CurrentItem, type KeepDraft, useDraft } from "./current-item.ts";
 import { type Cells, onSheet, sheetOf } from "./figures.ts";
 import { alsoSigned, type SigningKey } from "./keys.ts";

@@ -1,6 +1,6 @@
 /** The figures of a sheet as a person types them. */
-import type { SheetOfUnit } from "../api.ts";
-import { rowName } from "../caucus/contests.ts";
+import type { SheetOfUnit } from "../shared/api.ts";
+import { rowName } from "../shared/caucus/contests.ts";
 import {
   type Cell,
   type Column,
@@ -11,9 +11,9 @@ import {
   type Sheet,
   sheetFrom,
   total,
-} from "../caucus/rules.ts";
-import { countIn, readCount } from "../report/count.ts";
-import { nameInNote } from "../report/note.ts";
+} from "../shared/caucus/rules.ts";
+import { countIn, readCount } from "../shared/report/count.ts";
+import { nameInNote } from "../shared/report/note.ts";
 import { say } from "./words.ts";
 
 export type Cells = Record<string, string>;

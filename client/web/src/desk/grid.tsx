@@ -3,12 +3,12 @@
  * which figures are dictated.
  */
 import { useEffect, useRef, useState } from "preact/hooks";
-import { hasContests, wholeGroup } from "../caucus/contests.ts";
-import { type Group, partSheet, type Rules, type Sheet } from "../caucus/rules.ts";
-import { readCount } from "../report/count.ts";
-import { nameInNote } from "../report/note.ts";
-import { count } from "../words/index.ts";
-import { methodInWords } from "../words/method.ts";
+import { hasContests, wholeGroup } from "../shared/caucus/contests.ts";
+import { type Group, partSheet, type Rules, type Sheet } from "../shared/caucus/rules.ts";
+import { readCount } from "../shared/report/count.ts";
+import { nameInNote } from "../shared/report/note.ts";
+import { count } from "../shared/words/index.ts";
+import { methodInWords } from "../shared/words/method.ts";
 import { type Cells, expectedOf, figuresOn, numberIn, titleOf, UNREAD } from "./figures.ts";
 import { say } from "./words.ts";
 

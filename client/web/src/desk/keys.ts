@@ -5,12 +5,13 @@
  * the previous release. A browser that supports Ed25519 stores the key so that it cannot be read; others store its
  * seed.
  */
-import { database, rows } from "../database.ts";
-import { type Signer, keyOf, lineOf } from "../report/note.ts";
+import { database, rows } from "../shared/database.ts";
+import { type Signer, keyOf, lineOf } from "../shared/report/note.ts";
 import { deskKeyNote } from "./proof.ts";
 import { act, cardNumbered, type Desk } from "./session.ts";
+import { type Signature, linesOf, signatureIn, signaturesIn } from "../shared/lines.ts";
 
-export { signed } from "../report/note.ts";
+export { signed } from "../shared/report/note.ts";
 
 export type SigningKey = Signer;
 
@@ -46,12 +47,9 @@ export const forgetKeys = (): Promise<void> => keys.clear();
 
 /** Adds a signature to a signed note. Signatures are sorted by key name and key id. */
 export async function alsoSigned(note: string, key: SigningKey): Promise<string> {
-  const [text = "", lines = ""] = note.split(/\n(?=\n)/);
-  const all = [...lines.trim().split("\n"), await lineOf(key, `${text}\n`)];
-  const place = (line: string): string => {
-    const [, name = "", signature = ""] = line.split(" ");
-    return `${name}\0${atob(signature).slice(0, 4)}`;
-  };
+  const text = linesOf(note).join("\n");
+  const all = [...signaturesIn(note), signatureIn(await lineOf(key, `${text}\n`))];
+  const place = ({ name, encoded }: Signature): string => `${name}\0${atob(encoded).slice(0, 4)}`;
   all.sort((one, other) => (place(one) < place(other) ? -1 : 1));
-  return `${text}\n\n${all.join("\n")}\n`;
+  return `${text}\n\n${all.map(({ line }) => line).join("\n")}\n`;
 }

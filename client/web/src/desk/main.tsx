@@ -4,14 +4,14 @@
  */
 import { render } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { reasonOf } from "../api.ts";
-import { Frame, Says, Unprotected, isUnprotected } from "../frame.tsx";
-import { keepOffline } from "../offline.ts";
-import { codeOfHex } from "../receipt-code.ts";
-import { useRenewal } from "../renewal.ts";
-import { useRepeated } from "../repeated.ts";
-import { learnNodes } from "../submission/nodes.ts";
-import { showTimesIn, time, words } from "../words/index.ts";
+import { reasonOf } from "../shared/api.ts";
+import { Frame, Says, Unprotected, isUnprotected } from "../shared/frame.tsx";
+import { keepOffline } from "../shared/offline.ts";
+import { codeOfHex } from "../shared/receipt-code.ts";
+import { useRenewal } from "../shared/renewal.ts";
+import { useRepeated } from "../shared/repeated.ts";
+import { learnNodes } from "../shared/submission/nodes.ts";
+import { showTimesIn, time, words } from "../shared/words/index.ts";
 import { Bar, type View, viewsOf } from "./bar.tsx";
 import { Call } from "./call.tsx";
 import { Chairs } from "./chairs/board.tsx";

@@ -1,35 +1,39 @@
 /** The texts that people at headquarters sign. The head of crate `receipt` defines their format. */
 import { base64 } from "../../../verifier/src/bytes.ts";
-import { type SheetOfUnit, type Unit, hexOf } from "../api.ts";
-import type { Rules, Sheet } from "../caucus/rules.ts";
-import { bytesOfHex } from "../hex.ts";
-import { entryText, figureLines, headerLines as header, text } from "../report/note.ts";
+import { type SheetOfUnit, type Unit, hexOf } from "../shared/api.ts";
+import type { Rules, Sheet } from "../shared/caucus/rules.ts";
+import { bytesOfHex } from "../shared/hex.ts";
+import { entryText, figureLines, headerLines as header, text } from "../shared/report/note.ts";
+import { linesNamed, valueIn } from "../shared/lines.ts";
 
 export type Figures = Record<string, string>;
 
 export { header };
+
+/** The first words of the lines with figures. */
+const FIGURES = ["attendees", "votes", "delegates", "cell"];
 
 /**
  * The figures of a text by their names: `attendees`, `votes 1 biden`, `delegates biden`. Other forms have names such as
  * `cell ballots -`.
  */
 export function figuresOf(note: string): Figures {
-  const lines = note.split("\n").filter((line) => /^(attendees|votes|delegates|cell) /.test(line));
+  const lines = linesNamed(note, FIGURES);
   return Object.fromEntries(lines.map((line) => [line.slice(0, line.lastIndexOf(" ")), line.slice(line.lastIndexOf(" ") + 1)]));
 }
 
 /** The hash of the report that a report corrects, in hexadecimal digits. */
 export function supersededBy(note: string): string | undefined {
-  const hash = /^supersedes (\S{44})$/m.exec(note)?.[1];
-  return hash === undefined ? undefined : hexOf(hash);
+  const hash = valueIn(note, "supersedes");
+  return hash === undefined || hash === "-" ? undefined : hexOf(hash);
 }
 
 /** Whether a note in a unit's trail is about another unit. That happens if both have reported the same counts. */
-export const isOfOtherUnit = (note: string, unit: string): boolean => (/^unit (\S+)$/m.exec(note)?.[1] ?? unit) !== unit;
+export const isOfOtherUnit = (note: string, unit: string): boolean => (valueIn(note, "unit") ?? unit) !== unit;
 
 /** Whether two signed notes have the same figures for the same unit. Check this before adding a signature. */
 export function agree(one: string, other: string): boolean {
-  const said = (note: string): string => note.split("\n").filter((line) => /^(election|genesis|unit|attendees|votes|delegates|cell) /.test(line)).join("\n");
+  const said = (note: string): string => linesNamed(note, ["election", "genesis", "unit", ...FIGURES]).join("\n");
   return said(one) === said(other);
 }
 

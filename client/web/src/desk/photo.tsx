@@ -1,9 +1,9 @@
 /** Photographs of a sheet. Two people enter the figures. Neither sees the other's before both have finished. */
 import type { ComponentChildren } from "preact";
 import { useRef, useState } from "preact/hooks";
-import { Says } from "../frame.tsx";
-import { type Reported, useReported } from "../report/reported.ts";
-import { time } from "../words/index.ts";
+import { Says } from "../shared/frame.tsx";
+import { type Reported, useReported } from "../shared/report/reported.ts";
+import { time } from "../shared/words/index.ts";
 import { type Album, useAlbumOf } from "./album.ts";
 import { ActButton } from "./button.tsx";
 import { type CurrentItem, type OpenSheet, useElsewhere, useUnit } from "./current-item.ts";

@@ -1,10 +1,10 @@
 /** Shows the photographs of a sheet, with the tools that make them legible. */
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { hasContests } from "../caucus/contests.ts";
-import { Says } from "../frame.tsx";
-import { isOfElection } from "../sheet/code.ts";
-import { boxesOf } from "../sheet/layout.ts";
+import { hasContests } from "../shared/caucus/contests.ts";
+import { Says } from "../shared/frame.tsx";
+import { isOfElection } from "../shared/sheet/code.ts";
+import { boxesOf } from "../shared/sheet/layout.ts";
 import { type Album, usePaging } from "./album.ts";
 import { CodeWarnings } from "./printed/codes.tsx";
 import { PENDING, sheetToShow } from "./printed/photographs.ts";

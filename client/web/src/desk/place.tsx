@@ -1,6 +1,6 @@
 /** Finds a precinct by number, name or county. */
 import { useEffect, useId, useState } from "preact/hooks";
-import { type UnitRow, get } from "../api.ts";
+import { type UnitRow, get } from "../shared/api.ts";
 import { type Precinct, labelOf } from "./printed/codes.tsx";
 import { say as printed } from "./printed/words.ts";
 import { bestFirst, wordsOf } from "./unit-search.ts";

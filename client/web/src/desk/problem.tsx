@@ -1,6 +1,6 @@
 /** Why a step has failed or still waits. It scrolls into view, because a long sheet or table may be above it. */
 import { useEffect, useRef } from "preact/hooks";
-import { Says } from "../frame.tsx";
+import { Says } from "../shared/frame.tsx";
 import { say } from "./words.ts";
 
 export function Problem({ text, what = "wrong" }: { text: string | null; what?: "wrong" | "again" }) {

@@ -5,7 +5,7 @@
  */
 import { base64, sha256, utf8 } from "../../../verifier/src/bytes.ts";
 import { codeOf, parseCode } from "../../../verifier/src/code.ts";
-import { type Signer, keyOf, signed, textOf } from "../report/note.ts";
+import { type Signer, keyOf, signed, textOf } from "../shared/report/note.ts";
 import type { components } from "../schema.d.ts";
 
 type Schemas = components["schemas"];

@@ -1,8 +1,8 @@
 /** A question for which a chair is called: about an unreadable figure, or from a reviewer. */
 import { useState } from "preact/hooks";
-import type { SheetOfUnit } from "../api.ts";
-import { parseRules } from "../caucus/rules.ts";
-import { readCount } from "../report/count.ts";
+import type { SheetOfUnit } from "../shared/api.ts";
+import { parseRules } from "../shared/caucus/rules.ts";
+import { readCount } from "../shared/report/count.ts";
 import { figuresOn } from "./figures.ts";
 import type { CurrentItem } from "./current-item.ts";
 import { Dial } from "./dial.tsx";

@@ -2,7 +2,7 @@
 import { useEffect, useRef } from "preact/hooks";
 import { hex, utf8 } from "../../../verifier/src/bytes.ts";
 import { leafHash } from "../../../verifier/src/merkle.ts";
-import { submit } from "../submission/submit.ts";
+import { submit } from "../shared/submission/submit.ts";
 import type { Act, Desk } from "./session.ts";
 import { say } from "./words.ts";
 

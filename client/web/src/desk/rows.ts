@@ -1,5 +1,5 @@
 /** The row of the paper sheet that contains a figure. */
-import type { Cell, Rules } from "../caucus/rules.ts";
+import type { Cell, Rules } from "../shared/caucus/rules.ts";
 import { figuresOn } from "./figures.ts";
 
 export interface Row {

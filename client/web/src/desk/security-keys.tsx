@@ -1,6 +1,6 @@
 /** The security keys of the signed-in person. */
 import { useState } from "preact/hooks";
-import { time } from "../words/index.ts";
+import { time } from "../shared/words/index.ts";
 import type { Question } from "./confirm.tsx";
 import type { Does } from "./current-item.ts";
 import type { Me } from "./session.ts";

@@ -4,14 +4,14 @@
  * person needs only a number and a PIN.
  */
 import type { components } from "../schema.d.ts";
-import { Refused, ask, imageAt } from "../api.ts";
-import { readAs } from "../embargo.ts";
-import { type Signer, signed } from "../report/note.ts";
+import { Refused, ask, imageAt } from "../shared/api.ts";
+import { readAs } from "../shared/embargo.ts";
+import { type Signer, signed } from "../shared/report/note.ts";
 import { codeOf } from "../../../verifier/src/code.ts";
 import { type Card, actNote, cardOf, sessionHash, sessionKey, sessionText } from "./proof.ts";
 import { refusedBecause } from "./refusals.ts";
 import { inTab, onDevice } from "./remembered.ts";
-import { isDrawable } from "../dimensions.ts";
+import { isDrawable } from "../shared/dimensions.ts";
 import { say } from "./words.ts";
 
 type Schemas = components["schemas"];

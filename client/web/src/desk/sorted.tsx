@@ -1,7 +1,7 @@
 /** A table that can be sorted by its column heads. Equal rows keep their original order. */
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { language } from "../words/index.ts";
+import { language } from "../shared/words/index.ts";
 
 export interface Column<Row> {
   /** The column's head; null for a column of buttons. */

@@ -1,6 +1,6 @@
 /** The screen of an item: its source on two thirds of the width, and the sheet on the rest. Each part scrolls alone. */
 import type { ComponentChildren } from "preact";
-import type { SheetOfUnit } from "../api.ts";
+import type { SheetOfUnit } from "../shared/api.ts";
 import { useFocus } from "./focus.ts";
 import { say } from "./words.ts";
 

@@ -1,9 +1,9 @@
 /** The code that a caller reads aloud. It is checked while it is typed, and identifies her precinct. */
 import { useEffect, useRef, useState } from "preact/hooks";
 import { nearCodes, plain } from "../../../verifier/src/code.ts";
-import { reasonOf } from "../api.ts";
-import { Says } from "../frame.tsx";
-import { isCardKey } from "../report/card.ts";
+import { reasonOf } from "../shared/api.ts";
+import { Says } from "../shared/frame.tsx";
+import { isCardKey } from "../shared/report/card.ts";
 import type { CurrentItem } from "./current-item.ts";
 import { Problem } from "./problem.tsx";
 import { type FoundCode, findCode } from "./session.ts";

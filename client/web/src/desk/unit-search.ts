@@ -1,5 +1,5 @@
 /** Finds a precinct by the words that people use for it: `polk 4`, `Polk county`, `P4`. */
-import type { UnitRow } from "../api.ts";
+import type { UnitRow } from "../shared/api.ts";
 
 /** Words that people add to a name and that the search ignores. */
 const SPOKEN_BESIDE = ["county", "precinct", "condado", "precinto"];

@@ -1,12 +1,13 @@
 /** Names the candidates that the authority added after a sheet was begun. Their empty fields would be sent as 0. */
 import { useEffect } from "preact/hooks";
-import { type Group, nameOf, type Rules } from "../caucus/rules.ts";
-import { Says } from "../frame.tsx";
+import { type Group, nameOf, type Rules } from "../shared/caucus/rules.ts";
+import { Says } from "../shared/frame.tsx";
+import { keep, kept } from "../shared/kept.ts";
+import { nameInNote } from "../shared/report/note.ts";
+import type { Report } from "../shared/report/storage.ts";
 import { say } from "./headquarters-words.ts";
-import { nameInNote } from "./note.ts";
 import { stateOf } from "./outcome.tsx";
 import type { Room } from "./steps.tsx";
-import { keep, kept, type Report } from "./storage.ts";
 
 /** Warns of added candidates for whom nothing is typed. `place` tells one sheet on this phone from another. */
 export function AddedSinceBegun({ place, room: { rules, draft } }: { place: string; room: Room }) {

@@ -1,10 +1,10 @@
 /** The questions for elections that award delegates: who is viable, and how many delegates each group gets. */
-import { type Alignments, alignmentsOf, award, isAgainstChance, openAward, threshold, toElect } from "../caucus/award.ts";
-import { type AwardRules, type Column, type Tie, type TieKind, nameOf } from "../caucus/rules.ts";
-import { worked } from "../caucus/worked.ts";
-import { Says } from "../frame.tsx";
-import { count, words } from "../words/report/index.ts";
-import { aloud, listed } from "../words/worked.ts";
+import { type Alignments, alignmentsOf, award, isAgainstChance, openAward, threshold, toElect } from "../shared/caucus/award.ts";
+import { type AwardRules, type Column, type Tie, type TieKind, nameOf } from "../shared/caucus/rules.ts";
+import { worked } from "../shared/caucus/worked.ts";
+import { Says } from "../shared/frame.tsx";
+import { count, words } from "../shared/words/report/index.ts";
+import { aloud, listed } from "../shared/words/worked.ts";
 import { Count, Counted, Found, Name, type Room, Sum, isOfColumn, saysOf, sheetOf, typedIn } from "./steps.tsx";
 
 const say = words.report;

@@ -1,9 +1,9 @@
 /** What a chair's page requests from headquarters: the state of her call, and her wishes. */
 import { base64, utf8 } from "../../../verifier/src/bytes.ts";
-import { ask } from "../api.ts";
+import { ask } from "../shared/api.ts";
 import type { components } from "../schema.d.ts";
-import { signed, textOf } from "./note.ts";
-import type { Held } from "./storage.ts";
+import { signed, textOf } from "../shared/report/note.ts";
+import type { Held } from "../shared/report/storage.ts";
 
 export interface Place { election: string; genesis: string; unit: string }
 export type Call = components["schemas"]["Call"];

@@ -1,8 +1,8 @@
 /** The question about one contest: its columns, then the numbers that it has once, as on the paper. */
-import { wholeGroup } from "../caucus/contests.ts";
-import { type Finding, findings } from "../caucus/findings.ts";
-import { type Column, nameOf, partSheet, type Rules, total } from "../caucus/rules.ts";
-import { count, words } from "../words/report/index.ts";
+import { wholeGroup } from "../shared/caucus/contests.ts";
+import { type Finding, findings } from "../shared/caucus/findings.ts";
+import { type Column, nameOf, partSheet, type Rules, total } from "../shared/caucus/rules.ts";
+import { count, words } from "../shared/words/report/index.ts";
 import { Count, cellsAsked, Found, HowWon, Name, type Room, type Step, Sum, sheetOf, typedIn } from "./steps.tsx";
 
 const say = words.report;

@@ -2,12 +2,12 @@
  * A correction beside the figures that count. These may come from a call, a review or another phone, so the sheet on
  * this phone can be empty or older.
  */
-import { rowName } from "../caucus/contests.ts";
-import { type Cell, cellsOf, nameOf, type Rules } from "../caucus/rules.ts";
-import { count, words } from "../words/report/index.ts";
+import { rowName } from "../shared/caucus/contests.ts";
+import { type Cell, cellsOf, nameOf, type Rules } from "../shared/caucus/rules.ts";
+import type { Reported } from "../shared/report/reported.ts";
+import { count, words } from "../shared/words/report/index.ts";
 import { addressOf, go } from "./address.ts";
 import { say } from "./headquarters-words.ts";
-import type { Reported } from "./reported.ts";
 import { type Room, sheetOf, titleOf } from "./steps.tsx";
 
 /** Lists each figure that sending would change, and lets the chair keep the recorded one. */

@@ -1,7 +1,7 @@
 /** Warnings for a live election that has not opened. A report that is sent then counts like any other. */
-import type { SheetOfUnit } from "../api.ts";
-import { Says } from "../frame.tsx";
-import { language, words } from "../words/report/index.ts";
+import type { SheetOfUnit } from "../shared/api.ts";
+import { Says } from "../shared/frame.tsx";
+import { language, words } from "../shared/words/report/index.ts";
 import { say } from "./headquarters-words.ts";
 
 interface Props {

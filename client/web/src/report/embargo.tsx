@@ -1,9 +1,9 @@
 /** What an embargo changes on the pages of chairs and secretaries. */
 import { type ComponentChildren, createContext, type JSX } from "preact";
 import { useContext, useLayoutEffect, useState } from "preact/hooks";
-import { ask } from "../api.ts";
-import { readAs } from "../embargo.ts";
-import { useRepeated } from "../repeated.ts";
+import { ask } from "../shared/api.ts";
+import { readAs } from "../shared/embargo.ts";
+import { useRepeated } from "../shared/repeated.ts";
 import { say } from "./headquarters-words.ts";
 import type { OpenedCard } from "./opened-card.tsx";
 import { readerOf } from "./reader.ts";

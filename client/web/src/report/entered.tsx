@@ -1,7 +1,7 @@
 /** A report that operators have entered for this chair, from her call or photograph. */
 import { useEffect, useState } from "preact/hooks";
-import { get, type Unit } from "../api.ts";
-import { codeOfHex } from "../receipt-code.ts";
+import { get, type Unit } from "../shared/api.ts";
+import { codeOfHex } from "../shared/receipt-code.ts";
 import type { Call } from "./call.ts";
 import { DoNotShare, useCheckAddress } from "./embargo.tsx";
 import { say } from "./headquarters-words.ts";

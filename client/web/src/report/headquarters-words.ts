@@ -1,5 +1,5 @@
 /** The chair's page: texts about headquarters, loaded once a card is open. */
-import { language } from "../words/report/index.ts";
+import { language } from "../shared/words/report/index.ts";
 
 export const en = {
   told: "Headquarters sees that this card was opened, whether you have practised, and which of its messages you have read. It sees nothing that you type before you send your report.",

@@ -3,18 +3,20 @@
  * request.
  */
 import { useEffect, useRef, useState } from "preact/hooks";
-import { Refused, reasonOf } from "../api.ts";
-import { Says } from "../frame.tsx";
-import { useRepeated } from "../repeated.ts";
-import { words } from "../words/report/index.ts";
+import { Refused, reasonOf } from "../shared/api.ts";
+import { Says } from "../shared/frame.tsx";
+import { useRepeated } from "../shared/repeated.ts";
+import { words } from "../shared/words/report/index.ts";
 import { type Call, type Place, type Wish, request } from "./call.ts";
-import { CallWord } from "./help.tsx";
+import { CallWord } from "./call-word.tsx";
 import { say as own } from "./headquarters-words.ts";
 import type { Line } from "./line.ts";
 import { Asked } from "./messages.tsx";
-import { type Photograph as OnItsWay, type Unreadable, kindOf, pagesOf, send, unsent } from "./photograph.ts";
+import { type Unreadable, kindOf, pagesOf, send, unsent } from "../shared/report/photograph.ts";
+import { type Photograph as OnItsWay } from "../shared/report/storage.ts";
 import { type CheckedPage, Preview, checkPages } from "./preview.tsx";
-import { type Held, keep, kept, photographed } from "./storage.ts";
+import { type Held, photographed } from "../shared/report/storage.ts";
+import { keep, kept } from "../shared/kept.ts";
 
 const say = words.report;
 

@@ -1,12 +1,12 @@
 /** How a chair reaches headquarters. The forms are loaded only when she opens them. */
 import { useState } from "preact/hooks";
-import { Says } from "../frame.tsx";
-import { words } from "../words/report/index.ts";
-import type { Call } from "./call.ts";
+import { Says } from "../shared/frame.tsx";
+import { words } from "../shared/words/report/index.ts";
+import { CallWord } from "./call-word.tsx";
 import type { Line } from "./line.ts";
 import { useLoaded } from "./loaded.ts";
 import { readMessages } from "./progress.ts";
-import { kept } from "./storage.ts";
+import { kept } from "../shared/kept.ts";
 
 /**
  * A text that has headquarters' telephone number in place of ☎. Without a number, the text ends with “call
@@ -32,10 +32,6 @@ export function Headquarters({ line, label, telephone }: { line: Line; label: st
     </>
   );
 }
-
-/** The word by which she recognises a call from headquarters. */
-export const CallWord = ({ word }: { word: Call["word"] | undefined }) =>
-  typeof word !== "string" ? null : <p>{words.report.callWord} <strong class="spoken" translate={false}>{word}</strong>. {words.report.noCallWord}</p>;
 
 /** Messages and questions from headquarters for this chair. */
 export function FromHeadquarters({ line: { held, place, call }, corrected }: { line: Line; corrected?: string | undefined }) {

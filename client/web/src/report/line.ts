@@ -1,9 +1,9 @@
 /** The state of a chair's call, with headquarters' messages. All parts of her page show the same state. */
 import { useRef, useState } from "preact/hooks";
-import { useRepeated } from "../repeated.ts";
+import { useRepeated } from "../shared/repeated.ts";
+import type { Held } from "../shared/report/storage.ts";
 import { type Call, ownCall, type Place } from "./call.ts";
 import { followLog, tellProgress } from "./progress.ts";
-import type { Held } from "./storage.ts";
 
 export interface Line {
   held: Held;

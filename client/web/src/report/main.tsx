@@ -6,16 +6,18 @@ import { render } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { fromHash, hex } from "../../../verifier/src/bytes.ts";
 import { fingerprintOf } from "../../../verifier/src/code.ts";
-import { type CardOwner, type NodeStatus, Refused, type SheetOfUnit, get } from "../api.ts";
-import { Frame, Says, Unprotected, isUnprotected } from "../frame.tsx";
-import { keepOffline } from "../offline.ts";
-import { secret } from "../secret.ts";
-import { learnNodes, members } from "../submission/nodes.ts";
-import { words } from "../words/report/index.ts";
-import { type BadCard, type Card, SLOTS, type Typed, readScanned, readTyped, unitOf } from "./card.ts";
+import { type CardOwner, Refused, type SheetOfUnit, get } from "../shared/api.ts";
+import { type NodeStatus } from "../shared/submission/nodes.ts";
+import { Frame, Says, Unprotected, isUnprotected } from "../shared/frame.tsx";
+import { keepOffline } from "../shared/offline.ts";
+import { secret } from "../shared/secret.ts";
+import { learnNodes, members } from "../shared/submission/nodes.ts";
+import { words } from "../shared/words/report/index.ts";
+import { type BadCard, type Card, SLOTS, type Typed, readScanned, readTyped, unitOf } from "../shared/report/card.ts";
 import { useLoaded } from "./loaded.ts";
-import { hold, publicKey } from "./note.ts";
-import { type Held, keep, kept, keys } from "./storage.ts";
+import { hold, publicKey } from "../shared/report/note.ts";
+import { type Held, keys } from "../shared/report/storage.ts";
+import { keep, kept } from "../shared/kept.ts";
 
 const say = words.report;
 

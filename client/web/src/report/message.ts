@@ -2,9 +2,10 @@
 import { utf8 } from "../../../verifier/src/bytes.ts";
 import { type VerifierKey, NOTE, parseKey, parseNote, verifies } from "../../../verifier/src/note.ts";
 import type { components } from "../schema.d.ts";
-import { addresses } from "../submission/nodes.ts";
-import type { Signed } from "../submission/submit.ts";
-import { proveThat } from "./prove.ts";
+import { addresses } from "../shared/submission/nodes.ts";
+import type { Signed } from "../shared/report/prove.ts";
+import { proveThat } from "../shared/report/prove.ts";
+import { linesOf, typeOf, valueIn } from "../shared/lines.ts";
 
 type Sent = components["schemas"]["ChairMessage"];
 
@@ -23,7 +24,7 @@ export interface Message {
  */
 export async function verifiedMessage({ number, note, enrolment }: Sent, pinned: Pick<Signed, "genesis" | "printed">): Promise<Message> {
   const { text, signatures } = parseNote(utf8(note), NOTE);
-  const [head, json = ""] = text.split("\n");
+  const [head, json = ""] = linesOf(text);
   const says = JSON.parse(json) as components["schemas"]["SignedMessage"];
   if (head !== "precinct-tally/message/v1" || says.genesis !== pinned.genesis) throw new Error("This message is not for this election.");
   const isSigner = (entry: string): boolean => {
@@ -41,6 +42,6 @@ export async function verifiedMessage({ number, note, enrolment }: Sent, pinned:
 
 /** The key that a leaf admits to headquarters; null if the leaf is no such admission. */
 function keyIn(entry: string): VerifierKey | null {
-  const isEnrolment = entry.startsWith("precinct-tally/enrol/v1\n") && /^role (operator|reviewer)$/m.test(entry);
-  return isEnrolment ? parseKey(/^vkey (.*)$/m.exec(entry)?.[1] ?? "") : null;
+  const isEnrolment = typeOf(entry) === "enrol" && ["operator", "reviewer"].includes(valueIn(entry, "role") ?? "");
+  return isEnrolment ? parseKey(valueIn(entry, "vkey") ?? "") : null;
 }

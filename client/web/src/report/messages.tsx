@@ -1,11 +1,12 @@
 /** What headquarters tells this chair. This part is loaded only if there is something. */
 import { useEffect, useState } from "preact/hooks";
-import { time } from "../words/report/index.ts";
+import { time } from "../shared/words/report/index.ts";
 import type { Call, Place } from "./call.ts";
 import { say } from "./headquarters-words.ts";
 import { type Message, verifiedMessage } from "./message.ts";
 import { progressOf, readMessages, tellProgress } from "./progress.ts";
-import { type Held, keep, kept } from "./storage.ts";
+import { type Held } from "../shared/report/storage.ts";
+import { keep, kept } from "../shared/kept.ts";
 
 /** How many read messages this phone keeps. */
 const KEPT = 10;

@@ -3,21 +3,22 @@
  * known.
  */
 import { useEffect, useState } from "preact/hooks";
-import { get, type SheetOfUnit } from "../api.ts";
-import { parseRules } from "../caucus/rules.ts";
-import { Says } from "../frame.tsx";
-import { useRenewal } from "../renewal.ts";
-import { words } from "../words/report/index.ts";
+import { get, type SheetOfUnit } from "../shared/api.ts";
+import { parseRules } from "../shared/caucus/rules.ts";
+import { Says } from "../shared/frame.tsx";
+import { useRenewal } from "../shared/renewal.ts";
+import { isSecretary } from "../shared/report/card.ts";
+import { sign } from "../shared/report/note.ts";
+import { useReported } from "../shared/report/reported.ts";
+import { words } from "../shared/words/report/index.ts";
 import { AddedSinceBegun, AddedSinceSigned } from "./added.tsx";
 import { addressOf, go, useAddress } from "./address.ts";
-import { isSecretary } from "./card.ts";
 import { Changes, StartCorrection } from "./correction.tsx";
 import { PractiseFirst, SendEarly } from "./early.tsx";
 import { WithCard } from "./embargo.tsx";
 import { say as own } from "./headquarters-words.ts";
 import { FromHeadquarters, Headquarters } from "./help.tsx";
 import { useLine } from "./line.ts";
-import { sign } from "./note.ts";
 import {
   AnotherCard,
   IsThisYours,
@@ -33,7 +34,6 @@ import { Outcome, Photograph, stateOf } from "./outcome.tsx";
 import { useReports, useSheet } from "./phone.ts";
 import { Questions, stepAt, useAwarding } from "./questions.tsx";
 import { Recorded, sameReport } from "./recorded.tsx";
-import { useReported } from "./reported.ts";
 import { Secretary } from "./secretary.tsx";
 import { headBeside } from "./send.ts";
 import { type Room, sheetOf } from "./steps.tsx";

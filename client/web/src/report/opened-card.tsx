@@ -1,16 +1,16 @@
 /** What the pages of the chair and of the secretary share: the state of this phone, and the screens around the sheet. */
 import type { ComponentChildren } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import type { SheetOfUnit } from "../api.ts";
-import { hasContests } from "../caucus/contests.ts";
-import { Says } from "../frame.tsx";
-import { words } from "../words/report/index.ts";
+import type { SheetOfUnit } from "../shared/api.ts";
+import { hasContests } from "../shared/caucus/contests.ts";
+import { Says } from "../shared/frame.tsx";
+import { type Held, keys, reports } from "../shared/report/storage.ts";
+import { words } from "../shared/words/report/index.ts";
 import { go } from "./address.ts";
 import { say as own } from "./headquarters-words.ts";
 import { firstOf } from "./questions.tsx";
 import { keepSending, loadSending } from "./send.ts";
 import type { Room } from "./steps.tsx";
-import { type Held, keys, reports } from "./storage.ts";
 
 const say = words.report;
 

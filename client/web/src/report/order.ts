@@ -2,13 +2,14 @@
  * Finds the newest report on this phone. Reports are ordered by their position in the log, because a phone's clock may
  * have been changed.
  */
-import type { Head } from "./note.ts";
-import type { Report } from "./storage.ts";
+import type { Head } from "../shared/report/note.ts";
+import type { Report } from "../shared/report/storage.ts";
+import { valueIn } from "../shared/lines.ts";
 
-export const seqOf = (note: string): number => Number(/^seq (\d+)$/m.exec(note)?.[1] ?? 1);
+export const seqOf = (note: string): number => Number(valueIn(note, "seq") ?? 1);
 
 /** The index of the leaf in a receipt. */
-export const indexIn = (receipt: string): number => Number(/^index (\d+)$/m.exec(receipt)?.[1] ?? -1);
+export const indexIn = (receipt: string): number => Number(valueIn(receipt, "index") ?? -1);
 
 /** A report's position in the log. A report that is still being sent comes last. */
 function position({ sent }: Report): number {

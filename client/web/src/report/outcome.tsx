@@ -1,16 +1,17 @@
 /** The page after sending: the state of the report, the next step, and the receipt to print, save or scan. */
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { findings, isError } from "../caucus/findings.ts";
-import { Says } from "../frame.tsx";
-import { time, words } from "../words/report/index.ts";
+import { findings, isError } from "../shared/caucus/findings.ts";
+import { Says } from "../shared/frame.tsx";
+import { time, words } from "../shared/words/report/index.ts";
 import type { Place } from "./call.ts";
 import { DoNotShare } from "./embargo.tsx";
 import { Calling } from "./help.tsx";
 import { useLoaded } from "./loaded.ts";
-import { sheetIn } from "./note.ts";
+import { sheetIn } from "../shared/report/note.ts";
 import { Figures, Found, type Room } from "./steps.tsx";
-import { type Held, PHOTOGRAPHS, type Received, type Report, type Sent, kept } from "./storage.ts";
+import { type Held, PHOTOGRAPHS, type Received, type Report, type Sent } from "../shared/report/storage.ts";
+import { kept } from "../shared/kept.ts";
 
 const say = words.report;
 

@@ -1,11 +1,11 @@
 /** The data on this phone: the sheet that is being typed, and the reports. All tabs share it. */
 import { useEffect, useState } from "preact/hooks";
 import { hex } from "../../../verifier/src/bytes.ts";
-import type { SheetOfUnit } from "../api.ts";
-import { isSecretary } from "./card.ts";
+import type { SheetOfUnit } from "../shared/api.ts";
+import { isSecretary } from "../shared/report/card.ts";
 import { newestFirst } from "./order.ts";
 import { keepSending } from "./send.ts";
-import { type Draft, type Held, type Report, keepDraft, readDraft, reports as stored } from "./storage.ts";
+import { type Draft, type Held, type Report, keepDraft, readDraft, reports as stored } from "../shared/report/storage.ts";
 
 /** The sheet that is being typed. If `isKept` is false, closing the page loses it. */
 export function useSheet(place: string): { draft: Draft; isKept: boolean; change: (edit: (draft: Draft) => Draft) => void } {

@@ -5,18 +5,19 @@
  * nothing else.
  */
 import { useEffect, useState } from "preact/hooks";
-import type { SheetOfUnit } from "../api.ts";
-import { partCell } from "../caucus/contests.ts";
-import { type Rules, type Sheet, cellsOf, nameOf, parseRules, sheetFrom } from "../caucus/rules.ts";
-import { Frame, Says } from "../frame.tsx";
-import { count, language } from "../words/report/index.ts";
+import type { SheetOfUnit } from "../shared/api.ts";
+import { partCell } from "../shared/caucus/contests.ts";
+import { type Rules, type Sheet, cellsOf, nameOf, parseRules, sheetFrom } from "../shared/caucus/rules.ts";
+import { Frame, Says } from "../shared/frame.tsx";
+import { count, language } from "../shared/words/report/index.ts";
 import { go, useAddress } from "./address.ts";
-import { isSecretary } from "./card.ts";
+import { isSecretary } from "../shared/report/card.ts";
 import { en, es } from "./practice-words.ts";
 import { tellProgress } from "./progress.ts";
 import { Questions, firstOf, stepAt, useAwarding } from "./questions.tsx";
 import { Figures, type Room, type Step, cellsAsked, sheetOf } from "./steps.tsx";
-import { type Draft, kept, keys } from "./storage.ts";
+import { type Draft, keys } from "../shared/report/storage.ts";
+import { kept } from "../shared/kept.ts";
 
 const say = language === "es" ? es : en;
 

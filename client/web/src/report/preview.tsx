@@ -1,10 +1,10 @@
 /** Shows a chair her photograph before it is sent, with a warning for each flaw. She can always send it. */
 import { useEffect, useState } from "preact/hooks";
-import { Says } from "../frame.tsx";
-import { type Expected, mismatchOf, missingPages, type SheetCode } from "../sheet/code.ts";
-import { readImage } from "../sheet/image.ts";
+import { Says } from "../shared/frame.tsx";
+import type { Photograph } from "../shared/report/storage.ts";
+import { type Expected, mismatchOf, missingPages, type SheetCode } from "../shared/sheet/code.ts";
+import { readImage } from "../shared/sheet/image.ts";
 import { say } from "./headquarters-words.ts";
-import type { Photograph } from "./photograph.ts";
 
 const fileOf = ({ bytes }: Photograph): Blob => new Blob([bytes], { type: "image/jpeg" });
 

@@ -3,7 +3,8 @@
  * practised, and which message was read last. It reports nothing that the chair types.
  */
 import { type Place, request } from "./call.ts";
-import { type Held, keep, kept } from "./storage.ts";
+import { type Held } from "../shared/report/storage.ts";
+import { keep, kept } from "../shared/kept.ts";
 
 interface Progress {
   practised: boolean;

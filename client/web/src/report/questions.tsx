@@ -1,8 +1,8 @@
 /** Shows one question at a time. Real reports and practice use the same questions. */
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
-import { Says } from "../frame.tsx";
-import { words } from "../words/report/index.ts";
+import { Says } from "../shared/frame.tsx";
+import { words } from "../shared/words/report/index.ts";
 import { addressOf, go, readAddress } from "./address.ts";
 import { Contest } from "./contest.tsx";
 import { useLoaded } from "./loaded.ts";

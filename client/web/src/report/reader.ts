@@ -1,8 +1,8 @@
 /** Signs the request with which a card reads its own precinct under embargo. */
 import { base64, utf8 } from "../../../verifier/src/bytes.ts";
-import type { Reader } from "../embargo.ts";
-import { type Content, headerLines, signed } from "./note.ts";
-import type { Held } from "./storage.ts";
+import type { Reader } from "../shared/embargo.ts";
+import { type Content, headerLines, signed } from "../shared/report/note.ts";
+import type { Held } from "../shared/report/storage.ts";
 
 /** The longest validity that nodes accept. */
 const VALID_SECONDS = 600;

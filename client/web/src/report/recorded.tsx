@@ -2,19 +2,24 @@
 import { useEffect, useState } from "preact/hooks";
 import { fromBase64, hex, utf8 } from "../../../verifier/src/bytes.ts";
 import { leafHash } from "../../../verifier/src/merkle.ts";
-import { ask } from "../api.ts";
+import { ask } from "../shared/api.ts";
+import { signaturesIn } from "../shared/lines.ts";
+import { type Content, figureLines } from "../shared/report/note.ts";
+import type { Reported } from "../shared/report/reported.ts";
+import type { Held, Report } from "../shared/report/storage.ts";
 import { say } from "./headquarters-words.ts";
-import { type Content, figureLines } from "./note.ts";
 import type { OpenedCard } from "./opened-card.tsx";
-import type { Reported } from "./reported.ts";
 import { Figures, type Room } from "./steps.tsx";
-import type { Held, Report } from "./storage.ts";
 
 const leafOf = (note: string): string => hex(leafHash(utf8(note)));
 
 function isSignedBy({ name, id }: Held, note: string): boolean {
-  const [, signer, signature = ""] = /\n\n\u2014 (\S+) (\S+)\n$/.exec(note) ?? [];
-  return signer === name && hex(fromBase64(signature) ?? new Uint8Array()).startsWith(hex(id));
+  const [first, second] = signaturesIn(note);
+  return (
+    first?.name === name &&
+    second === undefined &&
+    hex(fromBase64(first.encoded) ?? new Uint8Array()).startsWith(hex(id))
+  );
 }
 
 /**
@@ -32,7 +37,7 @@ export function sameReport(reported: Reported | null, content: Content, held: He
 /** The code of a note's receipt, once this page has verified the receipt. */
 async function provenCode(note: string, { held, unit }: OpenedCard): Promise<string> {
   const [{ prove }, answer] = await Promise.all([
-    import("./prove.ts"),
+    import("../shared/report/prove.ts"),
     ask(`/v1/receipts/${leafOf(note)}`, { headers: { accept: "text/plain" } }),
   ]);
   const { origin } = new URL(answer.url);

@@ -1,5 +1,5 @@
 /** The texts of the secretary's page, in addition to those of the chair's. */
-import { language } from "../words/report/index.ts";
+import { language } from "../shared/words/report/index.ts";
 
 export const en = {
   title: "Secretary's entry",

@@ -4,16 +4,17 @@
  * headquarters would take that for the chair's progress.
  */
 import { useEffect, useState } from "preact/hooks";
-import { parseRules } from "../caucus/rules.ts";
-import { Says } from "../frame.tsx";
-import { useRenewal } from "../renewal.ts";
-import { words } from "../words/report/index.ts";
+import { parseRules } from "../shared/caucus/rules.ts";
+import { Says } from "../shared/frame.tsx";
+import { useRenewal } from "../shared/renewal.ts";
+import { signEntry } from "../shared/report/note.ts";
+import type { Report } from "../shared/report/storage.ts";
+import { words } from "../shared/words/report/index.ts";
 import { AddedSinceBegun, AddedSinceSigned } from "./added.tsx";
 import { addressOf, go, useAddress } from "./address.ts";
 import { PractiseFirst, SendEarly } from "./early.tsx";
 import { say as shared } from "./headquarters-words.ts";
 import { Calling } from "./help.tsx";
-import { signEntry } from "./note.ts";
 import {
   AnotherCard,
   IsThisYours,
@@ -30,7 +31,6 @@ import { useReports, useSheet } from "./phone.ts";
 import { Questions, stepAt, useAwarding } from "./questions.tsx";
 import { say } from "./secretary-words.ts";
 import { type Room, sheetOf } from "./steps.tsx";
-import type { Report } from "./storage.ts";
 
 export function Secretary(card: OpenedCard) {
   const { held, unit, opensAt } = card;

@@ -2,11 +2,11 @@
  * Sends this phone's reports. Each report is sent until its receipt is verified. After that the page checks whether it
  * counts.
  */
-import { confirmRun } from "../rehearsal.ts";
-import { learnNodes, members, neededOf } from "../submission/nodes.ts";
-import type { Head } from "./note.ts";
+import { confirmRun } from "../shared/rehearsal.ts";
+import { learnNodes, members, neededOf } from "../shared/submission/nodes.ts";
+import type { Head } from "../shared/report/note.ts";
 import { areOfOneSeries, indexIn, isBehind, lastLeaf, newestFirst } from "./order.ts";
-import { type Held, type Report, type Sent, type Waiting, reports } from "./storage.ts";
+import { type Held, type Report, type Sent, type Waiting, reports } from "../shared/report/storage.ts";
 
 /**
  * The shortest time between two attempts. A random part is added, so that the phones in a hall do not all call at the
@@ -22,14 +22,14 @@ const [FIRST_LOOK_MS, LAST_LOOK_MS] = [4_000, 60_000];
  * if the card belongs to another election.
  */
 export async function loadSending({ election, key }: Held, genesis: string): Promise<boolean> {
-  const [{ isOf }] = await Promise.all([import("./prove.ts"), import("../submission/submit.ts"), import("../submission/standing.ts")]);
-  if (key instanceof Uint8Array) await import("./ed25519.ts");
+  const [{ isOf }] = await Promise.all([import("../shared/report/prove.ts"), import("../shared/submission/submit.ts"), import("../shared/submission/standing.ts")]);
+  if (key instanceof Uint8Array) await import("../shared/report/ed25519.ts");
   return election === null || isOf(genesis, election);
 }
 
 async function attempt(report: Report, printed: string | null): Promise<Sent> {
   if (isBehind(report, reports.known())) return late(report.sent);
-  const { submit } = await import("../submission/submit.ts");
+  const { submit } = await import("../shared/submission/submit.ts");
   const delivery = await submit({ note: report.note, genesis: report.genesis, printed });
   if (delivery.kind === "received") return { state: "received", ...delivery.receipt };
   const reason = delivery.refusal?.reason ?? null;
@@ -63,7 +63,7 @@ class Looks {
 
 async function look({ unit, leaf, sent, entry }: Report): Promise<Sent> {
   if (sent.state !== "received" && sent.state !== "verified") return sent;
-  const { standingOf } = await import("../submission/standing.ts");
+  const { standingOf } = await import("../shared/submission/standing.ts");
   const said = await standingOf({ unit, leaf, index: indexIn(sent.receipt), isEntry: entry !== undefined }, neededOf(sent));
   // The last majority's answer stays until another majority gives a different one.
   return said === null ? sent : { ...sent, state: "received", ...said };

@@ -1,16 +1,17 @@
 /** The questions in the order of the evening: the room, each column or contest, and the whole sheet for comparison. */
 import type { ComponentChildren } from "preact";
 import { useId } from "preact/hooks";
-import { isAgainstChance, isCountedOnce } from "../caucus/award.ts";
-import { type Contest, hasContests, partCell, rowName } from "../caucus/contests.ts";
-import { type Finding, findings, isError } from "../caucus/findings.ts";
-import { type Cell, type Column, type Rules, type Sheet, cellsOf, isOfIowa, nameOf, partSheet, sheetFrom, total } from "../caucus/rules.ts";
-import { Says } from "../frame.tsx";
-import { methodInWords } from "../words/method.ts";
-import { count, sayFinding, words } from "../words/report/index.ts";
+import { isAgainstChance, isCountedOnce } from "../shared/caucus/award.ts";
+import { hasContests, partCell, rowName } from "../shared/caucus/contests.ts";
+import { type Contest } from "../shared/caucus/types.ts";
+import { type Finding, findings, isError } from "../shared/caucus/findings.ts";
+import { type Cell, type Column, type Rules, type Sheet, cellsOf, isOfIowa, nameOf, partSheet, sheetFrom, total } from "../shared/caucus/rules.ts";
+import { Says } from "../shared/frame.tsx";
+import { methodInWords } from "../shared/words/method.ts";
+import { count, sayFinding, words } from "../shared/words/report/index.ts";
 import { addressOf } from "./address.ts";
-import { countIn, readCount } from "./count.ts";
-import type { Draft } from "./storage.ts";
+import { countIn, readCount } from "../shared/report/count.ts";
+import type { Draft } from "../shared/report/storage.ts";
 
 /** A question. `name` is also its address. If `isAsked` is false, only the whole sheet has a link to it. */
 export type Step = { name: string; isAsked: boolean } & ({ asks: "room" | "check" } | { asks: "contest"; contest: Contest; part: Rules } | {

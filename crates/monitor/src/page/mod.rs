@@ -15,7 +15,7 @@ use crate::text::{AROUND, HEADQUARTERS, PROGRESS, RECEIPTS, UNKNOWN, WAIT};
 pub(crate) const CURRENT: Duration = Duration::from_secs(15);
 
 pub(crate) const STYLE: &str = concat!(
-    include_str!("../../../../client/web/src/tokens.css"),
+    include_str!("../../../../client/web/src/shared/tokens.css"),
     include_str!("health.css")
 );
 pub(crate) const SCRIPT: &str = include_str!("health.js");

@@ -231,8 +231,8 @@ mod tests {
             has_contests: false,
         };
         let pages = [
-            include_str!("../../../../web/src/words/report/en.ts"),
-            include_str!("../../../../web/src/words/report/es.ts"),
+            include_str!("../../../../web/src/shared/words/report/en.ts"),
+            include_str!("../../../../web/src/shared/words/report/es.ts"),
         ];
         let later = include_str!("../../../../web/src/report/headquarters-words.ts");
         for (sheet, page) in sheets(&places).iter().zip(pages) {

@@ -1,7 +1,7 @@
 /** Translates the nodes' warnings. The nodes decide which apply, and how much each weighs. */
-import { count } from "../../board/numbers.ts";
-import { plannedTime } from "../../words/embargo.ts";
-import { language } from "../../words/index.ts";
+import { count } from "../../shared/results/numbers.ts";
+import { plannedTime } from "../../shared/words/embargo.ts";
+import { language } from "../../shared/words/index.ts";
 import type { Warning } from "../act-effect.ts";
 import { en, type Values } from "./en.ts";
 import { es } from "./es.ts";

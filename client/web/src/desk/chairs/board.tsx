@@ -1,9 +1,9 @@
 /** The chairs. Before the night it shows who is ready; during the night it shows who is late, and whom to call. */
 import { useState } from "preact/hooks";
-import { Says } from "../../frame.tsx";
-import { useRepeated } from "../../repeated.ts";
+import { Says } from "../../shared/frame.tsx";
+import { useRepeated } from "../../shared/repeated.ts";
 import type { components } from "../../schema.d.ts";
-import { count } from "../../words/index.ts";
+import { count } from "../../shared/words/index.ts";
 import { ActButton } from "../button.tsx";
 import type { Does } from "../current-item.ts";
 import type { SigningKey } from "../keys.ts";

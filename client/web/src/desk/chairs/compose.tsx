@@ -1,7 +1,7 @@
 /** A message to chairs, signed with the author's key. The chairs' pages verify the signature before they show it. */
 import { useId, useState } from "preact/hooks";
-import { Says } from "../../frame.tsx";
-import { textOf } from "../../report/note.ts";
+import { Says } from "../../shared/frame.tsx";
+import { textOf } from "../../shared/report/note.ts";
 import type { components } from "../../schema.d.ts";
 import type { Does } from "../current-item.ts";
 import { type SigningKey, signed } from "../keys.ts";

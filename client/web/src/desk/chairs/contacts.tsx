@@ -1,6 +1,6 @@
 /** The chair of an item's precinct: her number, her progress, and the questions from her page. */
 import { useState } from "preact/hooks";
-import { Says } from "../../frame.tsx";
+import { Says } from "../../shared/frame.tsx";
 import type { CurrentItem } from "../current-item.ts";
 import { Compose } from "./compose.tsx";
 import { say } from "./words.ts";

@@ -1,5 +1,5 @@
 /** The texts of the view of chairs. */
-import { count, language, time } from "../../words/index.ts";
+import { count, language, time } from "../../shared/words/index.ts";
 
 const clock = (at: number): string => time(new Date(at)).replace(/^(\d+:\d+):\d+/, "$1");
 

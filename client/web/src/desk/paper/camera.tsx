@@ -1,7 +1,7 @@
 /** Looks for a sheet's code with this device's camera. No picture leaves the page. */
 import { useEffect, useRef } from "preact/hooks";
-import type { SheetCode } from "../../sheet/code.ts";
-import { codeOnImage } from "../../sheet/image.ts";
+import type { SheetCode } from "../../shared/sheet/code.ts";
+import { codeOnImage } from "../../shared/sheet/image.ts";
 import { say } from "./words.ts";
 
 /** The pause between two searches, in which the page answers to keys and clicks. */

@@ -1,6 +1,6 @@
 /** Compares typed figures with a precinct's records. Nothing that this returns contains a figure of the report. */
-import type { Unit } from "../../api.ts";
-import type { Rules } from "../../caucus/rules.ts";
+import type { Unit } from "../../shared/api.ts";
+import type { Rules } from "../../shared/caucus/rules.ts";
 import { type Cells, changesOf, numberIn } from "../figures.ts";
 import { recordsOf, type SheetRecord } from "../review/records.tsx";
 

@@ -1,5 +1,5 @@
 /** The texts about paper sheets at headquarters, in English. */
-import type { Canvass } from "../publish/canvass.tsx";
+import type { Canvass } from "../../shared/api.ts";
 
 export const en = {
   tab: "Paper",

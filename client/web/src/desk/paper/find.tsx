@@ -1,7 +1,7 @@
 /** Finds the precinct of a paper sheet: by a hand scanner, a camera, a picture, or its name. */
 import { useState } from "preact/hooks";
-import { isOfElection, parseSheetCode, type SheetCode } from "../../sheet/code.ts";
-import { codeOnImage } from "../../sheet/image.ts";
+import { isOfElection, parseSheetCode, type SheetCode } from "../../shared/sheet/code.ts";
+import { codeOnImage } from "../../shared/sheet/image.ts";
 import { useFocus, useNext } from "../focus.ts";
 import { FindPlace } from "../place.tsx";
 import { Problem } from "../problem.tsx";

@@ -1,25 +1,16 @@
 /** The paper desk. The sheet in the hand is the work item, so there is no queue. */
 import { useState } from "preact/hooks";
-import { Says } from "../../frame.tsx";
-import { useRepeated } from "../../repeated.ts";
+import { Says } from "../../shared/frame.tsx";
+import { useRepeated } from "../../shared/repeated.ts";
 import { REFRESH_MS } from "../act-effect.ts";
-import type { Does } from "../current-item.ts";
-import type { SigningKey } from "../keys.ts";
-import type { Desk } from "../session.ts";
 import { say as atDesk } from "../words.ts";
+import type { PaperDesk } from "./desk.ts";
 import { draftAt, forgetDraft } from "./draft.ts";
 import { FindSheet } from "./find.tsx";
 import { Pile } from "./pile.tsx";
 import { type Outcome, type Precinct, readPrecinct } from "./precinct.ts";
 import { PaperSheet } from "./sheet.tsx";
 import { say } from "./words.ts";
-
-export interface PaperDesk {
-  desk: Desk;
-  /** The person's key, if its signatures count. */
-  own: SigningKey | null;
-  does: Does;
-}
 
 export function Paper(props: PaperDesk) {
   const { item, me } = props.desk;

@@ -1,10 +1,10 @@
 /** The reviewers' pile of paper sheets. A sheet's code opens the review of its precinct. */
 import { useState } from "preact/hooks";
-import { useRepeated } from "../../repeated.ts";
+import { useRepeated } from "../../shared/repeated.ts";
 import { read, type SheetRow } from "../session.ts";
 import { LOOKS_MS } from "../sheets/sheets.tsx";
+import type { PaperDesk } from "./desk.ts";
 import { FindSheet } from "./find.tsx";
-import type { PaperDesk } from "./paper.tsx";
 import { nameOf } from "./precinct.ts";
 import { say, stateName } from "./words.ts";
 

@@ -1,6 +1,6 @@
 /** Reads the precinct of a paper sheet from the nodes, before and after its entry. */
-import { get, Refused, reasonOf, type SheetOfUnit, type Unit } from "../../api.ts";
-import { parseRules, type Rules } from "../../caucus/rules.ts";
+import { get, Refused, reasonOf, type SheetOfUnit, type Unit } from "../../shared/api.ts";
+import { parseRules, type Rules } from "../../shared/caucus/rules.ts";
 import type { Cells } from "../figures.ts";
 import { pause } from "../recorder.ts";
 import { differingIn } from "./comparison.ts";

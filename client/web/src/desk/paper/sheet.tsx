@@ -1,7 +1,7 @@
 /** The screen for one paper sheet. It never shows a figure of the report. */
-import { isCountedOnce } from "../../caucus/award.ts";
-import { Says } from "../../frame.tsx";
-import { date, time } from "../../words/index.ts";
+import { isCountedOnce } from "../../shared/caucus/award.ts";
+import { Says } from "../../shared/frame.tsx";
+import { date, time } from "../../shared/words/index.ts";
 import { figuresOn, sheetOf } from "../figures.ts";
 import { useNext } from "../focus.ts";
 import { Grid } from "../grid.tsx";

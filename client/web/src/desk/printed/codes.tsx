@@ -1,10 +1,10 @@
 /** What the codes on an item's photographs say. They are hints: only a person gives an item another precinct. */
 import { useEffect, useState } from "preact/hooks";
-import { get, type SheetOfUnit } from "../../api.ts";
-import type { Rules } from "../../caucus/rules.ts";
-import { Says } from "../../frame.tsx";
-import { isOfElection, mismatchOf, missingPages, type SheetCode } from "../../sheet/code.ts";
-import { printedGroups } from "../../sheet/layout.ts";
+import { get, type SheetOfUnit } from "../../shared/api.ts";
+import type { Rules } from "../../shared/caucus/rules.ts";
+import { Says } from "../../shared/frame.tsx";
+import { isOfElection, mismatchOf, missingPages, type SheetCode } from "../../shared/sheet/code.ts";
+import { printedGroups } from "../../shared/sheet/layout.ts";
 import type { Album } from "../album.ts";
 import { say } from "./words.ts";
 

@@ -1,10 +1,10 @@
 /** Fetches an item's photographs, and finds the printed sheets in them. */
 import { useEffect, useRef, useState } from "preact/hooks";
-import { reasonOf } from "../../api.ts";
-import { type Expected, mismatchOf } from "../../sheet/code.ts";
-import { readImage } from "../../sheet/image.ts";
-import { boxesOf } from "../../sheet/layout.ts";
-import type { FoundSheet, Reading } from "../../sheet/read.ts";
+import { reasonOf } from "../../shared/api.ts";
+import { type Expected, mismatchOf } from "../../shared/sheet/code.ts";
+import { readImage } from "../../shared/sheet/image.ts";
+import { boxesOf } from "../../shared/sheet/layout.ts";
+import type { FoundSheet, Reading } from "../../shared/sheet/read.ts";
 import type { Row } from "../rows.ts";
 import { type Image, picture } from "../session.ts";
 

@@ -1,9 +1,9 @@
 /** A printed sheet, drawn from its photograph as if seen from straight above. The file is not changed. */
 import { useEffect, useRef, useState } from "preact/hooks";
-import { type Box, type Homography, padded } from "../../sheet/homography.ts";
-import { pixelsOf } from "../../sheet/image.ts";
-import { type CellBoxes, FRAME, PAPER } from "../../sheet/layout.ts";
-import { greyOf, quantile, straightened } from "../../sheet/pixels.ts";
+import { type Box, type Homography, padded } from "../../shared/sheet/homography.ts";
+import { pixelsOf } from "../../shared/sheet/image.ts";
+import { type CellBoxes, FRAME, PAPER } from "../../shared/sheet/layout.ts";
+import { greyOf, quantile, straightened } from "../../shared/sheet/pixels.ts";
 
 /** Pixels for each point: about as many as the largest photographs have. */
 const SCALE = 3;

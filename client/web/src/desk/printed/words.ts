@@ -1,5 +1,5 @@
 /** Headquarters' texts about photographs of printed sheets. */
-import { language } from "../../words/index.ts";
+import { language } from "../../shared/words/index.ts";
 
 export const en = {
   original: "Original",

@@ -1,5 +1,5 @@
 /** The texts that publishers sign. The head of crate `receipt` defines their format. */
-import { kindForPeople } from "../../note-kind.ts";
+import { kindForPeople, typeOf, valueIn } from "../../shared/lines.ts";
 import { header, plain } from "../notes.ts";
 import type { Place } from "../proof.ts";
 
@@ -39,14 +39,15 @@ export const totalsReason = ({ index, hash }: { index: number; hash: string }): 
 
 /** The content of a note that another person has signed. Null if this page does not support its type. */
 export function actIn(note: string): (Act & { reason: string }) | null {
-  const kind = /^precinct-tally\/(publish|hold|close)\/v1\n/.exec(note)?.[1] as Kind | undefined;
-  const reason = /^reason (.*)$/m.exec(note)?.[1];
-  const [, of, id = ""] = /^scope (all|county|unit) ?(\S*)$/m.exec(note) ?? (kind === "close" ? ["", "all"] : []);
+  const kind = (["publish", "hold", "close"] as const).find((known) => known === typeOf(note));
+  const reason = valueIn(note, "reason");
+  const [word, id = ""] = (valueIn(note, "scope") ?? (kind === "close" ? "all" : "")).split(" ");
+  const of = (["all", "county", "unit"] as const).find((known) => known === word);
   if (kind === undefined || reason === undefined || of === undefined) return null;
   return {
     kind: kindForPeople(kind, note),
     reason,
-    scope: of === "all" ? { of } : { of: of as "county" | "unit", id },
+    scope: of === "all" ? { of } : { of, id },
   };
 }
 
@@ -74,7 +75,7 @@ export function together<P extends { number: number; note: string }>(
 ): { first: P; named: P[] }[] {
   const read = proposals.flatMap((proposal) => {
     const act = actIn(proposal.note);
-    return act === null ? [] : [{ proposal, act, time: Number(/^time (\d+)$/m.exec(proposal.note)?.[1]) }];
+    return act === null ? [] : [{ proposal, act, time: Number(valueIn(proposal.note, "time")) }];
   });
   const groups: { lead: (typeof read)[number]; named: P[] }[] = [];
   for (const one of read.sort((a, b) => WIDTH[b.act.scope.of] - WIDTH[a.act.scope.of])) {

@@ -1,12 +1,9 @@
 /** How far the results were checked against paper. It prevents no certification: the party's rules decide. */
 import { useState } from "preact/hooks";
-import { get } from "../../api.ts";
-import { useRepeated } from "../../repeated.ts";
-import type { components } from "../../schema.d.ts";
+import { type Canvass, get } from "../../shared/api.ts";
+import { useRepeated } from "../../shared/repeated.ts";
 import { REFRESH_MS } from "../act-effect.ts";
 import { say } from "../paper/words.ts";
-
-export type Canvass = components["schemas"]["Canvass"];
 
 /** Withheld precincts are certified too, so the lines include them. */
 export function CanvassLines() {

@@ -1,10 +1,10 @@
 /** The form for a new act. It shows the effect before the publisher signs. */
 import { useMemo, useState } from "preact/hooks";
-import { get, Refused, reasonOf } from "../../api.ts";
-import { Says } from "../../frame.tsx";
-import { useRepeated } from "../../repeated.ts";
 import type { components } from "../../schema.d.ts";
-import { words } from "../../words/index.ts";
+import { get, Refused, reasonOf } from "../../shared/api.ts";
+import { Says } from "../../shared/frame.tsx";
+import { useRepeated } from "../../shared/repeated.ts";
+import { words } from "../../shared/words/index.ts";
 import { type Effect, effectOf, leafToName, naming, REFRESH_MS, stopIn, useEffectOf } from "../act-effect.ts";
 import { signed } from "../keys.ts";
 import { plain } from "../notes.ts";

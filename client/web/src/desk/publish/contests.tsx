@@ -1,9 +1,11 @@
 /** The headlines in a publisher's preview, one for each contest. */
-import type { Totals } from "../../board/documents.ts";
-import { headline } from "../../board/headline.ts";
-import { hasResults, rankingOf } from "../../board/ranking.ts";
-import { Says } from "../../frame.tsx";
-import { withFullStops } from "../../words/headline.ts";
+
+import { Says } from "../../shared/frame.tsx";
+import type { Totals } from "../../shared/results/documents.ts";
+import { hasResults } from "../../shared/results/documents.ts";
+import { headline } from "../../shared/results/headline.ts";
+import { rankingOf } from "../../shared/results/ranking.ts";
+import { withFullStops } from "../../shared/words/headline.ts";
 import { say } from "./words.ts";
 
 /** The totals of each contest, or the only ones of an election without contests. */

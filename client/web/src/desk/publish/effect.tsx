@@ -1,9 +1,9 @@
 /** What a publisher reads of an act's effect: the nodes' warnings before she signs, and the state afterwards. */
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { count } from "../../board/numbers.ts";
-import { Says } from "../../frame.tsx";
 import type { components } from "../../schema.d.ts";
+import { Says } from "../../shared/frame.tsx";
+import { count } from "../../shared/results/numbers.ts";
 import { type Effect, stopIn, type Warning } from "../act-effect.ts";
 import { needsConfirming, say as ofWarnings, sentenceOf } from "../act-warnings/sentence.ts";
 import { say } from "./words.ts";

@@ -1,12 +1,13 @@
 /** The effect of an act on the results page: the current figures next to the new ones. */
 import { useState } from "preact/hooks";
-import { get } from "../../api.ts";
-import type { Totals } from "../../board/documents.ts";
-import { count } from "../../board/numbers.ts";
-import { hasResults, publishedIn, type Row, rankingOf, setsOf } from "../../board/ranking.ts";
-import { Says } from "../../frame.tsx";
-import { useRepeated } from "../../repeated.ts";
-import { words } from "../../words/index.ts";
+import { get } from "../../shared/api.ts";
+import { Says } from "../../shared/frame.tsx";
+import { useRepeated } from "../../shared/repeated.ts";
+import type { Totals } from "../../shared/results/documents.ts";
+import { hasResults, publishedIn } from "../../shared/results/documents.ts";
+import { count } from "../../shared/results/numbers.ts";
+import { type Row, rankingOf, setsOf } from "../../shared/results/ranking.ts";
+import { words } from "../../shared/words/index.ts";
 import { type Effect, effectOf, REFRESH_MS, stopIn } from "../act-effect.ts";
 import { type Act, previewOf } from "./act.ts";
 import { CanvassLines } from "./canvass.tsx";

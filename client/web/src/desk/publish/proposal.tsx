@@ -1,7 +1,7 @@
 /** An act that has one publisher's signature and needs the other's. */
 import { useState } from "preact/hooks";
-import { reasonOf } from "../../api.ts";
-import { time } from "../../words/index.ts";
+import { reasonOf } from "../../shared/api.ts";
+import { time } from "../../shared/words/index.ts";
 import { effectOf, stopIn, textIn, useEffectOf } from "../act-effect.ts";
 import { sentenceOf as warningOf } from "../act-warnings/sentence.ts";
 import { alsoSigned, type SigningKey } from "../keys.ts";

@@ -3,11 +3,11 @@
  * same change and signs too. `tally publish` writes the same signed notes.
  */
 import { useEffect, useRef, useState } from "preact/hooks";
-import { get } from "../../api.ts";
-import type { Area, Counties } from "../../board/documents.ts";
-import { Says } from "../../frame.tsx";
-import { embargoStatus } from "../../words/embargo.ts";
-import { time, words } from "../../words/index.ts";
+import { get } from "../../shared/api.ts";
+import { Says } from "../../shared/frame.tsx";
+import type { Area, Counties } from "../../shared/results/documents.ts";
+import { embargoStatus } from "../../shared/words/embargo.ts";
+import { time, words } from "../../shared/words/index.ts";
 import { effectOf, textIn, useEffectOf } from "../act-effect.ts";
 import { actIn, type Scope, together, written } from "./act.ts";
 import { Choose } from "./choose.tsx";

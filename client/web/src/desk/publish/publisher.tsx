@@ -1,7 +1,7 @@
 /** What the form for a new act and a waiting proposal share. */
 import { useEffect, useState } from "preact/hooks";
-import { get, type SheetOfUnit } from "../../api.ts";
-import type { Area, Totals } from "../../board/documents.ts";
+import { get, type SheetOfUnit } from "../../shared/api.ts";
+import type { Area, Totals } from "../../shared/results/documents.ts";
 import type { Effect } from "../act-effect.ts";
 import type { Does } from "../current-item.ts";
 import type { SigningKey } from "../keys.ts";

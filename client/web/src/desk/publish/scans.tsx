@@ -3,10 +3,10 @@
  * pixels, so it contains no metadata and nothing under the covers. A second person checks it and signs too.
  */
 import { useEffect, useState } from "preact/hooks";
-import { reasonOf } from "../../api.ts";
-import { useRepeated } from "../../repeated.ts";
-import { packed, sendParts } from "../../report/photograph.ts";
-import { textOf } from "../../report/note.ts";
+import { reasonOf } from "../../shared/api.ts";
+import { useRepeated } from "../../shared/repeated.ts";
+import { packed, sendParts } from "../../shared/report/photograph.ts";
+import { textOf } from "../../shared/report/note.ts";
 import type { components } from "../../schema.d.ts";
 import { type SigningKey, alsoSigned, signed } from "../keys.ts";
 import { Problem } from "../problem.tsx";
@@ -15,6 +15,7 @@ import { type Cover, Covers, covered } from "./covers.tsx";
 import { SignButton } from "../sign-button.tsx";
 import { SureButton } from "../sure.tsx";
 import { say } from "./words.ts";
+import { signaturesIn } from "../../shared/lines.ts";
 
 type Scan = components["schemas"]["Scan"];
 
@@ -62,7 +63,7 @@ function Sheet({ scan, desk, own, close }: Props & { scan: Scan; close: () => vo
   useRepeated(() => {
     if (address === null) void picture(source).then((found) => { setAddress(found); setProblem(null); }, (error: unknown) => setProblem(reasonOf(error)));
   }, REFRESH_MS, [source, address === null]);
-  const isOwn = own !== null && (scan.note ?? "").includes(`\u2014 ${own.name} `);
+  const isOwn = own !== null && signaturesIn(scan.note ?? "").some(({ name }) => name === own.name);
   const attempt = async (work: (key: SigningKey) => Promise<void>): Promise<void> => {
     if (own === null) return setProblem(say.notConfirmed);
     setProblem(null);

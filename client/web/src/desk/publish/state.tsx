@@ -1,11 +1,11 @@
 /** What the results page shows now, and every hold with the button that proposes to end it. */
 import { useMemo } from "preact/hooks";
-import { CORRECTIONS } from "../../board/addresses.ts";
-import type { Totals } from "../../board/documents.ts";
-import { count } from "../../board/numbers.ts";
-import { ProgressBar } from "../../board/progress.tsx";
-import { publishedIn } from "../../board/ranking.ts";
-import { Says } from "../../frame.tsx";
+import { Says } from "../../shared/frame.tsx";
+import { CORRECTIONS } from "../../shared/results/addresses.ts";
+import type { Totals } from "../../shared/results/documents.ts";
+import { publishedIn } from "../../shared/results/documents.ts";
+import { count } from "../../shared/results/numbers.ts";
+import { ProgressBar } from "../../shared/results/progress.tsx";
 import { useEffectOf } from "../act-effect.ts";
 import type { Desk } from "../session.ts";
 import { actText, type Scope, scopeIn } from "./act.ts";

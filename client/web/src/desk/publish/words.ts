@@ -1,5 +1,5 @@
 /** The texts of the publishers' page, in the reader's language. */
-import { language } from "../../words/index.ts";
+import { language } from "../../shared/words/index.ts";
 import { en } from "./en.ts";
 import { es } from "./es.ts";
 

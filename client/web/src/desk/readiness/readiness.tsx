@@ -1,10 +1,10 @@
 /** The checklist before the night. The node sends every result and the verdict; this page judges nothing. */
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import { Says } from "../../frame.tsx";
-import { useRepeated } from "../../repeated.ts";
 import type { components } from "../../schema.d.ts";
-import { count, words } from "../../words/index.ts";
+import { Says } from "../../shared/frame.tsx";
+import { useRepeated } from "../../shared/repeated.ts";
+import { count, words } from "../../shared/words/index.ts";
 import { read } from "../session.ts";
 import { type Column, type Sort, Sorted } from "../sorted.tsx";
 import { say } from "./words.ts";

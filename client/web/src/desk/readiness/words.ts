@@ -1,5 +1,5 @@
 /** The texts of the checklist before the night. */
-import { count, day, language, time } from "../../words/index.ts";
+import { count, day, language, time } from "../../shared/words/index.ts";
 
 const en = {
   title: "Readiness",

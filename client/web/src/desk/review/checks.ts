@@ -1,10 +1,10 @@
 /** Checks the figures that a review would leave in force, as a chair's page checks a report. */
-import { alignmentsOf, award } from "../../caucus/award.ts";
-import { findings, isError } from "../../caucus/findings.ts";
-import type { Rules, Sheet } from "../../caucus/rules.ts";
-import { nameInNote } from "../../report/note.ts";
-import { findings as meanings } from "../../words/findings.ts";
-import { sayFinding } from "../../words/index.ts";
+import { alignmentsOf, award } from "../../shared/caucus/award.ts";
+import { findings, isError } from "../../shared/caucus/findings.ts";
+import type { Rules, Sheet } from "../../shared/caucus/rules.ts";
+import { nameInNote } from "../../shared/report/note.ts";
+import { findings as meanings } from "../../shared/words/findings.ts";
+import { sayFinding } from "../../shared/words/index.ts";
 
 export interface BrokenRule {
   code: string;

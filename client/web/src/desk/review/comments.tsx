@@ -1,7 +1,7 @@
 /** What headquarters knows about a precinct besides its records: comments, open calls and untyped photographs. */
 import { useState } from "preact/hooks";
-import { useRepeated } from "../../repeated.ts";
-import { time } from "../../words/index.ts";
+import { useRepeated } from "../../shared/repeated.ts";
+import { time } from "../../shared/words/index.ts";
 import { REFRESH_MS } from "../act-effect.ts";
 import { read, type SheetNotes } from "../session.ts";
 import { say } from "../words.ts";

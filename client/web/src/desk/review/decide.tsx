@@ -1,8 +1,8 @@
 /** The first screen of a review: a reviewer decides, and a supervisor can only pass it on. */
 import { useEffect, useMemo, useState } from "preact/hooks";
-import type { Unit } from "../../api.ts";
-import { withFittingTies } from "../../caucus/award.ts";
-import { openFindingsOf } from "../../findings.ts";
+import type { Unit } from "../../shared/api.ts";
+import { withFittingTies } from "../../shared/caucus/award.ts";
+import { openFindingsOf } from "../../shared/findings.ts";
 import { type Effect, leafToName, naming, useEffectOf } from "../act-effect.ts";
 import { ActButton } from "../button.tsx";
 import { hasSignature } from "../current-item.ts";

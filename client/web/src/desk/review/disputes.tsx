@@ -1,8 +1,8 @@
 /** A precinct's disputes that have no answer yet. */
 import type { JSX } from "preact";
-import type { Unit } from "../../api.ts";
-import { hasContests } from "../../caucus/contests.ts";
-import { nameOf, type Rules } from "../../caucus/rules.ts";
+import type { Unit } from "../../shared/api.ts";
+import { hasContests } from "../../shared/caucus/contests.ts";
+import { nameOf, type Rules } from "../../shared/caucus/rules.ts";
 import { figuresOn } from "../figures.ts";
 import { say } from "../words.ts";
 

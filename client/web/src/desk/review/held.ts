@@ -1,5 +1,5 @@
 /** The precincts that the ledger has under review. */
-import { get, type Outlook, type UnitRow } from "../../api.ts";
+import { get, type Outlook, type UnitRow } from "../../shared/api.ts";
 
 export interface HeldUnit {
   unit: string;

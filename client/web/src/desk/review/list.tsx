@@ -1,7 +1,7 @@
 /** The precincts under review, in the order in which reviewers get them. */
 import { useState } from "preact/hooks";
-import { useRepeated } from "../../repeated.ts";
-import { words } from "../../words/index.ts";
+import { useRepeated } from "../../shared/repeated.ts";
+import { words } from "../../shared/words/index.ts";
 import type { Does } from "../current-item.ts";
 import { type Desk, type OpenItem, read } from "../session.ts";
 import { say } from "../words.ts";

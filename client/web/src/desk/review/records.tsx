@@ -1,7 +1,8 @@
 /** The records of a sheet, side by side where they differ. */
-import type { Unit } from "../../api.ts";
-import type { Rules } from "../../caucus/rules.ts";
-import { time, words } from "../../words/index.ts";
+import type { Unit } from "../../shared/api.ts";
+import type { Rules } from "../../shared/caucus/rules.ts";
+import { linesOf, valueIn } from "../../shared/lines.ts";
+import { time, words } from "../../shared/words/index.ts";
 import { figuresOn } from "../figures.ts";
 import { type Figures, figuresOf, isOfOtherUnit, supersededBy } from "../notes.ts";
 import { say } from "../words.ts";
@@ -26,7 +27,8 @@ const WITH_FIGURES = ["submission", "attest", "recount", "recanvass"];
 const SET_ASIDE = ["voided", "superseded", "stray"];
 
 /** The lines with which reviewers choose between records. */
-const CHOOSES = /^(decision take|adopt yes|finding E_(rival|attest)_differs)$/m;
+const CHOOSES = ["decision take", "adopt yes", "finding E_rival_differs", "finding E_attest_differs"];
+const chooses = (note: string): boolean => linesOf(note).some((line) => CHOOSES.includes(line));
 
 /** The records of a unit whose figures can be compared. */
 export function recordsOf(unit: Unit): SheetRecord[] {
@@ -37,7 +39,7 @@ export function recordsOf(unit: Unit): SheetRecord[] {
       WITH_FIGURES.includes(type) && (beside.has(leaf) || index === unit.figures_leaf),
   );
   const current = figuresOf(notes.find(({ leaf_index: index }) => index === unit.figures_leaf)?.note ?? "");
-  const choices = unit.trail.filter(({ note }) => CHOOSES.test(note) && !isOfOtherUnit(note, unit.result.unit));
+  const choices = unit.trail.filter(({ note }) => chooses(note) && !isOfOtherUnit(note, unit.result.unit));
   const chosenAt = choices.at(-1)?.leaf_index ?? 0;
   return notes.map(({ type, note, leaf_hash: leaf, leaf_index: index, claimed_time: at }) => {
     const figures = figuresOf(note);
@@ -46,7 +48,7 @@ export function recordsOf(unit: Unit): SheetRecord[] {
     const differing = Object.keys(figures).filter((name) => figures[name] !== current[name]);
     return {
       leaf,
-      kind: `${type} ${/^channel (\w+)$/m.exec(note)?.[1] ?? ""}`.trim(),
+      kind: `${type} ${valueIn(note, "channel") ?? ""}`.trim(),
       at: new Date(Number(at) * 1000),
       figures,
       note,

@@ -1,6 +1,6 @@
 /** A supervisor's request for a review. Her key signs as an operator's, so she cannot decide one herself. */
 import { useState } from "preact/hooks";
-import { time } from "../../words/index.ts";
+import { time } from "../../shared/words/index.ts";
 import { notesOf } from "../call-notes.tsx";
 import type { CurrentItem } from "../current-item.ts";
 import { Problem } from "../problem.tsx";

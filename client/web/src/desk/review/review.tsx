@@ -1,9 +1,9 @@
 /** The review of a unit: its sheet in the usual grid, its photographs and other records, and one decision. */
 import { useEffect, useRef, useState } from "preact/hooks";
-import { get, type Unit } from "../../api.ts";
-import { parseRules } from "../../caucus/rules.ts";
-import { useRepeated } from "../../repeated.ts";
-import { words } from "../../words/index.ts";
+import { get, type Unit } from "../../shared/api.ts";
+import { parseRules } from "../../shared/caucus/rules.ts";
+import { useRepeated } from "../../shared/repeated.ts";
+import { words } from "../../shared/words/index.ts";
 import { REFRESH_MS } from "../act-effect.ts";
 import { useAlbumOf } from "../album.ts";
 import { type CurrentItem, useUnit } from "../current-item.ts";

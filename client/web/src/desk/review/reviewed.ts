@@ -1,10 +1,10 @@
 /** What the screens of a review share: the unit, and the checks of a decision. */
 import type { ComponentChildren } from "preact";
-import type { SheetOfUnit, Unit } from "../../api.ts";
-import { isAgainstChance } from "../../caucus/award.ts";
-import { type Rules, type Sheet, tiesIn } from "../../caucus/rules.ts";
-import { openFindingsOf } from "../../findings.ts";
-import { words } from "../../words/index.ts";
+import type { SheetOfUnit, Unit } from "../../shared/api.ts";
+import { isAgainstChance } from "../../shared/caucus/award.ts";
+import { type Rules, type Sheet, tiesIn } from "../../shared/caucus/rules.ts";
+import { openFindingsOf } from "../../shared/findings.ts";
+import { words } from "../../shared/words/index.ts";
 import type { CurrentItem } from "../current-item.ts";
 import { type Cells, changesOf, figuresOn, sheetOf, UNREAD, unfinished } from "../figures.ts";
 import { paperIn } from "../paper/comparison.ts";

@@ -1,6 +1,6 @@
 /** Another reviewer's decision, to be signed or to be rejected with a reason. */
 import { useState } from "preact/hooks";
-import { hexOf } from "../../api.ts";
+import { hexOf } from "../../shared/api.ts";
 import { stopIn, textIn, useEffectOf } from "../act-effect.ts";
 import { sentenceOf } from "../act-warnings/sentence.ts";
 import { alsoSigned } from "../keys.ts";

@@ -1,8 +1,8 @@
 /** What each of the two reviewers sees before she signs: the changes, the broken rules, and the effect on the totals. */
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { Says } from "../../frame.tsx";
-import { words } from "../../words/index.ts";
+import { Says } from "../../shared/frame.tsx";
+import { words } from "../../shared/words/index.ts";
 import { type Effect, stopIn } from "../act-effect.ts";
 import { needsConfirming, sentenceOf } from "../act-warnings/sentence.ts";
 import type { changesOf } from "../figures.ts";

@@ -6,7 +6,7 @@ import { useState } from "preact/hooks";
 import type { Does } from "../current-item.ts";
 import type { Desk, Role } from "../session.ts";
 import { say } from "../words.ts";
-import type { RoomProps } from "./room.tsx";
+import type { RoomProps } from "./props.ts";
 
 /** The roles that a supervisor may give to such a person. */
 const GUESTS = ["operator", "reviewer"] as const satisfies readonly Role[];

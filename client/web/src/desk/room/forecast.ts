@@ -1,5 +1,5 @@
 /** The expected time of the last precinct's report, as a sentence. */
-import { minute } from "../../words/index.ts";
+import { minute } from "../../shared/words/index.ts";
 import type { RoomState } from "../session.ts";
 import type { RoomWords } from "./en.ts";
 

@@ -1,6 +1,6 @@
 /** The waiting items, the oldest first. A supervisor can assign each to a person, or look at it. */
 import { useState } from "preact/hooks";
-import { useRepeated } from "../../repeated.ts";
+import { useRepeated } from "../../shared/repeated.ts";
 import { ActButton } from "../button.tsx";
 import type { Does } from "../current-item.ts";
 import type { Desk, OpenItem } from "../session.ts";

@@ -1,10 +1,10 @@
 /** Moves several operators to another queue. The longest free go first, and one operator always remains. */
 import { useState } from "preact/hooks";
-import { Says } from "../../frame.tsx";
+import { Says } from "../../shared/frame.tsx";
 import type { Does } from "../current-item.ts";
 import type { Desk, Queue } from "../session.ts";
 import { say } from "../words.ts";
-import { queueOf } from "./people.tsx";
+import { queueOf } from "./props.ts";
 
 const QUEUES = ["calls", "photos"] as const satisfies readonly Queue[];
 

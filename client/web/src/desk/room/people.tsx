@@ -1,6 +1,6 @@
 /** The people and their work. A supervisor can unlock a card, or move an operator to the other queue. */
 import { useState } from "preact/hooks";
-import { count, time } from "../../words/index.ts";
+import { count, time } from "../../shared/words/index.ts";
 import { ActButton } from "../button.tsx";
 import type { Does } from "../current-item.ts";
 import type { Desk, OpenItem, Queue } from "../session.ts";
@@ -8,12 +8,10 @@ import { type Column, type Sort, Sorted } from "../sorted.tsx";
 import { say } from "../words.ts";
 import { Move } from "./move.tsx";
 import { placeOf } from "./place.ts";
-import type { RoomProps } from "./room.tsx";
+import type { RoomProps } from "./props.ts";
 
 type Person = Desk["stations"][number];
 
-/** An operator's queue. It is the queue of calls, unless a supervisor has chosen another. */
-export const queueOf = ({ queue }: Person): Queue => queue ?? "calls";
 const other = (queue: Queue): "calls" | "photos" => (queue === "photos" ? "calls" : "photos");
 
 interface Props extends Omit<RoomProps, "show"> { items: readonly OpenItem[]; show: (unit: string) => void }

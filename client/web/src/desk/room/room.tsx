@@ -1,19 +1,16 @@
 /** The supervisor's view of the room: the expected end of the night, the queues, the people and the nodes. */
 import { useEffect, useState } from "preact/hooks";
-import { reasonOf } from "../../api.ts";
-import { Says } from "../../frame.tsx";
-import { count, words } from "../../words/index.ts";
-import type { Question } from "../confirm.tsx";
-import type { Does } from "../current-item.ts";
-import { type Desk, type RoomState, read } from "../session.ts";
+import { reasonOf } from "../../shared/api.ts";
+import { Says } from "../../shared/frame.tsx";
+import { count, words } from "../../shared/words/index.ts";
+import { type RoomState, read } from "../session.ts";
 import { say } from "../words.ts";
 import { Doors } from "./doors.tsx";
 import { Items } from "./items.tsx";
 import { Machines } from "./machines.tsx";
 import { People } from "./people.tsx";
 import { forecastIn } from "./forecast.ts";
-
-export interface RoomProps { desk: Desk; does: Does; confirm: (question: Question) => void; show: (unit: string) => void }
+import type { RoomProps } from "./props.ts";
 
 export function Room({ desk, does, confirm, show }: RoomProps) {
   const [room, setRoom] = useState<RoomState | null>(null);

@@ -1,11 +1,11 @@
 /** One sheet: its figures and open findings, headquarters' notes about it, and its history. */
 import { useEffect, useState } from "preact/hooks";
-import { type SheetOfUnit, type Unit, get, reasonOf } from "../../api.ts";
-import { parseRules } from "../../caucus/rules.ts";
-import { openFindingsOf } from "../../findings.ts";
-import { Says } from "../../frame.tsx";
-import { kindForPeople } from "../../note-kind.ts";
-import { time, words } from "../../words/index.ts";
+import { type SheetOfUnit, type Unit, get, reasonOf } from "../../shared/api.ts";
+import { parseRules } from "../../shared/caucus/rules.ts";
+import { openFindingsOf } from "../../shared/findings.ts";
+import { Says } from "../../shared/frame.tsx";
+import { kindForPeople } from "../../shared/lines.ts";
+import { time, words } from "../../shared/words/index.ts";
 import { ActButton } from "../button.tsx";
 import { type Does, useUnit } from "../current-item.ts";
 import { type Cells, sheetOf } from "../figures.ts";

@@ -1,9 +1,9 @@
 /** The sheets of all precincts, with filters and sorting. The open sheet is next to the list. */
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { reasonOf } from "../../api.ts";
-import { Says } from "../../frame.tsx";
-import { useRepeated } from "../../repeated.ts";
-import { count, words } from "../../words/index.ts";
+import { reasonOf } from "../../shared/api.ts";
+import { Says } from "../../shared/frame.tsx";
+import { useRepeated } from "../../shared/repeated.ts";
+import { count, words } from "../../shared/words/index.ts";
 import type { Does } from "../current-item.ts";
 import { say as paper, stateName } from "../paper/words.ts";
 import { type Desk, type SheetRow, read } from "../session.ts";

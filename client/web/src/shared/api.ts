@@ -1,0 +1,65 @@
+/** Requests to nodes. The types come from the nodes' own API description. */
+import type { components } from "../schema.d.ts";
+import { type Asked, askAnyNode } from "./anywhere.ts";
+import { sendAsReader } from "./embargo.ts";
+import { words } from "./words/report/index.ts";
+
+type Schemas = components["schemas"];
+export type Canvass = Schemas["Canvass"];
+export type Outlook = Schemas["Outlook"];
+export type Unit = Schemas["Unit"];
+export type UnitRow = Schemas["UnitRow"];
+export type SheetOfUnit = Schemas["Sheet"];
+export type CardOwner = Schemas["CardOwner"];
+
+/** A node's answer with an error status. The message is the node's text. */
+export class Refused extends Error {
+  /** `refusal` is the JSON of a refusal by headquarters, so that it can be translated. */
+  constructor(readonly status: number, message: string, readonly refusal: unknown = null) {
+    super(message);
+  }
+}
+
+/** The text of an error answer. Refusals are JSON with a message and advice; other errors are plain sentences. */
+export function sentenceIn(said: string): string {
+  try {
+    const { message, advice } = JSON.parse(said) as { message?: string; advice?: string };
+    const parts = [message, advice].filter((part) => part !== undefined);
+    return parts.map((part) => part.charAt(0).toUpperCase() + part.slice(1)).join(". ");
+  } catch {
+    return said.trim();
+  }
+}
+
+function refusalIn(said: string): unknown {
+  try {
+    return (JSON.parse(said) as { refusal?: unknown }).refusal ?? null;
+  } catch {
+    return null;
+  }
+}
+
+/** The text to show for a failed request: the node's sentence, or that no node answered. */
+export const reasonOf = (error: unknown): string => (error instanceof Refused ? error.message : words.noAnswer);
+
+/**
+ * Sends a request. A path goes to any node, a full address only to that one. Rejects with `Refused` if the answer has
+ * an error status, and with another error if no node answers.
+ */
+export async function ask(path: string, asked: Asked): Promise<Response> {
+  const answer = await (path.startsWith("/") ? sendAsReader((request) => askAnyNode(path, request), asked) : fetch(path, asked));
+  if (!answer.ok) {
+    const said = await answer.text();
+    throw new Refused(answer.status, sentenceIn(said), refusalIn(said));
+  }
+  return answer;
+}
+
+/** Requests JSON. With `no-cache` the browser uses no copy, not even one that is a second old. */
+export const get = async <T>(path: string, cache: RequestCache = "default"): Promise<T> => (await ask(path, { headers: { accept: "application/json" }, cache })).json() as Promise<T>;
+
+/** Converts a hash from base64, which signed notes use, to hexadecimal digits. */
+export const hexOf = (hash: string): string => Array.from(atob(hash), (one) => one.charCodeAt(0).toString(16).padStart(2, "0")).join("");
+
+/** The nodes' path for an image, from its hash in base64. */
+export const imageAt = (hash: string): string => `/v1/images/${hexOf(hash)}`;

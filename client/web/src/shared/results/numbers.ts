@@ -1,0 +1,22 @@
+/** Formats numbers and shares for the results page, rounded to one decimal. */
+import { language } from "../words/language.ts";
+
+/** Numbers use the formats of the United States in both languages, with a decimal point. */
+const place = `${language}-US`;
+
+const [whole, decimal] = [
+  new Intl.NumberFormat(place),
+  new Intl.NumberFormat(place, { minimumFractionDigits: 1, maximumFractionDigits: 1 }),
+];
+export const count = (number: number): string => whole.format(number);
+export const oneDecimal = (number: number | string): string => decimal.format(Number(number));
+
+/** A margin above zero is never shown as 0.0. A small one gets as many decimals as it needs. */
+export const margin = (number: number): string =>
+  number >= 0.05 ? oneDecimal(number) : new Intl.NumberFormat(place, { maximumSignificantDigits: 1 }).format(number);
+
+/** A share in percent. Only all is shown as 100%, and only none as 0%. */
+export function share(part: number, all: number): string {
+  if (part === 0 || part === all) return part === 0 ? "0%" : "100%";
+  return `${oneDecimal(Math.min(99.9, Math.max(0.1, (100 * part) / all)))}%`;
+}

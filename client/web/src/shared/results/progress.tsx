@@ -1,0 +1,54 @@
+/** One bar that shows how many precincts are confirmed, reported once, under review, not published and not reported. */
+import { words } from "../words/index.ts";
+import { OPEN } from "./addresses.ts";
+import type { Progress } from "./documents.ts";
+import { publishedIn } from "./documents.ts";
+import { count } from "./numbers.ts";
+
+interface Props {
+  progress: Progress;
+  hasLinks?: boolean;
+  /** Under embargo the first line counts the reported precincts, not the published ones. */
+  isEmbargoed?: boolean | undefined;
+}
+
+export function ProgressBar({ progress, hasLinks = true, isEmbargoed = false }: Props) {
+  const all = [
+    ["verified", progress.confirmed],
+    ["received", progress.reported_once],
+    ["held", progress.under_review],
+    ["unpublished", progress.unpublished],
+    // A node of an earlier release does not count these.
+    ["silent", progress.not_reported ?? progress.units - publishedIn(progress) - progress.unpublished],
+  ] as const;
+  const parts = all.filter(([, units]) => units > 0);
+  return (
+    <div class="progress">
+      <p>
+        <b>
+          {words.precinctsOf(count(isEmbargoed ? progress.unpublished : publishedIn(progress)), count(progress.units))}
+        </b>
+      </p>
+      <div class="parts" aria-hidden="true">
+        {parts.map(([state, units]) => (
+          <i key={state} class={state} style={{ flexGrow: units }} />
+        ))}
+      </div>
+      <ul class="key">
+        {parts.map(([state, units]) => {
+          const text = (
+            <>
+              <b>{count(units)}</b> {words.afterNumber(words.state[state] ?? state, units)}
+            </>
+          );
+          return (
+            <li key={state}>
+              <i class={`dot ${state}`} />
+              {hasLinks && (state === "held" || state === "silent") ? <a href={OPEN}>{text}</a> : text}
+            </li>
+          );
+        })}
+      </ul>
+    </div>
+  );
+}

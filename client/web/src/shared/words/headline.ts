@@ -1,0 +1,52 @@
+/** Headlines in the reader's language. Nodes send each sentence in English, with its kind and its parts. */
+import type { components } from "../../schema.d.ts";
+import { listed } from "./forms.ts";
+import { language } from "./language.ts";
+import { baseInWords, shareInWords } from "./method.ts";
+
+export type Sentence = components["schemas"]["PageSentence"];
+export type Named = Pick<components["schemas"]["PageGroup"], "id" | "name" | "withdrawn">;
+type Headed = Pick<components["schemas"]["PageArea"], "headline" | "outcome">;
+
+/** A sentence of an unknown kind stays in English. */
+function inSpanish(sentence: Sentence, groups: readonly Named[], outcome: Headed["outcome"]): string {
+  const { kind, groups: ids, number, further: [base, percent, needed] = [], text } = sentence;
+  const named = ids.flatMap((id) => groups.filter((group) => group.id === id));
+  const names = named.map(({ name, withdrawn }) => (withdrawn ? `${name} (se retiró)` : name));
+  const answers = named.map(({ name }) => `«${name}»`);
+  const [ahead, behind] = names;
+  const votes = `${number} ${number === "1" ? "voto" : "votos"}`;
+  const threshold = outcome?.threshold;
+  const against = threshold
+    ? `tiene ${number} de ${base} ${baseInWords(threshold)} (${percent}%); ${shareInWords(threshold)} son ${needed}`
+    : "";
+  const sentences: Record<string, string> = {
+    all_unopposed: `${listed(names, "y")} son las únicas candidaturas`,
+    leading_for_seats: `Van primero para ${number} puestos: ${listed(names, "y")}`,
+    last_seat: `Último puesto: ${ahead} supera a ${behind} por ${votes}`,
+    tied_for_seats: `${listed(names, "y")} empatan por ${number} ${number === "1" ? "puesto" : "puestos"}`,
+    passes: `Suficiente para aprobarse: ${answers[0]} ${against}`,
+    fails: `Insuficiente para aprobarse: ${answers[0]} ${against}`,
+    wins: `Suficiente para ganar: ${ahead} ${against}`,
+    falls_short: `Insuficiente para ganar: ${ahead} ${against}`,
+    no_votes: "Todavía no se ha reportado ningún voto",
+    not_published: "No hay votos publicados",
+    only_write_ins: "Hasta ahora todos los votos son por nombres escritos a mano",
+    being_checked: `Aún nadie va primero: ${number === "1" ? "se comprueba 1 precinto" : `se comprueban ${number} precintos`}`,
+    unopposed: `${ahead} es la única candidatura`,
+    leads_by_votes: `${ahead} supera a ${behind} por ${votes}`,
+    leads_by_delegates: `${ahead} supera a ${behind} por ${number} delegados estatales`,
+    tied: `Hay un empate entre ${listed(names, "y")}`,
+    answer_leads: `${answers[0]} va primero por ${votes}`,
+    answers_tied: `Hay un empate entre ${listed(answers, "y")}`,
+    write_ins_ahead: `Los nombres escritos a mano tienen más votos que ${listed(names, "o").replace(/\.$/, "")}. No se cuentan por nombre`,
+  };
+  return (named.length === ids.length ? sentences[kind] : undefined) ?? text;
+}
+
+/** The sentences of a headline, without their last full stops. A node of an earlier release sends none. */
+export const sentencesOf = ({ headline, outcome }: Headed, groups: readonly Named[]): string[] =>
+  (headline ?? []).map((sentence) => (language === "es" ? inSpanish(sentence, groups, outcome) : sentence.text));
+
+export const withFullStops = (sentences: readonly string[]): string =>
+  sentences.map((sentence) => sentence.replace(/\.?$/, ".")).join(" ");
