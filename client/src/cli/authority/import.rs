@@ -224,12 +224,14 @@ impl ListOptions {
                 .map_err(|why| Failure::new(Exit::Usage, "cannot add the canary").why(why))?;
         }
         questions::ballot(output, &rules, &roster, defaults == Defaults::Recommended);
-        Ok(ImportResult {
+        let imported = ImportResult {
             night,
             reading,
             roster,
             rules,
-        })
+        };
+        imported.say_map(output);
+        Ok(imported)
     }
 
     fn night(&self, output: Output) -> Outcome<Night> {

@@ -9,7 +9,7 @@
 //! Contests      each contest with its precincts and its leader
 //! Totals        the first screen: candidates, their totals, and how many precincts are in
 //! Counties      the same for each county and each pool of satellites
-//! Precincts     the name and state of every unit, for lists and the search
+//! Precincts     the name, state and leader of every unit, for lists and the search
 //! Precinct      one unit with its sheet, its findings and the signed notes behind it
 //! Corrections   changes of recorded figures and of names, the newest first
 //! Disputes      all disputes with their answers, and all reviews
@@ -21,6 +21,7 @@ mod corrections;
 mod disputes;
 mod edits;
 mod headline;
+mod map;
 mod outcome;
 mod precinct;
 mod sets;
@@ -32,6 +33,7 @@ pub use corrections::{Change, CorrectionLog, Corrections};
 pub use disputes::{
     AboutUnit, DisputeLog, DisputedCell, Disputes, ListedDispute, ListedReview, SignedAct,
 };
+pub use map::{Map, NoMap};
 pub use precinct::{Precinct, Precincts, Scan};
 pub use totals::{Counties, Totals};
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Rules, Standing, UnitId};
+use caucus::{GroupId, Ranking, ResultRow, Rules, Sde, Standing, UnitId, Worksheet};
 use ledger::{Fault, FindingState, Release, Tables, UnitView, View, Worth};
 use receipt::leaf::Scope;
 use serde::Serialize;
@@ -35,6 +35,21 @@ struct ListedUnit {
     state: &'static str,
     /// Whether its figures are published and cannot be right.
     impossible: bool,
+    /// Absent unless it is published, and in the list of a whole election with contests.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    lead: Option<Lead>,
+}
+
+/// First place in one unit: by votes, or in an award by the people of the final alignment.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageLead"))]
+struct Lead {
+    /// The ids of the groups in first place: several in a tie, and none if no candidate has a vote.
+    groups: Vec<String>,
+    /// The votes of each of them.
+    value: u64,
+    /// The votes of all groups.
+    sum: u64,
 }
 
 /// One unit.
@@ -133,21 +148,58 @@ struct Note {
 impl Precincts {
     /// The list of the state that `view` shows. `None` before the first manifest.
     pub fn read<T: Tables>(view: &View<'_, T>) -> Result<Option<Self>, Fault> {
-        let Some(roster) = view.shared_roster()? else {
+        let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
             return Ok(None);
         };
-        let units = crate::precincts(view, &roster)?.into_iter();
-        let units = units.map(|summary| ListedUnit {
-            id: summary.unit.id.to_string(),
-            name: summary.unit.name.clone(),
-            area: summary.unit.kind.area().to_owned(),
-            state: state(summary.standing, summary.release),
-            impossible: summary.is_impossible && is_published(&summary),
-        });
+        let has_leads = !rules.has_contests() && !view.is_embargoed()?;
+        let mut units = Vec::new();
+        for summary in crate::precincts(view, &roster)? {
+            let (unit, is_published) = (summary.unit, is_published(&summary));
+            let lead = (has_leads && is_published).then(|| Lead::read(view, &rules, &unit.id));
+            units.push(ListedUnit {
+                id: unit.id.to_string(),
+                name: unit.name.clone(),
+                area: unit.kind.area().to_owned(),
+                state: state(summary.standing, summary.release),
+                impossible: summary.is_impossible && is_published,
+                lead: lead.transpose()?.flatten(),
+            });
+        }
         Ok(Some(Self {
             tree_size: view.tree_size()?.get(),
-            units: units.collect(),
+            units,
         }))
+    }
+}
+
+impl Lead {
+    fn read<T: Tables>(
+        view: &View<'_, T>,
+        part: &Rules,
+        unit: &UnitId,
+    ) -> Result<Option<Self>, Fault> {
+        let sheet = view.head(unit)?.map(|head| view.figures_of(&head));
+        let sheet = sheet.transpose()?.flatten().and_then(|it| it.part(part));
+        Ok(sheet.and_then(|sheet| Self::of(part, &sheet)))
+    }
+
+    fn of(part: &Rules, sheet: &Worksheet) -> Option<Self> {
+        let people = part.award().map(|award| &award.reads().last);
+        let votes = people.unwrap_or_else(|| part.form().result());
+        let rows = part.groups().iter().map(|group| ResultRow {
+            group: Some(group.id.clone()),
+            numbers: Vec::new(),
+            sde: Sde::zero(),
+        });
+        let of = |group: &GroupId| sheet.of_group(votes, group);
+        let number = |row: &ResultRow| row.group.as_ref().map_or(0, of);
+        let ranking = Ranking::by_number(part, &rows.collect::<Vec<_>>(), number)?;
+        let (first, _) = ranking.first();
+        Some(Self {
+            groups: first.iter().map(|line| line.group.to_string()).collect(),
+            value: first.first().map_or(0, |line| of(&line.group)),
+            sum: sheet.total(votes),
+        })
     }
 }
 

@@ -13,6 +13,7 @@ use super::colours::Colours;
 use super::contests::{self, ListedContest};
 use super::headline::Headline;
 use super::is_published;
+use super::map::Map;
 use super::sets::{self, DataSet, Order};
 use crate::canvass::PaperCounts;
 use crate::{Progress, Shown, Summary, precincts};
@@ -135,6 +136,9 @@ struct Area {
     /// For a county of a whole election with contests: the ids of those that its precincts have.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     contests: BTreeSet<String>,
+    /// For a county, if the election has a map: the Census Bureau's code of its outline.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    outline: Option<&'static str>,
 }
 
 #[derive(Debug, Clone, Serialize)]
@@ -257,14 +261,16 @@ impl Counties {
                 ..Area::new(&rules, (id, name), units, rows)
             })
         };
+        // A contest of a few counties is drawn on the map of the whole election.
+        let whole = view.of_contest(None).shared_roster()?;
+        let map = whole.and_then(|roster| Map::of(&roster).ok());
         let counties = roster.counties().filter_map(|it| {
             let rows = summary.results().and_then(|all| all.counties.get(&it.id));
-            area(
-                "precinct",
-                it.id.as_str(),
-                &it.name,
-                rows.zip(summary.of_county(&it.id)),
-            )
+            let ranked = rows.zip(summary.of_county(&it.id));
+            Some(Area {
+                outline: map.as_ref().and_then(|map| map.outline(&it.id)),
+                ..area("precinct", it.id.as_str(), &it.name, ranked)?
+            })
         });
         let pools = rules.pools().iter().filter_map(|it| {
             let rows = summary.results().and_then(|all| all.pools.get(&it.id));

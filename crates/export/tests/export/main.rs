@@ -14,6 +14,7 @@ mod disputes;
 mod feed;
 mod formats;
 mod golden;
+mod map;
 mod nist;
 mod page;
 mod page_contests;

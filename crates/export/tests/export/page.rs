@@ -51,6 +51,28 @@ fn documents_have_no_withheld_figure_and_give_the_reason() {
 }
 
 #[test]
+fn precincts_have_a_leader_only_while_they_are_published() {
+    let mut poll = Poll::new();
+    poll.report("p2", 90, [10, 10, 70]);
+    let leads = |poll: &Poll| {
+        let list = json!(Precincts::read(&View::new(&poll.state)).unwrap());
+        let units = list["units"].as_array().unwrap().iter();
+        units.map(|it| it["lead"].clone()).collect::<Vec<_>>()
+    };
+    let before = leads(&poll);
+    assert!(before.iter().all(Value::is_object), "{before:?}");
+    // Write-ins have most votes in the last precinct, and never lead.
+    let tied = before[3]["groups"].as_array().unwrap().len();
+    assert_eq!(
+        json!([tied, before[3]["value"], before[3]["sum"]]),
+        json!([2, 10, 90])
+    );
+    poll.decide(Leaf::Hold, Scope::County(CountyId::parse("dona").unwrap()));
+    assert_eq!(leads(&poll)[..2], [Value::Null, Value::Null]);
+    assert_eq!(leads(&poll)[2..], before[2..]);
+}
+
+#[test]
 fn colours_stay_when_the_lead_changes() {
     let mut poll = Poll::new();
     let colours = |poll: &Poll| [0, 1, 2].map(|at| poll.totals()["groups"][at]["colour"].as_u64());

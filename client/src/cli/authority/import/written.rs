@@ -6,6 +6,7 @@ use std::path::Path;
 use caucus::{Roster, Rules};
 use ceremony::import::{Night, Reading, staff};
 use client_core::shell;
+use export::page::{Map, NoMap};
 
 use crate::cli::shared::contests::{sheets, with_contests};
 use crate::cli::shared::{Exit, Facts, Outcome, Output, files};
@@ -33,6 +34,19 @@ impl ImportResult {
             files::write_new(&folder.join(name), text.as_bytes())?;
         }
         Ok(())
+    }
+
+    /// Says whether the results page will have a map.
+    pub(super) fn say_map(&self, output: Output) {
+        let said = match Map::of(&self.roster) {
+            Ok(map) => format!("the results page will show the counties of {}", map.state()),
+            Err(why @ NoMap::SeveralStates(_)) => format!(
+                "none, because {why}; if the list has the counties' five-digit FIPS codes, name both columns, as in \
+                 --column county=County+FIPS"
+            ),
+            Err(why) => format!("none, because {why}"),
+        };
+        output.say(&format!("map: {said}"));
     }
 
     /// Shows each sheet with its number of precincts, if there are contests.

@@ -1,0 +1,167 @@
+//! Chooses the map of the results page: the US state that has all of an election's counties.
+//!
+//! The roster names no state, so the counties are recognised by their names or their FIPS codes. Names and codes come
+//! from the U.S. Census Bureau and are in the public domain.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::LazyLock;
+
+use caucus::{County, CountyId, Roster};
+
+/// Words after a county's name that do not tell it from others.
+const KINDS: [&str; 8] = [
+    "county",
+    "co",
+    "parish",
+    "borough",
+    "cityandborough",
+    "censusarea",
+    "municipality",
+    "municipio",
+];
+
+static STATES: LazyLock<Vec<State>> = LazyLock::new(|| {
+    let list: Vec<(String, Vec<(String, String)>)> =
+        serde_json::from_str(include_str!("gen/counties.json")).unwrap_or_default();
+    let states = list.into_iter().map(|(name, counties)| State {
+        name,
+        codes: (counties.into_iter().map(|(code, name)| (key(&name), code))).collect(),
+    });
+    states.collect()
+});
+
+struct State {
+    name: String,
+    /// The counties' FIPS codes, by the [`key`] of their names.
+    codes: BTreeMap<String, String>,
+}
+
+/// The outline of each county of an election.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Map {
+    state: &'static str,
+    outlines: BTreeMap<CountyId, &'static str>,
+}
+
+/// Why an election has no map.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[non_exhaustive]
+pub enum NoMap {
+    /// There is nothing to compare on a map.
+    #[error("a map needs at least two counties")]
+    OneCounty,
+    /// At most half of the counties are in any one state.
+    #[error("the counties are not those of one US state")]
+    NoState,
+    /// Most counties are in this state, but these are not.
+    #[error("{state} has no county called {}", names.join(" or "))]
+    Unknown {
+        /// The state's name.
+        state: &'static str,
+        /// The names in the roster.
+        names: Vec<String>,
+    },
+    /// The names of these states.
+    #[error("{} each have counties of these names", .0.join(" and "))]
+    SeveralStates(Vec<&'static str>),
+    /// The roster has this county twice, for example once for each of its districts.
+    #[error("{0} is only a part of a county, and the map has whole counties")]
+    Divided(String),
+}
+
+impl Map {
+    /// The map for the counties that have precincts.
+    pub fn of(roster: &Roster) -> Result<Self, NoMap> {
+        let used: BTreeSet<&CountyId> = roster.precincts().filter_map(|it| it.county()).collect();
+        let counties: Vec<&County> = used.iter().filter_map(|id| roster.county(id)).collect();
+        if counties.len() < 2 {
+            return Err(NoMap::OneCounty);
+        }
+        let spellings: Vec<Spelling> = counties.iter().map(|it| Spelling::of(it)).collect();
+        let found = |state: &State| spellings.iter().filter_map(|it| state.code(it)).count();
+        let most = STATES.iter().map(found).max().unwrap_or(0);
+        let best: Vec<&'static State> = STATES.iter().filter(|it| found(it) == most).collect();
+        let state = match best[..] {
+            [state] if most > counties.len() / 2 => state,
+            _ if most == counties.len() => {
+                let names = best.iter().map(|it| it.name.as_str());
+                return Err(NoMap::SeveralStates(names.collect()));
+            }
+            _ => return Err(NoMap::NoState),
+        };
+        let (mut outlines, mut names) = (BTreeMap::new(), Vec::new());
+        for (county, spelling) in counties.iter().zip(&spellings) {
+            match state.code(spelling) {
+                None => names.push(county.name.clone()),
+                Some(code) if outlines.values().any(|other| *other == code) => {
+                    return Err(NoMap::Divided(county.name.clone()));
+                }
+                Some(code) => outlines.extend([(county.id.clone(), code)]),
+            }
+        }
+        let state = state.name.as_str();
+        if names.is_empty() {
+            Ok(Self { state, outlines })
+        } else {
+            Err(NoMap::Unknown { state, names })
+        }
+    }
+
+    /// The state's name.
+    pub const fn state(&self) -> &'static str {
+        self.state
+    }
+
+    /// The five digits by which the page finds a county's outline.
+    pub fn outline(&self, county: &CountyId) -> Option<&'static str> {
+        self.outlines.get(county).copied()
+    }
+}
+
+/// What identifies a county of the roster.
+enum Spelling {
+    Code(String),
+    /// The keys that its name may have in the Census Bureau's list, the likeliest first.
+    Keys(Vec<String>),
+}
+
+impl Spelling {
+    fn of(county: &County) -> Self {
+        // The import adds the district to the name of a county that lies in several.
+        let name = county.name.split(" (district ").next().unwrap_or_default();
+        let is_code = |word: &&str| {
+            // Spreadsheets drop the leading zero.
+            (4..=5).contains(&word.len()) && word.bytes().all(|it| it.is_ascii_digit())
+        };
+        let mut words = std::iter::once(county.id.as_str()).chain(name.split_whitespace());
+        if let Some(code) = words.find(is_code) {
+            return Self::Code(format!("{code:0>5}"));
+        }
+        let own = key(name);
+        let bare = KINDS.iter().filter_map(|kind| own.strip_suffix(kind));
+        let city = own.strip_prefix("cityof").unwrap_or(&own);
+        let keys = std::iter::once(own.as_str()).chain(bare).map(str::to_owned);
+        Self::Keys(keys.chain([format!("{city}city")]).collect())
+    }
+}
+
+impl State {
+    fn code(&self, spelling: &Spelling) -> Option<&str> {
+        let code = match spelling {
+            Spelling::Code(code) => self.codes.values().find(|it| *it == code),
+            Spelling::Keys(keys) => keys.iter().find_map(|key| self.codes.get(key)),
+        };
+        code.map(String::as_str)
+    }
+}
+
+/// A name without what lists write differently: case, accents, spaces, punctuation and `Saint`.
+fn key(name: &str) -> String {
+    let words = text::words(name);
+    let words = words.iter().map(|word| match word.as_str() {
+        "saint" => "st",
+        "sainte" => "ste",
+        other => other,
+    });
+    words.collect()
+}
