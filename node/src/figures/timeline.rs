@@ -18,8 +18,8 @@ use super::contest::{self, ContestNames};
 /// The largest number of moments that are kept. A line across a screen can show no more.
 const MOMENTS: usize = 360;
 
-/// The period over which the current pace is measured, in seconds: the last half hour.
-const LATELY: u64 = 30 * 60;
+/// The period over which the current pace is measured, in seconds. A longer one would keep the pace of a burst that has ended.
+const LATELY: u64 = 10 * 60;
 
 /// The history of the log up to `size`.
 #[derive(Debug, Clone, Default)]
@@ -82,7 +82,7 @@ impl Timeline {
         &self.sheets
     }
 
-    /// How many units have reported lately, and in how many seconds. The period is half an hour, or the time since the
+    /// How many units have reported lately, and in how many seconds. The period is ten minutes, or the time since the
     /// first report if that is shorter.
     pub(crate) fn came_lately(&self, now: u64) -> (u64, u64) {
         let mut reported = self
@@ -100,6 +100,14 @@ impl Timeline {
         };
         let came = units_at(now).saturating_sub(units_at(from));
         (came, now.saturating_sub(from))
+    }
+
+    /// The seconds since the last unit reported for the first time. `None` before the first report.
+    pub(crate) fn quiet_for(&self, now: u64) -> Option<u64> {
+        let reported = self.moments.last()?.units_reported;
+        let newest_first = self.moments.iter().rev();
+        let same = newest_first.take_while(|it| it.units_reported == reported && reported > 0);
+        Some(now.saturating_sub(same.last()?.time))
     }
 
     /// The changes of recorded figures.
@@ -275,11 +283,12 @@ mod tests {
         assert!(moments.is_sorted_by(|one, next| one.time < next.time));
     }
 
-    /// One report a minute for an hour: 30 in the last half hour, and 9 in the nine minutes after the first.
+    /// One report a minute for an hour: 10 in the last ten minutes, and 9 in the nine minutes after the first.
     #[test]
-    fn the_pace_is_that_of_the_last_half_hour() {
+    fn the_pace_is_that_of_the_last_ten_minutes() {
         let mut timeline = Timeline::default();
         assert_eq!(timeline.came_lately(1_580_774_400), (0, 0));
+        assert_eq!(timeline.quiet_for(1_580_774_400), None);
         let first = 1_580_774_400;
         for minute in 0..60 {
             timeline.add(Moment {
@@ -288,7 +297,8 @@ mod tests {
                 units_verified: 0,
             });
         }
-        assert_eq!(timeline.came_lately(first + 59 * 60), (30, 1_800));
+        assert_eq!(timeline.came_lately(first + 59 * 60), (10, 600));
+        assert_eq!(timeline.quiet_for(first + 68 * 60), Some(540));
         assert_eq!(timeline.came_lately(first + 9 * 60), (9, 540));
     }
 }

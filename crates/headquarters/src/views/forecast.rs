@@ -13,6 +13,9 @@ use crate::state::person::Role;
 use crate::state::rows::{OPEN, PEOPLE};
 use crate::view::{Headquarters, count, sum};
 
+/// A shorter time without a report is chance, at any pace.
+const SHORTEST_STOP: Duration = Duration::from_mins(2);
+
 /// How fast reports have come in, according to the log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Pace {
@@ -24,6 +27,17 @@ pub struct Pace {
     pub came: u64,
     /// How long ago "recently" begins.
     pub within: Duration,
+    /// The time since the last precinct reported. None before the first report.
+    pub quiet: Option<Duration>,
+}
+
+impl Pace {
+    /// Whether the recent pace no longer holds: at that pace five reports would have come since the last one.
+    fn has_stopped(&self) -> bool {
+        let came = u32::try_from(self.came).unwrap_or(u32::MAX);
+        let quiet = self.quiet.filter(|quiet| *quiet >= SHORTEST_STOP);
+        quiet.is_some_and(|quiet| quiet.saturating_mul(came) > self.within.saturating_mul(5))
+    }
 }
 
 /// The forecast of the last report.
@@ -35,12 +49,15 @@ pub struct Forecast {
     /// Precincts that meet.
     pub expected: u64,
     /// In how many seconds the last precinct reports at the current pace. None if too few reported recently to estimate
-    /// it.
+    /// it, or if reports have stopped.
     pub last_in_seconds: Option<u64>,
     /// Idle operators who could take waiting calls.
     pub free_people: u32,
     /// The same forecast if these people take calls.
     pub last_with_them_seconds: Option<u64>,
+    /// The seconds since the last precinct reported. Absent before the first report.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub quiet_seconds: Option<u64>,
 }
 
 impl<T: Tables> Headquarters<'_, T> {
@@ -49,7 +66,7 @@ impl<T: Tables> Headquarters<'_, T> {
         let [chairs, others, ..] = self.rows.counts()?.ended;
         let outstanding = Outstanding {
             missing: pace.expected.saturating_sub(pace.reported),
-            came: pace.came,
+            came: if pace.has_stopped() { 0 } else { pace.came },
             within: pace.within,
             call: sum(chairs, others).length(),
         };
@@ -61,6 +78,7 @@ impl<T: Tables> Headquarters<'_, T> {
             last_in_seconds: seconds(0),
             free_people,
             last_with_them_seconds: (free_people > 0).then(|| seconds(free_people)).flatten(),
+            quiet_seconds: pace.quiet.map(|quiet| quiet.as_secs()),
         })
     }
 

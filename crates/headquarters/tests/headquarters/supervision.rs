@@ -252,11 +252,18 @@ fn the_forecast_covers_precincts_that_have_not_reported() {
         expected: 1_765,
         came: 130,
         within: Duration::from_mins(30),
+        quiet: Some(Duration::from_mins(1)),
     };
     let forecast = room.view().forecast(pace).unwrap();
     assert_eq!(forecast.last_in_seconds, Some(561 * 1_800 / 130));
     assert_eq!(forecast.free_people, 2);
     assert!(forecast.last_with_them_seconds < forecast.last_in_seconds);
+    let quiet = Some(Duration::from_mins(9));
+    let stopped = room.view().forecast(Pace { quiet, ..pace }).unwrap();
+    assert_eq!(
+        (stopped.last_in_seconds, stopped.quiet_seconds),
+        (None, Some(540))
+    );
     let quiet = room.view().forecast(Pace { came: 0, ..pace }).unwrap();
     assert_eq!(
         (quiet.last_in_seconds, quiet.last_with_them_seconds),

@@ -25,7 +25,10 @@ pub(crate) async fn room(
     if person.is_none_or(|person| person.role != Role::Supervisor) {
         return Err(Refusal::NotYours.into());
     }
-    let (came, seconds) = timeline.read(&core).await?.came_lately(core.now_seconds());
+    let ((came, seconds), quiet) = {
+        let (timeline, now) = (timeline.read(&core).await?, core.now_seconds());
+        (timeline.came_lately(now), timeline.quiet_for(now))
+    };
     let reading = core.read_tables(ReadFor::Chair, move |core, tables| {
         let work = Headquarters::new(tables, core.now().get());
         let progress = Progress::of(&View::new(tables))?;
@@ -34,6 +37,7 @@ pub(crate) async fn room(
             expected: progress.all,
             came,
             within: Duration::from_secs(seconds),
+            quiet: quiet.map(Duration::from_secs),
         };
         Ok(Room {
             items: work.open_items()?,
