@@ -184,7 +184,10 @@ fn signers_read_that_there_is_no_embargo() {
     let stage = stage(&["here/ana", "here/ben", "here/machines"]);
     let tally = env!("CARGO_BIN_EXE_tally");
     let said = shell(&stage, &format!("'{tally}' {FIRST} 2>&1"));
-    let (_, proofread) = said.split_once("Proofread what").unwrap();
+    let (before, proofread) = said.split_once("Proofread what").unwrap();
+    let (proofread, _) = proofread.split_once("Technical details").unwrap();
+    assert!(!before.contains("quorum") && !proofread.contains("quorum"));
+    assert!(proofread.contains("(America/Chicago)"), "{said}");
     assert!(
         proofread.contains("none, and it cannot be added later"),
         "{said}"

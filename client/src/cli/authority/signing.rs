@@ -2,6 +2,7 @@
 //! what both commands share.
 
 mod assemble;
+mod proofread;
 mod sign;
 mod version_files;
 

@@ -1,5 +1,7 @@
 //! The election's time zone. The log does not have it: nodes have it as a setting, and an archive as a file.
 
+use std::path::Path;
+
 use auditor::log::folder::Folder;
 use auditor::log::source::Web;
 use jiff::tz::{TimeZone, TimeZoneDatabase};
@@ -9,7 +11,7 @@ use super::place;
 use crate::cli::shared::args::Network;
 
 /// The file of an archive with the zone's name. It is not signed.
-const FILE: &str = "time-zone";
+pub(in crate::cli) const FILE: &str = "time-zone";
 
 /// A zone of the program's own database, so that times in it are the same on every machine.
 pub(in crate::cli) fn parse(name: &str) -> Result<TimeZone, String> {
@@ -25,8 +27,14 @@ pub(in crate::cli) async fn read(from: Option<&str>, network: &Network) -> Optio
         Some(address) if place::is_web(address) => {
             of_web(place::webs(&[address.to_owned()], network).ok()?.first()?).await?
         }
-        Some(folder) => String::from_utf8(Folder::at(folder).read(FILE).ok()?).ok()?,
+        Some(folder) => return of_folder(Path::new(folder)),
     };
+    parse(name.trim()).ok()
+}
+
+/// The zone of an archive, or of a folder with a manifest to sign.
+pub(in crate::cli) fn of_folder(folder: &Path) -> Option<TimeZone> {
+    let name = String::from_utf8(Folder::at(folder).read(FILE).ok()?).ok()?;
     parse(name.trim()).ok()
 }
 

@@ -2,18 +2,18 @@
 
 use std::path::{Path, PathBuf};
 
-use caucus::{Roster, Rules, Telephone};
 use clap::Args;
 use client_core::disk::folder_of;
+use jiff::tz::TimeZone;
 use note::{VerifierKey, b64};
 use receipt::leaf::Role;
 use receipt::{ElectionKind, Fingerprint, Manifest};
 
 use super::version_files::VersionFiles;
-use super::{check_signed, joined, names};
+use super::{check_signed, joined, names, proofread};
+use crate::cli::auditor::log::time_zone;
 use crate::cli::authority::manifest::{ReadManifest, manifest_of, read_manifest};
-use crate::cli::authority::{embargo, facts_of, fixed_files, roles, safeguards};
-use crate::cli::shared::contests::{candidates, how_won, with_contests};
+use crate::cli::authority::{facts_of, fixed_files, roles};
 use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, Passphrases, SessionKey, files};
 
 /// Show a manifest and add one signature of the authority.
@@ -79,12 +79,20 @@ impl SignManifest {
         check_key(by, key.verifier(), &read)?;
         let mut says = says(&manifest, before.as_ref(), &read.text);
         // Later versions cannot change these, and an amendment may have outdated the file.
-        if before.is_none()
-            && let Some((rules, roster)) = around.rules(&manifest).zip(around.roster(&manifest))
-        {
-            says.extend(to_proofread(&rules, &roster));
+        let files = around.rules(&manifest).zip(around.roster(&manifest));
+        let files = files.filter(|_| before.is_none());
+        let plain = match (&before, &files) {
+            (Some(before), _) => proofread::changes(before, &manifest),
+            (None, Some((rules, roster))) => {
+                let zone = time_zone::of_folder(folder_of(file)).unwrap_or(TimeZone::UTC);
+                proofread::on_screen(&manifest, rules, roster, &zone)
+            }
+            (None, None) => Vec::new(),
+        };
+        output.say(&proofread::screen(&plain, &says));
+        if let Some((rules, roster)) = &files {
+            says.extend(proofread::in_json(rules, roster));
         }
-        output.say(&says.join("\n"));
         if !self.yes && !output.ask("Sign this?")? {
             return Err(output.declined(
                 "the manifest was not signed",
@@ -167,28 +175,4 @@ fn says(manifest: &Manifest, before: Option<&Manifest>, text: &str) -> Vec<Strin
         .with("fingerprint", fingerprint);
     let rehearsal = (manifest.kind == ElectionKind::Rehearsal).then(|| "REHEARSAL".to_owned());
     rehearsal.into_iter().chain(facts.lines()).collect()
-}
-
-/// The texts that chairs and the public will read.
-fn to_proofread(rules: &Rules, roster: &Roster) -> Vec<String> {
-    const NO_EMBARGO: &str =
-        "none, and it cannot be added later: anybody can read each report at once";
-    let embargo = embargo::in_words(rules);
-    let facts = Facts::default()
-        .with("title", rules.title())
-        .with(
-            "telephone",
-            rules.telephone().map_or("none", Telephone::as_str),
-        )
-        .with("candidates", candidates(rules));
-    let (mut facts, won) = (with_contests(facts, rules, roster), how_won(rules, roster));
-    if !won.is_empty() {
-        facts = facts.with("how_won", won);
-    }
-    let facts = facts
-        .with("embargo", embargo.as_deref().unwrap_or(NO_EMBARGO))
-        .with("safeguards", safeguards::in_words(rules));
-    let lines = facts.lines().into_iter().map(|line| format!("  {line}"));
-    let heading = "Proofread what chairs and the public will read:".to_owned();
-    std::iter::once(heading).chain(lines).collect()
 }

@@ -7,6 +7,7 @@ use super::answers::{Answers, Holder, SIGNERS};
 use super::holders::{PresentKey, names, signature_lines};
 use super::next::{HERE_OR_THEIR_OWN, Next, Stage};
 use super::{Run, Setup, questions};
+use crate::cli::auditor::log::time_zone;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, warn};
@@ -51,6 +52,9 @@ impl Run<'_> {
                 .option("--plan", folder.path("election.toml"))
                 .option("--out", folder.path(CEREMONY))
                 .run(self.output)?;
+            // Key holders proofread the hours in this zone, also on their own computers.
+            let zone = format!("{}\n", self.answers.time_zone);
+            folder.write(&format!("{CEREMONY}/{}", time_zone::FILE), zone)?;
             if self.answers.spare.is_none() {
                 return Ok(());
             }

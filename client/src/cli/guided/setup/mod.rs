@@ -19,6 +19,7 @@ mod start;
 use std::path::PathBuf;
 
 use clap::Args;
+use client_core::clock::{Clock as _, SystemClock};
 use client_core::shell;
 use keyfile::Passphrase;
 
@@ -92,9 +93,13 @@ impl Setup {
             folder,
             answers,
         };
-        run.advance()
-            .map_err(|failure| run.with_way_on(failure))?
-            .show(output)
+        let is_past = run.folder.is_done("headquarters") && run.has_opened();
+        let next = run.advance().map_err(|failure| run.with_way_on(failure))?;
+        if is_past {
+            next.show_after_opening(output)
+        } else {
+            next.show(output)
+        }
     }
 
     /// The passphrase of a holder or of the machines: its file if there is one, else it is typed.
@@ -155,6 +160,11 @@ impl Run<'_> {
         self.folder.remove(CHAIRS_KEYS)?;
         self.print_sheets()?;
         self.start()
+    }
+
+    fn has_opened(&self) -> bool {
+        let now = SystemClock::start().unix();
+        questions::opening(&self.answers).is_ok_and(|(opens, _)| opens <= now)
     }
 
     /// Sheets have no secret, so they are drawn again if they are missing or the bundle has a further amendment.

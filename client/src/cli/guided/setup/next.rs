@@ -48,9 +48,19 @@ pub(super) struct Next {
     pub(super) instructions: Vec<String>,
 }
 
+const SCHEMA: &str = "tally.election-setup/v1";
+
 impl Next {
+    /// Leaves out the preparations for the night, which has begun.
+    pub(super) fn show_after_opening(&self, output: Output) -> Outcome<Exit> {
+        output.result(SCHEMA, self, || {
+            let next = "The election has opened. `tally results` shows the results, and whether they are certified.";
+            format!("{}\n{next}", self.state.join("\n"))
+        })
+    }
+
     pub(super) fn show(&self, output: Output) -> Outcome<Exit> {
-        output.result("tally.election-setup/v1", self, || {
+        output.result(SCHEMA, self, || {
             let facts = Facts::default()
                 .with("Next", self.stage.to_string())
                 .with("Who", &self.who)

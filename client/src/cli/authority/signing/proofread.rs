@@ -1,0 +1,91 @@
+//! The part of a manifest that key holders can check without technical knowledge.
+
+use caucus::{Roster, Rules, Telephone};
+use jiff::tz::TimeZone;
+use receipt::{ElectionKind, Manifest};
+
+use crate::cli::authority::{embargo, safeguards};
+use crate::cli::shared::Facts;
+use crate::cli::shared::contests::{candidates, how_won, with_contests};
+use crate::cli::shared::time::in_words;
+
+const HEADING: &str = "Proofread what chairs and the public will read:";
+
+/// The screen before a signature: first the lines in plain words, then all others.
+pub(super) fn screen(plain: &[String], technical: &[String]) -> String {
+    let technical = below("Technical details, for the administrator:", technical);
+    let parts = [plain.join("\n"), technical.join("\n")];
+    parts.join("\n\n").trim_start().to_owned()
+}
+
+/// The first version, with names and without ids.
+pub(super) fn on_screen(
+    manifest: &Manifest,
+    rules: &Rules,
+    roster: &Roster,
+    zone: &TimeZone,
+) -> Vec<String> {
+    let kind = match manifest.kind {
+        ElectionKind::Live => "the real election",
+        ElectionKind::Rehearsal => "a REHEARSAL",
+    };
+    let precincts = roster.precincts().count();
+    let has_test_line = roster.units().count() > precincts;
+    let test_line = if has_test_line {
+        ", and a test line that counts in no result"
+    } else {
+        ""
+    };
+    let names = rules.parts().map(|part| {
+        let names: Vec<&str> = part.groups().iter().map(|it| it.name.as_str()).collect();
+        match part.contest() {
+            Some(contest) => format!("{}:\n  {}", contest.name, names.join("\n  ")),
+            None => names.join("\n"),
+        }
+    });
+    let facts = Facts::default()
+        .with("title", rules.title())
+        .with("this_is", kind)
+        .with("precincts", format!("{precincts}{test_line}"))
+        .with("opens", in_words(manifest.opens, zone))
+        .with("closes", in_words(manifest.closes, zone))
+        .with("telephone", telephone(rules))
+        .with("candidates", names.collect::<Vec<_>>().join("\n"));
+    below(HEADING, &with_terms(facts, rules, roster).lines())
+}
+
+/// The first version, as `says` has it in JSON.
+pub(super) fn in_json(rules: &Rules, roster: &Roster) -> Vec<String> {
+    let facts = Facts::default()
+        .with("title", rules.title())
+        .with("telephone", telephone(rules))
+        .with("candidates", candidates(rules));
+    let facts = with_contests(facts, rules, roster);
+    below(HEADING, &with_terms(facts, rules, roster).lines())
+}
+
+/// What a later version changes.
+pub(super) fn changes(before: &Manifest, after: &Manifest) -> Vec<String> {
+    let heading = format!("Check what version {} changes:", after.version);
+    below(&heading, &ceremony::differences(before, after))
+}
+
+fn telephone(rules: &Rules) -> &str {
+    rules.telephone().map_or("none", Telephone::as_str)
+}
+
+/// Adds how contests are won, the embargo and the safeguards.
+fn with_terms(facts: Facts, rules: &Rules, roster: &Roster) -> Facts {
+    const NO_EMBARGO: &str =
+        "none, and it cannot be added later: anybody can read each report at once";
+    let embargo = embargo::in_words(rules);
+    facts
+        .with_any("how_won", how_won(rules, roster))
+        .with("embargo", embargo.as_deref().unwrap_or(NO_EMBARGO))
+        .with("safeguards", safeguards::in_words(rules))
+}
+
+fn below(heading: &str, lines: &[String]) -> Vec<String> {
+    let lines = lines.iter().map(|line| format!("  {line}"));
+    std::iter::once(heading.to_owned()).chain(lines).collect()
+}
