@@ -188,6 +188,7 @@ impl<'a> Volunteers<'a> {
                 .lines()
                 .find_map(|line| line.strip_prefix("Telephone code 1: "))
                 .unwrap();
+            assert_eq!(code.find(' '), Some(3), "groups of three: {code}");
             let voucher = Some(receipt::VoucherCode::parse(code).unwrap());
             self.sign(
                 Submission {

@@ -12,6 +12,7 @@ use headquarters::CardHolders;
 use note::SignerKey;
 use pdf::Card as Sheet;
 use receipt::Election;
+use receipt::leaf::Role;
 
 use self::numbers::NumberedPerson;
 use super::admit::{self, Enrolment, Sending};
@@ -98,6 +99,7 @@ impl StaffCards {
             let registrar = registrars.first().ok_or_else(no_key)?;
             let known = card_holders(&desks, &election, registrar).await?;
             let numbered = numbers::assign(people, self.first, &known)?;
+            warn_of_key_holders(&election, &numbered);
             self.confirm(output, &numbered)?;
             self.confirm_roles(output, &numbered)?;
             let cards = self.print(&election, &numbered)?;
@@ -381,5 +383,47 @@ fn sheet(election: &Election, card: &Card, pages: Option<&CardAddresses>) -> She
         second: pages.and_then(|it| it.second_code("/desk", |pages| sign_in_link(pages, card))),
         groups: vec![code],
         advice: advice.map(str::to_owned).to_vec(),
+    }
+}
+
+/// The nodes cannot tell that a card and a key file belong to one person.
+fn warn_of_key_holders(election: &Election, numbered: &[NumberedPerson]) {
+    let manifest = election.latest().manifest();
+    for NumberedPerson { person, .. } in numbered {
+        let role = list::role_name(person.role);
+        let mut keys = Role::parse(&role)
+            .into_iter()
+            .flat_map(|it| manifest.keys_of(it));
+        if let Some(key) = keys.find(|key| is_key_of(key.name().as_str(), &person.name, &role)) {
+            warn(&format!(
+                "{} seems to have the key `{}` already. A card and a key of one {role} count as two people; \
+                 if this is the same person, take her off the list",
+                person.name,
+                key.name()
+            ));
+        }
+    }
+}
+
+/// Whether `tally election setup` gives a person's key this name. A key holder may have given only a first name.
+fn is_key_of(key: &str, person: &str, role: &str) -> bool {
+    let words = text::words(person);
+    let mut ids = words.first().cloned().into_iter().chain([words.join("-")]);
+    ids.any(|id| key.ends_with(&format!("/hq/{id}-{role}")))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn is_key_of_finds_a_key_holder_by_her_whole_or_first_name() {
+        assert!(is_key_of("ia/hq/ana-publisher", "Ana Ruiz", "publisher"));
+        assert!(is_key_of(
+            "ia/hq/ana-ruiz-publisher",
+            "Ana Ruiz",
+            "publisher"
+        ));
+        assert!(!is_key_of("ia/hq/diana-publisher", "Ana", "publisher"));
     }
 }

@@ -131,7 +131,11 @@ impl KeyCards {
     /// The units to print, in the order of the roster.
     fn units<'e>(&self, election: &'e Election) -> Outcome<Vec<&'e Unit>> {
         let roster = election.latest().roster();
-        let is_asked = |unit: &&Unit| self.unit.is_empty() || self.unit.contains(&unit.id);
+        // The test line has no chair, so it gets cards only if it is named.
+        let is_asked = |unit: &&Unit| match self.unit.as_slice() {
+            [] => !roster.is_test_line(unit),
+            named => named.contains(&unit.id),
+        };
         let units: Vec<&Unit> = roster.units().filter(is_asked).collect();
         let unknown = self.unit.iter().filter(|id| roster.unit(id).is_none());
         let unknown: Vec<String> = unknown

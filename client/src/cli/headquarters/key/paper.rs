@@ -10,6 +10,7 @@ use receipt::leaf::Role;
 use receipt::{Election, Fingerprint};
 
 use crate::cli::shared::card_addresses::CardAddresses;
+use crate::cli::shared::output::spoken;
 
 /// How cards name a unit. Precincts of different counties often share a name. If the font lacks a letter of the name,
 /// the id stands alone.
@@ -183,15 +184,6 @@ pub(super) fn vouchers(
                 .to_owned(),
         ],
     }
-}
-
-/// A code in groups of three.
-fn spoken(code: &str) -> String {
-    let symbols: Vec<char> = code.chars().filter(|symbol| *symbol != '-').collect();
-    let groups = symbols
-        .chunks(3)
-        .map(|group| group.iter().collect::<String>());
-    groups.collect::<Vec<_>>().join(" ")
 }
 
 #[cfg(test)]
