@@ -34,7 +34,7 @@ impl Passphrases {
             sources.extend(keyfile::credential_file());
         }
         if sources.is_empty() {
-            return ask_and_open(output, path, file);
+            return ask_and_open(output, path, &file);
         }
         let mut last = None;
         for source in sources {
@@ -213,16 +213,28 @@ pub(crate) fn write_new(path: &Path, text: &str) -> Outcome<()> {
     keyfile::write_new(path, text).or_unwritable(path)
 }
 
-fn ask_and_open(output: Output, path: &Path, file: KeyFile) -> Outcome<SecretKey> {
+/// Asks again after a mistyped passphrase, so that the other signers need not type theirs again.
+fn ask_and_open(output: Output, path: &Path, file: &KeyFile) -> Outcome<SecretKey> {
+    const FURTHER_TRIES: usize = 2;
     if !output.can_ask() {
-        return Err(needed(path, &file));
+        return Err(needed(path, file));
     }
-    let typed = dialoguer::Password::new()
-        .with_prompt(format!("passphrase of {}", file.verifier().name()))
-        .interact()?;
-    let passphrase = Passphrase::parse(&typed).map_err(|error| failure(path, &error))?;
-    file.open(Some(&passphrase))
-        .map_err(|error| failure(path, &error))
+    let attempt = || -> Outcome<Result<SecretKey, keyfile::Error>> {
+        let typed = dialoguer::Password::new()
+            .with_prompt(format!("passphrase of {}", file.verifier().name()))
+            .interact()?;
+        let file = load(path)?;
+        Ok(Passphrase::parse(&typed).and_then(|passphrase| file.open(Some(&passphrase))))
+    };
+    for _ in 0..FURTHER_TRIES {
+        match attempt()? {
+            Err(keyfile::Error::WrongPassphrase { .. } | keyfile::Error::BadPassphrase) => {
+                output::warn("wrong passphrase; type it again");
+            }
+            opened => return opened.map_err(|error| failure(path, &error)),
+        }
+    }
+    attempt()?.map_err(|error| failure(path, &error))
 }
 
 fn needed(path: &Path, file: &KeyFile) -> Failure {
